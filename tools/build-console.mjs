@@ -9,7 +9,7 @@ const COPIED = ['index.html', 'icon.svg'];
 /** Every file that it is made of. */
 export function consoleSources(root) {
   const folder = join(root, 'src', 'console');
-  return readdirSync(folder).map((name) => join(folder, name));
+  return readdirSync(folder, { recursive: true }).map((name) => join(folder, name));
 }
 
 export async function buildConsole(root, build) {

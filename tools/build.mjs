@@ -35,14 +35,14 @@ const RECIPE = ['tools/build.mjs', 'package-lock.json', 'tsconfig.json'];
  * and `require` get them, also from test runners that know nothing else.
  */
 const PROGRAMS = {
-  'etcd.mjs': 'src/cli/etcd.ts',
-  'etcd-proxy.mjs': 'src/cli/etcd-proxy.ts',
-  'etcdctl.cjs': 'src/cli/etcdctl.ts',
-  'etcdutl.cjs': 'src/cli/etcdutl.ts',
+  'etcd.mjs': 'src/cli/etcd/etcd.ts',
+  'etcd-proxy.mjs': 'src/cli/proxy/etcd-proxy.ts',
+  'etcdctl.cjs': 'src/cli/etcdctl/etcdctl.ts',
+  'etcdutl.cjs': 'src/cli/etcdutl/etcdutl.ts',
   'client.cjs': 'src/client/client.ts',
   'embed.cjs': 'src/embed/etcd.ts',
-  'password-worker.js': 'src/host/password-worker.ts',
-  'yaml-text.js': 'src/cli/yaml-text.ts',
+  'password-worker.js': 'src/host/node/password-worker.ts',
+  'yaml-text.js': 'src/cli/etcd/yaml-text.ts',
 };
 /**
  * Programs that carry a package of others in them, and its licence. They are built from its ES

@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { OPTION_GROUPS } from '../src/server/options.js';
+import { OPTION_GROUPS } from '../src/config/options.js';
 import { ROOT } from './differential/root.js';
 import { GROUPS as FAMILY_GROUPS } from './metrics-document.js';
 import type { Difference } from './compatibility/differences.js';

@@ -2,19 +2,19 @@
 // The pages about them are made from it, so that nobody writes down twice what there is.
 
 import { RaftHandler } from '../src/peer/raft-handler.js';
-import { clientRoutes, peerRoutes } from '../src/api/http.js';
+import { clientRoutes, peerRoutes } from '../src/api/http/http.js';
 import { registerMethods } from '../src/api/listener.js';
-import { sampleState } from '../src/api/state-metrics.js';
+import { sampleState } from '../src/api/http/state-metrics.js';
 import { silentLogger } from '../src/base/log.js';
 import type { FamilyFacts } from '../src/base/metrics.js';
 import type { Profiler } from '../src/host/host.js';
-import { createNodeHost } from '../src/host/node-host.js';
-import { sampleServerProcess } from '../src/host/node-process.js';
-import { CallMetrics } from '../src/rpc/call-metrics.js';
-import type { GrpcServer } from '../src/rpc/grpc-server.js';
+import { createNodeHost } from '../src/host/node/node-host.js';
+import { sampleServerProcess } from '../src/host/node/node-process.js';
+import { CallMetrics } from '../src/rpc/grpc/call-metrics.js';
+import type { GrpcServer } from '../src/rpc/grpc/grpc-server.js';
 import { GrpcMethods } from '../src/rpc/server-call.js';
-import { GATES_STANDARD } from '../src/server/feature-gates.js';
-import { newMemberMetrics } from '../src/server/metrics.js';
+import { GATES_STANDARD } from '../src/config/feature-gates.js';
+import { newMemberMetrics } from '../src/server/metrics/metrics.js';
 import type { Server } from '../src/server/server.js';
 
 interface DeclaredMember {

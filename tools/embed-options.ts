@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FLAGS } from '../src/embed/flag-names.js';
-import type { OptionRow, OptionType } from '../src/server/option-row.js';
+import type { OptionRow, OptionType } from '../src/config/option-row.js';
 
 const HEAD = `// The options of a member that are flags of the server, too. Made by tools/embed-options.ts from
 // the option table: change that.

@@ -5,10 +5,10 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { variableOf } from '../src/cli/environment.js';
-import { GATES } from '../src/server/feature-gates.js';
-import type { OptionRow } from '../src/server/option-row.js';
-import { OPTION_GROUPS } from '../src/server/options.js';
+import { variableOf } from '../src/cli/etcd/environment.js';
+import { GATES } from '../src/config/feature-gates.js';
+import type { OptionRow } from '../src/config/option-row.js';
+import { OPTION_GROUPS } from '../src/config/options.js';
 
 const HEAD = [
   '# Options of the server',

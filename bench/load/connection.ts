@@ -21,8 +21,8 @@ import {
   SettingId,
   writeFrameHeader,
   writeU32,
-} from '../../src/wire/frames.js';
-import { HpackDecoder } from '../../src/wire/hpack.js';
+} from '../../src/wire/http2/frames.js';
+import { HpackDecoder } from '../../src/wire/http2/hpack.js';
 
 export interface RequestShape {
   readonly path: string;

@@ -7,7 +7,7 @@ import { performance } from 'node:perf_hooks';
 import { parentPort, workerData } from 'node:worker_threads';
 import { silentLogger } from '../../src/base/log.js';
 import { Registry } from '../../src/base/metrics.js';
-import { createNodeHost } from '../../src/host/node-host.js';
+import { createNodeHost } from '../../src/host/node/node-host.js';
 import { peerMetrics } from '../../src/peer/metrics.js';
 import { RaftHttp } from '../../src/peer/raft-http.js';
 import { MessageType } from '../../src/wire/gen/raftpb.js';

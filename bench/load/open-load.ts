@@ -19,8 +19,8 @@ import {
   readU32,
   writeFrameHeader,
   writeU32,
-} from '../../src/wire/frames.js';
-import { HpackDecoder } from '../../src/wire/hpack.js';
+} from '../../src/wire/http2/frames.js';
+import { HpackDecoder } from '../../src/wire/http2/hpack.js';
 import { type RequestShape, firstRequest, laterRequest, preface } from './connection.js';
 
 const READ_BUFFER = Buffer.alloc(262_144);

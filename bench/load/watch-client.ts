@@ -7,8 +7,8 @@
 import assert from 'node:assert/strict';
 import type { Host } from '../../src/host/host.js';
 import { DeadlineWheel } from '../../src/rpc/deadline-wheel.js';
-import { Flusher, Http2Socket, type SocketOwner } from '../../src/rpc/http2-socket.js';
-import { readU32, SettingId } from '../../src/wire/frames.js';
+import { Flusher, Http2Socket, type SocketOwner } from '../../src/rpc/grpc/http2-socket.js';
+import { readU32, SettingId } from '../../src/wire/http2/frames.js';
 import {
   encodeWatchRequest,
   newWatchCreateRequest,

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { performance } from 'node:perf_hooks';
 import type { Host } from '../../src/host/host.js';
-import { ChannelShared, GrpcChannel } from '../../src/rpc/grpc-channel.js';
+import { ChannelShared, GrpcChannel } from '../../src/rpc/grpc/grpc-channel.js';
 import {
   decodeRangeStreamResponse,
   encodeLeaseGrantRequest,

@@ -3,7 +3,7 @@
 // doubled or a misplaced event ends the bench.
 
 import { parseArgs } from 'node:util';
-import { createNodeHost } from '../../src/host/node-host.js';
+import { createNodeHost } from '../../src/host/node/node-host.js';
 import type { Marks } from './figures-table.js';
 import { onServer, runScenes, SCENE_OPTIONS } from './scene-bench.js';
 import { fanOut, flow, idle, leases, rangeStream, type Scene, stalled } from './watch-scenes.js';

@@ -9,9 +9,9 @@ import { createTokens } from '../../src/auth/token-options.js';
 import type { Tokens } from '../../src/auth/tokens.js';
 import { isEtcdError } from '../../src/base/errors.js';
 import { silentLogger } from '../../src/base/log.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
-import { createNodeCrypto } from '../../src/host/node-crypto.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
+import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { memoryBackends } from '../../test/doubles/memory-backend.js';
 
 const PERMISSIONS = 100;

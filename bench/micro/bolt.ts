@@ -11,18 +11,18 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '../../src/base/log.js';
-import { createBorder } from '../../src/host/border.js';
+import { createBorder } from '../../src/host/node/border.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { createNodeTimers, nodeClock } from '../../src/host/node-clock.js';
-import { NodeDisk } from '../../src/host/node-disk.js';
+import { createNodeTimers, nodeClock } from '../../src/host/node/node-clock.js';
+import { NodeDisk } from '../../src/host/node/node-disk.js';
 import { createPrng } from '../../src/host/prng.js';
 import type {
   Backend,
   BackendHost,
   BackendOptions,
   CommitTimings,
-} from '../../src/storage/backend.js';
-import { openBackend } from '../../src/storage/backend-open.js';
+} from '../../src/storage/backend/backend.js';
+import { openBackend } from '../../src/storage/backend/backend-open.js';
 
 const RECORDS = Number(process.argv[2] ?? 1_000_000);
 const VALUE_BYTES = 256;

@@ -9,18 +9,18 @@
 //   node dist/bench/micro/grpc.js [--calls N]
 
 import { concatBytes, fromLatin1 } from '../../src/base/bytes.js';
-import { createBorder } from '../../src/host/border.js';
+import { createBorder } from '../../src/host/node/border.js';
 import type { Connection, ConnectionEvents } from '../../src/host/host.js';
-import { createNodeTimers, nodeClock } from '../../src/host/node-clock.js';
-import { nodeCompression } from '../../src/host/node-compression.js';
-import { createNodeNetwork } from '../../src/host/node-network.js';
+import { createNodeTimers, nodeClock } from '../../src/host/node/node-clock.js';
+import { nodeCompression } from '../../src/host/node/node-compression.js';
+import { createNodeNetwork } from '../../src/host/node/node-network.js';
 import { TurnQueue } from '../../src/host/turn-queue.js';
-import { ChannelShared, GrpcChannel } from '../../src/rpc/grpc-channel.js';
-import { GrpcServer } from '../../src/rpc/grpc-server.js';
+import { ChannelShared, GrpcChannel } from '../../src/rpc/grpc/grpc-channel.js';
+import { GrpcServer } from '../../src/rpc/grpc/grpc-server.js';
 import { listenPort, type Port } from '../../src/rpc/port-sharing.js';
 import { GrpcMethods } from '../../src/rpc/server-call.js';
-import { FrameType, writeFrameHeader, writeU32 } from '../../src/wire/frames.js';
-import { HpackEncoder } from '../../src/wire/hpack.js';
+import { FrameType, writeFrameHeader, writeU32 } from '../../src/wire/http2/frames.js';
+import { HpackEncoder } from '../../src/wire/http2/hpack.js';
 
 const CONNECTIONS = 100;
 const STREAMS = 10;

@@ -11,11 +11,11 @@ import { join } from 'node:path';
 import { monitorEventLoopDelay, performance } from 'node:perf_hooks';
 import { isEtcdError } from '../../src/base/errors.js';
 import { silentLogger } from '../../src/base/log.js';
-import { createNodeHost } from '../../src/host/node-host.js';
-import { boot } from '../../src/server/boot.js';
-import { MEMBER_DEFAULTS, type MemberOptions } from '../../src/server/member-options.js';
-import { newMemberMetrics } from '../../src/server/metrics.js';
-import { askNobody, connectNobody } from '../../src/server/peers.js';
+import { createNodeHost } from '../../src/host/node/node-host.js';
+import { boot } from '../../src/server/boot/boot.js';
+import { MEMBER_DEFAULTS, type MemberOptions } from '../../src/config/member-options.js';
+import { newMemberMetrics } from '../../src/server/metrics/metrics.js';
+import { askNobody, connectNobody } from '../../src/server/consensus/peers.js';
 import { Server } from '../../src/server/server.js';
 import {
   encodeLeaseGrantRequest,

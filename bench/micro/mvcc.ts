@@ -12,21 +12,21 @@ import { PerformanceObserver } from 'node:perf_hooks';
 import { Arena } from '../../src/base/arena.js';
 import { loggerTo } from '../../src/base/log.js';
 import { Registry } from '../../src/base/metrics.js';
-import { createBorder } from '../../src/host/border.js';
+import { createBorder } from '../../src/host/node/border.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
-import { createNodeTimers, nodeClock } from '../../src/host/node-clock.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
+import { createNodeTimers, nodeClock } from '../../src/host/node/node-clock.js';
 import { createPrng } from '../../src/host/prng.js';
-import { KeyIndex } from '../../src/mvcc/key-index.js';
+import { KeyIndex } from '../../src/mvcc/index/key-index.js';
 import { encodeKeyValue } from '../../src/mvcc/key-value.js';
-import { KeyWalk, keyEndOf, WALK_END } from '../../src/mvcc/key-walk.js';
+import { KeyWalk, keyEndOf, WALK_END } from '../../src/mvcc/index/key-walk.js';
 import { storeMetrics } from '../../src/mvcc/metrics.js';
 import { Restore } from '../../src/mvcc/restore.js';
 import { encodePutResponse, encodeRangeResponse } from '../../src/mvcc/response.js';
 import { Store } from '../../src/mvcc/store.js';
 import { Slice } from '../../src/mvcc/work.js';
-import type { Backend } from '../../src/storage/backend.js';
-import { openBackend } from '../../src/storage/backend-open.js';
+import type { Backend } from '../../src/storage/backend/backend.js';
+import { openBackend } from '../../src/storage/backend/backend-open.js';
 import {
   newDeleteRangeRequest,
   newPutRequest,

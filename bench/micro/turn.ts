@@ -8,8 +8,8 @@
 import { createServer, connect, type Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import type { AddressInfo } from 'node:net';
-import { createBorder } from '../../src/host/border.js';
-import { createNodeTimers } from '../../src/host/node-clock.js';
+import { createBorder } from '../../src/host/node/border.js';
+import { createNodeTimers } from '../../src/host/node/node-clock.js';
 
 const ROUNDS = 2000;
 const CLIENT_COUNTS = [1, 10, 100];

@@ -10,11 +10,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32c } from '../../src/base/crc32c.js';
 import { silentLogger } from '../../src/base/log.js';
-import { createBorder } from '../../src/host/border.js';
-import { createNodeTimers, nodeClock } from '../../src/host/node-clock.js';
-import { NodeDisk } from '../../src/host/node-disk.js';
-import { openWal, createWal, type Wal, type WalOptions } from '../../src/storage/wal.js';
-import { replayWal } from '../../src/storage/wal-replay.js';
+import { createBorder } from '../../src/host/node/border.js';
+import { createNodeTimers, nodeClock } from '../../src/host/node/node-clock.js';
+import { NodeDisk } from '../../src/host/node/node-disk.js';
+import { openWal, createWal, type Wal, type WalOptions } from '../../src/storage/wal/wal.js';
+import { replayWal } from '../../src/storage/wal/wal-replay.js';
 import { type Entry, newEntry } from '../../src/wire/gen/raftpb.js';
 
 const root = mkdtempSync(join(process.argv[2] ?? tmpdir(), 'wal-bench-'));

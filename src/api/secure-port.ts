@@ -9,10 +9,10 @@ import { REFUSAL_REPORT_MS, REFUSALS_KNOWN_MAX } from '../base/limits.js';
 import type { LogFields, Logger } from '../base/log.js';
 import type { Address, Clock } from '../host/host.js';
 import type { PortTls } from '../rpc/port-sharing.js';
-import { refusedByOther } from '../rpc/refused-handshakes.js';
+import { refusedByOther } from '../rpc/http/refused-handshakes.js';
 import type { Peer } from '../rpc/server-call.js';
-import type { TlsCredentials } from '../rpc/tls-credentials.js';
-import { parseCertificate } from '../wire/x509.js';
+import type { TlsCredentials } from '../rpc/tls/tls-credentials.js';
+import { parseCertificate } from '../wire/x509/x509.js';
 
 export interface SecurePortOptions {
   readonly clock: Pick<Clock, 'monotonicUs'>;

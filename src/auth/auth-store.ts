@@ -23,7 +23,7 @@ import {
 import { type EtcdError, Errors } from '../base/errors.js';
 import { BUCKET_KEY_BYTES_MAX } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
-import type { Backend } from '../storage/backend.js';
+import type { Backend } from '../storage/backend/backend.js';
 import {
   decodeRole,
   decodeUser,

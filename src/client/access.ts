@@ -1,7 +1,7 @@
 // The way to a channel that a call may be sent on: some endpoint is ready, and a token is there
 // where one is needed. Says also what each call carries besides its message.
 
-import type { CallOptions, GrpcChannel } from '../rpc/grpc-channel.js';
+import type { CallOptions, GrpcChannel } from '../rpc/grpc/grpc-channel.js';
 import { Balance, type BalanceOptions, type ChannelDone } from './balance.js';
 import { type Account, Credentials } from './credentials.js';
 

@@ -13,8 +13,8 @@ import {
 } from '../base/limits.js';
 import type { Host, NetworkError, TimerHandle } from '../host/host.js';
 import type { WheelItem } from '../rpc/deadline-wheel.js';
-import { ChannelShared, GrpcChannel, type GrpcStatus } from '../rpc/grpc-channel.js';
-import type { Keepalive } from '../rpc/http2-socket.js';
+import { ChannelShared, GrpcChannel, type GrpcStatus } from '../rpc/grpc/grpc-channel.js';
+import type { Keepalive } from '../rpc/grpc/http2-socket.js';
 import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
 import type { Endpoint } from './endpoint.js';
 

@@ -10,7 +10,7 @@ import type {
   ClientStream,
   ClientStreamEvents,
   GrpcStatus,
-} from '../rpc/grpc-channel.js';
+} from '../rpc/grpc/grpc-channel.js';
 import { ProtobufError } from '../wire/protobuf.js';
 import type { Endpoint } from './endpoint.js';
 import type { EtcdError } from './etcd-error.js';

@@ -4,7 +4,7 @@
 // in its own messages. Keys in these messages are byte strings (latin1: one character a byte), as
 // everywhere inside; the friendlier faces (kv, txn, watch, …) speak text.
 
-import type { CallOptions } from '../rpc/grpc-channel.js';
+import type { CallOptions } from '../rpc/grpc/grpc-channel.js';
 import { callWith, type ClientPort } from './call-port.js';
 import type { Codecs, ServerStreamMethod, StreamMethod, UnaryMethod } from './method.js';
 import { ResponseStream } from './response-stream.js';

@@ -9,7 +9,7 @@ import {
   CLIENT_TIMEOUT_MS,
   GRPC_CONNECT_TIMEOUT_MS,
 } from '../base/limits.js';
-import { createNodeHost } from '../host/node-host.js';
+import { createNodeHost } from '../host/node/node-host.js';
 import type { WatchCreateRequest } from '../wire/gen/etcdserverpb.js';
 import { authMethods, clusterMethods, maintenanceMethods } from './admin-methods.js';
 import type { BalanceOptions } from './balance.js';

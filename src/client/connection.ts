@@ -13,7 +13,7 @@ import type {
   ClientStream,
   ClientStreamEvents,
   GrpcStatus,
-} from '../rpc/grpc-channel.js';
+} from '../rpc/grpc/grpc-channel.js';
 import { Access, type AccessOptions } from './access.js';
 import type { ClientPort, StreamOptions, Target, UnaryDone } from './call-port.js';
 import type { Endpoint } from './endpoint.js';

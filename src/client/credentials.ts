@@ -8,7 +8,7 @@ import { Code, Errors } from '../base/errors.js';
 import { SERVER_VERSION } from '../base/version.js';
 import { latin1, utf8 } from '../base/bytes.js';
 import type { TimerHandle } from '../host/host.js';
-import type { GrpcChannel, GrpcStatus } from '../rpc/grpc-channel.js';
+import type { GrpcChannel, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
 import {
   decodeAuthenticateResponse,

@@ -1,7 +1,7 @@
 // Elections among programs: `client.election(name)`. One of those that campaign leads at a time;
 // everybody can see who, and the value that it proclaims. What lock.ts says of locks holds here.
 
-import type { GrpcStatus } from '../rpc/grpc-channel.js';
+import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   newPutRequest,
   newRangeResponse,

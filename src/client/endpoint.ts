@@ -4,7 +4,7 @@
 // A text without scheme, or with `unix:`, speaks TLS exactly if TLS options are given.
 
 import type { Address, TlsClientOptions } from '../host/host.js';
-import { serverComplaint } from '../rpc/server-name.js';
+import { serverComplaint } from '../rpc/tls/server-name.js';
 import { parseIpAddress } from '../wire/ip-address.js';
 
 export interface Endpoint {

@@ -6,7 +6,7 @@ import type {
   ClientStreamEvents,
   GrpcChannel,
   GrpcStatus,
-} from '../rpc/grpc-channel.js';
+} from '../rpc/grpc/grpc-channel.js';
 import type { Access } from './access.js';
 import { CANCELED } from './balance.js';
 import type { StreamOptions } from './call-port.js';

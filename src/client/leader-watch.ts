@@ -5,7 +5,7 @@
 // leader. Nothing is told twice. Source: etcd client/v3/concurrency/election.go.
 
 import { Code } from '../base/errors.js';
-import type { CallOptions, ClientCall, GrpcStatus } from '../rpc/grpc-channel.js';
+import type { CallOptions, ClientCall, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeRangeResponse,
   decodeWatchResponse,

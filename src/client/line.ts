@@ -11,7 +11,7 @@
 
 import { bytesEqual } from '../base/bytes.js';
 import { Code } from '../base/errors.js';
-import type { CallOptions, ClientCall, GrpcStatus } from '../rpc/grpc-channel.js';
+import type { CallOptions, ClientCall, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeRangeResponse,
   decodeTxnResponse,

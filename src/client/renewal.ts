@@ -8,7 +8,7 @@ import { Code } from '../base/errors.js';
 import { CLIENT_REOPEN_PAUSE_MS_MAX, CLIENT_RETRY_PAUSE_MS } from '../base/limits.js';
 import type { LeaseId } from '../base/units.js';
 import type { TimerHandle } from '../host/host.js';
-import type { ClientStream, GrpcStatus } from '../rpc/grpc-channel.js';
+import type { ClientStream, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeLeaseKeepAliveResponse,
   encodeLeaseKeepAliveRequest,

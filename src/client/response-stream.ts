@@ -2,7 +2,7 @@
 // be sent all the while. Leaving the loop, or `cancel`, ends the call.
 
 import { Code } from '../base/errors.js';
-import type { ClientStream } from '../rpc/grpc-channel.js';
+import type { ClientStream } from '../rpc/grpc/grpc-channel.js';
 import { type ClientPort, decodeFor, type StreamOptions } from './call-port.js';
 import { Inbox } from './inbox.js';
 import type { Codecs } from './method.js';

@@ -12,7 +12,7 @@ import { EMPTY_BYTES } from '../base/bytes.js';
 import { Code, Errors } from '../base/errors.js';
 import { CLIENT_RETRIES_MAX, CLIENT_RETRY_PAUSE_MS } from '../base/limits.js';
 import type { TimerHandle } from '../host/host.js';
-import type { CallOptions, ClientCall, GrpcChannel, GrpcStatus } from '../rpc/grpc-channel.js';
+import type { CallOptions, ClientCall, GrpcChannel, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { Access } from './access.js';
 import { CANCELED } from './balance.js';
 import type { Target, UnaryDone } from './call-port.js';

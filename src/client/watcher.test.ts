@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Code, Errors } from '../base/errors.js';
 import { createPrng } from '../host/prng.js';
-import { VirtualTime } from '../host/virtual-time.js';
-import type { ClientStreamEvents, GrpcStatus } from '../rpc/grpc-channel.js';
+import { VirtualTime } from '../host/memory/virtual-time.js';
+import type { ClientStreamEvents, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeWatchResponse,
   encodeWatchResponse,

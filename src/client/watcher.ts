@@ -16,7 +16,7 @@ import {
 } from '../base/limits.js';
 import type { Revision } from '../base/units.js';
 import type { TimerHandle } from '../host/host.js';
-import type { CallOptions, ClientStream, GrpcStatus } from '../rpc/grpc-channel.js';
+import type { CallOptions, ClientStream, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   encodeWatchRequest,
   newWatchCreateRequest,

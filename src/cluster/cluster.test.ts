@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { Errors } from '../base/errors.js';
-import type { BucketName } from '../storage/backend.js';
+import type { BucketName } from '../storage/backend/backend.js';
 import { addedMemberId, clusterIdOf, foundingMemberId } from './identity.js';
 import {
   type MemberRecord,

@@ -12,7 +12,7 @@ import { fromLatin1, fromUtf8, utf8 } from '../base/bytes.js';
 import { type EtcdError, Errors } from '../base/errors.js';
 import { type ClusterId, hex, type MemberId } from '../base/units.js';
 import { parseVersion, type SemanticVersion, versionText } from '../base/version.js';
-import type { Backend } from '../storage/backend.js';
+import type { Backend } from '../storage/backend/backend.js';
 import { compareIds } from './identity.js';
 import { type MemberRecord, memberJson, parseMember } from './member-record.js';
 

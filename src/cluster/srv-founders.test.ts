@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/log.js';
-import { MemoryNetwork } from '../host/memory-network.js';
-import { VirtualTime } from '../host/virtual-time.js';
+import { MemoryNetwork } from '../host/memory/memory-network.js';
+import { VirtualTime } from '../host/memory/virtual-time.js';
 import { initialClusterText } from './initial-cluster.js';
 import { foundersFromSrv, type SrvQuestion } from './srv-founders.js';
 

@@ -1,22 +1,22 @@
 // The page itself: where the user is decides which part of it is seen.
 
-import { AccessPage } from './access-page.js';
-import { keyText } from './bytes.js';
-import { ChangesPage } from './changes-page.js';
-import { ClusterPage } from './cluster-page.js';
-import { type Content, draw, type Element, element } from './element.js';
-import { Gateway } from './gateway.js';
-import { KeysPage } from './keys-page.js';
-import { LeasesPage } from './leases-page.js';
-import { Login } from './login.js';
-import type { Page, Surroundings } from './page.js';
-import { pastBar } from './past-bar.js';
-import { PAGES, parsePlace, type Place, placeHash } from './place.js';
-import { Pulse } from './pulse.js';
-import { countText } from './quantities.js';
-import { type Question, questionView } from './question.js';
-import { RevisionTimes } from './revision-times.js';
-import { Store } from './store.js';
+import { AccessPage } from './pages/access-page.js';
+import { keyText } from './format/bytes.js';
+import { ChangesPage } from './pages/changes-page.js';
+import { ClusterPage } from './pages/cluster-page.js';
+import { type Content, draw, type Element, element } from './pages/element.js';
+import { Gateway } from './data/gateway.js';
+import { KeysPage } from './pages/keys-page.js';
+import { LeasesPage } from './pages/leases-page.js';
+import { Login } from './pages/login.js';
+import type { Page, Surroundings } from './pages/page.js';
+import { pastBar } from './pages/past-bar.js';
+import { PAGES, parsePlace, type Place, placeHash } from './pages/place.js';
+import { Pulse } from './pages/pulse.js';
+import { countText } from './format/quantities.js';
+import { type Question, questionView } from './pages/question.js';
+import { RevisionTimes } from './data/revision-times.js';
+import { Store } from './data/store.js';
 
 const TITLES: Readonly<Record<Place['page'], string>> = {
   keys: 'Keys',

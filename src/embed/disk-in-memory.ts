@@ -2,7 +2,7 @@
 // told to read (certificates, keys of tokens) lies where the program says, in files of the machine.
 
 import type { Disk, DiskFile, FileStat, Host, OpenOptions } from '../host/host.js';
-import { MemoryDisk } from '../host/memory-disk.js';
+import { MemoryDisk } from '../host/memory/memory-disk.js';
 
 /** Nothing can lie there on a real disk, so no file of the machine is hidden by it. */
 export const FOLDER_IN_MEMORY = '/dev/null/etcd';

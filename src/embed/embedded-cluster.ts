@@ -2,7 +2,7 @@
 // what `startCluster` gives.
 
 import { Client } from '../client/client.js';
-import { createNodeHost } from '../host/node-host.js';
+import { createNodeHost } from '../host/node/node-host.js';
 import { EmbeddedMember } from './embedded-member.js';
 import type { ClusterOptions } from './etcd-options.js';
 import type { EtcdCluster } from './running-etcd.js';

@@ -6,8 +6,8 @@
 import { type Logger, loggerTo, silentLogger } from '../base/log.js';
 import { Client } from '../client/client.js';
 import type { Disk, Host } from '../host/host.js';
-import { createNodeHost } from '../host/node-host.js';
-import type { GrpcStatus } from '../rpc/grpc-channel.js';
+import { createNodeHost } from '../host/node/node-host.js';
+import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { EtcdOptions, LogEntry } from './etcd-options.js';
 import { Life } from './life.js';
 import { AWAY, ENDED, LocalPort } from './local-port.js';

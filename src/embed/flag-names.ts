@@ -7,8 +7,8 @@
 // The table is the server's own (server/options.ts), so what a flag takes is taken here, and what it
 // refuses is refused in the same words.
 
-import type { OptionRow } from '../server/option-row.js';
-import { OPTION_GROUPS } from '../server/options.js';
+import type { OptionRow } from '../config/option-row.js';
+import { OPTION_GROUPS } from '../config/options.js';
 
 /** Units of whole numbers, which only the help of these flags tells. */
 const UNITS: Readonly<Record<string, string>> = {

@@ -5,12 +5,12 @@
 
 import type { Logger } from '../base/log.js';
 import type { Disk, Host } from '../host/host.js';
-import { createNodeHost, type NodeHost } from '../host/node-host.js';
+import { createNodeHost, type NodeHost } from '../host/node/node-host.js';
 import type { ReachableMember } from './local-port.js';
 import { Member } from './member.js';
 import { complaint } from './option-texts.js';
-import { listenAddresses } from './settings/listen-addresses.js';
-import type { Settings } from './settings/settings.js';
+import { listenAddresses } from '../config/listen-addresses.js';
+import type { Settings } from '../config/settings.js';
 
 const STOPPED = 'the member was stopped';
 const REMOVED = 'the member has been permanently removed from the cluster';

@@ -17,10 +17,10 @@ import type {
   ClientStream,
   ClientStreamEvents,
   GrpcStatus,
-} from '../rpc/grpc-channel.js';
-import type { GrpcServer } from '../rpc/grpc-server.js';
+} from '../rpc/grpc/grpc-channel.js';
+import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
-import { callLocally, type LocalCall, type LocalCallEvents } from '../rpc/local-call.js';
+import { callLocally, type LocalCall, type LocalCallEvents } from '../rpc/grpc/local-call.js';
 
 /** A member that runs. */
 export interface ReachableMember {

@@ -1,10 +1,10 @@
 // The options of a program as texts of flags: so they pass the checks that the command line passes,
 // and everything behind those does not care where they came from.
 
-import type { OptionRow } from '../server/option-row.js';
+import type { OptionRow } from '../config/option-row.js';
 import { quote } from '../wire/quote.js';
 import { FLAGS } from './flag-names.js';
-import { valueComplaint } from './settings/option-values.js';
+import { valueComplaint } from '../config/option-values.js';
 
 const OPTION_OF_FLAG = new Map([...FLAGS].map(([option, { name }]) => [name, option]));
 const FLAG = /--([a-z][a-z\d-]*)/g;

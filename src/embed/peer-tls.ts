@@ -10,7 +10,7 @@ import { securePort } from '../api/secure-port.js';
 import { CERTIFICATE_CHECK_MS } from '../base/limits.js';
 import type { TimerHandle, Timers, TlsClientOptions } from '../host/host.js';
 import type { PortTls } from '../rpc/port-sharing.js';
-import { TlsCredentials, type TlsFileOptions, type TlsPorts } from '../rpc/tls-credentials.js';
+import { TlsCredentials, type TlsFileOptions, type TlsPorts } from '../rpc/tls/tls-credentials.js';
 
 export interface PeerTlsOptions extends TlsFileOptions {
   /** Whoever calls must come from an address that his certificate names. */

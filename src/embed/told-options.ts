@@ -8,10 +8,10 @@ import type { Logger } from '../base/log.js';
 import { initialClusterText } from '../cluster/initial-cluster.js';
 import { FOLDER_IN_MEMORY } from './disk-in-memory.js';
 import { complaint, optionTexts } from './option-texts.js';
-import { bindComplaint } from './settings/listen-addresses.js';
-import { OptionReader } from './settings/option-reader.js';
-import { type Settings, settle } from './settings/settings.js';
-import { settingsComplaint, startComplaint } from './settings/validation.js';
+import { bindComplaint } from '../config/listen-addresses.js';
+import { OptionReader } from '../config/option-reader.js';
+import { type Settings, settle } from '../config/settings.js';
+import { settingsComplaint, startComplaint } from '../config/validation.js';
 
 const FREE_PORT = '127.0.0.1:0';
 /** Of a log in memory, for what is behind the last snapshot takes up room of the program. */

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createBorder } from './border.js';
+import { createBorder } from './node/border.js';
 import type { Passwords } from './host.js';
-import { createMemoryPasswords } from './memory-passwords.js';
-import { createNodeCrypto } from './node-crypto.js';
-import { createNodePasswords } from './node-passwords.js';
+import { createMemoryPasswords } from './memory/memory-passwords.js';
+import { createNodeCrypto } from './node/node-crypto.js';
+import { createNodePasswords } from './node/node-passwords.js';
 
 /** At the least cost: 1 ms. */
 const COST = 4;

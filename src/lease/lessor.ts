@@ -24,7 +24,7 @@ import {
 } from '../base/limits.js';
 import { ShardedMap, spreadOfId, spreadOfName } from '../base/sharded-map.js';
 import type { LeaseId } from '../base/units.js';
-import type { Backend } from '../storage/backend.js';
+import type { Backend } from '../storage/backend/backend.js';
 import { decodeLease, encodeLease } from '../wire/gen/leasepb.js';
 import { DueHeap, type DueItem } from './due-heap.js';
 import { ExpirySpread } from './expiry-spread.js';

@@ -7,7 +7,7 @@
 import type { LeaseId, Revision } from '../base/units.js';
 import { type Compare, CompareResult, CompareTarget } from '../wire/gen/etcdserverpb.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
-import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './key-walk.js';
+import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
 import { compareBytes, type RecordSource, readRecord } from './range.js';
 import { type Slice, VISITS_PER_VALUE } from './work.js';
 

@@ -5,7 +5,7 @@
 import { fail } from '../base/assert.js';
 import { newRangeRequest, type DeleteRangeRequest } from '../wire/gen/etcdserverpb.js';
 import type { DeleteResult } from './answers.js';
-import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './key-walk.js';
+import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
 import { RangeWork, type RecordSource, TAG_PREV_KVS } from './range.js';
 import { SlicedSort } from './sliced-sort.js';
 import type { Progress, Slice, Work } from './work.js';

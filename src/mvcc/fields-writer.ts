@@ -8,7 +8,7 @@
 import type { Arena } from '../base/arena.js';
 import { sizeBlock, sizeVarint, writeVarint } from '../wire/varint.js';
 import { type KeyValueFields, writeNumbers } from './key-value.js';
-import type { KeyId, KeyIndex } from './key-index.js';
+import type { KeyId, KeyIndex } from './index/key-index.js';
 
 const CHUNK_BYTES_MAX = 262_144;
 /** The first chunk's limit: its first field may not be like the others. */

@@ -18,13 +18,13 @@ import type { Arena } from '../base/arena.js';
 import { fail } from '../base/assert.js';
 import { MVCC_FETCH_BYTES, MVCC_FETCH_VALUES, MVCC_VALUES_AT_ONCE } from '../base/limits.js';
 import type { Revision } from '../base/units.js';
-import type { Backend } from '../storage/backend.js';
+import type { Backend } from '../storage/backend/backend.js';
 import type { RangeRequest } from '../wire/gen/etcdserverpb.js';
 import type { RangeResult } from './answers.js';
 import { FieldsWriter } from './fields-writer.js';
-import type { KeyId, KeyIndex } from './key-index.js';
+import type { KeyId, KeyIndex } from './index/key-index.js';
 import type { KeyValueFields } from './key-value.js';
-import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './key-walk.js';
+import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
 import { SlicedSort } from './sliced-sort.js';
 import { type Progress, type Slice, VISITS_PER_VALUE, type Work } from './work.js';
 

@@ -12,7 +12,7 @@ import type { Logger } from '../base/log.js';
 import type { LeaseId, Revision } from '../base/units.js';
 import { isRevision, TOMBSTONE_BYTES } from '../storage/revision-key.js';
 import { DamagedRecord } from './damaged-record.js';
-import { KeyIndex } from './key-index.js';
+import { KeyIndex } from './index/key-index.js';
 import { KeyValueFields } from './key-value.js';
 import type { LeasePort } from './ports.js';
 

@@ -15,7 +15,7 @@ import { Arena } from '../base/arena.js';
 import { assert } from '../base/assert.js';
 import { type EtcdError, Errors } from '../base/errors.js';
 import type { Revision } from '../base/units.js';
-import type { Backend } from '../storage/backend.js';
+import type { Backend } from '../storage/backend/backend.js';
 import { encodeRevision } from '../storage/revision-key.js';
 import { compactionRevision } from '../storage/schema.js';
 import type {
@@ -28,7 +28,7 @@ import type { DeleteResult, Publication, PutResult, RangeResult, TxnResult } fro
 import { type CompactionHost, Compactions } from './compaction.js';
 import { DeleteKeysWork, DeleteWork } from './delete.js';
 import { type CompactionHash, type HashKvResult, HashWork } from './hash.js';
-import type { KeyIndex } from './key-index.js';
+import type { KeyIndex } from './index/key-index.js';
 import { KeyValueFields } from './key-value.js';
 import { type Pin, Pins } from './pins.js';
 import { countCalls } from './metrics.js';

@@ -9,7 +9,7 @@
 import { assert } from '../base/assert.js';
 import type { LeaseId, Revision } from '../base/units.js';
 import type { Change } from './answers.js';
-import type { KeyId } from './key-index.js';
+import type { KeyId } from './index/key-index.js';
 import { encodeKeyValue, encodeTombstone } from './key-value.js';
 import type { StoreCalls } from './metrics.js';
 import type { LeasePort } from './ports.js';

@@ -3,7 +3,7 @@
 
 import { PEER_ANSWER_BYTES_MAX } from '../base/limits.js';
 import type { Timers } from '../host/host.js';
-import type { HttpClient } from '../rpc/http-client.js';
+import type { HttpClient } from '../rpc/http/http-client.js';
 import { placeOf } from './peer-url.js';
 import type { AskPeer } from './ports.js';
 

@@ -4,8 +4,8 @@ import type { Logger } from '../base/log.js';
 import { hex } from '../base/units.js';
 import { SERVER_VERSION, versionText } from '../base/version.js';
 import type { Clock, Timers } from '../host/host.js';
-import type { HttpClient } from '../rpc/http-client.js';
-import type { HttpHeader } from '../rpc/http-exchange.js';
+import type { HttpClient } from '../rpc/http/http-client.js';
+import type { HttpHeader } from '../rpc/http/http-exchange.js';
 import type { PeerMetrics } from './metrics.js';
 import type { PeerHost } from './ports.js';
 

@@ -4,7 +4,7 @@
 // for ever around; a change of the list begins at its first. Source: etcd rafthttp/urlpick.go.
 
 import type { Address } from '../host/host.js';
-import type { HttpRequest } from '../rpc/http-client.js';
+import type { HttpRequest } from '../rpc/http/http-client.js';
 
 /** What an HTTP request needs of a peer URL. */
 export type Place = Pick<HttpRequest, 'address' | 'serverName'>;

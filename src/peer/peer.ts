@@ -6,7 +6,7 @@
 // Source: etcd rafthttp/peer.go.
 
 import { hex } from '../base/units.js';
-import type { HttpExchange } from '../rpc/http-exchange.js';
+import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { type Message, MessageType, MessageTypeDescription } from '../wire/gen/raftpb.js';
 import type { LocalMember } from './local-member.js';
 import { figuresOf, type PeerFigures } from './metrics.js';

@@ -7,8 +7,8 @@
 import { PEER_POST_TIMEOUT_MS, PEER_POSTS_MAX, PEER_POSTS_WAITING_MAX } from '../base/limits.js';
 import { latin1 } from '../base/bytes.js';
 import type { NetworkError } from '../host/host.js';
-import type { HttpResponse } from '../rpc/http-client.js';
-import type { HttpHeader } from '../rpc/http-exchange.js';
+import type { HttpResponse } from '../rpc/http/http-client.js';
+import type { HttpHeader } from '../rpc/http/http-exchange.js';
 import { encodeMessage, type Message } from '../wire/gen/raftpb.js';
 import { identityHeaders, type LocalMember } from './local-member.js';
 import { placeOf } from './peer-url.js';

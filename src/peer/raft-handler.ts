@@ -17,9 +17,9 @@ import {
   SERVER_VERSION,
   versionText,
 } from '../base/version.js';
-import type { HttpExchange, HttpHeader } from '../rpc/http-exchange.js';
-import { HttpRoutes } from '../rpc/http-routes.js';
-import { plainError, TEXT_TYPE } from '../rpc/plain-error.js';
+import type { HttpExchange, HttpHeader } from '../rpc/http/http-exchange.js';
+import { HttpRoutes } from '../rpc/http/http-routes.js';
+import { plainError, TEXT_TYPE } from '../rpc/http/plain-error.js';
 import { jsonTime } from '../wire/http-text.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { ProtobufError } from '../wire/protobuf.js';

@@ -7,8 +7,8 @@
 import type { Logger } from '../base/log.js';
 import { HTTP1_IDLE_CONNECTIONS_MAX } from '../base/limits.js';
 import type { Host } from '../host/host.js';
-import { HttpClient, type HttpClientOptions } from '../rpc/http-client.js';
-import type { HttpExchange } from '../rpc/http-exchange.js';
+import { HttpClient, type HttpClientOptions } from '../rpc/http/http-client.js';
+import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { askThrough } from './ask.js';
 import type { StreamSilence } from './local-member.js';
 import type { PeerMetrics } from './metrics.js';

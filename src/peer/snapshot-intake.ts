@@ -12,7 +12,7 @@ import {
   PEER_SNAPSHOT_HEAD_BYTES_MAX,
   PEER_SNAPSHOT_PIECE_BYTES,
 } from '../base/limits.js';
-import type { BodyEvents, HttpExchange } from '../rpc/http-exchange.js';
+import type { BodyEvents, HttpExchange } from '../rpc/http/http-exchange.js';
 import { type Message, MessageType } from '../wire/gen/raftpb.js';
 import { readMessage } from './message-frames.js';
 import type { SnapshotTarget } from './ports.js';

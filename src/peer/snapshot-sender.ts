@@ -14,7 +14,7 @@ import {
 } from '../base/limits.js';
 import { hex } from '../base/units.js';
 import type { NetworkError, TimerHandle } from '../host/host.js';
-import type { HttpClientStream, HttpStreamEvents } from '../rpc/http-client.js';
+import type { HttpClientStream, HttpStreamEvents } from '../rpc/http/http-client.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { identityHeaders, type LocalMember } from './local-member.js';
 import { encodeMessageFrame } from './message-frames.js';

@@ -10,7 +10,7 @@ import { PEER_REDIAL_MS } from '../base/limits.js';
 import { hex, type MemberId } from '../base/units.js';
 import { compareVersions, parseVersion } from '../base/version.js';
 import type { NetworkError, TimerHandle } from '../host/host.js';
-import type { HttpClientStream, HttpStreamEvents } from '../rpc/http-client.js';
+import type { HttpClientStream, HttpStreamEvents } from '../rpc/http/http-client.js';
 import type { Http1Headers } from '../wire/http1.js';
 import { identityHeaders, type LocalMember } from './local-member.js';
 import type { PeerFigures } from './metrics.js';

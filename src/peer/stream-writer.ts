@@ -11,7 +11,7 @@ import { concatBytes } from '../base/bytes.js';
 import { PEER_HEARTBEAT_MS, PEER_STREAM_MESSAGES_MAX } from '../base/limits.js';
 import { hex } from '../base/units.js';
 import type { TimerHandle } from '../host/host.js';
-import type { HttpExchange } from '../rpc/http-exchange.js';
+import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import type { LocalMember } from './local-member.js';
 import type { FrameMemory, StreamKind } from './stream-kinds.js';

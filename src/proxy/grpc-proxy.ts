@@ -8,8 +8,8 @@
 // time, and its clients go on at the next.
 // Source: etcd server/etcdmain/grpc_proxy.go, server/proxy/grpcproxy.
 
-import { addProfiles, type ProcessView } from '../api/debug-pages.js';
-import { EndlessStreams } from '../api/endless-streams.js';
+import { addProfiles, type ProcessView } from '../api/http/debug-pages.js';
+import { EndlessStreams } from '../api/grpc/endless-streams.js';
 import {
   CLIENT_TIMEOUT_MS,
   CONNECTIONS_RESERVED,
@@ -25,10 +25,10 @@ import { Connection } from '../client/connection.js';
 import type { Endpoint } from '../client/endpoint.js';
 import type { Address, Host, NetworkError } from '../host/host.js';
 import { bindError } from '../rpc/bind-error.js';
-import { CallMetrics } from '../rpc/call-metrics.js';
-import { GrpcServer, type GrpcServerOptions } from '../rpc/grpc-server.js';
-import { HttpRoutes } from '../rpc/http-routes.js';
-import { HttpServer } from '../rpc/http-server.js';
+import { CallMetrics } from '../rpc/grpc/call-metrics.js';
+import { GrpcServer, type GrpcServerOptions } from '../rpc/grpc/grpc-server.js';
+import { HttpRoutes } from '../rpc/http/http-routes.js';
+import { HttpServer } from '../rpc/http/http-server.js';
 import { listenPort, type Port, type PortTls } from '../rpc/port-sharing.js';
 import { GrpcMethods } from '../rpc/server-call.js';
 import { EndpointSync } from './endpoint-sync.js';

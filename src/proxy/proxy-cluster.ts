@@ -6,7 +6,7 @@
 // are shown. Whatever changes the membership goes on to the cluster.
 // Source: etcd server/proxy/grpcproxy/{cluster,register}.go, client/v3/naming.
 
-import { registerUnary } from '../api/answers.js';
+import { registerUnary } from '../api/grpc/answers.js';
 import { fromUtf8 } from '../base/bytes.js';
 import { callWith } from '../client/call-port.js';
 import { clusterMethods } from '../client/admin-methods.js';

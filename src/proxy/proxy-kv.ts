@@ -6,13 +6,13 @@
 // through the leader. So is the first, since a proxy that was started anew knows of none.
 // Source: etcd server/proxy/grpcproxy/kv.go, client/v3/ordering.
 
-import { registerServerStream, registerUnary } from '../api/answers.js';
+import { registerServerStream, registerUnary } from '../api/grpc/answers.js';
 import { latin1 } from '../base/bytes.js';
 import { Code } from '../base/errors.js';
 import type { Revision } from '../base/units.js';
 import { decodeFor } from '../client/call-port.js';
 import { kvMethods } from '../client/methods.js';
-import type { CallOptions, GrpcStatus } from '../rpc/grpc-channel.js';
+import type { CallOptions, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import {
   decodeDeleteRangeRequest,

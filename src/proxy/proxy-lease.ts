@@ -1,10 +1,10 @@
 // etcdserverpb.Lease/LeaseKeepAlive for clients of the proxy. Each request has its answer; a
 // refusal ends the client's stream, as a member would.
 
-import { guardStream } from '../api/answers.js';
+import { guardStream } from '../api/grpc/answers.js';
 import { Code } from '../base/errors.js';
 import { PROXY_RENEWALS_PER_STREAM_MAX } from '../base/limits.js';
-import type { GrpcStatus } from '../rpc/grpc-channel.js';
+import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import { decodeLeaseKeepAliveRequest } from '../wire/gen/etcdserverpb.js';
 import type { CallerMetadata, Metadata } from './caller-metadata.js';

@@ -5,7 +5,7 @@
 // may not read the key has had an answer all the same.
 // Source: etcd server/proxy/grpcproxy/{health,metrics}.go, server/etcdserver/api/etcdhttp.
 
-import { MetricsPage } from '../api/metrics-page.js';
+import { MetricsPage } from '../api/http/metrics-page.js';
 import { EMPTY_BYTES, utf8 } from '../base/bytes.js';
 import { Code, Errors } from '../base/errors.js';
 import type { Registry } from '../base/metrics.js';
@@ -13,13 +13,13 @@ import type { CallPort } from '../client/call-port.js';
 import type { Endpoint } from '../client/endpoint.js';
 import { kvMethods } from '../client/methods.js';
 import type { Host } from '../host/host.js';
-import type { GrpcStatus } from '../rpc/grpc-channel.js';
-import type { GrpcServer } from '../rpc/grpc-server.js';
-import { HttpClient } from '../rpc/http-client.js';
-import type { HttpExchange } from '../rpc/http-exchange.js';
-import type { HttpRoutes } from '../rpc/http-routes.js';
-import { callLocally } from '../rpc/local-call.js';
-import { plainError, TEXT_TYPE } from '../rpc/plain-error.js';
+import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
+import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
+import { HttpClient } from '../rpc/http/http-client.js';
+import type { HttpExchange } from '../rpc/http/http-exchange.js';
+import type { HttpRoutes } from '../rpc/http/http-routes.js';
+import { callLocally } from '../rpc/grpc/local-call.js';
+import { plainError, TEXT_TYPE } from '../rpc/http/plain-error.js';
 import {
   encodeRangeRequest,
   encodeWatchRequest,

@@ -1,6 +1,6 @@
 // Every gRPC method of the proxy, and who serves it.
 
-import { registerServerStream, registerUnary } from '../api/answers.js';
+import { registerServerStream, registerUnary } from '../api/grpc/answers.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import type { Registry } from '../base/metrics.js';
 import { authMethods, maintenanceMethods } from '../client/admin-methods.js';

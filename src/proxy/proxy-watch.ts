@@ -9,7 +9,12 @@
 // A client that reads too slowly is left out of what it watches, and goes on from there when it has
 // read; so is a watch whose turn to be created has not come.
 
-import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from '../api/watch-messages.js';
+import {
+  controlMessage,
+  DUPLICATE_ID,
+  EventMessages,
+  fragments,
+} from '../api/grpc/watch-messages.js';
 import { Code, type EtcdError, Errors } from '../base/errors.js';
 import {
   GRPC_OVERHEAD_BYTES,
@@ -19,8 +24,8 @@ import {
 } from '../base/limits.js';
 import type { Revision } from '../base/units.js';
 import { decodeFor } from '../client/call-port.js';
-import { batchFrom, type EventBatch } from '../mvcc/watch-events.js';
-import type { GrpcStatus } from '../rpc/grpc-channel.js';
+import { batchFrom, type EventBatch } from '../mvcc/watch/watch-events.js';
+import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import {
   decodeWatchRequest,

@@ -10,7 +10,7 @@ import { Code, Errors } from '../base/errors.js';
 import { CLIENT_RETRY_PAUSE_MS, PROXY_RENEWALS_PER_STREAM_MAX } from '../base/limits.js';
 import type { LeaseId } from '../base/units.js';
 import type { CallPort } from '../client/call-port.js';
-import type { ClientStream, GrpcStatus } from '../rpc/grpc-channel.js';
+import type { ClientStream, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import { encodeLeaseKeepAliveRequest } from '../wire/gen/etcdserverpb.js';
 import { HAS_LEADER, type Metadata } from './caller-metadata.js';
 

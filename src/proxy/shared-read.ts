@@ -3,7 +3,7 @@
 
 import { Code } from '../base/errors.js';
 import type { UnaryDone } from '../client/call-port.js';
-import type { ClientCall, GrpcStatus } from '../rpc/grpc-channel.js';
+import type { ClientCall, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { ServerCall } from '../rpc/server-call.js';
 import { answerWith } from './upstream.js';
 

@@ -10,8 +10,8 @@ import {
 } from '../base/limits.js';
 import { loggerTo } from '../base/log.js';
 import type { Connection, Listener, Network } from '../host/host.js';
-import { MemoryNetwork } from '../host/memory-network.js';
-import { VirtualTime } from '../host/virtual-time.js';
+import { MemoryNetwork } from '../host/memory/memory-network.js';
+import { VirtualTime } from '../host/memory/virtual-time.js';
 import type { GatewayEndpoint } from './gateway-targets.js';
 import { TcpGateway } from './tcp-gateway.js';
 

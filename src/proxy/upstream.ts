@@ -7,7 +7,12 @@
 import { EMPTY_BYTES } from '../base/bytes.js';
 import { Code, isEtcdError } from '../base/errors.js';
 import { type CallPort, decodeFor, type Target, type UnaryDone } from '../client/call-port.js';
-import type { CallOptions, ClientCall, ClientStream, GrpcStatus } from '../rpc/grpc-channel.js';
+import type {
+  CallOptions,
+  ClientCall,
+  ClientStream,
+  GrpcStatus,
+} from '../rpc/grpc/grpc-channel.js';
 import type { ServerCall } from '../rpc/server-call.js';
 import type { CallerMetadata } from './caller-metadata.js';
 import type { Namespace } from './namespace.js';

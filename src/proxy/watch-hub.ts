@@ -11,7 +11,7 @@ import { CLIENT_RETRY_PAUSE_MS } from '../base/limits.js';
 import type { Registry } from '../base/metrics.js';
 import type { Revision } from '../base/units.js';
 import { callWith } from '../client/call-port.js';
-import type { GrpcStatus } from '../rpc/grpc-channel.js';
+import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeTxnResponse,
   encodeTxnRequest,

@@ -3,7 +3,7 @@
 
 import { latin1 } from '../base/bytes.js';
 import { SNIFF_BYTES_MAX } from '../base/limits.js';
-import { CLIENT_PREFACE } from '../wire/frames.js';
+import { CLIENT_PREFACE } from '../wire/http2/frames.js';
 
 /** 'more': not enough bytes to say. */
 export type FirstProtocol = 'tls' | 'http1' | 'http2' | 'unknown' | 'more';

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Connection } from '../host/host.js';
-import { MemoryNetwork } from '../host/memory-network.js';
-import { VirtualTime } from '../host/virtual-time.js';
+import { MemoryNetwork } from '../host/memory/memory-network.js';
+import { VirtualTime } from '../host/memory/virtual-time.js';
 import { endConnection } from './last-word.js';
 
 /** The time until a server's last word cuts a client that never hangs up. */

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { RpcWorld } from '../../test/doubles/rpc-world.js';
 import { fromLatin1, latin1 } from '../base/bytes.js';
 import { RawHttp2 } from '../../test/doubles/raw-http2.js';
-import { CLIENT_PREFACE, FrameType } from '../wire/frames.js';
+import { CLIENT_PREFACE, FrameType } from '../wire/http2/frames.js';
 import { HANDSHAKES_PER_TURN_MAX } from '../base/limits.js';
 import { protocolOf } from './first-bytes.js';
 import type { PortTls } from './port-sharing.js';

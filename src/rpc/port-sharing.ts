@@ -28,10 +28,10 @@ import type {
   Timers,
   TlsServerOptions,
 } from '../host/host.js';
-import { CLIENT_PREFACE } from '../wire/frames.js';
+import { CLIENT_PREFACE } from '../wire/http2/frames.js';
 import { type FirstProtocol, protocolOf, TLS_HANDSHAKE } from './first-bytes.js';
-import type { GrpcServer } from './grpc-server.js';
-import type { HttpServer } from './http-server.js';
+import type { GrpcServer } from './grpc/grpc-server.js';
+import type { HttpServer } from './http/http-server.js';
 import type { Peer } from './server-call.js';
 
 /** TLS of a port. */

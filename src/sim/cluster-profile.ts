@@ -2,9 +2,9 @@
 // how far apart they are, and what kind of work and of harm they meet.
 
 import type { Prng } from '../host/prng.js';
-import { MEMBER_DEFAULTS, type MemberOptions } from '../server/member-options.js';
-import type { FaultPace } from './faults-process.js';
-import { drawLinkQuality, type LinkQuality } from './peer-links.js';
+import { MEMBER_DEFAULTS, type MemberOptions } from '../config/member-options.js';
+import type { FaultPace } from './faults/faults-process.js';
+import { drawLinkQuality, type LinkQuality } from './world/peer-links.js';
 import {
   type Care,
   CLIENT_PORT,
@@ -15,7 +15,7 @@ import {
   drawWideMix,
   PEER_PORT,
 } from './profile.js';
-import type { RequestMix } from './workload-requests.js';
+import type { RequestMix } from './workloads/workload-requests.js';
 
 export interface ClusterProfile {
   readonly members: number;

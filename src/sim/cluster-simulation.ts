@@ -6,13 +6,13 @@
 // be read from each of them, before and after all have lost power at once.
 
 import type { MemberId } from '../base/units.js';
-import { AccessRules } from './access-rules.js';
-import { Accounts } from './account.js';
-import { Administrator } from './administrator.js';
-import { judge } from './linearizable.js';
-import { type ClientPort, DirectClient } from './client-port.js';
-import { ClusterChanges, type Joiner } from './cluster-changes.js';
-import { ClusterFaults } from './cluster-faults.js';
+import { AccessRules } from './checkers/access-rules.js';
+import { Accounts } from './workloads/account.js';
+import { Administrator } from './workloads/administrator.js';
+import { judge } from './checkers/linearizable.js';
+import { type ClientPort, DirectClient } from './workloads/client-port.js';
+import { ClusterChanges, type Joiner } from './faults/cluster-changes.js';
+import { ClusterFaults } from './faults/cluster-faults.js';
 import { ClusterNode, drawDriftPpm } from './cluster-node.js';
 import {
   type ClusterProfile,
@@ -21,24 +21,24 @@ import {
   nameOf,
   optionsOf,
 } from './cluster-profile.js';
-import { History } from './history.js';
-import { PeerLinks } from './peer-links.js';
-import { PeerNetwork } from './peer-network.js';
+import { History } from './checkers/history.js';
+import { PeerLinks } from './world/peer-links.js';
+import { PeerNetwork } from './world/peer-network.js';
 import { PeerQuestions } from './peer-questions.js';
-import { RaftRules } from './raft-rules.js';
-import { demandSameStates } from './replica-states.js';
-import { RevisionPlaces } from './revision-places.js';
-import { RoamingClient } from './roaming-client.js';
-import { SimNetwork } from './sim-network.js';
+import { RaftRules } from './checkers/raft-rules.js';
+import { demandSameStates } from './checkers/replica-states.js';
+import { RevisionPlaces } from './checkers/revision-places.js';
+import { RoamingClient } from './workloads/roaming-client.js';
+import { SimNetwork } from './world/sim-network.js';
 import type { MemberStream, Sabotage } from './simulated-member.js';
 import type { SimulationResult } from './simulation.js';
-import { StillClocks } from './still-clocks.js';
-import { Upkeep } from './upkeep.js';
+import { StillClocks } from './world/still-clocks.js';
+import { Upkeep } from './workloads/upkeep.js';
 import { violation } from './violation.js';
-import { WatchWorkload } from './watch-workload.js';
-import { Workload } from './workload.js';
-import { RequestSource, type Seen } from './workload-requests.js';
-import { World } from './world.js';
+import { WatchWorkload } from './workloads/watch-workload.js';
+import { Workload } from './workloads/workload.js';
+import { RequestSource, type Seen } from './workloads/workload-requests.js';
+import { World } from './world/world.js';
 
 export interface ClusterSimulationOptions {
   readonly seed: number;

@@ -5,17 +5,17 @@
 // "late" can be judged to the second.
 
 import { createPrng, type Prng } from '../host/prng.js';
-import { GATES_STANDARD } from '../server/feature-gates.js';
-import { MEMBER_DEFAULTS, type MemberOptions } from '../server/member-options.js';
-import { usualDiskLatency } from './disk-latency.js';
-import { judgeLeases, type MemberLife } from './lease-checker.js';
-import { LeaseWorkload } from './lease-workload.js';
+import { GATES_STANDARD } from '../config/feature-gates.js';
+import { MEMBER_DEFAULTS, type MemberOptions } from '../config/member-options.js';
+import { usualDiskLatency } from './world/disk-latency.js';
+import { judgeLeases, type MemberLife } from './checkers/lease-checker.js';
+import { LeaseWorkload } from './workloads/lease-workload.js';
 import { CLIENT_PORT, DATA_DIR, HOST_NAME, PEER_PORT } from './profile.js';
-import { SimDrive } from './sim-drive.js';
-import { SimNetwork } from './sim-network.js';
+import { SimDrive } from './world/sim-drive.js';
+import { SimNetwork } from './world/sim-network.js';
 import { type Gone, type Sabotage, SimulatedMember } from './simulated-member.js';
 import { violation } from './violation.js';
-import { World } from './world.js';
+import { World } from './world/world.js';
 
 export interface LeaseSimulationResult {
   readonly seed: number;

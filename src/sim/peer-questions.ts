@@ -3,11 +3,11 @@
 // when either way is cut or the other member is gone.
 
 import type { AskPeer, PeerAnswer, PeerQuestion } from '../peer/ports.js';
-import { DirectExchange } from './direct-exchange.js';
-import type { PeerLinks } from './peer-links.js';
-import type { SimHost } from './sim-host.js';
+import { DirectExchange } from './world/direct-exchange.js';
+import type { PeerLinks } from './world/peer-links.js';
+import type { SimHost } from './world/sim-host.js';
 import type { SimulatedMember } from './simulated-member.js';
-import { EventKind, type World } from './world.js';
+import { EventKind, type World } from './world/world.js';
 
 interface Place {
   readonly number: number;

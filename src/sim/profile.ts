@@ -5,9 +5,9 @@
 // turns.
 
 import type { Prng } from '../host/prng.js';
-import { MEMBER_DEFAULTS, type MemberOptions } from '../server/member-options.js';
+import { MEMBER_DEFAULTS, type MemberOptions } from '../config/member-options.js';
 import type { Seam } from './simulated-member.js';
-import type { RequestMix } from './workload-requests.js';
+import type { RequestMix } from './workloads/workload-requests.js';
 
 export const HOST_NAME = 'member';
 export const CLIENT_PORT = 2379;

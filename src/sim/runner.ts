@@ -17,7 +17,7 @@
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { nodeClock } from '../host/node-clock.js';
+import { nodeClock } from '../host/node/node-clock.js';
 import { simulateClusterLeases } from './cluster-leases.js';
 import { simulateCluster } from './cluster-simulation.js';
 import { simulateLeases } from './lease-simulation.js';

@@ -4,17 +4,17 @@
 // then comes the calm: the member must serve, everything is read before and after a clean stop
 // and a last power loss, and the whole history is judged.
 
-import type { MemberOptions } from '../server/member-options.js';
+import type { MemberOptions } from '../config/member-options.js';
 import { dataDirPaths } from '../storage/datadir.js';
-import { AccessRules } from './access-rules.js';
-import { Accounts } from './account.js';
-import { Administrator } from './administrator.js';
-import { headerRevision } from './answers.js';
-import { OrderRules } from './checkers.js';
-import { type ClientPort, DirectClient, NetworkClient } from './client-port.js';
-import { ProcessFaults, USUAL_PACE } from './faults-process.js';
-import { History } from './history.js';
-import { judge } from './linearizable.js';
+import { AccessRules } from './checkers/access-rules.js';
+import { Accounts } from './workloads/account.js';
+import { Administrator } from './workloads/administrator.js';
+import { headerRevision } from './checkers/answers.js';
+import { OrderRules } from './checkers/checkers.js';
+import { type ClientPort, DirectClient, NetworkClient } from './workloads/client-port.js';
+import { ProcessFaults, USUAL_PACE } from './faults/faults-process.js';
+import { History } from './checkers/history.js';
+import { judge } from './checkers/linearizable.js';
 import {
   type Care,
   CLIENT_PORT,
@@ -24,16 +24,16 @@ import {
   PEER_PORT,
   type Profile,
 } from './profile.js';
-import { SimDrive } from './sim-drive.js';
-import { SimHost } from './sim-host.js';
-import { SimNetwork } from './sim-network.js';
+import { SimDrive } from './world/sim-drive.js';
+import { SimHost } from './world/sim-host.js';
+import { SimNetwork } from './world/sim-network.js';
 import { type Gone, type Sabotage, type Seam, SimulatedMember } from './simulated-member.js';
-import { Upkeep } from './upkeep.js';
+import { Upkeep } from './workloads/upkeep.js';
 import { violation } from './violation.js';
-import { WatchWorkload } from './watch-workload.js';
-import { Workload } from './workload.js';
-import { RequestSource, type Seen } from './workload-requests.js';
-import { World } from './world.js';
+import { WatchWorkload } from './workloads/watch-workload.js';
+import { Workload } from './workloads/workload.js';
+import { RequestSource, type Seen } from './workloads/workload-requests.js';
+import { World } from './world/world.js';
 
 export interface SimulationOptions {
   readonly seed: number;

@@ -8,7 +8,7 @@
 
 import { fromLatin1, latin1 } from '../base/bytes.js';
 import { crc32c } from '../base/crc32c.js';
-import type { BucketObserver } from './backend.js';
+import type { BucketObserver } from './backend/backend.js';
 
 const OWN_KEYS: ReadonlySet<string> = new Set(['consistent_index', 'term', 'storageVersion']);
 

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loggerTo, silentLogger } from '../base/log.js';
 import { DiskError } from '../host/host.js';
-import { MemoryDisk } from '../host/memory-disk.js';
-import { VirtualTime } from '../host/virtual-time.js';
+import { MemoryDisk } from '../host/memory/memory-disk.js';
+import { VirtualTime } from '../host/memory/virtual-time.js';
 import {
   dataDirPaths,
   inspectDataDir,

@@ -12,7 +12,7 @@
 
 import type { Logger } from '../base/log.js';
 import { type Disk, DiskError } from '../host/host.js';
-import { hex16, parseSegmentName } from './wal-segments.js';
+import { hex16, parseSegmentName } from './wal/wal-segments.js';
 
 export interface DataDirPaths {
   readonly dataDir: string;

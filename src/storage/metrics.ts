@@ -8,7 +8,7 @@
 
 import { exponentialBounds, type Registry } from '../base/metrics.js';
 import type { CommitTimings } from './bolt/database.js';
-import type { WalObserver } from './wal-log.js';
+import type { WalObserver } from './wal/wal-log.js';
 
 /** From a millisecond to eight seconds. */
 const DISK_SECONDS = exponentialBounds(0.001, 2, 14);

@@ -17,7 +17,7 @@ import {
   type SemanticVersion,
   versionText,
 } from '../base/version.js';
-import type { Backend } from './backend.js';
+import type { Backend } from './backend/backend.js';
 import { DamagedFile } from './bolt/page.js';
 import { isRevision } from './revision-key.js';
 

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '../base/crc32c.js';
 import { loggerTo } from '../base/log.js';
-import { MemoryDisk } from '../host/memory-disk.js';
-import { VirtualTime } from '../host/virtual-time.js';
+import { MemoryDisk } from '../host/memory/memory-disk.js';
+import { VirtualTime } from '../host/memory/virtual-time.js';
 import {
   newConfState,
   newSnapshot,

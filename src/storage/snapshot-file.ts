@@ -18,7 +18,7 @@ import type { Snapshot as WalSnapshot } from '../wire/gen/walpb.js';
 import { ProtobufError } from '../wire/protobuf.js';
 import { snapDbName, snapFileName } from './datadir.js';
 import type { StorageMetrics } from './metrics.js';
-import { type WalError, walError } from './wal-segments.js';
+import { type WalError, walError } from './wal/wal-segments.js';
 
 const SNAP_FILE_PERMISSIONS = 0o666;
 

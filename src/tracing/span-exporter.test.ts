@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { RpcWorld } from '../../test/doubles/rpc-world.js';
 import { Code } from '../base/errors.js';
 import { type LogFields, loggerTo } from '../base/log.js';
-import { nodeCompression } from '../host/node-compression.js';
+import { nodeCompression } from '../host/node/node-compression.js';
 import { listenPort } from '../rpc/port-sharing.js';
 import type { ServerCall } from '../rpc/server-call.js';
 import {

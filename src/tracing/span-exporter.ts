@@ -15,7 +15,7 @@ import {
 import type { Logger } from '../base/log.js';
 import type { Address, Host, TimerHandle } from '../host/host.js';
 import type { SpanAttributes } from '../rpc/call-trace.js';
-import { GrpcChannel, type GrpcStatus } from '../rpc/grpc-channel.js';
+import { GrpcChannel, type GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeExportTraceServiceResponse,
   encodeExportTraceServiceRequest,

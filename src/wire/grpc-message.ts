@@ -15,7 +15,7 @@ import {
   MESSAGE_WAITING_BYTES_MAX,
 } from '../base/limits.js';
 import { takeWithRoom } from './envelope-room.js';
-import { readU32 } from './frames.js';
+import { readU32 } from './http2/frames.js';
 import type { Http2Stream } from './http2/streams.js';
 
 export const PREFIX_BYTES = 5;

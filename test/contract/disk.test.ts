@@ -4,14 +4,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { createBorder } from '../../src/host/border.js';
+import { createBorder } from '../../src/host/node/border.js';
 import type { Disk } from '../../src/host/host.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
-import { NodeDisk } from '../../src/host/node-disk.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
+import { NodeDisk } from '../../src/host/node/node-disk.js';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
-import { SimDisk } from '../../src/sim/sim-disk.js';
-import { SimDrive } from '../../src/sim/sim-drive.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { SimDisk } from '../../src/sim/world/sim-disk.js';
+import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { type DiskUnderTest, diskContract } from './disk.js';
 
 function nodeDisk(): DiskUnderTest {

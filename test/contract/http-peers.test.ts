@@ -9,15 +9,15 @@ import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
 import * as grpc from '@grpc/grpc-js';
 import { fromLatin1, latin1 } from '../../src/base/bytes.js';
-import { type Border, createBorder } from '../../src/host/border.js';
-import { createNodeTimers, type NodeTimers, nodeClock } from '../../src/host/node-clock.js';
-import { nodeCompression } from '../../src/host/node-compression.js';
-import { createNodeNetwork, type NodeNetwork } from '../../src/host/node-network.js';
-import { GrpcChannel } from '../../src/rpc/grpc-channel.js';
-import { GrpcServer } from '../../src/rpc/grpc-server.js';
-import { HttpClient } from '../../src/rpc/http-client.js';
-import type { HttpExchange } from '../../src/rpc/http-exchange.js';
-import { HttpServer } from '../../src/rpc/http-server.js';
+import { type Border, createBorder } from '../../src/host/node/border.js';
+import { createNodeTimers, type NodeTimers, nodeClock } from '../../src/host/node/node-clock.js';
+import { nodeCompression } from '../../src/host/node/node-compression.js';
+import { createNodeNetwork, type NodeNetwork } from '../../src/host/node/node-network.js';
+import { GrpcChannel } from '../../src/rpc/grpc/grpc-channel.js';
+import { GrpcServer } from '../../src/rpc/grpc/grpc-server.js';
+import { HttpClient } from '../../src/rpc/http/http-client.js';
+import type { HttpExchange } from '../../src/rpc/http/http-exchange.js';
+import { HttpServer } from '../../src/rpc/http/http-server.js';
 import {
   listenPort,
   type Port,

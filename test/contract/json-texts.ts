@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import type { Prng } from '../../src/host/prng.js';
 import type { MessageDescription } from '../../src/wire/description.js';
 import { SERVICES } from '../../src/wire/gen/services.js';
-import { JsonWriter } from '../../src/wire/json-write.js';
+import { JsonWriter } from '../../src/wire/json/json-write.js';
 import { messageValues } from './protobuf-values.js';
 
 /** What clients send through the gateway, each kind once. */

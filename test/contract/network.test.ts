@@ -5,14 +5,14 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { createBorder } from '../../src/host/border.js';
-import { MemoryNetwork } from '../../src/host/memory-network.js';
-import { createNodeNetwork } from '../../src/host/node-network.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
-import { SimDrive } from '../../src/sim/sim-drive.js';
-import { SimHost } from '../../src/sim/sim-host.js';
-import { SimNetwork } from '../../src/sim/sim-network.js';
-import { World } from '../../src/sim/world.js';
+import { createBorder } from '../../src/host/node/border.js';
+import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { createNodeNetwork } from '../../src/host/node/node-network.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { SimDrive } from '../../src/sim/world/sim-drive.js';
+import { SimHost } from '../../src/sim/world/sim-host.js';
+import { SimNetwork } from '../../src/sim/world/sim-network.js';
+import { World } from '../../src/sim/world/world.js';
 import { type NetworkUnderTest, networkContract } from './network.js';
 
 /** Only a failing test waits so long. */

@@ -1,8 +1,8 @@
 // Runs the contracts of chance, hashes and compression against every implementation of the ports.
 
-import { nodeCompression } from '../../src/host/node-compression.js';
-import { createNodeCrypto } from '../../src/host/node-crypto.js';
-import { createNodeRandom } from '../../src/host/node-random.js';
+import { nodeCompression } from '../../src/host/node/node-compression.js';
+import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
+import { createNodeRandom } from '../../src/host/node/node-random.js';
 import { createPrng } from '../../src/host/prng.js';
 import { compressionContract, cryptoContract, randomContract } from './pure.js';
 

@@ -1,14 +1,14 @@
 // Runs the contract of clock, timers and jobs against every implementation of the ports.
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { createBorder } from '../../src/host/border.js';
+import { createBorder } from '../../src/host/node/border.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { createNodeTimers, nodeClock } from '../../src/host/node-clock.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
-import { SimDrive } from '../../src/sim/sim-drive.js';
-import { SimHost } from '../../src/sim/sim-host.js';
-import { SimNetwork } from '../../src/sim/sim-network.js';
-import { World } from '../../src/sim/world.js';
+import { createNodeTimers, nodeClock } from '../../src/host/node/node-clock.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { SimDrive } from '../../src/sim/world/sim-drive.js';
+import { SimHost } from '../../src/sim/world/sim-host.js';
+import { SimNetwork } from '../../src/sim/world/sim-network.js';
+import { World } from '../../src/sim/world/world.js';
 import { type TimeUnderTest, timersContract } from './timers.js';
 
 function nodeTime(): TimeUnderTest {

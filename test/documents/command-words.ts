@@ -8,10 +8,10 @@ import { transformSync } from 'esbuild';
 import { findCommand, flagsOf } from '../../src/cli/command/command-line.js';
 import type { CommandRow } from '../../src/cli/command/command-row.js';
 import { parseFlags } from '../../src/cli/command/flag-set.js';
-import { ROOT as ETCDCTL } from '../../src/cli/etcdctl/commands.js';
+import { ROOT as ETCDCTL } from '../../src/cli/etcdctl/commands/commands.js';
 import { ROOT as ETCDUTL } from '../../src/cli/etcdutl/commands.js';
 import { ROOT as PROXIES } from '../../src/cli/proxy/commands.js';
-import { parseFlags as parseServerFlags } from '../../src/cli/flags.js';
+import { parseFlags as parseServerFlags } from '../../src/cli/etcd/flags.js';
 import { ROOT } from '../interop/oracles.js';
 import type { Block } from './blocks.js';
 

@@ -5,16 +5,16 @@ import assert from 'node:assert/strict';
 import { silentLogger } from '../../src/base/log.js';
 import type { DiskError } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import type {
   Backend,
   BackendHost,
   BackendOptions,
   BackendRefusal,
   BootVisitors,
-} from '../../src/storage/backend.js';
-import { openBackend } from '../../src/storage/backend-open.js';
+} from '../../src/storage/backend/backend.js';
+import { openBackend } from '../../src/storage/backend/backend-open.js';
 import { checkFile } from '../../src/storage/bolt/check.js';
 import type { DamagedFile } from '../../src/storage/bolt/page.js';
 

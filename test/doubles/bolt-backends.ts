@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { silentLogger } from '../../src/base/log.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
 import { createPrng } from '../../src/host/prng.js';
-import type { VirtualTime } from '../../src/host/virtual-time.js';
-import type { Backend } from '../../src/storage/backend.js';
-import { openBackend } from '../../src/storage/backend-open.js';
+import type { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import type { Backend } from '../../src/storage/backend/backend.js';
+import { openBackend } from '../../src/storage/backend/backend-open.js';
 import type { BackendMaker } from './mvcc-world.js';
 
 const PATH = '/data/db';

@@ -7,7 +7,7 @@
 
 import assert from 'node:assert/strict';
 import type { Timers } from '../../src/host/host.js';
-import type { Backend, BucketName, RootPin } from '../../src/storage/backend.js';
+import type { Backend, BucketName, RootPin } from '../../src/storage/backend/backend.js';
 
 type Bucket = Map<string, Uint8Array>;
 

@@ -8,7 +8,7 @@ import { Registry } from '../../src/base/metrics.js';
 import { fromLatin1, latin1 } from '../../src/base/bytes.js';
 import type { Clock, Jobs } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import type {
   DeleteResult,
   Publication,
@@ -20,10 +20,10 @@ import type { HashKvResult } from '../../src/mvcc/hash.js';
 import { storeMetrics } from '../../src/mvcc/metrics.js';
 import type { LeasePort } from '../../src/mvcc/ports.js';
 import { keyValuesOf } from '../../src/mvcc/response.js';
-import { KeyIndex } from '../../src/mvcc/key-index.js';
+import { KeyIndex } from '../../src/mvcc/index/key-index.js';
 import { Restore } from '../../src/mvcc/restore.js';
 import { Store } from '../../src/mvcc/store.js';
-import type { Backend } from '../../src/storage/backend.js';
+import type { Backend } from '../../src/storage/backend/backend.js';
 import {
   newDeleteRangeRequest,
   newPutRequest,

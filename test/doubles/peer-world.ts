@@ -4,11 +4,11 @@
 import assert from 'node:assert/strict';
 import { type Logger, loggerTo } from '../../src/base/log.js';
 import { Registry } from '../../src/base/metrics.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { peerMetrics } from '../../src/peer/metrics.js';
 import type { PeerAddress, PeerHost, PeerTransport, SnapshotTarget } from '../../src/peer/ports.js';
 import { RaftHttp } from '../../src/peer/raft-http.js';
-import { HttpServer } from '../../src/rpc/http-server.js';
+import { HttpServer } from '../../src/rpc/http/http-server.js';
 import { listenPort, type Port, type PortTls } from '../../src/rpc/port-sharing.js';
 import type { Message } from '../../src/wire/gen/raftpb.js';
 import { serverKeyPem, serverPem } from './certificates.js';

@@ -11,8 +11,8 @@ import {
   readU32,
   writeFrameHeader,
   writeU32,
-} from '../../src/wire/frames.js';
-import { HpackDecoder, HpackEncoder } from '../../src/wire/hpack.js';
+} from '../../src/wire/http2/frames.js';
+import { HpackDecoder, HpackEncoder } from '../../src/wire/http2/hpack.js';
 
 export interface SeenFrame {
   readonly type: number;

@@ -3,13 +3,13 @@
 
 import assert from 'node:assert/strict';
 import type { Connection, TlsClientOptions } from '../../src/host/host.js';
-import { MemoryNetwork } from '../../src/host/memory-network.js';
-import { nodeCompression } from '../../src/host/node-compression.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
-import { GrpcChannel, type ChannelOptions } from '../../src/rpc/grpc-channel.js';
-import { GrpcServer, type GrpcServerOptions } from '../../src/rpc/grpc-server.js';
-import type { HttpExchange } from '../../src/rpc/http-exchange.js';
-import { HttpServer } from '../../src/rpc/http-server.js';
+import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { nodeCompression } from '../../src/host/node/node-compression.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { GrpcChannel, type ChannelOptions } from '../../src/rpc/grpc/grpc-channel.js';
+import { GrpcServer, type GrpcServerOptions } from '../../src/rpc/grpc/grpc-server.js';
+import type { HttpExchange } from '../../src/rpc/http/http-exchange.js';
+import { HttpServer } from '../../src/rpc/http/http-server.js';
 import { listenPort, type Port, type PortOptions } from '../../src/rpc/port-sharing.js';
 import { GrpcMethods, type GrpcObserver } from '../../src/rpc/server-call.js';
 import { RawHttp2 } from './raw-http2.js';

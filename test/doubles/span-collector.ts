@@ -7,8 +7,8 @@ import {
   encodeExportTraceServiceResponse,
   type ResourceSpans,
 } from '../../src/wire/gen/otlp.js';
-import { createNodeHost, type NodeHost } from '../../src/host/node-host.js';
-import { GrpcServer } from '../../src/rpc/grpc-server.js';
+import { createNodeHost, type NodeHost } from '../../src/host/node/node-host.js';
+import { GrpcServer } from '../../src/rpc/grpc/grpc-server.js';
 import { listenPort, type Port } from '../../src/rpc/port-sharing.js';
 import { GrpcMethods } from '../../src/rpc/server-call.js';
 import { EXPORT_PATH } from '../../src/tracing/span-exporter.js';

@@ -4,13 +4,13 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { loggerTo, silentLogger } from '../../src/base/log.js';
-import { readFile } from '../../src/cli/config-file.js';
-import { configure } from '../../src/cli/configuration.js';
-import { openOutputs } from '../../src/cli/log-outputs.js';
-import type { LogSettings } from '../../src/cli/log-settings.js';
+import { readFile } from '../../src/cli/etcd/config-file.js';
+import { configure } from '../../src/cli/etcd/configuration.js';
+import { openOutputs } from '../../src/cli/log/log-outputs.js';
+import type { LogSettings } from '../../src/cli/log/log-settings.js';
 import { PeerTls } from '../../src/embed/peer-tls.js';
-import type { Settings } from '../../src/embed/settings/settings.js';
-import { createNodeHost } from '../../src/host/node-host.js';
+import type { Settings } from '../../src/config/settings.js';
+import { createNodeHost } from '../../src/host/node/node-host.js';
 
 const HOST = createNodeHost({
   onFatal: (error) => {

@@ -2,12 +2,12 @@
 
 import { loggerTo } from '../../src/base/log.js';
 import type { Disk, DiskError } from '../../src/host/host.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
-import { createWal, openWal, type Wal, type WalOptions } from '../../src/storage/wal.js';
-import type { WalAppend } from '../../src/storage/wal-log.js';
-import { replayWal, type WalReplay } from '../../src/storage/wal-replay.js';
-import type { WalError } from '../../src/storage/wal-segments.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { createWal, openWal, type Wal, type WalOptions } from '../../src/storage/wal/wal.js';
+import type { WalAppend } from '../../src/storage/wal/wal-log.js';
+import { replayWal, type WalReplay } from '../../src/storage/wal/wal-replay.js';
+import type { WalError } from '../../src/storage/wal/wal-segments.js';
 import { type Entry, type HardState, newConfState, newEntry } from '../../src/wire/gen/raftpb.js';
 import type { Snapshot as WalSnapshot } from '../../src/wire/gen/walpb.js';
 

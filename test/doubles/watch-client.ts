@@ -3,9 +3,9 @@
 
 import assert from 'node:assert/strict';
 import { concatBytes, latin1 } from '../../src/base/bytes.js';
-import type { WatchFeed } from '../../src/mvcc/watch.js';
-import type { EventBatch } from '../../src/mvcc/watch-events.js';
-import { endOf, type Watcher, type WatchSink } from '../../src/mvcc/watchers.js';
+import type { WatchFeed } from '../../src/mvcc/watch/watch.js';
+import type { EventBatch } from '../../src/mvcc/watch/watch-events.js';
+import { endOf, type Watcher, type WatchSink } from '../../src/mvcc/watch/watchers.js';
 import { decodeWatchResponse } from '../../src/wire/gen/etcdserverpb.js';
 
 /** What one watcher was given. */

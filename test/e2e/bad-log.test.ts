@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { RecordEncoder } from '../../src/storage/wal-record.js';
+import { RecordEncoder } from '../../src/storage/wal/wal-record.js';
 import { encodeMetadata } from '../../src/wire/gen/etcdserverpb.js';
 import { newConfState, newEntry, newHardState } from '../../src/wire/gen/raftpb.js';
 import {

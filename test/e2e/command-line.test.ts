@@ -1,7 +1,7 @@
 // Misused command lines and environments, and places that cannot be bound: what is said, the exit
 // code, and that nothing is made or changed on disk. Exit code 2 and the usage for what the flag
 // parser refuses, 1 and the log for everything else, as etcd. Here are a few; all are in
-// src/cli/configuration.test.ts.
+// src/cli/etcd/configuration.test.ts.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

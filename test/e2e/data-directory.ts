@@ -10,12 +10,12 @@ import { cpSync, readdirSync, readFileSync, truncateSync, writeFileSync } from '
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { silentLogger } from '../../src/base/log.js';
-import { createNodeHost, type NodeHost } from '../../src/host/node-host.js';
-import type { Backend } from '../../src/storage/backend.js';
-import { openBackend } from '../../src/storage/backend-open.js';
-import { openWal, type WalOptions } from '../../src/storage/wal.js';
-import { RecordEncoder } from '../../src/storage/wal-record.js';
-import { replayWal, type WalReplay } from '../../src/storage/wal-replay.js';
+import { createNodeHost, type NodeHost } from '../../src/host/node/node-host.js';
+import type { Backend } from '../../src/storage/backend/backend.js';
+import { openBackend } from '../../src/storage/backend/backend-open.js';
+import { openWal, type WalOptions } from '../../src/storage/wal/wal.js';
+import { RecordEncoder } from '../../src/storage/wal/wal-record.js';
+import { replayWal, type WalReplay } from '../../src/storage/wal/wal-replay.js';
 import { type Entry, newHardState } from '../../src/wire/gen/raftpb.js';
 import { temporaryFolder } from '../interop/folders.js';
 import { pagesEndBytes } from './bolt-bytes.js';

@@ -11,9 +11,9 @@ import { test } from 'node:test';
 import { concatBytes, fromLatin1, latin1 } from '../../src/base/bytes.js';
 import type { Connection } from '../../src/host/host.js';
 import { createPrng } from '../../src/host/prng.js';
-import { HttpClient } from '../../src/rpc/http-client.js';
-import { FrameType, writeFrameHeader } from '../../src/wire/frames.js';
-import { HpackEncoder } from '../../src/wire/hpack.js';
+import { HttpClient } from '../../src/rpc/http/http-client.js';
+import { FrameType, writeFrameHeader } from '../../src/wire/http2/frames.js';
+import { HpackEncoder } from '../../src/wire/http2/hpack.js';
 import { grpcMessage } from '../doubles/raw-http2.js';
 import { RpcWorld } from '../doubles/rpc-world.js';
 

@@ -7,11 +7,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createPrng, type Prng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
-import { SimDisk } from '../../src/sim/sim-disk.js';
-import { SimDrive } from '../../src/sim/sim-drive.js';
-import { openWal, type Wal, type WalOptions } from '../../src/storage/wal.js';
-import { replayWal } from '../../src/storage/wal-replay.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { SimDisk } from '../../src/sim/world/sim-disk.js';
+import { SimDrive } from '../../src/sim/world/sim-drive.js';
+import { openWal, type Wal, type WalOptions } from '../../src/storage/wal/wal.js';
+import { replayWal } from '../../src/storage/wal/wal-replay.js';
 import type { Entry, HardState } from '../../src/wire/gen/raftpb.js';
 import { entry, snapshotAt, WAL_DIR, WalWorld } from '../doubles/wal-world.js';
 

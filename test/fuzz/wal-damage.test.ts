@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createPrng, type Prng } from '../../src/host/prng.js';
-import { openWal } from '../../src/storage/wal.js';
+import { openWal } from '../../src/storage/wal/wal.js';
 import type { Entry } from '../../src/wire/gen/raftpb.js';
 import { append, entry, snapshotAt, WAL_DIR, WalWorld } from '../doubles/wal-world.js';
 

@@ -4,8 +4,8 @@
 
 import assert from 'node:assert/strict';
 import net from 'node:net';
-import { FrameCutter, FrameFlag, FrameType } from '../../src/wire/frames.js';
-import { HpackDecoder } from '../../src/wire/hpack.js';
+import { FrameCutter, FrameFlag, FrameType } from '../../src/wire/http2/frames.js';
+import { HpackDecoder } from '../../src/wire/http2/hpack.js';
 
 const HEADER_LIST_BYTES_MAX = 65_536;
 

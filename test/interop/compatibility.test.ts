@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { OPTIONS } from '../../src/server/options.js';
+import { OPTIONS } from '../../src/config/options.js';
 import { INVENTORY_PATH, inventoryText } from '../../tools/compatibility/inventory.js';
 import { judgeAll } from '../../tools/compatibility/states.js';
 import { declaredMember } from '../../tools/declared-member.js';

@@ -7,7 +7,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createPrng } from '../../src/host/prng.js';
-import type { SimDrive } from '../../src/sim/sim-drive.js';
+import type { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { crash, nameOf, REMAINDERS } from '../sweep/crash-sweep.js';
 import type { Finding } from '../sweep/ledger.js';

@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { createPrng } from '../../src/host/prng.js';
 import type { MessageDescription } from '../../src/wire/description.js';
-import { parseJson } from '../../src/wire/json-read.js';
-import { JsonValues } from '../../src/wire/json-values.js';
-import { JsonWriter } from '../../src/wire/json-write.js';
+import { parseJson } from '../../src/wire/json/json-read.js';
+import { JsonValues } from '../../src/wire/json/json-values.js';
+import { JsonWriter } from '../../src/wire/json/json-write.js';
 import {
   goodTexts,
   REQUESTS,

@@ -11,12 +11,12 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { registerMethods } from '../../src/api/listener.js';
 import { GrpcMethods, type UnaryRun } from '../../src/rpc/server-call.js';
-import { Proposals } from '../../src/server/propose.js';
+import { Proposals } from '../../src/server/requests/propose.js';
 import { Errors } from '../../src/base/errors.js';
-import { RequestIds } from '../../src/server/request-ids.js';
+import { RequestIds } from '../../src/server/state/request-ids.js';
 import type { Server } from '../../src/server/server.js';
-import { DirectCall } from '../../src/sim/direct-call.js';
-import { newParsedRecord, parseRecord, RecordEncoder } from '../../src/storage/wal-record.js';
+import { DirectCall } from '../../src/sim/world/direct-call.js';
+import { newParsedRecord, parseRecord, RecordEncoder } from '../../src/storage/wal/wal-record.js';
 import type { MessageDescription } from '../../src/wire/description.js';
 import {
   decodeInternalRaftRequest,

@@ -8,9 +8,9 @@ import { AuthStore } from '../../src/auth/auth-store.js';
 import { SimpleTokens } from '../../src/auth/simple-tokens.js';
 import { isEtcdError } from '../../src/base/errors.js';
 import { silentLogger } from '../../src/base/log.js';
-import { createNodeCrypto } from '../../src/host/node-crypto.js';
+import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { memoryBackends } from '../doubles/memory-backend.js';
 import { findInteropProgram, skipWithout } from './oracles.js';
 

@@ -2,8 +2,8 @@
 
 import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SimDrive } from '../../src/sim/sim-drive.js';
-import type { SimInode } from '../../src/sim/sim-inode.js';
+import type { SimDrive } from '../../src/sim/world/sim-drive.js';
+import type { SimInode } from '../../src/sim/world/sim-inode.js';
 
 const PIECE_BYTES = 65_536;
 

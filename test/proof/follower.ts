@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { latin1 } from '../../src/base/bytes.js';
-import { type Published, WatchChecker } from '../../src/sim/watch-checker.js';
+import { type Published, WatchChecker } from '../../src/sim/checkers/watch-checker.js';
 import {
   decodeRangeResponse,
   encodeRangeRequest,

@@ -2,11 +2,11 @@
 // sync must see through. PROOF_LIE names the lie; without it this is an honest server.
 
 import { loggerTo } from '../../src/base/log.js';
-import { parseFlags } from '../../src/cli/flags.js';
-import { OptionReader } from '../../src/embed/settings/option-reader.js';
-import { settle } from '../../src/embed/settings/settings.js';
+import { parseFlags } from '../../src/cli/etcd/flags.js';
+import { OptionReader } from '../../src/config/option-reader.js';
+import { settle } from '../../src/config/settings.js';
 import { Member } from '../../src/embed/member.js';
-import { createNodeHost } from '../../src/host/node-host.js';
+import { createNodeHost } from '../../src/host/node/node-host.js';
 import { LIES, LyingDisk } from './lying-disk.js';
 
 const SEGMENT_BYTES = 262_144;

@@ -9,15 +9,15 @@ import assert from 'node:assert/strict';
 import { silentLogger } from '../../src/base/log.js';
 import type { Disk, DiskFile } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { DamagedRecord } from '../../src/mvcc/damaged-record.js';
 import { Restore } from '../../src/mvcc/restore.js';
-import { checkBackend, checkEntries, checkRevisions } from '../../src/server/boot-checks.js';
-import { type Backend, BUCKETS } from '../../src/storage/backend.js';
-import { openBackend } from '../../src/storage/backend-open.js';
+import { checkBackend, checkEntries, checkRevisions } from '../../src/server/boot/boot-checks.js';
+import { type Backend, BUCKETS } from '../../src/storage/backend/backend.js';
+import { openBackend } from '../../src/storage/backend/backend-open.js';
 import { decodeSnapshotFile } from '../../src/storage/snapshot-file.js';
-import { checkLogEnd, replayWal, type WalReplay } from '../../src/storage/wal-replay.js';
+import { checkLogEnd, replayWal, type WalReplay } from '../../src/storage/wal/wal-replay.js';
 import { MemberOnVirtualTime } from '../scenarios/member-on-virtual-time.js';
 
 const MEMBER_OPTIONS = {

@@ -1,6 +1,6 @@
 // Watchers of the built server while it is killed with SIGKILL, again and again, under load: what
 // each was told over all its streams is recorded, and judged afterwards for every promise of a
-// watch (src/sim/watch-checker.ts).
+// watch (src/sim/checkers/watch-checker.ts).
 //
 // The judge needs what the server made visible, revision by revision, and may not take the word of
 // a watcher for it. So every key is written once, and who deletes one leaves a key that names it:

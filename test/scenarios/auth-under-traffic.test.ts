@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Code } from '../../src/base/errors.js';
 import { createPrng, type Prng } from '../../src/host/prng.js';
-import type { BucketName } from '../../src/storage/backend.js';
+import type { BucketName } from '../../src/storage/backend/backend.js';
 import {
   decodeAuthenticateResponse,
   encodeAuthDisableRequest,

@@ -4,11 +4,11 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
-import { guardMethods } from '../../src/api/callers.js';
+import { guardMethods } from '../../src/api/grpc/callers.js';
 import { registerMethods } from '../../src/api/listener.js';
 import { Errors } from '../../src/base/errors.js';
 import { GrpcMethods } from '../../src/rpc/server-call.js';
-import { needOf } from '../../src/server/access.js';
+import { needOf } from '../../src/server/state/access.js';
 import {
   decodeWatchResponse,
   encodeAuthenticateRequest,

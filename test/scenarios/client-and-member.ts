@@ -12,14 +12,14 @@ import type { UnaryMethod } from '../../src/client/method.js';
 import { Member } from '../../src/embed/member.js';
 import type { Host, Timers } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
-import { MemoryNetwork } from '../../src/host/memory-network.js';
-import { createMemoryPasswords } from '../../src/host/memory-passwords.js';
-import { nodeCompression } from '../../src/host/node-compression.js';
-import { createNodeCrypto } from '../../src/host/node-crypto.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
+import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { createMemoryPasswords } from '../../src/host/memory/memory-passwords.js';
+import { nodeCompression } from '../../src/host/node/node-compression.js';
+import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
-import { MEMBER_DEFAULTS } from '../../src/server/member-options.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { MEMBER_DEFAULTS } from '../../src/config/member-options.js';
 
 const PEER_URLS = ['http://127.0.0.1:2380'];
 

@@ -8,7 +8,7 @@ import { type Place, PlaceInLine } from '../../src/client/line.js';
 import { kvMethods } from '../../src/client/methods.js';
 import { Renewal } from '../../src/client/renewal.js';
 import { Watcher } from '../../src/client/watcher.js';
-import type { GrpcStatus } from '../../src/rpc/grpc-channel.js';
+import type { GrpcStatus } from '../../src/rpc/grpc/grpc-channel.js';
 import { decodeWatchResponse, type WatchCreateRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { ClientAndMember } from './client-and-member.js';
 

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type EtcdError, Errors, isEtcdError } from '../../src/base/errors.js';
-import { GATES_STANDARD } from '../../src/server/feature-gates.js';
-import type { LeaseView } from '../../src/server/lease-of-leader.js';
+import { GATES_STANDARD } from '../../src/config/feature-gates.js';
+import type { LeaseView } from '../../src/server/leases/lease-of-leader.js';
 import {
   encodeLeaseGrantRequest,
   encodePutRequest,

@@ -3,9 +3,9 @@
 // reach the real handler of the peer port.
 
 import assert from 'node:assert/strict';
-import { peerRoutes } from '../../src/api/http.js';
+import { peerRoutes } from '../../src/api/http/http.js';
 import type { Disk } from '../../src/host/host.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import type {
   PeerAddress,
   PeerAnswer,
@@ -14,8 +14,8 @@ import type {
   PeerTransport,
   SnapshotSource,
 } from '../../src/peer/ports.js';
-import type { HttpExchange } from '../../src/rpc/http-exchange.js';
-import type { MemberOptions } from '../../src/server/member-options.js';
+import type { HttpExchange } from '../../src/rpc/http/http-exchange.js';
+import type { MemberOptions } from '../../src/config/member-options.js';
 import { decodeMessage, encodeMessage, type Message } from '../../src/wire/gen/raftpb.js';
 import { MemberOnVirtualTime } from './member-on-virtual-time.js';
 

@@ -9,13 +9,13 @@ import { isEtcdError } from '../../src/base/errors.js';
 import { Member } from '../../src/embed/member.js';
 import type { Host } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
-import { createMemoryPasswords } from '../../src/host/memory-passwords.js';
-import { nodeCompression } from '../../src/host/node-compression.js';
-import { createNodeCrypto } from '../../src/host/node-crypto.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
+import { createMemoryPasswords } from '../../src/host/memory/memory-passwords.js';
+import { nodeCompression } from '../../src/host/node/node-compression.js';
+import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
-import { MEMBER_DEFAULTS } from '../../src/server/member-options.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { MEMBER_DEFAULTS } from '../../src/config/member-options.js';
 import type { Server } from '../../src/server/server.js';
 import {
   encodeLeaseGrantRequest,

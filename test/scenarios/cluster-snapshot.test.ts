@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isEtcdError } from '../../src/base/errors.js';
 import { DiskError } from '../../src/host/host.js';
-import type { WatchSink } from '../../src/mvcc/watchers.js';
-import type { MemberOptions } from '../../src/server/member-options.js';
+import type { WatchSink } from '../../src/mvcc/watch/watchers.js';
+import type { MemberOptions } from '../../src/config/member-options.js';
 import { ClusterOnVirtualTime, urlOf } from './cluster-on-virtual-time.js';
 import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
 

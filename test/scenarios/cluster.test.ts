@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../src/base/errors.js';
-import type { Outcome } from '../../src/server/applied.js';
+import type { Outcome } from '../../src/server/state/applied.js';
 import { AlarmType, encodePutRequest, newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { ClusterOnVirtualTime, urlOf } from './cluster-on-virtual-time.js';

@@ -4,11 +4,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { peerRoutes } from '../../src/api/http.js';
+import { peerRoutes } from '../../src/api/http/http.js';
 import { isEtcdError } from '../../src/base/errors.js';
-import type { HttpExchange } from '../../src/rpc/http-exchange.js';
+import type { HttpExchange } from '../../src/rpc/http/http-exchange.js';
 import { createPrng } from '../../src/host/prng.js';
-import { GATES_STANDARD } from '../../src/server/feature-gates.js';
+import { GATES_STANDARD } from '../../src/config/feature-gates.js';
 import {
   encodeCompactionRequest,
   encodeDeleteRangeRequest,

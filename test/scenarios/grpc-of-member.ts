@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { registerMethods } from '../../src/api/listener.js';
-import { Interceptor } from '../../src/api/interceptor.js';
-import { nodeCompression } from '../../src/host/node-compression.js';
-import { GrpcServer } from '../../src/rpc/grpc-server.js';
-import { callLocally, type LocalCall } from '../../src/rpc/local-call.js';
+import { Interceptor } from '../../src/api/grpc/interceptor.js';
+import { nodeCompression } from '../../src/host/node/node-compression.js';
+import { GrpcServer } from '../../src/rpc/grpc/grpc-server.js';
+import { callLocally, type LocalCall } from '../../src/rpc/grpc/local-call.js';
 import { GrpcMethods } from '../../src/rpc/server-call.js';
 import type { GrpcStatus } from '../../src/wire/grpc.js';
 import type { MemberOnVirtualTime } from './member-on-virtual-time.js';

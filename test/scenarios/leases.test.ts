@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isEtcdError } from '../../src/base/errors.js';
-import type { Outcome } from '../../src/server/applied.js';
-import type { LeaseView } from '../../src/server/lease-of-leader.js';
+import type { Outcome } from '../../src/server/state/applied.js';
+import type { LeaseView } from '../../src/server/leases/lease-of-leader.js';
 import {
   AlarmAction,
   AlarmType,

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { isEtcdError } from '../../src/base/errors.js';
 import type { MemberId } from '../../src/base/units.js';
 import type { MemberRecord } from '../../src/cluster/member-record.js';
-import type { Outcome } from '../../src/server/applied.js';
+import type { Outcome } from '../../src/server/state/applied.js';
 import { ClusterOnVirtualTime, urlOf } from './cluster-on-virtual-time.js';
 import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
 

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
-import type { DiskOperation } from '../../src/sim/disk-faults.js';
-import { SimDisk } from '../../src/sim/sim-disk.js';
-import { SimDrive } from '../../src/sim/sim-drive.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import type { DiskOperation } from '../../src/sim/world/disk-faults.js';
+import { SimDisk } from '../../src/sim/world/sim-disk.js';
+import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { MemberOnVirtualTime } from './member-on-virtual-time.js';
 
 test('a new member founds its cluster and serves what was written', () => {

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sampleState } from '../../src/api/state-metrics.js';
+import { sampleState } from '../../src/api/http/state-metrics.js';
 import { EMPTY_BYTES } from '../../src/base/bytes.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { metricValues } from '../doubles/metric-values.js';

@@ -9,7 +9,7 @@ import { Connection } from '../../src/client/connection.js';
 import { type Endpoint, parseEndpoint } from '../../src/client/endpoint.js';
 import type { UnaryMethod } from '../../src/client/method.js';
 import { GrpcProxy, type GrpcProxyOptions } from '../../src/proxy/grpc-proxy.js';
-import type { CallOptions, ClientStream, GrpcStatus } from '../../src/rpc/grpc-channel.js';
+import type { CallOptions, ClientStream, GrpcStatus } from '../../src/rpc/grpc/grpc-channel.js';
 import {
   decodeWatchResponse,
   encodeWatchRequest,

@@ -7,7 +7,7 @@ import { PROXY_ANSWERS_BYTES_MAX } from '../../src/base/limits.js';
 import { authMethods } from '../../src/client/admin-methods.js';
 import type { Connection } from '../../src/client/connection.js';
 import { kvMethods, leaseMethods } from '../../src/client/methods.js';
-import type { CallOptions } from '../../src/rpc/grpc-channel.js';
+import type { CallOptions } from '../../src/rpc/grpc/grpc-channel.js';
 import { SERVICES } from '../../src/wire/gen/services.js';
 import { ProxyAndMember, WatchStream } from './proxy-and-member.js';
 

@@ -9,16 +9,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isEtcdError } from '../../src/base/errors.js';
 import { silentLogger } from '../../src/base/log.js';
-import { MemoryDisk } from '../../src/host/memory-disk.js';
+import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
 import { createPrng, type Prng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/virtual-time.js';
+import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { type HashKvResult, HashWork } from '../../src/mvcc/hash.js';
 import { KeyValueFields } from '../../src/mvcc/key-value.js';
 import { Slice } from '../../src/mvcc/work.js';
-import { type Opened, openDatabase } from '../../src/server/open-database.js';
-import { SimDisk } from '../../src/sim/sim-disk.js';
-import { SimDrive } from '../../src/sim/sim-drive.js';
-import type { RootPin } from '../../src/storage/backend.js';
+import { type Opened, openDatabase } from '../../src/server/state/open-database.js';
+import { SimDisk } from '../../src/sim/world/sim-disk.js';
+import { SimDrive } from '../../src/sim/world/sim-drive.js';
+import type { RootPin } from '../../src/storage/backend/backend.js';
 import { compactionRevision } from '../../src/storage/schema.js';
 import {
   encodeCompactionRequest,

@@ -4,7 +4,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock, Host } from '../../src/host/host.js';
-import { type LeaseHistory, type LeaseStory, judgeLeases } from '../../src/sim/lease-checker.js';
+import {
+  type LeaseHistory,
+  type LeaseStory,
+  judgeLeases,
+} from '../../src/sim/checkers/lease-checker.js';
 import { simulateClusterLeases } from '../../src/sim/cluster-leases.js';
 import { simulateLeases } from '../../src/sim/lease-simulation.js';
 

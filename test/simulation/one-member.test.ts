@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Disk, DiskFile, Host } from '../../src/host/host.js';
-import type { Booted } from '../../src/server/boot.js';
-import type { SimDrive } from '../../src/sim/sim-drive.js';
+import type { Booted } from '../../src/server/boot/boot.js';
+import type { SimDrive } from '../../src/sim/world/sim-drive.js';
 import type { Sabotage, Seam } from '../../src/sim/simulated-member.js';
 import { simulate } from '../../src/sim/simulation.js';
 

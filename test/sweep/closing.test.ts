@@ -6,10 +6,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createPrng } from '../../src/host/prng.js';
 import { DiskError } from '../../src/host/host.js';
-import type { DiskOperation } from '../../src/sim/disk-faults.js';
-import { SimDisk } from '../../src/sim/sim-disk.js';
-import { SimDrive } from '../../src/sim/sim-drive.js';
-import { createWal, type Wal } from '../../src/storage/wal.js';
+import type { DiskOperation } from '../../src/sim/world/disk-faults.js';
+import { SimDisk } from '../../src/sim/world/sim-disk.js';
+import { SimDrive } from '../../src/sim/world/sim-drive.js';
+import { createWal, type Wal } from '../../src/storage/wal/wal.js';
 import { append, entries, IDENTITY, snapshotAt, state, WalWorld } from '../doubles/wal-world.js';
 
 const APPENDS = 40;

@@ -9,15 +9,15 @@
 
 import assert from 'node:assert/strict';
 import { createPrng, type Prng } from '../../src/host/prng.js';
-import type { MemberOptions } from '../../src/server/member-options.js';
+import type { MemberOptions } from '../../src/config/member-options.js';
 import type {
   DiskFaults,
   DiskMoment,
   DiskOperation,
   DiskOperationKind,
-} from '../../src/sim/disk-faults.js';
-import type { SimDrive } from '../../src/sim/sim-drive.js';
-import type { Survival } from '../../src/sim/sim-inode.js';
+} from '../../src/sim/world/disk-faults.js';
+import type { SimDrive } from '../../src/sim/world/sim-drive.js';
+import type { Survival } from '../../src/sim/world/sim-inode.js';
 import { judgeRemains } from './remains.js';
 import { Script, type ScriptCounters } from './script.js';
 

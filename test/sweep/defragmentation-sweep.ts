@@ -13,9 +13,9 @@ import type {
   DiskMoment,
   DiskOperation,
   DiskVerdict,
-} from '../../src/sim/disk-faults.js';
-import { decodeResponse } from '../../src/sim/history.js';
-import { SimDrive } from '../../src/sim/sim-drive.js';
+} from '../../src/sim/world/disk-faults.js';
+import { decodeResponse } from '../../src/sim/checkers/history.js';
+import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { newCompactionRequest, newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { crash, nameOf, REMAINDERS } from './crash-sweep.js';
 import { Ledger } from './ledger.js';

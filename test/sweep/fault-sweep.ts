@@ -4,9 +4,9 @@
 
 import assert from 'node:assert/strict';
 import { createPrng } from '../../src/host/prng.js';
-import type { DiskOperation, DiskVerdict } from '../../src/sim/disk-faults.js';
+import type { DiskOperation, DiskVerdict } from '../../src/sim/world/disk-faults.js';
 import { violation } from '../../src/sim/violation.js';
-import { fillPieceBytes } from '../../src/storage/wal-spare.js';
+import { fillPieceBytes } from '../../src/storage/wal/wal-spare.js';
 import { judgeRemains } from './remains.js';
 import { completeSeed, Script } from './script.js';
 import { SEGMENT_BYTES } from './session.js';

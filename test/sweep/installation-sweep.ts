@@ -14,9 +14,9 @@ import type {
   DiskMoment,
   DiskOperation,
   DiskVerdict,
-} from '../../src/sim/disk-faults.js';
-import { SimDisk } from '../../src/sim/sim-disk.js';
-import { SimDrive } from '../../src/sim/sim-drive.js';
+} from '../../src/sim/world/disk-faults.js';
+import { SimDisk } from '../../src/sim/world/sim-disk.js';
+import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { dataDirPaths } from '../../src/storage/datadir.js';
 import { MessageType } from '../../src/wire/gen/raftpb.js';
 import { ClusterOnVirtualTime } from '../scenarios/cluster-on-virtual-time.js';

@@ -7,7 +7,7 @@
 // content, and with one compact revision one hash, in all lives.
 
 import { crc32c } from '../../src/base/crc32c.js';
-import type { PublishedChange } from '../../src/sim/history.js';
+import type { PublishedChange } from '../../src/sim/checkers/history.js';
 import { demand, violation } from '../../src/sim/violation.js';
 import { decodeKeyValue, type KeyValue } from '../../src/wire/gen/mvccpb.js';
 

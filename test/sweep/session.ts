@@ -2,18 +2,18 @@
 // there. The script, and every start from what a crash has left, are such sessions.
 
 import assert from 'node:assert/strict';
-import type { Booted } from '../../src/server/boot.js';
-import { MEMBER_DEFAULTS, type MemberOptions } from '../../src/server/member-options.js';
-import type { DirectAnswer } from '../../src/sim/direct-call.js';
-import type { DiskFaults } from '../../src/sim/disk-faults.js';
-import { type DiskLatency, usualDiskLatency } from '../../src/sim/disk-latency.js';
-import { decodeResponse, encodeRequest, methodOf } from '../../src/sim/history.js';
-import type { Request, Response } from '../../src/sim/history.js';
-import type { SimDrive } from '../../src/sim/sim-drive.js';
-import { SimNetwork } from '../../src/sim/sim-network.js';
+import type { Booted } from '../../src/server/boot/boot.js';
+import { MEMBER_DEFAULTS, type MemberOptions } from '../../src/config/member-options.js';
+import type { DirectAnswer } from '../../src/sim/world/direct-call.js';
+import type { DiskFaults } from '../../src/sim/world/disk-faults.js';
+import { type DiskLatency, usualDiskLatency } from '../../src/sim/world/disk-latency.js';
+import { decodeResponse, encodeRequest, methodOf } from '../../src/sim/checkers/history.js';
+import type { Request, Response } from '../../src/sim/checkers/history.js';
+import type { SimDrive } from '../../src/sim/world/sim-drive.js';
+import { SimNetwork } from '../../src/sim/world/sim-network.js';
 import { type Gone, type MemberEvents, SimulatedMember } from '../../src/sim/simulated-member.js';
 import { violation } from '../../src/sim/violation.js';
-import { World } from '../../src/sim/world.js';
+import { World } from '../../src/sim/world/world.js';
 import { dataDirPaths } from '../../src/storage/datadir.js';
 
 const SECOND_US = 1_000_000;

@@ -5,11 +5,11 @@
 
 import { GATEWAY_METHODS } from '../../src/api/gateway/gateway.js';
 import type { AnyRow } from '../../src/cli/command/command-row.js';
-import { ROOT as ETCDCTL } from '../../src/cli/etcdctl/commands.js';
+import { ROOT as ETCDCTL } from '../../src/cli/etcdctl/commands/commands.js';
 import { ROOT as ETCDUTL } from '../../src/cli/etcdutl/commands.js';
-import { USAGE } from '../../src/cli/usage.js';
-import { GATES } from '../../src/server/feature-gates.js';
-import { OPTIONS } from '../../src/server/options.js';
+import { USAGE } from '../../src/cli/etcd/usage.js';
+import { GATES } from '../../src/config/feature-gates.js';
+import { OPTIONS } from '../../src/config/options.js';
 import { declaredMember } from '../declared-member.js';
 import { type Difference, Differences } from './differences.js';
 import { type Item, type Kind, readInventory } from './inventory.js';

@@ -52,7 +52,7 @@ export const ACCESS_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/server/authentication.ts',
+        file: 'src/server/requests/authentication.ts',
         find: 'if (isEtcdError(outcome) || !isStale) answer(outcome);',
         replace: 'if (isEtcdError(outcome) || !isStale || attemptsLeft > 0) answer(outcome);',
       },
@@ -67,7 +67,7 @@ export const ACCESS_BUGS: readonly Bug[] = [
     simulation: 'cluster unrest',
     edits: [
       {
-        file: 'src/storage/defragmentation.ts',
+        file: 'src/storage/backend/defragmentation.ts',
         find: 'if (isLast) this.finish();\n        else this.nextRound(sizeBytes);',
         replace: 'this.finish();',
       },
@@ -81,7 +81,7 @@ export const ACCESS_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/storage/defragmentation.ts',
+        file: 'src/storage/backend/defragmentation.ts',
         find: 'const cut = this.then(() => file.sync(synced));',
         replace: 'const cut = synced;',
       },
@@ -95,7 +95,7 @@ export const ACCESS_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/apply-cluster.ts',
+        file: 'src/server/state/apply-cluster.ts',
         find: 'if (request.alarm === 0) return',
         replace: 'if (request.alarm === 0 || request.memberId !== state.membership.localId) return',
       },
@@ -109,7 +109,7 @@ export const ACCESS_BUGS: readonly Bug[] = [
     simulation: 'cluster unrest',
     edits: [
       {
-        file: 'src/server/alarms.ts',
+        file: 'src/server/state/alarms.ts',
         find: 'this.raised.set(key, decodeAlarmMember(fromLatin1(key)));',
         replace: '',
       },

@@ -17,7 +17,7 @@ const MEMBER_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/mvcc/watch.ts',
+        file: 'src/mvcc/watch/watch.ts',
         find: 'if (watcher.next > newest) this.synced.add(watcher);',
         replace: 'if (watcher.next >= newest) this.synced.add(watcher);',
       },
@@ -32,7 +32,7 @@ const MEMBER_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/mvcc/catch-up.ts',
+        file: 'src/mvcc/watch/catch-up.ts',
         find: 'const part = batchFrom(batch, watcher.next);',
         replace: 'const part = batch;',
       },
@@ -47,7 +47,7 @@ const MEMBER_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/mvcc/watch.ts',
+        file: 'src/mvcc/watch/watch.ts',
         find: 'if (watcher.next > revision) continue;',
         replace: '',
       },
@@ -62,7 +62,7 @@ const MEMBER_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/api/watch.ts',
+        file: 'src/api/grpc/watch.ts',
         find: 'if (!this.isUpToDate()) return;',
         replace: '',
       },
@@ -76,11 +76,11 @@ const MEMBER_BUGS: readonly Bug[] = [
     simulation: 'leases',
     edits: [
       {
-        file: 'src/server/apply.ts',
+        file: 'src/server/state/apply.ts',
         find: `return this.ports.host.${MONOTONIC}`,
         replace: `return this.ports.host.${WALL}`,
       },
-      { file: 'src/server/lease-keeper.ts', find: MONOTONIC, replace: WALL, times: 3 },
+      { file: 'src/server/leases/lease-keeper.ts', find: MONOTONIC, replace: WALL, times: 3 },
       {
         file: 'src/server/server.ts',
         find: `nowUs: () => host.${MONOTONIC},\n      timeoutMs,\n`,
@@ -132,12 +132,12 @@ const MEMBER_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/storage/wal-log.ts',
+        file: 'src/storage/wal/wal-log.ts',
         find: 'const acks = this.acks;\n    this.acks = [];\n    this.busy = false;',
         replace: 'this.busy = false;',
       },
       {
-        file: 'src/storage/wal-log.ts',
+        file: 'src/storage/wal/wal-log.ts',
         find: 'this.pump();\n    this.acknowledge(acks);',
         replace:
           'this.pump();\n    const acks = this.acks;\n    this.acks = [];\n    this.acknowledge(acks);',
@@ -152,7 +152,7 @@ const MEMBER_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/storage/wal-tail.ts',
+        file: 'src/storage/wal/wal-tail.ts',
         find: 'else this.makeRoom(() => this.file.writeAt(bytes, start, end));',
         replace: 'else this.makeRoom(() => end(undefined));',
       },

@@ -63,7 +63,7 @@ export const RAFT_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/driver.ts',
+        file: 'src/server/consensus/driver.ts',
         find: 'if (append?.hardState !== undefined && asksForVotes(messages)) {',
         replace: 'if (append === undefined && asksForVotes(messages)) {',
       },
@@ -167,7 +167,7 @@ export const RAFT_BUGS: readonly Bug[] = [
     simulation: 'cluster unrest',
     edits: [
       {
-        file: 'src/server/read.ts',
+        file: 'src/server/requests/read.ts',
         find: 'this.waiting.push(answer);\n    if (this.waiting.length === 1) this.ports.scheduleTurn();',
         replace:
           'if (this.asking !== undefined) this.asking.readers.push(answer);\n' +
@@ -183,7 +183,7 @@ export const RAFT_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/read.ts',
+        file: 'src/server/requests/read.ts',
         find: 'if (index <= this.ports.appliedIndex()) finish(round, undefined);\n    else this.confirmed.push(round);',
         replace: 'finish(round, undefined);',
       },
@@ -266,7 +266,7 @@ export const RAFT_BUGS: readonly Bug[] = [
         replace: 'if (core.pendingConfIndex > applied && core.tracker.isJoint()) {',
       },
       {
-        file: 'src/server/reconfigure.ts',
+        file: 'src/server/membership/reconfigure.ts',
         find: 'raft.pendingConfIndex > raft.appliedIndex || raft.leadTransferee !== 0n',
         replace: 'raft.leadTransferee !== 0n',
       },

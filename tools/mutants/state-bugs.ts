@@ -10,7 +10,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/boot.ts',
+        file: 'src/server/boot/boot.ts',
         find: "committedFrom: 'durable',",
         replace: "committedFrom: 'log',",
       },
@@ -25,7 +25,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/apply.ts',
+        file: 'src/server/state/apply.ts',
         find: 'backend.setConsistentIndex(entry.index, entry.term);\n      next();',
         replace: `next();
       if (this.isIndexDue) return;
@@ -38,7 +38,7 @@ export const STATE_BUGS: readonly Bug[] = [
       });`,
       },
       {
-        file: 'src/server/own-snapshots.ts',
+        file: 'src/server/snapshots/own-snapshots.ts',
         find: `    assert(
       this.ports.state().backend.durableConsistentIndex() >= index,
       'a snapshot names an index that the database holds durably',
@@ -56,12 +56,12 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/own-snapshots.ts',
+        file: 'src/server/snapshots/own-snapshots.ts',
         find: 'state.backend.commit(() => this.saveFile(cut));',
         replace: 'this.saveFile(cut);',
       },
       {
-        file: 'src/server/own-snapshots.ts',
+        file: 'src/server/snapshots/own-snapshots.ts',
         find: `    assert(
       this.ports.state().backend.durableConsistentIndex() >= index,
       'a snapshot names an index that the database holds durably',
@@ -79,7 +79,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/mvcc/watch.ts',
+        file: 'src/mvcc/watch/watch.ts',
         find: 'this.disband(this.synced, this.store.currentRevision + 1);',
         replace: '',
       },
@@ -94,7 +94,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/storage/wal.ts',
+        file: 'src/storage/wal/wal.ts',
         find: 'file.truncateNow(sizeBytes);\n  file.syncNow();',
         replace: 'file.truncateNow(sizeBytes);',
       },
@@ -109,7 +109,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/storage/wal.ts',
+        file: 'src/storage/wal/wal.ts',
         find: '  disk.syncDirectoryNow(temporary);\n',
         replace: '',
       },
@@ -124,7 +124,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/mvcc/key-index.ts',
+        file: 'src/mvcc/index/key-index.ts',
         find: 'if (this.isLive(id) || main === revision) return true;',
         replace: 'if (this.isLive(id)) return true;',
       },
@@ -139,7 +139,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/mvcc/watch.ts',
+        file: 'src/mvcc/watch/watch.ts',
         find: 'watcher.next = revision;',
         replace: 'watcher.next = revision + 1;',
       },
@@ -189,7 +189,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/storage/backend-open.ts',
+        file: 'src/storage/backend/backend-open.ts',
         find: 'file.syncNow();\n    this.host.disk',
         replace: 'this.host.disk',
       },
@@ -225,7 +225,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
       // A database of an older version, which lacks the deletion at the compact revision itself.
       {
-        file: 'src/mvcc/key-index.ts',
+        file: 'src/mvcc/index/key-index.ts',
         find: 'if (this.isLive(id) || main === revision) return true;',
         replace: 'if (this.isLive(id)) return true;',
       },
@@ -239,7 +239,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/request-ids.ts',
+        file: 'src/server/state/request-ids.ts',
         find: 'this.counter = (Math.floor(wallMs) % 2 ** 40) * 256;',
         replace: 'this.counter = wallMs * 0;',
       },
@@ -254,12 +254,12 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster leases',
     edits: [
       {
-        file: 'src/server/lease-keeper.ts',
+        file: 'src/server/leases/lease-keeper.ts',
         find: 'this.ports.confirmLeadership((leads) => {',
         replace: '((done: (leads: boolean) => void) => done(true))((leads) => {',
       },
       {
-        file: 'src/server/lease-keeper.ts',
+        file: 'src/server/leases/lease-keeper.ts',
         find: '(this.expired.length > 0 || this.isCheckpointDue) && this.ports.mayDecide()',
         replace: 'this.expired.length > 0 || this.isCheckpointDue',
       },
@@ -274,7 +274,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'keys',
     edits: [
       {
-        file: 'src/server/boot.ts',
+        file: 'src/server/boot/boot.ts',
         find: 'return replay.snapshot.index === 0 && replay.hardState.commit === 0 && consistentIndex === 0;',
         replace: 'return false;',
       },
@@ -288,13 +288,13 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/propose.ts',
+        file: 'src/server/requests/propose.ts',
         find: 'proposed: false,\n      isDoubtful: false,\n',
         replace:
           'proposed: false,\n      isDoubtful: false,\n      entry,\n      askedUs: sinceUs,\n',
       },
       {
-        file: 'src/server/propose.ts',
+        file: 'src/server/requests/propose.ts',
         find: 'if (waiter.deadlineUs > nowUs) continue;',
         replace: `if (waiter.deadlineUs > nowUs) {
         if (waiter.proposed && nowUs - waiter.askedUs > 1_000_000) {
@@ -314,7 +314,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/request-ids.ts',
+        file: 'src/server/state/request-ids.ts',
         find: 'if (Number(id >> BigInt(COUNTER_BITS)) !== this.origin) return undefined;',
         replace: '',
       },
@@ -329,7 +329,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/snapshot-receiver.ts',
+        file: 'src/server/snapshots/snapshot-receiver.ts',
         find: 'if (this.isTaken || this.isInPlace) this.ports.onFatal(error);',
         replace: 'if (this.isTaken) this.ports.onFatal(error);',
       },
@@ -343,12 +343,12 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/mvcc/watch.ts',
+        file: 'src/mvcc/watch/watch.ts',
         find: 'watcher.next = Math.max(watcher.next, from);',
         replace: 'watcher.next = from;',
       },
       {
-        file: 'src/mvcc/watch.ts',
+        file: 'src/mvcc/watch/watch.ts',
         find: 'this.disband(this.synced, this.store.currentRevision + 1);',
         replace: 'this.disband(this.synced, this.store.currentRevision);',
       },
@@ -378,17 +378,17 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster unrest',
     edits: [
       {
-        file: 'src/server/snapshot-receiver.ts',
+        file: 'src/server/snapshots/snapshot-receiver.ts',
         find: 'const logged = then(() => keepPlace(() => free(undefined)));',
         replace: 'const logged = finish;',
       },
       {
-        file: 'src/server/snapshot-receiver.ts',
+        file: 'src/server/snapshots/snapshot-receiver.ts',
         find: 'const named = then(() => disk.syncDirectory(paths.snapDir, finish));',
         replace: 'const named = then(() => disk.syncDirectory(paths.snapDir, saved));',
       },
       {
-        file: 'src/server/snapshot-receiver.ts',
+        file: 'src/server/snapshots/snapshot-receiver.ts',
         find: "files.save(snapshot ?? fail('there is a snapshot to install'), saved);",
         replace: `const kept = then(() => keepPlace(() => free(undefined)));
     files.save(snapshot ?? fail('there is a snapshot to install'), kept);`,
@@ -403,13 +403,13 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster unrest',
     edits: [
       {
-        file: 'src/server/apply.ts',
+        file: 'src/server/state/apply.ts',
         find: 'get state() {\n        return ports.state();\n      },',
         replace: 'state: ports.state(),',
       },
       // Otherwise it would be closed.
       {
-        file: 'src/server/state.ts',
+        file: 'src/server/state/state.ts',
         find: '    state.store.close();\n    state.backend.retire();\n',
         replace: '',
       },
@@ -423,17 +423,17 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster unrest',
     edits: [
       {
-        file: 'src/server/snapshot-sender.ts',
+        file: 'src/server/snapshots/snapshot-sender.ts',
         find: 'let snapshot: Snapshot | undefined;',
         replace: 'let snapshot: Snapshot | undefined;\n    let position = { index: 0, term: 0 };',
       },
       {
-        file: 'src/server/snapshot-sender.ts',
+        file: 'src/server/snapshots/snapshot-sender.ts',
         find: '(pin) => {\n',
         replace: '(pin) => {\n        snapshot = snapshotCut(state(), position);\n',
       },
       {
-        file: 'src/server/snapshot-sender.ts',
+        file: 'src/server/snapshots/snapshot-sender.ts',
         find: `const position = { index: backend.consistentIndex(), term: backend.consistentTerm() };
         snapshot = snapshotCut(state(), position);`,
         replace: 'position = { index: backend.consistentIndex(), term: backend.consistentTerm() };',
@@ -448,7 +448,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster unrest',
     edits: [
       {
-        file: 'src/server/own-snapshots.ts',
+        file: 'src/server/snapshots/own-snapshots.ts',
         find: 'else if (index < this.receivedIndex) this.writing = false;',
         replace: '',
       },
@@ -463,7 +463,7 @@ export const STATE_BUGS: readonly Bug[] = [
     simulation: 'cluster unrest',
     edits: [
       {
-        file: 'src/server/join.ts',
+        file: 'src/server/boot/join.ts',
         find: 'if (local.clientUrls.length > 0 && local.id !== this.ports.startedAs) {',
         replace: 'if (local.clientUrls.length > 0) {',
       },

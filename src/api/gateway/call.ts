@@ -9,13 +9,13 @@ import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, type StatusCode } from '../../base/errors.js';
 import { GATEWAY_REQUESTS_PER_TURN, GATEWAY_WRITE_CHARACTERS_PER_TURN } from '../../base/limits.js';
 import type { AnswerGate } from '../../rpc/answer-gate.js';
-import type { GrpcServer } from '../../rpc/grpc-server.js';
-import { callLocally, type LocalCall, type LocalCallOptions } from '../../rpc/local-call.js';
+import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
+import { callLocally, type LocalCall, type LocalCallOptions } from '../../rpc/grpc/local-call.js';
 import type { MethodDescription } from '../../wire/description.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
-import { parseJson } from '../../wire/json-read.js';
-import { JsonValues } from '../../wire/json-values.js';
-import { JsonWriter, quotedForPages } from '../../wire/json-write.js';
+import { parseJson } from '../../wire/json/json-read.js';
+import { JsonValues } from '../../wire/json/json-values.js';
+import { JsonWriter, quotedForPages } from '../../wire/json/json-write.js';
 import type { BodyBudget, BodyHolder } from './body-budget.js';
 import type { GatewayClient, GatewayClientEvents } from './client.js';
 

@@ -4,7 +4,7 @@
 
 import { Code, type StatusCode } from '../../base/errors.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
-import { quotedForPages } from '../../wire/json-write.js';
+import { quotedForPages } from '../../wire/json/json-write.js';
 
 export interface GatewayClientEvents {
   /** Bytes of the request; only valid during the call. */

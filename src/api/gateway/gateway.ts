@@ -7,11 +7,11 @@
 // Source: etcd server/embed/serve.go (registerGateway), as seen on the wire of etcd 3.7.
 
 import { Code, type StatusCode } from '../../base/errors.js';
-import type { GrpcServer } from '../../rpc/grpc-server.js';
-import type { HttpExchange } from '../../rpc/http-exchange.js';
-import type { HttpRoutes } from '../../rpc/http-routes.js';
-import { plainError } from '../../rpc/plain-error.js';
-import { wantsWebSocket } from '../../rpc/websocket-connection.js';
+import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
+import type { HttpExchange } from '../../rpc/http/http-exchange.js';
+import type { HttpRoutes } from '../../rpc/http/http-routes.js';
+import { plainError } from '../../rpc/http/plain-error.js';
+import { wantsWebSocket } from '../../rpc/http/websocket-connection.js';
 import type { Server } from '../../server/server.js';
 import type { MethodDescription } from '../../wire/description.js';
 import { SERVICES } from '../../wire/gen/services.js';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DirectExchange } from '../../sim/direct-exchange.js';
+import { DirectExchange } from '../../sim/world/direct-exchange.js';
 import { parseCallHead } from './metadata.js';
 
 type Header = readonly [name: string, value: string];

@@ -5,8 +5,8 @@
 // from the gateway (api/callers.ts), so it is always there.
 // Source: grpc-gateway runtime/context.go, as seen on etcd 3.7.
 
-import type { HttpExchange } from '../../rpc/http-exchange.js';
-import type { LocalCallOptions } from '../../rpc/local-call.js';
+import type { HttpExchange } from '../../rpc/http/http-exchange.js';
+import type { LocalCallOptions } from '../../rpc/grpc/local-call.js';
 import { base64Complaint, decodeBinary } from '../../wire/grpc-request.js';
 
 const OWN_PREFIX = 'grpc-metadata-';

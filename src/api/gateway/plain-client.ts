@@ -3,7 +3,7 @@
 
 import { utf8 } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
-import type { HttpExchange, HttpHeader } from '../../rpc/http-exchange.js';
+import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import {
   type GatewayClient,

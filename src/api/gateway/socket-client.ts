@@ -3,12 +3,12 @@
 
 import { utf8 } from '../../base/bytes.js';
 import type { Host } from '../../host/host.js';
-import type { HttpExchange } from '../../rpc/http-exchange.js';
+import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import {
   acceptWebSocket,
   type WebSocketConnection,
   type WebSocketEvents,
-} from '../../rpc/websocket-connection.js';
+} from '../../rpc/http/websocket-connection.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { type GatewayClient, type GatewayClientEvents, refusalText } from './client.js';
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findCommand, flagsOf } from './command-line.js';
-import { ROOT } from '../etcdctl/commands.js';
+import { ROOT } from '../etcdctl/commands/commands.js';
 import { FlagValues, parseFlags } from './flag-set.js';
 
 function parse(...args: string[]): { operands: readonly string[]; flags: FlagValues } {

@@ -4,7 +4,7 @@
 //
 // Complaints are Go's words: people search for them. Source: spf13/pflag flag.go.
 
-import { parseBoolean, parseDurationMs, parseInteger } from '../../embed/settings/flag-values.js';
+import { parseBoolean, parseDurationMs, parseInteger } from '../../config/flag-values.js';
 import type { FlagRow } from './flag-row.js';
 import { quote } from './go-text.js';
 

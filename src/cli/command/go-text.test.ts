@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromLatin1 } from '../../base/bytes.js';
-import { parseComparison } from '../etcdctl/comparison.js';
+import { parseComparison } from '../etcdctl/commands/comparison.js';
 import { durationText, sizeText } from '../../base/quantities.js';
 import { parseInteger, quote, quoteBytes, unquote } from './go-text.js';
-import { wordsOf } from '../etcdctl/words.js';
+import { wordsOf } from '../etcdctl/commands/words.js';
 
 test('quotes', () => {
   const rows: [string, string][] = [

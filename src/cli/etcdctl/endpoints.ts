@@ -2,7 +2,7 @@
 // Source: etcd etcdctl/ctlv3/command/global.go.
 
 import type { SrvRecord } from 'node:dns';
-import { findClientRecords } from '../client-records.js';
+import { findClientRecords } from '../command/client-records.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import { quote } from '../command/go-text.js';
 import type { Invocation } from './invocation.js';

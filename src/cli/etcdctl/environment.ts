@@ -4,8 +4,8 @@
 // silently. A variable that means nothing is warned about. A value that is none of its type is
 // refused; etcd's own tool drops it without a word. Source: etcd pkg/flags/flag.go.
 
-import { nodeClock } from '../../host/node-clock.js';
-import { zapLogger } from '../zap-log.js';
+import { nodeClock } from '../../host/node/node-clock.js';
+import { zapLogger } from '../log/zap-log.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import type { FlagRow } from '../command/flag-row.js';
 import { type FlagValues, valueComplaint } from '../command/flag-set.js';

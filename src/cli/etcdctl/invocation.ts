@@ -13,7 +13,7 @@ import { bytesOf } from '../command/go-text.js';
 
 import type { Input } from './input.js';
 import type { Output, Outputs } from '../command/output.js';
-import type { Printer, ResultKind, Results } from './results.js';
+import type { Printer, ResultKind, Results } from './printers/results.js';
 
 /** The program's surroundings; tests have their own. */
 export interface Surroundings extends Outputs {
@@ -28,11 +28,11 @@ export type FlagSide = '' | 'dest-';
 export const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
 
 const FORMATS: Readonly<Record<string, () => Promise<Printer>>> = {
-  simple: async () => (await import('./printer-simple.js')).simplePrinter,
-  json: async () => (await import('./printer-json.js')).jsonPrinter,
-  fields: async () => (await import('./printer-fields.js')).fieldsPrinter,
-  protobuf: async () => (await import('./printer-protobuf.js')).protobufPrinter,
-  table: async () => (await import('./printer-table.js')).tablePrinter,
+  simple: async () => (await import('./printers/printer-simple.js')).simplePrinter,
+  json: async () => (await import('./printers/printer-json.js')).jsonPrinter,
+  fields: async () => (await import('./printers/printer-fields.js')).fieldsPrinter,
+  protobuf: async () => (await import('./printers/printer-protobuf.js')).protobufPrinter,
+  table: async () => (await import('./printers/printer-table.js')).tablePrinter,
 };
 
 export class Invocation {

@@ -7,14 +7,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Logger, silentLogger } from '../../base/log.js';
 import { DiskError, type DiskFile, type Host } from '../../host/host.js';
-import { nodeClock } from '../../host/node-clock.js';
-import { createNodeHost } from '../../host/node-host.js';
-import type { Backend } from '../../storage/backend.js';
-import { openBackend } from '../../storage/backend-open.js';
+import { nodeClock } from '../../host/node/node-clock.js';
+import { createNodeHost } from '../../host/node/node-host.js';
+import type { Backend } from '../../storage/backend/backend.js';
+import { openBackend } from '../../storage/backend/backend-open.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import { systemWords } from '../command/go-text.js';
-import { consoleLogger } from '../zap-log.js';
+import { consoleLogger } from '../log/zap-log.js';
 import type { Call } from './call.js';
 
 /** As the server waits. */

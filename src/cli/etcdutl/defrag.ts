@@ -1,6 +1,6 @@
 // `defrag`: gives free pages back to the file system, of a member that does not run.
 
-import { defragment } from '../../server/defragment.js';
+import { defragment } from '../../server/maintenance/defragment.js';
 import { dataDirPaths } from '../../storage/datadir.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import { Progress } from '../command/progress.js';

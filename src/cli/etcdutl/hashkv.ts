@@ -8,7 +8,7 @@ import type { DiskFile, Host } from '../../host/host.js';
 import { HashWork } from '../../mvcc/hash.js';
 import { KeyValueFields } from '../../mvcc/key-value.js';
 import { runAsJob } from '../../mvcc/work.js';
-import { type Opened, openDatabase } from '../../server/open-database.js';
+import { type Opened, openDatabase } from '../../server/state/open-database.js';
 import { compactionRevision } from '../../storage/schema.js';
 import { silentLogger } from '../../base/log.js';
 import { ExitCode, Failure } from '../command/failure.js';

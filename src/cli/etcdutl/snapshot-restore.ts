@@ -16,7 +16,10 @@ import {
 } from '../../cluster/initial-cluster.js';
 import { canonicalUrls, urlsComplaint } from '../../cluster/peer-urls.js';
 import type { Host } from '../../host/host.js';
-import { type RestorationOptions, restoreSnapshot } from '../../server/snapshot-restoration.js';
+import {
+  type RestorationOptions,
+  restoreSnapshot,
+} from '../../server/snapshots/snapshot-restoration.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
 import { Progress } from '../command/progress.js';

@@ -3,7 +3,7 @@
 // A saved snapshot has a checksum behind the database. Where it does not match, the file is told of
 // all the same, and then refused, as `snapshot restore` would refuse it.
 
-import { checksumComplaint } from '../../server/snapshot-copy.js';
+import { checksumComplaint } from '../../server/snapshots/snapshot-copy.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import { sizeText } from '../../base/quantities.js';
 import { Progress } from '../command/progress.js';

@@ -4,7 +4,7 @@
 import { silentLogger, type Logger } from '../../base/log.js';
 import type { Host } from '../../host/host.js';
 import { dataDirPaths } from '../../storage/datadir.js';
-import { replayWal } from '../../storage/wal-replay.js';
+import { replayWal } from '../../storage/wal/wal-replay.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import type { Call } from './call.js';
 import { openForWriting } from './database-file.js';

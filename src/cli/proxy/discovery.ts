@@ -11,7 +11,7 @@ import type { SrvRecord } from 'node:dns';
 import { CLIENT_CONNECT_TIMEOUT_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { Host } from '../../host/host.js';
-import { findClientRecords } from '../client-records.js';
+import { findClientRecords } from '../command/client-records.js';
 import { systemWords } from '../command/go-text.js';
 import { type Call, refuse } from './call.js';
 

@@ -7,14 +7,14 @@
 import type { SrvRecord } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
-import { createNodeHost } from '../../host/node-host.js';
+import { createNodeHost } from '../../host/node/node-host.js';
 import type { GatewayEndpoint } from '../../proxy/gateway-targets.js';
 import { TcpGateway } from '../../proxy/tcp-gateway.js';
 import { bindError } from '../../rpc/bind-error.js';
 import { ExitCode } from '../command/failure.js';
 import { quote } from '../command/go-text.js';
 import { aborted, endBy, untilSignal } from '../command/signals.js';
-import { tellInitDaemon } from '../init-daemon.js';
+import { tellInitDaemon } from '../command/init-daemon.js';
 import { type Call, refuse } from './call.js';
 import { discoverMembers } from './discovery.js';
 import { type Place, placeIn } from './place.js';

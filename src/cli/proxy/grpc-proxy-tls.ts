@@ -13,8 +13,8 @@ import type { Endpoint } from '../../client/endpoint.js';
 import { parseEndpoint } from '../../client/endpoint.js';
 import type { Host, TlsClientOptions, TlsVersion } from '../../host/host.js';
 import type { PortTls } from '../../rpc/port-sharing.js';
-import { TlsCredentials, type TlsFileOptions } from '../../rpc/tls-credentials.js';
-import { isCipherSuite } from '../../rpc/tls-ciphers.js';
+import { TlsCredentials, type TlsFileOptions } from '../../rpc/tls/tls-credentials.js';
+import { isCipherSuite } from '../../rpc/tls/tls-ciphers.js';
 import type { FlagValues } from '../command/flag-set.js';
 import { quote } from '../command/go-text.js';
 

@@ -1,8 +1,8 @@
 // The log of both proxies: lines of JSON on stderr, as a member's is by default.
 
 import type { Logger } from '../../base/log.js';
-import { nodeClock } from '../../host/node-clock.js';
-import { zapLogger } from '../zap-log.js';
+import { nodeClock } from '../../host/node/node-clock.js';
+import { zapLogger } from '../log/zap-log.js';
 
 export function openProxyLog(least: 'debug' | 'info'): Logger {
   // Whoever read it is gone; the proxy is not there for its log.

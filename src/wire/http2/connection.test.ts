@@ -16,7 +16,7 @@ import {
   HTTP2_IDLE_FRAMES_BURST,
   HTTP2_RESETS_BURST,
 } from '../../base/limits.js';
-import { ErrorCode, FrameType } from '../frames.js';
+import { ErrorCode, FrameType } from './frames.js';
 
 const ECHO = '/test.Test/Echo';
 const CHAT = '/test.Test/Chat';

@@ -28,9 +28,9 @@ import {
   FrameType,
   PING_BYTES,
   readU32,
-} from '../frames.js';
+} from './frames.js';
 import type { HeaderList, OutgoingHeaders } from '../headers.js';
-import { HpackDecoder, HpackError } from '../hpack.js';
+import { HpackDecoder, HpackError } from './hpack.js';
 import { PeerConduct } from './abuse.js';
 import { BlockAssembly } from './assembly.js';
 import { ReceiveWindow } from './flow.js';

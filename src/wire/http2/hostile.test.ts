@@ -7,7 +7,7 @@ import { grpcFields, type RawHttp2 } from '../../../test/doubles/raw-http2.js';
 import { RpcWorld } from '../../../test/doubles/rpc-world.js';
 import { Arena } from '../../base/arena.js';
 import { HTTP2_HEADERS_OF_SERVER_BYTES_MAX } from '../../base/limits.js';
-import { ErrorCode, FrameType } from '../frames.js';
+import { ErrorCode, FrameType } from './frames.js';
 import { MessageGrants, MessageReader } from '../grpc-message.js';
 import { Output, SlabPool } from './output.js';
 import { StreamSender } from './sending.js';

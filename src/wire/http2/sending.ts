@@ -30,9 +30,9 @@ import {
   SETTING_BYTES,
   writeFrameHeader,
   writeU32,
-} from '../frames.js';
+} from './frames.js';
 import type { OutgoingHeaders } from '../headers.js';
-import { HpackEncoder } from '../hpack.js';
+import { HpackEncoder } from './hpack.js';
 import type { Output } from './output.js';
 import type { OutputTotal } from './owner.js';
 import { type Http2Stream, PREFIX_BYTES } from './streams.js';

@@ -10,7 +10,7 @@ import {
   readU32,
   SETTING_BYTES,
   SettingId,
-} from '../frames.js';
+} from './frames.js';
 import type { StreamSender } from './sending.js';
 import type { Http2Stream } from './streams.js';
 

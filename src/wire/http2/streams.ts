@@ -18,7 +18,7 @@ import {
   STREAM_PILED_FROM_BYTES,
   STREAM_PILED_MESSAGE_BYTES_MAX,
 } from '../../base/limits.js';
-import { writeU32 } from '../frames.js';
+import { writeU32 } from './frames.js';
 import type { HeaderList, OutgoingHeaders } from '../headers.js';
 import { ReceiveWindow } from './flow.js';
 

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromLatin1 } from '../../../src/base/bytes.js';
 import type { Prng } from '../../../src/host/prng.js';
-import { HpackDecoder, HpackEncoder, HpackError } from '../../../src/wire/hpack.js';
+import { HpackDecoder, HpackEncoder, HpackError } from '../../../src/wire/http2/hpack.js';
 import { grpcFields } from '../../doubles/raw-http2.js';
 import { fuzz, joined, pick, SEED, shuffle, wound } from './inputs.js';
 import { PlainHpack } from './plain-hpack.js';

@@ -8,13 +8,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { concatBytes } from '../../../src/base/bytes.js';
-import { nodeCompression } from '../../../src/host/node-compression.js';
+import { nodeCompression } from '../../../src/host/node/node-compression.js';
 import type { Prng } from '../../../src/host/prng.js';
-import { VirtualTime } from '../../../src/host/virtual-time.js';
-import { GrpcServer } from '../../../src/rpc/grpc-server.js';
+import { VirtualTime } from '../../../src/host/memory/virtual-time.js';
+import { GrpcServer } from '../../../src/rpc/grpc/grpc-server.js';
 import { GrpcMethods } from '../../../src/rpc/server-call.js';
-import { FrameType, writeFrameHeader, writeU32 } from '../../../src/wire/frames.js';
-import { HpackEncoder } from '../../../src/wire/hpack.js';
+import { FrameType, writeFrameHeader, writeU32 } from '../../../src/wire/http2/frames.js';
+import { HpackEncoder } from '../../../src/wire/http2/hpack.js';
 import { grpcFields, grpcMessage } from '../../doubles/raw-http2.js';
 import { fuzz, pick, SEED, shuffle, wound } from './inputs.js';
 import { Socket } from './socket.js';

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MessageDescription } from '../../../src/wire/description.js';
-import { parseJson } from '../../../src/wire/json-read.js';
-import { JsonValues } from '../../../src/wire/json-values.js';
+import { parseJson } from '../../../src/wire/json/json-read.js';
+import { JsonValues } from '../../../src/wire/json/json-values.js';
 import { goodTexts, jsonOf, REQUESTS, woundTokens } from '../../contract/json-texts.js';
 import { fuzz, pick, SEED, wound } from './inputs.js';
 

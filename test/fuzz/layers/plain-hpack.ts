@@ -1,8 +1,12 @@
 // HPACK as RFC 7541 tells it, in the plainest way: the table is a list of pairs, newest first. What
 // the real decoder, with its ring and its memory of blocks, is compared with.
 
-import { decodeHuffman } from '../../../src/wire/huffman.js';
-import { STATIC_ENTRIES, STATIC_NAMES, STATIC_VALUES } from '../../../src/wire/hpack-static.js';
+import { decodeHuffman } from '../../../src/wire/http2/huffman.js';
+import {
+  STATIC_ENTRIES,
+  STATIC_NAMES,
+  STATIC_VALUES,
+} from '../../../src/wire/http2/hpack-static.js';
 
 type Pair = readonly [name: string, value: string];
 

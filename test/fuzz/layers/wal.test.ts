@@ -9,15 +9,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '../../../src/base/crc32c.js';
 import { createPrng, type Prng } from '../../../src/host/prng.js';
-import { openWal } from '../../../src/storage/wal.js';
-import type { WalReplay } from '../../../src/storage/wal-replay.js';
+import { openWal } from '../../../src/storage/wal/wal.js';
+import type { WalReplay } from '../../../src/storage/wal/wal-replay.js';
 import {
   frameRecordBytes,
   framePadBytes,
   newParsedRecord,
   parseRecord,
   RecordType,
-} from '../../../src/storage/wal-record.js';
+} from '../../../src/storage/wal/wal-record.js';
 import { sizeVarint, writeVarint } from '../../../src/wire/varint.js';
 import { append, entries, entry, snapshotAt, WAL_DIR, WalWorld } from '../../doubles/wal-world.js';
 import { fuzz, joined, pick, SEED, shuffle, wound } from './inputs.js';

@@ -1,0 +1,200 @@
+// etcdserverpb.Auth: users, roles, permissions, logins.
+//
+// All of it but the check of a password goes through raft, also what only reads: who may ask is
+// decided by every member alike when the entry is applied. Passwords are hashed before that, and
+// never leave this member. What etcd accepts and cannot mean is mended here: an empty new password
+// (nobody could log in any more) is hashed like any other, and a password that is sent for a user
+// without one does not get into the log.
+// Source: etcd server/etcdserver/api/v3rpc/auth.go, server/etcdserver/v3_server.go.
+
+import { isNameTooLong } from '../../auth/auth-store.js';
+import { fail } from '../../base/assert.js';
+import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { LOGIN_BYTES_MAX } from '../../base/limits.js';
+import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { Answer, Applied } from '../../server/state/applied.js';
+import { Authentication, isTooLong } from '../../server/requests/authentication.js';
+import type { Proposal } from '../../server/requests/propose.js';
+import type { Server } from '../../server/server.js';
+import {
+  decodeAuthDisableRequest,
+  decodeAuthEnableRequest,
+  decodeAuthenticateRequest,
+  decodeAuthRoleAddRequest,
+  decodeAuthRoleDeleteRequest,
+  decodeAuthRoleGetRequest,
+  decodeAuthRoleGrantPermissionRequest,
+  decodeAuthRoleListRequest,
+  decodeAuthRoleRevokePermissionRequest,
+  decodeAuthStatusRequest,
+  decodeAuthUserAddRequest,
+  decodeAuthUserChangePasswordRequest,
+  decodeAuthUserDeleteRequest,
+  decodeAuthUserGetRequest,
+  decodeAuthUserGrantRoleRequest,
+  decodeAuthUserListRequest,
+  decodeAuthUserRevokeRoleRequest,
+  encodeAuthenticateResponse,
+  encodeAuthRoleGetResponse,
+  encodeAuthStatusResponse,
+  encodeAuthUserAddRequest,
+  encodeAuthUserChangePasswordRequest,
+  encodeAuthUserListResponse,
+  newAuthenticateResponse,
+  newAuthRoleGetResponse,
+  newAuthStatusResponse,
+  newAuthUserListResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
+import { answer, endWithCall, registerUnary } from './answers.js';
+import { callerRefusal, writeFor } from './callers.js';
+import { headerOnly, withHeader } from './headers.js';
+import { writeTraced } from './traced-work.js';
+
+/** Requests that go into the log as they came. */
+const PLAIN: readonly (readonly [
+  method: string,
+  kind: number,
+  decode: (bytes: Uint8Array) => unknown,
+])[] = [
+  ['AuthEnable', RequestKind.authEnable, decodeAuthEnableRequest],
+  ['AuthDisable', RequestKind.authDisable, decodeAuthDisableRequest],
+  ['AuthStatus', RequestKind.authStatus, decodeAuthStatusRequest],
+  ['UserGet', RequestKind.authUserGet, decodeAuthUserGetRequest],
+  ['UserList', RequestKind.authUserList, decodeAuthUserListRequest],
+  ['UserDelete', RequestKind.authUserDelete, decodeAuthUserDeleteRequest],
+  ['UserGrantRole', RequestKind.authUserGrantRole, decodeAuthUserGrantRoleRequest],
+  ['UserRevokeRole', RequestKind.authUserRevokeRole, decodeAuthUserRevokeRoleRequest],
+  ['RoleGet', RequestKind.authRoleGet, decodeAuthRoleGetRequest],
+  ['RoleList', RequestKind.authRoleList, decodeAuthRoleListRequest],
+  ['RoleDelete', RequestKind.authRoleDelete, decodeAuthRoleDeleteRequest],
+  [
+    'RoleGrantPermission',
+    RequestKind.authRoleGrantPermission,
+    decodeAuthRoleGrantPermissionRequest,
+  ],
+  [
+    'RoleRevokePermission',
+    RequestKind.authRoleRevokePermission,
+    decodeAuthRoleRevokePermissionRequest,
+  ],
+];
+
+export function registerAuth(methods: GrpcMethods, server: Server): void {
+  const authentication = new Authentication(server);
+  for (const [name, kind, decode] of PLAIN) {
+    registerUnary(methods, `/etcdserverpb.Auth/${name}`, (call, bytes) => {
+      decode(bytes);
+      propose(server, call, kind, bytes);
+    });
+  }
+  registerUnary(methods, '/etcdserverpb.Auth/Authenticate', (call, bytes) => {
+    const { name, password } = decodeAuthenticateRequest(bytes);
+    if (bytes.length > LOGIN_BYTES_MAX) {
+      call.fail(Errors.authFailed);
+      return;
+    }
+    const write = (proposal: Proposal, done: Answer): void => {
+      writeTraced(server, call, { ...proposal, deadlineUs: call.deadlineUs }, done);
+    };
+    const login = { name, password, write, from: hostOf(call) };
+    endWithCall(
+      call,
+      authentication.login(login, (outcome) => reply(server, call, outcome)),
+    );
+  });
+  registerUnary(methods, '/etcdserverpb.Auth/RoleAdd', (call, bytes) => {
+    const { name } = decodeAuthRoleAddRequest(bytes);
+    if (isNameTooLong(name)) call.fail(Errors.requestTooLarge);
+    else propose(server, call, RequestKind.authRoleAdd, bytes);
+  });
+  registerUnary(methods, '/etcdserverpb.Auth/UserAdd', (call, bytes) => {
+    const request = decodeAuthUserAddRequest(bytes);
+    if (isNameTooLong(request.name)) {
+      call.fail(Errors.requestTooLarge);
+      return;
+    }
+    const go = (hashedPassword: string): void => {
+      const whole = encodeAuthUserAddRequest({ ...request, password: '', hashedPassword });
+      propose(server, call, RequestKind.authUserAdd, whole);
+    };
+    if (request.options?.noPassword === true) go('');
+    else hashFor(server, call, { authentication, password: request.password }, go);
+  });
+  registerUnary(methods, '/etcdserverpb.Auth/UserChangePassword', (call, bytes) => {
+    const request = decodeAuthUserChangePasswordRequest(bytes);
+    const go = (hashedPassword: string): void => {
+      const whole = encodeAuthUserChangePasswordRequest({
+        ...request,
+        password: '',
+        hashedPassword,
+      });
+      propose(server, call, RequestKind.authUserChangePassword, whole);
+    };
+    const { password, hashedPassword } = request;
+    // Who has hashed it himself may say so.
+    if (password === '' && hashedPassword !== '') go(hashedPassword);
+    else hashFor(server, call, { authentication, password }, go);
+  });
+}
+
+/** Strangers do not make us hash anything. */
+function hashFor(
+  server: Server,
+  call: ServerCall,
+  asked: { readonly authentication: Authentication; readonly password: string },
+  then: (hashedPassword: string) => void,
+): void {
+  const { authentication, password } = asked;
+  const refusal = isTooLong(password)
+    ? Errors.passwordTooLong
+    : callerRefusal(server, call, 'user');
+  if (refusal !== undefined) {
+    call.fail(refusal);
+    return;
+  }
+  const work = authentication.hash({ password, from: hostOf(call) }, (hashed) => {
+    if (isEtcdError(hashed)) call.fail(hashed);
+    else then(hashed);
+  });
+  endWithCall(call, work);
+}
+
+function hostOf({ peer: { address } }: ServerCall): string {
+  return address.kind === 'tcp' ? address.host : address.kind;
+}
+
+function propose(server: Server, call: ServerCall, kind: number, bytes: Uint8Array): void {
+  writeFor(server, call, { kind, bytes }, (outcome) => reply(server, call, outcome));
+}
+
+function reply(server: Server, call: ServerCall, outcome: Applied | EtcdError): void {
+  if (isEtcdError(outcome)) {
+    call.fail(outcome);
+    return;
+  }
+  const header = server.header(server.state.store.currentRevision);
+  const body = bodyOf(outcome);
+  answer(call, body === undefined ? headerOnly(header) : withHeader(header, body));
+}
+
+/** undefined: the header is the whole answer. */
+function bodyOf(outcome: Applied): Uint8Array | undefined {
+  switch (outcome.kind) {
+    case 'done':
+      return undefined;
+    case 'token':
+      return encodeAuthenticateResponse(newAuthenticateResponse({ token: outcome.token }));
+    case 'auth-status': {
+      const { isEnabled: enabled, revision: authRevision } = outcome;
+      return encodeAuthStatusResponse(newAuthStatusResponse({ enabled, authRevision }));
+    }
+    case 'names':
+      // Users, roles, and the roles of a user: all are texts in field 2.
+      return encodeAuthUserListResponse(newAuthUserListResponse({ users: [...outcome.names] }));
+    case 'permissions':
+      return encodeAuthRoleGetResponse(newAuthRoleGetResponse({ perm: [...outcome.permissions] }));
+    default:
+      return fail('a request about users answers with what it asked');
+  }
+}

@@ -1,0 +1,162 @@
+// Who calls, and whether he may: the door in front of every method while authentication is on. What
+// a method needs stands in the table of server/access.ts.
+//
+// A client is whom its token names, else whom its certificate names. A member that has not yet
+// applied the login behind a token waits until it has: one round of a linearizable read tells,
+// also that a token is invented. From then on everybody can be recognized at once, at any time, and
+// is: tokens end, and users change, while a stream goes on.
+// Source: etcd server/auth/store.go (AuthInfoFromCtx, AuthInfoFromTLS), api/v3rpc/auth.go.
+
+import { type Identity, NOBODY } from '../../auth/identity.js';
+import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { AUTH_CHANGES_OUTLIVED_MAX } from '../../base/limits.js';
+import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import { type Need, needOf } from '../../server/state/access.js';
+import type { Answer } from '../../server/state/applied.js';
+import type { Server } from '../../server/server.js';
+import { writeTraced } from './traced-work.js';
+
+/** What tells who somebody is. */
+export type Caller = Pick<ServerCall, 'metadata' | 'peer'>;
+
+const BEARER = 'Bearer ';
+/** The JSON gateway calls with a certificate of its own, which says nothing about its client. */
+const GATEWAY_MARK = 'grpcgateway-accept';
+/** All metadata that counts when it is told who somebody is. */
+export const IDENTITY_FIELDS: readonly string[] = ['token', 'authorization', GATEWAY_MARK];
+
+/** Puts the table before all methods that are there by now. */
+export function guardMethods(methods: GrpcMethods, server: Server): void {
+  methods.replaceAll((path, method) => guarded(server, path, method));
+}
+
+function guarded(server: Server, path: string, method: GrpcMethod): GrpcMethod {
+  if (needOf(path) === undefined) {
+    const run = (call: ServerCall): void => call.fail(Errors.permissionDenied);
+    return { kind: method.kind, run };
+  }
+  if (method.kind === 'stream') {
+    return {
+      kind: 'stream',
+      run: (call) => {
+        if (!server.state.auth.isEnabled) method.run(call);
+        else admitStream(server, call, () => method.run(call));
+      },
+    };
+  }
+  return {
+    ...method,
+    run: (call, request) => {
+      if (!server.state.auth.isEnabled) method.run(call, request);
+      else admit(server, call, () => method.run(call, request));
+    },
+  };
+}
+
+/** Its messages wait with it. */
+function admitStream(server: Server, call: ServerCall, run: () => void): void {
+  let isWaiting = true;
+  let isHeld = false;
+  admit(server, call, () => {
+    isWaiting = false;
+    run();
+    if (isHeld) call.resume();
+  });
+  if (!isWaiting || call.isOver()) return;
+  isHeld = true;
+  call.pause();
+}
+
+function admit(server: Server, call: ServerCall, run: () => void): void {
+  const decide = (): void => {
+    if (call.isOver()) return;
+    const need = needOf(call.path);
+    const isAskedNow = need === 'user' || need === 'root';
+    const refusal = isAskedNow ? callerRefusal(server, call, need) : undefined;
+    if (refusal === undefined) run();
+    else call.fail(refusal);
+  };
+  const token = tokenOf(call);
+  const { tokens } = server.state.auth;
+  const isAhead = token !== undefined && tokens.indexOf(token) > server.appliedIndex;
+  // Where no leader is found, nobody can say whose the token is: it is none then.
+  if (isAhead) server.read(decide);
+  else decide();
+}
+
+function tokenOf(call: Caller): string | undefined {
+  const token = call.metadata('token') ?? call.metadata('authorization');
+  return token?.startsWith(BEARER) === true ? token.slice(BEARER.length) : token;
+}
+
+/** NOBODY: the caller has not said who he is, or nobody asks. */
+export function identityOf(server: Server, call: Caller): Identity | EtcdError {
+  const { auth } = server.state;
+  if (!auth.isEnabled) return NOBODY;
+  const token = tokenOf(call);
+  if (token !== undefined) {
+    return auth.tokens.identify(token, auth.revision) ?? Errors.invalidAuthToken;
+  }
+  const { certificate } = call.peer;
+  const isOwn = server.options.clientCertAuth && call.metadata(GATEWAY_MARK) === undefined;
+  if (certificate === undefined || !isOwn) return NOBODY;
+  return { username: certificate.commonName, authRevision: auth.revision };
+}
+
+/** Why he may not call; `need`: what the table says, where a request does not need more. */
+export function callerRefusal(
+  server: Server,
+  call: Caller & Pick<ServerCall, 'path'>,
+  need: Need | undefined = needOf(call.path),
+): EtcdError | undefined {
+  const { auth } = server.state;
+  if (!auth.isEnabled) return undefined;
+  const who = identityOf(server, call);
+  if (isEtcdError(who)) return who;
+  if (need === 'root' || need === 'late root') return auth.rootRefusal(who);
+  return who === NOBODY ? Errors.userEmpty : undefined;
+}
+
+/** Whether users or roles have changed since he was recognized: what he was given may be too much. */
+export function hasAged(server: Server, who: Identity): boolean {
+  return who.authRevision !== 0 && who.authRevision !== server.state.auth.revision;
+}
+
+/**
+ * Proposes a request in the name of the caller, whose rights are looked at when it is applied. If
+ * users or roles change on its way, or authentication is turned on, it has no effect and is
+ * proposed again for who he is then. Of a stranger only empty requests get into the log: he could
+ * fill it.
+ */
+export function writeFor(
+  server: Server,
+  call: ServerCall,
+  request: { readonly kind: number; readonly bytes: Uint8Array },
+  answer: Answer,
+): void {
+  const { kind, bytes } = request;
+  const { deadlineUs, callsOpen } = call;
+  const attempt = (attemptsLeft: number, isUpToDate: boolean): void => {
+    const author = identityOf(server, call);
+    if (isEtcdError(author)) answer(author);
+    else if (author !== NOBODY || bytes.length === 0 || !server.state.auth.isEnabled) {
+      const proposal = { kind, bytes, deadlineUs, callsOpen, author };
+      writeTraced(server, call, proposal, (outcome) => {
+        const isOld = outcome === Errors.authOldRevision || outcome === Errors.userEmpty;
+        const now = isOld ? identityOf(server, call) : author;
+        // A signed token names the revision that it was made at, for ever.
+        const isNewer = !isEtcdError(now) && now.authRevision > author.authRevision;
+        if (isNewer && attemptsLeft > 0 && !call.isOver()) attempt(attemptsLeft - 1, isUpToDate);
+        else answer(outcome);
+      });
+    } else if (isUpToDate) answer(Errors.userEmpty);
+    else {
+      // Authentication may have been turned off, and this member does not know it yet.
+      server.read((refusal) => {
+        if (refusal === undefined) attempt(attemptsLeft, true);
+        else answer(refusal);
+      });
+    }
+  };
+  attempt(AUTH_CHANGES_OUTLIVED_MAX, false);
+}

@@ -1,0 +1,119 @@
+// etcdserverpb.Cluster: who the members are, and changes of that.
+//
+// Responses of this service never carry a revision. Source: etcd
+// server/etcdserver/api/v3rpc/member.go.
+
+import { fail } from '../../base/assert.js';
+import { Errors, isEtcdError } from '../../base/errors.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { Answer } from '../../server/state/applied.js';
+import type { Server } from '../../server/server.js';
+import {
+  decodeMemberAddRequest,
+  decodeMemberListRequest,
+  decodeMemberPromoteRequest,
+  decodeMemberRemoveRequest,
+  decodeMemberUpdateRequest,
+  encodeMemberAddResponse,
+  encodeMemberListResponse,
+  type Member,
+  newMember,
+  newMemberAddResponse,
+  newMemberListResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import { answer, endWithCall, registerUnary, type UnaryMethod } from './answers.js';
+import { callerRefusal } from './callers.js';
+import { withHeader } from './headers.js';
+
+export function registerCluster(methods: GrpcMethods, server: Server): void {
+  const unary: readonly (readonly [string, UnaryMethod])[] = [
+    ['MemberList', (call, request) => memberList(server, call, request)],
+    ['MemberAdd', (call, request) => memberAdd(server, call, request)],
+    ['MemberRemove', (call, request) => memberRemove(server, call, request)],
+    ['MemberUpdate', (call, request) => memberUpdate(server, call, request)],
+    ['MemberPromote', (call, request) => memberPromote(server, call, request)],
+  ];
+  for (const [name, run] of unary) registerUnary(methods, `/etcdserverpb.Cluster/${name}`, run);
+}
+
+function memberList(server: Server, call: ServerCall, bytes: Uint8Array): void {
+  const list = (): void => {
+    const refusal = callerRefusal(server, call);
+    if (refusal === undefined) answerMembers(server, call, server.state.membership.members());
+    else call.fail(refusal);
+  };
+  if (!decodeMemberListRequest(bytes).linearizable) {
+    list();
+    return;
+  }
+  server.read((refusal) => {
+    if (refusal === undefined) list();
+    else call.fail(refusal);
+  });
+}
+
+function memberAdd(server: Server, call: ServerCall, bytes: Uint8Array): void {
+  const { peerUrls, isLearner } = decodeMemberAddRequest(bytes);
+  const member = server.administration.members.newMember(peerUrls, isLearner);
+  const refusal = member === undefined ? Errors.memberBadURLs : callerRefusal(server, call);
+  if (member === undefined || refusal !== undefined) {
+    call.fail(refusal ?? Errors.memberBadURLs);
+    return;
+  }
+  const change = server.administration.members.add(
+    member,
+    orRefusal(call, (members) => {
+      const response = newMemberAddResponse({
+        member: memberMessage(member),
+        members: members.map(memberMessage),
+      });
+      answer(call, withHeader(server.header(0), encodeMemberAddResponse(response)));
+    }),
+  );
+  endWithCall(call, change);
+}
+
+function memberRemove(server: Server, call: ServerCall, bytes: Uint8Array): void {
+  const { id } = decodeMemberRemoveRequest(bytes);
+  endWithCall(call, server.administration.members.remove(id, withMembers(server, call)));
+}
+
+function memberUpdate(server: Server, call: ServerCall, bytes: Uint8Array): void {
+  const { id, peerUrls } = decodeMemberUpdateRequest(bytes);
+  endWithCall(call, server.administration.members.update(id, peerUrls, withMembers(server, call)));
+}
+
+function memberPromote(server: Server, call: ServerCall, bytes: Uint8Array): void {
+  const { id } = decodeMemberPromoteRequest(bytes);
+  const token = call.metadata('token') ?? call.metadata('authorization');
+  endWithCall(call, server.administration.promote(id, withMembers(server, call), token));
+}
+
+function withMembers(server: Server, call: ServerCall): Answer {
+  return orRefusal(call, (members) => answerMembers(server, call, members));
+}
+
+function orRefusal(call: ServerCall, tell: (members: readonly MemberRecord[]) => void): Answer {
+  return (outcome) => {
+    if (isEtcdError(outcome)) call.fail(outcome);
+    else if (outcome.kind === 'members') tell(outcome.members);
+    else fail('a change of the membership answers with the members');
+  };
+}
+
+/** The other responses of the service have the same fields in the same places. */
+function answerMembers(server: Server, call: ServerCall, members: readonly MemberRecord[]): void {
+  const response = newMemberListResponse({ members: members.map(memberMessage) });
+  answer(call, withHeader(server.header(0), encodeMemberListResponse(response)));
+}
+
+function memberMessage(member: MemberRecord): Member {
+  return newMember({
+    id: member.id,
+    name: member.name,
+    peerUrls: [...member.peerUrls],
+    clientUrls: [...member.clientUrls],
+    isLearner: member.isLearner,
+  });
+}

@@ -1,0 +1,81 @@
+// Whether one branch of a transaction would write a key twice in its one revision.
+//
+// Puts conflict with puts of the same key and with deletes that cover it; deletes may overlap each
+// other. A nested transaction's two branches are alternatives: each is judged against what encloses
+// it, not against the other. Two gaps of the real server are kept, because what it accepts is in
+// logs and clients rely on it: a delete whose range_end is "\0" (everything from the key on) is
+// never seen to cover a put, and of two sibling nested transactions only the later one's puts are
+// held against the earlier one's deletes, not the other way round.
+// Source: etcd server/etcdserver/api/v3rpc/key.go (checkIntervals).
+
+import type { RequestOp } from '../../wire/gen/etcdserverpb.js';
+
+/** Half-open [from, end) over latin1 keys. */
+interface Interval {
+  readonly from: string;
+  readonly end: string;
+}
+
+interface Written {
+  readonly puts: Set<string>;
+  readonly deletes: Interval[];
+}
+
+export function duplicateKeyIn(operations: readonly RequestOp[]): boolean {
+  return writtenBy(operations) === undefined;
+}
+
+/** What a branch may write; undefined if it writes a key twice. */
+function writtenBy(operations: readonly RequestOp[]): Written | undefined {
+  const deletes: Interval[] = [];
+  for (const { requestDeleteRange: request } of operations) {
+    if (request !== undefined) deletes.push(intervalOf(request.key, request.rangeEnd));
+  }
+  const puts = nestedPuts(operations, deletes);
+  if (puts === undefined) return undefined;
+  for (const { requestPut: request } of operations) {
+    if (request === undefined) continue;
+    if (puts.has(request.key) || covers(deletes, request.key)) return undefined;
+    puts.add(request.key);
+  }
+  return { puts, deletes };
+}
+
+/**
+ * Puts of the nested transactions; their deletes are added to `deletes` as each is passed.
+ * undefined: a conflict.
+ */
+function nestedPuts(
+  operations: readonly RequestOp[],
+  deletes: Interval[],
+): Set<string> | undefined {
+  const puts = new Set<string>();
+  for (const { requestTxn: txn } of operations) {
+    if (txn === undefined) continue;
+    const success = writtenBy(txn.success);
+    const failure = success === undefined ? undefined : writtenBy(txn.failure);
+    if (success === undefined || failure === undefined) return undefined;
+    for (const key of success.puts) {
+      if (puts.has(key) || covers(deletes, key)) return undefined;
+      puts.add(key);
+    }
+    for (const key of failure.puts) {
+      // The same key in both branches is one key: only one of them runs.
+      const isTwin = success.puts.has(key);
+      if (!isTwin && (puts.has(key) || covers(deletes, key))) return undefined;
+      puts.add(key);
+    }
+    deletes.push(...success.deletes, ...failure.deletes);
+  }
+  return puts;
+}
+
+function covers(deletes: readonly Interval[], key: string): boolean {
+  for (const interval of deletes) if (interval.from <= key && key < interval.end) return true;
+  return false;
+}
+
+/** A single key is the interval up to its direct successor; "\0" as end covers nothing here. */
+function intervalOf(key: string, rangeEnd: string): Interval {
+  return { from: key, end: rangeEnd === '' ? `${key}\0` : rangeEnd };
+}

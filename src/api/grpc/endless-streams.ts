@@ -1,0 +1,30 @@
+// Streams that would go on for ever (watches, renewals, elections): whoever stops ends them, and
+// their clients open them again elsewhere, from where they are. Those that end by themselves may
+// finish.
+
+import { Errors } from '../../base/errors.js';
+import type { RunningCall } from '../../rpc/server-call.js';
+
+const FINITE = new Set(['/etcdserverpb.Maintenance/Snapshot', '/etcdserverpb.KV/RangeStream']);
+/** Those that are over are forgotten when there are twice as many as then, and so many more. */
+const FORGOTTEN_AT_ONCE = 1000;
+
+export class EndlessStreams {
+  /** Some of them are over. */
+  private readonly calls = new Set<RunningCall>();
+  private callsMax = FORGOTTEN_AT_ONCE;
+
+  add(call: RunningCall): void {
+    if (FINITE.has(call.path)) return;
+    if (this.calls.size >= this.callsMax) {
+      for (const each of this.calls) if (each.isOver()) this.calls.delete(each);
+      this.callsMax = 2 * this.calls.size + FORGOTTEN_AT_ONCE;
+    }
+    this.calls.add(call);
+  }
+
+  abort(): void {
+    for (const call of this.calls) call.abort(Errors.stopped);
+    this.calls.clear();
+  }
+}

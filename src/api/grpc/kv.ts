@@ -1,0 +1,399 @@
+// etcdserverpb.KV: Range, RangeStream, Put, DeleteRange, Txn, Compact.
+//
+// Writes: decode, space quota, field checks, then the request's own bytes are proposed; the answer
+// is made from what their apply says. Reads: field checks, the linearizable barrier unless the
+// client wants local data, then the store. The order of the checks is etcd's: space before fields.
+// Source: etcd server/etcdserver/api/v3rpc/{key,quota}.go, server/etcdserver/v3_server.go.
+
+import { type Identity, NOBODY } from '../../auth/identity.js';
+import { Arena } from '../../base/arena.js';
+import { fail } from '../../base/assert.js';
+import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import type { RangeStreamMessage } from '../../mvcc/range-stream.js';
+import {
+  encodeDeleteRangeResponse,
+  encodePutResponse,
+  encodeRangeResponse,
+  encodeRangeStreamResponse,
+  encodeTxnResponse,
+} from '../../mvcc/response.js';
+import { isReadOnlyTxn } from '../../mvcc/transaction.js';
+import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import { type Refusal, txnRefusal } from '../../server/state/access.js';
+import type { Applied, CompactionApplied } from '../../server/state/applied.js';
+import { closedBy } from '../../server/state/apply-kv.js';
+import { putCostBytes, txnCostBytes } from '../../server/state/quota.js';
+import { READONLY_TXN } from '../../server/metrics/request-names.js';
+import type { Server } from '../../server/server.js';
+import {
+  decodeCompactionRequest,
+  decodeDeleteRangeRequest,
+  decodePutRequest,
+  decodeRangeRequest,
+  decodeTxnRequest,
+  type RangeRequest,
+  type RequestOp,
+  type TxnRequest,
+} from '../../wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
+import {
+  answer,
+  goOnIfRoom,
+  registerServerStream,
+  registerUnary,
+  type UnaryMethod,
+} from './answers.js';
+import { callerRefusal, hasAged, identityOf, writeFor } from './callers.js';
+import { headerOnly } from './headers.js';
+import {
+  keysAttributes,
+  keyText,
+  rangeAttributes,
+  txnAttributes,
+  writeTraced,
+} from './traced-work.js';
+import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
+
+export function registerKv(methods: GrpcMethods, server: Server): void {
+  const kv = new KvService(server);
+  const unary: readonly (readonly [string, UnaryMethod])[] = [
+    ['Range', (call, request) => kv.range(call, request)],
+    ['DeleteRange', (call, request) => kv.deleteRange(call, request)],
+    ['Txn', (call, request) => kv.txn(call, request)],
+    ['Compact', (call, request) => kv.compact(call, request)],
+  ];
+  for (const [name, run] of unary) registerUnary(methods, `/etcdserverpb.KV/${name}`, run);
+  const put: UnaryMethod = (call, request) => kv.put(call, request);
+  registerUnary(methods, '/etcdserverpb.KV/Put', put, (call) => kv.refusesPut(call));
+  registerServerStream(methods, '/etcdserverpb.KV/RangeStream', (call, request) =>
+    kv.rangeStream(call, request),
+  );
+}
+
+class KvService {
+  private readonly server: Server;
+  /** Small responses are cut from blocks: an array of its own costs more than its bytes. */
+  private readonly arena = new Arena();
+
+  constructor(server: Server) {
+    this.server = server;
+  }
+
+  /** HOT: bench/load range. */
+  range(call: ServerCall, bytes: Uint8Array): void {
+    const request = decodeRangeRequest(bytes);
+    const refusal = validateRange(request);
+    if (refusal !== undefined) {
+      call.fail(refusal);
+      return;
+    }
+    call.trace?.begin('range', { ...rangeAttributes(request), keys_only: request.keysOnly });
+    const { times } = this.server.requests;
+    const sinceUs = times.nowUs();
+    if (request.serializable) {
+      this.readRange(request, call, sinceUs);
+      return;
+    }
+    this.server.read((refusal) => {
+      if (refusal !== undefined) {
+        times.ended(RequestKind.range, false, sinceUs);
+        call.fail(refusal);
+      } else if (!call.isOver()) this.readRange(request, call, sinceUs);
+    });
+  }
+
+  /**
+   * Where large answers wait for the client to read on, a small one still passes. Who reads is
+   * looked at behind all waiting, which is as long as the client likes and does not count as ours.
+   */
+  private readRange(request: RangeRequest, call: ServerCall, sinceUs: number): void {
+    const { store } = this.server.state;
+    const { times } = this.server.requests;
+    if (!call.hasRoom() && !call.hasRoom(store.recordBytes(request))) {
+      call.whenRoom(() => this.readRange(request, call, times.nowUs()));
+      return;
+    }
+    const who = this.readerOfKeys(request, call);
+    if (who === undefined) {
+      times.ended(RequestKind.range, false, sinceUs);
+      return;
+    }
+    const beganUs = times.nowUs();
+    const work = store.range(request, (result) => {
+      times.rangeRead(!isEtcdError(result), beganUs);
+      times.ended(RequestKind.range, !isEtcdError(result), sinceUs);
+      if (hasAged(this.server, who)) call.fail(Errors.authOldRevision);
+      else if (isEtcdError(result)) call.fail(result);
+      else
+        answer(call, encodeRangeResponse(result, this.server.header(result.revision), this.arena));
+    });
+    if (work !== undefined) {
+      goOnIfRoom(call, work, () => this.readRange(request, call, times.nowUs()));
+    }
+  }
+
+  /** One barrier for the whole stream; its pages are all read at the revision of the first. */
+  rangeStream(call: ServerCall, bytes: Uint8Array): void {
+    const request = decodeRangeRequest(bytes);
+    const refusal = validateRange(request);
+    if (refusal !== undefined) {
+      call.fail(refusal);
+      return;
+    }
+    call.trace?.begin('range_streaming', rangeAttributes(request));
+    this.afterBarrier(request.serializable, call, () => this.sendChunks(request, call));
+  }
+
+  /**
+   * HOT: bench/load put. Most puts that a member must refuse it refuses unread: that takes a third
+   * of the time. A learner has better words, and so has who looks for a leader.
+   */
+  refusesPut(call: ServerCall): EtcdError | undefined {
+    const { server } = this;
+    if (!server.isFullFor(call.callsOpen) || server.lead === 0n) return undefined;
+    return server.state.membership.isLocalLearner() ? undefined : Errors.tooManyRequests;
+  }
+
+  /** HOT: bench/load put. */
+  put(call: ServerCall, bytes: Uint8Array): void {
+    const request = decodePutRequest(bytes);
+    // Space before fields, as etcd's quota server stands in front of its KV server.
+    if (!this.server.hasRoomFor(putCostBytes(request))) {
+      this.refuseForSpace(call);
+      return;
+    }
+    const refusal = validatePut(request);
+    if (refusal !== undefined) {
+      call.fail(refusal);
+      return;
+    }
+    call.trace?.begin('put', { key: keyText(request.key) });
+    if (request.prevKv) this.proposeForValues(RequestKind.put, call, bytes);
+    else this.propose(RequestKind.put, call, bytes);
+  }
+
+  /** No quota: a full member must be able to become emptier. */
+  deleteRange(call: ServerCall, bytes: Uint8Array): void {
+    const request = decodeDeleteRangeRequest(bytes);
+    const refusal = validateDeleteRange(request);
+    if (refusal !== undefined) {
+      call.fail(refusal);
+      return;
+    }
+    call.trace?.begin('delete_range', keysAttributes(request));
+    if (request.prevKv) this.proposeForValues(RequestKind.deleteRange, call, bytes);
+    else this.propose(RequestKind.deleteRange, call, bytes);
+  }
+
+  txn(call: ServerCall, bytes: Uint8Array): void {
+    const request = decodeTxnRequest(bytes);
+    if (!this.server.hasRoomFor(txnCostBytes(request))) {
+      this.refuseForSpace(call);
+      return;
+    }
+    const refusal = validateTxn(request, this.server.options.txnOpsMax);
+    if (refusal !== undefined) {
+      call.fail(refusal);
+      return;
+    }
+    call.trace?.begin('txn', txnAttributes(request));
+    if (isReadOnlyTxn(request)) this.readOnlyTxn(request, call);
+    else if (returnsValues(request)) this.proposeForValues(RequestKind.txn, call, bytes);
+    else this.propose(RequestKind.txn, call, bytes);
+  }
+
+  /** `physical` waits until the records are gone, not only until reads are refused. */
+  compact(call: ServerCall, bytes: Uint8Array): void {
+    const request = decodeCompactionRequest(bytes);
+    const { physical, revision } = request;
+    call.trace?.begin('compact', { is_physical: physical, rev: revision });
+    const proposal = { kind: RequestKind.compaction, bytes, deadlineUs: call.deadlineUs };
+    writeTraced(this.server, call, proposal, (outcome) => {
+      if (isEtcdError(outcome)) {
+        call.fail(outcome);
+        return;
+      }
+      if (outcome.kind !== 'compaction') fail('a compaction answers as one');
+      if (physical) outcome.whenFinished(() => this.replyCompaction(outcome, call));
+      else this.replyCompaction(outcome, call);
+    });
+  }
+
+  /** A refused compaction is answered when it was applied, like any other. */
+  private replyCompaction(outcome: CompactionApplied, call: ServerCall): void {
+    const server = this.server;
+    if (outcome.refusal !== undefined) call.fail(outcome.refusal);
+    else answer(call, headerOnly(server.header(server.state.store.currentRevision)));
+  }
+
+  /** A write whose answer may be large: nothing is proposed before there is room for it. */
+  private proposeForValues(kind: number, call: ServerCall, bytes: Uint8Array): void {
+    if (call.reserve('write')) this.propose(kind, call, bytes);
+    else call.whenRoom(() => this.proposeForValues(kind, call, bytes));
+  }
+
+  private propose(kind: number, call: ServerCall, bytes: Uint8Array): void {
+    writeFor(this.server, call, { kind, bytes }, (outcome) => {
+      if (outcome === Errors.userEmpty) call.fail(this.refusalOfStranger(kind, bytes));
+      else answer(call, isEtcdError(outcome) ? outcome : this.encode(outcome));
+    });
+  }
+
+  /** Where his request would be applied, alarms come before the question who he is. */
+  private refusalOfStranger(kind: number, bytes: Uint8Array): EtcdError {
+    let costBytes = 0;
+    if (kind === RequestKind.put) costBytes = putCostBytes(decodePutRequest(bytes));
+    if (kind === RequestKind.txn) costBytes = txnCostBytes(decodeTxnRequest(bytes));
+    return closedBy(this.server.state, { costBytes }) ?? Errors.userEmpty;
+  }
+
+  private encode(outcome: Applied): readonly Uint8Array[] {
+    switch (outcome.kind) {
+      case 'put':
+        return encodePutResponse(outcome, this.server.header(outcome.revision), this.arena);
+      case 'delete-range':
+        return encodeDeleteRangeResponse(outcome, this.server.header(outcome.revision), this.arena);
+      case 'txn':
+        return encodeTxnResponse(outcome, this.server.header(outcome.revision), this.arena);
+      default:
+        return fail('a key-value request answers with a key-value result');
+    }
+  }
+
+  /** A transaction without operations is read like any other: the real server skips the barrier. */
+  private readOnlyTxn(request: TxnRequest, call: ServerCall): void {
+    const isLocal = isSerializable(request) && hasOperations(request);
+    this.afterBarrier(isLocal, call, () => this.readTxn(request, call));
+  }
+
+  private readTxn(request: TxnRequest, call: ServerCall): void {
+    if (!call.hasRoom()) {
+      call.whenRoom(() => this.readTxn(request, call));
+      return;
+    }
+    const { state } = this.server;
+    const refusal = (reader: Identity): Refusal => txnRefusal(state, reader, request);
+    const who = state.auth.isEnabled ? this.reader(call, refusal) : NOBODY;
+    if (who === undefined) return;
+    const { times } = this.server.requests;
+    const sinceUs = times.nowUs();
+    const work = state.store.readOnlyTxn(request, (result) => {
+      times.ended(READONLY_TXN, !isEtcdError(result), sinceUs);
+      if (hasAged(this.server, who)) call.fail(Errors.authOldRevision);
+      else if (isEtcdError(result)) call.fail(result);
+      else answer(call, encodeTxnResponse(result, this.server.header(result.revision), this.arena));
+    });
+    if (work !== undefined) goOnIfRoom(call, work, () => this.readTxn(request, call));
+  }
+
+  private afterBarrier(isLocal: boolean, call: ServerCall, run: () => void): void {
+    if (isLocal) {
+      run();
+      return;
+    }
+    this.server.read((refusal) => {
+      if (refusal !== undefined) call.fail(refusal);
+      else if (!call.isOver()) run();
+    });
+  }
+
+  /** HOT: bench/load range. undefined: refused. */
+  private readerOfKeys({ key, rangeEnd }: RangeRequest, call: ServerCall): Identity | undefined {
+    const { auth } = this.server.state;
+    if (!auth.isEnabled) return NOBODY;
+    return this.reader(call, (who) => auth.keyRefusal(who, 'read', key, rangeEnd));
+  }
+
+  /** Who reads is looked at behind the barrier, and once more behind the read (`hasAged`). */
+  private reader(call: ServerCall, refusalOf: (who: Identity) => Refusal): Identity | undefined {
+    const who = identityOf(this.server, call);
+    const refusal = isEtcdError(who) ? who : refusalOf(who);
+    if (refusal === undefined && !isEtcdError(who)) return who;
+    if (refusal !== undefined) call.fail(refusal);
+    return undefined;
+  }
+
+  /**
+   * The alarm first, so that the cluster is closed for writes when the client hears of it. A
+   * stranger cannot close it.
+   */
+  private refuseForSpace(call: ServerCall): void {
+    const refusal = callerRefusal(this.server, call, 'user');
+    if (refusal !== undefined) call.fail(refusal);
+    else this.server.raiseNoSpace(() => call.fail(Errors.noSpace));
+  }
+
+  /**
+   * One message after the other; when much of it waits for the client, the next one waits too. Who
+   * reads is looked at until the first one pins the revision; then it ends if users change. A token
+   * that a program has signed for a later revision gets its keys, and at the end the refusal, as
+   * with etcd.
+   */
+  private sendChunks(request: RangeRequest, call: ServerCall): void {
+    const server = this.server;
+    const { requestBytesMax } = server.options;
+    const source = server.state.store.rangeStream(request, requestBytesMax);
+    const usersNow = (): number => server.state.auth.revision;
+    let hasBegun = false;
+    let who: Identity | undefined;
+    let usersAsOf = 0;
+    const { times } = server.requests;
+    let askedUs = 0;
+    const next = (): void => {
+      if (call.isOver()) return;
+      if (!call.hasRoom()) {
+        call.whenRoom(next);
+        return;
+      }
+      if (!hasBegun) {
+        who = this.readerOfKeys(request, call);
+        usersAsOf = usersNow();
+      }
+      if (who === undefined) return;
+      if (usersNow() !== usersAsOf && hasAged(server, who)) call.fail(Errors.authOldRevision);
+      else {
+        askedUs = times.nowUs();
+        goOnIfRoom(call, source.next(send), next);
+      }
+    };
+    const send = (message: RangeStreamMessage | EtcdError): void => {
+      hasBegun = true;
+      times.rangeRead(!isEtcdError(message), askedUs);
+      if (isEtcdError(message)) {
+        call.fail(message);
+        return;
+      }
+      const { result, last } = message;
+      const header = last ? server.header(result.revision) : undefined;
+      const hasRoom = call.sendChunks(encodeRangeStreamResponse(result, header));
+      if (last && who !== undefined && hasAged(server, who)) call.fail(Errors.authOldRevision);
+      else if (last) call.finish(Code.ok, '');
+      else if (hasRoom) server.host.timers.endOfTurn(next);
+    };
+    // Sent on at the end of the turn while there is room; else when the client has read.
+    call.onDrain(next);
+    next();
+  }
+}
+
+/** Whether a transaction may answer with records; nested ones are not looked into. */
+function returnsValues(request: TxnRequest): boolean {
+  return request.success.some(returnsValue) || request.failure.some(returnsValue);
+}
+
+function returnsValue(operation: RequestOp): boolean {
+  const { requestPut, requestDeleteRange } = operation;
+  if (requestPut !== undefined) return requestPut.prevKv;
+  return requestDeleteRange === undefined || requestDeleteRange.prevKv;
+}
+
+function hasOperations(request: TxnRequest): boolean {
+  return request.success.length > 0 || request.failure.length > 0;
+}
+
+/** A transaction may skip the barrier only if all its ranges may. */
+function isSerializable(request: TxnRequest): boolean {
+  for (const one of request.success) if (one.requestRange?.serializable !== true) return false;
+  for (const one of request.failure) if (one.requestRange?.serializable !== true) return false;
+  return true;
+}

@@ -1,0 +1,316 @@
+// etcdserverpb.Lease: LeaseGrant, LeaseRevoke, LeaseKeepAlive, LeaseTimeToLive, LeaseLeases.
+//
+// Grants and revocations go through raft like any write. Renewals do not: they are answered by the
+// primary lessor, in the order in which they came, one at a time for each stream. The header of a
+// renewal is made before it: a lease that is revoked at revision 3 must not be seen alive at 4.
+// Source: etcd server/etcdserver/api/v3rpc/lease.go.
+
+import { fail } from '../../base/assert.js';
+import { type Identity, NOBODY } from '../../auth/identity.js';
+import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { LEASE_RENEWALS_PER_TURN } from '../../base/limits.js';
+import type { LeaseId } from '../../base/units.js';
+import type { Lease } from '../../lease/lessor.js';
+import { SlicedSort } from '../../mvcc/sliced-sort.js';
+import { runAsJob, tryNow } from '../../mvcc/work.js';
+import type { CallEvents, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import { keysRefusal, leaseRefusal } from '../../server/state/access.js';
+import { LEASE_COST_BYTES } from '../../server/state/quota.js';
+import type { LeaseView } from '../../server/leases/lease-of-leader.js';
+import type { Server } from '../../server/server.js';
+import {
+  decodeLeaseGrantRequest,
+  decodeLeaseKeepAliveRequest,
+  decodeLeaseLeasesRequest,
+  decodeLeaseRevokeRequest,
+  decodeLeaseTimeToLiveRequest,
+  encodeLeaseGrantRequest,
+  encodeLeaseGrantResponse,
+  encodeLeaseKeepAliveResponse,
+  encodeLeaseLeasesResponse,
+  encodeLeaseTimeToLiveResponse,
+  type LeaseTimeToLiveResponse,
+  newLeaseGrantResponse,
+  newLeaseKeepAliveResponse,
+  newLeaseLeasesResponse,
+  newLeaseStatus,
+  newLeaseTimeToLiveResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
+import { answer, endWithCall, guardStream, registerUnary, type UnaryMethod } from './answers.js';
+import { callerRefusal, identityOf, writeFor } from './callers.js';
+import { headerOnly, withHeader } from './headers.js';
+import { LongList, PART_ITEMS } from './long-list.js';
+import { writeTraced } from './traced-work.js';
+import { type SharingStream, TurnShare } from './turn-share.js';
+
+/** An answer without a list is shorter; an item of the list of leases takes so much at most. */
+const SHORT_BYTES = 100;
+const STATUS_BYTES_MAX = 13;
+
+export function registerLease(methods: GrpcMethods, server: Server): void {
+  const unary: readonly (readonly [string, UnaryMethod])[] = [
+    ['LeaseGrant', (call, request) => grant(server, call, request)],
+    ['LeaseRevoke', (call, request) => revoke(server, call, request)],
+    ['LeaseTimeToLive', (call, request) => timeToLive(server, call, request)],
+    ['LeaseLeases', (call, request) => leases(server, call, request)],
+  ];
+  for (const [name, run] of unary) registerUnary(methods, `/etcdserverpb.Lease/${name}`, run);
+  const turns = new TurnShare(server.host.timers, LEASE_RENEWALS_PER_TURN);
+  methods.stream('/etcdserverpb.Lease/LeaseKeepAlive', (call) => {
+    const { streamFailures } = server.metrics.server;
+    const broken = (): void => {
+      streamFailures.of('lease-keepalive', 'receive').value += 1;
+    };
+    call.receive(guardStream(call, new KeepAlive(server, call, turns), broken));
+  });
+}
+
+function currentHeader(server: Server): Uint8Array {
+  return server.header(server.state.store.currentRevision);
+}
+
+/** A lease without an id gets one here: all members must grant the same. */
+function grant(server: Server, call: ServerCall, bytes: Uint8Array): void {
+  const request = decodeLeaseGrantRequest(bytes);
+  const refusal = callerRefusal(server, call);
+  if (refusal !== undefined) {
+    call.fail(refusal);
+    return;
+  }
+  if (!server.hasRoomFor(LEASE_COST_BYTES)) {
+    server.raiseNoSpace(() => call.fail(Errors.noSpace));
+    return;
+  }
+  const { ttl } = request;
+  const id = request.id === 0n ? server.newLeaseId() : request.id;
+  const whole = request.id === 0n ? encodeLeaseGrantRequest({ ttl, id }) : bytes;
+  call.trace?.begin('lease_grant', { id, ttl });
+  const { deadlineUs, callsOpen } = call;
+  const proposal = { kind: RequestKind.leaseGrant, bytes: whole, deadlineUs, callsOpen };
+  writeTraced(server, call, proposal, (outcome) => {
+    if (isEtcdError(outcome)) {
+      call.fail(outcome);
+      return;
+    }
+    if (outcome.kind !== 'lease') fail('a grant answers with its lease');
+    const response = newLeaseGrantResponse({ id: outcome.id, ttl: outcome.ttlSeconds });
+    answer(call, withHeader(currentHeader(server), encodeLeaseGrantResponse(response)));
+  });
+}
+
+function revoke(server: Server, call: ServerCall, bytes: Uint8Array): void {
+  const { id } = decodeLeaseRevokeRequest(bytes);
+  call.trace?.begin('lease_revoke', { id });
+  writeFor(server, call, { kind: RequestKind.leaseRevoke, bytes }, (outcome) => {
+    answer(call, isEtcdError(outcome) ? outcome : headerOnly(currentHeader(server)));
+  });
+}
+
+/** An unknown lease is no error: its time is -1. */
+function timeToLive(server: Server, call: ServerCall, bytes: Uint8Array): void {
+  const { id, keys } = decodeLeaseTimeToLiveRequest(bytes);
+  const ask = (): void => {
+    const who = keys ? identityOf(server, call) : NOBODY;
+    const { revision } = server.state.auth;
+    if (isEtcdError(who)) {
+      call.fail(who);
+      return;
+    }
+    const asked = { id, isRenewal: false, isFromPeer: false, wantsKeys: keys };
+    const question = server.leases.ask(asked, (lease) => {
+      // Who may not read the keys does not learn their names either: those that are told now, of
+      // which the leader may know more than this member did.
+      const told = keys && !isEtcdError(lease) ? (lease?.keys() ?? []) : [];
+      const refusal = keysRefusal(server.state, who, told, 'read');
+      const { auth } = server.state;
+      const isOld = keys && auth.isEnabled && auth.revision !== revision;
+      if (isEtcdError(lease) || refusal !== undefined || isOld) {
+        call.fail(isEtcdError(lease) ? lease : (refusal ?? Errors.authOldRevision));
+        return;
+      }
+      const response = encodeLeaseTimeToLiveResponse(timeToLiveOf(server, id, lease));
+      const head = withHeader(currentHeader(server), response);
+      if (!keys || lease === undefined) answer(call, head);
+      else {
+        const make = (): LongList<string> => new LongList(told, encodeKeys, undefined);
+        answerList(server, call, { head, itemsCount: lease.keysCount, make }, ask);
+      }
+    });
+    endWithCall(call, question);
+  };
+  const { lessor } = server.state;
+  const isShort = !keys || (lessor.find(id)?.keysCount ?? 0) === 0;
+  whenRead(call, isShort ? SHORT_BYTES : undefined, ask);
+}
+
+function encodeKeys(keys: string[]): Uint8Array {
+  return encodeLeaseTimeToLiveResponse(newLeaseTimeToLiveResponse({ keys }));
+}
+
+/** Without keys and header. What has expired and is not revoked yet has a negative time. */
+export function timeToLiveOf(
+  server: Server,
+  id: LeaseId,
+  lease: LeaseView | undefined,
+): LeaseTimeToLiveResponse {
+  if (lease === undefined) return newLeaseTimeToLiveResponse({ id, ttl: -1 });
+  const ttl = lease.secondsLeft(server.host.clock.monotonicUs());
+  return newLeaseTimeToLiveResponse({ id, ttl, grantedTtl: lease.ttlSeconds });
+}
+
+/** What this member knows; on the leader those that end first come first. */
+function leases(server: Server, call: ServerCall, bytes: Uint8Array): void {
+  decodeLeaseLeasesRequest(bytes);
+  const { lessor } = server.state;
+  const make = (): LongList<Lease> => {
+    const all = lessor.all();
+    const endsUs = Float64Array.from(all, (lease) => lessor.expiryUs(lease));
+    // Without a primary none has an end: they stay as they are.
+    const sort = lessor.isPrimary
+      ? new SlicedSort(all.length, (a, b) => endsUs[a] - endsUs[b])
+      : undefined;
+    return new LongList(all, encodeIds, sort);
+  };
+  const tell = (): void => {
+    const refusal = listRefusal(server, call);
+    if (refusal !== undefined) {
+      call.fail(refusal);
+      return;
+    }
+    const head = headerOnly(currentHeader(server));
+    answerList(server, call, { head, itemsCount: lessor.size, make }, tell);
+  };
+  whenRead(call, SHORT_BYTES + lessor.size * STATUS_BYTES_MAX, tell);
+}
+
+/** Everything or nothing: a right to read every key that hangs on any lease. */
+function listRefusal(server: Server, call: ServerCall): EtcdError | undefined {
+  const { auth, lessor } = server.state;
+  if (!auth.isEnabled) return undefined;
+  const who = identityOf(server, call);
+  if (isEtcdError(who)) return who;
+  if (who === NOBODY) return Errors.userEmpty;
+  if (auth.rootRefusal(who) === undefined) return undefined;
+  for (const { id } of lessor.all()) {
+    const refusal = leaseRefusal(server.state, who, id, 'read');
+    if (refusal !== undefined) return refusal;
+  }
+  return undefined;
+}
+
+/** The caller, if he may write all keys of the lease. */
+function holderOf(server: Server, call: ServerCall, id: LeaseId): Identity | EtcdError {
+  if (!server.state.auth.isEnabled) return NOBODY;
+  const who = identityOf(server, call);
+  if (isEtcdError(who)) return who;
+  if (who === NOBODY) return Errors.userEmpty;
+  return leaseRefusal(server.state, who, id, 'write') ?? who;
+}
+
+function encodeIds(part: Lease[]): Uint8Array {
+  const listed = part.map(({ id }) => newLeaseStatus({ id }));
+  return encodeLeaseLeasesResponse(newLeaseLeasesResponse({ leases: listed }));
+}
+
+/** A client that reads nothing is made no more long answers. */
+function whenRead(call: ServerCall, answerBytes: number | undefined, run: () => void): void {
+  if (call.hasRoom(answerBytes)) run();
+  else call.whenRoom(() => whenRead(call, answerBytes, run));
+}
+
+/** Of long lists a connection may have few in the making; the others begin anew later. */
+function answerList<Item>(
+  server: Server,
+  call: ServerCall,
+  response: {
+    readonly head: readonly Uint8Array[];
+    readonly itemsCount: number;
+    readonly make: () => LongList<Item>;
+  },
+  again: () => void,
+): void {
+  if (response.itemsCount > PART_ITEMS && !call.reserve('read')) {
+    call.whenRoom(again);
+    return;
+  }
+  const list = response.make();
+  const finish = (): void => answer(call, [...response.head, ...list.chunks]);
+  if (tryNow(list)) finish();
+  else endWithCall(call, runAsJob(server.host.jobs, 'normal', list, finish));
+}
+
+/** One stream of renewals. */
+class KeepAlive implements CallEvents, SharingStream {
+  heardTurn = 0;
+  private readonly server: Server;
+  private readonly call: ServerCall;
+  private readonly turns: TurnShare;
+  /** The renewal that has no answer yet. */
+  private question: { cancel(): void } | undefined;
+  private isAsking = false;
+  /** The client reads too slowly. */
+  private isFull = false;
+  /** Enough was renewed in this turn of the loop. */
+  private isWaiting = false;
+  private isPaused = false;
+
+  constructor(server: Server, call: ServerCall, turns: TurnShare) {
+    this.server = server;
+    this.call = call;
+    this.turns = turns;
+    call.onCancel(() => this.question?.cancel());
+    call.onDrain(() => {
+      this.isFull = false;
+      this.goOn();
+    });
+  }
+
+  /** HOT: bench/micro/lease. Nearly always answered at once. */
+  onMessage(message: Uint8Array): void {
+    const { id } = decodeLeaseKeepAliveRequest(message);
+    const holder = holderOf(this.server, this.call, id);
+    if (isEtcdError(holder)) {
+      this.call.fail(holder);
+      return;
+    }
+    const header = currentHeader(this.server);
+    this.isAsking = true;
+    const renewal = this.call.trace?.begin('lease_renew', { id });
+    const asked = { id, isRenewal: true, isFromPeer: false };
+    this.question = this.server.leases.ask(asked, (lease) => {
+      this.isAsking = false;
+      renewal?.end();
+      if (isEtcdError(lease)) {
+        this.call.fail(lease);
+        return;
+      }
+      const response = newLeaseKeepAliveResponse({ id, ttl: lease?.ttlSeconds ?? 0 });
+      const body = encodeLeaseKeepAliveResponse(response);
+      this.isFull = !this.call.sendChunks(withHeader(header, body));
+      this.goOn();
+    });
+    this.isWaiting = !this.turns.mayHear(this);
+    if (this.isAsking || this.isFull || this.isWaiting) this.pause();
+  }
+
+  hearOn(): void {
+    this.isWaiting = false;
+    this.goOn();
+  }
+
+  onHalfClose(): void {
+    this.call.finish(Code.ok, '');
+  }
+
+  private pause(): void {
+    this.isPaused = true;
+    this.call.pause();
+  }
+
+  private goOn(): void {
+    if (!this.isPaused || this.isAsking || this.isFull || this.isWaiting) return;
+    this.isPaused = false;
+    this.call.resume();
+  }
+}

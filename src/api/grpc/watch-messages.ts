@@ -1,0 +1,110 @@
+// WatchResponses: those that control a stream, and those that carry events.
+//
+// An events message is a short head of its own (header, watch id) before event bytes that all
+// watchers share. Streams count their watchers alike, so for one event the next stream mostly wants
+// the very message of the last one: the last message is kept, and a thousand streams share it.
+// Messages over the limit are cut between events where the watcher asked for fragments.
+// Source: etcd server/etcdserver/api/v3rpc/watch.go.
+
+import { WATCH_BATCH_BYTES } from '../../base/limits.js';
+import type { EventBatch } from '../../mvcc/watch/watch-events.js';
+import {
+  encodeWatchResponse,
+  newWatchResponse,
+  type WatchResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import { sizeBlock, sizeIdentity, writeIdentity, writeVarint } from '../../wire/varint.js';
+import { withHeader } from './headers.js';
+
+/** Why a watch is refused whose id another one of the stream has. */
+export const DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
+
+const TAG_HEADER = 0x0a;
+const TAG_WATCH_ID = 0x10;
+const TAG_FRAGMENT = 0x38;
+const FRAGMENT_BYTES = 2;
+
+/** A message in pieces. */
+export interface MessageChunks {
+  readonly chunks: readonly Uint8Array[];
+  readonly sizeBytes: number;
+}
+
+/** Created, cancelled, progress. */
+export function controlMessage(
+  header: Uint8Array,
+  fields: Partial<WatchResponse>,
+): readonly Uint8Array[] {
+  return withHeader(header, encodeWatchResponse(newWatchResponse(fields)));
+}
+
+export class EventMessages {
+  private batch: EventBatch | undefined;
+  private header: Uint8Array | undefined;
+  private id = 0n;
+  private message: MessageChunks = { chunks: [], sizeBytes: 0 };
+
+  /** HOT: bench/load/watch. */
+  whole(header: Uint8Array, id: bigint, batch: EventBatch): MessageChunks {
+    if (batch === this.batch && header === this.header && id === this.id) return this.message;
+    const head = encodeHead(header, id, false);
+    const chunks = [head];
+    for (let i = 0; i < batch.events.length; i++) chunks.push(batch.events[i]);
+    const message = { chunks, sizeBytes: head.length + batch.sizeBytes };
+    // A large one would lie here for nothing until the next event.
+    if (message.sizeBytes > WATCH_BATCH_BYTES) return message;
+    this.batch = batch;
+    this.header = header;
+    this.id = id;
+    this.message = message;
+    return message;
+  }
+}
+
+/** The same in parts: each has an event, and more as long as it stays below `bytesMax`. */
+export function fragments(
+  header: Uint8Array,
+  id: bigint,
+  batch: EventBatch,
+  bytesMax: number,
+): MessageChunks[] {
+  const headBytes = encodeHead(header, id, false).length;
+  const parts: MessageChunks[] = [];
+  let events: Uint8Array[] = [];
+  let sizeBytes = headBytes + FRAGMENT_BYTES;
+  const close = (isLast: boolean): void => {
+    const head = encodeHead(header, id, !isLast);
+    parts.push({
+      chunks: [head, ...events],
+      sizeBytes: sizeBytes - (isLast ? FRAGMENT_BYTES : 0),
+    });
+    events = [];
+    sizeBytes = headBytes + FRAGMENT_BYTES;
+  };
+  for (const event of batch.events) {
+    if (events.length > 0 && sizeBytes + event.length >= bytesMax) close(false);
+    events.push(event);
+    sizeBytes += event.length;
+  }
+  close(true);
+  return parts;
+}
+
+function encodeHead(header: Uint8Array, id: bigint, isFragment: boolean): Uint8Array {
+  const idBytes = id === 0n ? 0 : 1 + sizeIdentity(id);
+  const size = 1 + sizeBlock(header.length) + idBytes + (isFragment ? FRAGMENT_BYTES : 0);
+  const head = new Uint8Array(size);
+  head[0] = TAG_HEADER;
+  let at = writeVarint(head, 1, header.length);
+  head.set(header, at);
+  at += header.length;
+  if (id !== 0n) {
+    head[at] = TAG_WATCH_ID;
+    at = writeIdentity(head, at + 1, id);
+  }
+  if (isFragment) {
+    head[at] = TAG_FRAGMENT;
+    head[at + 1] = 1;
+  }
+  return head;
+}

@@ -1,0 +1,340 @@
+// etcdserverpb.Watch: streams, each with any number of watchers.
+//
+// A request creates or cancels a watcher or asks for progress; refusals are messages on the stream,
+// which goes on. Half-close means nothing: a stream ends with its client, its deadline or the
+// server. Events come from the feed (mvcc/watch.ts), which asks whether there is room.
+//
+// What always holds
+// - Everything goes out in the order in which it is said: `created` before events, events before
+//   the progress that covers them.
+// - A client that does not read costs at most what `send` lets wait: its requests are not read
+//   either, and its watchers go on from the store when it has drained.
+// Source: etcd server/etcdserver/api/v3rpc/watch.go.
+
+import { Code, codeName, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import {
+  GRPC_OVERHEAD_BYTES,
+  WATCH_REQUESTS_PER_TURN,
+  WATCHER_OVERHEAD_BYTES,
+  WATCHERS_BYTES_MAX,
+} from '../../base/limits.js';
+import type { Scalar } from '../../base/metrics.js';
+import type { Revision } from '../../base/units.js';
+import type { TimerHandle } from '../../host/host.js';
+import type { EventBatch } from '../../mvcc/watch/watch-events.js';
+import { endOf, type Watcher, WatchVariant, type WatchSink } from '../../mvcc/watch/watchers.js';
+import type { CallEvents, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { Server } from '../../server/server.js';
+import {
+  decodeWatchRequest,
+  FilterType,
+  type WatchCreateRequest,
+  type WatchRequest,
+  type WatchResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import { ProtobufError } from '../../wire/protobuf.js';
+import { identityOf } from './callers.js';
+import { watchAttributes } from './traced-work.js';
+import { type SharingStream, TurnShare } from './turn-share.js';
+import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from './watch-messages.js';
+
+/** Watch id of what concerns no single watcher. */
+const NO_WATCHER = -1n;
+const EMPTY_RANGE = 'mvcc: watcher range is empty';
+
+/** All watch streams of a member. */
+export class WatchService {
+  readonly server: Server;
+  readonly messages = new EventMessages();
+  readonly events: Scalar;
+  /** What all watchers take together, as WATCHERS_BYTES_MAX counts. */
+  watchersBytes = 0;
+  readonly turns: TurnShare;
+
+  constructor(server: Server) {
+    this.server = server;
+    this.events = server.metrics.store.events;
+    this.turns = new TurnShare(server.host.timers, WATCH_REQUESTS_PER_TURN);
+  }
+
+  register(methods: GrpcMethods): void {
+    methods.stream('/etcdserverpb.Watch/Watch', (call) => {
+      call.receive(new WatchStream(this, call));
+    });
+  }
+}
+
+class WatchStream implements CallEvents, WatchSink, SharingStream {
+  heardTurn = 0;
+  readonly stalled: Watcher[] = [];
+  private readonly service: WatchService;
+  private readonly server: Server;
+  private readonly call: ServerCall;
+  private readonly watchers = new Map<bigint, Watcher>();
+  /** Of a traced stream, by id. */
+  private spans: Map<bigint, { end(): void }> | undefined;
+  private nextId = 0n;
+  private bytes = 0;
+  private hasEnded = false;
+  /** More waits to be sent than is healthy. */
+  private isFull = false;
+  /** Others of the connection have left no room; the call tells when there is some. */
+  private isWaiting = false;
+  /** Watchers that are told about progress: whether they had no event since the last time. */
+  private readonly quiet = new Map<Watcher, boolean>();
+  private progressTimer: TimerHandle | undefined;
+  /** Whether all watchers were up to date when the feed had this count and revision. */
+  private checked = { changeCount: -1, revision: 0, isUpToDate: false };
+
+  constructor(service: WatchService, call: ServerCall) {
+    this.service = service;
+    this.server = service.server;
+    this.call = call;
+    this.server.metrics.store.watchStreams.value += 1;
+    call.onCancel(() => this.end());
+    call.onDrain(() => this.drained());
+  }
+
+  private end(): void {
+    if (this.hasEnded) return;
+    this.hasEnded = true;
+    this.server.metrics.store.watchStreams.value -= 1;
+    this.progressTimer?.cancel();
+    this.service.watchersBytes -= this.bytes;
+    this.bytes = 0;
+    this.server.watch.removeAll(this.watchers.values());
+  }
+
+  // ------------------------------------------------------------------------------------ requests
+
+  onMessage(bytes: Uint8Array): void {
+    let request: WatchRequest;
+    try {
+      request = decodeWatchRequest(bytes);
+    } catch (error) {
+      if (!(error instanceof ProtobufError)) throw error;
+      this.end();
+      this.server.metrics.server.streamFailures.of('watch', 'receive').value += 1;
+      const words = 'grpc: failed to unmarshal the received message';
+      this.call.finish(Code.internal, `${words}: ${error.message}`);
+      return;
+    }
+    if (request.createRequest !== undefined) this.create(request.createRequest);
+    else if (request.cancelRequest !== undefined) this.cancel(request.cancelRequest.watchId);
+    else if (request.progressRequest !== undefined) this.progress();
+    // Whoever does not read the answers need not be heard either.
+    if (this.isFull) this.call.pause();
+    else if (!this.service.turns.mayHear(this)) this.call.pause();
+  }
+
+  hearOn(): void {
+    if (!this.isFull) this.call.resume();
+  }
+
+  onHalfClose(): void {}
+
+  private create(request: WatchCreateRequest): void {
+    const key = request.key === '' ? '\0' : request.key;
+    const end = endOf(key, request.rangeEnd);
+    const bytes = WATCHER_OVERHEAD_BYTES + 2 * (key.length + (end?.length ?? 0));
+    const refusal = this.refuse(request, end, bytes);
+    if (refusal !== undefined || end === undefined) {
+      const fields = { watchId: NO_WATCHER, created: true, canceled: true, cancelReason: refusal };
+      this.tell(this.server.state.store.currentRevision, fields);
+      return;
+    }
+    const id = request.watchId === 0n ? this.freeId() : request.watchId;
+    this.trace(id, key, request);
+    this.tell(this.server.state.store.currentRevision, { watchId: id, created: true });
+    const watcher = this.server.watch.add({
+      id,
+      sink: this,
+      key,
+      end,
+      variant: variantOf(request),
+      startRevision: request.startRevision,
+      isFragmented: request.fragment,
+    });
+    this.watchers.set(id, watcher);
+    this.count(bytes);
+    if (request.progressNotify) this.notify(watcher);
+  }
+
+  private trace(id: bigint, key: string, request: WatchCreateRequest): void {
+    const { trace } = this.call;
+    if (trace === undefined) return;
+    this.spans ??= new Map();
+    this.spans.set(id, trace.begin('watch', watchAttributes(key, request)));
+  }
+
+  /** In etcd's order. The id -1 stands for "no watcher" in answers, so nobody gets it. */
+  private refuse(
+    request: WatchCreateRequest,
+    end: string | undefined,
+    bytes: number,
+  ): string | undefined {
+    if (request.startRevision < 0) return Errors.compacted.message;
+    const { auth } = this.server.state;
+    if (auth.isEnabled) {
+      const who = identityOf(this.server, this.call);
+      const key = request.key === '' ? '\0' : request.key;
+      const refusal = isEtcdError(who) ? who : auth.keyRefusal(who, 'read', key, request.rangeEnd);
+      if (refusal !== undefined) return asGoPrints(refusal);
+    }
+    if (end === undefined) return EMPTY_RANGE;
+    const { watchId } = request;
+    if (watchId === NO_WATCHER || (watchId !== 0n && this.watchers.has(watchId))) {
+      return DUPLICATE_ID;
+    }
+    const isTooMuch = this.service.watchersBytes + bytes > WATCHERS_BYTES_MAX;
+    return isTooMuch ? Errors.tooManyRequests.message : undefined;
+  }
+
+  private freeId(): bigint {
+    while (this.watchers.has(this.nextId)) this.nextId++;
+    return this.nextId++;
+  }
+
+  private count(bytes: number): void {
+    this.bytes += bytes;
+    this.service.watchersBytes += bytes;
+  }
+
+  private cancel(id: bigint): void {
+    const watcher = this.watchers.get(id);
+    if (watcher === undefined) return;
+    this.watchers.delete(id);
+    this.spans?.get(id)?.end();
+    this.spans?.delete(id);
+    this.quiet.delete(watcher);
+    this.server.watch.remove(watcher);
+    this.count(-(WATCHER_OVERHEAD_BYTES + 2 * (watcher.key.length + watcher.end.length)));
+    this.tell(this.server.state.store.currentRevision, { watchId: id, canceled: true });
+  }
+
+  // ------------------------------------------------------------------------------------ progress
+
+  /** Answered only if nobody lacks anything: no event up to this revision comes after it. */
+  private progress(): void {
+    if (!this.isUpToDate()) return;
+    this.tell(this.server.state.store.currentRevision, { watchId: NO_WATCHER });
+  }
+
+  /** Looked up once while nothing changes: a client may ask as often as it likes. */
+  private isUpToDate(): boolean {
+    const { changeCount } = this.server.watch;
+    const revision = this.server.state.store.currentRevision;
+    const { checked } = this;
+    if (checked.changeCount === changeCount && checked.revision === revision) {
+      return checked.isUpToDate;
+    }
+    let count = 0;
+    let isUpToDate = true;
+    for (const watcher of this.watchers.values()) {
+      // One that compaction has ended waits for nothing.
+      if (watcher.isOver) continue;
+      count++;
+      isUpToDate = this.server.watch.isUpToDate(watcher);
+      if (!isUpToDate) break;
+    }
+    this.checked = { changeCount, revision, isUpToDate: isUpToDate && count > 0 };
+    return this.checked.isUpToDate;
+  }
+
+  private notify(watcher: Watcher): void {
+    this.quiet.set(watcher, true);
+    if (this.progressTimer !== undefined) return;
+    const { host, options } = this.server;
+    const intervalMs = options.watchProgressIntervalMs;
+    // Streams that began together do not speak together for ever.
+    const delayMs = intervalMs + host.random.below(Math.max(1, Math.floor(intervalMs / 10)));
+    const tick = (): void => {
+      this.progressTimer = host.timers.after(delayMs, tick);
+      this.notifyQuiet();
+    };
+    this.progressTimer = host.timers.after(delayMs, tick);
+  }
+
+  private notifyQuiet(): void {
+    const revision = this.server.state.store.currentRevision;
+    for (const [watcher, isQuiet] of this.quiet) {
+      if (this.isFull) return;
+      this.quiet.set(watcher, true);
+      if (isQuiet && this.server.watch.isUpToDate(watcher)) {
+        this.tell(revision, { watchId: watcher.id });
+      }
+    }
+  }
+
+  // ------------------------------------------------------------------------------------ output
+
+  private tell(revision: Revision, fields: Partial<WatchResponse>): void {
+    this.sent(this.call.sendChunks(controlMessage(this.server.header(revision), fields)));
+  }
+
+  private sent(hasRoom: boolean): void {
+    if (!hasRoom) this.isFull = true;
+    // A message that no client could take has ended the call.
+    else if (this.call.isOver()) this.end();
+  }
+
+  private drained(): void {
+    this.isFull = false;
+    this.call.resume();
+    this.goOn();
+  }
+
+  private goOn(): void {
+    if (this.stalled.length > 0) this.server.watch.resume(this.stalled.splice(0));
+  }
+
+  /** Of the stream, and of its connection, which many streams may share. */
+  hasRoom(): boolean {
+    if (this.isFull) return false;
+    if (this.call.hasRoom()) return true;
+    if (!this.isWaiting) {
+      this.isWaiting = true;
+      this.call.whenRoom(() => {
+        this.isWaiting = false;
+        this.goOn();
+      });
+    }
+    return false;
+  }
+
+  deliver(watcher: Watcher, batch: EventBatch): void {
+    if (this.hasEnded) return;
+    this.service.events.value += batch.events.length;
+    const header = this.server.header(batch.headerRevision);
+    if (this.quiet.size > 0 && this.quiet.has(watcher)) this.quiet.set(watcher, false);
+    const message = this.service.messages.whole(header, watcher.id, batch);
+    const bytesMax = this.server.options.requestBytesMax + GRPC_OVERHEAD_BYTES;
+    if (!watcher.isFragmented || message.sizeBytes < bytesMax || batch.events.length < 2) {
+      this.sent(this.call.sendChunks(message.chunks));
+      return;
+    }
+    for (const part of fragments(header, watcher.id, batch, bytesMax)) {
+      this.sent(this.call.sendChunks(part.chunks));
+    }
+  }
+
+  /** The id stays taken until the client cancels it, as with etcd. */
+  deliverCompacted(watcher: Watcher, compactRevision: Revision): void {
+    this.quiet.delete(watcher);
+    this.tell(0, { watchId: watcher.id, canceled: true, compactRevision });
+  }
+}
+
+/** An error of gRPC inside a text. */
+function asGoPrints({ code, message }: EtcdError): string {
+  return `rpc error: code = ${codeName(code)} desc = ${message}`;
+}
+
+function variantOf(request: WatchCreateRequest): number {
+  let variant = request.prevKv ? WatchVariant.prevKv : 0;
+  for (const filter of request.filters) {
+    if (filter === FilterType.noput) variant |= WatchVariant.noPut;
+    else if (filter === FilterType.nodelete) variant |= WatchVariant.noDelete;
+  }
+  return variant;
+}

@@ -1,0 +1,96 @@
+// What every plain HTTP request of a client passes before anything else: is this member called by a
+// name that it knows, and may the page that asks read the answer?
+//
+// The first keeps foreign web pages out whose own name was made to lead here (DNS rebinding); with
+// TLS a certificate does that. The second is CORS: headers, which the browser obeys; whoever is not
+// a browser is served all the same. Source: etcd server/embed/serve.go (accessController), as seen
+// on the wire of 3.7.
+
+import { EMPTY_BYTES } from '../../base/bytes.js';
+import type { Logger } from '../../base/log.js';
+import type { ProcessView } from './debug-pages.js';
+import type { HttpExchange } from '../../rpc/http/http-exchange.js';
+import { plainError } from '../../rpc/http/plain-error.js';
+
+export interface HttpOptions {
+  /** `http://host:port` of pages that may read answers; none, or `*`: all. */
+  readonly corsOrigins?: readonly string[];
+  /** What clients may call this member, without port; the same. */
+  readonly hostWhitelist?: readonly string[];
+  /** The JSON gateway below /v3/; without a word it is there. */
+  readonly hasGateway?: boolean;
+  /** Where the files of the web console lie; without a word there is none. */
+  readonly consoleFolder?: string;
+  readonly process?: ProcessView;
+}
+
+const DEFAULT_PORTS: Readonly<Record<string, string>> = { http: '80', https: '443' };
+
+export class FrontDoor {
+  private readonly log: Logger;
+  /** undefined: all. */
+  private readonly origins: ReadonlySet<string> | undefined;
+  private readonly hosts: ReadonlySet<string> | undefined;
+
+  constructor({ corsOrigins = [], hostWhitelist = [] }: HttpOptions, log: Logger) {
+    this.log = log;
+    this.origins = setOrAll(corsOrigins.map(withPort));
+    this.hosts = setOrAll(hostWhitelist);
+  }
+
+  /** False: it was answered here. */
+  letsIn(exchange: HttpExchange): boolean {
+    const host = withoutPort(exchange.host);
+    if (!exchange.peer.secure && this.hosts?.has(host) === false) {
+      this.log.warn('rejecting HTTP request to prevent DNS rebinding attacks', { host });
+      plainError(exchange, 421, `${unknownHost(host)}\n`);
+      return false;
+    }
+    const origin = this.allowedOrigin(exchange.header('origin') ?? '');
+    if (origin !== undefined) {
+      exchange.addHeaders([
+        ['Access-Control-Allow-Headers', 'accept, content-type, authorization'],
+        ['Access-Control-Allow-Methods', 'POST, GET, OPTIONS, PUT, DELETE'],
+        ['Access-Control-Allow-Origin', origin],
+      ]);
+    }
+    // A browser asks first whether it may ask, on whatever path.
+    if (exchange.method !== 'OPTIONS') return true;
+    exchange.respond(200, [], EMPTY_BYTES);
+    return false;
+  }
+
+  private allowedOrigin(origin: string): string | undefined {
+    if (this.origins === undefined) return '*';
+    return this.origins.has(withPort(origin)) ? origin : undefined;
+  }
+}
+
+function setOrAll(list: readonly string[]): ReadonlySet<string> | undefined {
+  return list.length === 0 || list.includes('*') ? undefined : new Set(list);
+}
+
+/** Browsers leave a standard port out, flags name it. */
+function withPort(origin: string): string {
+  const port = DEFAULT_PORTS[/^(https?):\/\/(\[[^\]]*\]|[^:/]+)$/.exec(origin)?.[1] ?? ''];
+  return port === undefined ? origin : `${origin}:${port}`;
+}
+
+/** Brackets of an IPv6 address only go with the port, as in Go's SplitHostPort. */
+function withoutPort(host: string): string {
+  const match = /^(?:\[([^\]]*)\]|([^:]*)):[^:]*$/.exec(host);
+  return match === null ? host : (match[1] ?? match[2] ?? '');
+}
+
+function unknownHost(host: string): string {
+  return `
+etcd received your request, but the Host header was unrecognized.
+
+To fix this, choose one of the following options:
+- Enable TLS, then any HTTPS request will be allowed.
+- Add the hostname you want to use to the whitelist in settings.
+  - e.g. etcd --host-whitelist ${JSON.stringify(host)}
+
+This requirement has been added to help prevent "DNS Rebinding" attacks (CVE-2018-5702).
+`;
+}

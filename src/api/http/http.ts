@@ -1,0 +1,84 @@
+// Plain HTTP: /version and /health on the client port, /version, /members and what members ask
+// about leases and learners on the peer port; all else is not found. Bodies and headers are those
+// of Go's handlers, byte for byte, because scripts and probes compare them. Source: etcd
+// server/etcdserver/api/etcdhttp/{version,health,peer}.go.
+
+import { utf8 } from '../../base/bytes.js';
+import { SERVER_VERSION, versionText } from '../../base/version.js';
+import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
+import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
+import { HttpRoutes } from '../../rpc/http/http-routes.js';
+import type { Server } from '../../server/server.js';
+import { addConsole } from './console.js';
+import { addDebugPages } from './debug-pages.js';
+import type { HttpOptions } from './front-door.js';
+import { addGateway } from '../gateway/gateway.js';
+import { answerDowngradeEnabled, answerHash } from './peer-checks.js';
+import { answerLeaseQuestion } from './peer-leases.js';
+import { MetricsPage } from './metrics-page.js';
+import { answerPromotion, clusterHeader, membersJson } from './peer-members.js';
+import { type ProbePorts, Probes } from './probes.js';
+
+const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
+
+/** What plain HTTP stands on. */
+export interface HttpPorts extends ProbePorts {
+  /** Every gRPC method, as clients call it. */
+  readonly grpc: GrpcServer;
+  readonly options: HttpOptions;
+}
+
+/** What clients may ask, and what those may ask who only watch over the member. */
+export function clientRoutes(ports: HttpPorts): {
+  readonly client: HttpRoutes;
+  readonly metrics: HttpRoutes;
+} {
+  const { server } = ports;
+  const client = new HttpRoutes();
+  const metrics = new HttpRoutes();
+  const probes = new Probes(ports);
+  const page = new MetricsPage(server.host, server.metrics.registry);
+  for (const routes of [client, metrics]) {
+    probes.addTo(routes);
+    routes.any('/metrics', (exchange) => page.answer(exchange));
+  }
+  client.get('/version', (exchange) => version(server, exchange));
+  addDebugPages(client, server, ports.options.process);
+  addPages(client, ports);
+  return { client, metrics };
+}
+
+/** What people and programs without gRPC ask. */
+function addPages(routes: HttpRoutes, ports: HttpPorts): void {
+  const { hasGateway = true, consoleFolder } = ports.options;
+  if (!hasGateway) return;
+  addGateway(routes, ports);
+  if (consoleFolder !== undefined) addConsole(routes, ports.server, consoleFolder);
+}
+
+/** What the other members may ask. */
+export function peerRoutes(server: Server): HttpRoutes {
+  const routes = new HttpRoutes();
+  routes.get('/version', (exchange) => version(server, exchange));
+  routes.get('/members', (exchange) => members(server, exchange));
+  routes.get('/members/hashkv', (exchange) => answerHash(server, exchange));
+  routes.below('/members/promote/', (exchange) => answerPromotion(server, exchange));
+  routes.get('/downgrade/enabled', (exchange) => answerDowngradeEnabled(server, exchange));
+  routes.any('/leases', (exchange) => answerLeaseQuestion(server, exchange));
+  routes.any('/leases/internal', (exchange) => answerLeaseQuestion(server, exchange));
+  return routes;
+}
+
+function version(server: Server, exchange: HttpExchange): void {
+  const body =
+    `{"etcdserver":"${versionText(SERVER_VERSION)}",` +
+    `"etcdcluster":"${server.clusterVersionText() ?? 'not_decided'}",` +
+    `"storage":"${server.storageVersionText()}"}`;
+  exchange.respond(200, [JSON_TYPE], utf8(body));
+}
+
+/** The peer's view: a new member reads it to learn who it joins. */
+function members(server: Server, exchange: HttpExchange): void {
+  const body = utf8(membersJson(server.state.membership.members()));
+  exchange.respond(200, [JSON_TYPE, clusterHeader(server)], body);
+}

@@ -1,0 +1,187 @@
+// Everything that a server is told before it starts: the command line, then the environment or a
+// configuration file, then the question whether it all fits together.
+//
+// With a configuration file the file alone counts: flags are only read for mistakes. What is wrong
+// is told as etcd tells it, in its order: exit code 2 and the usage for a misused command line, 1
+// and lines of the log for everything else. Nothing is made or changed on the way.
+// Source: etcd server/etcdmain/{config,etcd}.go.
+
+import type { Logger } from '../../base/log.js';
+import { quote, systemWords } from '../command/go-text.js';
+import { readConfig } from './config-file.js';
+import { readEnvironment, type Variables, variableOf } from './environment.js';
+import { type FlagRefusal, parseFlags } from './flags.js';
+import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js';
+import { OptionReader } from '../../config/option-reader.js';
+import { explainRemoved } from './removed-options.js';
+import { maskArguments } from '../command/secrets.js';
+import type { ServerLog } from '../log/server-log.js';
+import { type Settings, settle } from '../../config/settings.js';
+import { type TracingSettings, tracingSettings } from './tracing.js';
+import { help, USAGE, version } from './usage.js';
+import { ADVERTISE_MISSING, settingsComplaint, startComplaint } from '../../config/validation.js';
+
+export interface Surroundings {
+  /** The program first. */
+  readonly args: readonly string[];
+  readonly environment: Variables;
+  /** The bytes of a file as text, or the code of the error. */
+  readonly readFile: (path: string) => { readonly text: string } | { readonly code: string };
+  /** A text says what cannot be opened. */
+  readonly openLog: (settings: LogSettings) => ServerLog | string;
+  readonly print: (text: string) => void;
+  /** Outside of the log. */
+  readonly complain: (text: string) => void;
+}
+
+export type Configuration =
+  | { readonly kind: 'end'; readonly exitCode: 0 | 1 | 2 }
+  | {
+      readonly kind: 'start';
+      readonly settings: Settings;
+      readonly program: ProgramSettings;
+      readonly log: ServerLog;
+    };
+
+/** What the program does around its member. */
+export interface ProgramSettings {
+  readonly tracing: TracingSettings | undefined;
+  /** Whoever reaches the member may see profiles of the process. */
+  readonly hasProfiles: boolean;
+}
+
+export async function configure(around: Surroundings): Promise<Configuration> {
+  const parsed = parseFlags(around.args.slice(1));
+  if (parsed.refusal !== undefined) return misused(around, parsed.refusal);
+  const { values, rest } = parsed.given;
+  const early = earlyLog(around);
+  const leftover = rest[0];
+  if (leftover !== undefined) {
+    return refuse(around, early, `${quote(leftover)} is not a valid flag`);
+  }
+  if (values.get('version') !== undefined && new OptionReader(values).boolean('version')) {
+    around.print(version());
+    return { kind: 'end', exitCode: 0 };
+  }
+  const path = values.get('config-file') || around.environment[variableOf('config-file')];
+  if (path !== undefined && path !== '') return fromFile(around, early, { path, flags: values });
+  const environment = readEnvironment(values, around.environment, early);
+  if (environment.kind === 'conflict') return { kind: 'end', exitCode: 1 };
+  if (environment.kind === 'complaint') return refuse(around, early, environment.complaint);
+  return decide(around, early, new OptionReader(environment.values));
+}
+
+function misused(around: Surroundings, refusal: FlagRefusal): Configuration {
+  if (refusal.kind === 'help') {
+    around.complain(USAGE);
+    around.print(help());
+    return { kind: 'end', exitCode: 0 };
+  }
+  const hint = refusal.hint === undefined ? '' : `${refusal.hint}\n`;
+  around.complain(`${refusal.message}\n${hint}${USAGE}`);
+  return { kind: 'end', exitCode: 2 };
+}
+
+/** Flags that have no key, and count beside a file. */
+const BESIDE_FILE = ['raft-read-timeout', 'raft-write-timeout'];
+
+async function fromFile(
+  around: Surroundings,
+  early: Logger,
+  { path, flags }: { readonly path: string; readonly flags: ReadonlyMap<string, string> },
+): Promise<Configuration> {
+  const file = around.readFile(path);
+  if ('code' in file) {
+    const call = file.code === 'EISDIR' ? 'read' : 'open';
+    return refuse(around, early, `${call} ${path}: ${systemWords(file.code, file.code)}`);
+  }
+  const { parseYaml } = await loadYaml();
+  const config = readConfig(parseYaml(file.text));
+  if (config.kind === 'complaint') return refuse(around, early, config.complaint);
+  if (config.kind === 'urls') {
+    around.complain(`${config.complaint}\n`);
+    return { kind: 'end', exitCode: 1 };
+  }
+  const beside = [...flags].filter(([name]) => BESIDE_FILE.includes(name));
+  const values = new Map([...config.values, ...beside]);
+  return decide(around, early, new OptionReader(values, true), (log) => {
+    log.info(
+      'loaded server configuration, other configuration command line flags and environment variables will be ignored if provided',
+      { path },
+    );
+    for (const key of config.unknown) {
+      log.warn('unknown key in the configuration file', { key });
+      const hint = explainRemoved(key);
+      if (hint !== undefined) log.warn(hint, { key });
+    }
+  });
+}
+
+/** A program of its own in the build: only those with a file load a parser. */
+async function loadYaml(): Promise<typeof import('./yaml-text.js')> {
+  return import(new URL('./yaml-text.js', import.meta.url).href);
+}
+
+function decide(
+  around: Surroundings,
+  early: Logger,
+  read: OptionReader,
+  loaded: (log: Logger) => void = () => undefined,
+): Configuration {
+  if (read.text('discovery-fallback') === 'proxy') {
+    const words = `v2 proxy is deprecated, and --discovery-fallback can't be configured as "proxy"`;
+    const hint = 'a member that finds its cluster full ends; leave --discovery-fallback out';
+    return refuse(around, early, words, hint);
+  }
+  const logging = logSettings(read);
+  const log = typeof logging === 'string' ? logging : around.openLog(logging);
+  if (typeof log === 'string') return refuse(around, early, log);
+  const complaint = settingsComplaint(read, log);
+  // etcd forgets what it read of a file that it refuses.
+  if (complaint === undefined || !read.isFile) {
+    loaded(log);
+    warnOfOldOptions(read, log);
+  }
+  if (complaint !== undefined) return refuse(around, log, complaint);
+  log.info('Running: ', { args: maskArguments(around.args) });
+  // What etcd finds out when it starts is told in the words for a failed start.
+  const settings = startComplaint(read, log) ?? settle(read);
+  if (typeof settings !== 'string') {
+    return { kind: 'start', settings, program: programSettings(read), log };
+  }
+  log.fatal('discovery failed', { error: settings });
+  return { kind: 'end', exitCode: 1 };
+}
+
+function programSettings(read: OptionReader): ProgramSettings {
+  return {
+    tracing: tracingSettings(read),
+    hasProfiles: read.boolean('enable-pprof') || read.text('log-level') === 'debug',
+  };
+}
+
+function warnOfOldOptions(read: OptionReader, log: Logger): void {
+  if (read.isGiven('max-snapshots')) {
+    log.warn('--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8.');
+  }
+  if (read.isGiven('v2-deprecation')) {
+    log.warn(
+      '--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is enforced, ignoring user input.',
+    );
+  }
+}
+
+function earlyLog(around: Surroundings): Logger {
+  const log = around.openLog(EARLY_LOG);
+  if (typeof log === 'string') throw new Error(log);
+  return log;
+}
+
+/** What is wrong with the options stands behind the command line that they came from. */
+function refuse(around: Surroundings, log: Logger, error: string, hint?: string): Configuration {
+  log.info('Running: ', { args: maskArguments(around.args) });
+  log.warn('failed to verify flags', { error });
+  if (error === ADVERTISE_MISSING) log.warn('advertise client URLs are not set', { error });
+  if (hint !== undefined) log.warn(hint, { error });
+  return { kind: 'end', exitCode: 1 };
+}

@@ -1,0 +1,131 @@
+// The program `etcd`: flags and environment in, one member on this machine, out by a signal.
+//
+// Exit codes are etcd's: 2 for a misused command line (with the usage), 1 for everything that keeps
+// the member from starting or running, and the signal itself after a graceful stop. A fatal error
+// of the running member ends the process at once: after it, nothing may be answered. Source: etcd
+// server/etcdmain/{main,etcd,config}.go.
+
+import { fileURLToPath } from 'node:url';
+import { Member } from '../../embed/member.js';
+import { createNodeHost } from '../../host/node/node-host.js';
+import { sampleServerProcess } from '../../host/node/node-process.js';
+import type { Tracing } from '../../rpc/call-trace.js';
+import { endBy } from '../command/signals.js';
+import { readFile } from './config-file.js';
+import { type Configuration, configure } from './configuration.js';
+import { tellInitDaemon } from '../command/init-daemon.js';
+import { processView } from '../command/process-view.js';
+import type { Settings } from '../../config/settings.js';
+import { logReady, logStart } from './start-log.js';
+import { openServerLog, type ServerLog } from '../log/server-log.js';
+import { openTracing } from './tracing.js';
+
+type Start = Extract<Configuration, { kind: 'start' }>;
+
+/** Beside the bundle of this program. */
+const CONSOLE_FOLDER = fileURLToPath(new URL('./console', import.meta.url));
+
+async function main(): Promise<void> {
+  // Whoever read them is gone; the member is not there for its log.
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+  const configuration = await configure({
+    args: process.argv.slice(1),
+    environment: process.env,
+    readFile,
+    openLog: openServerLog,
+    print: (text) => process.stdout.write(text),
+    complain: (text) => process.stderr.write(text),
+  });
+  if (configuration.kind === 'end') process.exit(configuration.exitCode);
+  serve(configuration);
+}
+
+function serve({ settings, program, log }: Start): void {
+  logStart(log, settings);
+  // The host is first: the border's errors have somewhere to go before anything can throw.
+  const host = createNodeHost({
+    onFatal: (thrown) => member.crash(asError(thrown)),
+    reusesPorts: settings.reusesPorts,
+  });
+  const tracing = program.tracing && openTracing({ host, log }, program.tracing);
+  const member: Member = new Member({
+    host,
+    log,
+    options: settings.member,
+    sampleHost: sampleServerProcess,
+    peerTls: settings.peerTls,
+    listener: {
+      ...settings.listener,
+      http: {
+        ...settings.listener.http,
+        process: processView(program),
+        consoleFolder: CONSOLE_FOLDER,
+      },
+      startSpan: tracing?.startSpan,
+    },
+    ready: () => {
+      logReady(log, settings, member.server?.localId ?? 0n);
+      tellInitDaemon(log, 'READY=1');
+    },
+    failed: (message) => {
+      // etcd's words for whatever keeps a member from starting, from where it calls startEtcd.
+      log.fatal('discovery failed', { error: message });
+      process.exit(1);
+    },
+    fatal: (error) => {
+      log.fatal('the member stops: a file or an invariant failed', {
+        error: error.message,
+        stacktrace: error.stack,
+      });
+      process.exit(1);
+    },
+    // Not an error: whoever restarts what has failed must let this one rest.
+    removed: () => endTracing(tracing, () => process.exit(0)),
+  });
+  onSignals(log, settings, { member, tracing });
+  member.start();
+}
+
+function asError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown));
+}
+
+interface Running {
+  readonly member: Member;
+  readonly tracing: Tracing | undefined;
+}
+
+function endTracing(tracing: Tracing | undefined, done: () => void): void {
+  if (tracing === undefined) done();
+  else tracing.stop(done);
+}
+
+/** A stop by a signal ends the process by that signal, as the real server does. */
+function onSignals(log: ServerLog, settings: Settings, { member, tracing }: Running): void {
+  const names = { SIGTERM: 'terminated', SIGINT: 'interrupt' } as const;
+  const { name, dataDir, advertisePeerUrls, advertiseClientUrls } = settings.member;
+  const closing = {
+    ...{ name, 'data-dir': dataDir },
+    'advertise-peer-urls': advertisePeerUrls,
+    'advertise-client-urls': advertiseClientUrls,
+  };
+  // The real server ignores these two.
+  process.on('SIGUSR1', () => log.reopen());
+  process.on('SIGUSR2', () => log.info('log level changed', { 'log-level': log.toggleDebug() }));
+  let stopping = false;
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) {
+    process.on(signal, () => {
+      if (stopping) return;
+      stopping = true;
+      log.info('received signal; shutting down', { signal: names[signal] });
+      log.info('closing etcd server', closing);
+      tellInitDaemon(log, 'STOPPING=1');
+      member.stop(() => {
+        log.info('closed etcd server', closing);
+        endTracing(tracing, () => endBy(signal));
+      });
+    });
+  }
+}
+
+void main();

@@ -1,0 +1,121 @@
+// The tree of etcdctl's commands and the flags that all of them take.
+//
+// The order is etcd's order of registration: it decides in which order suggestions are made.
+
+import { ALARM, DEFRAG, DOWNGRADE, ELECT, ENDPOINT } from './commands-cluster.js';
+import { LOCK, MEMBER, MOVE_LEADER } from './commands-cluster.js';
+import { AUTH, ROLE, USER } from './commands-access.js';
+import { COMPACTION, DEL, GET, LEASE, PUT, TXN, WATCH } from './commands-keys.js';
+import { CHECK, COMPLETION, HELP, MAKE_MIRROR, OPTIONS } from './commands-tools.js';
+import { SNAPSHOT, VERSION } from './commands-tools.js';
+import type { CommandRow } from './command-row.js';
+import { flag } from '../../command/flag-row.js';
+
+/** Accepted before and after the command's name; the help of commands does not show them. */
+const GLOBAL_FLAGS = [
+  flag('endpoints', 'strings', 'gRPC endpoints', { standard: '127.0.0.1:2379' }),
+  flag('debug', 'bool', 'enable client-side debug logging'),
+  flag('write-out', 'string', 'set the output format (fields, json, protobuf, simple, table)', {
+    standard: 'simple',
+    short: 'w',
+  }),
+  flag('hex', 'bool', 'print byte strings as hex encoded strings'),
+  flag('dial-timeout', 'duration', 'dial timeout for client connections', { standard: '2s' }),
+  flag(
+    'command-timeout',
+    'duration',
+    'timeout for short running command (excluding dial timeout)',
+    { standard: '5s' },
+  ),
+  flag('keepalive-time', 'duration', 'keepalive time for client connections', {
+    standard: '2s',
+  }),
+  flag('keepalive-timeout', 'duration', 'keepalive timeout for client connections', {
+    standard: '6s',
+  }),
+  flag(
+    'max-request-bytes',
+    'int',
+    'client-side request send limit in bytes (if 0, it defaults to 2.0 MiB (2 * 1024 * 1024).)',
+  ),
+  flag(
+    'max-recv-bytes',
+    'int',
+    'client-side response receive limit in bytes (if 0, it defaults to "math.MaxInt32")',
+  ),
+  flag('insecure-transport', 'bool', 'disable transport security for client connections', {
+    standard: 'true',
+  }),
+  flag('insecure-discovery', 'bool', 'accept insecure SRV records describing cluster endpoints', {
+    standard: 'true',
+  }),
+  flag(
+    'insecure-skip-tls-verify',
+    'bool',
+    'skip server certificate verification (CAUTION: this option should be enabled only for testing purposes)',
+  ),
+  flag('cert', 'string', 'identify secure client using this TLS certificate file'),
+  flag('key', 'string', 'identify secure client using this TLS key file'),
+  flag(
+    'cacert',
+    'string',
+    'verify certificates of TLS-enabled secure servers using this CA bundle',
+  ),
+  flag(
+    'auth-jwt-token',
+    'string',
+    'JWT token used for authentication (if this option is used, --user and --password should not be set)',
+  ),
+  flag(
+    'user',
+    'string',
+    'username[:password] for authentication (prompt if password is not supplied)',
+  ),
+  flag(
+    'password',
+    'string',
+    "password for authentication (if this option is used, --user option shouldn't include password)",
+  ),
+  flag(
+    'discovery-srv',
+    'string',
+    'domain name to query for SRV records describing cluster endpoints',
+    { short: 'd' },
+  ),
+  flag('discovery-srv-name', 'string', 'service name to query when using DNS discovery'),
+];
+
+export const ROOT: CommandRow = {
+  name: 'etcdctl',
+  summary: 'A simple command line client for etcd3.',
+  sharedFlags: GLOBAL_FLAGS,
+  describesCommands: true,
+  hasOptionsCommand: true,
+  commands: [
+    GET,
+    PUT,
+    DEL,
+    TXN,
+    COMPACTION,
+    ALARM,
+    DEFRAG,
+    ENDPOINT,
+    MOVE_LEADER,
+    WATCH,
+    VERSION,
+    LEASE,
+    MEMBER,
+    SNAPSHOT,
+    MAKE_MIRROR,
+    LOCK,
+    ELECT,
+    AUTH,
+    USER,
+    ROLE,
+    CHECK,
+    COMPLETION,
+    DOWNGRADE,
+    OPTIONS,
+    HELP,
+  ],
+};

@@ -1,0 +1,18 @@
+// `compaction`: forgets the history of keys before a revision.
+
+import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import { parseInteger } from '../../command/go-text.js';
+import type { Invocation } from '../invocation.js';
+
+export async function compaction(call: Invocation): Promise<void> {
+  const [operand, ...more] = call.operands;
+  if (operand === undefined || more.length > 0) {
+    throw badArguments('compaction command needs 1 argument');
+  }
+  const revision = parseInteger(operand, { base: 10 });
+  if (typeof revision === 'string') throw new Failure(ExitCode.error, revision);
+  const client = await call.connect(undefined);
+  const physical = call.flags.boolean('physical');
+  await client.rpc.kv.compact({ revision: Number(revision), physical }, call.limit);
+  call.say(`compacted revision ${revision}`);
+}

@@ -1,0 +1,85 @@
+// `txn`: reads conditions, and what to do if they hold and if not, and has it done at once.
+//
+// Three sections, each ended by an empty line. A line of the last two is a `get`, `put` or `del` as
+// on the command line, with all flags.
+
+import type { Compare, RequestOp } from '../../../wire/gen/etcdserverpb.js';
+import { newRequestOp } from '../../../wire/gen/etcdserverpb.js';
+import { findCommand, flagsOf } from '../../command/command-line.js';
+import type { CommandRow } from './command-row.js';
+import { DEL, GET, PUT } from './commands-keys.js';
+import { parseComparison } from './comparison.js';
+import { deleteRequestOf, leaveTimeToRegret } from './del.js';
+import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import { FlagValues, parseFlags } from '../../command/flag-set.js';
+import { rangeRequestOf } from './get.js';
+import { usageText } from '../../command/help-text.js';
+import { type Invocation, UNLIMITED } from '../invocation.js';
+import { putRequestOf } from './put.js';
+import { wordsOf } from './words.js';
+
+export async function txn(call: Invocation): Promise<void> {
+  if (call.operands.length > 0) throw badArguments('txn command does not accept argument');
+  const client = await call.connect('txn');
+  const compare = await section(call, 'compares:', async (line) => parseComparison(line));
+  const success = await section(call, 'success requests (get, put, del):', operation(call));
+  const failure = await section(call, 'failure requests (get, put, del):', operation(call));
+  const response = await client.rpc.kv.txn({ compare, success, failure }, UNLIMITED);
+  call.print('txn', { response });
+}
+
+async function section<T extends Compare | RequestOp>(
+  call: Invocation,
+  title: string,
+  read: (line: string) => Promise<T>,
+): Promise<T[]> {
+  if (call.flags.boolean('interactive')) call.say(title);
+  const items: T[] = [];
+  for (;;) {
+    const line = (await call.surroundings.input.line())?.trim();
+    if (line === undefined) throw new Failure(ExitCode.invalidInput, 'EOF');
+    if (line === '') return items;
+    items.push(await read(line));
+  }
+}
+
+/** The commands that a line may be; they have no name above them. */
+const OPERATIONS: CommandRow = { name: '', summary: '', commands: [PUT, GET, DEL] };
+
+function operation(call: Invocation): (line: string) => Promise<RequestOp> {
+  return async (line) => {
+    const words = wordsOf(line);
+    if (words.length < 2) throw invalid(`invalid txn compare request: ${line}`);
+    const found = findCommand(OPERATIONS, words);
+    if (typeof found === 'string') throw invalid(`invalid txn request: ${line}`);
+    const rows = flagsOf(found.path);
+    const parsed = parseFlags(rows, found.args);
+    if (typeof parsed === 'string' || parsed.wantsHelp) {
+      call.warn(usageText(found.path));
+      throw invalid(`invalid txn request: ${line}`);
+    }
+    const flags = new FlagValues(rows, parsed.given);
+    return requestOf(call, found.path.at(-1), parsed.operands, flags);
+  };
+}
+
+async function requestOf(
+  call: Invocation,
+  command: CommandRow | undefined,
+  operands: readonly string[],
+  flags: FlagValues,
+): Promise<RequestOp> {
+  if (command === GET) return newRequestOp({ requestRange: rangeRequestOf(operands, flags) });
+  if (command === DEL) {
+    const requestDeleteRange = deleteRequestOf(operands, flags);
+    await leaveTimeToRegret(call, operands, flags);
+    return newRequestOp({ requestDeleteRange });
+  }
+  // A line has no input of its own that a value could come from.
+  const nothing = async (): Promise<Uint8Array> => new Uint8Array(0);
+  return newRequestOp({ requestPut: await putRequestOf(operands, flags, nothing) });
+}
+
+function invalid(message: string): Failure {
+  return new Failure(ExitCode.invalidInput, message);
+}

@@ -1,0 +1,31 @@
+// The program `etcdctl`: the client on the command line.
+// Source: etcd etcdctl/ctlv3/ctl.go.
+
+import { runToExit, standardOutputs } from '../command/execution.js';
+import { ExitCode, Failure } from '../command/failure.js';
+import { ROOT } from './commands/commands.js';
+import { COMPLETE } from './commands/commands-tools.js';
+import { Input } from './input.js';
+import { Invocation } from './invocation.js';
+
+/** Whatever is neither a failure nor an answer of the cluster is a fault of this program. */
+async function failureOf(error: unknown): Promise<Failure> {
+  if (error instanceof Failure) return error;
+  const { EtcdError } = await import('../../client/client.js');
+  if (!(error instanceof EtcdError)) throw error;
+  const { explain } = await import('./explain.js');
+  const isLogin = error.reason === 'authFailed' || error.reason === 'noPasswordUser';
+  return new Failure(isLogin ? ExitCode.badConnection : ExitCode.error, explain(error));
+}
+
+const outputs = standardOutputs();
+const input = new Input(() => process.stdin);
+
+runToExit({
+  root: ROOT,
+  complete: COMPLETE,
+  outputs,
+  callOf: (parts) => new Invocation(parts, { ...outputs, input, environment: process.env }),
+  failureOf,
+  close: (call) => call.close(),
+});

@@ -1,0 +1,186 @@
+// The format `json`: one line an answer, as Go's encoding/json writes etcd's own structs.
+//
+// Names are the schema's, what is zero is left out, 64-bit numbers are numbers, bytes are base64.
+// Programs depend on the quirks: answers about leases carry the header's fields among their own,
+// events have capital names, and with --hex only the ids of members become texts.
+
+import { fromLatin1 } from '../../../base/bytes.js';
+import type { FieldDescription, MessageDescription } from '../../../wire/description.js';
+import {
+  HashKVResponseDescription,
+  MemberAddResponseDescription,
+  MemberListResponseDescription,
+  MemberPromoteResponseDescription,
+  MemberRemoveResponseDescription,
+  MemberUpdateResponseDescription,
+  type ResponseHeader,
+  ResponseHeaderDescription,
+  StatusResponseDescription,
+} from '../../../wire/gen/etcdserverpb.js';
+import { EventDescription } from '../../../wire/gen/mvccpb.js';
+import { messagePrinter } from './messages.js';
+import type { OfEndpoint, Printer, PrintOptions } from './results.js';
+
+/** Text that is JSON already, by name; undefined is left out. */
+type Fields = Readonly<Record<string, string | undefined>>;
+
+function object(fields: Fields): string {
+  const parts = Object.entries(fields)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${quoted(name)}:${value}`);
+  return `{${parts.join(',')}}`;
+}
+
+function list(values: readonly string[]): string {
+  return `[${values.join(',')}]`;
+}
+
+const HTML = /[<>&\u2028\u2029]/g;
+
+/** Go escapes what could end a script element. */
+function quoted(text: string): string {
+  return JSON.stringify(text).replace(
+    HTML,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}
+
+function base64(bytes: Uint8Array): string {
+  return `"${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64')}"`;
+}
+
+/** Answers about members print their ids as texts then. */
+const WITH_HEX_IDS: ReadonlySet<MessageDescription> = new Set<MessageDescription>([
+  MemberAddResponseDescription,
+  MemberRemoveResponseDescription,
+  MemberUpdateResponseDescription,
+  MemberPromoteResponseDescription,
+  MemberListResponseDescription,
+]);
+
+function messageJson(description: MessageDescription, message: object, hexIds = false): string {
+  return object(fieldsOf(description, message, hexIds));
+}
+
+function fieldsOf(description: MessageDescription, message: object, hexIds: boolean): Fields {
+  // Whether a field is there is told by its name; those of a choice share the name of the choice.
+  const values = message as Readonly<Record<string, unknown>>;
+  const fields: Record<string, string | undefined> = {};
+  const chosen: Record<string, string | undefined> = {};
+  let choice: string | undefined;
+  for (const field of description.fields) {
+    const text = fieldJson(field, values[field.property], hexIds);
+    if (field.oneof === undefined) fields[field.name] = text;
+    else {
+      choice = field.oneof;
+      chosen[field.name] = text;
+    }
+  }
+  // Go's struct for a choice has one field, with a capital and no other name.
+  if (choice !== undefined) fields[capital(choice)] = object(chosen);
+  return fields;
+}
+
+function capital(name: string): string {
+  return name.charAt(0).toUpperCase() + name.slice(1);
+}
+
+function fieldJson(field: FieldDescription, value: unknown, hexIds: boolean): string | undefined {
+  // Go's structs with ids as texts are others: they show a header and members also if there are none.
+  const isShown = hexIds && field.type === 'message';
+  if (Array.isArray(value)) {
+    if (value.length === 0 && !isShown) return undefined;
+    return list(value.map((each) => valueJson(field, each, hexIds)));
+  }
+  if (isShown && value === undefined) return 'null';
+  const isHexId = hexIds && field.kind === 'identity';
+  const isZero = value === undefined || value === '' || value === false || Number(value) === 0;
+  const isEmpty = value instanceof Uint8Array && value.length === 0;
+  const isThere = isHexId || (field.type === 'message' ? value !== undefined : !isZero);
+  return isThere && !isEmpty ? valueJson(field, value, hexIds) : undefined;
+}
+
+function valueJson(field: FieldDescription, value: unknown, hexIds: boolean): string {
+  const message = field.message?.();
+  // The description says that such a field holds messages.
+  if (message !== undefined) return messageJson(message, value as object, hexIds);
+  if (value instanceof Uint8Array) return base64(value);
+  if (field.kind === 'key') return base64(fromLatin1(String(value)));
+  if (field.type === 'string') return quoted(String(value));
+  if (hexIds && typeof value === 'bigint') return quoted(value.toString(16));
+  return String(value);
+}
+
+function headerFields(header: ResponseHeader | undefined): Fields {
+  return header === undefined ? {} : fieldsOf(ResponseHeaderDescription, header, false);
+}
+
+function endpoints<M extends object>(
+  name: string,
+  description: MessageDescription<M>,
+): (results: readonly OfEndpoint<M>[], options: PrintOptions) => void {
+  return (results, { out }) => {
+    const shown = results.map(({ endpoint, response }) =>
+      object({ Endpoint: quoted(endpoint), [name]: messageJson(description, response) }),
+    );
+    out.line(orNull(shown));
+  };
+}
+
+/** Go's empty slices are null unless somebody made them. */
+function orNull(values: readonly string[]): string {
+  return values.length === 0 ? 'null' : list(values);
+}
+
+export const jsonPrinter: Printer = {
+  ...messagePrinter((description, message, { out, hex }) =>
+    out.line(messageJson(description, message, hex && WITH_HEX_IDS.has(description))),
+  ),
+  watch: ({ response }, { out }) =>
+    out.line(
+      object({
+        Header: object(headerFields(response.header)),
+        Events: orNull(response.events.map((event) => messageJson(EventDescription, event))),
+        CompactRevision: String(response.compactRevision),
+        Canceled: String(response.canceled),
+        Created: String(response.created),
+        CancelReason: quoted(response.cancelReason),
+      }),
+    ),
+  leaseGrant: ({ response: { header, id, ttl, error } }, { out }) =>
+    out.line(
+      object({ ...headerFields(header), ID: String(id), TTL: String(ttl), Error: quoted(error) }),
+    ),
+  leaseKeepAlive: ({ response: { header, id, ttl } }, { out }) =>
+    out.line(object({ ...headerFields(header), ID: String(id), TTL: String(ttl) })),
+  leaseTimeToLive: ({ response: { header, id, ttl, grantedTtl, keys } }, { out }) =>
+    out.line(
+      object({
+        ...headerFields(header),
+        id: String(id),
+        ttl: String(ttl),
+        'granted-ttl': String(grantedTtl),
+        keys: orNull(keys.map((key) => base64(fromLatin1(key)))),
+      }),
+    ),
+  leaseList: ({ response: { header, leases } }, { out }) =>
+    out.line(
+      object({
+        ...headerFields(header),
+        leases: list(leases.map(({ id }) => object({ id: String(id) }))),
+      }),
+    ),
+  endpointHealth: (results, { out }) => {
+    const shown = results.map(({ endpoint, isHealthy, took, error }) =>
+      object({
+        endpoint: quoted(endpoint),
+        health: String(isHealthy),
+        took: quoted(took),
+        error: error === '' ? undefined : quoted(error),
+      }),
+    );
+    out.line(orNull(shown));
+  },
+  endpointStatus: endpoints('Status', StatusResponseDescription),
+  endpointHashKv: endpoints('HashKV', HashKVResponseDescription),
+};

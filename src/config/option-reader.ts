@@ -1,0 +1,69 @@
+// The options of one start by name and type: what was given, or else the default.
+
+import { type FeatureGates, GATES_STANDARD } from './feature-gates.js';
+import { OPTIONS } from './options.js';
+import { parseBoolean, parseDurationMs, parseInteger, splitUrls } from './flag-values.js';
+import { parseGates } from './gate-values.js';
+
+/** Defaults as texts: an option that was not given is read like one that was. */
+const STANDARD = new Map(OPTIONS.map((row) => [row.name, row.standard]));
+
+/** Options by name and type; that each text is a value of its type was checked before. */
+export class OptionReader {
+  /** They come from a configuration file, not from flags and variables. */
+  readonly isFile: boolean;
+  private readonly values: ReadonlyMap<string, string>;
+
+  constructor(values: ReadonlyMap<string, string>, isFile = false) {
+    this.values = values;
+    this.isFile = isFile;
+  }
+
+  isGiven(name: string): boolean {
+    return this.values.has(name);
+  }
+
+  text(name: string): string {
+    return this.values.get(name) ?? STANDARD.get(name) ?? '';
+  }
+
+  boolean(name: string): boolean {
+    return parseBoolean(this.text(name));
+  }
+
+  /** Values beyond 2^53 mean "very many" and saturate. */
+  integer(name: string): number {
+    return Number(parseInteger(this.text(name)) ?? 0n);
+  }
+
+  /** 0 stands for the default. */
+  integerOr(name: string, standard: number): number {
+    return this.integer(name) || standard;
+  }
+
+  durationMs(name: string): number {
+    return parseDurationMs(this.text(name)) ?? 0;
+  }
+
+  gates(): FeatureGates {
+    const gates = parseGates(this.text('feature-gates'));
+    return typeof gates === 'string' ? GATES_STANDARD : gates;
+  }
+
+  /** Empty leaves the default, as with etcd. */
+  urls(name: string): string[] {
+    const text = this.text(name) || (STANDARD.get(name) ?? '');
+    return text === '' ? [] : splitUrls(text);
+  }
+
+  /** In the order given. An empty text may be among them. */
+  list(name: string): string[] {
+    const text = this.text(name);
+    return text === '' && !this.isGiven(name) ? [] : text.split(',');
+  }
+
+  /** Sorted, without duplicates. */
+  set(name: string): string[] {
+    return [...new Set(this.list(name))].sort();
+  }
+}

@@ -1,0 +1,77 @@
+// Why a text is not a value of an option, in the words of Go and etcd. The same words come from the
+// command line and from the environment.
+// Source: Go strconv; etcd pkg/flags, client/pkg/types/urls.go.
+
+import { urlsComplaint } from '../cluster/peer-urls.js';
+import type { OptionRow } from './option-row.js';
+import { quote } from '../wire/quote.js';
+import { isBoolean, parseDurationMs, parseInteger } from './flag-values.js';
+import { parseGates } from './gate-values.js';
+
+const INT64_END = 2n ** 63n;
+const UINT64_END = 2n ** 64n;
+const UINT32_END = 2n ** 32n;
+
+export function valueComplaint(
+  row: Pick<OptionRow, 'type' | 'choices'>,
+  text: string,
+): string | undefined {
+  switch (row.type) {
+    case 'bool':
+      return isBoolean(text) ? undefined : 'parse error';
+    case 'int':
+    case 'int64':
+      return integerComplaint(text, -INT64_END, INT64_END);
+    case 'uint':
+    case 'uint64':
+      return isSigned(text) ? 'parse error' : integerComplaint(text, 0n, UINT64_END);
+    case 'uint32':
+      return uint32Complaint(text);
+    case 'duration':
+      return parseDurationMs(text) === undefined ? 'parse error' : undefined;
+    case 'urls':
+      return text === '' ? undefined : urlsComplaint(text.split(','));
+    case 'origins':
+      return text === '*' ? undefined : originsComplaint(text);
+    case 'choice':
+      return row.choices?.includes(text) === false ? 'invalid value' : undefined;
+    case 'choices':
+      return choicesComplaint(row.choices ?? [], text);
+    case 'gates': {
+      const gates = parseGates(text);
+      return typeof gates === 'string' ? gates : undefined;
+    }
+    default:
+      return undefined;
+  }
+}
+
+function integerComplaint(text: string, least: bigint, end: bigint): string | undefined {
+  const value = parseInteger(text);
+  if (value === undefined) return 'parse error';
+  return value < least || value >= end ? 'value out of range' : undefined;
+}
+
+/** Go's ParseUint takes no sign, not even of zero. */
+function isSigned(text: string): boolean {
+  return text.startsWith('-') || text.startsWith('+');
+}
+
+/** A Value of etcd's own (flags.NewUint32Value): it says more than Go's flags. */
+function uint32Complaint(text: string): string | undefined {
+  const value = isSigned(text) ? undefined : parseInteger(text);
+  if (value !== undefined && value < UINT32_END) return undefined;
+  const words = value === undefined ? 'invalid syntax' : 'value out of range';
+  return `strconv.ParseUint: parsing ${quote(text)}: ${words}`;
+}
+
+/** etcd wants a port in each; browsers leave the usual ones out of what they send. */
+function originsComplaint(text: string): string | undefined {
+  const urls = text.split(',').map((url) => url.trim());
+  return urlsComplaint(urls.map((url) => (/^https?:\/\/[^:/]+$/.test(url) ? `${url}:80` : url)));
+}
+
+function choicesComplaint(choices: readonly string[], text: string): string | undefined {
+  const wrong = text.split(',').find((choice) => !choices.includes(choice));
+  return wrong === undefined ? undefined : `invalid value ${quote(wrong)}`;
+}

@@ -1,0 +1,35 @@
+// What is kept of the history, as the flags say it.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { tell } from '../../test/doubles/told-server.js';
+import type { Retention } from '../server/maintenance/auto-compaction.js';
+
+async function settled(mode: string, retention: string): Promise<Retention | string | undefined> {
+  const flags = [`--auto-compaction-mode=${mode}`, `--auto-compaction-retention=${retention}`];
+  const { settings, lines } = await tell(flags);
+  if (settings !== undefined) return settings.member.retention;
+  return JSON.parse(/\{.*\}$/.exec(lines.at(-1) ?? '')?.[0] ?? '{}').error;
+}
+
+const MANY = '9'.repeat(20);
+const CASES: readonly (readonly [string, string, Retention | string | undefined])[] = [
+  ['periodic', '0', undefined],
+  ['periodic', '2', { kind: 'periodic', periodMs: 7_200_000 }],
+  ['periodic', '30m', { kind: 'periodic', periodMs: 1_800_000 }],
+  ['revision', '0', undefined],
+  ['revision', '1000', { kind: 'revision', revisions: 1000 }],
+  ['revision', '10m', '--auto-compaction-retention=10m does not fit the mode'],
+  ['periodic', 'abc', 'error parsing CompactionRetention: time: invalid duration "abc"'],
+  ['periodic', '', undefined],
+  ['periodic', MANY, `error parsing CompactionRetention: time: invalid duration "${MANY}"`],
+  ['periodic', '-1', 'error parsing CompactionRetention: time: missing unit in duration "-1"'],
+  ['foo', '1', 'unknown auto-compaction-mode "foo"'],
+  ['', '1', 'undefined auto-compaction-mode'],
+];
+
+test('--auto-compaction-mode and --auto-compaction-retention', async () => {
+  for (const [mode, retention, expected] of CASES) {
+    assert.deepEqual(await settled(mode, retention), expected, `${mode} ${retention}`);
+  }
+});

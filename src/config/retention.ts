@@ -1,0 +1,47 @@
+// `--auto-compaction-mode` and `--auto-compaction-retention`: how much history is kept. A plain
+// number means hours, or revisions; everything else is a duration. In etcd's words where it is
+// none. Source: etcd server/embed/{config,etcd}.go (Validate, parseCompactionRetention).
+
+import type { Retention } from '../server/maintenance/auto-compaction.js';
+import { parseDurationMs } from './flag-values.js';
+import type { OptionReader } from './option-reader.js';
+
+const HOUR_MS = 3_600_000;
+
+export function modeComplaint(read: OptionReader): string | undefined {
+  const mode = read.text('auto-compaction-mode');
+  if (mode === '') return 'undefined auto-compaction-mode';
+  if (mode === 'periodic' || mode === 'revision') return undefined;
+  return `unknown auto-compaction-mode ${JSON.stringify(mode)}`;
+}
+
+export function retentionComplaint(read: OptionReader): string | undefined {
+  const text = read.text('auto-compaction-retention');
+  if (text === '' || isCount(text)) return undefined;
+  const durationMs = parseDurationMs(text);
+  const quoted = JSON.stringify(text);
+  if (durationMs === undefined) {
+    const isNumber = /^[-+]?\d{1,18}$/.test(text);
+    const reason = isNumber ? 'missing unit in duration' : 'invalid duration';
+    return `error parsing CompactionRetention: time: ${reason} ${quoted}`;
+  }
+  // etcd takes the nanoseconds of a duration for a count of revisions, and a negative one as it is.
+  const isUsable = read.text('auto-compaction-mode') === 'periodic' && durationMs >= 0;
+  return isUsable ? undefined : `--auto-compaction-retention=${text} does not fit the mode`;
+}
+
+/** undefined: all history is kept. */
+export function retentionOf(read: OptionReader): Retention | undefined {
+  const text = read.text('auto-compaction-retention');
+  if (read.text('auto-compaction-mode') === 'revision') {
+    const revisions = Number(text);
+    return revisions > 0 ? { kind: 'revision', revisions } : undefined;
+  }
+  const periodMs = isCount(text) ? Number(text) * HOUR_MS : (parseDurationMs(text) ?? 0);
+  return periodMs > 0 ? { kind: 'periodic', periodMs } : undefined;
+}
+
+/** What has more digits is none of Go's numbers. */
+function isCount(text: string): boolean {
+  return /^\+?\d{1,18}$/.test(text);
+}

@@ -1,0 +1,141 @@
+// From the texts of options to what a member is started with. That they fit together was looked at
+// before (validation.ts). Source: etcd server/embed/config.go.
+
+import { PEER_STREAM_SILENCE_MS, WATCH_PROGRESS_INTERVAL_MS_MIN } from '../base/limits.js';
+import { absolutePath } from '../host/node/node-disk.js';
+import { canReusePorts } from '../host/node/node-network.js';
+import type { OptionRow } from './option-row.js';
+import { OPTIONS } from './options.js';
+import { MEMBER_DEFAULTS, type MemberOptions } from './member-options.js';
+import { clusterOptions } from './cluster-settings.js';
+import { parseBoolean, parseDurationMs } from './flag-values.js';
+import { type ListenSettings, listenSettings } from './listen-settings.js';
+import type { OptionReader } from './option-reader.js';
+import { retentionOf } from './retention.js';
+import { userOptions } from './user-settings.js';
+
+export interface Settings extends ListenSettings {
+  readonly member: MemberOptions;
+  readonly reusesPorts: boolean;
+}
+
+/** A text says what this version cannot do. */
+export function settle(read: OptionReader): Settings | string {
+  const complaint = unservedComplaint(read) ?? walDirComplaint(directories(read));
+  if (complaint !== undefined) return complaint;
+  return {
+    member: memberOptions(read),
+    reusesPorts: read.boolean('socket-reuse-port'),
+    ...listenSettings(read, directories(read).dataDir),
+  };
+}
+
+/** Nobody shall believe in a protection or a limit that is not there. */
+function unservedComplaint(read: OptionReader): string | undefined {
+  if (read.boolean('socket-reuse-port') && !canReusePorts()) {
+    return '--socket-reuse-port needs Node 22.12 or newer';
+  }
+  const row = OPTIONS.find(
+    (option) =>
+      !option.served && read.isGiven(option.name) && !isStandard(option, read.text(option.name)),
+  );
+  if (row === undefined) return undefined;
+  return `--${row.name} has no effect in this version; remove it`;
+}
+
+function isStandard({ type, standard }: OptionRow, value: string): boolean {
+  if (type === 'bool') return parseBoolean(value) === parseBoolean(standard);
+  if (type === 'duration') return parseDurationMs(value) === parseDurationMs(standard);
+  return value === standard;
+}
+
+interface Directories {
+  readonly dataDir: string;
+  readonly walDir: string | undefined;
+}
+
+/** Without slashes at the end: names beside them (`<wal-dir>.tmp`) are made by appending. */
+function directories(read: OptionReader): Directories {
+  const dataDir = read.text('data-dir') || `${read.text('name')}.etcd`;
+  const walDir = read.text('wal-dir');
+  return {
+    dataDir: withoutSlashes(dataDir),
+    walDir: walDir === '' ? undefined : absolutePath(walDir),
+  };
+}
+
+function withoutSlashes(path: string): string {
+  const bare = path.replace(/\/+$/, '');
+  return bare === '' && path !== '' ? '/' : bare;
+}
+
+/** A log of its own cannot lie where the rest of the data directory lies, or around it. */
+function walDirComplaint({ dataDir, walDir }: Directories): string | undefined {
+  if (walDir === undefined) return undefined;
+  for (const taken of ['.', 'member', 'member/snap']) {
+    const place = absolutePath(`${dataDir}/${taken}`);
+    if (place !== walDir && !place.startsWith(`${walDir}/`)) continue;
+    return `--wal-dir ${walDir} is not a directory of its own: ${place} of the data directory is in it`;
+  }
+  return undefined;
+}
+
+function memberOptions(read: OptionReader): MemberOptions {
+  return {
+    ...MEMBER_DEFAULTS,
+    name: read.text('name'),
+    ...directories(read),
+    ...clusterOptions(read),
+    advertisePeerUrls: read.urls('initial-advertise-peer-urls'),
+    advertiseClientUrls: read.urls('advertise-client-urls'),
+    heartbeatIntervalMs: read.integer('heartbeat-interval'),
+    electionTimeoutMs: read.integer('election-timeout'),
+    preVote: read.boolean('pre-vote'),
+    learnersMax: read.integer('max-learners'),
+    peerReadTimeoutMs: Math.max(PEER_STREAM_SILENCE_MS, read.durationMs('raft-read-timeout')),
+    peerWriteTimeoutMs: Math.max(PEER_STREAM_SILENCE_MS, read.durationMs('raft-write-timeout')),
+    strictReconfigCheck: read.boolean('strict-reconfig-check'),
+    initialElectionTickAdvance: read.boolean('initial-election-tick-advance'),
+    downgradeCheckMs: read.durationMs('downgrade-check-time'),
+    snapshotCount: read.integerOr('snapshot-count', MEMBER_DEFAULTS.snapshotCount),
+    snapshotCatchupEntries: read.integerOr(
+      'snapshot-catchup-entries',
+      MEMBER_DEFAULTS.snapshotCatchupEntries,
+    ),
+    snapshotsMax: read.integer('max-snapshots'),
+    walsMax: read.integer('max-wals'),
+    quotaBackendBytes: read.integer('quota-backend-bytes'),
+    requestBytesMax: read.integer('max-request-bytes'),
+    txnOpsMax: read.integer('max-txn-ops'),
+    backendBatchIntervalMs:
+      read.durationMs('backend-batch-interval') || MEMBER_DEFAULTS.backendBatchIntervalMs,
+    backendBatchOperationsMax: read.integerOr(
+      'backend-batch-limit',
+      MEMBER_DEFAULTS.backendBatchOperationsMax,
+    ),
+    retention: retentionOf(read),
+    corruptCheckMs: read.durationMs('corrupt-check-time'),
+    compactHashCheckMs: read.durationMs('compact-hash-check-time'),
+    bootstrapDefragMebibytes: read.integer('bootstrap-defrag-threshold-megabytes'),
+    compactionBatchEntries: read.integerOr(
+      'compaction-batch-limit',
+      MEMBER_DEFAULTS.compactionBatchEntries,
+    ),
+    compactionSleepMs:
+      read.durationMs('compaction-sleep-interval') || MEMBER_DEFAULTS.compactionSleepMs,
+    watchProgressIntervalMs: Math.max(
+      WATCH_PROGRESS_INTERVAL_MS_MIN,
+      read.durationMs('watch-progress-notify-interval') || MEMBER_DEFAULTS.watchProgressIntervalMs,
+    ),
+    // Any other word is taken for `basic`, as by etcd.
+    hasExtensiveMetrics: read.text('metrics') === 'extensive',
+    warningApplyMs: read.durationMs('warning-apply-duration'),
+    warningCallMs:
+      read.durationMs('warning-unary-request-duration') || MEMBER_DEFAULTS.warningCallMs,
+    ...userOptions(read),
+    clientCertAuth: read.boolean('client-cert-auth'),
+    featureGates: read.gates(),
+    unsafeNoFsync: read.boolean('unsafe-no-fsync'),
+    unsafeNoLock: read.boolean('unsafe-no-lock'),
+  };
+}

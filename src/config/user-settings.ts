@@ -1,0 +1,78 @@
+// `--auth-token`, `--auth-token-ttl`, `--bcrypt-cost`: how users are recognized.
+//
+//   simple                                               the standard
+//   jwt,sign-method=RS256,pub-key=F,priv-key=F,ttl=5m    with one of the keys, or both
+//   ''                                                   no tokens: certificates only
+// Source: etcd server/auth/{store,options}.go.
+
+import type { TokenOptions } from '../auth/token-options.js';
+import type { Logger } from '../base/log.js';
+import type { SignatureAlgorithm } from '../host/host.js';
+import { MEMBER_DEFAULTS, type MemberOptions } from './member-options.js';
+import { parseDurationMs } from './flag-values.js';
+import type { OptionReader } from './option-reader.js';
+
+const ALGORITHMS: readonly SignatureAlgorithm[] = [
+  ...(['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512'] as const),
+  ...(['ES256', 'ES384', 'ES512', 'HS256', 'HS384', 'HS512', 'EdDSA'] as const),
+];
+const TOKEN_TYPES = ['', 'simple', 'jwt'];
+const INVALID = 'auth: invalid auth options';
+const JWT_TTL = '5m';
+const BCRYPT_COST_MIN = 4;
+const BCRYPT_COST_MAX = 31;
+
+export function tokenComplaint(read: OptionReader, log: Logger): string | undefined {
+  const cost = read.integer('bcrypt-cost');
+  if (!isCost(cost)) {
+    log.warn('use default bcrypt cost instead of the invalid given cost', {
+      'min-cost': BCRYPT_COST_MIN,
+      'max-cost': BCRYPT_COST_MAX,
+      'default-cost': MEMBER_DEFAULTS.bcryptCost,
+      'given-cost': cost,
+    });
+  }
+  const options = tokenOptions(read);
+  if (typeof options !== 'string') return undefined;
+  const type = read.text('auth-token').split(',')[0] ?? '';
+  if (!TOKEN_TYPES.includes(type)) log.warn('unknown token type', { type });
+  return options;
+}
+
+export function userOptions(read: OptionReader): Pick<MemberOptions, 'tokens' | 'bcryptCost'> {
+  const tokens = tokenOptions(read);
+  const cost = read.integer('bcrypt-cost');
+  return {
+    tokens: typeof tokens === 'string' ? MEMBER_DEFAULTS.tokens : tokens,
+    bcryptCost: isCost(cost) ? cost : MEMBER_DEFAULTS.bcryptCost,
+  };
+}
+
+/** Another one is not taken. */
+function isCost(cost: number): boolean {
+  return cost >= BCRYPT_COST_MIN && cost <= BCRYPT_COST_MAX;
+}
+
+/** A text says what is wrong. */
+function tokenOptions(read: OptionReader): TokenOptions | string {
+  const [kind, ...pairs] = read.text('auth-token').split(',');
+  const settings = new Map<string, string>();
+  for (const pair of pairs) {
+    const [name, value, ...more] = pair.split('=');
+    if (value === undefined || more.length > 0 || settings.has(name)) return INVALID;
+    settings.set(name, value);
+  }
+  if (kind === '') return { kind: 'none' };
+  if (kind === 'simple') {
+    const ttlSeconds = read.integerOr('auth-token-ttl', MEMBER_DEFAULTS.tokens.ttlSeconds);
+    return { kind: 'simple', ttlSeconds };
+  }
+  const algorithm = ALGORITHMS.find((name) => name === settings.get('sign-method'));
+  const ttlMs = parseDurationMs(settings.get('ttl') || JWT_TTL);
+  if (kind !== 'jwt' || algorithm === undefined || ttlMs === undefined) return INVALID;
+  return {
+    ...{ kind, algorithm, ttlMs },
+    privateKeyPath: settings.get('priv-key') ?? '',
+    publicKeyPath: settings.get('pub-key') ?? '',
+  };
+}

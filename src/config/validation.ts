@@ -1,0 +1,167 @@
+// How options must fit together: the first thing that is wrong, in etcd's order and words, and what
+// is only worth a warning. Each value alone was looked at when it was read.
+//
+// etcd finds some mistakes only when it starts (`startComplaint`); they end the program in another
+// line, which is why they are apart here. Source: etcd server/embed/config.go (Validate) and
+// server/embed/etcd.go (StartEtcd).
+
+import { WATCH_PROGRESS_INTERVAL_MS_MIN } from '../base/limits.js';
+import type { Logger } from '../base/log.js';
+import { discoveryComplaint } from './cluster-settings.js';
+import { durationText, sizeText } from '../base/quantities.js';
+import { quote } from '../wire/quote.js';
+import { gatesComplaint } from './gate-values.js';
+import { bindComplaint, hostComplaint, portComplaint } from './listen-addresses.js';
+import { splitComplaint } from './listen-settings.js';
+import type { OptionReader } from './option-reader.js';
+import { peerTlsComplaint } from './peer-tls-settings.js';
+import { modeComplaint, retentionComplaint } from './retention.js';
+import { certificateComplaint, clientTlsComplaint, tlsComplaint } from './tls-settings.js';
+import { tokenComplaint } from './user-settings.js';
+
+const ELECTION_TIMEOUT_MS_MAX = 50_000;
+const REQUEST_BYTES_USUAL_MAX = 10 * 1024 ** 2;
+const QUOTA_BYTES_USUAL_MAX = 8 * 1024 ** 3;
+const TRACES_PER_MILLION_MAX = 1_000_000;
+/** What tells etcd that nobody wrote an address for clients. */
+export const ADVERTISE_MISSING =
+  '--advertise-client-urls is required when --listen-client-urls is set explicitly';
+
+export function settingsComplaint(read: OptionReader, log: Logger): string | undefined {
+  return (
+    bindComplaint(read.urls('listen-peer-urls')) ??
+    bindComplaint(read.urls('listen-client-urls')) ??
+    bindComplaint(read.urls('listen-client-http-urls')) ??
+    warnOfOnePort(read, log) ??
+    bindComplaint(read.urls('listen-metrics-urls')) ??
+    hostsComplaint(read) ??
+    clusterStateComplaint(read) ??
+    discoveryComplaint(read) ??
+    timingComplaint(read) ??
+    advertiseComplaint(read, log) ??
+    modeComplaint(read) ??
+    tracingComplaint(read) ??
+    gatesComplaint(read.gates(), log) ??
+    hashCheckComplaint(read) ??
+    warnOfStandardName(read, log) ??
+    tlsComplaint(read)
+  );
+}
+
+/** What etcd complains of when it starts. */
+export function startComplaint(read: OptionReader, log: Logger): string | undefined {
+  return (
+    certificateComplaint(read) ??
+    portComplaint([...read.urls('listen-peer-urls'), ...read.urls('listen-client-urls')]) ??
+    splitComplaint(read) ??
+    peerTlsComplaint(read, log) ??
+    clientTlsComplaint(read, log) ??
+    retentionComplaint(read) ??
+    warnOfExtremes(read, log) ??
+    tokenComplaint(read, log)
+  );
+}
+
+function warnOfOnePort(read: OptionReader, log: Logger): undefined {
+  if (read.urls('listen-client-http-urls').length > 0) return;
+  log.warn('Running http and grpc server on single port. This is not recommended for production.');
+}
+
+function hostsComplaint(read: OptionReader): string | undefined {
+  const peers = read.urls('initial-advertise-peer-urls');
+  const peerHost = hostComplaint(peers);
+  if (peerHost !== undefined) {
+    return `--initial-advertise-peer-urls ${quote(peers.join(','))} must be "host:port" (${peerHost})`;
+  }
+  const clients = read.urls('advertise-client-urls');
+  const clientHost = hostComplaint(clients);
+  if (clientHost === undefined) return undefined;
+  return `--advertise-client-urls ${quote(clients.join(','))} must be in the format "host:port", "unix:/path/to/socket" or "unixs:/path/to/socket" (${clientHost})`;
+}
+
+/** The flag takes nothing else; a configuration file says any word. */
+function clusterStateComplaint(read: OptionReader): string | undefined {
+  const state = read.text('initial-cluster-state');
+  if (state === '' || state === 'new' || state === 'existing') return undefined;
+  return `unexpected clusterState ${quote(state)}`;
+}
+
+function timingComplaint(read: OptionReader): string | undefined {
+  const heartbeatMs = read.integer('heartbeat-interval');
+  const electionMs = read.integer('election-timeout');
+  if (heartbeatMs === 0) return '--heartbeat-interval must be >0 (set to 0ms)';
+  if (electionMs === 0) return '--election-timeout must be >0 (set to 0ms)';
+  // A follower must miss several heartbeats before it may think that the leader is gone.
+  if (5 * heartbeatMs > electionMs) {
+    return `--election-timeout[${electionMs}ms] should be at least as 5 times as --heartbeat-interval[${heartbeatMs}ms]`;
+  }
+  if (electionMs > ELECTION_TIMEOUT_MS_MAX) {
+    return `--election-timeout[${electionMs}ms] is too long, and should be set less than ${ELECTION_TIMEOUT_MS_MAX}ms`;
+  }
+  return undefined;
+}
+
+/** Clients would be told the default address, which nobody listens on. */
+function advertiseComplaint(read: OptionReader, log: Logger): string | undefined {
+  const isMissing = read.isGiven('listen-client-urls') && !read.isGiven('advertise-client-urls');
+  if (!isMissing) return undefined;
+  if (!read.isFile) return ADVERTISE_MISSING;
+  // etcd takes this from a file without a word.
+  log.warn('clients are told an address that the configuration file does not name', {
+    'advertise-client-urls': read.urls('advertise-client-urls'),
+  });
+  return undefined;
+}
+
+function tracingComplaint(read: OptionReader): string | undefined {
+  if (!read.boolean('enable-distributed-tracing')) return undefined;
+  const rate = read.integer('distributed-tracing-sampling-rate');
+  if (rate >= 0 && rate <= TRACES_PER_MILLION_MAX) return undefined;
+  const bound = rate < 0 ? 'positive' : `less than ${TRACES_PER_MILLION_MAX}`;
+  return `distributed tracing configurition is not valid: (tracing sampling rate must be ${bound})`;
+}
+
+function hashCheckComplaint(read: OptionReader): string | undefined {
+  const intervalMs = read.durationMs('compact-hash-check-time');
+  if (intervalMs > 0) return undefined;
+  const shown = intervalMs === 0 ? '0s' : `-${durationText(-intervalMs * 1000)}`;
+  return `--compact-hash-check-time must be >0 (set to ${shown})`;
+}
+
+function warnOfStandardName(read: OptionReader, log: Logger): undefined {
+  const name = read.text('name');
+  if (name !== 'default') return;
+  log.warn(
+    "it isn't recommended to use default name, please set a value for --name. Note that etcd might run into issue when multiple members have the same default name",
+    { name },
+  );
+}
+
+/** Values that are taken, but rarely meant. */
+function warnOfExtremes(read: OptionReader, log: Logger): undefined {
+  const requestBytes = read.integer('max-request-bytes');
+  if (requestBytes > REQUEST_BYTES_USUAL_MAX) {
+    log.warn('exceeded recommended request limit', {
+      'max-request-bytes': requestBytes,
+      'max-request-size': sizeText(requestBytes),
+      'recommended-request-bytes': REQUEST_BYTES_USUAL_MAX,
+      'recommended-request-size': sizeText(REQUEST_BYTES_USUAL_MAX),
+    });
+  }
+  const quotaBytes = read.integer('quota-backend-bytes');
+  if (quotaBytes > QUOTA_BYTES_USUAL_MAX) {
+    log.warn('quota exceeds the maximum value', {
+      'quota-name': 'v3-applier',
+      'quota-size-bytes': quotaBytes,
+      'quota-size': sizeText(quotaBytes),
+      'quota-maximum-size-bytes': QUOTA_BYTES_USUAL_MAX,
+      'quota-maximum-size': sizeText(QUOTA_BYTES_USUAL_MAX),
+    });
+  }
+  const progressMs = read.durationMs('watch-progress-notify-interval');
+  if (progressMs !== 0 && progressMs < WATCH_PROGRESS_INTERVAL_MS_MIN) {
+    log.warn('adjusting watch progress notify interval to minimum period', {
+      'min-watch-progress-notify-interval': `${WATCH_PROGRESS_INTERVAL_MS_MIN}ms`,
+    });
+  }
+}

@@ -1,0 +1,98 @@
+// What a change did, in a line: `replicas: 2 → 3`, `pg-0 → pg-1`.
+//
+// Of the lines that differ the first pair is told that means something: counters and times change
+// with everything. What both long sides begin with is left out. A value that is too large has sizes
+// only.
+
+import { visible } from '../format/bytes.js';
+import { readKubernetes } from '../format/kubernetes-text.js';
+import { diffLines } from '../format/line-diff.js';
+import { sizeText } from '../format/quantities.js';
+import type { KeyValue } from './store.js';
+import { plainText, valueTexts } from '../format/value-text.js';
+import type { Change } from './watch-socket.js';
+
+const VALUE_BYTES_MAX = 65_536;
+const SIDE_CHARACTERS_MAX = 60;
+const HEAD_BYTES = 400;
+/** From here on a common beginning is left out. */
+const LONG_CHARACTERS = 20;
+const NOISE =
+  /^\s*(- )?"?(generation|observedGeneration|resourceVersion|\w*(Time|Timestamp|time|At))"?:/;
+
+export function gistOf({ kind, current, previous }: Change): string {
+  if (kind === 'deleted') return previous === undefined ? '' : `was ${firstLine(previous)}`;
+  if (current === undefined) return '';
+  if (previous === undefined) return firstLine(current);
+  const moved = leaseText(previous, current);
+  return [differenceOf(previous.value, current.value), moved]
+    .filter((one) => one !== '')
+    .join(', ');
+}
+
+/** Of a new value: what it begins with. */
+function firstLine({ value }: KeyValue): string {
+  if (value.length === 0) return 'empty';
+  const text = plainText(value.subarray(0, HEAD_BYTES)) ?? plainText(value);
+  return (
+    readKubernetes(value)?.kind ??
+    (text === undefined ? sizeText(value.length) : cut(text.replace(/\s+/g, ' ').trim()))
+  );
+}
+
+function differenceOf(before: Uint8Array, after: Uint8Array): string {
+  const [old, now] = [linesOf(before), linesOf(after)];
+  if (old === undefined || now === undefined) {
+    return `${sizeText(before.length)} → ${sizeText(after.length)}`;
+  }
+  const lines = diffLines(old, now).filter(({ kind }) => kind !== 'same');
+  if (lines.length === 0) return 'the same value again';
+  const telling = lines.filter(({ text }) => !NOISE.test(text));
+  const told = telling.length > 0 ? telling : lines;
+  const [gone, come] = (['gone', 'new'] as const).map((kind) =>
+    told.filter((one) => one.kind === kind),
+  );
+  const more = Math.max(gone?.length ?? 0, come?.length ?? 0) - 1;
+  return `${pairText(gone?.[0]?.text, come?.[0]?.text)}${more > 0 ? `, ${more} more` : ''}`;
+}
+
+function pairText(gone: string | undefined, come: string | undefined): string {
+  if (gone === undefined) return `+ ${cut(bare(come ?? ''))}`;
+  if (come === undefined) return `− ${cut(bare(gone))}`;
+  const name = /^\s*(- )?"?[\w./-]+"?:\s+/.exec(gone)?.[0] ?? '';
+  if (name === '' || !come.startsWith(name)) return `${cut(bare(gone))} → ${cut(bare(come))}`;
+  const [old, now] = withoutCommon(bare(gone.slice(name.length)), bare(come.slice(name.length)));
+  return `${name.trim().replace(/^- |"/g, '')} ${cut(old)} → ${cut(now)}`;
+}
+
+function withoutCommon(old: string, now: string): [string, string] {
+  if (Math.min(old.length, now.length) < LONG_CHARACTERS) return [old, now];
+  let common = 0;
+  while (common < old.length && old[common] === now[common]) common++;
+  const start = old.slice(0, common).search(/[^/:\s,]*$/);
+  return start < LONG_CHARACTERS / 2
+    ? [old, now]
+    : [`…${old.slice(start)}`, `…${now.slice(start)}`];
+}
+
+function bare(line: string): string {
+  return line.trim().replace(/,$/, '');
+}
+
+function cut(text: string): string {
+  const shown = visible(text);
+  if (shown.length <= SIDE_CHARACTERS_MAX) return shown;
+  return `${shown.slice(0, SIDE_CHARACTERS_MAX)}…`;
+}
+
+function leaseText(before: KeyValue, after: KeyValue): string {
+  if (before.lease === after.lease) return '';
+  return after.lease === undefined ? 'lease taken off' : 'another lease';
+}
+
+function linesOf(value: Uint8Array): string | undefined {
+  if (value.length > VALUE_BYTES_MAX) return undefined;
+  const { formats, textAs } = valueTexts(value);
+  const [best = 'hex'] = formats;
+  return best === 'hex' ? undefined : textAs(best);
+}

@@ -1,0 +1,58 @@
+// What users and roles may do, as the server tells it.
+
+import { endOfPrefix, keyText } from '../format/bytes.js';
+import type { Gateway } from './gateway.js';
+
+interface PermissionMessage {
+  readonly permType?: 'READ' | 'WRITE' | 'READWRITE';
+  readonly key?: string;
+  readonly range_end?: string;
+}
+
+export interface Right {
+  readonly mayRead: boolean;
+  readonly mayWrite: boolean;
+  readonly key: string;
+  readonly end: string;
+}
+
+export async function rightsOfRole(
+  gateway: Gateway,
+  role: string,
+  signal: AbortSignal,
+): Promise<Right[]> {
+  const { perm = [] } = await gateway.call<{ readonly perm?: readonly PermissionMessage[] }>(
+    'auth/role/get',
+    { role },
+    signal,
+  );
+  return perm.map(({ permType = 'READ', key = '', range_end: end = '' }) => {
+    return {
+      mayRead: permType !== 'WRITE',
+      mayWrite: permType !== 'READ',
+      key: atob(key),
+      end: atob(end),
+    };
+  });
+}
+
+export async function rolesOfUser(
+  gateway: Gateway,
+  name: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const answer = await gateway.call<{ roles?: readonly string[] }>(
+    'auth/user/get',
+    { name },
+    signal,
+  );
+  return answer.roles ?? [];
+}
+
+/** `keys that begin with /app/` */
+export function rangeText({ key, end }: Pick<Right, 'key' | 'end'>): string {
+  if (end === '') return `the key ${keyText(key)}`;
+  if (end === '\0') return key === '' || key === '\0' ? 'all keys' : `keys from ${keyText(key)} on`;
+  if (end === endOfPrefix(key)) return `keys that begin with ${keyText(key)}`;
+  return `keys from ${keyText(key)} to before ${keyText(end)}`;
+}

@@ -1,0 +1,273 @@
+// Connection on a Node socket, plain or TLS.
+//
+// - Nothing is read before `start`: the socket is paused until then, so no event can be missed.
+// - Several chunks of one `write` leave in one system call (cork), and their completion is reported
+//   once, with the last.
+// - Half-open sockets are allowed: the end of the other side is an event, not the end of ours.
+// - When a turn has read enough (reading-turns.ts), the socket is paused over one piece that waits.
+//   The end of the other side comes after it; an error or `reset` drops it, as the kernel would.
+// - TLS takes the socket over with the bytes that were read from it: Node reads them back first.
+
+import type { Socket } from 'node:net';
+import { type DetailedPeerCertificate, TLSSocket } from 'node:tls';
+import { assert } from '../../base/assert.js';
+import { concatBytes } from '../../base/bytes.js';
+import type { Border } from './border.js';
+import {
+  type Address,
+  type Connection,
+  type ConnectionEvents,
+  NetworkError,
+  type PeerCertificate,
+  type TlsServerOptions,
+} from '../host.js';
+import type { Reader, ReadingTurns } from './reading-turns.js';
+import type { TlsContexts } from './tls-contexts.js';
+import { tlsErrorOf } from './tls-words.js';
+
+/** What the connections of a listener share. */
+export interface ConnectionPorts {
+  readonly border: Border;
+  readonly turns: ReadingTurns;
+  readonly contexts: TlsContexts;
+}
+
+/** Buffered bytes at which `write` says to wait. */
+const WRITE_HIGH_BYTES = 262_144;
+
+export class NodeConnection implements Connection, Reader {
+  readonly local: Address;
+  readonly remote: Address;
+  private readonly socket: Socket;
+  private readonly ports: ConnectionPorts;
+  private readonly border: Border;
+  private events: ConnectionEvents | undefined = undefined;
+  private error: NetworkError | undefined = undefined;
+  private hasClosed = false;
+  /** TLS has taken the socket over: this object is done. */
+  private isHandedOver = false;
+  /** Its owner wants no data. */
+  private isPaused = false;
+  /** Read, but not told yet: the turn was over. */
+  private kept: Uint8Array | undefined = undefined;
+  private isWaiting = false;
+  /** Node told of the end while the last piece was kept. */
+  private hasEndAfterKept = false;
+
+  /** The listener of the last write, and its wrapper. */
+  private done: (() => void) | undefined = undefined;
+  private written: (error?: Error | null) => void = () => undefined;
+
+  constructor(socket: Socket, ports: ConnectionPorts, path: string | undefined) {
+    this.socket = socket;
+    this.ports = ports;
+    this.border = ports.border;
+    this.local = addressOf(path, socket.localAddress, socket.localPort);
+    this.remote = addressOf(path, socket.remoteAddress, socket.remotePort);
+    socket.on('error', this.onSocketError);
+    socket.on('close', this.onSocketClose);
+  }
+
+  /** Of TLS; without it, or when nothing was agreed on, undefined. */
+  get alpn(): string | undefined {
+    const protocol = this.socket instanceof TLSSocket ? this.socket.alpnProtocol : undefined;
+    return typeof protocol === 'string' ? protocol : undefined;
+  }
+
+  get peerCertificate(): PeerCertificate | undefined {
+    return this.socket instanceof TLSSocket ? certificateOf(this.socket) : undefined;
+  }
+
+  start(events: ConnectionEvents): void {
+    const isFirst = this.events === undefined;
+    this.events = events;
+    if (!isFirst) return;
+    const { border, socket } = this;
+    const onDrain = () => this.events?.onDrain();
+    socket.on('data', (bytes: Uint8Array) => {
+      if (this.ports.turns.mayRead()) border.run1(this.tellData, bytes);
+      else this.keep(bytes);
+    });
+    socket.on('end', () => {
+      if (this.kept === undefined) border.run(this.tellEnd);
+      else this.hasEndAfterKept = true;
+    });
+    socket.on('drain', () => border.run(onDrain));
+    socket.resume();
+    // Closed before anybody listened: tell it now, but not from within this call.
+    if (this.hasClosed) setImmediate(() => this.tellClosed());
+  }
+
+  private readonly tellData = (bytes: Uint8Array): void => this.events?.onData(bytes);
+
+  private readonly tellEnd = (): void => this.events?.onEnd();
+
+  private keep(bytes: Uint8Array): void {
+    this.kept = bytes;
+    this.socket.pause();
+    this.wait();
+  }
+
+  private wait(): void {
+    if (this.isWaiting) return;
+    this.isWaiting = true;
+    this.ports.turns.wait(this);
+  }
+
+  /** From the turns: tells what was kept, then reads on. */
+  readOn(): void {
+    this.isWaiting = false;
+    const { kept } = this;
+    if (kept === undefined || this.isPaused || this.socket.destroyed) return;
+    this.kept = undefined;
+    this.border.run1(this.tellData, kept);
+    if (this.hasEndAfterKept) this.border.run(this.tellEnd);
+    if (!this.isPaused && !this.isHandedOver) this.socket.resume();
+  }
+
+  write(chunks: readonly Uint8Array[], done?: () => void): boolean {
+    const socket = this.socket;
+    // Written into the void, as into a socket whose other end is gone; `onClose` tells.
+    if (this.hasClosed || socket.destroyed || socket.writableEnded) return true;
+    const last = chunks.length - 1;
+    if (last > 0) socket.cork();
+    for (let i = 0; i < last; i++) socket.write(chunks[i] as Uint8Array);
+    if (done === undefined) socket.write(chunks[last] as Uint8Array);
+    else socket.write(chunks[last] as Uint8Array, this.callbackOf(done));
+    if (last > 0) socket.uncork();
+    return socket.writableLength < WRITE_HIGH_BYTES;
+  }
+
+  bufferedBytes(): number {
+    return this.socket.writableLength;
+  }
+
+  pause(): void {
+    this.isPaused = true;
+    this.socket.pause();
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    if (this.kept === undefined) this.socket.resume();
+    else this.wait();
+  }
+
+  end(): void {
+    if (!this.hasClosed) this.socket.end();
+  }
+
+  reset(): void {
+    this.socket.destroy();
+  }
+
+  upgradeTls(options: TlsServerOptions, firstBytes: Uint8Array): Connection {
+    const socket = this.socket;
+    this.isHandedOver = true;
+    // Only the reader: Node's own listeners must stay, and TLS reads back what is buffered.
+    socket.pause();
+    socket.removeAllListeners('data');
+    this.events = undefined;
+    const read = this.kept === undefined ? firstBytes : concatBytes([firstBytes, this.kept]);
+    this.kept = undefined;
+    if (read.length > 0) socket.unshift(Buffer.from(read));
+    const secureContext = this.ports.contexts.of(options);
+    assert(!(secureContext instanceof NetworkError), 'TLS options are looked at before');
+    const secure = new TLSSocket(socket, {
+      isServer: true,
+      secureContext,
+      requestCert: options.requireClientCertificate,
+      rejectUnauthorized: options.requireClientCertificate,
+      ALPNProtocols: [...options.alpn],
+    });
+    secure.on('secure', () => refuseUnauthorized(secure, options));
+    return new NodeConnection(secure, this.ports, unixPathOf(this.local));
+  }
+
+  /** The same listener comes with every write: its wrapper is made once. */
+  private callbackOf(done: () => void): (error?: Error | null) => void {
+    if (this.done !== done) {
+      const border = this.border;
+      this.done = done;
+      this.written = (error) => {
+        if (error === undefined || error === null) border.run(done);
+      };
+    }
+    return this.written;
+  }
+
+  /**
+   * The first error is the cause, and 'close' tells it. Node leaves it to us to close a connection
+   * whose TLS is broken: it would stay for ever, and say nothing.
+   */
+  private readonly onSocketError = (error: NodeJS.ErrnoException): void => {
+    this.error ??= networkErrorOf(error);
+    this.socket.destroy();
+  };
+
+  private readonly onSocketClose = (): void => {
+    this.hasClosed = true;
+    if (this.events !== undefined && !this.isHandedOver) this.tellClosed();
+  };
+
+  private tellClosed(): void {
+    const events = this.events;
+    if (events === undefined) return;
+    this.events = undefined;
+    this.border.run(() => events.onClose(this.error));
+  }
+}
+
+/**
+ * Only tls.Server draws the consequence of a failed verification; a TLSSocket made by hand leaves
+ * it to its maker, and shows the result nowhere but in its handle.
+ */
+function refuseUnauthorized(socket: TLSSocket, options: TlsServerOptions): void {
+  if (!options.requireClientCertificate) return;
+  const handle = (socket as unknown as { readonly _handle: VerifyingHandle | null })._handle;
+  const error = handle === null ? undefined : handle.verifyError();
+  if (error !== null) socket.destroy(error ?? new Error('the client has gone'));
+}
+
+interface VerifyingHandle {
+  /** null: the peer's certificate is there and good. */
+  verifyError(): Error | null | undefined;
+}
+
+export function networkErrorOf(error: NodeJS.ErrnoException): NetworkError {
+  if (error instanceof NetworkError) return error;
+  return tlsErrorOf(error) ?? new NetworkError(error.code ?? 'EIO', error.message);
+}
+
+function unixPathOf(address: Address): string | undefined {
+  return address.kind === 'unix' ? address.path : undefined;
+}
+
+function addressOf(
+  path: string | undefined,
+  host: string | undefined,
+  port: number | undefined,
+): Address {
+  if (path !== undefined) return { kind: 'unix', path };
+  return { kind: 'tcp', host: host ?? '', port: port ?? 0 };
+}
+
+function certificateOf(socket: TLSSocket): PeerCertificate | undefined {
+  const leaf = socket.getPeerCertificate(true);
+  return leaf?.raw === undefined ? undefined : peerCertificate(leaf);
+}
+
+export function peerCertificate(leaf: DetailedPeerCertificate): PeerCertificate {
+  const chain: Uint8Array[] = [];
+  // A self-signed certificate is its own issuer.
+  for (let each: DetailedPeerCertificate | undefined = leaf; each?.raw !== undefined; ) {
+    chain.push(each.raw);
+    each = each.issuerCertificate === each ? undefined : each.issuerCertificate;
+  }
+  // Of several names Go takes the last, and members must agree on who a client is.
+  const commonName: string | string[] | undefined = leaf.subject?.CN;
+  return {
+    commonName: (Array.isArray(commonName) ? commonName.at(-1) : commonName) ?? '',
+    chain,
+  };
+}

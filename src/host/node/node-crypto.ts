@@ -1,0 +1,59 @@
+// Hashes and secrets of Node. The simulator uses the same hashes, but draws its "secrets" from a
+// seeded stream, so where they come from is an argument.
+
+import {
+  createHash,
+  generateKeyPairSync,
+  type Hash,
+  randomFillSync,
+  timingSafeEqual,
+} from 'node:crypto';
+import type { Crypto, IncrementalHash, KeyPair } from '../host.js';
+import { createSigner } from './node-signer.js';
+
+/** `secureRandom`: where secrets come from; the system's generator if not given. */
+export function createNodeCrypto(
+  secureRandom: (target: Uint8Array) => void = (target) => {
+    randomFillSync(target);
+  },
+): Crypto {
+  return {
+    sha1: (bytes) => viewOf(createHash('sha1').update(bytes).digest()),
+    sha256: () => new NodeHash(createHash('sha256')),
+    // The lengths of what is compared here are no secret.
+    equalConstantTime: (a, b) => a.length === b.length && timingSafeEqual(a, b),
+    secureRandom,
+    signer: createSigner,
+    newKeyPair,
+  };
+}
+
+function newKeyPair(): KeyPair {
+  const pair = generateKeyPairSync('ec', {
+    namedCurve: 'secp521r1',
+    privateKeyEncoding: { type: 'sec1', format: 'pem' },
+    publicKeyEncoding: { type: 'spki', format: 'der' },
+  });
+  return { privateKeyPem: pair.privateKey, publicKey: viewOf(pair.publicKey) };
+}
+
+class NodeHash implements IncrementalHash {
+  private readonly hash: Hash;
+
+  constructor(hash: Hash) {
+    this.hash = hash;
+  }
+
+  update(bytes: Uint8Array): void {
+    this.hash.update(bytes);
+  }
+
+  digest(): Uint8Array {
+    return viewOf(this.hash.digest());
+  }
+}
+
+/** A plain Uint8Array over the same bytes: a Buffer's `slice` would share, and surprise. */
+function viewOf(buffer: Buffer): Uint8Array {
+  return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length);
+}

@@ -1,0 +1,104 @@
+// What only Node's disk can show: flags of the descriptor, modes on disk, errors inside callbacks.
+// The port's promises are in test/contract/disk.ts.
+
+import assert from 'node:assert/strict';
+import { constants, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { createBorder } from './border.js';
+import { DiskError } from '../host.js';
+import { NodeDisk } from './node-disk.js';
+import { NodeFile } from './node-file.js';
+
+function withDisk(run: (disk: NodeDisk, root: string, fatal: () => unknown) => unknown) {
+  return async () => {
+    const root = mkdtempSync(join(tmpdir(), 'etcd-ts-node-disk-'));
+    let thrown: unknown;
+    const border = createBorder((error) => {
+      thrown = error;
+    });
+    try {
+      await run(new NodeDisk(border), root, () => thrown);
+    } finally {
+      rmSync(root, { recursive: true, force: true });
+    }
+  };
+}
+
+/** O_DSYNC on Linux; constants has it there. */
+function flagsOf(fd: number): number {
+  const flags = /^flags:\s+(\d+)/m.exec(readFileSync(`/proc/self/fdinfo/${fd}`, 'latin1'))?.[1];
+  assert.ok(flags !== undefined);
+  return Number.parseInt(flags, 8);
+}
+
+test(
+  'O_DSYNC is on the descriptor when asked for',
+  { skip: !existsSync('/proc/self/fdinfo') },
+  withDisk((disk, root) => {
+    for (const dsync of [true, false]) {
+      const file = disk.open(join(root, 'f'), { mode: 'create', dsync });
+      assert.ok(file instanceof NodeFile);
+      assert.equal((flagsOf(file.fd) & constants.O_DSYNC) !== 0, dsync);
+      file.close();
+    }
+  }),
+);
+
+test(
+  'new directories are for the owner alone, existing ones keep their mode',
+  withDisk((disk, root) => {
+    disk.makeDirectory(join(root, 'a', 'b'));
+    assert.equal(statSync(join(root, 'a')).mode & 0o777, 0o700);
+    assert.equal(statSync(join(root, 'a', 'b')).mode & 0o777, 0o700);
+  }),
+);
+
+test(
+  'an exception in a callback stops the host, and no other callback runs',
+  withDisk(async (disk, root, fatal) => {
+    const file = disk.open(join(root, 'f'), { mode: 'create' });
+    const bug = new Error('bug');
+    let laterRan = false;
+    file.writeAt(Uint8Array.of(1), 0, () => {
+      file.sync(() => {
+        laterRan = true;
+      });
+      throw bug;
+    });
+    while (fatal() === undefined) await new Promise((turn) => setImmediate(turn));
+    assert.equal(fatal(), bug);
+    file.close();
+    for (let i = 0; i < 50; i++) await new Promise((turn) => setImmediate(turn));
+    assert.equal(laterRan, false);
+  }),
+);
+
+test(
+  'errors name call, path and errno',
+  withDisk((disk, root) => {
+    const path = join(root, 'none');
+    assert.throws(
+      () => disk.open(path, { mode: 'read' }),
+      (error) =>
+        error instanceof DiskError &&
+        error.message === `open ${path}: ENOENT` &&
+        error.path === path,
+    );
+  }),
+);
+
+test(
+  'a full device is an error of the write',
+  { skip: !existsSync('/dev/full') },
+  withDisk(async (disk) => {
+    const file = disk.open('/dev/full', { mode: 'read-write' });
+    const error = await new Promise<DiskError | undefined>((heard) => {
+      file.writeAt(Uint8Array.of(1, 2, 3), 0, heard);
+    });
+    assert.equal(error?.code, 'ENOSPC');
+    assert.throws(() => file.writeNow(Uint8Array.of(1), 0), { code: 'ENOSPC' });
+    file.close();
+  }),
+);

@@ -1,0 +1,222 @@
+// The disk of Node: names, directories, locks. Open files are node-file.ts.
+//
+// Calls that answer later run in libuv's thread pool; calls that answer at once (`…Now`, open,
+// stat, list) stop the event loop and are meant for boot and tools. A new directory is made durable
+// here, because those who need it make it together with its parents and cannot know which of them
+// are new.
+
+import {
+  close,
+  closeSync,
+  constants,
+  fstatSync,
+  fsync,
+  fsyncSync,
+  mkdirSync,
+  open,
+  openSync,
+  readdirSync,
+  rename,
+  renameSync,
+  rmSync,
+  type Stats,
+  statfsSync,
+  statSync,
+  unlink,
+  unlinkSync,
+} from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { assert } from '../../base/assert.js';
+import type { Border } from './border.js';
+import { DiskCalls } from './disk-calls.js';
+import { atOnce, toDiskError } from './disk-error.js';
+import {
+  type Disk,
+  type DiskDone,
+  DiskError,
+  type DiskFile,
+  type FileStat,
+  type OpenOptions,
+} from '../host.js';
+import { NodeFile } from './node-file.js';
+import { lockDescriptor, lockDescriptorNow } from './node-lock.js';
+
+/** What etcd gives (fileutil.PrivateFileMode, PrivateDirMode). */
+const PERMISSIONS_DEFAULT = 0o600;
+const DIRECTORY_PERMISSIONS = 0o700;
+const PERMISSION_BITS = 0o7777;
+/** stat counts allocated space in these units on every system. */
+const STAT_BLOCK_BYTES = 512;
+
+/** Relative ones begin where the program was started. */
+export function absolutePath(path: string): string {
+  return resolve(path);
+}
+
+const MODE_FLAGS: Readonly<Record<OpenOptions['mode'], number>> = {
+  read: constants.O_RDONLY,
+  'read-write': constants.O_RDWR,
+  create: constants.O_RDWR | constants.O_CREAT,
+  'create-new': constants.O_RDWR | constants.O_CREAT | constants.O_EXCL,
+};
+
+export class NodeDisk implements Disk {
+  private readonly border: Border;
+  private readonly calls = new DiskCalls();
+
+  constructor(border: Border) {
+    this.border = border;
+  }
+
+  open(path: string, options: OpenOptions): DiskFile {
+    const flags = MODE_FLAGS[options.mode] | (options.dsync === true ? constants.O_DSYNC : 0);
+    const permissions = options.permissions ?? PERMISSIONS_DEFAULT;
+    const fd = atOnce('open', path, () => openSync(path, flags, permissions));
+    const stat = atOnce('fstat', path, () => fstatSync(fd));
+    // Reading a directory opens without complaint; every later call would fail in its own words.
+    if (stat.isDirectory()) {
+      closeSync(fd);
+      throw new DiskError('EISDIR', 'open', path);
+    }
+    return new NodeFile({ border: this.border, calls: this.calls, path, fd });
+  }
+
+  stat(path: string): FileStat | undefined {
+    try {
+      const stat = statSync(path);
+      return {
+        kind: kindOf(stat),
+        sizeBytes: stat.isFile() ? stat.size : 0,
+        permissions: stat.mode & PERMISSION_BITS,
+        allocatedBytes: stat.isFile() ? stat.blocks * STAT_BLOCK_BYTES : 0,
+      };
+    } catch (error) {
+      const { code } = toDiskError(error, 'stat', path);
+      if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
+      throw toDiskError(error, 'stat', path);
+    }
+  }
+
+  freeBytes(path: string): number {
+    const { bavail, bsize } = atOnce('statfs', path, () => statfsSync(path));
+    return bavail * bsize;
+  }
+
+  list(path: string): string[] {
+    return atOnce('scandir', path, () => readdirSync(path)).sort();
+  }
+
+  makeDirectory(path: string): void {
+    const missing: string[] = [];
+    let at = resolve(path);
+    // Upwards to what exists; the root always does.
+    while (this.stat(at) === undefined) {
+      missing.push(at);
+      at = dirname(at);
+    }
+    if (this.stat(at)?.kind !== 'directory') throw new DiskError('ENOTDIR', 'mkdir', path);
+    for (const directory of missing.reverse()) {
+      makeOne(directory);
+      this.syncDirectoryNow(dirname(directory));
+    }
+  }
+
+  rename(from: string, to: string, done: DiskDone): void {
+    this.calls.begin();
+    rename(from, to, (error) => this.answer(done, error, 'rename', from));
+  }
+
+  remove(path: string, done: DiskDone): void {
+    this.calls.begin();
+    unlink(path, (error) => this.answer(done, error, 'unlink', path));
+  }
+
+  syncDirectory(path: string, done: DiskDone): void {
+    this.calls.begin();
+    // A directory is synced through a descriptor of its own; it is not worth keeping one.
+    open(path, constants.O_RDONLY | constants.O_DIRECTORY, (openError, fd) => {
+      if (openError !== null) {
+        this.answer(done, openError, 'open', path);
+        return;
+      }
+      fsync(fd, (syncError) => {
+        close(fd, (closeError) => this.answer(done, syncError ?? closeError, 'fsync', path));
+      });
+    });
+  }
+
+  lock(
+    file: DiskFile,
+    done: (error: DiskError | undefined, result: 'locked' | 'busy' | 'unsupported') => void,
+  ): void {
+    assert(file instanceof NodeFile, 'a lock is taken on a file of this disk');
+    file.beginCall();
+    // The descriptor stays open until the lock's child has it.
+    lockDescriptor(file.fd, file.path, (error, result) => {
+      file.endCall();
+      this.border.run2(done, error, result);
+    });
+  }
+
+  renameNow(from: string, to: string): void {
+    atOnce('rename', from, () => renameSync(from, to));
+  }
+
+  removeNow(path: string): void {
+    atOnce('unlink', path, () => unlinkSync(path));
+  }
+
+  removeTreeNow(path: string): void {
+    atOnce('rm', path, () => rmSync(path, { recursive: true, force: true }));
+  }
+
+  syncDirectoryNow(path: string): void {
+    const fd = atOnce('open', path, () =>
+      openSync(path, constants.O_RDONLY | constants.O_DIRECTORY),
+    );
+    try {
+      atOnce('fsync', path, () => fsyncSync(fd));
+    } finally {
+      closeSync(fd);
+    }
+  }
+
+  lockNow(file: DiskFile): 'locked' | 'busy' | 'unsupported' {
+    assert(file instanceof NodeFile, 'a lock is taken on a file of this disk');
+    return lockDescriptorNow(file.fd, file.path);
+  }
+
+  /** Lets go of every file, once no call is under way. */
+  close(done: () => void): void {
+    this.calls.close(done);
+  }
+
+  private answer(
+    done: DiskDone,
+    error: NodeJS.ErrnoException | null | undefined,
+    call: string,
+    path: string,
+  ): void {
+    this.calls.end();
+    const failed = error !== null && error !== undefined;
+    this.border.run1(done, failed ? toDiskError(error, call, path) : undefined);
+  }
+}
+
+/**
+ * One that came into being meanwhile is fine. Not Node's `recursive`: where mkdir answers ENOENT
+ * although the parent exists (/proc), it tries for ever.
+ */
+function makeOne(path: string): void {
+  try {
+    mkdirSync(path, { mode: DIRECTORY_PERMISSIONS });
+  } catch (error) {
+    const failure = toDiskError(error, 'mkdir', path);
+    if (failure.code !== 'EEXIST') throw failure;
+  }
+}
+
+function kindOf(stat: Stats): FileStat['kind'] {
+  if (stat.isFile()) return 'file';
+  return stat.isDirectory() ? 'directory' : 'other';
+}

@@ -1,0 +1,334 @@
+// Network on Node: TCP and unix sockets, TLS for clients, DNS.
+//
+// - Sockets have no delay (Nagle) and a keep-alive of 30 s, as Go's have.
+// - A unix listener removes a socket file that is in its way, unless somebody answers there: after
+//   a crash it is stale.
+// - A name with both kinds of address is listened on at the IPv4 one, as by Go: clients expect
+//   `localhost` to be 127.0.0.1.
+// - SRV goes through c-ares (it needs no thread of the pool); addresses through getaddrinfo,
+//   because /etc/hosts counts.
+// - Every callback of the rooms above runs inside the border.
+// - Each listener takes turns of its own with its sockets, and so do those that we have opened: the
+//   other members are heard however much clients send.
+
+import { lookup, resolveSrv, reverse } from 'node:dns';
+import { lstatSync, unlink } from 'node:fs';
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect as connectTls, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
+import type { Border } from './border.js';
+import {
+  type Address,
+  type Connection,
+  type Listener,
+  type Network,
+  NetworkError,
+  type ConnectOptions,
+  type TlsClientOptions,
+  type TlsServerOptions,
+} from '../host.js';
+import {
+  type ConnectionPorts,
+  NodeConnection,
+  networkErrorOf,
+  peerCertificate,
+} from './node-connection.js';
+import { ReadingTurns } from './reading-turns.js';
+import { TlsContexts } from './tls-contexts.js';
+import { tlsError } from './tls-words.js';
+
+const KEEP_ALIVE_MS = 30_000;
+/** Connections that the kernel holds until they are accepted. */
+const BACKLOG = 4096;
+
+type ListenDone = (error: NetworkError | undefined, listener: Listener | undefined) => void;
+type ConnectDone = (error: NetworkError | undefined, connection: Connection | undefined) => void;
+type ResolveDone = (error: NetworkError | undefined, answers: readonly string[]) => void;
+
+export function createNodeNetwork(
+  border: Border,
+  options: NetworkOptions = { reusesPorts: false },
+): NodeNetwork {
+  return new NodeNetwork(border, options);
+}
+
+export interface NetworkOptions {
+  /** Other processes may listen on the same ports (SO_REUSEPORT). */
+  readonly reusesPorts: boolean;
+}
+
+/** Older Nodes ignore the option. */
+export function canReusePorts(nodeVersion = process.versions.node): boolean {
+  const [major = 0, minor = 0] = nodeVersion.split('.').map(Number);
+  return major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12);
+}
+
+/** A port that was chosen, and who takes its connections. */
+interface Claim {
+  accept: (connection: Connection) => void;
+  listener: Listener | undefined;
+}
+
+export class NodeNetwork implements Network {
+  private readonly border: Border;
+  private readonly contexts = new TlsContexts();
+  /** Of the connections that were opened here. */
+  private readonly ports: ConnectionPorts;
+  /** Everything that is open, so that `close` leaves nothing behind. */
+  private readonly sockets = new Set<Socket>();
+  private readonly servers = new Set<Server>();
+  /** By address as text: listeners that wait for who will answer there. */
+  private readonly claims = new Map<string, Claim>();
+  private keepsAlive = true;
+  /** Newer than the types. */
+  private readonly shared: { readonly reusePort?: true };
+
+  constructor(border: Border, { reusesPorts }: NetworkOptions) {
+    this.border = border;
+    this.ports = { border, turns: new ReadingTurns(), contexts: this.contexts };
+    this.shared = reusesPorts ? { reusePort: true } : {};
+  }
+
+  /**
+   * Finds a free port, for whom it must be known before he listens: nobody else gets it, and until
+   * he does, nobody is answered there.
+   */
+  claimPort(
+    host: string,
+    done: (error: NetworkError | undefined, port: number | undefined) => void,
+  ): void {
+    const claim: Claim = { accept: (connection) => connection.reset(), listener: undefined };
+    const accept = (connection: Connection): void => claim.accept(connection);
+    this.listen({ kind: 'tcp', host, port: 0 }, accept, (error, listener) => {
+      const port = listener?.address.kind === 'tcp' ? listener.address.port : undefined;
+      claim.listener = listener;
+      if (port !== undefined) this.claims.set(`${host}:${port}`, claim);
+      done(error, port);
+    });
+  }
+
+  listen(address: Address, accept: (connection: Connection) => void, done: ListenDone): void {
+    const key = textOf(address);
+    const claim = this.claims.get(key);
+    if (claim !== undefined) {
+      this.claims.delete(key);
+      claim.accept = accept;
+      setImmediate(() => this.border.run2(done, undefined, claim.listener));
+      return;
+    }
+    const server = createServer({
+      allowHalfOpen: true,
+      // No byte is read before the owner has said where it goes.
+      pauseOnConnect: true,
+      noDelay: true,
+      keepAlive: address.kind === 'tcp',
+      keepAliveInitialDelay: KEEP_ALIVE_MS,
+    });
+    const path = address.kind === 'unix' ? address.path : undefined;
+    const ports = { ...this.ports, turns: new ReadingTurns() };
+    server.on('connection', (socket) => {
+      this.keep(socket);
+      this.border.run1(accept, new NodeConnection(socket, ports, path));
+    });
+    server.once('error', (error: NodeJS.ErrnoException) => {
+      this.servers.delete(server);
+      this.border.run2(done, networkErrorOf(error), undefined);
+    });
+    server.once('listening', () => {
+      // From now on errors are those of single accepts (EMFILE): the next accept tries again.
+      server.on('error', () => undefined);
+      this.border.run2(done, undefined, this.listenerOf(server, address));
+    });
+    this.servers.add(server);
+    if (!this.keepsAlive) server.unref();
+    if (address.kind === 'unix') {
+      const { path } = address;
+      removeStaleSocket(path, () => {
+        if (this.servers.has(server)) server.listen({ path, backlog: BACKLOG });
+      });
+    } else {
+      const { host, port } = address;
+      lookup(host, { all: true }, (error, found) => {
+        if (!this.servers.has(server)) return;
+        const ip = error === null ? found.sort((a, b) => a.family - b.family)[0] : undefined;
+        // What has no address fails with the name, and with its own error.
+        server.listen({ host: ip?.address ?? host, port, backlog: BACKLOG, ...this.shared });
+      });
+    }
+  }
+
+  connect(address: Address, options: ConnectOptions, done: ConnectDone): void {
+    const { tls } = options;
+    const context = tls && this.contexts.of(tls);
+    if (context instanceof NetworkError) {
+      setImmediate(() => this.border.run2(done, context, undefined));
+      return;
+    }
+    const plain = openSocket(address, options.localHost);
+    const socket = tls === undefined ? plain : openTls(plain, { address, tls, context });
+    this.keep(socket);
+    // Connected, failed, timed out: whichever comes first is the answer.
+    let isDone = false;
+    const finish = (error: NetworkError | undefined) => {
+      if (isDone) return;
+      isDone = true;
+      clearTimeout(timer);
+      socket.removeListener('error', onError);
+      if (error !== undefined) {
+        // A late error of a socket that is given up has nobody to hear it, and must not be thrown.
+        socket.on('error', () => undefined);
+        socket.destroy();
+        this.border.run2(done, error, undefined);
+        return;
+      }
+      const path = address.kind === 'unix' ? address.path : undefined;
+      this.border.run2(done, undefined, new NodeConnection(socket, this.ports, path));
+    };
+    const onError = (error: NodeJS.ErrnoException) => finish(networkErrorOf(error));
+    const timer = setTimeout(
+      () => finish(new NetworkError('ETIMEDOUT', `connect ${textOf(address)}: timed out`)),
+      options.timeoutMs,
+    );
+    if (!this.keepsAlive) timer.unref();
+    // Also where `close` has cut it, which is no error.
+    socket.once('close', () => clearTimeout(timer));
+    socket.once('error', onError);
+    socket.once(tls === undefined ? 'connect' : 'secureConnect', () => finish(undefined));
+  }
+
+  resolve(kind: 'address' | 'srv' | 'ptr', name: string, done: ResolveDone): void {
+    const answer = (error: NodeJS.ErrnoException | null, answers: readonly string[]) => {
+      this.border.run2(done, error === null ? undefined : networkErrorOf(error), answers);
+    };
+    if (kind === 'address') {
+      lookup(name, { all: true }, (error, found) => {
+        answer(error, error === null ? found.map((each) => each.address) : []);
+      });
+    } else if (kind === 'srv') {
+      resolveSrv(name, (error, found) => {
+        answer(error, error === null ? found.sort(byPriority).map(hostAndPort) : []);
+      });
+    } else {
+      reverse(name, (error, found) => answer(error, error === null ? found : []));
+    }
+  }
+
+  tlsComplaint(options: TlsServerOptions | TlsClientOptions): string | undefined {
+    const context = this.contexts.of(options);
+    return context instanceof NetworkError ? context.message : undefined;
+  }
+
+  /** Whether what is open keeps the process alive; it does unless told otherwise. */
+  keepAlive(isOn: boolean): void {
+    this.keepsAlive = isOn;
+    for (const handle of [...this.servers, ...this.sockets]) {
+      if (isOn) handle.ref();
+      else handle.unref();
+    }
+  }
+
+  /** Cuts every connection and listener. */
+  close(): void {
+    for (const server of this.servers) server.close();
+    this.servers.clear();
+    for (const socket of this.sockets) socket.destroy();
+  }
+
+  private keep(socket: Socket): void {
+    this.sockets.add(socket);
+    if (!this.keepsAlive) socket.unref();
+    socket.once('close', () => this.sockets.delete(socket));
+  }
+
+  private listenerOf(server: Server, asked: Address): Listener {
+    // Port 0 was asked for: here is which one it became.
+    const bound = server.address();
+    const address: Address =
+      asked.kind === 'tcp' && bound !== null && typeof bound === 'object'
+        ? { kind: 'tcp', host: bound.address, port: bound.port }
+        : asked;
+    return {
+      address,
+      close: (done) => {
+        this.servers.delete(server);
+        // Node's own callback waits for the last connection; the port's does not.
+        server.close();
+        if (done !== undefined) setImmediate(() => this.border.run(done));
+      },
+    };
+  }
+}
+
+function openSocket(address: Address, localHost: string | undefined): Socket {
+  if (address.kind === 'unix') return connect({ path: address.path, allowHalfOpen: true });
+  const { host, port } = address;
+  const socket = connect({
+    host,
+    port,
+    ...(localHost !== undefined && { localAddress: localHost }),
+    allowHalfOpen: true,
+    noDelay: true,
+    keepAlive: true,
+    keepAliveInitialDelay: KEEP_ALIVE_MS,
+  });
+  return socket.pause();
+}
+
+interface SecureCall {
+  readonly address: Address;
+  readonly tls: TlsClientOptions;
+  readonly context: SecureContext | undefined;
+}
+
+function openTls(socket: Socket, { address, tls, context }: SecureCall): Socket {
+  const { judgeServer } = tls;
+  return connectTls({
+    socket,
+    servername: tls.serverName,
+    // Without a name, the certificate is checked against this.
+    ...(address.kind === 'tcp' && { host: address.host }),
+    ...(context !== undefined && { secureContext: context }),
+    rejectUnauthorized: !tls.skipVerification,
+    ALPNProtocols: [...tls.alpn],
+    ...(judgeServer !== undefined && {
+      checkServerIdentity: (_name, certificate) => {
+        // Node gives the whole chain, and types say less.
+        const refusal = judgeServer(peerCertificate(certificate as DetailedPeerCertificate));
+        return refusal === undefined ? undefined : tlsError(refusal);
+      },
+    }),
+  }).pause();
+}
+
+/**
+ * Only a socket where nobody answers. What else lies there is somebody's, and listening then fails
+ * because of it.
+ */
+function removeStaleSocket(path: string, done: () => void): void {
+  const probe = connect({ path });
+  probe.once('connect', () => {
+    probe.destroy();
+    done();
+  });
+  probe.once('error', (error: NodeJS.ErrnoException) => {
+    const isStale =
+      error.code === 'ECONNREFUSED' &&
+      lstatSync(path, { throwIfNoEntry: false })?.isSocket() === true;
+    if (isStale) unlink(path, () => done());
+    else done();
+  });
+}
+
+function byPriority(
+  a: { priority: number; weight: number },
+  b: { priority: number; weight: number },
+): number {
+  return a.priority - b.priority || b.weight - a.weight;
+}
+
+function hostAndPort(record: { name: string; port: number }): string {
+  return `${record.name}:${record.port}`;
+}
+
+function textOf(address: Address): string {
+  return address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;
+}

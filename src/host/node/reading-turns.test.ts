@@ -1,0 +1,130 @@
+// Turns that are too short for what sockets have received: timers come in between, the order stays,
+// and nothing is lost. The work that uses up a turn is real time, but no time is asserted.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { fromLatin1, latin1 } from '../../base/bytes.js';
+import { READING_MS } from '../../base/limits.js';
+import { createBorder } from './border.js';
+import type { Address, Connection, ConnectionEvents } from '../host.js';
+import { createNodeNetwork, type NodeNetwork } from './node-network.js';
+import { type Reader, ReadingTurns } from './reading-turns.js';
+
+/** Work on what was read that uses up a turn. */
+function useUpTheTurn(): void {
+  const endMs = performance.now() + READING_MS;
+  while (performance.now() < endMs);
+}
+
+test('who comes too late in a turn is read after the timers, first come, first served', async () => {
+  const turns = new ReadingTurns();
+  const told: string[] = [];
+  const reader = (name: string): Reader => ({
+    readOn() {
+      told.push(name);
+      useUpTheTurn();
+      setTimeout(() => told.push(`timer after ${name}`), 0);
+    },
+  });
+  const startMs = performance.now();
+  assert.ok(turns.mayRead());
+  // On a busy machine the turn may be over before the second question.
+  const isTimeLeft = turns.mayRead() || performance.now() - startMs >= READING_MS;
+  assert.ok(isTimeLeft, 'there is time left');
+  setTimeout(() => told.push('timer'), 0);
+  useUpTheTurn();
+  assert.ok(!turns.mayRead());
+  turns.wait(reader('first'));
+  turns.wait(reader('second'));
+  while (!told.includes('second')) {
+    assert.ok(!turns.mayRead(), 'nobody overtakes');
+    await nextTurn();
+  }
+  assert.equal(told[0], 'timer');
+  assert.ok(told.indexOf('first') < told.indexOf('second'));
+  while (!turns.mayRead()) await nextTurn();
+});
+
+function openNetwork(): NodeNetwork {
+  const border = createBorder((error) => {
+    throw error;
+  });
+  return createNodeNetwork(border);
+}
+
+function listen(network: NodeNetwork, accept: (connection: Connection) => void): Promise<Address> {
+  return new Promise((resolve, reject) => {
+    network.listen({ kind: 'tcp', host: '127.0.0.1', port: 0 }, accept, (error, listener) => {
+      if (listener === undefined) reject(error);
+      else resolve(listener.address);
+    });
+  });
+}
+
+test('sockets that are readable together lose nothing when a turn is too short', async () => {
+  const network = openNetwork();
+  const heard: string[] = [];
+  const listenTo = (connection: Connection): void => {
+    let text = '';
+    const events: ConnectionEvents = {
+      onData(bytes) {
+        text += latin1(bytes);
+        connection.pause();
+        useUpTheTurn();
+        setImmediate(() => connection.resume());
+      },
+      onEnd: () => heard.push(text),
+      onDrain: () => undefined,
+      onClose: () => undefined,
+    };
+    connection.start(events);
+  };
+  const address = await listen(network, listenTo);
+  const names = Array.from({ length: 8 }, (_, i) => `${i}`.repeat(100_000));
+  for (const name of names) {
+    network.connect(address, { timeoutMs: 10_000 }, (_, connection) => {
+      connection?.write([fromLatin1(name)]);
+      connection?.end();
+    });
+  }
+  while (heard.length < names.length) await nextTurn();
+  network.close();
+  for (const [i, text] of heard.sort().entries()) {
+    assert.ok(text === names[i], `client ${i}: ${text.length} bytes came`);
+  }
+});
+
+test('who comes to another port does not wait for those of a busy one', async () => {
+  const network = openNetwork();
+  const heard: string[] = [];
+  const accepted: Connection[] = [];
+  const ports = [
+    await listen(network, (connection) => accepted.push(connection)),
+    await listen(network, (connection) => accepted.push(connection)),
+  ] as const;
+  const names = ['busy', 'busy', 'busy', 'busy', 'other'];
+  for (const name of names) {
+    const port = name === 'busy' ? ports[0] : ports[1];
+    network.connect(port, { timeoutMs: 10_000 }, (_, connection) => {
+      connection?.write([fromLatin1(name)]);
+    });
+    // Accepted in this order, so that the other one is the last to be read.
+    const count = accepted.length;
+    while (accepted.length === count) await nextTurn();
+  }
+  for (const connection of accepted) {
+    connection.start({
+      onData(bytes) {
+        heard.push(latin1(bytes));
+        useUpTheTurn();
+      },
+      onEnd: () => undefined,
+      onDrain: () => undefined,
+      onClose: () => undefined,
+    });
+  }
+  while (heard.length < names.length) await nextTurn();
+  network.close();
+  assert.deepEqual(heard, ['busy', 'other', 'busy', 'busy', 'busy']);
+});

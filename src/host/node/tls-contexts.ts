@@ -1,0 +1,52 @@
+// Certificates and keys as OpenSSL has taken them in, for Node's sockets.
+//
+// That costs as much as a handshake, so it is done once for each object of options. No session is
+// ever taken up again: who comes back proves anew who he is, and may have been revoked meanwhile.
+// Nor may a client make the server begin a handshake once more within a connection.
+
+import { constants } from 'node:crypto';
+import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
+import type { NetworkError, TlsClientOptions, TlsServerOptions } from '../host.js';
+import { tlsError } from './tls-words.js';
+
+const { SSL_OP_NO_RENEGOTIATION, SSL_OP_NO_TICKET } = constants;
+
+/** Why OpenSSL does not take something in, in the words of Go. */
+const WORDS: Readonly<Record<string, string>> = {
+  ERR_OSSL_PEM_NO_START_LINE: 'tls: failed to find any PEM data in certificate input',
+  ERR_OSSL_UNSUPPORTED: 'tls: failed to parse private key',
+  ERR_OSSL_X509_KEY_VALUES_MISMATCH: 'tls: private key does not match public key',
+  ERR_SSL_NO_CIPHER_MATCH: 'tls: none of the cipher suites is available',
+};
+
+export class TlsContexts {
+  private readonly known = new WeakMap<TlsServerOptions | TlsClientOptions, SecureContext>();
+
+  /** The error says what of the options cannot be used. */
+  of(options: TlsServerOptions | TlsClientOptions): SecureContext | NetworkError {
+    const known = this.known.get(options);
+    if (known !== undefined) return known;
+    try {
+      const context = createSecureContext(contextOptions(options));
+      this.known.set(options, context);
+      return context;
+    } catch (error) {
+      const { code = '' } = error as NodeJS.ErrnoException;
+      return tlsError(WORDS[code] ?? 'x509: malformed certificate');
+    }
+  }
+}
+
+function contextOptions(options: TlsServerOptions | TlsClientOptions): SecureContextOptions {
+  const { certificatePem, keyPem, caPem, minVersion, maxVersion, cipherSuites } = options;
+  return {
+    ...(certificatePem !== undefined && { cert: certificatePem }),
+    ...(keyPem !== undefined && { key: keyPem }),
+    // As in Go, each certificate that is trusted ends a chain, whoever has signed it.
+    ...(caPem !== undefined && { ca: caPem, allowPartialTrustChain: true }),
+    ...(cipherSuites !== undefined && { ciphers: cipherSuites.join(':') }),
+    minVersion: minVersion ?? 'TLSv1.2',
+    ...(maxVersion !== undefined && { maxVersion }),
+    secureOptions: SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET,
+  };
+}

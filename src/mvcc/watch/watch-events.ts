@@ -1,0 +1,89 @@
+// Events as clients get them: encoded once, shared by all who watch the key.
+//
+//   WatchResponse.events (11): Event { type 1: absent for a put, 1 for a delete; kv 2; prev_kv 3 }
+//
+// A put's kv is the stored record as it is; a delete's is key and mod_revision. Events are gathered
+// in batches of whole revisions, one for each interest; a batch that was handed out never changes.
+
+import type { Arena } from '../../base/arena.js';
+import type { Revision } from '../../base/units.js';
+import { sizeBlock, sizeVarint, writeVarint } from '../../wire/varint.js';
+
+const TAG_EVENTS = 0x5a;
+const TAG_TYPE = 0x08;
+const TYPE_DELETE = 1;
+const TAG_KV = 0x12;
+const TAG_PREV_KV = 0x1a;
+const TAG_MOD_REVISION = 0x18;
+
+/** Events of one or more whole revisions, in order. */
+export interface EventBatch {
+  /** For header.revision: of live events their own, of history the newest when it is delivered. */
+  headerRevision: Revision;
+  /** Encoded `events` fields. */
+  readonly events: Uint8Array[];
+  /** The revision of each. */
+  readonly revisions: Revision[];
+  sizeBytes: number;
+}
+
+export function newBatch(headerRevision: Revision): EventBatch {
+  return { headerRevision, events: [], revisions: [], sizeBytes: 0 };
+}
+
+export function addEvent(batch: EventBatch, event: Uint8Array, revision: Revision): void {
+  batch.events.push(event);
+  batch.revisions.push(revision);
+  batch.sizeBytes += event.length;
+}
+
+/** The part of a batch from `revision` on: the batch itself where that is all. */
+export function batchFrom(batch: EventBatch, revision: Revision): EventBatch {
+  if (batch.revisions[0] >= revision) return batch;
+  const part = newBatch(batch.headerRevision);
+  for (let i = 0; i < batch.events.length; i++) {
+    if (batch.revisions[i] >= revision) addEvent(part, batch.events[i], batch.revisions[i]);
+  }
+  return part;
+}
+
+/** A change as it is stored. */
+export interface StoredChange {
+  readonly revision: Revision;
+  readonly isDelete: boolean;
+  readonly record: Uint8Array;
+}
+
+/** The whole field, cut from `arena`. HOT: bench/load/watch. */
+export function encodeEvent(
+  change: StoredChange,
+  previous: Uint8Array | undefined,
+  arena: Arena,
+): Uint8Array {
+  const { revision, isDelete, record } = change;
+  const kvBytes = isDelete ? record.length + 1 + sizeVarint(revision) : record.length;
+  let eventBytes = 1 + sizeBlock(kvBytes) + (isDelete ? 2 : 0);
+  if (previous !== undefined) eventBytes += 1 + sizeBlock(previous.length);
+  const bytes = arena.take(1 + sizeBlock(eventBytes));
+  bytes[0] = TAG_EVENTS;
+  let at = writeVarint(bytes, 1, eventBytes);
+  if (isDelete) {
+    bytes[at] = TAG_TYPE;
+    bytes[at + 1] = TYPE_DELETE;
+    at += 2;
+  }
+  bytes[at] = TAG_KV;
+  at = writeVarint(bytes, at + 1, kvBytes);
+  bytes.set(record, at);
+  at += record.length;
+  if (isDelete) {
+    bytes[at] = TAG_MOD_REVISION;
+    at = writeVarint(bytes, at + 1, revision);
+  }
+  if (previous !== undefined) {
+    bytes[at] = TAG_PREV_KV;
+    at = writeVarint(bytes, at + 1, previous.length);
+    bytes.set(previous, at);
+  }
+  return bytes;
+}

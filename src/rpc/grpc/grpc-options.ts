@@ -1,0 +1,37 @@
+// What a gRPC server is made with; its calls read the same options.
+
+import type { EtcdError } from '../../base/errors.js';
+import type { Clock, Compression, Timers } from '../../host/host.js';
+import type { CallKind, GrpcMethods, GrpcObserver, RunningCall } from '../server-call.js';
+import type { SlowCallsOptions } from './slow-calls.js';
+
+export interface GrpcServerOptions {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly compression: Compression;
+  readonly methods: GrpcMethods;
+  /** Largest message that is taken (etcd: 2097152). */
+  readonly receiveBytesMax: number;
+  /** What may wait to be sent on all connections; HTTP2_OUTPUT_BYTES_MAX otherwise. */
+  readonly outputBytesMax?: number;
+  /** What requests without an answer may take on all of them; REQUESTS_HELD_BYTES_MAX otherwise. */
+  readonly requestsBytesMax?: number;
+  /** Announced as SETTINGS_MAX_CONCURRENT_STREAMS (etcd: 4294967295). */
+  readonly concurrentStreamsMax: number;
+  /** Least distance of the clients' pings; our own pings and how long we wait for an answer. */
+  readonly keepalive: {
+    readonly minTimeMs: number;
+    readonly intervalMs: number;
+    readonly timeoutMs: number;
+  };
+  /**
+   * Asked before a handler runs (unary: once the message is there); a returned error is the answer.
+   */
+  readonly intercept?: (
+    call: RunningCall,
+    kind: CallKind,
+    request: Uint8Array | undefined,
+  ) => EtcdError | undefined;
+  readonly observer?: GrpcObserver;
+  readonly slowCalls?: SlowCallsOptions;
+}

@@ -1,0 +1,300 @@
+// The gRPC server: connections that speak HTTP/2, and their calls.
+//
+// A connection is a session; each of its streams becomes a call (grpc-call.ts) once its head is
+// read and its method is found. All sessions share one flusher (a write per socket and turn), one
+// arena for small messages, and two wheels of deadlines: calls to 10 ms, keepalive to a second.
+//
+// Stopping as etcd does: GOAWAY `graceful_stop`, calls may finish, connections close when idle;
+// after the grace what is left is cut, and its streams get no status.
+// Source: grpc-go http2_server.go, as seen on the wire of etcd 3.7.
+
+import { Arena } from '../../base/arena.js';
+import {
+  ANSWERS_UNSENT_BYTES_MAX,
+  HTTP2_FRAME_BYTES_MAX,
+  HTTP2_HEADERS_OF_SERVER_BYTES_MAX,
+  HTTP2_OUTPUT_BYTES_MAX,
+  HTTP2_STREAM_WINDOW_BYTES,
+  HTTP2_STREAMS_MAX,
+  REQUESTS_HELD_BYTES_MAX,
+  STREAMS_UNSENT_BYTES_MAX,
+} from '../../base/limits.js';
+import type { Connection, NetworkError, TimerHandle } from '../../host/host.js';
+import { ErrorCode, SettingId } from '../../wire/http2/frames.js';
+import { trailersOnly } from '../../wire/grpc.js';
+import { MessageGrants } from '../../wire/grpc-message.js';
+import { RequestHead, unknownMethod } from '../../wire/grpc-request.js';
+import type { HeaderList } from '../../wire/headers.js';
+import type { HeadersTotal } from '../../wire/http2/kept-headers.js';
+import type { OutputTotal } from '../../wire/http2/owner.js';
+import type { Http2Stream } from '../../wire/http2/streams.js';
+import { AnswerBudget } from '../answer-budget.js';
+import { AnswerGate } from '../answer-gate.js';
+import { DeadlineWheel } from '../deadline-wheel.js';
+import { type CallSession, Http2ServerCall, type RequestTotal } from './grpc-call.js';
+import type { GrpcServerOptions } from './grpc-options.js';
+import type { HttpServer } from '../http/http-server.js';
+import { Http2Exchange, isHttpRequest } from '../http/http2-exchange.js';
+import { Flusher, Http2Socket, type SocketOwner } from './http2-socket.js';
+import type { Peer } from '../server-call.js';
+import { SlowCalls } from './slow-calls.js';
+import { WebRequests } from '../http/web-requests.js';
+
+export type { GrpcServerOptions } from './grpc-options.js';
+
+const CALL_TICK_MS = 10;
+const KEEPALIVE_TICK_MS = 1000;
+const STOP_WORDS = 'graceful_stop';
+const UNREAD_WORDS = 'unread_answers';
+/** A client that does not answer the ping of a graceful stop is told the end anyway. */
+const STOP_PONG_MS = 5000;
+
+export class GrpcServer {
+  readonly options: GrpcServerOptions;
+  readonly arena = new Arena();
+  readonly callWheel: DeadlineWheel;
+  readonly keepaliveWheel: DeadlineWheel;
+  readonly flusher: Flusher;
+  readonly outputTotal: OutputTotal;
+  readonly headersTotal: HeadersTotal = { bytes: 0, bytesMax: HTTP2_HEADERS_OF_SERVER_BYTES_MAX };
+  readonly requests: RequestTotal;
+  readonly answerBudget: AnswerBudget;
+  readonly slowCalls: SlowCalls | undefined;
+  private readonly sessions = new Set<GrpcSession>();
+  /** Of calls that come in otherwise. */
+  private readonly otherAnswers = new Set<AnswerGate>();
+  private state: 'open' | 'stopping' | 'closed' = 'open';
+  private stopped: (() => void) | undefined = undefined;
+  private readonly stopTimers: TimerHandle[] = [];
+
+  constructor(options: GrpcServerOptions) {
+    this.options = options;
+    const { clock, timers } = options;
+    this.callWheel = new DeadlineWheel({ clock, timers, tickMs: CALL_TICK_MS });
+    this.keepaliveWheel = new DeadlineWheel({ clock, timers, tickMs: KEEPALIVE_TICK_MS });
+    this.flusher = new Flusher(options);
+    const bytesMax = options.outputBytesMax ?? HTTP2_OUTPUT_BYTES_MAX;
+    this.outputTotal = { bytes: 0, bytesMax };
+    this.requests = { bytes: 0, bytesMax: options.requestsBytesMax ?? REQUESTS_HELD_BYTES_MAX };
+    const users = () => [
+      ...Array.from(this.sessions, (session) => session.answers),
+      ...this.otherAnswers,
+    ];
+    this.answerBudget = new AnswerBudget({ timers, bytesMax, users });
+    this.slowCalls = options.slowCalls && new SlowCalls(options, options.slowCalls);
+  }
+
+  /**
+   * A connection whose first bytes are the HTTP/2 preface, which is cut off already. With `web`,
+   * requests that are not gRPC go there (etcd's port with TLS); without, they are refused (415).
+   */
+  accept(connection: Connection, peer: Peer, firstBytes: Uint8Array, web?: HttpServer): void {
+    if (this.state !== 'open') return connection.reset();
+    const session = new GrpcSession(this, connection, peer, web);
+    this.sessions.add(session);
+    session.socket.start(firstBytes);
+  }
+
+  /** Calls may finish for `graceMs`; then everything is cut. */
+  stop(graceMs: number, done: () => void): void {
+    this.state = 'stopping';
+    this.stopped = done;
+    if (this.sessions.size === 0) return this.close();
+    for (const session of [...this.sessions]) session.announceStop();
+    const { timers } = this.options;
+    const drainAll = () => {
+      for (const session of [...this.sessions]) session.drain();
+    };
+    this.stopTimers.push(
+      timers.after(Math.min(graceMs, STOP_PONG_MS), drainAll),
+      timers.after(graceMs, () => this.close()),
+    );
+    if (this.sessions.size === 0) this.close();
+  }
+
+  /** Cuts everything. */
+  close(): void {
+    if (this.state === 'closed') return;
+    this.state = 'closed';
+    for (const timer of this.stopTimers) timer.cancel();
+    for (const session of [...this.sessions]) session.socket.reset();
+    this.answerBudget.close();
+    this.callWheel.close();
+    this.keepaliveWheel.close();
+    this.tellStopped();
+  }
+
+  connectionsCount(): number {
+    return this.sessions.size;
+  }
+
+  /** For the answer of a local call that a client waits for all the same; `cut` ends it. */
+  openGate(cut: () => void): AnswerGate {
+    const gate = new AnswerGate({
+      timers: this.options.timers,
+      total: this.outputTotal,
+      bytesMax: ANSWERS_UNSENT_BYTES_MAX,
+      budget: this.answerBudget,
+      cut,
+    });
+    this.otherAnswers.add(gate);
+    return gate;
+  }
+
+  /** The answer has left, or nobody wants it any more. */
+  closeGate(gate: AnswerGate): void {
+    gate.count(-gate.unsentBytes);
+    this.otherAnswers.delete(gate);
+  }
+
+  isStopping(): boolean {
+    return this.state !== 'open';
+  }
+
+  forget(session: GrpcSession): void {
+    this.sessions.delete(session);
+    if (this.state === 'stopping' && this.sessions.size === 0) this.close();
+  }
+
+  private tellStopped(): void {
+    const done = this.stopped;
+    this.stopped = undefined;
+    // Never before `stop` has returned.
+    if (done !== undefined) this.options.timers.after(0, done);
+  }
+}
+
+class GrpcSession implements SocketOwner, CallSession {
+  readonly server: GrpcServer;
+  readonly peer: Peer;
+  readonly socket: Http2Socket;
+  readonly grants = new MessageGrants();
+  readonly answers: AnswerGate;
+  readonly streams: AnswerGate;
+  callsOpen = 0;
+  requestsBytes = 0;
+  private readonly web: HttpServer | undefined;
+  private readonly webRequests: WebRequests | undefined;
+  private stopIsAnnounced = false;
+
+  constructor(server: GrpcServer, connection: Connection, peer: Peer, web: HttpServer | undefined) {
+    this.server = server;
+    this.peer = peer;
+    this.web = web;
+    const { clock, timers, keepalive, concurrentStreamsMax } = server.options;
+    const total = server.outputTotal;
+    this.answers = new AnswerGate({
+      timers,
+      total,
+      bytesMax: ANSWERS_UNSENT_BYTES_MAX,
+      budget: server.answerBudget,
+      cut: () => this.socket.http2.fail(ErrorCode.enhanceYourCalm, UNREAD_WORDS),
+    });
+    this.streams = new AnswerGate({ timers, total, bytesMax: STREAMS_UNSENT_BYTES_MAX });
+    const { answers } = this;
+    this.webRequests = web && new WebRequests({ timers, answers, handle: web.options.handle });
+    this.socket = new Http2Socket(
+      {
+        connection,
+        timers,
+        flusher: server.flusher,
+        wheel: server.keepaliveWheel,
+        keepalive: keepalive.intervalMs > 0 && keepalive.timeoutMs > 0 ? keepalive : undefined,
+        http2: {
+          role: 'server',
+          clock,
+          settings: [
+            SettingId.maxFrameSize,
+            HTTP2_FRAME_BYTES_MAX,
+            SettingId.maxConcurrentStreams,
+            // Go's web server says it in 31 bits.
+            web === undefined ? concurrentStreamsMax : Math.min(concurrentStreamsMax, 0x7fffffff),
+            SettingId.initialWindowSize,
+            HTTP2_STREAM_WINDOW_BYTES,
+          ],
+          streamWindowBytes: HTTP2_STREAM_WINDOW_BYTES,
+          streamsMax: Math.min(concurrentStreamsMax, HTTP2_STREAMS_MAX),
+          // Where etcd shares the port with its web server, nobody counts pings.
+          pingIntervalMinMs: web === undefined ? keepalive.minTimeMs : undefined,
+          outputTotal: total,
+          headersTotal: server.headersTotal,
+        },
+      },
+      this,
+    );
+  }
+
+  onStream(stream: Http2Stream, headers: HeaderList, ended: boolean): void {
+    // HOT: bench/micro/grpc. A repeated header list brings its head along.
+    const head = headers.memo instanceof RequestHead ? headers.memo : new RequestHead(headers);
+    headers.memo = head;
+    if (this.web !== undefined && !head.isGrpc)
+      return this.serveWeb(stream, headers, ended, this.web);
+    if (head.refusal !== undefined) return this.refuse(stream, head);
+    const { methods, clock } = this.server.options;
+    const method = methods.find(head.path);
+    if (method === undefined) {
+      const status = unknownMethod(head.path, (service) => methods.hasService(service));
+      stream.sendHeaders(trailersOnly(200, head.subtype, status));
+      stream.end(undefined);
+      return;
+    }
+    const hasDeadline = head.timeoutUs !== Number.POSITIVE_INFINITY;
+    const deadlineUs = hasDeadline ? clock.monotonicUs() + head.timeoutUs : head.timeoutUs;
+    const call = new Http2ServerCall(this, stream, head, method, deadlineUs);
+    stream.events = call;
+    if (hasDeadline) this.server.callWheel.add(call);
+    call.start(ended);
+  }
+
+  private serveWeb(
+    stream: Http2Stream,
+    headers: HeaderList,
+    ended: boolean,
+    web: HttpServer,
+  ): void {
+    if (!isHttpRequest(headers)) return stream.reset(ErrorCode.protocolError);
+    const exchange = new Http2Exchange(stream, headers, {
+      peer: this.peer,
+      ended,
+      timers: this.server.options.timers,
+      date: () => web.dateHeader(),
+    });
+    stream.events = exchange;
+    stream.account = this.answers;
+    this.webRequests?.add(exchange);
+  }
+
+  private refuse(stream: Http2Stream, head: RequestHead): void {
+    const refusal = head.refusal;
+    if (refusal === 'reset' || refusal === undefined) {
+      stream.reset(ErrorCode.protocolError);
+      return;
+    }
+    stream.sendHeaders(trailersOnly(refusal.httpStatus, head.subtype, refusal.status));
+    stream.end(undefined);
+  }
+
+  announceStop(): void {
+    this.stopIsAnnounced = true;
+    this.socket.http2.announceShutdown(STOP_WORDS);
+  }
+
+  drain(): void {
+    this.socket.http2.drain(STOP_WORDS);
+  }
+
+  onPong(): void {
+    if (this.stopIsAnnounced) this.drain();
+  }
+
+  /** Clients announce nothing that concerns a server. */
+  onGoAway(_code: number, _debug: string): void {}
+
+  onRoom(): void {}
+
+  onSocketClosed(_error: NetworkError | undefined): void {
+    this.webRequests?.close();
+    this.server.forget(this);
+  }
+}

@@ -1,0 +1,303 @@
+// Certificates from files: what is refused at the start and in which words, what happens when files
+// are replaced, and who may stay.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  addressPem,
+  caPem,
+  clientKeyPem,
+  clientPem,
+  serverKeyPem,
+  serverPem,
+} from '../../../test/doubles/certificates.js';
+import { revocationListPem, revokedPem } from '../../../test/doubles/revoked-certificate.js';
+import { fromLatin1, latin1 } from '../../base/bytes.js';
+import { loggerTo } from '../../base/log.js';
+import { decodePem } from '../../base/pem.js';
+import { createBorder } from '../../host/node/border.js';
+import type { PeerCertificate } from '../../host/host.js';
+import { MemoryDisk } from '../../host/memory/memory-disk.js';
+import { MemoryNetwork } from '../../host/memory/memory-network.js';
+import { createNodeCrypto } from '../../host/node/node-crypto.js';
+import { createNodeNetwork } from '../../host/node/node-network.js';
+import { VirtualTime } from '../../host/memory/virtual-time.js';
+import type { Peer } from '../server-call.js';
+import { TlsCredentials, type TlsFileOptions } from './tls-credentials.js';
+
+const NOTHING: TlsFileOptions = {
+  certPath: '',
+  keyPath: '',
+  clientCertPath: '',
+  clientKeyPath: '',
+  trustedCaPath: '',
+  requiresClientCertificate: false,
+  crlPath: '',
+  allowedCommonNames: [],
+  allowedHostnames: [],
+  selfSigned: undefined,
+  minVersion: 'TLSv1.2',
+  maxVersion: undefined,
+  cipherSuites: [],
+};
+const SERVER = { certPath: '/server.pem', keyPath: '/server.key' };
+
+class World {
+  readonly time = new VirtualTime();
+  readonly disk = new MemoryDisk(this.time);
+  readonly names = new MemoryNetwork(this.time);
+  readonly lines: string[] = [];
+
+  constructor() {
+    this.write('/server.pem', serverPem);
+    this.write('/server.key', serverKeyPem);
+    this.write('/client.pem', clientPem);
+    this.write('/client.key', clientKeyPem);
+    this.write('/ca.pem', caPem);
+    this.write('/crl.pem', revocationListPem);
+    this.write('/crl.der', latin1(decodePem(revocationListPem)[0]?.bytes ?? new Uint8Array(0)));
+    this.write('/nothing', 'nothing');
+    this.write('/broken.pem', caPem.replace('MII', 'AII'));
+    this.disk.makeDirectory('/folder');
+  }
+
+  write(path: string, text: string): void {
+    const file = this.disk.open(path, { mode: 'create' });
+    file.truncateNow(0);
+    file.writeNow(fromLatin1(text), 0);
+    file.close();
+  }
+
+  credentials(options: Partial<TlsFileOptions>): TlsCredentials {
+    const openssl = createNodeNetwork(createBorder((error) => assert.fail(String(error))));
+    const network = {
+      listen: () => assert.fail(),
+      connect: () => assert.fail(),
+      resolve: this.names.resolve.bind(this.names),
+      tlsComplaint: openssl.tlsComplaint.bind(openssl),
+    };
+    const host = { clock: this.time, disk: this.disk, network, crypto: createNodeCrypto() };
+    const log = loggerTo((level, message, fields) => {
+      this.lines.push(`${level} ${message} ${JSON.stringify(fields)}`);
+    });
+    return new TlsCredentials({ host, log }, { ...NOTHING, ...options });
+  }
+}
+
+function peerOf(pem: string | undefined, host = '127.0.0.1'): Peer {
+  const commonName = /CN=(.*)/.exec(pem ?? '')?.[1] ?? '';
+  const chain = decodePem(pem ?? '').map(({ bytes }) => bytes);
+  const certificate: PeerCertificate | undefined =
+    pem === undefined ? undefined : { commonName, chain };
+  const address = { kind: 'tcp', host, port: 1 } as const;
+  return { address, local: address, certificate, secure: true };
+}
+
+test('what cannot be used is told in the words of Go', () => {
+  const world = new World();
+  const rows: [Partial<TlsFileOptions>, string | undefined][] = [
+    [{}, undefined],
+    [SERVER, undefined],
+    [{ ...SERVER, trustedCaPath: '/ca.pem', crlPath: '/crl.der' }, undefined],
+    [{ ...SERVER, clientCertPath: '/client.pem', clientKeyPath: '/client.key' }, undefined],
+    [
+      { certPath: '/server.pem' },
+      'KeyFile and CertFile must both be present[key: , cert: /server.pem]',
+    ],
+    [
+      { ...SERVER, clientKeyPath: '/client.key' },
+      'ClientKeyFile and ClientCertFile must both be present or both absent: key: /client.key, cert: ]',
+    ],
+    [{ clientKeyPath: '/client.key', crlPath: '/missing' }, undefined],
+    [{ ...SERVER, certPath: '/missing' }, 'open /missing: no such file or directory'],
+    [{ ...SERVER, certPath: '/folder' }, 'read /folder: is a directory'],
+    [{ ...SERVER, certPath: '/nothing' }, 'tls: failed to find any PEM data in certificate input'],
+    [{ ...SERVER, keyPath: '/nothing' }, 'tls: failed to find any PEM data in key input'],
+    [{ ...SERVER, keyPath: '/client.key' }, 'tls: private key does not match public key'],
+    [
+      { ...SERVER, keyPath: '/server.pem' },
+      'tls: found a certificate rather than a key in the PEM for the private key',
+    ],
+    [
+      { certPath: '/server.key', keyPath: '/server.pem' },
+      'tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched',
+    ],
+    [{ ...SERVER, trustedCaPath: '/missing' }, 'open /missing: no such file or directory'],
+    [{ ...SERVER, trustedCaPath: '/nothing' }, '/nothing holds no certificate'],
+    [{ ...SERVER, trustedCaPath: '/broken.pem' }, 'x509: malformed certificate in /broken.pem'],
+    [{ ...SERVER, crlPath: '/missing' }, 'open /missing: no such file or directory'],
+    [{ ...SERVER, crlPath: '/server.pem' }, 'x509: malformed crl in /server.pem'],
+    [
+      { ...SERVER, cipherSuites: ['TLS_RSA_WITH_RC4_128_SHA'] },
+      'tls: none of the cipher suites is available',
+    ],
+  ];
+  for (const [options, complaint] of rows) {
+    assert.equal(world.credentials(options).complaint(), complaint, JSON.stringify(options));
+  }
+});
+
+test('the same files are the same object; new ones count at once, halves of them do not', () => {
+  const world = new World();
+  const credentials = world.credentials({ ...SERVER, trustedCaPath: '/ca.pem' });
+  const first = credentials.server(['h2']);
+  assert.ok(typeof first !== 'string' && first.requireClientCertificate);
+  assert.equal(credentials.server(['h2']), first);
+  assert.notEqual(credentials.server(['http/1.1']), first);
+  world.write('/server.pem', clientPem);
+  assert.equal(credentials.server(['h2']), first);
+  assert.equal(credentials.server(['h2']), first);
+  assert.deepEqual(world.lines, [
+    'warn files of certificates cannot be used; the former ones serve on ' +
+      '{"error":"tls: private key does not match public key"}',
+  ]);
+  world.write('/server.key', clientKeyPem);
+  const second = credentials.server(['h2']);
+  assert.ok(typeof second !== 'string' && second.certificatePem === clientPem);
+  assert.equal(credentials.server(['h2']), second);
+});
+
+test('that a certificate is out of date is said once, until another one lies there', () => {
+  const world = new World();
+  const credentials = world.credentials({ ...SERVER, trustedCaPath: '/ca.pem' });
+  credentials.server([]);
+  assert.deepEqual(world.lines, []);
+  world.time.advance(103 * 365 * 86_400_000);
+  for (let i = 0; i < 3; i++) {
+    credentials.server([]);
+    credentials.client(['localhost'], []);
+  }
+  const words = 'the certificate is out of date; nobody accepts it until the file is replaced';
+  const line = `warn ${words} {"path":"/server.pem","not-after":"2126-10-28T09:10:58Z"}`;
+  assert.deepEqual(world.lines, [line]);
+  world.write('/server.pem', clientPem);
+  world.write('/server.key', clientKeyPem);
+  credentials.server([]);
+  assert.deepEqual(world.lines, [line, line]);
+});
+
+/** Answers of a judge, in order. */
+function judged(
+  world: World,
+  judge: (peer: Peer, done: (refusal: string | undefined) => void) => void,
+  peers: readonly Peer[],
+): (string | undefined)[] {
+  const answers: (string | undefined)[] = [];
+  for (const peer of peers) {
+    judge(peer, (refusal) => answers.push(refusal));
+    world.time.settle();
+  }
+  return answers;
+}
+
+test('who is revoked or on no list does not stay', () => {
+  const world = new World();
+  const peers = [peerOf(undefined), peerOf(clientPem), peerOf(revokedPem)];
+  const judge = (options: Partial<TlsFileOptions>): (string | undefined)[] => {
+    const credentials = world.credentials(options);
+    return judged(world, (peer, done) => credentials.judge(peer, done), peers);
+  };
+  const revoked = 'transport: certificate serial 5f7323b012aacfea933c533f080f58f511533aa9 revoked';
+  assert.deepEqual(judge({ crlPath: '/crl.pem' }), [undefined, undefined, revoked]);
+  assert.deepEqual(judge({ crlPath: '/crl.der' }), [undefined, undefined, revoked]);
+  const gone = 'open /gone: no such file or directory';
+  assert.deepEqual(judge({ crlPath: '/gone' }), [undefined, gone, gone]);
+  const refused = 'client certificate authentication failed';
+  const byName = judge({ allowedCommonNames: ['test-client', 'other'] });
+  assert.deepEqual(byName, [undefined, undefined, refused]);
+  const byHost = judge({ allowedHostnames: ['revoked.example', 'other'] });
+  assert.deepEqual(byHost, [undefined, refused, undefined]);
+});
+
+test('while a revocation list cannot be used the former one counts', () => {
+  const world = new World();
+  const credentials = world.credentials({ ...SERVER, crlPath: '/crl.pem' });
+  assert.equal(credentials.complaint(), undefined);
+  const peers = [peerOf(clientPem), peerOf(revokedPem)];
+  const judge = (peer: Peer, done: (refusal: string | undefined) => void): void =>
+    credentials.judge(peer, done);
+  const before = judged(world, judge, peers);
+  const line =
+    'warn the revocation list cannot be used; the former one counts ' +
+    '{"error":"x509: malformed crl in /crl.pem"}';
+  for (let i = 0; i < 2; i++) {
+    for (const half of [revocationListPem.slice(0, 200), '']) {
+      world.write('/crl.pem', half);
+      assert.deepEqual(judged(world, judge, peers), before);
+    }
+    assert.deepEqual(world.lines.splice(0), [line]);
+    world.write('/crl.pem', revocationListPem);
+    assert.deepEqual(judged(world, judge, peers), before);
+  }
+});
+
+test('who comes from elsewhere than his certificate says does not stay', () => {
+  const world = new World();
+  world.names.setName('address', 'revoked.example', ['10.1.1.1', '::ffff:10.1.1.2']);
+  world.names.setName('ptr', '10.1.1.3', ['revoked.example.']);
+  const credentials = world.credentials({});
+  const judge = (pem: string | undefined, host: string): string | undefined => {
+    const ask = credentials.judgeWithAddress.bind(credentials);
+    const [answer, ...more] = judged(world, ask, [peerOf(pem, host)]);
+    assert.equal(more.length, 0);
+    return answer;
+  };
+  assert.equal(judge(undefined, '1.1.1.1'), undefined);
+  assert.equal(judge(caPem, '1.1.1.1'), undefined, 'it names nobody');
+  assert.equal(judge(addressPem, '127.0.0.1'), undefined);
+  assert.equal(
+    judge(addressPem, '1.1.1.1'),
+    'x509: certificate is valid for 127.0.0.1, not 1.1.1.1',
+  );
+  for (const host of ['10.9.9.9', '10.1.1.1', '10.1.1.2', '10.1.1.3']) {
+    assert.equal(judge(revokedPem, host), undefined, host);
+  }
+  assert.equal(
+    judge(revokedPem, '10.1.1.4'),
+    'tls: "10.1.1.4" does not match any of DNSNames ["revoked.example"] (lookup 10.1.1.4: ENOTFOUND)',
+  );
+});
+
+test('a server that we call must have a certificate for its host, and be on the lists', () => {
+  const world = new World();
+  const [server, other] = [peerOf(serverPem).certificate, peerOf(revokedPem).certificate];
+  assert.ok(server !== undefined && other !== undefined);
+  const call = (host: string, options: Partial<TlsFileOptions> = {}): string | undefined => {
+    const client = world.credentials({ ...SERVER, ...options }).client([host, 'unheard-of'], []);
+    assert.ok(typeof client !== 'string' && client.certificatePem === serverPem);
+    return client.judgeServer?.(host === 'revoked.example' ? other : server);
+  };
+  assert.equal(call('localhost'), undefined);
+  assert.equal(call('127.0.0.1'), undefined);
+  assert.equal(
+    call('elsewhere'),
+    'tls: failed to verify certificate: x509: certificate is valid for localhost, not elsewhere',
+  );
+  const allowed = { allowedCommonNames: ['test-server'] };
+  assert.equal(call('localhost', allowed), undefined);
+  assert.equal(call('revoked.example', allowed), 'client certificate authentication failed');
+});
+
+test('a certificate of its own serves at once, is kept when told, and found again', () => {
+  const world = new World();
+  const selfSigned = { folder: '/data/fixtures/client', hosts: ['127.0.0.1'], validityYears: 2 };
+  const credentials = world.credentials({ selfSigned });
+  assert.equal(credentials.complaint(), undefined);
+  const made = credentials.server([]);
+  assert.equal(world.disk.stat('/data'), undefined, 'not touched yet');
+  credentials.keepFiles();
+  assert.equal(world.disk.stat('/data/fixtures/client/cert.pem')?.permissions, 0o644);
+  assert.equal(world.disk.stat('/data/fixtures/client/key.pem')?.permissions, 0o600);
+  assert.equal(credentials.server([]), made);
+  const again = world.credentials({ selfSigned });
+  assert.deepEqual(again.server([]), made);
+  again.keepFiles();
+  const client = again.client(['127.0.0.1'], []);
+  assert.ok(typeof client !== 'string' && client.skipVerification);
+  assert.equal(world.lines.filter((line) => line.includes('automatically')).length, 1);
+  const invalid = world.credentials({ selfSigned: { ...selfSigned, validityYears: 0 } });
+  assert.equal(
+    invalid.complaint(),
+    'selfSignedCertValidity is invalid,it should be greater than 0',
+  );
+});

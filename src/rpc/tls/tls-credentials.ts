@@ -1,0 +1,301 @@
+// What one side of a member (towards clients, or towards the other members) shows for TLS, and whom
+// it trusts: from files that may be replaced while the member runs.
+//
+// Files are read for each handshake. While their bytes are the same the same object is answered,
+// and what it comes to is made once. Files that do not fit together are being replaced just now, or
+// by mistake: until they do, the former ones serve on, and the log says so once. Only at the start
+// there are no former ones: then `complaint` keeps the member from starting.
+// Source: etcd client/pkg/transport/listener.go (TLSInfo).
+
+import type { LogFields, Logger } from '../../base/log.js';
+import type {
+  Host,
+  PeerCertificate,
+  TlsClientOptions,
+  TlsServerOptions,
+  TlsVersion,
+} from '../../host/host.js';
+import { parseIpAddress } from '../../wire/ip-address.js';
+import { nameComplaint, parseCertificate } from '../../wire/x509/x509.js';
+import { CertificateAge } from './certificate-age.js';
+import { judgeClientAddress } from './client-address.js';
+import { SelfSigned, type SelfSignedOptions } from './self-signed.js';
+import type { Peer } from '../server-call.js';
+import { MALFORMED, namesOf, serverComplaint } from './server-name.js';
+import { opensslCiphers } from './tls-ciphers.js';
+import { type PemPair, readAuthorities, readPair, RevocationList } from './tls-files.js';
+
+/** What the flags of one side say; an empty text is none. */
+export interface TlsFileOptions {
+  readonly certPath: string;
+  readonly keyPath: string;
+  /** What we show when we call others; empty: the same as above. */
+  readonly clientCertPath: string;
+  readonly clientKeyPath: string;
+  /** Whose certificates are trusted; with it, whoever calls must have one. */
+  readonly trustedCaPath: string;
+  /** Whoever calls must have one in any case. */
+  readonly requiresClientCertificate: boolean;
+  readonly crlPath: string;
+  /** Whose certificates are let in, if any are listed; on both sides of a call. */
+  readonly allowedCommonNames: readonly string[];
+  readonly allowedHostnames: readonly string[];
+  /** Instead of the files above we make a certificate ourselves; whom we call is not verified. */
+  readonly selfSigned: SelfSignedOptions | undefined;
+  readonly minVersion: TlsVersion;
+  readonly maxVersion: TlsVersion | undefined;
+  /** Go's names. */
+  readonly cipherSuites: readonly string[];
+}
+
+export interface TlsPorts {
+  readonly host: Pick<Host, 'disk' | 'network' | 'crypto' | 'clock'>;
+  readonly log: Logger;
+}
+
+/** Of Go, for certificates that no list allows. */
+const NOT_ALLOWED = 'client certificate authentication failed';
+const NOT_PRESENTED = 'KeyFile and CertFile are not presented';
+
+export class TlsCredentials {
+  private readonly ports: TlsPorts;
+  private readonly options: TlsFileOptions;
+  private readonly selfSigned: SelfSigned | undefined;
+  private readonly revocations: RevocationList | undefined;
+  /** By protocols, and by whom we call: as many as there are listeners and members. */
+  private readonly servers = new Map<string, TlsServerOptions>();
+  private readonly clients = new Map<string, TlsClientOptions>();
+  private readonly age: CertificateAge;
+  /** Said last about files that do not fit. */
+  private warned: string | undefined = undefined;
+  /** The last revocation list that could be used. */
+  private formerRevoked: ReadonlySet<string> | undefined = undefined;
+  private warnedOfRevoked: string | undefined = undefined;
+
+  constructor(ports: TlsPorts, options: TlsFileOptions) {
+    const { selfSigned, crlPath } = options;
+    this.ports = ports;
+    this.options = options;
+    this.age = new CertificateAge({ clock: ports.host.clock, log: ports.log });
+    this.selfSigned = selfSigned && new SelfSigned(ports, selfSigned);
+    this.revocations = crlPath === '' ? undefined : new RevocationList(ports.host.disk, crlPath);
+  }
+
+  /** For the log, in the form that etcd gives it. */
+  describe(): LogFields {
+    const { clientCertPath, clientKeyPath, trustedCaPath, crlPath, cipherSuites } = this.options;
+    const { certPath, keyPath } = this.selfSigned?.paths ?? this.options;
+    const isAsked = this.options.requiresClientCertificate;
+    return {
+      'tls-info': `cert = ${certPath}, key = ${keyPath}, client-cert=${clientCertPath}, client-key=${clientKeyPath}, trusted-ca = ${trustedCaPath}, client-cert-auth = ${isAsked}, crl-file = ${crlPath}`,
+      'cipher-suites': cipherSuites,
+    };
+  }
+
+  /** What cannot be used of all that was given; asked once, before anything begins. */
+  complaint(): string | undefined {
+    const { certPath, keyPath, clientCertPath, clientKeyPath, selfSigned } = this.options;
+    if (selfSigned?.validityYears === 0) {
+      return 'selfSignedCertValidity is invalid,it should be greater than 0';
+    }
+    const isGiven = selfSigned !== undefined || certPath !== '' || keyPath !== '';
+    const server = isGiven ? this.server([]) : undefined;
+    if (typeof server === 'string') return server;
+    // Go passes over half a pair where there is nothing else.
+    if (isGiven && (clientCertPath === '') !== (clientKeyPath === '')) {
+      return `ClientKeyFile and ClientCertFile must both be present or both absent: key: ${clientKeyPath}, cert: ${clientCertPath}]`;
+    }
+    const client = this.client([], []);
+    if (typeof client === 'string') return client;
+    // Who has no certificate answers nobody who could be on the list.
+    const revoked = isGiven ? this.revoked() : undefined;
+    return typeof revoked === 'string' ? revoked : undefined;
+  }
+
+  /** For a handshake that begins now; a text says why there can be none. */
+  server(alpn: readonly string[]): TlsServerOptions | string {
+    const { certPath } = this.selfSigned?.paths ?? this.options;
+    const server = this.latest(this.servers, alpn.join(), this.readServer(alpn));
+    if (typeof server !== 'string') this.age.look(certPath, server.certificatePem);
+    return server;
+  }
+
+  /**
+   * For a call to a server that must have a certificate for one of `hosts`, names or addresses; the
+   * first is where it is called. Who made his own certificate verifies nothing.
+   */
+  client(hosts: readonly string[], alpn: readonly string[]): TlsClientOptions | string {
+    const { clientCertPath, certPath } = this.options;
+    const key = `${hosts.join()} ${alpn.join()}`;
+    const client = this.latest(this.clients, key, this.readClient(hosts, alpn));
+    const pem = typeof client === 'string' ? undefined : client.certificatePem;
+    const path = this.selfSigned?.paths.certPath ?? (clientCertPath || certPath);
+    if (pem !== undefined) this.age.look(path, pem);
+    return client;
+  }
+
+  /** Files of our own making are written: the data directory is this member's. */
+  keepFiles(): void {
+    this.selfSigned?.keep();
+  }
+
+  /**
+   * Whether somebody may stay whose certificate is genuine: is it on the lists, and not revoked?
+   * May answer within the call.
+   */
+  judge(peer: Peer, done: (refusal: string | undefined) => void): void {
+    const { certificate } = peer;
+    done(certificate && (this.listRefusal(certificate) ?? this.revocationRefusal(certificate)));
+  }
+
+  /** The same, and he must come from an address that his certificate names. */
+  judgeWithAddress(peer: Peer, done: (refusal: string | undefined) => void): void {
+    const { certificate, address } = peer;
+    const names = namesOf(certificate);
+    // Whoever opens a socket in a file is on this machine.
+    if (names === undefined || address.kind !== 'tcp') return this.judge(peer, done);
+    judgeClientAddress(this.ports.host.network, { names, host: address.host }, (refusal) => {
+      if (refusal === undefined) this.judge(peer, done);
+      else done(refusal);
+    });
+  }
+
+  private readServer(alpn: readonly string[]): TlsServerOptions | string {
+    const { certPath, keyPath, trustedCaPath, requiresClientCertificate } = this.options;
+    const { disk } = this.ports.host;
+    if (certPath === '' && keyPath === '' && this.selfSigned === undefined) return NOT_PRESENTED;
+    if (this.selfSigned === undefined && (certPath === '' || keyPath === '')) {
+      return `KeyFile and CertFile must both be present[key: ${keyPath}, cert: ${certPath}]`;
+    }
+    const pair = this.selfSigned?.read() ?? readPair(disk, { certPath, keyPath });
+    if (typeof pair === 'string') return pair;
+    const authorities = trustedCaPath === '' ? undefined : readAuthorities(disk, trustedCaPath);
+    if (typeof authorities === 'string') return authorities;
+    return {
+      ...pair,
+      ...this.shared(alpn),
+      ...(authorities !== undefined && { caPem: authorities.text }),
+      requireClientCertificate: requiresClientCertificate || trustedCaPath !== '',
+    };
+  }
+
+  private readClient(hosts: readonly string[], alpn: readonly string[]): TlsClientOptions | string {
+    const { trustedCaPath } = this.options;
+    const [host = ''] = hosts;
+    const pair = this.readClientPair();
+    if (typeof pair === 'string') return pair;
+    const { disk } = this.ports.host;
+    const authorities = trustedCaPath === '' ? undefined : readAuthorities(disk, trustedCaPath);
+    if (typeof authorities === 'string') return authorities;
+    return {
+      ...pair,
+      ...this.shared(alpn),
+      ...(authorities !== undefined && { caPem: authorities.text }),
+      serverName: parseIpAddress(host) === undefined ? host : '',
+      skipVerification: this.selfSigned !== undefined,
+      judgeServer: (certificate) =>
+        serverComplaint(certificate, hosts) ?? this.listRefusal(certificate),
+    };
+  }
+
+  /** undefined: we show none. */
+  private readClientPair(): PemPair | string | undefined {
+    const { certPath, keyPath, clientCertPath, clientKeyPath } = this.options;
+    if (this.selfSigned !== undefined) return this.selfSigned.read();
+    const { disk } = this.ports.host;
+    if (clientCertPath !== '' && clientKeyPath !== '') {
+      return readPair(disk, { certPath: clientCertPath, keyPath: clientKeyPath });
+    }
+    return certPath === '' ? undefined : readPair(disk, { certPath, keyPath });
+  }
+
+  private shared(
+    alpn: readonly string[],
+  ): Pick<TlsServerOptions, 'alpn' | 'minVersion' | 'maxVersion' | 'cipherSuites'> {
+    const { minVersion, maxVersion } = this.options;
+    const cipherSuites = opensslCiphers(this.options.cipherSuites);
+    return {
+      alpn,
+      minVersion,
+      ...(maxVersion !== undefined && { maxVersion }),
+      ...(cipherSuites !== undefined && { cipherSuites }),
+    };
+  }
+
+  /** What was answered last, if the files still say the same or do not fit. */
+  private latest<Options extends TlsServerOptions | TlsClientOptions>(
+    known: Map<string, Options>,
+    key: string,
+    read: Options | string,
+  ): Options | string {
+    const former = known.get(key);
+    if (typeof read !== 'string' && former !== undefined && isSame(read, former)) return former;
+    const complaint = typeof read === 'string' ? read : this.ports.host.network.tlsComplaint(read);
+    if (typeof read !== 'string' && complaint === undefined) {
+      known.set(key, read);
+      this.warned = undefined;
+      return read;
+    }
+    if (former === undefined) return complaint ?? NOT_PRESENTED;
+    if (this.warned !== complaint) {
+      this.ports.log.warn('files of certificates cannot be used; the former ones serve on', {
+        error: complaint,
+      });
+      this.warned = complaint;
+    }
+    return former;
+  }
+
+  private listRefusal(certificate: PeerCertificate): string | undefined {
+    const { allowedCommonNames, allowedHostnames } = this.options;
+    if (allowedCommonNames.length > 0) {
+      return allowedCommonNames.includes(certificate.commonName) ? undefined : NOT_ALLOWED;
+    }
+    if (allowedHostnames.length === 0) return undefined;
+    const names = namesOf(certificate);
+    const isAllowed =
+      names !== undefined &&
+      allowedHostnames.some((host) => nameComplaint(names, host) === undefined);
+    return isAllowed ? undefined : NOT_ALLOWED;
+  }
+
+  /**
+   * While the list cannot be used the former one counts: whoever writes a new one over it does not
+   * shut everybody out meanwhile, and nobody comes in who was kept out.
+   */
+  private revoked(): ReadonlySet<string> | string | undefined {
+    const read = this.revocations?.read();
+    const former = this.formerRevoked;
+    if (typeof read === 'string' && former !== undefined) {
+      if (this.warnedOfRevoked !== read) {
+        const words = 'the revocation list cannot be used; the former one counts';
+        this.ports.log.warn(words, { error: read });
+      }
+      this.warnedOfRevoked = read;
+      return former;
+    }
+    this.warnedOfRevoked = undefined;
+    if (typeof read !== 'string') this.formerRevoked = read;
+    return read;
+  }
+
+  private revocationRefusal({ chain }: PeerCertificate): string | undefined {
+    const revoked = this.revoked();
+    if (revoked === undefined || typeof revoked === 'string') return revoked;
+    const serials = chain.map((certificate) => parseCertificate(certificate)?.serial);
+    if (serials.includes(undefined)) return MALFORMED;
+    const serial = serials.find((each) => revoked.has(each ?? ''));
+    return serial && `transport: certificate serial ${serial} revoked`;
+  }
+}
+
+function isSame(
+  one: TlsServerOptions | TlsClientOptions,
+  other: TlsServerOptions | TlsClientOptions,
+): boolean {
+  return (
+    one.certificatePem === other.certificatePem &&
+    one.keyPem === other.keyPem &&
+    one.caPem === other.caPem
+  );
+}

@@ -1,0 +1,107 @@
+// Files of certificates, keys and revocation lists: read as they lie there now, and looked at
+// before OpenSSL takes them in, which passes over what it does not understand. What is wrong is
+// said in the words of Go. Source: Go crypto/tls (X509KeyPair).
+
+import { fromLatin1, latin1 } from '../../base/bytes.js';
+import { TLS_FILE_BYTES_MAX } from '../../base/limits.js';
+import { decodePem } from '../../base/pem.js';
+import { systemWords } from '../../base/system-words.js';
+import { type Disk, DiskError } from '../../host/host.js';
+import { parseCertificate, parseRevocationList } from '../../wire/x509/x509.js';
+
+/** What a file holds, one character a byte. */
+export interface FileText {
+  readonly text: string;
+}
+
+export interface PairPaths {
+  readonly certPath: string;
+  readonly keyPath: string;
+}
+
+export interface PemPair {
+  readonly certificatePem: string;
+  readonly keyPem: string;
+}
+
+/** A text says why it cannot be read. */
+function readText(disk: Disk, path: string): FileText | string {
+  try {
+    // A pipe would never end, or hold the whole member up until somebody writes to it.
+    const stat = disk.stat(path);
+    if (stat?.kind === 'other') return `read ${path}: not a regular file`;
+    if ((stat?.sizeBytes ?? 0) > TLS_FILE_BYTES_MAX) return `read ${path}: file too large`;
+    const file = disk.open(path, { mode: 'read' });
+    const bytes = new Uint8Array(file.sizeBytes());
+    const sizeBytes = file.readAt(bytes, 0);
+    file.close();
+    return { text: latin1(bytes, 0, sizeBytes) };
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    const call = error.code === 'EISDIR' ? 'read' : 'open';
+    return `${call} ${path}: ${systemWords(error.code, error.code)}`;
+  }
+}
+
+export function readPair(disk: Disk, { certPath, keyPath }: PairPaths): PemPair | string {
+  const certificate = readText(disk, certPath);
+  if (typeof certificate === 'string') return certificate;
+  const key = readText(disk, keyPath);
+  if (typeof key === 'string') return key;
+  const complaint = pairComplaint(certificate.text, key.text);
+  return complaint ?? { certificatePem: certificate.text, keyPem: key.text };
+}
+
+function pairComplaint(certificatePem: string, keyPem: string): string | undefined {
+  const isKey = (label: string): boolean => label.endsWith('PRIVATE KEY');
+  const certificates = decodePem(certificatePem);
+  if (certificates.length === 0) {
+    return 'tls: failed to find any PEM data in certificate input';
+  }
+  const labels = certificates.map(({ label }) => label);
+  if (!labels.includes('CERTIFICATE')) {
+    return labels.length === 1 && isKey(labels[0] ?? '')
+      ? 'tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched'
+      : `tls: failed to find "CERTIFICATE" PEM block in certificate input after skipping PEM blocks of the following types: [${labels.join(' ')}]`;
+  }
+  const keys = decodePem(keyPem).map(({ label }) => label);
+  if (keys.length === 0) return 'tls: failed to find any PEM data in key input';
+  if (keys.some(isKey)) return undefined;
+  return keys.length === 1 && keys[0] === 'CERTIFICATE'
+    ? 'tls: found a certificate rather than a key in the PEM for the private key'
+    : `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: [${keys.join(' ')}]`;
+}
+
+/** Of a file without any certificate nobody could ever be trusted. */
+export function readAuthorities(disk: Disk, path: string): FileText | string {
+  const file = readText(disk, path);
+  if (typeof file === 'string') return file;
+  const certificates = decodePem(file.text).filter(({ label }) => label === 'CERTIFICATE');
+  if (certificates.length === 0) return `${path} holds no certificate`;
+  const isSound = certificates.every(({ bytes }) => parseCertificate(bytes) !== undefined);
+  return isSound ? file : `x509: malformed certificate in ${path}`;
+}
+
+/** Serials that were revoked. The file is DER, which is all that etcd reads, or PEM. */
+export class RevocationList {
+  private readonly disk: Disk;
+  private readonly path: string;
+  private known: { readonly text: string; readonly serials: ReadonlySet<string> } | undefined;
+
+  constructor(disk: Disk, path: string) {
+    this.disk = disk;
+    this.path = path;
+  }
+
+  /** As the file is now; a text says why nobody can be told apart. */
+  read(): ReadonlySet<string> | string {
+    const file = readText(this.disk, this.path);
+    if (typeof file === 'string') return file;
+    if (this.known?.text === file.text) return this.known.serials;
+    const [block] = decodePem(file.text);
+    const serials = parseRevocationList(block?.bytes ?? fromLatin1(file.text));
+    if (serials === undefined) return `x509: malformed crl in ${this.path}`;
+    this.known = { text: file.text, serials };
+    return serials;
+  }
+}

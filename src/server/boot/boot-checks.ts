@@ -1,0 +1,170 @@
+// What must be true before a member may start on a data directory; everything here only reads.
+//
+// A directory that this program must not touch (damaged, foreign, newer, or holding what has no
+// room here yet) is refused with one line, and stays byte for byte as it was. Entries that are not
+// applied yet are looked at one by one: an entry kind that nobody here applies must stop the boot,
+// not the running member.
+
+import { fromLatin1, fromUtf8, readU64BigEndian } from '../../base/bytes.js';
+import { COUNTER_END, hex, type MemberId, type Revision } from '../../base/units.js';
+import { parseVersion, SERVER_VERSION } from '../../base/version.js';
+import { parseMember } from '../../cluster/member-record.js';
+import type { Backend } from '../../storage/backend/backend.js';
+import { isRevision, REVISION_BYTES } from '../../storage/revision-key.js';
+import { schemaRefusal } from '../../storage/schema.js';
+import type { WalReplay } from '../../storage/wal/wal-replay.js';
+import {
+  decodeAlarmMember,
+  decodeInternalRaftRequest,
+  type InternalRaftRequest,
+} from '../../wire/gen/etcdserverpb.js';
+import { decodeRole, decodeUser } from '../../wire/gen/authpb.js';
+import { decodeLease } from '../../wire/gen/leasepb.js';
+import { decodeConfChange, type Entry, EntryType } from '../../wire/gen/raftpb.js';
+import { ProtobufError } from '../../wire/protobuf.js';
+
+/** Why the member does not start; undefined: it may. */
+export type Complaint = string | undefined;
+
+/** The database of a member that ran before. */
+export function checkBackend(backend: Backend, localId: MemberId): Complaint {
+  const complaint = checkRecords(backend) ?? schemaRefusal(backend);
+  if (complaint !== undefined) return complaint;
+  const clusterVersion = backend.get('cluster', 'clusterVersion');
+  const version = clusterVersion === undefined ? undefined : parseVersion(fromUtf8(clusterVersion));
+  if (version !== undefined && version.minor > SERVER_VERSION.minor) {
+    return 'invalid downgrade; server version is lower than determined cluster version';
+  }
+  return checkMembers(backend, localId);
+}
+
+/**
+ * Records that the state is built from must be readable now: later the start has written already.
+ * Keys are looked at in the pass over the file, members below.
+ */
+function checkRecords(backend: Backend): Complaint {
+  return (
+    checkCounter(backend, 'consistent_index') ??
+    checkCounter(backend, 'term') ??
+    checkRevision(backend, 'scheduledCompactRev') ??
+    checkRevision(backend, 'finishedCompactRev') ??
+    checkBucket(backend, 'lease', (_key, value) => decodeLease(value)) ??
+    checkBucket(backend, 'alarm', (key) => decodeAlarmMember(fromLatin1(key))) ??
+    checkBucket(backend, 'authUsers', (_key, value) => decodeUser(value)) ??
+    checkBucket(backend, 'authRoles', (_key, value) => decodeRole(value)) ??
+    checkAuthRevision(backend)
+  );
+}
+
+/**
+ * Above the compact revision no revision may be missing (`newestMissing`: restore.ts): a page or a
+ * record would be lost, or changed into another.
+ */
+export function checkRevisions(backend: Backend, newestMissing: Revision): Complaint {
+  const compactions = ['scheduledCompactRev', 'finishedCompactRev'].map((key) => {
+    const value = backend.get('meta', key);
+    return value === undefined ? 0 : readU64BigEndian(value, 0);
+  });
+  if (newestMissing <= Math.max(...compactions)) return undefined;
+  return `the database is damaged: changes of revision ${newestMissing} are missing`;
+}
+
+const COUNTER_BYTES = 8;
+
+function checkCounter(backend: Backend, key: string): Complaint {
+  const value = backend.get('meta', key);
+  if (value === undefined) return undefined;
+  if (value.length === COUNTER_BYTES && readU64BigEndian(value, 0) < COUNTER_END) return undefined;
+  return `the database is damaged: ${key} in bucket meta is no index`;
+}
+
+function checkAuthRevision(backend: Backend): Complaint {
+  const value = backend.get('auth', 'authRevision');
+  if (value === undefined) return undefined;
+  if (value.length === COUNTER_BYTES && readU64BigEndian(value, 0) < COUNTER_END) return undefined;
+  return 'the database is damaged: authRevision in bucket auth is no revision';
+}
+
+function checkRevision(backend: Backend, key: string): Complaint {
+  const value = backend.get('meta', key);
+  if (value === undefined) return undefined;
+  if (value.length === REVISION_BYTES && isRevision(value, 0, REVISION_BYTES)) return undefined;
+  return `the database is damaged: ${key} in bucket meta is no revision`;
+}
+
+function checkBucket(
+  backend: Backend,
+  bucket: 'lease' | 'alarm' | 'authUsers' | 'authRoles',
+  decode: (key: string, value: Uint8Array) => unknown,
+): Complaint {
+  let complaint: Complaint;
+  backend.scan(bucket, '', undefined, (key, value) => {
+    complaint = undecodable(() => decode(key, value));
+    return complaint === undefined;
+  });
+  if (complaint === undefined) return undefined;
+  return `the database is damaged: a record in bucket ${bucket} cannot be parsed (${complaint})`;
+}
+
+/** The decoders throw on foreign bytes: this is their border here. */
+function undecodable(decode: () => unknown): Complaint {
+  try {
+    decode();
+    return undefined;
+  } catch (error) {
+    if (error instanceof ProtobufError) return error.message;
+    throw error;
+  }
+}
+
+function checkMembers(backend: Backend, localId: MemberId): Complaint {
+  let complaint: Complaint;
+  backend.scan('members', '', undefined, (key, value) => {
+    if (parseMember(fromUtf8(value)) === undefined) {
+      complaint = `member ${key} of the database is not readable`;
+    }
+    return complaint === undefined;
+  });
+  if (backend.get('members_removed', hex(localId)) !== undefined) {
+    complaint = 'the member has been permanently removed from the cluster';
+  }
+  return complaint;
+}
+
+/** The log behind what the database holds. */
+export function checkEntries(replay: WalReplay, consistentIndex: number): Complaint {
+  const { commit } = replay.hardState;
+  if (commit > replay.lastIndex) {
+    return `wal: commit ${commit} is out of range [lastIndex(${replay.lastIndex})]; was the log corrupted, truncated, or lost?`;
+  }
+  for (const entry of replay.entries) {
+    if (entry.index <= consistentIndex) continue;
+    const complaint = checkEntry(entry);
+    if (complaint !== undefined) return `log entry ${entry.index}: ${complaint}`;
+  }
+  return undefined;
+}
+
+/** Up to 3.5 members told their names in requests of etcd 2, which begin with a number. */
+const V2_REQUEST_TAG = 0x08;
+const V2_REQUEST = 'a request of etcd 3.5 or older; start etcd 3.6 with this directory first';
+
+function checkEntry(entry: Entry): Complaint {
+  const { data } = entry;
+  if (data === undefined || data.length === 0) return undefined;
+  if (entry.type === EntryType.confChangeV2) return 'a ConfChangeV2, which etcd never writes';
+  let complaint: Complaint;
+  const undecoded = undecodable(() => {
+    if (entry.type === EntryType.confChange) decodeConfChange(data);
+    else complaint = checkRequest(decodeInternalRaftRequest(data));
+  });
+  if (undecoded === undefined) return complaint;
+  return data[0] === V2_REQUEST_TAG ? V2_REQUEST : `not a request (${undecoded})`;
+}
+
+function checkRequest(request: InternalRaftRequest): Complaint {
+  // Everything but the header and the oldest form of an id is a request.
+  const { id: _id, header: _header, ...kinds } = request;
+  const isServed = Object.values(kinds).some((kind) => kind !== undefined);
+  return isServed ? undefined : 'a request of a kind that this version does not know';
+}

@@ -1,0 +1,537 @@
+// From a data directory to everything a member runs on: lock, database, log, raft, state.
+//
+// The order keeps a refused directory untouched: first everything is read and judged, and only a
+// member that will start writes. The lock on the database comes first, because it keeps a second
+// process (ours or Go's) away from the log too. A member without a log first asks who it is and who
+// the others are (bootstrap.ts). That, and the wait for the lock, a signal can end.
+// Source of order and words: etcd server/etcdserver/bootstrap.go.
+
+import { createTokens } from '../../auth/token-options.js';
+import type { Tokens } from '../../auth/tokens.js';
+import { assert } from '../../base/assert.js';
+import { utf8 } from '../../base/bytes.js';
+import { RAFT_LOG_BYTES_MAX, RAFT_LOG_READ_BYTES } from '../../base/limits.js';
+import type { Logger, LogLevel } from '../../base/log.js';
+import { durationText } from '../../base/quantities.js';
+import { type ClusterId, hex, type Index, type MemberId } from '../../base/units.js';
+import type { Founding } from '../../cluster/founding.js';
+import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
+import { configurationOf } from '../../cluster/membership.js';
+import { DiskError, type Host } from '../../host/host.js';
+import { MemoryStableLog, Raft } from '../../raft/raft.js';
+import type { Restore } from '../../mvcc/restore.js';
+import type { AskPeer } from '../../peer/ports.js';
+import type { Backend } from '../../storage/backend/backend.js';
+import {
+  type DataDirFacts,
+  type DataDirPaths,
+  dataDirPaths,
+  inspectDataDir,
+  prepareDataDir,
+  snapDbName,
+} from '../../storage/datadir.js';
+import { walObserver } from '../../storage/metrics.js';
+import {
+  createWal,
+  makeReplayedDurable,
+  openWal,
+  type Wal,
+  type WalOptions,
+} from '../../storage/wal/wal.js';
+import { checkLogEnd, replayWal, type WalReplay } from '../../storage/wal/wal-replay.js';
+import { newConfState, newSnapshot, newSnapshotMetadata } from '../../wire/gen/raftpb.js';
+import { checkBackend, checkEntries, checkRevisions } from './boot-checks.js';
+import { bootstrap } from './bootstrap.js';
+import { forceNewCluster } from './force-new-cluster.js';
+import { defragmentIfWorth } from '../maintenance/defragment.js';
+import { electionTicks, type MemberOptions } from '../../config/member-options.js';
+import type { MemberMetrics } from '../metrics/metrics.js';
+import { databaseOptions, type Opened, openDatabase } from '../state/open-database.js';
+
+export interface BootOptions {
+  readonly host: Host;
+  readonly log: Logger;
+  readonly member: MemberOptions;
+  readonly metrics: MemberMetrics;
+  /** A member without a log asks the others who it is. */
+  readonly askPeer: AskPeer;
+  /** A disk failed while the member runs: it must stop before any further answer. */
+  readonly onFatal: (error: Error) => void;
+  /** Older entries were read back from the log: raft may go on. */
+  readonly onLogLoaded: () => void;
+}
+
+export interface Booted {
+  readonly paths: DataDirPaths;
+  readonly localId: MemberId;
+  readonly clusterId: ClusterId;
+  readonly backend: Backend;
+  /** The keys of the database, seen in the one pass over it. */
+  readonly records: Restore;
+  readonly wal: Wal;
+  readonly raft: Raft;
+  readonly raftLog: MemoryStableLog;
+  /** Entries up to here are in no log any more; the database holds them. */
+  readonly snapshotIndex: Index;
+  /** It had a log and a database; a founding that was broken off does not count. */
+  readonly hasRunBefore: boolean;
+  /** Members that the log may not have told of yet: whom a new member talks to at first. */
+  readonly expectedMembers: readonly MemberRecord[];
+  readonly tokens: Tokens;
+  readonly metrics: MemberMetrics;
+}
+
+/** One line that says why the member does not start. */
+export interface BootRefusal {
+  readonly message: string;
+}
+
+export type BootDone = (refusal: BootRefusal | undefined, booted: Booted | undefined) => void;
+
+/** `cancel` ends a wait for the lock; `done` is then not called. */
+export function boot(options: BootOptions, done: BootDone): { cancel(): void } {
+  const machine = new Boot(options, done);
+  options.host.timers.endOfTurn(() => machine.start());
+  return machine;
+}
+
+class Boot {
+  private readonly options: BootOptions;
+  private readonly done: BootDone;
+  private readonly paths: DataDirPaths;
+  private opening: { cancel(): void } | undefined;
+  private cancelled = false;
+  /** A database that a received one is about to replace. */
+  private outdated: Backend | undefined;
+  private readonly tokens: Tokens | string;
+
+  constructor(options: BootOptions, done: BootDone) {
+    this.options = options;
+    this.done = done;
+    const { dataDir, walDir, tokens } = options.member;
+    this.tokens = createTokens(options.host, options.log, tokens);
+    this.paths = dataDirPaths({ dataDir, walDir: walDir ?? '' });
+  }
+
+  start(): void {
+    if (this.cancelled) return;
+    if (typeof this.tokens === 'string') {
+      this.refuse(this.tokens);
+      return;
+    }
+    this.guarded(() => {
+      const facts = inspectDataDir(this.options.host.disk, this.paths);
+      const complaint = this.placeComplaint(facts);
+      if (complaint !== undefined) {
+        this.refuse(complaint);
+        return;
+      }
+      switch (facts.kind) {
+        case 'foreign-wal-dir':
+          this.refuse(`${this.paths.walDir} holds no WAL, and is not an empty directory`);
+          return;
+        case 'member':
+          this.restart();
+          return;
+        case 'fresh':
+        case 'db-without-wal':
+          this.found(facts.kind === 'db-without-wal');
+      }
+    });
+  }
+
+  /** The data directory as a place, before anything in it is opened. */
+  private placeComplaint(facts: DataDirFacts): string | undefined {
+    const { host, log } = this.options;
+    const { dataDir } = this.paths;
+    const there = host.disk.stat(dataDir);
+    if (there !== undefined && there.kind !== 'directory') {
+      return `failed to list data directory: ${dataDir} is not a directory`;
+    }
+    if (facts.hasProxy) {
+      return facts.hasMember
+        ? 'invalid datadir; both member and proxy directories exist'
+        : 'v2 http proxy has already been deprecated in 3.6';
+    }
+    for (const filename of facts.foreignNames) {
+      log.warn('found invalid file under data directory', { filename, 'data-dir': dataDir });
+    }
+    return undefined;
+  }
+
+  cancel(): void {
+    this.cancelled = true;
+    this.opening?.cancel();
+    this.dropOutdated();
+  }
+
+  // -------------------------------------------------------------------------- a new member
+
+  /** Nothing is written before the member knows who it is. */
+  private found(hasDatabase: boolean): void {
+    const { host, log } = this.options;
+    const place = { 'data-dir': this.paths.dataDir, 'dir-type': 'empty' };
+    log.info('Initialize and start etcd server', place);
+    this.decide((founding) => {
+      if (!hasDatabase) prepareDataDir(host.disk, this.paths, log);
+      this.openDatabase(this.paths.dbPath, (opened) => {
+        const { backend } = opened;
+        if (backend.consistentIndex() > 0) {
+          backend.abandon();
+          this.refuse('the database has applied log entries, but there is no WAL beside it');
+          return;
+        }
+        if (hasDatabase) prepareDataDir(host.disk, this.paths, log);
+        const { localId: nodeId, clusterId } = founding;
+        this.startNew(opened, createWal(this.walOptions(), { nodeId, clusterId }), founding);
+      });
+    });
+  }
+
+  /** `startedAs`: who a log says that we are, of a first start that was broken off. */
+  private decide(
+    then: (founding: Founding) => void,
+    refused: () => void = ignore,
+    startedAs?: MemberId,
+  ): void {
+    this.options.log.info('bootstrapping cluster');
+    const ports = { ...this.options, ...(startedAs !== undefined && { startedAs }) };
+    this.opening = bootstrap(ports, (result) => {
+      this.opening = undefined;
+      if (typeof result !== 'string') {
+        this.guarded(() => then(result));
+        return;
+      }
+      refused();
+      this.refuse(result);
+    });
+  }
+
+  private startNew(opened: Opened, wal: Wal, founding: Founding): void {
+    const { localId, clusterId, members } = founding;
+    const ids = { 'local-member-id': hex(localId), 'cluster-id': hex(clusterId) };
+    this.options.log.info('starting local member', ids);
+    const raftLog = this.raftLog(wal);
+    const raft = this.raft(localId, raftLog);
+    if (!founding.isJoining) {
+      raft.bootstrap(members.map((one) => ({ id: one.id, context: utf8(memberJson(one)) })));
+    }
+    this.finish({
+      ...{ ...opened, wal, raft, raftLog, localId, clusterId },
+      ...{ snapshotIndex: 0, hasRunBefore: false, expectedMembers: members },
+    });
+  }
+
+  // ------------------------------------------------------------------ a member that ran before
+
+  private restart(): void {
+    const place = { 'data-dir': this.paths.dataDir, 'dir-type': 'member' };
+    this.options.log.info('server has already been initialized', place);
+    if (this.options.member.discovery?.kind === 'registry') {
+      this.options.log.warn(
+        'discovery token is ignored since cluster already initialized; valid logs are found',
+        { 'wal-dir': this.paths.walDir },
+      );
+    }
+    const { dbPath } = this.paths;
+    if (this.holdsSomething(dbPath)) this.openDatabase(dbPath, (opened) => this.restartOn(opened));
+    else this.restartWithoutDatabase();
+  }
+
+  /** An empty file is one that a broken off start has left: it would be written at once. */
+  private holdsSomething(path: string): boolean {
+    const database = this.options.host.disk.stat(path);
+    return database?.kind === 'file' && database.sizeBytes > 0;
+  }
+
+  /** The log alone, from its first entry, rebuilds the database. */
+  private restartWithoutDatabase(): void {
+    const replay = this.replay();
+    if (replay === undefined) return;
+    if (replay.snapshot.index > 0) {
+      this.finishInstallation(replay, undefined);
+      return;
+    }
+    const complaint = checkEntries(replay, 0);
+    if (complaint !== undefined) {
+      this.refuse(complaint);
+      return;
+    }
+    this.whenFounded(replay, undefined, (founding) => {
+      prepareDataDir(this.options.host.disk, this.paths, this.options.log);
+      this.openDatabase(this.paths.dbPath, (opened) => this.startAgain(opened, replay, founding));
+    });
+  }
+
+  private restartOn(opened: Opened): void {
+    const replay = this.replay();
+    if (replay === undefined) opened.backend.abandon();
+    else if (replay.snapshot.index > opened.backend.consistentIndex()) {
+      this.finishInstallation(replay, opened.backend);
+    } else if (this.isFit(opened, replay)) {
+      this.whenFounded(replay, opened.backend, (founding) => {
+        this.startAgain(opened, replay, founding);
+      });
+    }
+  }
+
+  /**
+   * The log has a snapshot that the database does not have: a received one, whose installation was
+   * broken off. Its own database lies beside, whole, and takes its place.
+   */
+  private finishInstallation(replay: WalReplay, before: Backend | undefined): void {
+    const { host, log } = this.options;
+    const { snapDir, dbPath } = this.paths;
+    const path = `${snapDir}/${snapDbName(replay.snapshot.index)}`;
+    // Its lock keeps others away until the other one has a lock.
+    this.outdated = before;
+    if (!this.holdsSomething(path)) {
+      this.refuse(
+        'failed to recover v3 backend from snapshot: failed to find database snapshot file ' +
+          "(snap: snapshot file doesn't exist)",
+      );
+      return;
+    }
+    this.openDatabase(path, (opened) => {
+      if (!this.isFit(opened, replay)) return;
+      // The log must still have the snapshot when this database has taken the place of the old one.
+      makeReplayedDurable(host.disk, replay);
+      host.disk.renameNow(path, dbPath);
+      host.disk.syncDirectoryNow(snapDir);
+      this.dropOutdated();
+      log.info('recovered v3 backend from snapshot', { 'snapshot-index': replay.snapshot.index });
+      this.startAgain(opened, replay, undefined);
+    });
+  }
+
+  private dropOutdated(): void {
+    this.outdated?.abandon();
+    this.outdated = undefined;
+  }
+
+  /** false: refused already, and closed. */
+  private isFit(opened: Opened, replay: WalReplay): boolean {
+    const complaint = this.restartComplaint(opened, replay);
+    if (complaint === undefined) return true;
+    opened.backend.abandon();
+    this.refuse(complaint);
+    return false;
+  }
+
+  private restartComplaint({ backend, records }: Opened, replay: WalReplay): string | undefined {
+    const consistentIndex = backend.consistentIndex();
+    const schema =
+      checkBackend(backend, replay.nodeId) ?? checkRevisions(backend, records.newestMissing);
+    if (schema !== undefined) return schema;
+    if (replay.snapshot.index > consistentIndex) {
+      return `database file (${this.paths.dbPath} index ${consistentIndex}) does not match with snapshot (index ${replay.snapshot.index})`;
+    }
+    const voters = configurationOf(backend).voters.length;
+    const end = checkLogEnd(replay, { consistentIndex, voters });
+    if (end !== undefined) return end.message;
+    return checkEntries(replay, consistentIndex);
+  }
+
+  /** A founding that was broken off is begun again, by the same flags only. */
+  private whenFounded(
+    replay: WalReplay,
+    backend: Backend | undefined,
+    then: (founding: Founding | undefined) => void,
+  ): void {
+    if (!isUnfounded(replay, backend?.consistentIndex() ?? 0)) {
+      then(undefined);
+      return;
+    }
+    const release = (): void => backend?.abandon();
+    this.decide(
+      (founding) => {
+        if (founding.localId === replay.nodeId && founding.clusterId === replay.clusterId) {
+          then(founding);
+          return;
+        }
+        release();
+        this.refuse('the first start of this member was broken off, and had other flags');
+      },
+      release,
+      replay.nodeId,
+    );
+  }
+
+  /** undefined: refused already. */
+  private replay(): WalReplay | undefined {
+    const replay = replayWal(this.options.host.disk, {
+      directory: this.paths.walDir,
+      logger: this.options.log,
+      entriesBytesMax: RAFT_LOG_BYTES_MAX,
+    });
+    if (replay.kind === 'wal-replay') return replay;
+    this.refuse(replay.message);
+    return undefined;
+  }
+
+  /** `founding`: its first start was broken off. */
+  private startAgain(opened: Opened, replay: WalReplay, founding: Founding | undefined): void {
+    const { host, log, member } = this.options;
+    const { backend } = opened;
+    const isForced = member.forceNewCluster && founding === undefined;
+    const forced = isForced ? forceNewCluster(backend, replay, log) : undefined;
+    if (typeof forced === 'string') {
+      backend.abandon();
+      this.refuse(forced);
+      return;
+    }
+    prepareDataDir(host.disk, this.paths, log);
+    const wal = openWal(this.walOptions(), replay);
+    if (founding !== undefined && !founding.isJoining) {
+      this.startNew(opened, wal, founding);
+      return;
+    }
+    const raftLog = this.raftLog(wal);
+    const { snapshot } = replay;
+    const { hardState, entries } = forced ?? replay;
+    // The members of the database are the configuration; replayed changes up to the consistent
+    // index are not applied to raft again.
+    const metadata = newSnapshotMetadata({
+      confState: newConfState({ ...configurationOf(backend), autoLeave: false }),
+      index: snapshot.index,
+      term: snapshot.term,
+    });
+    raftLog.restore({
+      hardState,
+      snapshot: newSnapshot({ metadata }),
+      older: { terms: replay.olderTerms, end: replay.entries[0]?.index ?? 0 },
+    });
+    raftLog.append(entries);
+    log.info('restarting local member', {
+      'cluster-id': hex(replay.clusterId),
+      'local-member-id': hex(replay.nodeId),
+      'commit-index': hardState.commit,
+    });
+    const finish = (): void =>
+      this.finish({
+        ...opened,
+        wal,
+        raft: this.raft(replay.nodeId, raftLog),
+        raftLog,
+        localId: replay.nodeId,
+        clusterId: replay.clusterId,
+        ...{ snapshotIndex: snapshot.index, hasRunBefore: true },
+        expectedMembers: founding?.members ?? [],
+      });
+    if (forced === undefined) finish();
+    else wal.append({ entries: forced.added, hardState, snapshot: undefined }, finish);
+  }
+
+  // ------------------------------------------------------------------------------- the parts
+
+  private openDatabase(path: string, opened: (database: Opened) => void): void {
+    const { host, member, log, metrics, onFatal } = this.options;
+    const kept = databaseOptions(member, log, metrics.storage);
+    const options = { ...kept, path, onFatal, hashSeed: host.random.u32() };
+    const startUs = host.clock.monotonicUs();
+    this.opening = openDatabase(host, options, (refusal, database) => {
+      this.opening = undefined;
+      const took = durationText(host.clock.monotonicUs() - startUs);
+      if (database !== undefined) log.info('opened backend db', { path, took });
+      if (this.cancelled) database?.backend.abandon();
+      else if (database !== undefined) this.guarded(() => opened(database));
+      else if (refusal !== undefined) this.refuse(refusal);
+    });
+  }
+
+  private walOptions(): WalOptions {
+    const { host, member, log, metrics, onFatal } = this.options;
+    return {
+      directory: this.paths.walDir,
+      logger: log,
+      clock: host.clock,
+      timers: host.timers,
+      disk: host.disk,
+      segmentBytes: member.walSegmentBytes,
+      durableWrites: !member.unsafeNoFsync,
+      observer: walObserver(metrics.storage, !member.unsafeNoFsync),
+      onFailure: onFatal,
+    };
+  }
+
+  private raftLog(wal: Wal): MemoryStableLog {
+    const { onFatal, onLogLoaded } = this.options;
+    return new MemoryStableLog({
+      entriesBytesMax: RAFT_LOG_BYTES_MAX,
+      readOlder: (from, to, done) =>
+        wal.readEntries({ from, to, bytesMax: RAFT_LOG_READ_BYTES }, (error, entries) => {
+          if (error === undefined) done(entries);
+          else onFatal(error instanceof Error ? error : new Error(error.message));
+        }),
+      onLoaded: onLogLoaded,
+    });
+  }
+
+  private raft(id: MemberId, log: MemoryStableLog): Raft {
+    const { host, member } = this.options;
+    return new Raft({
+      id,
+      electionTicks: electionTicks(member),
+      heartbeatTicks: 1,
+      log,
+      random: host.random,
+      logLine: (level, text) => this.logRaft(level, text),
+      committedFrom: 'durable',
+      messageBytesMax: 1_048_576,
+      inflightMessagesMax: 512,
+      checkQuorum: true,
+      preVote: member.preVote,
+    });
+  }
+
+  private logRaft(level: LogLevel, text: string): void {
+    const { log } = this.options;
+    // Two appends on their way may vouch for one entry; raft tells of the second each time, which
+    // under load is every tenth put.
+    const isRoutine = text.endsWith('; ignoring');
+    log[level === 'panic' ? 'fatal' : isRoutine ? 'debug' : level](text, { logger: 'raft' });
+  }
+
+  private finish(parts: Omit<Booted, 'paths' | 'tokens' | 'metrics'>): void {
+    const { paths, tokens } = this;
+    const { host, log, member, metrics } = this.options;
+    assert(typeof tokens !== 'string', 'a boot without tokens is refused at once');
+    const { backend, wal } = parts;
+    this.opening = { cancel: () => backend.keepPlace(ignore) };
+    defragmentIfWorth({ host, log, metrics: metrics.storage, dbPath: paths.dbPath }, backend, {
+      thresholdMebibytes: member.bootstrapDefragMebibytes,
+      done: () => {
+        this.opening = undefined;
+        if (this.cancelled) wal.close(() => backend.abandon());
+        else this.done(undefined, { ...parts, paths, tokens, metrics });
+      },
+    });
+  }
+
+  private refuse(message: string): void {
+    if (typeof this.tokens !== 'string') this.tokens.stop();
+    this.dropOutdated();
+    this.done({ message }, undefined);
+  }
+
+  /** Boot's border: what the disk says ends the boot in one line. */
+  private guarded(step: () => void): void {
+    try {
+      step();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.refuse(error.message);
+    }
+  }
+}
+
+/**
+ * A log without a commit, and a database without an index: the first start was broken off before
+ * its first write was durable. Nobody was promised anything, and the configuration is not in it:
+ * etcd waits for a leader for ever then.
+ */
+function isUnfounded(replay: WalReplay, consistentIndex: Index): boolean {
+  return replay.snapshot.index === 0 && replay.hardState.commit === 0 && consistentIndex === 0;
+}
+
+function ignore(): void {}

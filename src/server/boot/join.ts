@@ -1,0 +1,155 @@
+// A new member finds its place in a cluster that runs.
+//
+// All the others are asked at once who is in the cluster, and the first list in which we find
+// ourselves counts: a member that lags may not know us yet. What is wrong with the other lists is
+// told only if there is no good one. Source: etcd server/etcdserver/bootstrap.go
+// (bootstrapExistingClusterNoWAL).
+
+import { JOINER_QUESTION_MS } from '../../base/limits.js';
+import type { Logger } from '../../base/log.js';
+import { hex, type MemberId } from '../../base/units.js';
+import type { Founding } from '../../cluster/founding.js';
+import { lookUpHosts } from '../../cluster/host-addresses.js';
+import { matchMembers, namesToMatch, type RunningCluster } from '../../cluster/joining.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+import type { Host } from '../../host/host.js';
+import type { AskPeer } from '../../peer/ports.js';
+import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import { askCluster, askWhetherFit } from './other-members.js';
+
+export interface BootstrapPorts {
+  readonly host: Host;
+  readonly log: Logger;
+  readonly member: MemberOptions;
+  readonly askPeer: AskPeer;
+  /** Our log names us already: that the cluster knows us as started is right then. */
+  readonly startedAs?: MemberId;
+}
+
+/** `told`: everybody in the flags, us included. `done` once, later; a text says why not. */
+export function joinCluster(
+  ports: BootstrapPorts,
+  told: readonly MemberRecord[],
+  done: (result: Founding | string) => void,
+): { cancel(): void } {
+  const joining = new Joining(ports, told, done);
+  ports.host.timers.endOfTurn(() => joining.ask());
+  return joining;
+}
+
+const NO_CLUSTER = 'could not retrieve cluster information from the given URLs';
+const NO_MEMBERS = 'failed to get raft cluster member(s) from the given URLs';
+
+class Joining {
+  private readonly ports: BootstrapPorts;
+  private readonly told: readonly MemberRecord[];
+  private done: ((result: Founding | string) => void) | undefined;
+  private readonly pending: { cancel(): void }[] = [];
+  /** Lists that came while another one was looked at. */
+  private readonly lists: RunningCluster[] = [];
+  private isLooking = false;
+  private open = 0;
+  /** What was wrong with the first list. */
+  private complaint: string | undefined;
+
+  constructor(
+    ports: BootstrapPorts,
+    told: readonly MemberRecord[],
+    done: (result: Founding | string) => void,
+  ) {
+    this.ports = ports;
+    this.told = told;
+    this.done = done;
+  }
+
+  ask(): void {
+    if (this.done === undefined) return;
+    const { log, askPeer, member } = this.ports;
+    const others = this.told.filter((one) => one.name !== member.name);
+    const urls = others.flatMap((one) => one.peerUrls);
+    this.open = urls.length;
+    for (const url of urls) {
+      const question = askCluster(
+        { log, askPeer, timeoutMs: JOINER_QUESTION_MS },
+        url,
+        (running, error) => {
+          this.open -= 1;
+          if (running !== undefined) this.lists.push(running);
+          else log.warn('failed to get cluster response', { address: `${url}/members`, error });
+          this.lookAtNext();
+        },
+      );
+      this.pending.push(question);
+    }
+    this.lookAtNext();
+  }
+
+  cancel(): void {
+    this.done = undefined;
+    for (const wait of this.pending) wait.cancel();
+  }
+
+  private end(result: Founding | string): void {
+    const { done } = this;
+    this.cancel();
+    done?.(result);
+  }
+
+  private lookAtNext(): void {
+    if (this.isLooking || this.done === undefined) return;
+    const running = this.lists.shift();
+    if (running !== undefined) this.lookAt(running);
+    else if (this.open === 0) {
+      this.end(this.complaint ?? `cannot fetch cluster info from peer urls: ${NO_CLUSTER}`);
+    }
+  }
+
+  private lookAt(running: RunningCluster): void {
+    const { host, log } = this.ports;
+    const lookup = { timers: host.timers, network: host.network, log };
+    this.isLooking = true;
+    const names = namesToMatch(running, this.told);
+    this.pending.push(
+      lookUpHosts(lookup, names, (addresses) => {
+        const matched =
+          running.members.length === 0
+            ? `cannot fetch cluster info from peer urls: ${NO_MEMBERS}`
+            : matchMembers(running, this.told, addresses);
+        if (typeof matched !== 'string') {
+          this.checkPlace(running, matched.get(this.ports.member.name));
+          return;
+        }
+        this.complaint ??= matched;
+        this.isLooking = false;
+        this.lookAtNext();
+      }),
+    );
+  }
+
+  private checkPlace(running: RunningCluster, local: MemberRecord | undefined): void {
+    const { log, askPeer, member } = this.ports;
+    const { clusterId, members } = running;
+    const others = members.filter((one) => one !== local);
+    if (local === undefined || others.length === 0) {
+      this.end('incompatible with current running cluster: it has no other member');
+      return;
+    }
+    // It has voted and promised before, and knows nothing of it. (etcd takes it, and may die.)
+    if (local.clientUrls.length > 0 && local.id !== this.ports.startedAs) {
+      this.end(
+        `member ${hex(local.id)} has already been bootstrapped: its data is gone, so remove it from the cluster and add it again`,
+      );
+      return;
+    }
+    const asking = { log, askPeer, timeoutMs: requestTimeoutMs(member) };
+    this.pending.push(
+      askWhetherFit(asking, { others, isLearner: local.isLearner }, (complaint) => {
+        const learners = members.filter((one) => one.isLearner).length;
+        if (complaint !== undefined) this.end(complaint);
+        else if (learners > member.learnersMax) {
+          this.end('membership: too many learner members in cluster');
+        } else this.end({ localId: local.id, clusterId, members, isJoining: true });
+      }),
+    );
+  }
+}

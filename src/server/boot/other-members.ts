@@ -1,0 +1,122 @@
+// What a member that starts asks the others, over the plain HTTP of their peer ports: who is in the
+// cluster, and which version it speaks.
+//
+// Whoever does not answer in time, or answers something else, has said nothing. The words of the
+// log are etcd's. Source: etcd server/etcdserver/cluster_util.go.
+
+import { fromUtf8 } from '../../base/bytes.js';
+import type { Logger } from '../../base/log.js';
+import { hex } from '../../base/units.js';
+import {
+  compareVersions,
+  minorOnly,
+  SERVER_VERSION,
+  type SemanticVersion,
+  versionText,
+} from '../../base/version.js';
+import type { RunningCluster } from '../../cluster/joining.js';
+import { type MemberRecord, parseMembers } from '../../cluster/member-record.js';
+import type { PeerAnswer } from '../../peer/ports.js';
+import { type Asking, askMember, type Question } from '../consensus/ask-member.js';
+import { versionIn } from '../membership/member-versions.js';
+
+/** Oldest version of a cluster that this one can join. */
+const CLUSTER_VERSION_MIN: SemanticVersion = { major: 3, minor: 0, patch: 0 };
+
+/** `done` once, later; undefined: this URL has no cluster to tell of. */
+export function askCluster(
+  asking: Asking,
+  url: string,
+  done: (running: RunningCluster | undefined, reason: string) => void,
+): Question {
+  return askMember(asking, { urls: [url], path: '/members' }, clusterOf, done);
+}
+
+/**
+ * Whether this version may join, as a learner or a voter: some other member knows the cluster's
+ * version and it suits, and none knows one that does not. `done` once, later, with the complaint.
+ */
+export function askWhetherFit(
+  asking: Asking,
+  { others, isLearner }: { readonly others: readonly MemberRecord[]; readonly isLearner: boolean },
+  done: (complaint: string | undefined) => void,
+): Question {
+  const found: { readonly member: MemberRecord; readonly version: SemanticVersion }[] = [];
+  let isDowngrading = false;
+  let open = others.length + 1;
+  const answered = (): void => {
+    open -= 1;
+    if (open === 0) done(versionComplaint(asking.log, found, isDowngrading));
+  };
+  const questions = others.map((member) =>
+    askMember(asking, { urls: member.peerUrls, path: '/version' }, clusterVersion, (version) => {
+      if (version !== undefined) found.push({ member, version });
+      answered();
+    }),
+  );
+  // A cluster of one that gets its second voter has no quorum until that serves: it could not say.
+  const canDecide = votersStarted(others) >= quorumOf(others, isLearner);
+  const urls = canDecide ? others.flatMap((member) => member.peerUrls) : [];
+  const downgrade = { urls, path: '/downgrade/enabled' };
+  questions.push(
+    askMember(asking, downgrade, flagOf, (isEnabled) => {
+      isDowngrading = isEnabled === true;
+      answered();
+    }),
+  );
+  return {
+    cancel: () => {
+      for (const question of questions) question.cancel();
+    },
+  };
+}
+
+function votersStarted(others: readonly MemberRecord[]): number {
+  return others.filter((member) => !member.isLearner && member.clientUrls.length > 0).length;
+}
+
+/** Of all voters, with the one that joins. */
+function quorumOf(others: readonly MemberRecord[], isLearner: boolean): number {
+  const voters = others.filter((member) => !member.isLearner).length + (isLearner ? 0 : 1);
+  return Math.floor(voters / 2) + 1;
+}
+
+function versionComplaint(
+  log: Logger,
+  found: readonly { readonly member: MemberRecord; readonly version: SemanticVersion }[],
+  isDowngrading: boolean,
+): string | undefined {
+  const ours = minorOnly(SERVER_VERSION);
+  // A cluster on its way down takes in only those that it will fit.
+  const most = isDowngrading ? { ...ours, minor: ours.minor + 1 } : ours;
+  const least = isDowngrading ? most : CLUSTER_VERSION_MIN;
+  const words = 'incompatible with current running cluster';
+  for (const { member, version } of found) {
+    const isLow = compareVersions(version, least) < 0;
+    if (!isLow && compareVersions(version, most) <= 0) continue;
+    log.warn(`cluster version of remote member is not compatible; too ${isLow ? 'low' : 'high'}`, {
+      'remote-member-id': hex(member.id),
+      'remote-member-cluster-version': versionText(version),
+      [isLow ? 'minimum-cluster-version-supported' : 'maximum-cluster-version-supported']:
+        versionText(isLow ? least : most),
+    });
+    return `${words}: its version is ${versionText(version)}`;
+  }
+  return found.length > 0 ? undefined : `${words}: no other member knows the cluster's version`;
+}
+
+function clusterOf(answer: PeerAnswer): RunningCluster | undefined {
+  const id = answer.header('x-etcd-cluster-id') ?? '';
+  const members = parseMembers(fromUtf8(answer.body));
+  if (members === undefined || !/^[0-9a-f]{1,16}$/i.test(id)) return undefined;
+  return { clusterId: BigInt(`0x${id}`), members };
+}
+
+function clusterVersion(answer: PeerAnswer): SemanticVersion | undefined {
+  return versionIn(answer, 'etcdcluster');
+}
+
+function flagOf(answer: PeerAnswer): boolean | undefined {
+  const text = fromUtf8(answer.body).trim();
+  return text === 'true' || text === 'false' ? text === 'true' : undefined;
+}

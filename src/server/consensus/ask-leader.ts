@@ -1,0 +1,66 @@
+// A question that only the leader can answer (about a lease, or whether a learner is ready), asked
+// over HTTP at each of its peer URLs in turn, with a pause between two attempts, until somebody has
+// an answer that ends it.
+//
+// Whoever leads is looked up before each attempt: a question outlives an election.
+// Source: etcd server/etcdserver/v3_server.go (LeaseRenew), cluster_util.go (promoteMemberHTTP).
+
+import { PEER_QUESTION_PAUSE_MS } from '../../base/limits.js';
+import type { Clock, Timers } from '../../host/host.js';
+import type { AskPeer, PeerAnswer, PeerQuestion } from '../../peer/ports.js';
+
+export interface AskLeaderPorts {
+  readonly clock: Pick<Clock, 'monotonicUs'>;
+  readonly timers: Timers;
+  readonly askPeer: AskPeer;
+  /** None while nobody is known to lead. */
+  readonly leaderUrls: () => readonly string[];
+}
+
+export interface LeaderQuestion extends Omit<PeerQuestion, 'url' | 'timeoutMs'> {
+  readonly latestUs: number;
+}
+
+/** `take` gets each answer, and undefined when the time is over; true: that was it. */
+export type AskLeader = (
+  question: LeaderQuestion,
+  take: (answer: PeerAnswer | undefined) => boolean,
+) => { cancel(): void };
+
+export function askLeaderWith(ports: AskLeaderPorts): AskLeader {
+  return (question, take) => askLeader(ports, question, take);
+}
+
+function askLeader(
+  ports: AskLeaderPorts,
+  question: LeaderQuestion,
+  take: (answer: PeerAnswer | undefined) => boolean,
+): { cancel(): void } {
+  const { clock, timers, askPeer, leaderUrls } = ports;
+  const { latestUs, ...rest } = question;
+  let step: { cancel(): void };
+  let isOver = false;
+  const attempt = (number: number): void => {
+    if (isOver) return;
+    const urls = leaderUrls();
+    const url = urls[number % urls.length];
+    const leftUs = latestUs - clock.monotonicUs();
+    if (leftUs <= 0) take(undefined);
+    else if (url === undefined) later(number);
+    else {
+      step = askPeer({ ...rest, url, timeoutMs: leftUs / 1000 }, (answer) => {
+        if (!isOver && (answer === undefined || !take(answer))) later(number + 1);
+      });
+    }
+  };
+  const later = (number: number): void => {
+    step = timers.after(PEER_QUESTION_PAUSE_MS, () => attempt(number));
+  };
+  attempt(0);
+  return {
+    cancel: () => {
+      isOver = true;
+      step?.cancel();
+    },
+  };
+}

@@ -1,0 +1,68 @@
+// Whom the transport is told of, when the membership table holds what no member can be reached by.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { loggerTo } from '../../base/log.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+import type { Membership } from '../../cluster/membership.js';
+import type { PeerAddress } from '../../peer/ports.js';
+import { type Message, MessageType, newEntry, newMessage } from '../../wire/gen/raftpb.js';
+import { connectNobody, Peers, type PeersPorts } from './peers.js';
+
+function peersWith(membership: Partial<Membership>, ports: Partial<PeersPorts>): Peers {
+  return new Peers({
+    log: loggerTo(() => undefined),
+    membership: () => membership as Membership,
+    expectedMembers: [],
+    connect: () => connectNobody(),
+    receive: () => undefined,
+    receiveSnapshot: () => '',
+    reportUnreachable: () => undefined,
+    onRemoved: () => undefined,
+    ...ports,
+  });
+}
+
+test('a member whose URLs were spoilt is looked for where it was', () => {
+  let peerUrls: readonly string[] = [];
+  const lines: string[] = [];
+  const told: (readonly PeerAddress[])[] = [];
+  const member = (id: bigint): MemberRecord => {
+    return { id, peerUrls, isLearner: false, name: '', clientUrls: [] };
+  };
+  const membership: Partial<Membership> = {
+    ...{ clusterId: 1n, localId: 1n },
+    members: () => [member(1n), member(2n)],
+  };
+  const peers = peersWith(membership, {
+    log: loggerTo((level) => lines.push(level)),
+    connect: () => ({ ...connectNobody(), setPeers: (addresses) => told.push(addresses) }),
+  });
+  const rows: readonly (readonly [readonly string[], readonly string[], string])[] = [
+    [['bad'], [], 'error'],
+    [['http://a:1'], ['http://a:1'], ''],
+    [['bad'], ['http://a:1'], 'error'],
+    [[], ['http://a:1'], 'error'],
+    [['http://b:2'], ['http://b:2'], ''],
+  ];
+  for (const [stored, expected, logged] of rows) {
+    peerUrls = stored;
+    peers.update();
+    assert.deepEqual(told.pop(), [{ id: 2n, peerUrls: expected }]);
+    assert.equal(lines.splice(0).join(), logged);
+  }
+});
+
+test('what a removed member has asked for is dropped, and who passes it on is no offender', () => {
+  const received: Message[] = [];
+  const membership = { clusterId: 1n, localId: 1n, isRemoved: (id: bigint) => id === 3n };
+  const peers = peersWith(membership, { receive: (message) => received.push(message) });
+  const { prop, heartbeatResp } = MessageType;
+  const from = (id: bigint, type: number): string | undefined =>
+    peers.receive(newMessage({ type, from: id, to: 1n, entries: [newEntry()] }));
+  assert.equal(from(3n, heartbeatResp), 'its sender was removed from the cluster');
+  assert.equal(from(3n, prop), undefined);
+  assert.deepEqual(received, []);
+  assert.equal(from(2n, prop), undefined);
+  assert.equal(received.length, 1);
+});

@@ -1,0 +1,117 @@
+// The other members as the server sees them: whom the transport talks to, and what it may hand in.
+//
+// The list is the membership table's, and until the log has told of everyone, also those that the
+// member was started with: a founder must reach the others to elect a leader, and that comes before
+// anything is applied. A real member lets any text into the log as a peer URL and panics at it;
+// here the member stays where it was.
+
+import type { Logger } from '../../base/log.js';
+import { type ClusterId, hex, type MemberId } from '../../base/units.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+import type { Membership } from '../../cluster/membership.js';
+import { canonicalUrls } from '../../cluster/peer-urls.js';
+import type { Timers } from '../../host/host.js';
+import type { AskPeer, PeerHost, PeerTransport, SnapshotTarget } from '../../peer/ports.js';
+import { mayBePassedOn, peerMessageComplaint } from '../../raft/raft.js';
+import type { Message } from '../../wire/gen/raftpb.js';
+
+export interface PeersPorts {
+  readonly log: Logger;
+  readonly membership: () => Membership;
+  readonly expectedMembers: readonly MemberRecord[];
+  readonly connect: (host: PeerHost) => PeerTransport;
+  readonly receive: (message: Message) => void;
+  readonly receiveSnapshot: (message: Message) => SnapshotTarget | string;
+  readonly reportUnreachable: (id: MemberId) => void;
+  readonly onRemoved: () => void;
+}
+
+/** For a member that has nobody to talk to. */
+export function connectNobody(): PeerTransport {
+  return {
+    setPeers: ignore,
+    send: ignore,
+    sendSnapshot: (_message, database) => database.release(),
+    activeSinceUs: () => undefined,
+    stop: ignore,
+  };
+}
+
+/** For a member that has nobody to ask: no answer, later. */
+export function askNobody(timers: Timers): AskPeer {
+  return (_question, done) => timers.after(0, () => done(undefined));
+}
+
+export class Peers implements PeerHost {
+  readonly localId: MemberId;
+  readonly clusterId: ClusterId;
+  readonly transport: PeerTransport;
+  private readonly ports: PeersPorts;
+  /** Those the log has not told of yet. */
+  private readonly expected: Map<MemberId, MemberRecord>;
+  /** The last URLs of each that are some. */
+  private goodUrls = new Map<MemberId, readonly string[]>();
+
+  constructor(ports: PeersPorts) {
+    this.ports = ports;
+    const { localId, clusterId } = ports.membership();
+    this.localId = localId;
+    this.clusterId = clusterId;
+    this.expected = new Map(ports.expectedMembers.map((member) => [member.id, member]));
+    this.transport = ports.connect(this);
+  }
+
+  /** The membership may have changed. */
+  update(): void {
+    const membership = this.ports.membership();
+    for (const id of [...this.expected.keys()]) {
+      if (membership.member(id) !== undefined || membership.isRemoved(id)) this.expected.delete(id);
+    }
+    const members = [...membership.members(), ...this.expected.values()];
+    const others = members.filter((member) => member.id !== this.localId);
+    const addresses = others.map(({ id, peerUrls }) => ({
+      id,
+      peerUrls: this.urlsOf(id, peerUrls),
+    }));
+    this.goodUrls = new Map(addresses.map(({ id, peerUrls }) => [id, peerUrls]));
+    this.transport.setPeers(addresses);
+  }
+
+  private urlsOf(id: MemberId, peerUrls: readonly string[]): readonly string[] {
+    const good = canonicalUrls(peerUrls);
+    if (good !== undefined) return good;
+    const urls = this.goodUrls.get(id) ?? [];
+    const fields = { 'remote-peer-id': hex(id), 'bad-peer-urls': peerUrls, 'peer-urls': urls };
+    this.ports.log.error('peer URLs of a member are none; it is looked for where it was', fields);
+    return urls;
+  }
+
+  receive(message: Message): string | undefined {
+    if (this.isRemoved(message.from)) {
+      // What it has asked for may come from a member in good standing, which led before: nobody
+      // waits for it any more, and the connection is worth keeping.
+      return mayBePassedOn(message) ? undefined : 'its sender was removed from the cluster';
+    }
+    const complaint = peerMessageComplaint(message, this.localId);
+    if (complaint === undefined) this.ports.receive(message);
+    return complaint;
+  }
+
+  receiveSnapshot(message: Message): SnapshotTarget | string {
+    return this.ports.receiveSnapshot(message);
+  }
+
+  reportUnreachable(id: MemberId): void {
+    this.ports.reportUnreachable(id);
+  }
+
+  isRemoved(id: MemberId): boolean {
+    return this.ports.membership().isRemoved(id);
+  }
+
+  onRemoved(): void {
+    this.ports.onRemoved();
+  }
+}
+
+function ignore(): void {}

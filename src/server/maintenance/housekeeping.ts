@@ -1,0 +1,94 @@
+// What a member does for the data that it keeps: free pages, old revisions, equality with the
+// others. One door, so that the server carries none of it.
+
+import { fail } from '../../base/assert.js';
+import { type EtcdError, isEtcdError } from '../../base/errors.js';
+import type { Logger } from '../../base/log.js';
+import type { ClusterId, MemberId, Revision } from '../../base/units.js';
+import type { Host } from '../../host/host.js';
+import type { AskPeer } from '../../peer/ports.js';
+import { encodeCompactionRequest, newCompactionRequest } from '../../wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
+import type { Answer } from '../state/applied.js';
+import { AutoCompaction } from './auto-compaction.js';
+import { CorruptionChecks } from './corruption-checks.js';
+import { Defragmentations } from './defragment.js';
+import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import type { MemberMetrics } from '../metrics/metrics.js';
+import type { ReadAnswer } from '../requests/read.js';
+import type { State } from '../state/state.js';
+
+/** The server, as far as this needs it. */
+export interface KeptMember {
+  readonly host: Host;
+  readonly log: Logger;
+  readonly metrics: MemberMetrics;
+  readonly options: MemberOptions;
+  readonly localId: MemberId;
+  readonly clusterId: ClusterId;
+  readonly state: State;
+  isLeader(): boolean;
+  read(answer: ReadAnswer): void;
+  write(request: { readonly kind: number; readonly bytes: Uint8Array }, answer: Answer): void;
+}
+
+export class Housekeeping {
+  readonly defragmentations: Defragmentations;
+  readonly corruption: CorruptionChecks;
+  private readonly member: KeptMember;
+  private readonly compaction: AutoCompaction | undefined;
+
+  constructor(
+    member: KeptMember,
+    { dbPath, askPeer }: { readonly dbPath: string; readonly askPeer: AskPeer },
+  ) {
+    const { host, log, metrics, options, localId, clusterId } = member;
+    const { clock, timers } = host;
+    this.member = member;
+    const backend = () => member.state.backend;
+    this.defragmentations = new Defragmentations({
+      host,
+      log,
+      metrics: metrics.storage,
+      dbPath,
+      backend,
+    });
+    const isLeader = (): boolean => member.isLeader();
+    const gates = options.featureGates;
+    this.corruption = new CorruptionChecks({
+      ...{ clock, timers, log, localId, clusterId, askPeer, isLeader },
+      timeoutMs: requestTimeoutMs(options),
+      state: () => member.state,
+      read: (answer) => member.read(answer),
+      write: (request, answer) => member.write(request, answer),
+      periodMs: options.corruptCheckMs,
+      compactionsMs: gates.CompactHashCheck ? options.compactHashCheckMs : undefined,
+    });
+    const { retention } = options;
+    if (retention === undefined) return;
+    const currentRevision = (): Revision => member.state.store.currentRevision;
+    const compact = (revision: Revision, done: (refusal: EtcdError | undefined) => void): void =>
+      this.compact(revision, done);
+    const ports = { clock, timers, log, currentRevision, isLeader, compact };
+    this.compaction = new AutoCompaction(ports, retention);
+  }
+
+  start(): void {
+    this.corruption.start();
+    this.compaction?.start();
+  }
+
+  stop(): void {
+    this.corruption.stop();
+    this.compaction?.stop();
+  }
+
+  private compact(revision: Revision, done: (refusal: EtcdError | undefined) => void): void {
+    const bytes = encodeCompactionRequest(newCompactionRequest({ revision }));
+    this.member.write({ kind: RequestKind.compaction, bytes }, (outcome) => {
+      if (isEtcdError(outcome)) done(outcome);
+      else if (outcome.kind === 'compaction') done(outcome.refusal);
+      else fail('a compaction answers as one');
+    });
+  }
+}

@@ -1,0 +1,90 @@
+// What is asked of a running cluster by those who look after it: other members, another leader,
+// another version. One door, so that the server carries none of it.
+
+import type { Logger } from '../../base/log.js';
+import type { Index, MemberId } from '../../base/units.js';
+import type { Membership } from '../../cluster/membership.js';
+import type { Host } from '../../host/host.js';
+import type { PeerTransport } from '../../peer/ports.js';
+import type { Raft } from '../../raft/raft.js';
+import type { Answer, Outcome } from '../state/applied.js';
+import type { AskLeader } from '../consensus/ask-leader.js';
+import { Downgrades } from './downgrades.js';
+import { Leadership } from '../consensus/leadership.js';
+import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import type { ServerMetrics } from '../metrics/metrics.js';
+import { Promotion } from './promotion.js';
+import type { Proposals } from '../requests/propose.js';
+import type { ReadAnswer } from '../requests/read.js';
+import { Reconfiguration } from './reconfigure.js';
+import type { RequestIds } from '../state/request-ids.js';
+
+export interface AdministrationPorts {
+  readonly host: Host;
+  readonly log: Logger;
+  readonly options: MemberOptions;
+  readonly metrics: ServerMetrics;
+  readonly ids: RequestIds;
+  readonly raft: Raft;
+  readonly membership: () => Membership;
+  readonly proposals: Proposals;
+  readonly read: (answer: ReadAnswer) => void;
+  readonly lead: () => MemberId;
+  readonly appliedIndex: () => Index;
+  readonly transport: () => PeerTransport;
+  readonly askLeader: AskLeader;
+  readonly scheduleTurn: () => void;
+}
+
+export class Administration {
+  readonly members: Reconfiguration;
+  readonly leadership: Leadership;
+  readonly downgrades: Downgrades;
+  private readonly ports: AdministrationPorts;
+  private readonly timeoutMs: number;
+
+  constructor(ports: AdministrationPorts) {
+    const { host, options } = ports;
+    this.ports = ports;
+    this.timeoutMs = requestTimeoutMs(options);
+    const shared = {
+      ...ports,
+      timeoutMs: this.timeoutMs,
+      activeSinceUs: (id: MemberId) => ports.transport().activeSinceUs(id),
+    };
+    this.members = new Reconfiguration({
+      ...shared,
+      nowUs: () => host.clock.monotonicUs(),
+      wallUs: () => host.clock.wallUs(),
+      sha1: (bytes) => host.crypto.sha1(bytes),
+      isStrict: options.strictReconfigCheck,
+    });
+    const { timers } = host;
+    const { heartbeatIntervalMs: heartbeatMs } = options;
+    this.leadership = new Leadership({ ...shared, timers, heartbeatMs });
+    this.downgrades = new Downgrades(ports);
+  }
+
+  /** Makes a learner a voter, here or by way of the leader, who looks at the `token` itself. */
+  promote(id: MemberId, answer: Answer, token?: string): { cancel(): void } {
+    const ports = { ...this.ports, timeoutMs: this.timeoutMs, reconfiguration: this.members };
+    const promotion = new Promotion(ports, { id, token }, answer);
+    promotion.start();
+    return promotion;
+  }
+
+  /** End of turn. */
+  flush(): void {
+    this.members.flush();
+  }
+
+  /** A change of the membership is applied. */
+  onReconfigured(counter: number, outcome: Outcome): void {
+    this.members.resolve(counter, outcome);
+  }
+
+  stop(): void {
+    this.members.stop();
+    this.leadership.stop();
+  }
+}

@@ -1,0 +1,118 @@
+// What is counted in a member, room by room; handed down from here to the rooms below.
+//
+// Names, types and help texts are etcd's, oddities included, because its alert rules and dashboards
+// read them. Source: etcd server/etcdserver/metrics.go, txn/metrics.go.
+
+import { exponentialBounds, Registry } from '../../base/metrics.js';
+import { type LeaseMetrics, leaseMetrics } from '../../lease/metrics.js';
+import { type StoreMetrics, storeMetrics } from '../../mvcc/metrics.js';
+import { type PeerMetrics, peerMetrics } from '../../peer/metrics.js';
+import { type StorageMetrics, storageMetrics } from '../../storage/metrics.js';
+
+export interface MemberMetrics {
+  readonly registry: Registry;
+  readonly storage: StorageMetrics;
+  readonly store: StoreMetrics;
+  readonly leases: LeaseMetrics;
+  readonly peers: PeerMetrics;
+  readonly server: ServerMetrics;
+}
+
+export function newMemberMetrics(): MemberMetrics {
+  const registry = new Registry();
+  return {
+    registry,
+    storage: storageMetrics(registry),
+    store: storeMetrics(registry),
+    leases: leaseMetrics(registry),
+    peers: peerMetrics(registry),
+    server: serverMetrics(registry),
+  };
+}
+
+export type ServerMetrics = ReturnType<typeof serverMetrics>;
+
+export function serverMetrics(registry: Registry) {
+  return {
+    ...consensusMetrics(registry),
+    ...requestMetrics(registry),
+    ...memberMetrics(registry),
+  };
+}
+
+function consensusMetrics(registry: Registry) {
+  return {
+    leaderChanges: registry.counter(
+      'etcd_server_leader_changes_seen_total',
+      'The number of leader changes seen.',
+    ),
+    lateHeartbeats: registry.counter(
+      'etcd_server_heartbeat_send_failures_total',
+      'The total number of leader heartbeat send failures (likely overloaded from slow disk).',
+    ),
+    proposalsFailed: registry.counter(
+      'etcd_server_proposals_failed_total',
+      'The total number of failed proposals seen.',
+    ),
+    readIndexesFailed: registry.counter(
+      'etcd_server_read_indexes_failed_total',
+      'The total number of failed read indexes seen.',
+    ),
+    readIndexesSlow: registry.counter(
+      'etcd_server_slow_read_indexes_total',
+      "The total number of pending read indexes not in sync with leader's or timed out read index requests.",
+    ),
+  };
+}
+
+function requestMetrics(registry: Registry) {
+  return {
+    requestSeconds: registry.histograms(
+      'etcd_server_request_duration_seconds',
+      'Response latency distribution in seconds for each type.',
+      { labels: ['success', 'type'], bounds: exponentialBounds(0.001, 2, 14) },
+    ),
+    applySeconds: registry.histograms(
+      'etcd_server_apply_duration_seconds',
+      'The latency distributions of v2 apply called by backend.',
+      { labels: ['op', 'success', 'version'], bounds: exponentialBounds(0.0001, 2, 20) },
+    ),
+    rangeSeconds: registry.histograms(
+      'etcd_server_range_duration_seconds',
+      'The latency distributions of txn.Range',
+      { labels: ['success'], bounds: exponentialBounds(0.0001, 2, 20) },
+    ),
+    clientRequests: registry.counters(
+      'etcd_server_client_requests_total',
+      'The total number of client requests per client version.',
+      ['client_api_version', 'type'],
+    ),
+    streamFailures: registry.counters(
+      'etcd_network_server_stream_failures_total',
+      'The total number of stream failures from the local server.',
+      ['API', 'Type'],
+    ),
+    slowApplies: registry.counter(
+      'etcd_server_slow_apply_total',
+      'The total number of slow apply requests (likely overloaded from slow disk).',
+    ),
+  };
+}
+
+function memberMetrics(registry: Registry) {
+  return {
+    snapshotsInstalled: registry.gauge(
+      'etcd_server_snapshot_apply_in_progress_total',
+      '1 if the server is applying the incoming snapshot. 0 if none.',
+    ),
+    promotions: registry.counter(
+      'etcd_server_learner_promote_successes',
+      'The total number of successful learner promotions while this member is leader.',
+    ),
+    failedPromotions: registry.counters(
+      'etcd_server_learner_promote_failures',
+      'The total number of failed learner promotions (likely learner not ready) while this member is leader.',
+      ['Reason'],
+    ),
+  };
+}

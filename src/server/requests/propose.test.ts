@@ -1,0 +1,185 @@
+// Requests through raft: batching, waiting without a leader, limits, deadlines, single answers.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Errors } from '../../base/errors.js';
+import { PROPOSAL_LOST_AFTER_MS, PROPOSALS_WAITING_BYTES_MAX } from '../../base/limits.js';
+import {
+  decodeInternalRaftRequest,
+  encodeLeaseRevokeRequest,
+  encodePutRequest,
+  newPutRequest,
+} from '../../wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
+import { DONE, type Outcome } from '../state/applied.js';
+import { Proposals } from './propose.js';
+import { RequestIds } from '../state/request-ids.js';
+
+class Fixture {
+  nowUs = 0;
+  takesProposals = true;
+  accepts = true;
+  backlog = 0;
+  lostCount = 0;
+  readonly batches: (readonly Uint8Array[])[] = [];
+  readonly answers: (readonly [string, Outcome])[] = [];
+  readonly ids = new RequestIds(0xabcdn, 1000);
+  readonly proposals: Proposals;
+
+  constructor(requestBytesMax = 1000) {
+    this.proposals = new Proposals({
+      ids: this.ids,
+      nowUs: () => this.nowUs,
+      timeoutMs: 7000,
+      requestBytesMax,
+      revokesFirst: true,
+      takesProposals: () => this.takesProposals,
+      propose: (entries) => {
+        if (this.accepts) this.batches.push(entries);
+        return this.accepts;
+      },
+      timeoutError: () => Errors.timeout,
+      applyBacklog: () => this.backlog,
+      ended: (_kind, isAnswered) => void (isAnswered || this.lostCount++),
+      scheduleTurn: () => undefined,
+    });
+  }
+
+  put(name: string, valueBytes = 1, deadlineUs?: number, callsOpen?: number): void {
+    const value = new Uint8Array(valueBytes);
+    const bytes = encodePutRequest(newPutRequest({ key: name, value }));
+    this.proposals.submit({ kind: RequestKind.put, bytes, deadlineUs, callsOpen }, (outcome) =>
+      this.answers.push([name, outcome]),
+    );
+  }
+
+  revoke(): void {
+    const bytes = encodeLeaseRevokeRequest({ id: 7n });
+    this.proposals.submit({ kind: RequestKind.leaseRevoke, bytes }, (outcome) =>
+      this.answers.push(['revoke', outcome]),
+    );
+  }
+
+  counterOf(batch: number, position: number): number {
+    const entry = this.batches[batch]?.[position];
+    assert.ok(entry !== undefined);
+    const id = decodeInternalRaftRequest(entry).header?.id ?? 0n;
+    return this.ids.ownCounter(id) ?? assert.fail('an id of this member');
+  }
+}
+
+test('the requests of a turn are proposed together and answered one by one', () => {
+  const f = new Fixture();
+  f.put('a');
+  f.put('b');
+  f.proposals.flush();
+  assert.equal(f.batches.length, 1);
+  assert.equal(decodeInternalRaftRequest(f.batches[0]?.[1] ?? new Uint8Array()).put?.key, 'b');
+  f.proposals.resolve(f.counterOf(0, 1), DONE);
+  f.proposals.resolve(f.counterOf(0, 1), DONE);
+  assert.deepEqual(f.answers, [['b', DONE]]);
+  assert.equal(f.proposals.pending, 1);
+});
+
+test('without a leader a request waits, and ends in the words of its deadline', () => {
+  const f = new Fixture();
+  f.takesProposals = false;
+  f.put('a');
+  f.proposals.flush();
+  assert.equal(f.batches.length, 0);
+  f.nowUs = 7_000_000;
+  f.proposals.expire(f.nowUs);
+  assert.equal((f.answers[0]?.[1] as { message: string }).message, 'context deadline exceeded');
+  f.takesProposals = true;
+  f.proposals.flush();
+  assert.equal(f.batches.length, 0, 'what has timed out is not proposed later');
+});
+
+test('what waits for a leader is bounded by its bytes, too', () => {
+  const f = new Fixture(2 ** 30);
+  f.takesProposals = false;
+  for (let i = 0; i < 4; i++) f.put('large', PROPOSALS_WAITING_BYTES_MAX / 4);
+  assert.equal(f.answers.length, 0);
+  f.put('one more');
+  assert.deepEqual(f.answers.pop(), ['one more', Errors.tooManyRequests]);
+  f.proposals.expire(7_000_000);
+  f.answers.length = 0;
+  f.put('later');
+  assert.equal(f.answers.length, 0);
+});
+
+test('a proposed request that is not applied times out; the caller may be sooner', () => {
+  const f = new Fixture();
+  f.put('slow');
+  f.put('hasty', 1, 1000);
+  f.proposals.flush();
+  f.proposals.expire(1000);
+  assert.deepEqual(f.answers, [['hasty', Errors.timeout]]);
+  f.proposals.expire(7_000_000);
+  assert.deepEqual(f.answers[1], ['slow', Errors.timeout]);
+  assert.equal(f.lostCount, 2);
+});
+
+test('what an earlier leader has taken is soon given up, the rest is not', () => {
+  const f = new Fixture();
+  f.put('old');
+  f.proposals.flush();
+  f.put('waits');
+  f.proposals.onLeaderChanged();
+  f.proposals.flush();
+  f.proposals.onTermOpened();
+  f.proposals.expire(PROPOSAL_LOST_AFTER_MS * 1000 - 1);
+  assert.equal(f.answers.length, 0);
+  f.proposals.expire(PROPOSAL_LOST_AFTER_MS * 1000);
+  assert.deepEqual(f.answers, [['old', Errors.timeout]]);
+});
+
+test('clients wait for no more writes than the member has lately answered in a second', () => {
+  const f = new Fixture(2 ** 30);
+  const [perTick, flood] = [600, 1000];
+  let next = 0;
+  const answerSome = (): void => {
+    for (let i = 0; i < perTick; i++) f.proposals.resolve(f.counterOf(0, next++), DONE);
+    f.proposals.expire((f.nowUs += 100_000));
+  };
+  const open = (): number => f.proposals.pending;
+  for (let i = 0; i < 10 * perTick + 2 * perTick; i++) f.put('flood', 1, undefined, flood);
+  f.proposals.flush();
+  answerSome();
+  answerSome();
+  assert.equal(open(), 10 * perTick);
+  f.answers.length = 0;
+  f.put('flood', 1, undefined, flood);
+  assert.deepEqual(f.answers.pop(), ['flood', Errors.tooManyRequests]);
+  f.put('modest', 1, undefined, 1);
+  f.put('of the member itself');
+  assert.equal(f.answers.length, 0);
+  assert.equal(open(), 10 * perTick + 2);
+});
+
+test('too large, too many, dropped, stopped', () => {
+  const f = new Fixture();
+  f.put('large', 1000);
+  assert.deepEqual(f.answers.pop(), ['large', Errors.requestTooLarge]);
+  f.backlog = 5001;
+  f.put('many');
+  assert.deepEqual(f.answers.pop(), ['many', Errors.tooManyRequests]);
+  f.revoke();
+  assert.equal(f.answers.length, 0, 'revocations pass until 10,000');
+  f.backlog = 10_001;
+  f.revoke();
+  assert.deepEqual(f.answers.pop(), ['revoke', Errors.tooManyRequests]);
+  f.proposals.stop();
+  f.answers.length = 0;
+  f.backlog = 5000;
+  f.accepts = false;
+  f.put('dropped');
+  f.proposals.flush();
+  assert.equal((f.answers.pop()?.[1] as { message: string }).message, 'raft proposal dropped');
+  f.accepts = true;
+  f.put('stopped');
+  f.proposals.flush();
+  f.proposals.stop();
+  assert.deepEqual(f.answers, [['stopped', Errors.stopped]]);
+  assert.equal(f.lostCount, 1, 'the one that raft dropped');
+});

@@ -1,0 +1,239 @@
+// Requests on their way through raft: from the client's bytes to a proposal, and from the applied
+// entry back to whoever waits.
+//
+// A request gets an id and is wrapped, not re-encoded, into a log entry. All requests of a turn are
+// proposed together. While no leader is known, or one hands over, they wait here, as etcd's block
+// in Propose: they end with the deadline, not with an error of their own. An answer comes exactly
+// once: from the apply of the entry, from the deadline, or from the stop of the member. A request
+// that timed out may still commit; then nobody waits for its answer. Source: etcd
+// server/etcdserver/v3_server.go (processInternalRaftRequestOnce).
+
+import { type Identity, NOBODY } from '../../auth/identity.js';
+import { Arena } from '../../base/arena.js';
+import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
+import {
+  APPLY_BACKLOG_ENTRIES_MAX,
+  APPLY_BACKLOG_REVOKES_MAX,
+  PROPOSAL_LOST_AFTER_MS,
+  PROPOSALS_WAITING_BYTES_MAX,
+  PROPOSALS_WAITING_MAX,
+} from '../../base/limits.js';
+import { RequestKind, wrapInternalRaftRequest } from '../../wire/internal-raft-request.js';
+import { Admission } from './admission.js';
+import type { Answer, Outcome } from '../state/applied.js';
+import type { RequestIds } from '../state/request-ids.js';
+
+/** A proposal that no leader took within its time: gRPC's words, not etcd's. */
+const DEADLINE_EXCEEDED = etcdError(Code.deadlineExceeded, 'context deadline exceeded');
+const PROPOSAL_DROPPED = etcdError(Code.unknown, 'raft proposal dropped');
+
+export interface Proposal {
+  readonly kind: number;
+  readonly bytes: Uint8Array;
+  readonly deadlineUs?: number;
+  /** Unary calls that the client's connection has open; none: the member itself asks. */
+  readonly callsOpen?: number;
+  /** Whose rights it needs when it is applied, while authentication is on. */
+  readonly author?: Identity;
+}
+
+interface Waiter {
+  readonly counter: number;
+  readonly kind: number;
+  readonly sinceUs: number;
+  deadlineUs: number;
+  /** undefined once it was told. */
+  answer: Answer | undefined;
+  /** Whether raft has taken it. */
+  proposed: boolean;
+  /** It went to a leader that leads no more. */
+  isDoubtful: boolean;
+}
+
+export interface ProposalsPorts {
+  readonly ids: RequestIds;
+  readonly nowUs: () => number;
+  readonly timeoutMs: number;
+  readonly requestBytesMax: number;
+  /** Revocations pass a little longer than the rest (feature gate PriorityRequest). */
+  readonly revokesFirst: boolean;
+  /** Whether raft would take a proposal now. */
+  readonly takesProposals: () => boolean;
+  /** Hands a turn's entries to raft; false: it drops them. */
+  readonly propose: (entries: readonly Uint8Array[]) => boolean;
+  /** Why a proposal of that time is not applied by now. */
+  readonly timeoutError: (sinceUs: number) => EtcdError;
+  /** Committed entries that are not applied yet. */
+  readonly applyBacklog: () => number;
+  /** It was answered, or nobody knows what became of it. */
+  readonly ended: (kind: number, isAnswered: boolean, sinceUs: number) => void;
+  /** Something waits to be flushed at the end of this turn. */
+  readonly scheduleTurn: () => void;
+}
+
+export class Proposals {
+  private readonly ports: ProposalsPorts;
+  /** By the counter part of the request id, in order of arrival. */
+  private readonly waiters = new Map<number, Waiter>();
+  /** What the next flush hands to raft: entry bytes, and their waiters in the same order. */
+  private queuedEntries: Uint8Array[] = [];
+  private queuedWaiters: Waiter[] = [];
+  private queuedBytes = 0;
+  /** Entries are cut from blocks: an array of its own costs more than wrapping the request. */
+  private readonly arena = new Arena();
+  private readonly admission = new Admission();
+
+  constructor(ports: ProposalsPorts) {
+    this.ports = ports;
+  }
+
+  /** Requests that have no answer yet. */
+  get pending(): number {
+    return this.waiters.size;
+  }
+
+  /**
+   * HOT: bench/micro/server. Proposes the InternalRaftRequest whose field `kind` (a RequestKind)
+   * holds the bytes of the client's message. They must have been checked: what enters the log must
+   * pass every member's decoder. `deadlineUs` is the caller's own, if it is sooner than the
+   * server's.
+   */
+  submit(request: Proposal, answer: Answer): void {
+    const ports = this.ports;
+    if (
+      this.isFull(request.kind, request.callsOpen ?? 0) ||
+      this.queuedEntries.length >= PROPOSALS_WAITING_MAX ||
+      this.queuedBytes >= PROPOSALS_WAITING_BYTES_MAX
+    ) {
+      answer(Errors.tooManyRequests);
+      return;
+    }
+    const counter = ports.ids.next();
+    const author = request.author ?? NOBODY;
+    const header = {
+      idHigh: ports.ids.high(counter),
+      idLow: ports.ids.low(counter),
+      username: author.username,
+      authRevision: author.authRevision,
+    };
+    const entry = wrapInternalRaftRequest(header, request.kind, request.bytes, this.arena);
+    if (entry.length > ports.requestBytesMax) {
+      answer(Errors.requestTooLarge);
+      return;
+    }
+    const sinceUs = ports.nowUs();
+    const latestUs = sinceUs + ports.timeoutMs * 1000;
+    const deadlineUs = Math.min(latestUs, request.deadlineUs ?? latestUs);
+    const waiter: Waiter = {
+      counter,
+      kind: request.kind,
+      sinceUs,
+      deadlineUs,
+      answer,
+      proposed: false,
+      isDoubtful: false,
+    };
+    this.waiters.set(counter, waiter);
+    this.queuedEntries.push(entry);
+    this.queuedBytes += entry.length;
+    this.queuedWaiters.push(waiter);
+    ports.scheduleTurn();
+  }
+
+  /** HOT: bench/load put. Whether a proposal would be refused now. */
+  isFull(kind: number, callsOpen: number): boolean {
+    const { waiters, admission, ports } = this;
+    return (
+      ports.applyBacklog() > this.backlogMax(kind) || admission.isFull(waiters.size, callsOpen)
+    );
+  }
+
+  /** Expired leases must go also while the member is behind, or their keys pile up. */
+  private backlogMax(kind: number): number {
+    const isFirst = kind === RequestKind.leaseRevoke && this.ports.revokesFirst;
+    return isFirst ? APPLY_BACKLOG_REVOKES_MAX : APPLY_BACKLOG_ENTRIES_MAX;
+  }
+
+  /** End of turn: everything that came in this turn goes to raft in one batch. */
+  flush(): void {
+    if (this.queuedEntries.length === 0 || !this.ports.takesProposals()) return;
+    const entries = this.queuedEntries;
+    const waiters = this.queuedWaiters;
+    this.queuedEntries = [];
+    this.queuedWaiters = [];
+    this.queuedBytes = 0;
+    const accepted = this.ports.propose(entries);
+    for (const waiter of waiters) {
+      if (accepted) waiter.proposed = true;
+      else this.lose(waiter, PROPOSAL_DROPPED);
+    }
+  }
+
+  /** Whether an applied request has someone waiting here for its answer. */
+  isWaiting(counter: number): boolean {
+    return this.waiters.has(counter);
+  }
+
+  /** The entry of this request was applied. */
+  resolve(counter: number, outcome: Outcome): void {
+    const waiter = this.waiters.get(counter);
+    if (waiter === undefined) return;
+    this.ports.ended(waiter.kind, true, waiter.sinceUs);
+    this.finish(waiter, outcome);
+  }
+
+  /** Somebody else leads, or nobody. */
+  onLeaderChanged(): void {
+    for (const waiter of this.waiters.values()) if (waiter.proposed) waiter.isDoubtful = true;
+  }
+
+  /**
+   * The first entry of a new leader is applied: what an earlier one has taken and is not applied by
+   * now is lost, unless somebody passes it on at this moment.
+   */
+  onTermOpened(): void {
+    const latestUs = this.ports.nowUs() + PROPOSAL_LOST_AFTER_MS * 1000;
+    for (const waiter of this.waiters.values()) {
+      if (waiter.isDoubtful) waiter.deadlineUs = Math.min(waiter.deadlineUs, latestUs);
+    }
+  }
+
+  /** Called by the member's ticker: answers those whose time is over. */
+  expire(nowUs: number): void {
+    this.admission.tick(nowUs, this.waiters.size);
+    for (const waiter of this.waiters.values()) {
+      if (waiter.deadlineUs > nowUs) continue;
+      const { proposed, sinceUs } = waiter;
+      this.lose(waiter, proposed ? this.ports.timeoutError(sinceUs) : DEADLINE_EXCEEDED);
+    }
+    if (this.queuedWaiters.length === 0) return;
+    // Those that ran out while no leader took them must not be proposed later.
+    const alive = this.queuedWaiters.map((waiter) => this.waiters.has(waiter.counter));
+    this.queuedEntries = this.queuedEntries.filter((_, i) => alive[i]);
+    this.queuedWaiters = this.queuedWaiters.filter((_, i) => alive[i]);
+    this.queuedBytes = this.queuedEntries.reduce((sum, entry) => sum + entry.length, 0);
+  }
+
+  /** The member stops: everyone is told. */
+  stop(): void {
+    for (const waiter of this.waiters.values()) this.finish(waiter, Errors.stopped);
+    this.queuedEntries = [];
+    this.queuedWaiters = [];
+  }
+
+  private lose(waiter: Waiter, error: EtcdError): void {
+    this.ports.ended(waiter.kind, false, waiter.sinceUs);
+    this.finish(waiter, error);
+  }
+
+  private finish(waiter: Waiter, outcome: Outcome): void {
+    this.waiters.delete(waiter.counter);
+    this.admission.answered();
+    const { answer } = waiter;
+    // A Map that has lost many entries leaves its former table behind, with what was in it. So the
+    // call with its request would live until the next full collection, and with 200 callers young
+    // collections took half as long again.
+    waiter.answer = undefined;
+    answer?.(outcome);
+  }
+}

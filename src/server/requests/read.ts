@@ -1,0 +1,150 @@
+// Linearizable reads: a read may answer once this member has applied everything that was committed
+// when the read arrived, and the leader was still leader then.
+//
+// Reads come in rounds. All that wait when a round starts share its ReadIndex; those that arrive
+// while it is under way wait for the next one (joining it would be wrong: its index may be older
+// than a write that they have seen). A round asks again with a new id every 500 ms, when there is a
+// new leader, and after the first commit of its term. An answer to any of its ids counts: whoever
+// gave it still led when the reads had arrived. (etcd fails reads when the leader changes.) Source:
+// etcd server/etcdserver/v3_server.go (linearizableReadLoop).
+
+import { type EtcdError, Errors } from '../../base/errors.js';
+import type { Index } from '../../base/units.js';
+import type { ServerMetrics } from '../metrics/metrics.js';
+
+export type ReadAnswer = (refusal: EtcdError | undefined) => void;
+
+const RETRY_US = 500_000;
+
+interface Round {
+  /** Contexts of the requests made for this round; an answer to any of them counts. */
+  readonly contexts: Set<bigint>;
+  readonly readers: ReadAnswer[];
+  readonly deadlineUs: number;
+  askedAtUs: number;
+  /** Known once the leader has answered. */
+  index: Index | undefined;
+}
+
+export interface LinearizableReadsPorts {
+  readonly nowUs: () => number;
+  readonly timeoutMs: number;
+  readonly nextContext: () => bigint;
+  readonly readIndex: (context: Uint8Array) => void;
+  readonly appliedIndex: () => Index;
+  readonly metrics: Pick<ServerMetrics, 'readIndexesFailed' | 'readIndexesSlow'>;
+  readonly scheduleTurn: () => void;
+}
+
+export class LinearizableReads {
+  private readonly ports: LinearizableReadsPorts;
+  private waiting: ReadAnswer[] = [];
+  /** Asked, index not known yet. At most one. */
+  private asking: Round | undefined;
+  /** Index known, not applied yet; ascending by index, bounded by the request timeout. */
+  private confirmed: Round[] = [];
+
+  constructor(ports: LinearizableReadsPorts) {
+    this.ports = ports;
+  }
+
+  /** HOT: bench/micro/server. `answer` runs when a read of local state is linearizable. */
+  request(answer: ReadAnswer): void {
+    this.waiting.push(answer);
+    if (this.waiting.length === 1) this.ports.scheduleTurn();
+  }
+
+  /** End of turn: starts a round if reads wait and none is being asked. */
+  flush(): void {
+    if (this.asking !== undefined || this.waiting.length === 0) return;
+    const nowUs = this.ports.nowUs();
+    this.asking = {
+      contexts: new Set(),
+      readers: this.waiting,
+      deadlineUs: nowUs + this.ports.timeoutMs * 1000,
+      askedAtUs: nowUs,
+      index: undefined,
+    };
+    this.waiting = [];
+    this.ask(this.asking, nowUs);
+  }
+
+  /** raft answers a ReadIndex. An unknown context belongs to a round that is over. */
+  onReadState(context: Uint8Array, index: Index): void {
+    const round = this.asking;
+    if (round === undefined || context.length !== 8 || !round.contexts.has(contextId(context))) {
+      this.ports.metrics.readIndexesSlow.value += 1;
+      return;
+    }
+    this.asking = undefined;
+    round.index = index;
+    if (index <= this.ports.appliedIndex()) finish(round, undefined);
+    else this.confirmed.push(round);
+    if (this.waiting.length > 0) this.ports.scheduleTurn();
+  }
+
+  /** Entries up to `applied` are applied. */
+  onApplied(applied: Index): void {
+    if (this.confirmed.length === 0) return;
+    const ready = this.confirmed.filter((round) => (round.index ?? 0) <= applied);
+    this.confirmed = this.confirmed.filter((round) => (round.index ?? 0) > applied);
+    for (const round of ready) finish(round, undefined);
+  }
+
+  /** There is a new leader: what the one before was asked is lost. */
+  onNewLeader(): void {
+    if (this.asking !== undefined) this.ports.metrics.readIndexesFailed.value += 1;
+    this.askAgain();
+  }
+
+  /** Somebody has become able to answer: a request made before may have been dropped. */
+  askAgain(): void {
+    if (this.asking !== undefined) this.ask(this.asking, this.ports.nowUs());
+  }
+
+  /** Called by the member's ticker. */
+  expire(nowUs: number): void {
+    const late = this.confirmed.filter((round) => round.deadlineUs <= nowUs);
+    this.confirmed = this.confirmed.filter((round) => round.deadlineUs > nowUs);
+    for (const round of late) finish(round, Errors.timeout);
+    const asking = this.asking;
+    if (asking === undefined) return;
+    if (asking.deadlineUs <= nowUs) {
+      this.asking = undefined;
+      this.ports.metrics.readIndexesSlow.value += 1;
+      finish(asking, Errors.timeout);
+      if (this.waiting.length > 0) this.ports.scheduleTurn();
+    } else if (nowUs - asking.askedAtUs >= RETRY_US) {
+      this.ask(asking, nowUs);
+    }
+  }
+
+  /** The member stops: everyone is told. */
+  stop(): void {
+    const rounds = this.asking === undefined ? this.confirmed : [...this.confirmed, this.asking];
+    const waiting = this.waiting;
+    this.asking = undefined;
+    this.confirmed = [];
+    this.waiting = [];
+    for (const round of rounds) finish(round, Errors.stopped);
+    for (const answer of waiting) answer(Errors.stopped);
+  }
+
+  private ask(round: Round, nowUs: number): void {
+    const id = this.ports.nextContext();
+    const context = new Uint8Array(8);
+    new DataView(context.buffer).setBigUint64(0, id);
+    round.contexts.add(id);
+    round.askedAtUs = nowUs;
+    this.ports.readIndex(context);
+    this.ports.scheduleTurn();
+  }
+}
+
+function contextId(context: Uint8Array): bigint {
+  return new DataView(context.buffer, context.byteOffset).getBigUint64(0);
+}
+
+function finish(round: Round, refusal: EtcdError | undefined): void {
+  for (const answer of round.readers) answer(refusal);
+}

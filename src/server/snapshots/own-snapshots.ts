@@ -1,0 +1,172 @@
+// Own snapshots: from time to time the member writes down how far its database has come, so that
+// older log can go.
+//
+// The database itself is the snapshot's content; what is written is a small `.snap` file and a WAL
+// record. The order keeps every crash harmless: the backend is durable at or beyond index S, then
+// the `.snap` file is synced, then the WAL record, and only then may segments below S go. The log
+// in memory is cut then, too, and in between; it keeps a window for slow followers, and never
+// passes what the backend holds durably. Source: etcd server/etcdserver/server.go
+// (snapshotIfNeededAndCompactRaftLog).
+
+import { assert, fail } from '../../base/assert.js';
+import { RAFT_LOG_COMPACT_ENTRIES } from '../../base/limits.js';
+import type { Logger } from '../../base/log.js';
+import { hex, type Index, type Term } from '../../base/units.js';
+import type { DiskError, TimerHandle, Timers } from '../../host/host.js';
+import type { MemoryStableLog } from '../../raft/raft.js';
+import type { SnapshotFiles } from '../../storage/snapshot-file.js';
+import type { Wal } from '../../storage/wal/wal.js';
+import type { Snapshot } from '../../wire/gen/raftpb.js';
+import type { MemberOptions } from '../../config/member-options.js';
+import { confStateOf, snapshotCut } from './snapshot-cut.js';
+import type { State } from '../state/state.js';
+
+export interface OwnSnapshotsPorts {
+  readonly timers: Timers;
+  readonly log: Logger;
+  readonly options: MemberOptions;
+  readonly state: () => State;
+  readonly wal: Wal;
+  readonly files: SnapshotFiles;
+  readonly raftLog: MemoryStableLog;
+  readonly termOf: (index: Index) => Term;
+  /** A member is being sent a snapshot, and needs the log behind it. */
+  readonly isLogNeeded: () => boolean;
+  readonly onFatal: (error: DiskError) => void;
+}
+
+export class OwnSnapshots {
+  private readonly ports: OwnSnapshotsPorts;
+  /** Index of the last snapshot on disk, and of the one under way. */
+  private diskIndex: Index;
+  private writing = false;
+  private isForced = false;
+  /** Index of the last cut of the log in memory. */
+  private memoryIndex: Index;
+  /** Of the last snapshot that a leader has sent. */
+  private receivedIndex: Index = 0;
+  private stopped = false;
+  private purgeTimer: TimerHandle | undefined;
+
+  constructor(ports: OwnSnapshotsPorts, startIndex: Index) {
+    this.ports = ports;
+    this.diskIndex = startIndex;
+    this.memoryIndex = startIndex;
+  }
+
+  /**
+   * Starts the loop that removes old segments and files. Its first round takes what earlier runs
+   * have left: a member that never lives until the second must not collect segments for ever.
+   */
+  start(): void {
+    this.release(this.diskIndex);
+    this.purge();
+  }
+
+  stop(): void {
+    this.stopped = true;
+    this.purgeTimer?.cancel();
+  }
+
+  private purge(): void {
+    if (this.stopped) return;
+    const { wal, files, options, timers } = this.ports;
+    wal.purge(options.walsMax);
+    files.purge(options.snapshotsMax, (error) => {
+      if (error !== undefined) this.ports.onFatal(error);
+      if (this.stopped) return;
+      this.purgeTimer = timers.after(options.purgeIntervalMs, () => this.purge());
+    });
+  }
+
+  /** The log up to the snapshot at `index` may go, but for what slow followers may ask for. */
+  private release(index: Index): void {
+    const { wal, raftLog } = this.ports;
+    wal.release(Math.min(index, raftLog.firstIndex() - 1));
+  }
+
+  /** The next snapshot comes with the next applied entries, whatever their number. */
+  force(): void {
+    this.isForced = true;
+  }
+
+  /** Called after each group of applied entries. */
+  onApplied(applied: Index): void {
+    if (applied - this.memoryIndex > RAFT_LOG_COMPACT_ENTRIES) this.cutMemory(applied);
+    const isDue = applied - this.diskIndex > this.ports.options.snapshotCount;
+    if (!this.writing && (isDue || this.isForced)) this.write(applied);
+  }
+
+  /** The snapshot of a leader is about to be written into the log: no older one may follow it. */
+  onReceived(index: Index): void {
+    this.receivedIndex = index;
+  }
+
+  /** It has replaced database and log. */
+  onInstalled(index: Index): void {
+    this.diskIndex = index;
+    this.memoryIndex = index;
+    this.release(index);
+  }
+
+  private cutMemory(applied: Index): void {
+    const { raftLog, options, isLogNeeded } = this.ports;
+    if (isLogNeeded()) return;
+    const state = this.ports.state();
+    // What the database may lose in a crash must stay in the log.
+    const durable = Math.min(applied, state.backend.durableConsistentIndex());
+    this.memoryIndex = applied;
+    const keepFrom = durable - options.snapshotCatchupEntries;
+    if (keepFrom < raftLog.firstIndex()) return;
+    raftLog.createSnapshot({ index: durable, confState: confStateOf(state), data: undefined });
+    raftLog.compact(keepFrom);
+  }
+
+  private write(applied: Index): void {
+    const { log } = this.ports;
+    const state = this.ports.state();
+    const cut = snapshotCut(state, { index: applied, term: this.ports.termOf(applied) });
+    this.writing = true;
+    log.info('triggering snapshot', {
+      'local-member-id': hex(state.membership.localId),
+      'local-member-applied-index': applied,
+      'local-member-snapshot-index': this.diskIndex,
+      'local-member-snapshot-count': this.ports.options.snapshotCount,
+      'snapshot-forced': this.isForced,
+    });
+    this.isForced = false;
+    // The cut was taken now; what is applied while the database commits is not part of it.
+    state.backend.commit(() => this.saveFile(cut));
+  }
+
+  private saveFile(cut: Snapshot): void {
+    if (this.stopped) return;
+    const { files, wal } = this.ports;
+    const { index, term, confState } = cut.metadata ?? fail('a cut has a position');
+    assert(
+      this.ports.state().backend.durableConsistentIndex() >= index,
+      'a snapshot names an index that the database holds durably',
+    );
+    files.save(cut, (error) => {
+      if (this.stopped) return;
+      if (error !== undefined) this.ports.onFatal(error);
+      // A record behind that of a newer snapshot would be the one that counts.
+      else if (index < this.receivedIndex) this.writing = false;
+      else wal.saveSnapshot({ index, term, confState }, () => this.finish(index));
+    });
+  }
+
+  private finish(index: Index): void {
+    if (this.stopped) return;
+    const { log, files } = this.ports;
+    this.writing = false;
+    this.diskIndex = Math.max(this.diskIndex, index);
+    log.info('saved snapshot to disk', { 'snapshot-index': index });
+    this.cutMemory(Math.max(this.memoryIndex, index));
+    // Only now: until the record was durable a start would have used the snapshot before.
+    this.release(index);
+    files.releaseSnapDbs(index, (error) => {
+      if (error !== undefined) this.ports.onFatal(error);
+    });
+  }
+}

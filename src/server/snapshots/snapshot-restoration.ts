@@ -1,0 +1,300 @@
+// Builds the data directory of a member whose cluster begins with a saved snapshot.
+//
+//   <data-dir>/member.tmp/snap/db      the snapshot's database, with the new cluster's members
+//                        /snap/….snap  the same as a raft snapshot
+//                        /wal/         a log that begins with adding the members
+//                    ── all durable ──► <data-dir>/member
+//
+// Nothing has its final name before everything is whole and synced, so a restoration that was
+// killed is simply begun again. A log outside (--wal-dir) takes its name first: a log without its
+// database is refused by every server, a database without its log is not. Each member of the new
+// cluster is restored by itself, from the same file and flags, and none of them has to ask another.
+// Source: etcd etcdutl/snapshot/v3_snapshot.go.
+
+import { utf8 } from '../../base/bytes.js';
+import { RESTORATION_CACHE_BYTES } from '../../base/limits.js';
+import type { Logger } from '../../base/log.js';
+import { hex } from '../../base/units.js';
+import type { Founding } from '../../cluster/founding.js';
+import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
+import { DiskError, type DiskFile, type Host } from '../../host/host.js';
+import { DamagedFile } from '../../storage/bolt/page.js';
+import { parentOf } from '../../storage/datadir.js';
+import { SnapshotFiles } from '../../storage/snapshot-file.js';
+import { createWal } from '../../storage/wal/wal.js';
+import {
+  type ConfState,
+  encodeConfChange,
+  type Entry,
+  EntryType,
+  newConfChange,
+  newConfState,
+  newEntry,
+  newHardState,
+  newSnapshot,
+  newSnapshotMetadata,
+} from '../../wire/gen/raftpb.js';
+import { checkRevisions } from '../boot/boot-checks.js';
+import { type Opened, openDatabase } from '../state/open-database.js';
+import { renewDatabase } from './restored-database.js';
+import { copySnapshot, type SnapshotCopy } from './snapshot-copy.js';
+import { v2MembershipJson } from './v2-membership.js';
+
+export interface RestorationOptions {
+  readonly snapshotPath: string;
+  /** Missing, or an empty directory. */
+  readonly dataDir: string;
+  /** Nothing lies there. */
+  readonly walDir: string;
+  /** Where the log is in `<data-dir>/member`, if it is there: `wal`. */
+  readonly walInMember: string | undefined;
+  /** Who is in the new cluster, and which of them this one is. */
+  readonly founding: Founding;
+  readonly skipHashCheck: boolean;
+  readonly bumpRevision: number;
+  readonly walSegmentBytes: number;
+}
+
+export interface RestorationPorts {
+  readonly host: Host;
+  readonly log: Logger;
+  readonly copied: SnapshotCopy['copied'];
+}
+
+/** Once, later; a text says why nothing was restored, and nothing is left of it. */
+export type RestorationDone = (complaint: string | undefined) => void;
+
+export function restoreSnapshot(
+  ports: RestorationPorts,
+  options: RestorationOptions,
+  done: RestorationDone,
+): void {
+  const restoration = new Restoration(ports, options, done);
+  ports.host.timers.endOfTurn(() => restoration.start());
+}
+
+/** The members join in term 1, as in every new cluster. */
+const TERM = 1;
+
+class Restoration {
+  private readonly ports: RestorationPorts;
+  private readonly options: RestorationOptions;
+  private readonly done: RestorationDone;
+  private readonly memberDir: string;
+  private readonly stagedMember: string;
+  private readonly stagedWal: string;
+  /** What is removed if it comes to nothing. */
+  private readonly made: string[] = [];
+  private isOver = false;
+
+  constructor(ports: RestorationPorts, options: RestorationOptions, done: RestorationDone) {
+    this.ports = ports;
+    this.options = options;
+    this.done = done;
+    this.memberDir = `${options.dataDir}/member`;
+    this.stagedMember = `${this.memberDir}.tmp`;
+    const { walInMember, walDir } = options;
+    this.stagedWal =
+      walInMember === undefined ? `${walDir}.tmp` : `${this.stagedMember}/${walInMember}`;
+  }
+
+  start(): void {
+    this.guarded(() => {
+      const complaint = this.placeComplaint();
+      if (complaint !== undefined) {
+        this.end(complaint);
+        return;
+      }
+      this.ports.log.info('restoring snapshot', this.places());
+      this.copy((opened) => this.renew(opened, () => this.writeLog()));
+    });
+  }
+
+  private places(): Record<string, string> {
+    const { snapshotPath, walDir, dataDir } = this.options;
+    const snapDir = `${this.memberDir}/snap`;
+    return { path: snapshotPath, 'wal-dir': walDir, 'data-dir': dataDir, 'snap-dir': snapDir };
+  }
+
+  private placeComplaint(): string | undefined {
+    const { disk } = this.ports.host;
+    const { dataDir, walDir, walInMember } = this.options;
+    const there = disk.stat(dataDir);
+    // What a killed restoration has left is not in the way.
+    const isFree =
+      there === undefined ||
+      (there.kind === 'directory' && disk.list(dataDir).every((name) => name === 'member.tmp'));
+    if (!isFree) return `data-dir ${JSON.stringify(dataDir)} not empty or could not be read`;
+    const isTaken = disk.stat(walDir) !== undefined || walInMember?.startsWith('snap') === true;
+    return isTaken ? `wal-dir ${JSON.stringify(walDir)} exists` : undefined;
+  }
+
+  // ------------------------------------------------------------------------------- the database
+
+  private copy(then: (opened: Opened) => void): void {
+    const { host, log, copied } = this.ports;
+    const { disk, crypto, random } = host;
+    const { snapshotPath, skipHashCheck, dataDir } = this.options;
+    const from = disk.open(snapshotPath, { mode: 'read' });
+    if (disk.stat(dataDir) === undefined) this.made.push(dataDir);
+    this.made.unshift(this.stagedMember);
+    disk.removeTreeNow(this.stagedMember);
+    const snapDir = `${this.stagedMember}/snap`;
+    disk.makeDirectory(snapDir);
+    const file = disk.open(`${snapDir}/db`, { mode: 'create-new' });
+    const complaint = copySnapshot({ from, to: file, crypto, skipHashCheck, copied });
+    from.close();
+    if (complaint !== undefined) {
+      file.close();
+      this.end(complaint);
+      return;
+    }
+    const options = {
+      // What is wrong with it is wrong with the snapshot.
+      path: snapshotPath,
+      file: file as DiskFile,
+      logger: log,
+      cacheBytes: RESTORATION_CACHE_BYTES,
+      hashSeed: random.u32(),
+      onFatal: (error: Error) => this.end(error.message),
+    };
+    openDatabase(host, options, (refusal, opened) => {
+      if (opened === undefined) this.end(refusal);
+      else this.guarded(() => then(opened));
+    });
+  }
+
+  private renew(opened: Opened, then: () => void): void {
+    const { founding, bumpRevision } = this.options;
+    const { members } = founding;
+    const position = { index: members.length, term: TERM };
+    // As at every start, but here already: a raised revision would cover up what is missing.
+    const complaint =
+      checkRevisions(opened.backend, opened.records.newestMissing) ??
+      renewDatabase(opened, { members, position, bumpRevision }, this.ports.log);
+    if (complaint !== undefined) {
+      opened.backend.abandon();
+      this.end(complaint);
+      return;
+    }
+    for (const member of members) this.tellOf(member);
+    opened.backend.close(() => this.guarded(then));
+  }
+
+  private tellOf({ id, peerUrls, isLearner }: MemberRecord): void {
+    this.ports.log.info('added member', {
+      'cluster-id': hex(this.options.founding.clusterId),
+      'local-member-id': '0',
+      'added-peer-id': hex(id),
+      'added-peer-peer-urls': peerUrls,
+      'added-peer-is-learner': isLearner,
+    });
+  }
+
+  // ------------------------------------------------------------------------------------ the log
+
+  private writeLog(): void {
+    const { host, log } = this.ports;
+    const { founding, walInMember, walSegmentBytes } = this.options;
+    const { members, localId: nodeId, clusterId } = founding;
+    if (walInMember === undefined) {
+      this.made.unshift(this.stagedWal);
+      host.disk.removeTreeNow(this.stagedWal);
+    }
+    const wal = createWal(
+      {
+        ...{ disk: host.disk, timers: host.timers, clock: host.clock, logger: log },
+        directory: this.stagedWal,
+        segmentBytes: walSegmentBytes,
+        durableWrites: true,
+        observer: { synced: ignore, encoded: ignore, wrote: ignore },
+        onFailure: (error) => this.end(error.message),
+      },
+      { nodeId, clusterId },
+    );
+    const commit = members.length;
+    const voters = members.map((member) => member.id);
+    const confState = newConfState({ voters });
+    const hardState = newHardState({ term: TERM, vote: voters[0] ?? 0n, commit });
+    const publish = (): void => wal.close(() => this.guarded(() => this.publish()));
+    const record = (): void => wal.saveSnapshot({ index: commit, term: TERM, confState }, publish);
+    wal.append({ entries: entriesOf(members), hardState, snapshot: undefined }, () =>
+      this.guarded(() => this.saveSnapshotFile(confState, record)),
+    );
+  }
+
+  private saveSnapshotFile(confState: ConfState, then: () => void): void {
+    const { host, log } = this.ports;
+    const { members } = this.options.founding;
+    const files = new SnapshotFiles(host.disk, `${this.stagedMember}/snap`, log);
+    const metadata = newSnapshotMetadata({ confState, index: members.length, term: TERM });
+    // A member tells its name itself when it starts.
+    const unnamed = members.map((member) => ({ ...member, name: '' }));
+    const data = v2MembershipJson({ members: unnamed, removedIds: [], version: undefined });
+    files.save(newSnapshot({ data, metadata }), (error) => {
+      if (error === undefined) this.guarded(then);
+      else this.end(error.message);
+    });
+  }
+
+  // ------------------------------------------------------------------------------------ the end
+
+  private publish(): void {
+    const { disk } = this.ports.host;
+    const { dataDir, walDir, walInMember } = this.options;
+    if (walInMember === undefined) {
+      disk.renameNow(this.stagedWal, walDir);
+      this.made.unshift(walDir);
+      disk.syncDirectoryNow(parentOf(walDir));
+    }
+    disk.renameNow(this.stagedMember, this.memberDir);
+    this.made.unshift(this.memberDir);
+    disk.syncDirectoryNow(dataDir);
+    this.ports.log.info('restored snapshot', this.places());
+    this.end(undefined);
+  }
+
+  private end(complaint: string | undefined): void {
+    if (this.isOver) return;
+    this.isOver = true;
+    if (complaint !== undefined) this.removeRemains();
+    this.done(complaint);
+  }
+
+  /** As far as the disk allows: it may be what has failed. */
+  private removeRemains(): void {
+    try {
+      for (const path of this.made) this.ports.host.disk.removeTreeNow(path);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.ports.log.warn('failed to remove what was restored', { error: error.message });
+    }
+  }
+
+  /** The border for what the disk says, and what is wrong with the snapshot. */
+  private guarded(step: () => void): void {
+    if (this.isOver) return;
+    try {
+      step();
+    } catch (error) {
+      if (!(error instanceof DiskError) && !(error instanceof DamagedFile)) throw error;
+      this.end(error.message);
+    }
+  }
+}
+
+/** The log of a cluster begins with its members, as if a leader had added them. */
+function entriesOf(members: readonly MemberRecord[]): Entry[] {
+  return members.map((member, at) =>
+    newEntry({
+      type: EntryType.confChange,
+      term: TERM,
+      index: at + 1,
+      data: encodeConfChange(
+        newConfChange({ type: 0, nodeId: member.id, context: utf8(memberJson(member)) }),
+      ),
+    }),
+  );
+}
+
+function ignore(): void {}

@@ -1,0 +1,66 @@
+// What it costs to ask for rights: a lease may have a million keys, and a transaction name it a
+// hundred times.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { AuthStore } from '../../auth/auth-store.js';
+import { SimpleTokens } from '../../auth/simple-tokens.js';
+import { Errors } from '../../base/errors.js';
+import { silentLogger } from '../../base/log.js';
+import { createNodeCrypto } from '../../host/node/node-crypto.js';
+import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { Lease } from '../../lease/lessor.js';
+import { memoryBackends } from '../../../test/doubles/memory-backend.js';
+import { newPutRequest, newRequestOp, newTxnRequest } from '../../wire/gen/etcdserverpb.js';
+import { txnRefusal } from './access.js';
+import type { State } from './state.js';
+
+const READWRITE = 2;
+
+/** Ann may do all with a… and c…; each look at the keys of the lease is counted. */
+function world(keys: readonly string[]) {
+  const time = new VirtualTime();
+  const tokens = new SimpleTokens({ clock: time, crypto: createNodeCrypto() }, 300);
+  const auth = new AuthStore({ backend: memoryBackends.open(time), tokens, log: silentLogger });
+  auth.begin();
+  for (const name of ['root', 'ann']) auth.addUser(name, { noPassword: true }, undefined);
+  auth.addRole('ann');
+  for (const [key, rangeEnd] of [
+    ['a', 'b'],
+    ['c', 'd'],
+  ] as const) {
+    auth.grantPermission('ann', { permType: READWRITE, key, rangeEnd });
+  }
+  auth.grantRole('ann', 'ann');
+  auth.grantRole('root', 'root');
+  assert.equal(auth.enable(), undefined);
+  const lease = new Lease(7n, 60, 0);
+  for (const key of keys) lease.attach(key);
+  const looks = { count: 0 };
+  const attachedKeys = lease.attachedKeys.bind(lease);
+  lease.attachedKeys = () => {
+    looks.count++;
+    return attachedKeys();
+  };
+  const lessor = { find: (id: bigint) => (id === 7n ? lease : undefined) };
+  const state = { auth, lessor } as unknown as State;
+  return { state, looks, ann: { username: 'ann', authRevision: auth.revision } };
+}
+
+const put = (key: string) => newRequestOp({ requestPut: newPutRequest({ key, lease: 7n }) });
+
+test('the keys of a lease are looked at once for a transaction', () => {
+  const { state, looks, ann } = world(['a1', 'c1', 'a2']);
+  const inner = newTxnRequest({ failure: [put('c2'), put('c3')] });
+  const success = [put('a1'), put('a3'), newRequestOp({ requestTxn: inner })];
+  assert.equal(txnRefusal(state, ann, newTxnRequest({ success })), undefined);
+  assert.equal(looks.count, 1);
+});
+
+test('a key of the lease that is not his refuses him, wherever it hangs', () => {
+  for (const keys of [['b'], ['a1', 'b', 'c1'], ['a1', 'c1', 'd']]) {
+    const { state, ann } = world(keys);
+    const request = newTxnRequest({ success: [put('a1')] });
+    assert.equal(txnRefusal(state, ann, request), Errors.permissionDenied, keys.join());
+  }
+});

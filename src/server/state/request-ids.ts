@@ -1,0 +1,51 @@
+// Names for requests: 64 bits, unique in the cluster and over restarts.
+//
+// Bits 63-48 are the low 16 bits of the member id, so that members never collide; the low 48 bits
+// are a counter that starts at the wall clock (low 40 bits of the milliseconds, shifted by 8), so
+// that a restarted member does not repeat its earlier names. The counter alone identifies a request
+// among those of this member and fits a number: waiters are found by it, without a bigint.
+// Source: etcd pkg/idutil/id.go.
+
+import type { MemberId } from '../../base/units.js';
+
+const COUNTER_BITS = 48;
+const COUNTER_END = 2 ** COUNTER_BITS;
+
+export class RequestIds {
+  /** Low 16 bits of the member id. */
+  private readonly origin: number;
+  /** Low 48 bits of the last id given out. */
+  private counter: number;
+
+  constructor(memberId: MemberId, wallMs: number) {
+    this.origin = Number(BigInt.asUintN(16, memberId));
+    this.counter = (Math.floor(wallMs) % 2 ** 40) * 256;
+  }
+
+  /** The counter part of the next id. */
+  next(): number {
+    this.counter = (this.counter + 1) % COUNTER_END;
+    return this.counter;
+  }
+
+  /** Upper 32 bits of the id with this counter part. */
+  high(counter: number): number {
+    return this.origin * 0x10000 + Math.floor(counter / 0x1_0000_0000);
+  }
+
+  /** Lower 32 bits of the id with this counter part. */
+  low(counter: number): number {
+    return counter >>> 0;
+  }
+
+  /** The whole id, for places off the hot path. */
+  whole(counter: number): bigint {
+    return (BigInt(this.origin) << BigInt(COUNTER_BITS)) | BigInt(counter);
+  }
+
+  /** Counter part of an id that this member gave out; undefined if another member did. */
+  ownCounter(id: bigint): number | undefined {
+    if (Number(id >> BigInt(COUNTER_BITS)) !== this.origin) return undefined;
+    return Number(BigInt.asUintN(COUNTER_BITS, id));
+  }
+}

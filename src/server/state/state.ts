@@ -1,0 +1,127 @@
+// The replicated state of a member: everything that committed entries change, read from one
+// backend.
+//
+// It is built as a whole from a db file and replaced as a whole (a received snapshot is a new State
+// beside the old one), so nothing outside may keep a part of it over a turn. The order of building
+// is fixed: members and leases first, then the store, whose keys attach themselves to the leases.
+
+import { AuthStore } from '../../auth/auth-store.js';
+import type { Tokens } from '../../auth/tokens.js';
+import { LEASE_CHECKPOINT_INTERVAL_MS } from '../../base/limits.js';
+import type { Logger } from '../../base/log.js';
+import type { ClusterId, MemberId } from '../../base/units.js';
+import { compareVersions, type SemanticVersion } from '../../base/version.js';
+import { Membership } from '../../cluster/membership.js';
+import type { Host } from '../../host/host.js';
+import { Lessor } from '../../lease/lessor.js';
+import type { Publication } from '../../mvcc/answers.js';
+import type { Restore } from '../../mvcc/restore.js';
+import { Store } from '../../mvcc/store.js';
+import type { Backend } from '../../storage/backend/backend.js';
+import { Alarms } from './alarms.js';
+import { leaseTtlSecondsMin, type MemberOptions } from '../../config/member-options.js';
+import type { MemberMetrics } from '../metrics/metrics.js';
+
+const CHECKPOINTS_PERSIST_SINCE: SemanticVersion = { major: 3, minor: 6, patch: 0 };
+
+export interface State {
+  readonly backend: Backend;
+  readonly membership: Membership;
+  readonly lessor: Lessor;
+  readonly store: Store;
+  readonly alarms: Alarms;
+  readonly auth: AuthStore;
+}
+
+export interface StateOptions {
+  readonly host: Host;
+  readonly log: Logger;
+  readonly metrics: MemberMetrics;
+  readonly backend: Backend;
+  /** What the pass over the file has shown of bucket `key`. */
+  readonly records: Restore;
+  readonly clusterId: ClusterId;
+  readonly localId: MemberId;
+  readonly member: MemberOptions;
+  /** They outlive the state. */
+  readonly tokens: Tokens;
+  readonly published: (publication: Publication) => void;
+}
+
+/** A state on its way: everything that grows with the count of keys or leases, in slices. */
+export class StateBuilding {
+  private readonly options: StateOptions;
+  private readonly membership: Membership;
+  private readonly lessor: Lessor;
+
+  constructor(options: StateOptions) {
+    const { backend, member, metrics, clusterId, localId } = options;
+    this.options = options;
+    const { learnersMax, featureGates: gates } = member;
+    const membership = new Membership({ store: backend, clusterId, localId, learnersMax });
+    this.membership = membership;
+    this.lessor = new Lessor({
+      metrics: metrics.leases,
+      backend,
+      ttlSecondsMin: leaseTtlSecondsMin(member),
+      checkpointIntervalUs: gates.LeaseCheckpoint ? LEASE_CHECKPOINT_INTERVAL_MS * 1000 : undefined,
+      persistsCheckpoints: () => gates.LeaseCheckpointPersist || isAtLeast36(membership),
+    });
+  }
+
+  /** False: past the budget, to be called again. Writes nothing. */
+  advance(pastBudget: () => boolean): boolean {
+    const { records, log } = this.options;
+    return (
+      this.lessor.readSome(pastBudget) &&
+      records.finishSome(pastBudget) &&
+      records.attachSome(this.lessor, log, pastBudget)
+    );
+  }
+
+  /** What is left of it, at once. From now on it may write: compactions that were begun go on. */
+  finish(): State {
+    const { host, backend, member, log, metrics, records, published, tokens } = this.options;
+    const { membership, lessor } = this;
+    this.advance(() => false);
+    const store = new Store({
+      timers: host.timers,
+      jobs: host.jobs,
+      clock: host.clock,
+      backend,
+      leases: lessor,
+      log,
+      metrics: metrics.store,
+      batchLimit: member.compactionBatchEntries,
+      sleepMs: member.compactionSleepMs,
+      index: records.index,
+      published,
+    });
+    store.restore(records);
+    const auth = new AuthStore({ backend, tokens, log });
+    auth.begin();
+    return { backend, membership, lessor, store, alarms: new Alarms(backend), auth };
+  }
+}
+
+/** Older members would not know the field in their databases. */
+function isAtLeast36(membership: Membership): boolean {
+  const version = membership.clusterVersion();
+  return version !== undefined && compareVersions(version, CHECKPOINTS_PERSIST_SINCE) >= 0;
+}
+
+/**
+ * `next` has taken the place of `state`. Reads that were begun may end on the old one; its file is
+ * closed behind the last.
+ */
+export function retireState(state: State, next: State): void {
+  state.store.retire(next.store, () => {
+    state.store.close();
+    state.backend.retire();
+  });
+}
+
+/** Ends what the state has under way; the backend is closed by its owner. */
+export function closeState(state: State): void {
+  state.store.close();
+}

@@ -1,0 +1,600 @@
+// The backend at work: open batch, seals, commits one after the other, and who waits for what.
+//
+//   put/delete ─→ open batch ─ seal ─→ built (pages in memory) ─ commit ─→ durable
+//
+// A seal is due 100 ms after the first change, at 10,000 changes or 8 MiB, or when asked for. It
+// happens at the end of a turn, never inside a write, and waits for the commit in flight and for
+// holds. While a commit is in flight the open batch grows; over 64 MiB `isOverfull` asks apply to
+// pause. A failure is reported once and ends everything: no later call reaches the disk.
+
+import { assert } from '../../base/assert.js';
+import { fromLatin1, readU64BigEndian, u64BigEndian } from '../../base/bytes.js';
+import {
+  BATCH_BYTES_MAX,
+  BATCH_INTERVAL_MS,
+  BATCH_OPS_MAX,
+  BUCKET_KEY_BYTES_MAX,
+  OPEN_BATCH_BYTES_MAX,
+  PAGE_CACHE_BYTES,
+} from '../../base/limits.js';
+import { DiskError, type DiskFile, type TimerHandle } from '../../host/host.js';
+import {
+  type Backend,
+  type BackendHost,
+  type BackendOptions,
+  BUCKETS,
+  type BucketName,
+  type CommitTimings,
+  type DefragmentationPlace,
+  type RootPin,
+} from './backend.js';
+import { KeyedBatch, RevisionBatch } from './backend-batch.js';
+import { Pin } from './backend-pin.js';
+import { type KeySource, missingLeaves, Prefetch, stringSource } from './backend-prefetch.js';
+import { Reads, type RevisionPoint, scanRevisionsByText } from './backend-reads.js';
+import type { SortedBatch } from '../bolt/batch.js';
+import type { Database } from '../bolt/database.js';
+import { DamagedFile } from '../bolt/page.js';
+import type { TreePlace } from '../bolt/tree.js';
+import { Defragmentation } from './defragmentation.js';
+import { FormerFiles } from './former-files.js';
+import { isRevision, TOMBSTONE_BYTES, writeRevision } from '../revision-key.js';
+
+export interface StoreParts {
+  readonly host: BackendHost;
+  readonly options: BackendOptions;
+  readonly file: DiskFile;
+  readonly database: Database;
+}
+
+/** Names of the buckets as they stand in the top level. */
+const BUCKET_BYTES: Readonly<Record<BucketName, Uint8Array>> = Object.freeze(
+  Object.fromEntries(BUCKETS.map((name) => [name, fromLatin1(name)])) as Record<
+    BucketName,
+    Uint8Array
+  >,
+);
+const CONSISTENT_INDEX = 'consistent_index';
+const TERM = 'term';
+
+export class Store implements Backend {
+  private readonly host: BackendHost;
+  private readonly options: BackendOptions;
+  private file: DiskFile;
+  private database: Database;
+  private reads: Reads;
+  private readonly former = new FormerFiles();
+  private readonly opsMax: number;
+  private readonly intervalMs: number;
+
+  // The open batch.
+  private readonly revisions = new RevisionBatch();
+  private readonly keyed: Readonly<Record<BucketName, KeyedBatch>>;
+  /** Buckets that the file lacks: the next seal creates them, empty ones too, as etcd does. */
+  private readonly missingBuckets: Set<BucketName>;
+  /** Changes and bytes of the open batch; overwritten ones count, too. */
+  private ops = 0;
+  private openBytes = 0;
+
+  // Consistent index and term of the open batch; as keys of `meta` they are written only when
+  // somebody looks or the batch is sealed, not with every entry.
+  private index = 0;
+  private term = 0;
+  private isIndexOpen = false;
+  /** The index that the commit in flight will make durable. */
+  private inFlightIndex = 0;
+  private durableIndex = 0;
+
+  private timer: TimerHandle | undefined;
+  /** A look at the end of this turn is arranged. */
+  private isTurnEndDue = false;
+  /** A seal was due while a hold or a commit was in its way. */
+  private isSealWanted = false;
+  /** Writes under way over several turns: the batch is not sealed in the middle of one. */
+  private holds = 0;
+  private hasFailed = false;
+  private isClosed = false;
+  private isRetired = false;
+  private defragmentation: Defragmentation | undefined;
+  private mayDefragment = true;
+  /** The file is about to be replaced by one that must hold all that was sealed. */
+  private isResting = false;
+  private whenAtRest: (() => void) | undefined;
+  /** Who waits for the open batch, and for the one in flight. */
+  private waiters: (() => void)[] = [];
+  private inFlightWaiters: (() => void)[] = [];
+  private roomWaiters: (() => void)[] = [];
+  /** Who wants to see the state that the next root will have. */
+  private readonly sealWaiters: (() => void)[] = [];
+  private readonly durableListeners: ((consistentIndex: number) => void)[] = [];
+
+  constructor(parts: StoreParts) {
+    this.host = parts.host;
+    this.options = parts.options;
+    this.file = parts.file;
+    this.database = parts.database;
+    this.reads = new Reads(parts.database);
+    this.opsMax = parts.options.batchOpsMax ?? BATCH_OPS_MAX;
+    this.intervalMs = parts.options.batchIntervalMs ?? BATCH_INTERVAL_MS;
+    this.keyed = Object.fromEntries(BUCKETS.map((name) => [name, new KeyedBatch()])) as Record<
+      BucketName,
+      KeyedBatch
+    >;
+    const found = new Set(parts.database.bucketsAtOpen);
+    this.missingBuckets = new Set(BUCKETS.filter((name) => !found.has(name)));
+    this.index = this.storedNumber(CONSISTENT_INDEX);
+    this.term = this.storedNumber(TERM);
+    this.durableIndex = this.index;
+  }
+
+  private storedNumber(key: string): number {
+    const value = this.get('meta', key);
+    return value === undefined || value.length !== 8 ? 0 : readU64BigEndian(value, 0);
+  }
+
+  // -------------------------------------------------------------------------------------- reading
+
+  get(bucket: BucketName, key: string): Uint8Array | undefined {
+    if (bucket === 'key') return this.getByRevisionKey(key);
+    this.writeIndex(bucket);
+    const change = this.keyed[bucket].get(key);
+    if (change !== undefined) return change === 'deleted' ? undefined : change;
+    return this.reading(() => this.reads.find(this.place(bucket), key));
+  }
+
+  /** Bucket `key` by text: for tools and tests; mvcc counts with numbers. */
+  private getByRevisionKey(key: string): Uint8Array | undefined {
+    const bytes = fromLatin1(key);
+    if (!isRevision(bytes, 0, bytes.length)) {
+      return this.reading(() => this.reads.find(this.place('key'), key));
+    }
+    const isTombstone = bytes.length === TOMBSTONE_BYTES;
+    return this.getRevision(readU64BigEndian(bytes, 0), readU64BigEndian(bytes, 9), isTombstone);
+  }
+
+  getRevision(main: number, sub: number, tombstone = false): Uint8Array | undefined {
+    const { puts, deletions } = this.revisions;
+    const mark = tombstone ? 1 : 0;
+    const put = puts.find(main, sub, mark);
+    if (put >= 0) return puts.values[put];
+    if (deletions.find(main, sub, mark) >= 0) return undefined;
+    try {
+      return this.reads.findRevision(this.place('key'), main, sub, tombstone);
+    } catch (error) {
+      throw this.failed(error);
+    }
+  }
+
+  scan(
+    bucket: BucketName,
+    from: string,
+    end: string | undefined,
+    visit: (key: string, value: Uint8Array) => boolean,
+  ): void {
+    this.writeIndex(bucket);
+    if (bucket === 'key') {
+      scanRevisionsByText(this, { from, end }, visit);
+      return;
+    }
+    this.reading(() =>
+      this.reads.scan(this.place(bucket), this.keyed[bucket], { from, end }, visit),
+    );
+  }
+
+  scanRevisions(
+    from: RevisionPoint,
+    end: RevisionPoint | undefined,
+    visit: (main: number, sub: number, tombstone: boolean, value: Uint8Array) => boolean,
+  ): void {
+    this.reading(() =>
+      this.reads.scanRevisions(this.place('key'), this.revisions, { from, end }, visit),
+    );
+  }
+
+  private place(bucket: BucketName): TreePlace | undefined {
+    return this.database.place(bucket);
+  }
+
+  /** A failed read is fatal as a failed write is: what it would have shown is not known. */
+  private reading<Result>(read: () => Result): Result {
+    try {
+      return read();
+    } catch (error) {
+      throw this.failed(error);
+    }
+  }
+
+  // -------------------------------------------------------------------------------------- writing
+
+  put(bucket: BucketName, key: string, value: Uint8Array): void {
+    assert(
+      key.length > 0 && key.length <= BUCKET_KEY_BYTES_MAX,
+      'a key of a bucket has 1 to 32768 bytes',
+    );
+    if (bucket === 'key') {
+      const bytes = fromLatin1(key);
+      assert(isRevision(bytes, 0, bytes.length), 'bucket key holds revisions');
+      const isTombstone = bytes.length === TOMBSTONE_BYTES;
+      const main = readU64BigEndian(bytes, 0);
+      this.putRevision(main, readU64BigEndian(bytes, 9), isTombstone, value);
+      return;
+    }
+    this.keyed[bucket].put(key, value);
+    this.changed(key.length + value.length);
+  }
+
+  delete(bucket: BucketName, key: string): void {
+    if (bucket === 'key') {
+      const bytes = fromLatin1(key);
+      assert(isRevision(bytes, 0, bytes.length), 'bucket key holds revisions');
+      const isTombstone = bytes.length === TOMBSTONE_BYTES;
+      this.deleteRevision(readU64BigEndian(bytes, 0), readU64BigEndian(bytes, 9), isTombstone);
+      return;
+    }
+    this.keyed[bucket].delete(key);
+    this.changed(key.length);
+  }
+
+  putRevision(main: number, sub: number, tombstone: boolean, value: Uint8Array): void {
+    this.revisions.put(main, sub, tombstone, value);
+    this.changed(value.length + TOMBSTONE_BYTES);
+  }
+
+  deleteRevision(main: number, sub: number, tombstone: boolean): void {
+    this.revisions.delete(main, sub, tombstone);
+    this.changed(TOMBSTONE_BYTES);
+  }
+
+  private changed(sizeBytes: number): void {
+    assert(!this.isClosed, 'a closed backend takes no writes');
+    this.ops++;
+    this.openBytes += sizeBytes;
+    if (this.ops === 1) this.startTimer();
+    if (this.ops === this.opsMax || this.openBytes >= BATCH_BYTES_MAX) this.commitSoon();
+  }
+
+  /** Runs from the first change, not from the last commit: a lone write waits no longer. */
+  private startTimer(): void {
+    this.timer?.cancel();
+    this.timer = this.host.timers.after(this.intervalMs, () => this.commitSoon());
+  }
+
+  // ----------------------------------------------------------------------------- consistent index
+
+  /** HOT: once per entry, so only the first one of a batch counts as a change. */
+  setConsistentIndex(index: number, term: number): void {
+    assert(index > this.index, 'the consistent index only grows');
+    this.index = index;
+    this.term = term;
+    if (this.isIndexOpen) return;
+    this.isIndexOpen = true;
+    this.changed(16);
+  }
+
+  consistentIndex(): number {
+    return this.index;
+  }
+
+  consistentTerm(): number {
+    return this.term;
+  }
+
+  durableConsistentIndex(): number {
+    return this.durableIndex;
+  }
+
+  onDurable(listener: (consistentIndex: number) => void): void {
+    this.durableListeners.push(listener);
+  }
+
+  /** Before a read or seal of bucket `meta`: the pending numbers become its keys. */
+  private writeIndex(bucket: BucketName): void {
+    if (bucket !== 'meta' || !this.isIndexOpen) return;
+    this.isIndexOpen = false;
+    this.keyed.meta.put(CONSISTENT_INDEX, u64BigEndian(this.index));
+    if (this.term > 0) this.keyed.meta.put(TERM, u64BigEndian(this.term));
+  }
+
+  // ---------------------------------------------------------------------------- seals and commits
+
+  hold(): void {
+    this.holds++;
+  }
+
+  release(): void {
+    assert(this.holds > 0, 'a release follows a hold');
+    this.holds--;
+    if (this.holds === 0 && this.isSealWanted) this.commitSoon();
+  }
+
+  commitSoon(): void {
+    if (this.isTurnEndDue) return;
+    this.isTurnEndDue = true;
+    this.host.timers.endOfTurn(() => {
+      this.isTurnEndDue = false;
+      this.sealIfPossible();
+    });
+  }
+
+  commit(durable: () => void): void {
+    if (this.ops === 0 && this.missingBuckets.size === 0) {
+      // Nothing is open: what was asked for is in flight, or durable.
+      if (this.database.isCommitting()) this.inFlightWaiters.push(durable);
+      else this.host.timers.endOfTurn(durable);
+      return;
+    }
+    this.waiters.push(durable);
+    this.sealIfPossible();
+  }
+
+  private sealIfPossible(): void {
+    if (this.hasFailed || (this.ops === 0 && this.waiters.length === 0)) return;
+    if (this.holds > 0 || this.isResting || this.database.isCommitting()) {
+      this.isSealWanted = true;
+      return;
+    }
+    this.seal();
+  }
+
+  private seal(): void {
+    this.timer?.cancel();
+    this.timer = undefined;
+    this.isSealWanted = false;
+    for (const sealed of this.sealWaiters.splice(0)) sealed();
+    const batches = this.sealedBatches();
+    this.ops = 0;
+    this.openBytes = 0;
+    this.inFlightIndex = this.index;
+    this.inFlightWaiters = this.waiters;
+    this.waiters = [];
+    try {
+      this.database.commit(batches, (error, timings) => this.committed(error, timings));
+    } catch (error) {
+      // Reading an old page failed: reported, as above. Anything else is our own mistake.
+      const failure = this.failed(error);
+      if (!this.hasFailed) throw failure;
+    }
+  }
+
+  /** What is open, bucket by bucket; missing buckets are created by it. */
+  private sealedBatches(): SortedBatch[] {
+    this.writeIndex('meta');
+    const batches: SortedBatch[] = [];
+    for (const name of BUCKETS) {
+      const bytes = BUCKET_BYTES[name];
+      const batch = name === 'key' ? this.revisions.seal(bytes) : this.keyed[name].seal(bytes);
+      if (batch.count > 0 || this.missingBuckets.has(name)) batches.push(batch);
+    }
+    this.missingBuckets.clear();
+    return batches;
+  }
+
+  private committed(error: DiskError | undefined, timings: CommitTimings | undefined): void {
+    if (this.hasFailed) return;
+    if (error !== undefined) {
+      this.failed(error);
+      return;
+    }
+    this.durableIndex = this.inFlightIndex;
+    // Taken before the next seal, which puts its own waiters there.
+    const waiters = this.inFlightWaiters;
+    this.inFlightWaiters = [];
+    if (this.isSealWanted) this.sealIfPossible();
+    const atRest = this.whenAtRest;
+    this.whenAtRest = undefined;
+    atRest?.();
+    if (timings !== undefined) this.options.onCommit?.(timings);
+    for (const listener of this.durableListeners) listener(this.durableIndex);
+    for (const waiter of waiters) waiter();
+    this.offerRoom();
+  }
+
+  openBatchBytes(): number {
+    return this.openBytes;
+  }
+
+  isOverfull(): boolean {
+    if (this.openBytes <= OPEN_BATCH_BYTES_MAX) return false;
+    return this.isResting || this.database.isCommitting();
+  }
+
+  onRoom(run: () => void): void {
+    this.roomWaiters.push(run);
+    if (!this.isOverfull()) this.host.timers.endOfTurn(() => this.offerRoom());
+  }
+
+  /** Whoever waits looks again itself: there may be room for some only. */
+  private offerRoom(): void {
+    if (this.isOverfull() || this.hasFailed) return;
+    const waiters = this.roomWaiters;
+    this.roomWaiters = [];
+    for (const waiter of waiters) waiter();
+  }
+
+  /** Reports a failure of the world once; returns what was thrown. */
+  private failed(error: unknown): unknown {
+    if (!(error instanceof DiskError) && !(error instanceof DamagedFile)) return error;
+    if (!this.hasFailed && !this.isClosed) {
+      this.hasFailed = true;
+      this.timer?.cancel();
+      this.options.onFatal(error);
+    }
+    return error;
+  }
+
+  // ------------------------------------------------------------------------------ prefetch and
+  // pins
+
+  pageMisses(): number {
+    return this.former.misses + this.database.cache.misses;
+  }
+
+  missingPages(bucket: BucketName, keys: readonly string[]): number {
+    return this.missing(bucket, keys.length, stringSource(keys)).length;
+  }
+
+  prefetch(bucket: BucketName, keys: readonly string[], done: () => void): void {
+    this.fetch(this.missing(bucket, keys.length, stringSource(keys)), done);
+  }
+
+  prefetchRevisions(
+    mains: Float64Array,
+    subs: Float64Array,
+    count: number,
+    done: () => void,
+  ): void {
+    const source: KeySource = (i, target) =>
+      writeRevision(target, 0, mains[i] as number, subs[i] as number, false);
+    this.fetch(this.missing('key', count, source), done);
+  }
+
+  private missing(bucket: BucketName, count: number, source: KeySource): number[] {
+    const scratch = new Uint8Array(BUCKET_KEY_BYTES_MAX);
+    return this.reading(() =>
+      missingLeaves(this.database, this.place(bucket), { count, source, scratch }),
+    );
+  }
+
+  /** `done` comes at the end of the turn when everything is here already. */
+  private fetch(pages: readonly number[], done: () => void): void {
+    if (pages.length === 0) {
+      this.host.timers.endOfTurn(done);
+      return;
+    }
+    const { database, file } = this;
+    const onError = (error: DiskError | DamagedFile): void => {
+      this.failed(error);
+    };
+    const fetched = (): void => {
+      done();
+      this.closeUnused();
+    };
+    const isOver = (): boolean => this.isClosed;
+    new Prefetch({ database, file, pages, isOver, onError, done: fetched }).start();
+  }
+
+  pinRoot(done: (pin: RootPin) => void, sealed?: () => void): void {
+    if (sealed !== undefined && this.ops === 0) sealed();
+    else if (sealed !== undefined) this.sealWaiters.push(sealed);
+    this.commit(() => done(this.pin()));
+  }
+
+  /** Pins the durable root of the present file. */
+  private pin(): Pin {
+    const { database, file } = this;
+    const { timers } = this.host;
+    const onRelease = (): void => this.closeUnused();
+    const onError = (error: DiskError | DamagedFile): void => {
+      this.failed(error);
+    };
+    return new Pin({ database, file, timers, onError, onRelease });
+  }
+
+  // ----------------------------------------------------------------------------- defragmentation
+
+  defragment(place: DefragmentationPlace, done: (complaint: string | undefined) => void): void {
+    assert(this.defragmentation === undefined, 'one defragmentation at a time');
+    const { host, database, options } = this;
+    if (!this.mayDefragment) {
+      host.timers.endOfTurn(() => done('the database is being closed or replaced'));
+      return;
+    }
+    this.defragmentation = new Defragmentation({
+      ...{ host, place, present: database },
+      cacheBytes: options.cacheBytes ?? PAGE_CACHE_BYTES,
+      unsafeNoSync: options.unsafeNoSync === true,
+      pin: (pinned) => this.commit(() => pinned(this.pin())),
+      rest: (pinned) => this.rest(() => pinned(this.pin())),
+      replace: (file, next) => this.replace(file, next),
+      onFatal: (error) => void this.failed(error),
+      done: (complaint) => {
+        this.defragmentation = undefined;
+        this.isResting = false;
+        this.sealIfPossible();
+        this.offerRoom();
+        done(complaint);
+      },
+    });
+    this.defragmentation.start();
+  }
+
+  keepPlace(done: () => void): void {
+    this.mayDefragment = false;
+    if (this.defragmentation === undefined) this.host.timers.endOfTurn(done);
+    else this.defragmentation.giveUp(done);
+  }
+
+  /** No commit begins any more; `then` when what was sealed is durable. */
+  private rest(then: () => void): void {
+    this.isResting = true;
+    if (this.database.isCommitting()) this.whenAtRest = then;
+    else this.host.timers.endOfTurn(then);
+  }
+
+  private replace(file: DiskFile, database: Database): void {
+    this.former.add({ file: this.file, database: this.database });
+    this.file = file;
+    this.database = database;
+    this.reads = new Reads(database);
+    this.closeUnused();
+  }
+
+  // ------------------------------------------------------------------------------------------ rest
+
+  sizeBytes(): number {
+    return this.database.sizeBytes();
+  }
+
+  sizeInUseBytes(): number {
+    return this.database.sizeInUseBytes();
+  }
+
+  pinCount(): number {
+    return this.database.freelist.pinCount() + this.former.pinCount();
+  }
+
+  pendingPages(): number {
+    return this.database.freelist.pendingPages();
+  }
+
+  close(done: () => void): void {
+    // Who has failed waits for nothing.
+    if (this.defragmentation === undefined || this.hasFailed) this.closeNow(done);
+    else this.keepPlace(() => this.closeNow(done));
+  }
+
+  private closeNow(done: () => void): void {
+    const closed = (): void => {
+      this.abandon();
+      done();
+    };
+    if (this.hasFailed) this.host.timers.endOfTurn(closed);
+    else if (this.holds === 0) this.commit(closed);
+    // Half a write is not kept: the log has it whole, and what else is open.
+    else if (this.database.isCommitting()) this.inFlightWaiters.push(closed);
+    else this.host.timers.endOfTurn(closed);
+  }
+
+  abandon(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.hasFailed = true;
+    this.timer?.cancel();
+    this.database.close();
+    this.former.close();
+  }
+
+  retire(): void {
+    // Who has asked for a pin before gets it before.
+    this.commit(() => {
+      this.isRetired = true;
+      this.closeUnused();
+    });
+  }
+
+  /** Files that nobody reads any more. */
+  private closeUnused(): void {
+    this.former.closeUnused();
+    if (this.isRetired && this.pinCount() === 0) this.abandon();
+  }
+}

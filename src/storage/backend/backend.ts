@@ -1,0 +1,209 @@
+// The backend: etcd's ten buckets in one bbolt file, as the rooms above see it.
+//
+// Two layers answer a read: the open batch (this program's changes since the last seal, deletions
+// included) over the built root (the tree in memory and file). A seal turns the open batch into
+// pages in one go and moves the built root in the same turn; the commit then runs asynchronously,
+// one at a time, and the durable root follows. Nothing a client is promised depends on a commit:
+// the WAL is what acknowledges (etcd: server/storage/backend).
+//
+// What always holds
+// - A seal never happens inside a call but `commit`; so what one turn (or one hold) writes lies in
+//   one transaction of the file, with the consistent index that names it.
+// - A view that a read returns is valid for this turn only: copy what lives longer.
+// - A failed read, write or sync reaches `onFatal` once; after it the backend does nothing more.
+
+import type { Logger } from '../../base/log.js';
+import type { Clock, Disk, DiskError, DiskFile, Jobs, Timers } from '../../host/host.js';
+import type { CommitTimings } from '../bolt/database.js';
+import type { DamagedFile } from '../bolt/page.js';
+import type { BucketObserver, ElementVisitor } from '../bolt/walk.js';
+
+export type { BucketObserver, CommitTimings, ElementVisitor };
+
+/** etcd's buckets, in the order of the file. All exist once a backend is open. */
+export const BUCKETS = [
+  'alarm',
+  'auth',
+  'authRoles',
+  'authUsers',
+  'cluster',
+  'key',
+  'lease',
+  'members',
+  'members_removed',
+  'meta',
+] as const;
+
+export type BucketName = (typeof BUCKETS)[number];
+
+/** Which buckets' elements the boot pass shows, in key order, bucket by bucket. */
+export type BootVisitors = Partial<Record<BucketName, ElementVisitor>>;
+
+/** The parts of a Host that the backend uses. */
+export interface BackendHost {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly jobs: Jobs;
+  readonly disk: Disk;
+}
+
+export interface BackendOptions {
+  /** The db file (`member/snap/db`); its directory exists. Made if missing. */
+  readonly path: string;
+  readonly logger: Logger;
+  /** Stops the member: a failed read, write or sync of the file, or damage found while reading. */
+  readonly onFatal: (error: DiskError | DamagedFile) => void;
+  /** Longest time a change waits for its seal (`--backend-batch-interval`); 100 ms. */
+  readonly batchIntervalMs?: number;
+  /** Changes after which the batch is sealed (`--backend-batch-limit`); 10,000. */
+  readonly batchOpsMax?: number;
+  /** Memory of the page cache; 64 MiB. */
+  readonly cacheBytes?: number;
+  /** No sync at all (`--unsafe-no-fsync`). */
+  readonly unsafeNoSync?: boolean;
+  /** Go on where this machine cannot lock files (`--unsafe-no-lock`). */
+  readonly unsafeNoLock?: boolean;
+  /** How long another process may hold the lock; for ever if not given, as with etcd. */
+  readonly lockWaitMs?: number | undefined;
+  /** An opened and locked file at `path`, durable as it is (a snapshot that was received). */
+  readonly file?: DiskFile;
+  /** Page size of a new file; 4096. */
+  readonly newPageSizeBytes?: number;
+  /** Told after each durable commit, for the metrics. */
+  readonly onCommit?: (timings: CommitTimings) => void;
+}
+
+/** A root that stays readable, page by page, whatever is committed meanwhile. */
+export interface RootPin {
+  /** Transaction of the pinned root; durable. */
+  readonly txid: number;
+  readonly pageSizeBytes: number;
+  /** Bytes of the whole image: high-water mark times page size. */
+  readonly sizeBytes: number;
+  /**
+   * Bytes [positionBytes, positionBytes + target.length) of the image: two metas of this root, then
+   * the raw pages. `bytes` is `target`, cut at the end of the image. One read at a time.
+   */
+  read(target: Uint8Array, positionBytes: number, done: (bytes: Uint8Array) => void): void;
+  /** Shows all of its content, in steps. */
+  walk(observer: BucketObserver): RootWalk;
+  release(): void;
+}
+
+/** A pass over a pinned root; `advance` works until `pastBudget`, and says true at the end. */
+export interface RootWalk {
+  advance(pastBudget: () => boolean): boolean;
+}
+
+/** Names of the database and of the file that is to take its place. */
+export interface DefragmentationPlace {
+  readonly path: string;
+  readonly temporaryPath: string;
+}
+
+export interface Backend {
+  /** Newest value; the view is valid this turn only. Keys are latin1 strings. */
+  get(bucket: BucketName, key: string): Uint8Array | undefined;
+  /** Ascending over [from, end), to the last key if `end` is undefined; false from visit stops. */
+  scan(
+    bucket: BucketName,
+    from: string,
+    end: string | undefined,
+    visit: (key: string, value: Uint8Array) => boolean,
+  ): void;
+  /** The value is kept by reference until the seal: it must not change. */
+  put(bucket: BucketName, key: string, value: Uint8Array): void;
+  /** A missing key is fine. */
+  delete(bucket: BucketName, key: string): void;
+
+  // HOT: the same for bucket `key`, without strings. A revision is main, sub and the tombstone
+  // mark.
+  getRevision(main: number, sub: number, tombstone?: boolean): Uint8Array | undefined;
+  /** Ascending over revisions [from, end), both as (main, sub); false from visit stops. */
+  scanRevisions(
+    from: { readonly main: number; readonly sub: number },
+    end: { readonly main: number; readonly sub: number } | undefined,
+    visit: (main: number, sub: number, tombstone: boolean, value: Uint8Array) => boolean,
+  ): void;
+  putRevision(main: number, sub: number, tombstone: boolean, value: Uint8Array): void;
+  deleteRevision(main: number, sub: number, tombstone: boolean): void;
+
+  /**
+   * Entry `index` of `term` is applied: goes into bucket `meta` in the transaction of everything
+   * written since. Counts as a change even alone (rejected entries move it too).
+   */
+  setConsistentIndex(index: number, term: number): void;
+  /** The newest, as set or as found in the file; 0 if never set. */
+  consistentIndex(): number;
+  consistentTerm(): number;
+  /** The one that a crash now would leave behind. */
+  durableConsistentIndex(): number;
+  /** Called after each durable commit. Listeners stay until close. */
+  onDurable(listener: (consistentIndex: number) => void): void;
+
+  /** No seal until the matching `release`: a transaction that is applied over several turns. */
+  hold(): void;
+  release(): void;
+  /** Seal at the end of this turn. */
+  commitSoon(): void;
+  /** Seal now, or as soon as the commit in flight and holds allow; `durable` when that batch is. */
+  commit(durable: () => void): void;
+  /** Keys and values of the open batch. */
+  openBatchBytes(): number;
+  /** Open batch over 64 MiB while a commit is in flight: apply pauses. */
+  isOverfull(): boolean;
+  /** Runs once when not overfull (at the end of this turn if it is not now). */
+  onRoom(run: () => void): void;
+
+  /** Pages that reads have fetched from the file at once so far: what `prefetch` is to save. */
+  pageMisses(): number;
+  /** Leaf pages of these keys that a read would have to fetch from the file. */
+  missingPages(bucket: BucketName, keys: readonly string[]): number;
+  /** Brings the leaf pages of these sorted keys into the cache; `done` in a later event. */
+  prefetch(bucket: BucketName, keys: readonly string[], done: () => void): void;
+  /** The same for revisions: pairs (mains[i], subs[i]) ascending, the first `count` of them. */
+  prefetchRevisions(mains: Float64Array, subs: Float64Array, count: number, done: () => void): void;
+
+  /**
+   * Seals, waits until durable, and pins that root. `sealed` runs in the moment whose content it
+   * has: in this call, if nothing is open.
+   */
+  pinRoot(done: (pin: RootPin) => void, sealed?: () => void): void;
+
+  /**
+   * Puts a file without free pages in the place of this one, while reads and writes go on. `done`
+   * with the reason if it did not come to that: then all is as before. One at a time.
+   */
+  defragment(place: DefragmentationPlace, done: (complaint: string | undefined) => void): void;
+  /** `done` when no defragmentation takes this file's place any more; none begins from now on. */
+  keepPlace(done: () => void): void;
+
+  /** High-water mark times page size (etcd: dbSize), of the built root. */
+  sizeBytes(): number;
+  /** The same without the free pages; pages that wait for a commit or a pin count as used. */
+  sizeInUseBytes(): number;
+  /** Pins open now (etcd: open read transactions), and pages that wait for them or for a commit. */
+  pinCount(): number;
+  pendingPages(): number;
+
+  /**
+   * Seals, waits until all is durable, releases the lock. No other call after it. While something
+   * is held the open batch is dropped instead: it holds half a write.
+   */
+  close(done: () => void): void;
+  /** Drops the file at once, without a commit (the WAL has it all). */
+  abandon(): void;
+  /**
+   * Another file has taken its place. Nothing is written any more; who has a pin, or has asked for
+   * one, may read on, and the last one closes it.
+   */
+  retire(): void;
+}
+
+/** Why a backend does not open, as one line for the log; the file was not changed. */
+export interface BackendRefusal {
+  readonly kind: 'locked-out' | 'unlockable' | 'damaged' | 'disk' | 'canceled';
+  readonly message: string;
+}
+
+export type OpenDone = (refusal: BackendRefusal | undefined, backend: Backend | undefined) => void;

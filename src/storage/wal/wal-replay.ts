@@ -1,0 +1,457 @@
+// Reads a log at start: which snapshot to begin from, and what the log says after it.
+//
+// Reading never changes the directory. What this file refuses stays byte-equal; a torn tail is only
+// noted here, and cut by `openWal` once everything else about the start was found good.
+//
+// The snapshot to begin from is the last record that is not above the last HardState's commit (a
+// record is written before the state that makes it count). Both are looked for from the newest
+// segment backwards, so that a start reads the segments it needs and no others.
+//
+// Entries: a later one overrides its index and everything after it, also when it lies before the
+// snapshot; and a received snapshot, whose own entry the log does not have, overrides the whole
+// log. (etcd forgets both, and may start with entries that were overridden.) A gap is refused. In
+// memory stay the newest `entriesBytesMax` bytes, as views of the pieces that were read; of older
+// ones only place (`index`) and terms (`olderTerms`) are known, and Wal.readEntries brings them
+// back.
+// Source: etcd server/storage/wal/wal.go (ReadAll, ValidSnapshotEntries).
+
+import { RAFT_ENTRY_OVERHEAD_BYTES, RAFT_LOG_BYTES_MAX } from '../../base/limits.js';
+import type { Logger } from '../../base/log.js';
+import { bytesEqual } from '../../base/bytes.js';
+import type { Disk } from '../../host/host.js';
+import { type Entry, type HardState, newEntry, newHardState } from '../../wire/gen/raftpb.js';
+import { newSnapshot, type Snapshot as WalSnapshot } from '../../wire/gen/walpb.js';
+import { WalIndex } from './wal-index.js';
+import { SegmentReader } from './wal-reader.js';
+import {
+  isEntry,
+  parseEntry,
+  parseMetadata,
+  parseSnapshot,
+  parseState,
+  RecordType,
+} from './wal-record.js';
+import { judgeTail, type LogEnd } from './wal-repair.js';
+import {
+  listSegments,
+  type SegmentName,
+  segmentsFrom,
+  type WalError,
+  walError,
+} from './wal-segments.js';
+
+export interface ReplayOptions {
+  readonly directory: string;
+  readonly logger: Logger;
+  /** Where to begin; not given: the newest record that counts. */
+  readonly snapshot?: { readonly index: number; readonly term: number };
+  readonly entriesBytesMax?: number;
+}
+
+/** Entries [from, next run's from) have this term. */
+export interface TermRun {
+  readonly from: number;
+  readonly term: number;
+}
+
+export interface WalReplay {
+  readonly kind: 'wal-replay';
+  readonly directory: string;
+  /** The encoded etcdserverpb.Metadata, equal in all segments. */
+  readonly metadata: Uint8Array;
+  readonly nodeId: bigint;
+  readonly clusterId: bigint;
+  /** The record that the log begins from; index 0 and term 0 if there is no other. */
+  readonly snapshot: WalSnapshot;
+  /** False: no record counts, everything is replayed from the first entry. */
+  readonly snapshotFound: boolean;
+  /** The last one; zeros if there is none. */
+  readonly hardState: HardState;
+  /** Without gap up to `lastIndex`, all behind the snapshot; the oldest may be missing. */
+  readonly entries: Entry[];
+  /** Terms of the entries behind the snapshot that are not in `entries`. */
+  readonly olderTerms: readonly TermRun[];
+  /** The snapshot's, if there are no entries. */
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+  /** All segments of the directory, needed or not. */
+  readonly segments: readonly SegmentName[];
+  /** Places of the entries behind the snapshot. */
+  readonly index: WalIndex;
+  readonly end: LogEnd;
+}
+
+/** Reads the log of `directory`; a WalError says in one line why it cannot be used. */
+export function replayWal(disk: Disk, options: ReplayOptions): WalReplay | WalError {
+  const { directory, logger } = options;
+  const segments = listSegments(disk, directory, logger);
+  const chosen = options.snapshot ?? newestSnapshot(disk, directory, segments);
+  if (chosen !== undefined && 'kind' in chosen) return chosen;
+  const start = { index: chosen?.index ?? 0, term: chosen?.term ?? 0 };
+  const needed = segmentsFrom(segments, start.index);
+  if ('kind' in needed) return needed;
+
+  const log = new LogReading(start, options.entriesBytesMax ?? RAFT_LOG_BYTES_MAX);
+  for (let i = 0; i < needed.length; i++) {
+    const isLast = i === needed.length - 1;
+    const error = log.readSegment(disk, directory, { segment: needed[i], isLast });
+    if (error !== undefined) return error;
+  }
+  return log.result({ directory, segments, snapshotFound: chosen !== undefined });
+}
+
+/**
+ * A sole voter whose log ends below what its database holds has lost acknowledged entries: refuse.
+ * With more voters the leader sends them again; the caller warns.
+ */
+export function checkLogEnd(
+  replay: WalReplay,
+  facts: { readonly consistentIndex: number; readonly voters: number },
+): WalError | undefined {
+  if (facts.voters !== 1 || replay.lastIndex >= facts.consistentIndex) return undefined;
+  return walError(
+    'behind',
+    `wal: the log ends at index ${replay.lastIndex}, below the consistent index ` +
+      `${facts.consistentIndex} of the database: segments or records are missing`,
+  );
+}
+
+/** All snapshot records that count, oldest first (for tools, and for choosing a .snap file). */
+export function readSnapshots(
+  disk: Disk,
+  options: { readonly directory: string; readonly logger: Logger },
+): WalSnapshot[] | WalError {
+  const segments = listSegments(disk, options.directory, options.logger);
+  return scanSnapshots(disk, options.directory, { segments, wantAll: true });
+}
+
+function newestSnapshot(
+  disk: Disk,
+  directory: string,
+  segments: readonly SegmentName[],
+): WalSnapshot | WalError | undefined {
+  const found = scanSnapshots(disk, directory, { segments, wantAll: false });
+  return 'kind' in found ? found : found[found.length - 1];
+}
+
+/** From the newest segment backwards, until the commit is known and a record counts. */
+function scanSnapshots(
+  disk: Disk,
+  directory: string,
+  options: { segments: readonly SegmentName[]; wantAll: boolean },
+): WalSnapshot[] | WalError {
+  const { segments, wantAll } = options;
+  let found: WalSnapshot[] = [];
+  let commit: number | undefined;
+  for (let i = segments.length - 1; i >= 0; i--) {
+    const isLast = i === segments.length - 1;
+    const scan = scanSegment(disk, directory, { segment: segments[i], isLast });
+    if ('kind' in scan) return scan;
+    found = [...scan.snapshots, ...found];
+    commit ??= scan.commit;
+    if (!wantAll && commit !== undefined && counting(found, commit).length > 0) break;
+  }
+  return counting(found, commit ?? 0);
+}
+
+/** Above the commit a record has no effect: the member stopped before the snapshot counted. */
+function counting(snapshots: readonly WalSnapshot[], commit: number): WalSnapshot[] {
+  return snapshots.filter((snapshot) => snapshot.index <= commit);
+}
+
+interface SegmentScan {
+  readonly snapshots: WalSnapshot[];
+  /** Of the last HardState in the segment. */
+  readonly commit: number | undefined;
+}
+
+/** A pass for two kinds of record only; entries are not looked into. */
+function scanSegment(
+  disk: Disk,
+  directory: string,
+  options: { segment: SegmentName; isLast: boolean },
+): SegmentScan | WalError {
+  const { segment, isLast } = options;
+  const file = disk.open(`${directory}/${segment.name}`, { mode: 'read' });
+  const reader = new SegmentReader(file, { name: segment.name, crc: 0, isLast, keepsViews: false });
+  const snapshots: WalSnapshot[] = [];
+  let commit: number | undefined;
+  let result = reader.next();
+  for (; result === 'record'; result = reader.next()) {
+    if (reader.record.type === RecordType.state) {
+      const state = parseState(reader.data());
+      if (state === undefined) return unreadable('state', segment, reader);
+      commit = state.commit;
+    } else if (reader.record.type === RecordType.snapshot) {
+      // The reader's array is used again: what is kept must not be a view of it.
+      const snapshot = parseSnapshot(reader.data().slice());
+      if (snapshot === undefined) return unreadable('snapshot', segment, reader);
+      snapshots.push(snapshot);
+    }
+  }
+  file.close();
+  return badEnd(result, { segment, isLast, reader }) ?? { snapshots, commit };
+}
+
+/** The refusal that the end of reading a segment means, if any. */
+function badEnd(
+  result: 'end' | 'torn' | 'corrupt',
+  at: { segment: SegmentName; isLast: boolean; reader: SegmentReader },
+): WalError | undefined {
+  if (result === 'end' || (result === 'torn' && at.isLast)) return undefined;
+  if (result === 'corrupt') return walError('corrupt', at.reader.complaint);
+  return walError(
+    'corrupt',
+    `wal: ${at.segment.name} is damaged at position ${at.reader.position}, ` +
+      `and later segments follow: ${at.reader.complaint}`,
+  );
+}
+
+function unreadable(what: string, segment: SegmentName, reader: SegmentReader): WalError {
+  return walError(
+    'corrupt',
+    `wal: ${what} record in file '${segment.name}' at position ${reader.frameAt} cannot be parsed`,
+  );
+}
+
+/** What was read so far of the segments behind the start. */
+class LogReading {
+  private readonly start: { readonly index: number; readonly term: number };
+  private readonly list: EntryList;
+  private readonly index = new WalIndex();
+  private metadata: Uint8Array | undefined;
+  /** In the segment that is being read. */
+  private sawMetadata = false;
+  private state: HardState | undefined;
+  private snapshot: WalSnapshot | undefined;
+  private crc = 0;
+  /** Term of the entry that was seen at the start's index, in its last version. */
+  private startTerm: number | undefined;
+  private end: LogEnd = { positionBytes: 0, crc: 0, torn: false, dirty: false };
+
+  constructor(start: { index: number; term: number }, entriesBytesMax: number) {
+    this.start = start;
+    this.list = new EntryList(start, entriesBytesMax);
+  }
+
+  readSegment(
+    disk: Disk,
+    directory: string,
+    options: { segment: SegmentName; isLast: boolean },
+  ): WalError | undefined {
+    const { segment, isLast } = options;
+    const file = disk.open(`${directory}/${segment.name}`, { mode: 'read' });
+    const { name } = segment;
+    this.sawMetadata = false;
+    const reader = new SegmentReader(file, { name, crc: this.crc, isLast, keepsViews: true });
+    let crcBefore = this.crc;
+    let result = reader.next();
+    for (; result === 'record'; result = reader.next()) {
+      const error = this.take(reader, segment, crcBefore);
+      if (error !== undefined) return error;
+      crcBefore = reader.crc;
+    }
+    this.crc = reader.crc;
+    const bad = badEnd(result, { segment, isLast, reader }) ?? this.headComplaint(segment);
+    if (bad !== undefined || !isLast) {
+      file.close();
+      return bad;
+    }
+    const end = { positionBytes: reader.position, crc: this.crc, torn: result === 'torn' };
+    const { dirty, damage } = judgeTail(file, end);
+    this.end = { ...end, dirty };
+    file.close();
+    if (damage === undefined) return undefined;
+    const complaint = end.torn ? reader.complaint : 'zeros';
+    return walError(
+      'corrupt',
+      `wal: ${name} is damaged at position ${end.positionBytes} (${complaint}), and ${damage}: ` +
+        'records that were durable are lost, the log is not repaired',
+    );
+  }
+
+  /** A segment gets its name when its head is durable: one without was damaged. */
+  private headComplaint(segment: SegmentName): WalError | undefined {
+    if (this.sawMetadata) return undefined;
+    return walError('corrupt', `wal: ${segment.name} has lost its head`);
+  }
+
+  result(rest: Pick<WalReplay, 'directory' | 'segments' | 'snapshotFound'>): WalReplay | WalError {
+    const { metadata, snapshot, list } = this;
+    if (metadata === undefined) return walError('corrupt', 'wal: no metadata found');
+    if (snapshot === undefined) return walError('conflict', 'wal: snapshot not found');
+    const identity = parseMetadata(metadata);
+    if (identity === undefined) return walError('corrupt', 'wal: metadata cannot be parsed');
+    return {
+      kind: 'wal-replay',
+      ...rest,
+      metadata,
+      nodeId: identity.nodeId,
+      clusterId: identity.clusterId,
+      snapshot,
+      hardState: this.state ?? newHardState(),
+      entries: list.taken(),
+      olderTerms: list.olderTerms,
+      lastIndex: list.lastIndex,
+      lastTerm: list.lastTerm,
+      index: this.index,
+      end: this.end,
+    };
+  }
+
+  private take(
+    reader: SegmentReader,
+    segment: SegmentName,
+    crcBefore: number,
+  ): WalError | undefined {
+    switch (reader.record.type) {
+      case RecordType.entry:
+        return this.takeEntry(reader, segment, crcBefore);
+      case RecordType.state:
+        this.state = parseState(reader.data());
+        return this.state === undefined ? unreadable('state', segment, reader) : undefined;
+      case RecordType.metadata:
+        return this.takeMetadata(reader.data());
+      case RecordType.snapshot:
+        return this.takeSnapshot(reader, segment);
+      case RecordType.crc:
+        return undefined;
+      default:
+        return walError('corrupt', `unexpected block type ${reader.record.type}`);
+    }
+  }
+
+  private takeEntry(
+    reader: SegmentReader,
+    segment: SegmentName,
+    crcBefore: number,
+  ): WalError | undefined {
+    const { bytes, record, frameAt } = reader;
+    const entry = parseEntry(bytes, record.dataStart, record.dataEnd);
+    if (entry === undefined || !isEntry(entry)) return unreadable('entry', segment, reader);
+    if (entry.index <= this.start.index) {
+      // An entry at or before the start overrides whatever was read behind it.
+      this.startTerm = entry.index === this.start.index ? entry.term : undefined;
+      this.forgetEntries();
+      return undefined;
+    }
+    if (entry.index > this.list.lastIndex + 1) {
+      const { index, term } = this.start;
+      return walError(
+        'conflict',
+        `wal: slice bounds out of range, snapshot[Index: ${index}, Term: ${term}], current ` +
+          `entry[Index: ${entry.index}, Term: ${entry.term}], ` +
+          `len(ents): ${this.list.lastIndex - index}`,
+      );
+    }
+    this.list.put(entry);
+    this.index.note(entry.index, segment.sequence, frameAt, crcBefore);
+    return undefined;
+  }
+
+  /** What was read behind the start was overridden by an entry before it, or by the snapshot. */
+  private forgetEntries(): void {
+    this.list.clear();
+    this.index.clear();
+  }
+
+  private takeMetadata(metadata: Uint8Array): WalError | undefined {
+    this.sawMetadata = true;
+    if (this.metadata === undefined) this.metadata = metadata.slice();
+    return bytesEqual(this.metadata, metadata)
+      ? undefined
+      : walError('conflict', 'wal: conflicting metadata found');
+  }
+
+  private takeSnapshot(reader: SegmentReader, segment: SegmentName): WalError | undefined {
+    const snapshot = parseSnapshot(reader.data());
+    if (snapshot === undefined) return unreadable('snapshot', segment, reader);
+    if (snapshot.index !== this.start.index) return undefined;
+    if (snapshot.term !== this.start.term) return walError('conflict', 'wal: snapshot mismatch');
+    // A received snapshot: the log has another entry at its index, or none. What is behind it is of
+    // another history. An own one has its entry before it.
+    if (this.startTerm !== snapshot.term) this.forgetEntries();
+    this.snapshot = newSnapshot(snapshot);
+    return undefined;
+  }
+}
+
+/** The entries behind a snapshot, the oldest dropped when they take too much memory. */
+class EntryList {
+  readonly olderTerms: TermRun[] = [];
+  lastIndex: number;
+  lastTerm: number;
+  private readonly start: { readonly index: number; readonly term: number };
+  private readonly bytesMax: number;
+  private entries: Entry[] = [];
+  /** entries[head] is the oldest in memory. */
+  private head = 0;
+  private sizeBytes = 0;
+
+  constructor(start: { readonly index: number; readonly term: number }, bytesMax: number) {
+    this.start = start;
+    this.bytesMax = bytesMax;
+    this.lastIndex = start.index;
+    this.lastTerm = start.term;
+  }
+
+  /** `entry` follows the last one, or overrides one and all behind it. */
+  put(entry: Entry): void {
+    if (entry.index <= this.lastIndex) this.cutFrom(entry.index);
+    this.entries.push(entry);
+    this.sizeBytes += costBytes(entry);
+    this.lastIndex = entry.index;
+    this.lastTerm = entry.term;
+    // The newest entry stays even if it alone is too large.
+    while (this.sizeBytes > this.bytesMax && this.entries.length - this.head > 1) this.dropOldest();
+  }
+
+  clear(): void {
+    if (this.lastIndex === this.start.index) return;
+    this.cutFrom(this.start.index + 1);
+    this.lastTerm = this.start.term;
+  }
+
+  taken(): Entry[] {
+    return this.head === 0 ? this.entries : this.entries.slice(this.head);
+  }
+
+  /** Drops `index` and everything after it. */
+  private cutFrom(index: number): void {
+    while (this.entries.length > this.head) {
+      const newest = this.entries[this.entries.length - 1];
+      if (newest.index < index) break;
+      this.sizeBytes -= costBytes(newest);
+      this.entries.pop();
+    }
+    while (
+      this.olderTerms.length > 0 &&
+      this.olderTerms[this.olderTerms.length - 1].from >= index
+    ) {
+      this.olderTerms.pop();
+    }
+    this.lastIndex = index - 1;
+  }
+
+  private dropOldest(): void {
+    const oldest = this.entries[this.head];
+    this.entries[this.head++] = DROPPED;
+    this.sizeBytes -= costBytes(oldest);
+    const run = this.olderTerms[this.olderTerms.length - 1];
+    if (run === undefined || run.term !== oldest.term) {
+      this.olderTerms.push({ from: oldest.index, term: oldest.term });
+    }
+    // Compacted when half is dead: each entry is moved once or so.
+    if (this.head >= 1024 && this.head * 2 > this.entries.length) {
+      this.entries = this.entries.slice(this.head);
+      this.head = 0;
+    }
+  }
+}
+
+/** Stands in the dead head of the list, so that dropped entries are freed at once. */
+const DROPPED: Entry = newEntry();
+
+function costBytes(entry: Entry): number {
+  return (entry.data?.length ?? 0) + RAFT_ENTRY_OVERHEAD_BYTES;
+}

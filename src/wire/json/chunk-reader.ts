@@ -1,0 +1,72 @@
+// Reads fields of a message that lies in chunks, as answers are made. One may be as large as the
+// database, so they are never joined as a whole: where a field goes on in the next chunk, the rest
+// of this one is copied together with that.
+
+import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
+import { Reader } from '../protobuf.js';
+
+/** Longest varint. */
+const VARINT_BYTES_MAX = 10;
+
+export class ChunkReader {
+  readonly sizeBytes: number;
+  private readonly chunks: readonly Uint8Array[];
+  private next = 0;
+  private reader = new Reader(EMPTY_BYTES);
+  /** Bytes in front of the reader's. */
+  private passedBytes = 0;
+
+  constructor(chunks: readonly Uint8Array[]) {
+    this.chunks = chunks;
+    this.sizeBytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+  }
+
+  get position(): number {
+    return this.passedBytes + this.reader.at;
+  }
+
+  /** What reads the next varint, which lies in it. */
+  number(): Reader {
+    const { reader } = this;
+    if (reader.end - reader.at < VARINT_BYTES_MAX) this.look(VARINT_BYTES_MAX);
+    return this.reader;
+  }
+
+  /** The bytes behind a length. */
+  block(): Uint8Array {
+    const lengthBytes = this.length();
+    this.look(lengthBytes);
+    const { reader } = this;
+    const start = reader.at;
+    reader.at = start + lengthBytes;
+    return reader.bytes.subarray(start, reader.at);
+  }
+
+  length(): number {
+    const reader = this.number();
+    reader.varint();
+    return reader.low >>> 0;
+  }
+
+  /** Skips the value of an unknown field, whose tag was just read. */
+  skip(tag: number): void {
+    if ((tag & 7) === 2) this.block();
+    else this.number().skip(tag);
+  }
+
+  /** So many bytes, if there are as many, lie in the reader. */
+  private look(wantedBytes: number): void {
+    const { reader, chunks } = this;
+    let foundBytes = reader.end - reader.at;
+    if (foundBytes >= wantedBytes || this.next === chunks.length) return;
+    const pieces = foundBytes === 0 ? [] : [reader.bytes.subarray(reader.at)];
+    while (foundBytes < wantedBytes && this.next < chunks.length) {
+      const chunk = chunks[this.next++] as Uint8Array;
+      foundBytes += chunk.length;
+      pieces.push(chunk);
+    }
+    this.passedBytes += reader.at;
+    const [only = EMPTY_BYTES] = pieces;
+    this.reader = new Reader(pieces.length === 1 ? only : concatBytes(pieces));
+  }
+}

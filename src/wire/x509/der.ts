@@ -1,0 +1,89 @@
+// DER, the bytes of certificates: values of a tag, a length and contents, which may be values
+// again.
+// Source: ITU-T X.690.
+
+import { concatBytes } from '../../base/bytes.js';
+
+export const DerTag = {
+  boolean: 0x01,
+  integer: 0x02,
+  bitString: 0x03,
+  octetString: 0x04,
+  objectId: 0x06,
+  printableString: 0x13,
+  utcTime: 0x17,
+  generalizedTime: 0x18,
+  sequence: 0x30,
+  set: 0x31,
+} as const;
+
+export interface DerValue {
+  readonly tag: number;
+  readonly contents: Uint8Array;
+}
+
+/** Bytes of a length behind its first; four are 4 GiB. */
+const LENGTH_BYTES_MAX = 4;
+
+/** The values that stand side by side in `bytes`; undefined: they are none. */
+export function parseDer(bytes: Uint8Array): readonly DerValue[] | undefined {
+  const values: DerValue[] = [];
+  let at = 0;
+  while (at < bytes.length) {
+    const tag = bytes[at] ?? 0;
+    let sizeBytes = bytes[at + 1] ?? 0;
+    at += 2;
+    if (sizeBytes >= 0x80) {
+      const lengthBytes = sizeBytes - 0x80;
+      if (lengthBytes === 0 || lengthBytes > LENGTH_BYTES_MAX) return undefined;
+      sizeBytes = 0;
+      for (let i = 0; i < lengthBytes; i++) sizeBytes = sizeBytes * 256 + (bytes[at + i] ?? 0);
+      at += lengthBytes;
+    }
+    const end = at + sizeBytes;
+    if (end > bytes.length) return undefined;
+    values.push({ tag, contents: bytes.subarray(at, end) });
+    at = end;
+  }
+  return at === bytes.length ? values : undefined;
+}
+
+export function encodeDer(tag: number, ...parts: readonly Uint8Array[]): Uint8Array {
+  let sizeBytes = 0;
+  for (const part of parts) sizeBytes += part.length;
+  const length: number[] = [];
+  if (sizeBytes < 0x80) length.push(sizeBytes);
+  else {
+    for (let rest = sizeBytes; rest > 0; rest = Math.floor(rest / 256)) length.unshift(rest % 256);
+    length.unshift(0x80 + length.length);
+  }
+  return concatBytes([Uint8Array.of(tag, ...length), ...parts]);
+}
+
+/** Of a number without sign, the highest byte first. */
+export function encodeDerInteger(bytes: Uint8Array): Uint8Array {
+  const digits = withoutZeros(bytes);
+  const isNegative = digits.length === 0 || (digits[0] ?? 0) >= 0x80;
+  return encodeDer(DerTag.integer, ...(isNegative ? [Uint8Array.of(0)] : []), digits);
+}
+
+/** Inverse of `encodeDerInteger`, without zeros in front. */
+export function withoutZeros(bytes: Uint8Array): Uint8Array {
+  let at = 0;
+  while (bytes[at] === 0) at += 1;
+  return bytes.subarray(at);
+}
+
+/** From `1.2.840.10045`. */
+export function encodeObjectId(dotted: string): Uint8Array {
+  const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
+  const bytes = [first * 40 + second];
+  for (const part of rest) {
+    const digits = [part % 128];
+    for (let left = Math.floor(part / 128); left > 0; left = Math.floor(left / 128)) {
+      digits.unshift(0x80 + (left % 128));
+    }
+    bytes.push(...digits);
+  }
+  return encodeDer(DerTag.objectId, Uint8Array.from(bytes));
+}
