@@ -126,7 +126,7 @@ export function registerMethods(methods: GrpcMethods, server: Server): Services 
   return {
     begin: () => health.setServing(true, ''),
     stop: () => {
-      health.setServing(false, 'the member stops');
+      health.setServing(false, 'the member is stopping');
       inProcess.stop();
     },
   };

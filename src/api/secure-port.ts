@@ -37,7 +37,7 @@ export function securePort(options: SecurePortOptions): PortTls {
     refused: (peer, error) => refusals.tell(peer, error),
     // A client may only look whether somebody listens; a member always has something to say.
     ...(options.endpoint === 'peer' && {
-      leftSilently: (peer) => refusals.tell(peer, refusedByOther('closed without a word')),
+      leftSilently: (peer) => refusals.tell(peer, refusedByOther('closed without sending data')),
     }),
   };
 }

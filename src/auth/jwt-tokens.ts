@@ -140,12 +140,12 @@ class JwtTokens implements Tokens {
     const signer =
       typeof keys === 'string' ? keys : this.host.crypto.signer(this.options.algorithm, keys);
     if (typeof keys === 'string' || typeof signer === 'string') {
-      this.log.warn('the keys of tokens have changed and are not usable', { error: signer });
+      this.log.warn('failed to reload the changed JWT keys', { error: signer });
       return;
     }
     this.current = { keys, signer };
     this.verified.clear();
-    this.log.info('the keys of tokens were replaced');
+    this.log.info('reloaded the JWT keys');
   }
 }
 

@@ -197,9 +197,9 @@ test('keys that do not fit are refused, without a word of what is in them', () =
     ['RS256', {}, /^auth: missing key data$/],
     ['HS256', {}, /^auth: missing key data$/],
     ['RS256', { privateKeyPath: '/none' }, /ENOENT/],
-    ['RS256', { privateKeyPath: garbage }, /^a key cannot be read: it must be PEM$/],
-    ['ES256', { privateKeyPath: rsa }, /^the key is not one for ES256$/],
-    ['ES512', { publicKeyPath: ecPublic }, /^the key is not one for ES512$/],
+    ['RS256', { privateKeyPath: garbage }, /^failed to parse the key: expected PEM$/],
+    ['ES256', { privateKeyPath: rsa }, /^the key type does not match ES256$/],
+    ['ES512', { publicKeyPath: ecPublic }, /^the key type does not match ES512$/],
     ['PS512', { privateKeyPath: short }, /^the key is too short for PS512$/],
     [
       'RS256',
@@ -221,7 +221,7 @@ test('keys are replaced under way; what is no key leaves the old one', () => {
   const token = issued(tokens, { authRevision: 1 });
   world.file(path, '');
   world.time.advance(JWT_KEYS_LOOK_MS);
-  assert.match(world.lines.join(), /not usable/);
+  assert.match(world.lines.join(), /failed to reload the changed JWT keys/);
   assert.equal(tokens.identify(token, 1)?.username, 'ann');
   world.file(path, 'second');
   world.time.advance(JWT_KEYS_LOOK_MS);

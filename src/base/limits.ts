@@ -568,7 +568,10 @@ export const SLICE_MS = 4;
 export const READING_MS = 8;
 
 assert(REQUEST_BYTES_MAX_DEFAULT + GRPC_OVERHEAD_BYTES === 2_097_152, 'the receive limit is 2 MiB');
-assert(3 * PEER_HEARTBEAT_MS >= PEER_STREAM_SILENCE_MS, 'three signs of life in a silence');
+assert(
+  3 * PEER_HEARTBEAT_MS >= PEER_STREAM_SILENCE_MS,
+  'three heartbeats must fit in the peer timeout',
+);
 assert(MVCC_FETCH_BYTES < BIG_PAGES_BYTES_MAX, 'fetched values are still there when they are read');
 assert(2 * ANSWERS_UNSENT_BYTES_MAX < HTTP2_OUTPUT_PAUSE_BYTES, 'calls wait before sockets do');
 assert(BATCH_BYTES_MAX < OPEN_BATCH_BYTES_MAX, 'a batch is sealed before apply has to pause');

@@ -118,6 +118,6 @@ test('a value that is too long is another one', () => {
 test('a name has one owner, and labels their order', () => {
   const registry = new Registry();
   registry.counter('a_total', 'A.');
-  assert.throws(() => registry.gauge('a_total', 'Another.'), /one owner/);
+  assert.throws(() => registry.gauge('a_total', 'Another.'), /registered only once/);
   assert.throws(() => registry.gauges('b', 'B.', ['b', 'a']), /in their order/);
 });

@@ -278,7 +278,7 @@ export class Registry {
   }
 
   private add(family: Listed): void {
-    assert(!this.listed.has(family.name), 'a family has one owner');
+    assert(!this.listed.has(family.name), 'a metric family must be registered only once');
     this.listed.set(family.name, family);
     this.sorted = undefined;
   }

@@ -80,7 +80,7 @@ export class Balance {
   wait(deadlineUs: number, done: ChannelDone): { cancel(): void } {
     const waiting = new Waiting(this, deadlineUs, done);
     if (this.isClosed || this.waiting.size >= CHANNEL_WAITING_CALLS_MAX) {
-      const words = 'too many calls wait for a connection';
+      const words = 'too many calls are waiting for a connection';
       const refusal = this.isClosed ? CLOSED : { code: Code.resourceExhausted, message: words };
       this.options.host.timers.endOfTurn(() => waiting.end(undefined, refusal));
       return waiting;

@@ -218,7 +218,7 @@ function endpointsOf(texts: string | readonly string[], tls: TlsOptions | undefi
   if (all.length === 0) throw invalidArgument('no available endpoints');
   return all.map((text) => {
     const endpoint = parseEndpoint(text, tls);
-    if (endpoint === undefined) throw invalidArgument(`not an endpoint: ${JSON.stringify(text)}`);
+    if (endpoint === undefined) throw invalidArgument(`invalid endpoint: ${JSON.stringify(text)}`);
     return endpoint;
   });
 }

@@ -65,7 +65,8 @@ export class KeySpace {
     if (keys.to === undefined) return { key, rangeEnd: prefixEnd(this.prefix) };
     const rangeEnd = this.prefix + byteKey(keys.to);
     // etcd has no words for a range that ends before every key, and would take others.
-    if (rangeEnd === '' || rangeEnd === FIRST) throw invalidArgument('no key lies before `to`');
+    if (rangeEnd === '' || rangeEnd === FIRST)
+      throw invalidArgument('the range is empty: no key sorts before `to`');
     return { key, rangeEnd };
   }
 }

@@ -105,7 +105,7 @@ export async function runStm<Result>(
     }
     if (attempt < attemptsMax) await pause(caller, attempt, options.signal);
   }
-  const message = `etcdclient: others changed the same keys in each of ${attemptsMax} attempts`;
+  const message = `etcdclient: the transaction conflicted with concurrent writes in all ${attemptsMax} attempts`;
   throw new EtcdError({ code: Code.aborted, message });
 }
 
@@ -204,7 +204,7 @@ class Run implements Stm {
 
   private write(bytes: string, write: Write): void {
     // Somebody forgot an await: the write would be lost in silence.
-    if (this.hasEnded) throw new Error('a write after the function of its transaction returned');
+    if (this.hasEnded) throw new Error('cannot write after the transaction callback has returned');
     this.writes.set(bytes, write);
   }
 }

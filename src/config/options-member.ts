@@ -16,7 +16,7 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     served: true,
-    help: 'Path to the data directory; without it <name>.etcd.',
+    help: 'Path to the data directory; defaults to <name>.etcd.',
   },
   {
     name: 'wal-dir',
@@ -107,7 +107,7 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: 'map',
     served: true,
-    help: 'Freelist type of the Go engine; has no meaning for this one.',
+    help: 'Freelist type of bbolt in Go etcd; ignored by etcd-ts.',
   },
   {
     name: 'backend-batch-interval',
@@ -171,7 +171,7 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
     standard: 'false',
     inFile: 'socket-options.reuse-port',
     served: true,
-    help: 'Set socket option SO_REUSEPORT on listeners; needs Node 22.12.',
+    help: 'Set socket option SO_REUSEPORT on listeners; requires Node 22.12.',
   },
   {
     name: 'socket-reuse-address',
@@ -179,7 +179,7 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
     standard: 'false',
     inFile: 'socket-options.reuse-address',
     served: true,
-    help: 'Set socket option SO_REUSEADDR on listeners; they have it in any case.',
+    help: 'Set socket option SO_REUSEADDR on listeners; Node always sets it.',
   },
   {
     name: 'enable-grpc-gateway',

@@ -10,7 +10,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'client-transport-security.cert-file',
     served: true,
-    help: 'Client server TLS: cert file.',
+    help: 'Path to the client server TLS cert file.',
   },
   {
     name: 'key-file',
@@ -18,7 +18,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'client-transport-security.key-file',
     served: true,
-    help: 'Client server TLS: key file.',
+    help: 'Path to the client server TLS key file.',
   },
   {
     name: 'client-cert-file',
@@ -26,7 +26,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'client-transport-security.client-cert-file',
     served: true,
-    help: 'Client server TLS: client cert file.',
+    help: 'Path to the cert file used for outgoing client TLS connections.',
   },
   {
     name: 'client-key-file',
@@ -34,7 +34,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'client-transport-security.client-key-file',
     served: true,
-    help: 'Client server TLS: client key file.',
+    help: 'Path to the key file used for outgoing client TLS connections.',
   },
   {
     name: 'trusted-ca-file',
@@ -42,7 +42,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'client-transport-security.trusted-ca-file',
     served: true,
-    help: 'Client server TLS: trusted ca file.',
+    help: 'Path to the client server TLS trusted CA cert file.',
   },
   {
     name: 'client-cert-auth',
@@ -81,7 +81,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'peer-transport-security.cert-file',
     served: true,
-    help: 'Peer TLS: peer cert file.',
+    help: 'Path to the peer server TLS cert file.',
   },
   {
     name: 'peer-key-file',
@@ -89,7 +89,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'peer-transport-security.key-file',
     served: true,
-    help: 'Peer TLS: peer key file.',
+    help: 'Path to the peer server TLS key file.',
   },
   {
     name: 'peer-client-cert-file',
@@ -97,7 +97,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'peer-transport-security.client-cert-file',
     served: true,
-    help: 'Peer TLS: peer client cert file.',
+    help: 'Path to the cert file used for outgoing peer TLS connections.',
   },
   {
     name: 'peer-client-key-file',
@@ -105,7 +105,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'peer-transport-security.client-key-file',
     served: true,
-    help: 'Peer TLS: peer client key file.',
+    help: 'Path to the key file used for outgoing peer TLS connections.',
   },
   {
     name: 'peer-trusted-ca-file',
@@ -113,7 +113,7 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     standard: '',
     inFile: 'peer-transport-security.trusted-ca-file',
     served: true,
-    help: 'Peer TLS: peer trusted ca file.',
+    help: 'Path to the peer server TLS trusted CA file.',
   },
   {
     name: 'peer-client-cert-auth',

@@ -9,7 +9,7 @@ export const MONITORING_OPTIONS: readonly OptionRow[] = [
     type: 'bool',
     standard: 'false',
     served: true,
-    help: 'Enable runtime profiling data via HTTP server, below /debug/pprof/ on client URLs.',
+    help: 'Enable runtime profiling data via HTTP server, at /debug/pprof/ on client URLs.',
   },
   {
     name: 'metrics',
@@ -219,7 +219,7 @@ export const UNSAFE_OPTIONS: readonly OptionRow[] = [
     type: 'bool',
     standard: 'false',
     served: true,
-    help: 'Start although this machine offers no way to lock the database file.',
+    help: 'Start even if file locking is unavailable for the database file.',
   },
 ];
 

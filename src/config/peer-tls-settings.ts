@@ -41,7 +41,9 @@ export function peerTlsComplaint(read: OptionReader, log: Logger): string | unde
 function warnOfUseless(read: OptionReader, log: Logger): void {
   const flags = USELESS_WITH_AUTO_TLS.filter((name) => !['', 'false'].includes(read.text(name)));
   if (flags.length === 0) return;
-  log.warn('with --peer-auto-tls members verify nobody; these flags have no effect', { flags });
+  log.warn('--peer-auto-tls disables peer certificate verification; these flags have no effect', {
+    flags,
+  });
 }
 
 /** There is always something to call others with: they may have certificates that anybody trusts. */

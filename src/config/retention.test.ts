@@ -19,7 +19,7 @@ const CASES: readonly (readonly [string, string, Retention | string | undefined]
   ['periodic', '30m', { kind: 'periodic', periodMs: 1_800_000 }],
   ['revision', '0', undefined],
   ['revision', '1000', { kind: 'revision', revisions: 1000 }],
-  ['revision', '10m', '--auto-compaction-retention=10m does not fit the mode'],
+  ['revision', '10m', '--auto-compaction-retention=10m is invalid for the compaction mode'],
   ['periodic', 'abc', 'error parsing CompactionRetention: time: invalid duration "abc"'],
   ['periodic', '', undefined],
   ['periodic', MANY, `error parsing CompactionRetention: time: invalid duration "${MANY}"`],

@@ -27,7 +27,9 @@ export function retentionComplaint(read: OptionReader): string | undefined {
   }
   // etcd takes the nanoseconds of a duration for a count of revisions, and a negative one as it is.
   const isUsable = read.text('auto-compaction-mode') === 'periodic' && durationMs >= 0;
-  return isUsable ? undefined : `--auto-compaction-retention=${text} does not fit the mode`;
+  return isUsable
+    ? undefined
+    : `--auto-compaction-retention=${text} is invalid for the compaction mode`;
 }
 
 /** undefined: all history is kept. */

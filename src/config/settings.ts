@@ -33,7 +33,7 @@ export function settle(read: OptionReader): Settings | string {
 /** Nobody shall believe in a protection or a limit that is not there. */
 function unservedComplaint(read: OptionReader): string | undefined {
   if (read.boolean('socket-reuse-port') && !canReusePorts()) {
-    return '--socket-reuse-port needs Node 22.12 or newer';
+    return '--socket-reuse-port requires Node 22.12 or newer';
   }
   const row = OPTIONS.find(
     (option) =>
@@ -75,7 +75,7 @@ function walDirComplaint({ dataDir, walDir }: Directories): string | undefined {
   for (const taken of ['.', 'member', 'member/snap']) {
     const place = absolutePath(`${dataDir}/${taken}`);
     if (place !== walDir && !place.startsWith(`${walDir}/`)) continue;
-    return `--wal-dir ${walDir} is not a directory of its own: ${place} of the data directory is in it`;
+    return `--wal-dir ${walDir} must be a dedicated directory: it contains the data path ${place}`;
   }
   return undefined;
 }

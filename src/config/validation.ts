@@ -107,9 +107,13 @@ function advertiseComplaint(read: OptionReader, log: Logger): string | undefined
   if (!isMissing) return undefined;
   if (!read.isFile) return ADVERTISE_MISSING;
   // etcd takes this from a file without a word.
-  log.warn('clients are told an address that the configuration file does not name', {
-    'advertise-client-urls': read.urls('advertise-client-urls'),
-  });
+  log.warn(
+    'the configuration file sets listen-client-urls without advertise-client-urls; ' +
+      'advertising the default URL',
+    {
+      'advertise-client-urls': read.urls('advertise-client-urls'),
+    },
+  );
   return undefined;
 }
 

@@ -163,7 +163,7 @@ class Console implements Surroundings {
   private revision(): Element {
     const { revision } = this.pulse;
     const look = (): void => this.go({ at: revision, change: undefined });
-    const attributes = { class: 'look-back', title: 'Look at an earlier revision', onclick: look };
+    const attributes = { class: 'look-back', title: 'View an earlier revision', onclick: look };
     return element('button', attributes, `revision ${countText(revision)}`);
   }
 

@@ -31,13 +31,13 @@ export async function startCluster(options: ClusterOptions = {}): Promise<EtcdCl
 
 /** For who has no types: what would only be noticed when it is used. */
 function checkKinds(options: EtcdOptions & ClusterOptions): void {
-  if (typeof options !== 'object' || options === null) throw new Error('options are no object');
+  if (typeof options !== 'object' || options === null) throw new Error('options must be an object');
   const { log, signal, members = 1 } = options;
-  if (log !== undefined && typeof log !== 'function') throw new Error('log is no function');
+  if (log !== undefined && typeof log !== 'function') throw new Error('log must be a function');
   if (signal !== undefined && typeof signal.throwIfAborted !== 'function') {
-    throw new Error('signal is no AbortSignal');
+    throw new Error('signal must be an AbortSignal');
   }
   if (!Number.isSafeInteger(members) || members < 1) {
-    throw new Error(`there is no cluster of ${members} members`);
+    throw new Error(`members must be a positive integer, got ${members}`);
   }
 }

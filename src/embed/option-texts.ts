@@ -19,7 +19,7 @@ export function optionTexts(options: object): Map<string, string> {
   const texts = new Map<string, string>();
   for (const [name, value] of Object.entries(options)) {
     const row = FLAGS.get(name);
-    if (row === undefined) throw new Error(`there is no option ${quote(name)}${hint(name)}`);
+    if (row === undefined) throw new Error(`unknown option ${quote(name)}${hint(name)}`);
     if (value === undefined) continue;
     const text = textOf(row, value);
     const words = valueComplaint(row, text);
@@ -36,7 +36,7 @@ function hint(name: string): string {
   const bare = (text: string): string => text.toLowerCase().replaceAll('-', '');
   const isNear = (known: string): boolean => bare(known) === bare(name);
   const near = [...FLAGS].find(([option, row]) => isNear(option) || isNear(row.name));
-  return near === undefined ? '' : `; there is ${near[0]}`;
+  return near === undefined ? '' : `; did you mean ${near[0]}?`;
 }
 
 function textOf({ type }: OptionRow, value: unknown): string {

@@ -61,9 +61,9 @@ export class ToldOptions {
     this.texts = texts;
     // A variable that is not set would otherwise mean that nothing is kept.
     if (!this.isInMemory && !texts.get('data-dir')) {
-      throw new Error('dataDir is empty; a member in memory is started without it');
+      throw new Error('dataDir must not be empty; omit it to start an in-memory member');
     }
-    if (this.isInMemory && texts.has('wal-dir')) throw new Error('walDir needs a dataDir');
+    if (this.isInMemory && texts.has('wal-dir')) throw new Error('walDir requires dataDir');
     if (this.isInMemory) texts.set('data-dir', FOLDER_IN_MEMORY);
     this.hasOthers = FLAGS_ABOUT_OTHERS.some((name) => texts.has(name));
     this.isHidden = texts.get('listen-client-urls') === '';

@@ -118,7 +118,7 @@ class SlicedJobs implements Jobs {
 
   private queueOf(rank: number): SlicedJob[] {
     const queue = this.queues[rank];
-    assert(queue !== undefined, 'a job has one of the three ranks');
+    assert(queue !== undefined, 'a job must have one of the three priorities');
     return queue;
   }
 }

@@ -219,7 +219,7 @@ export class Lessor {
 
   /** The lease is revoked, and its keys are deleted: in the same transaction of the backend. */
   remove(lease: Lease): void {
-    assert(lease.keysCount === 0, 'the keys of a revoked lease go first');
+    assert(lease.keysCount === 0, 'keys must be deleted before their lease is revoked');
     this.leases.delete(lease.id);
     this.options.metrics.revoked.value += 1;
     this.options.backend.delete('lease', recordKey(lease.id));
@@ -298,8 +298,8 @@ export class Lessor {
   /** Its whole time from now on. */
   renew(lease: Lease, nowUs: number): void {
     assert(this.expiryUs(lease) > nowUs, 'an expired lease is not renewed');
-    assert(lease.logged === 'whole', 'a checkpoint is taken back before the renewal');
-    assert(lease.listing !== undefined, 'the primary knows the end of each lease');
+    assert(lease.logged === 'whole', 'a checkpoint must be cleared before renewal');
+    assert(lease.listing !== undefined, 'the primary lessor must know the expiry of each lease');
     this.options.metrics.renewed.value += 1;
     lease.expiryUs = nowUs + lease.ttlSeconds * SECOND_US;
     this.expiries.move(lease.listing, lease.expiryUs);

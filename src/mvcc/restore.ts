@@ -53,7 +53,7 @@ export class Restore {
     valueBytes: number,
   ): void {
     if (!isRevision(bytes, keyAt, keyBytes)) {
-      throw new DamagedRecord('a key in bucket key is no revision');
+      throw new DamagedRecord('a key in bucket key is not a valid revision');
     }
     const main = readU64BigEndian(bytes, keyAt);
     const sub = readU64BigEndian(bytes, keyAt + 9);
@@ -74,7 +74,7 @@ export class Restore {
     end: number,
   ): void {
     if (main < this.lastMain || (main === this.lastMain && sub <= this.lastSub)) {
-      throw new DamagedRecord('revisions in bucket key do not ascend');
+      throw new DamagedRecord('revisions in bucket key are not in ascending order');
     }
     this.noteGap(main, sub);
     this.lastMain = main;
@@ -87,7 +87,7 @@ export class Restore {
     }
     fields.parse(bytes, start, end);
     if (sub > MVCC_CHANGES_MAX || !isPlausible(fields, main, isTombstone)) {
-      throw new DamagedRecord(`the record of revision ${main}.${sub} contradicts itself`);
+      throw new DamagedRecord(`the record of revision ${main}.${sub} is inconsistent`);
     }
     index.restore(bytes, fields.keyAt, fields.keyLength, {
       main,

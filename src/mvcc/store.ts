@@ -410,7 +410,7 @@ export class Store {
   }
 
   private endWrite(writer: Writer): void {
-    assert(this.writer === writer, 'the write under way ends');
+    assert(this.writer === writer, 'only the write in progress can end');
     this.writer = undefined;
     countCalls(this.options.metrics, writer);
     if (writer.changes.length === 0) return;

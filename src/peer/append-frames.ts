@@ -167,13 +167,13 @@ export class AppendFrames {
 
   private takeType(type: number): number {
     if (type === FrameType.heartbeat) return TYPE_BYTES;
-    if (type > FrameType.message) throw new BadFrame(`a frame of unknown type ${type}`);
+    if (type > FrameType.message) throw new BadFrame(`unknown frame type ${type}`);
     this.step = type === FrameType.entries ? 'count' : 'size';
     return NUMBER_BYTES;
   }
 
   private takeCount(count: number): void {
-    if (count > PEER_FRAME_ENTRIES_MAX) throw new BadFrame('more entries than in any message');
+    if (count > PEER_FRAME_ENTRIES_MAX) throw new BadFrame('entry count exceeds the message limit');
     this.entriesLeft = count;
     this.entriesBytes = 0;
   }
@@ -187,7 +187,7 @@ export class AppendFrames {
     // Together they are one message, and bounded like one.
     this.entriesBytes += NUMBER_BYTES + sizeBytes;
     if (this.entriesBytes > PEER_FRAME_BYTES_MAX) {
-      throw new BadFrame('entries longer than any message');
+      throw new BadFrame('entries exceed the message size limit');
     }
     this.step = 'entry';
     return sizeBytes;

@@ -10,7 +10,8 @@ import type { AskPeer } from './ports.js';
 export function askThrough(client: HttpClient, timers: Timers): AskPeer {
   return ({ url, method, path, headers = [], body, timeoutMs }, done) => {
     const place = placeOf(url);
-    if (place === undefined) return timers.after(0, () => done(undefined, `no way to ${url}`));
+    if (place === undefined)
+      return timers.after(0, () => done(undefined, `invalid peer URL ${url}`));
     const hasBody = body === undefined ? {} : { body };
     const request = { ...place, method, target: path, headers, ...hasBody };
     const limits = { timeoutMs, bodyBytesMax: PEER_ANSWER_BYTES_MAX };

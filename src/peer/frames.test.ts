@@ -120,12 +120,12 @@ function contentOf({ from, to, term, logTerm, index, entries, commit }: Message)
 test('what is no frame ends the stream, and nothing behind it is read', () => {
   const endless = 'ffffffffffffffff';
   const cases: readonly (readonly [reader: FrameReader, stream: string, complaint: RegExp])[] = [
-    [new MessageFrames(), endless, /longer than any message/],
+    [new MessageFrames(), endless, /exceeds? the message size limit/],
     [new MessageFrames(), '0000000000000002ffff', /cannot parse/],
     [new AppendFrames(ENDS), '03', /unknown type 3/],
-    [new AppendFrames(ENDS), `01${endless}`, /more entries/],
-    [new AppendFrames(ENDS), `010000000000000001${endless}`, /longer than any message/],
-    [new AppendFrames(ENDS), `02${endless}`, /longer than any message/],
+    [new AppendFrames(ENDS), `01${endless}`, /entry count exceeds/],
+    [new AppendFrames(ENDS), `010000000000000001${endless}`, /exceeds? the message size limit/],
+    [new AppendFrames(ENDS), `02${endless}`, /exceeds? the message size limit/],
   ];
   for (const [reader, stream, complaint] of cases) {
     assert.deepEqual(reader.receive(bytes(stream)), []);

@@ -51,7 +51,7 @@ export class Pipeline {
     const url = this.remote.urls.current();
     const place = placeOf(url);
     if (place === undefined) {
-      this.answered(url, `no way to ${url}`);
+      this.answered(url, `invalid peer URL ${url}`);
       return;
     }
     const { headers } = this;
@@ -87,7 +87,7 @@ function failureOf(
   error: NetworkError | undefined,
   response: HttpResponse | undefined,
 ): string | undefined {
-  if (response === undefined) return error?.message ?? 'no answer';
+  if (response === undefined) return error?.message ?? 'no response';
   if (response.status === 204) return undefined;
   if (response.status === 412) return latin1(response.body).trim();
   return `unexpected http status ${response.status} while posting to "${url}"`;

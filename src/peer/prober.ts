@@ -58,7 +58,10 @@ export class Prober {
     this.probe = client.request(request, limits, (error, response) => {
       const theirsMs = response === undefined ? undefined : timeIn(fromUtf8(response.body));
       if (theirsMs === undefined) {
-        this.tell('prober detected unhealthy status', error?.message ?? 'no probe is answered');
+        this.tell(
+          'prober detected unhealthy status',
+          error?.message ?? 'no valid response to the probe',
+        );
         return;
       }
       const tookMs = (clock.monotonicUs() - askedAtUs) / 1000;

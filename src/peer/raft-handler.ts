@@ -164,7 +164,7 @@ export class RaftHandler {
     const server = parseVersion(exchange.header('x-server-version') ?? OLD_VERSION);
     const cluster = parseVersion(exchange.header('x-min-cluster-version') ?? OLD_VERSION);
     if (server === undefined || cluster === undefined) {
-      return { status: 400, words: 'a version header is not a version' };
+      return { status: 400, words: 'invalid version header' };
     }
     const oldest = parseVersion(MIN_CLUSTER_VERSION) ?? SERVER_VERSION;
     const isTooOld = compareVersions(minorOnly(server), oldest) < 0;
@@ -180,7 +180,7 @@ export class RaftHandler {
     const text = exchange.header('x-peerurls') ?? '';
     if (from === undefined || text === '') return undefined;
     const urls = text.split(',');
-    if (!urls.every(isPeerUrl)) return { status: 400, words: 'a peer URL is not a URL' };
+    if (!urls.every(isPeerUrl)) return { status: 400, words: 'invalid peer URL' };
     this.transport.addRemote(from, urls);
     return undefined;
   }

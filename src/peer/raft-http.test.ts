@@ -153,7 +153,7 @@ test('a stream without a byte for 5 s is given up; signs of life keep one for ev
   for (const { connection } of world.connections) connection.pause();
   a.lines.length = 0;
   world.time.advance(5100);
-  assert.ok(a.lines.some((line) => /lost TCP .*nothing heard/.test(line)));
+  assert.ok(a.lines.some((line) => /lost TCP .*no data received/.test(line)));
   world.time.advance(200);
   assert.ok(a.transport.activeSinceUs(2n) !== undefined, 'and opened again');
 });

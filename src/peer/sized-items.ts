@@ -98,7 +98,8 @@ export class SizedItems {
   }
 
   private next(sizeBytes: number): void {
-    if (sizeBytes > PEER_FRAME_BYTES_MAX) throw new BadFrame('a frame longer than any message');
+    if (sizeBytes > PEER_FRAME_BYTES_MAX)
+      throw new BadFrame('frame exceeds the message size limit');
     this.sizeBytes = sizeBytes;
   }
 }

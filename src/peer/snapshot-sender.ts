@@ -80,7 +80,7 @@ export class SnapshotSender implements HttpStreamEvents {
     this.expectProgress();
     const place = placeOf(url);
     if (place === undefined) {
-      local.timers.after(0, () => this.fail(`no way to ${url}`));
+      local.timers.after(0, () => this.fail(`invalid peer URL ${url}`));
       return;
     }
     const type = ['Content-Type', 'application/octet-stream'] as const;
@@ -115,7 +115,7 @@ export class SnapshotSender implements HttpStreamEvents {
       return;
     }
     if (bytes.length === 0) {
-      this.fail('the database ends too early');
+      this.fail('unexpected end of the database file');
       return;
     }
     this.positionBytes += bytes.length;
@@ -146,7 +146,7 @@ export class SnapshotSender implements HttpStreamEvents {
   onDone(error: NetworkError | undefined): void {
     if (this.isOver) return;
     if (error !== undefined || this.status !== NO_CONTENT) {
-      this.fail(error?.message ?? 'no answer');
+      this.fail(error?.message ?? 'no response');
       return;
     }
     this.close(true);
@@ -181,7 +181,7 @@ export class SnapshotSender implements HttpStreamEvents {
   private expectProgress(): void {
     this.timer?.cancel();
     this.timer = this.local.timers.after(PEER_SNAPSHOT_STALL_MS, () => {
-      this.fail(`nothing taken for ${PEER_SNAPSHOT_STALL_MS} ms`);
+      this.fail(`the peer read no data for ${PEER_SNAPSHOT_STALL_MS} ms`);
     });
   }
 }

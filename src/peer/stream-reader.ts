@@ -103,7 +103,9 @@ class Dialled implements HttpStreamEvents {
     const { local, remote, kind } = this;
     const place = placeOf(this.url);
     if (place === undefined) {
-      this.timer = local.timers.after(PEER_REDIAL_MS, () => this.end(`no way to ${this.url}`));
+      this.timer = local.timers.after(PEER_REDIAL_MS, () =>
+        this.end(`invalid peer URL ${this.url}`),
+      );
       return;
     }
     const target = `/raft/stream/${kind.name}/${hex(local.host.localId)}`;
@@ -120,7 +122,7 @@ class Dialled implements HttpStreamEvents {
     if (status !== 200) return;
     const version = parseVersion(headers.get('x-server-version') ?? '2.0.0');
     if (version === undefined || compareVersions(version, OLDEST_VERSION) < 0) {
-      this.give('stream unsupported by its version');
+      this.give('the peer version does not support this stream');
       return;
     }
     this.remote.status.succeeded();
@@ -191,7 +193,7 @@ class Dialled implements HttpStreamEvents {
     const { clock, timers, silence } = this.local;
     this.timer = timers.after(delayMs, () => {
       const silentMs = (clock.monotonicUs() - this.heardAtUs) / 1000;
-      if (silentMs >= silence.readMs) this.give(`nothing heard for ${silentMs} ms`);
+      if (silentMs >= silence.readMs) this.give(`no data received for ${silentMs} ms`);
       else this.listen(silence.readMs - silentMs);
     });
   }

@@ -50,7 +50,7 @@ export class StreamWriter {
     this.encode = this.kind.encoder(this.memory);
     exchange.onDrain(() => this.drained());
     exchange.onClose(() => {
-      if (exchange === this.exchange) this.lose('the other side has closed it');
+      if (exchange === this.exchange) this.lose('the peer closed the stream');
     });
     this.remote.status.succeeded();
     this.local.log.info('established TCP streaming connection with remote peer', this.fields());
@@ -111,7 +111,7 @@ export class StreamWriter {
     this.isFull = true;
     const { timers, silence } = this.local;
     this.stall = timers.after(silence.writeMs, () => {
-      this.lose(`nothing taken for ${silence.writeMs} ms`);
+      this.lose(`the peer read no data for ${silence.writeMs} ms`);
     });
   }
 

@@ -48,7 +48,7 @@ export class EndpointSync {
     const options = { timeoutMs: intervalMs };
     callWith(connection, memberList, request, options, memberList.decode, (status, answer) => {
       if (answer !== undefined) this.take(answer);
-      else log.warn('failed to ask for the members of the cluster', { error: status.message });
+      else log.warn('failed to list cluster members', { error: status.message });
       this.askLater();
     });
   }
@@ -59,7 +59,7 @@ export class EndpointSync {
     const urls = members.flatMap(({ isLearner, clientUrls }) => (isLearner ? [] : clientUrls));
     const endpoints = urls.flatMap((url) => endpointOf(url) ?? []);
     if (endpoints.length === 0) return;
-    if (urls.join() !== this.urls) log.info('the cluster has these endpoints', { endpoints: urls });
+    if (urls.join() !== this.urls) log.info('synced cluster endpoints', { endpoints: urls });
     this.urls = urls.join();
     this.endpoints = endpoints;
     connection.setEndpoints(endpoints);

@@ -69,7 +69,7 @@ export class TcpGateway {
   private accept(client: Connection): void {
     if (this.clients >= this.clientsMax) {
       if (!this.isFull) {
-        this.ports.log.warn('more clients than descriptors for them; the newest are sent away', {
+        this.ports.log.warn('file descriptor limit reached; rejecting new client connections', {
           clients: this.clients,
         });
       }

@@ -179,25 +179,26 @@ export function mayBePassedOn({ type }: Message): boolean {
  * here: a forged thread address or a message "from ourselves" would stop it (raft 3.7 rawnode.go).
  */
 export function peerMessageComplaint(candidate: Message, self: bigint): string | undefined {
-  if (isLocalKind(candidate.type)) return 'a kind that never crosses the network';
+  if (isLocalKind(candidate.type)) return 'local-only message type';
   if (candidate.from === NOBODY) return 'no sender';
-  if (isThread(candidate.from) || isThread(candidate.to)) return 'a thread of ours as address';
+  if (isThread(candidate.from) || isThread(candidate.to))
+    return 'sender or recipient is a local storage thread';
   if (candidate.from === self && !FORWARDED_KINDS.has(candidate.type)) {
-    return 'it claims to come from ourselves';
+    return 'sender is the local member';
   }
-  if (candidate.to !== self) return 'it is addressed to someone else';
-  if (hasUnsafeCounter(candidate)) return 'a term or index of 2^53 or more';
+  if (candidate.to !== self) return 'recipient is another member';
+  if (hasUnsafeCounter(candidate)) return 'term or index is 2^53 or more';
   return entriesComplaint(candidate);
 }
 
 /** Entries that no leader sends, and that would stop the one who takes them. */
 function entriesComplaint(candidate: Message): string | undefined {
   const { type, entries } = candidate;
-  if (type === Kind.prop && entries.length === 0) return 'a proposal of nothing';
+  if (type === Kind.prop && entries.length === 0) return 'proposal has no entries';
   if (type !== Kind.app) return undefined;
   let before = candidate.index;
   for (const { index } of entries) {
-    if (index !== before + 1) return 'entries that do not follow each other';
+    if (index !== before + 1) return 'entries are not contiguous';
     before = index;
   }
   return undefined;

@@ -65,7 +65,10 @@ export class Inflights {
       this.start = (this.start + 1) % this.indexes.length;
       this.used -= 1;
     }
-    assert(this.used > 0 || this.bytes === 0, 'nothing in flight has no bytes');
+    assert(
+      this.used > 0 || this.bytes === 0,
+      'in-flight bytes must be 0 with no message in flight',
+    );
   }
 
   clear(): void {

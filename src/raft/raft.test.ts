@@ -207,16 +207,16 @@ test('the network edge: what no peer may send', () => {
   good.from = 2n;
   assert.equal(peerMessageComplaint(good, 1n), undefined);
   const table: [string, (one: Message) => void][] = [
-    ['a kind that never crosses the network', (one) => (one.type = Kind.hup)],
-    ['a kind that never crosses the network', (one) => (one.type = Kind.storageApplyResp)],
+    ['local-only message type', (one) => (one.type = Kind.hup)],
+    ['local-only message type', (one) => (one.type = Kind.storageApplyResp)],
     ['no sender', (one) => (one.from = 0n)],
-    ['a thread of ours as address', (one) => (one.from = 2n ** 64n - 1n)],
-    ['it claims to come from ourselves', (one) => (one.from = 1n)],
-    ['it is addressed to someone else', (one) => (one.to = 3n)],
-    ['a term or index of 2^53 or more', (one) => (one.term = 2 ** 53)],
-    ['a term or index of 2^53 or more', (one) => (one.commit = 2 ** 60)],
+    ['sender or recipient is a local storage thread', (one) => (one.from = 2n ** 64n - 1n)],
+    ['sender is the local member', (one) => (one.from = 1n)],
+    ['recipient is another member', (one) => (one.to = 3n)],
+    ['term or index is 2^53 or more', (one) => (one.term = 2 ** 53)],
+    ['term or index is 2^53 or more', (one) => (one.commit = 2 ** 60)],
     [
-      'a term or index of 2^53 or more',
+      'term or index is 2^53 or more',
       (one) => one.entries.push({ ...entry(undefined, undefined), index: 2 ** 53 }),
     ],
   ];
@@ -232,14 +232,14 @@ test('the network edge: what no peer may send', () => {
     assert.equal(peerMessageComplaint(returned, 1n), undefined, 'passed on by who led before');
   }
   const nothing = { ...good, type: Kind.prop };
-  assert.equal(peerMessageComplaint(nothing, 1n), 'a proposal of nothing');
+  assert.equal(peerMessageComplaint(nothing, 1n), 'proposal has no entries');
   const entriesAt = (...indexes: number[]) =>
     indexes.map((index) => ({ ...entry(undefined, undefined), index }));
   const append = { ...good, type: Kind.app, index: 4, entries: entriesAt(5, 6) };
   assert.equal(peerMessageComplaint(append, 1n), undefined);
   for (const entries of [entriesAt(6), entriesAt(5, 7), entriesAt(5, 5)]) {
     const gap = peerMessageComplaint({ ...append, entries }, 1n);
-    assert.equal(gap, 'entries that do not follow each other');
+    assert.equal(gap, 'entries are not contiguous');
   }
   // The decoder refuses them before that: term, logTerm and index of 2^53.
   for (const tag of ['20', '28', '30']) {

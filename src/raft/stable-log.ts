@@ -178,7 +178,10 @@ export class MemoryStableLog implements StableLog {
     if (found.snapshot !== undefined) this.startAt(found.snapshot);
     if (found.older === undefined || found.older.terms.length === 0) return;
     assert(this.options.readOlder !== undefined, 'entries that are not in memory can be read');
-    assert(found.older.terms[0]?.from === this.firstIndex(), 'the log begins behind its snapshot');
+    assert(
+      found.older.terms[0]?.from === this.firstIndex(),
+      'the log must start after its snapshot',
+    );
     for (const run of found.older.terms) this.noteRun(run.from, run.term);
     this.residentFirst = found.older.end;
   }

@@ -101,7 +101,7 @@ export class Unstable {
     // What an answer covers was handed out before it.
     this.offset = index + 1;
     this.offsetInProgress = Math.max(this.offsetInProgress, this.offset);
-    assert(this.offset === this.offsetOf(0), 'what remains starts behind what is durable');
+    assert(this.offset === this.offsetOf(0), 'unstable entries must start after the durable ones');
   }
 
   /** Only if it is still this one: a newer may have come while it was written. */

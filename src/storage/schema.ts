@@ -39,7 +39,7 @@ export function compactionRevision(
   const value = backend.get('meta', key);
   if (value === undefined) return undefined;
   if (isRevision(value, 0, value.length)) return readU64BigEndian(value, 0);
-  throw new DamagedFile(`${key} in bucket meta is no revision`);
+  throw new DamagedFile(`${key} in bucket meta is not a valid revision`);
 }
 
 /** Why this database is not ours to touch, in one line; undefined if it is. */

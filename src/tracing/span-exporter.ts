@@ -79,7 +79,7 @@ export class SpanExporter {
 
   take(span: EndedSpan): void {
     if (this.isOver || this.waiting.length >= SPANS_WAITING_MAX) {
-      this.lose(1, 'too many spans wait for the collector');
+      this.lose(1, 'the span export queue is full');
       return;
     }
     this.waiting.push(span);
@@ -200,7 +200,7 @@ export class SpanExporter {
     if (nowUs - this.toldUs < TELL_MS * 1000) return;
     this.toldUs = nowUs;
     const fields = { address: authority, 'spans-lost': this.lostCount, error: reason };
-    log.warn('the collector of distributed tracing does not take all spans', fields);
+    log.warn('failed to export some spans to the tracing collector', fields);
     this.lostCount = 0;
   }
 }

@@ -13,7 +13,7 @@ import { Authority } from '../interop/authority.js';
 import { temporaryFolder } from '../interop/folders.js';
 
 const EXTENSIONS = ['subjectAltName=IP:127.0.0.1', 'extendedKeyUsage=serverAuth,clientAuth'];
-const OUT_OF_DATE = /"the certificate is out of date; [^"]*","path":"[^"]*shown\.pem"/;
+const OUT_OF_DATE = /"the certificate has expired; [^"]*","path":"[^"]*shown\.pem"/;
 
 test('from http to https under load, and with a certificate that is out of date', async (t) => {
   const folder = temporaryFolder(t, 'authority');

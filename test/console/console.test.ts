@@ -13,7 +13,7 @@ type Scene = (t: TestContext, browser: Browser) => Promise<void>;
 /** The browser complains of every request that the server refuses. */
 const REFUSED = /status of 40[03]/;
 const PHONE = { width: 390, height: 844 };
-const COMPACTED = 'The cluster has compacted what was before revision';
+const COMPACTED = 'History before revision';
 
 async function browsing(t: TestContext, browser: Browser): Promise<void> {
   const { clientUrl } = await startServer(t);
@@ -27,7 +27,7 @@ async function browsing(t: TestContext, browser: Browser): Promise<void> {
   assert.match(value, /^spec:\n {2}replicas: 3\n/m);
   assert.match(await page.read('.facts', 'kubectl-edit'), /Version\n\n?4/);
 
-  await page.read('.history', 'since the cluster began');
+  await page.read('.history', 'There are no earlier changes');
   const [last, before] = await page.readAll('.timeline li');
   assert.match(last ?? '', /^replicas: 2 → 3.*by kubectl-edit$/s);
   assert.match(before ?? '', /^image: …1\.24\.0 → …1\.25\.0.*by argocd-controller$/s);
@@ -44,18 +44,18 @@ async function browsing(t: TestContext, browser: Browser): Promise<void> {
   await opened.close();
   await page.go('#keys?in=/service/pg-main/&key=/service/pg-main/leader');
   await page.read('pre', 'pg-1');
-  await page.read('.history', 'since the cluster began');
+  await page.read('.history', 'There are no earlier changes');
   assert.deepEqual(await page.readAll('.timeline .gist'), ['pg-1', 'was pg-0', 'pg-0']);
 
   // The store as it was while pg-0 was lost.
   await page.click('.timeline a', 'was pg-0');
-  await page.click('.inside a', 'See everything at this revision');
-  await page.read('.past', 'The store as it was at revision 41');
-  await page.read('.panel', 'There was no such key then.');
+  await page.click('.inside a', 'Browse keys at this revision');
+  await page.read('.past', 'Viewing the keyspace at revision 41');
+  await page.read('.panel', 'The key did not exist at this revision.');
   assert.deepEqual(await page.readAll('.panel-head button'), [], 'the past cannot be changed');
   await page.click('.past button', '‹');
   await page.read('pre', 'pg-0');
-  await page.click('.past a', 'Back to now');
+  await page.click('.past a', 'Back to latest');
   await page.read('pre', 'pg-1');
 
   // All that happens, as it happens.
@@ -82,20 +82,20 @@ async function changing(t: TestContext, browser: Browser): Promise<void> {
   await page.type('textarea', '100%');
   await put(clientUrl, key, '0%');
   await page.read('.timeline', '50% → 0%');
-  await page.click('button', 'Write');
-  await page.read('.warning', 'Somebody has changed this key meanwhile. Nothing was written');
+  await page.click('button', 'Put');
+  await page.read('.warning', 'Another client modified this key. Nothing was written');
   assert.equal(await valueNow(), '0%');
   assert.deepEqual(await page.readAll('.editor .diff > *'), ['0%\n', '100%\n']);
-  await page.click('button', 'Write it over that');
+  await page.click('button', 'Put and overwrite');
   await page.read('.timeline', '0% → 100%');
   assert.equal(await valueNow(), '100%');
 
   await page.click('button', 'Delete');
-  await page.click('dialog button', 'Delete the key');
-  await page.read('.panel', 'There is no such key.');
+  await page.click('dialog button', 'Delete key');
+  await page.read('.panel', 'Key not found.');
   assert.equal(await valueNow(), 'no key');
   await page.click('.timeline a', 'was 100%');
-  await page.click('.inside button', 'Restore what was deleted');
+  await page.click('.inside button', 'Restore deleted value');
   await page.read('.panel pre', '100%');
   await page.click('.timeline a', 'off → 10%');
   await page.click('.inside button', 'Restore this value');
@@ -106,7 +106,7 @@ async function changing(t: TestContext, browser: Browser): Promise<void> {
   await page.click('button', 'New key');
   await page.type('.editor input', 'flags/new');
   await page.type('textarea', 'on');
-  await page.click('button', 'Create the key');
+  await page.click('button', 'Put new key');
   await page.read('.panel h2', 'flags/new');
   await page.close();
 }
@@ -124,7 +124,7 @@ async function compaction(t: TestContext, browser: Browser): Promise<void> {
   const [oldest] = await page.readAll('.timeline li');
   assert.match(
     oldest ?? '',
-    /version 4; what it changed is compacted. 3 older versions went with it/,
+    /version 4; the previous value is compacted. Compaction removed 3 older versions/,
   );
   await page.go('#keys?key=gone');
   await page.read('.panel pre', 'y');
@@ -155,7 +155,7 @@ async function hostility(t: TestContext, browser: Browser): Promise<void> {
     assert.equal(await page.read('.panel h2', shown), shown);
     const isText = typeof key === 'string' && !key.includes('\x1b');
     await page.read('.panel pre', isText ? shown : '00000000 ');
-    await page.read('.history', 'since the cluster began');
+    await page.read('.history', 'There are no earlier changes');
   }
   assert.equal(await page.evaluate('document.images.length + document.scripts.length'), 2);
 
@@ -165,7 +165,7 @@ async function hostility(t: TestContext, browser: Browser): Promise<void> {
   await page.go('#keys?key=empty');
   await page.read('.panel', 'The value is empty.');
   await page.go('#keys?key=large');
-  await page.click('.panel button', 'Show all of it: 1016 KB');
+  await page.click('.panel button', 'Show full value: 1016 KB');
   assert.equal(await page.evaluate(`document.querySelector('pre').textContent.length`), 1_040_000);
   await page.close();
 }
@@ -218,25 +218,25 @@ async function login(t: TestContext, browser: Browser): Promise<void> {
     await page.click('.login button', 'Log in');
   };
   await logIn('web', 'guess');
-  await page.read('.login .complaint', 'Wrong name or password.');
+  await page.read('.login .complaint', 'Invalid user name or password.');
   await logIn('web', 'known');
-  await page.read('.list-head', 'You have no right to this.');
-  await page.click('.starts a', 'keys that begin with /app/');
+  await page.read('.list-head', 'Permission denied.');
+  await page.click('.starts a', 'keys with prefix /app/');
   await page.click('.tree a', 'color');
   await page.read('.panel pre', 'blue');
-  await page.read('.history', 'since the cluster began');
+  await page.read('.history', 'There are no earlier changes');
   await page.click('.panel button', 'Edit');
   await page.type('textarea', 'red');
-  await page.click('button', 'Write');
-  await page.read('.editor .complaint', 'You have no right to this.');
+  await page.click('button', 'Put');
+  await page.read('.editor .complaint', 'Permission denied.');
   await page.go('#keys?key=/secret');
-  await page.read('.panel .complaint', 'You have no right to this.');
+  await page.read('.panel .complaint', 'Permission denied.');
   await page.go('#access');
-  await page.read('.names', 'read keys that begin with /app/');
+  await page.read('.names', 'read keys with prefix /app/');
   await page.click('.top button', 'web');
   await logIn('guest', 'known');
   await page.go('#keys');
-  await page.read('.starts', 'No role of yours may read any key.');
+  await page.read('.starts', 'Your roles have no read permission.');
   await page.go('#access');
   await page.click('.top button', 'guest');
   await logIn('root', 'secret');
@@ -259,13 +259,13 @@ async function upkeep(t: TestContext, browser: Browser): Promise<void> {
   await page.read('.top .pulse', 'Database full');
   await page.read('.alarm', 'The database of m1 is full');
   await page.click('.alarm button', 'Compact the history');
-  await page.click('dialog button', 'Forget the history');
-  await page.read('.page', 'What was before revision 2 is compacted.');
+  await page.click('dialog button', 'Compact');
+  await page.read('.page', 'Compacted revision 2.');
   await page.click('.alarm button', 'Defragment the members');
   await page.click('dialog button', 'Defragment');
   await page.read('.page', 'Defragmented: m1.');
-  await page.click('.alarm button', 'Take the alarm back');
-  await page.click('dialog button', 'Take it back');
+  await page.click('.alarm button', 'Disarm the alarm');
+  await page.click('dialog button', 'Disarm');
   await page.read('.top .pulse', 'Healthy');
   await page.close();
 }

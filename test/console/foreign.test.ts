@@ -64,11 +64,11 @@ test('the console on the real etcd', { skip: skip || skipWithout(oracles) }, asy
   await fillStore(member.clientUrl);
   const page = await ConsolePage.open(openBrowser(t), await serveBefore(t, member.clientPort));
   await page.click('.tree a', 'rate-limits.yaml');
-  await page.read('.history', 'since the cluster began');
+  await page.read('.history', 'There are no earlier changes');
   assert.equal((await page.readAll('.timeline .gist'))[0], 'requests_per_second: 200 → 350');
   await page.click('.panel button', 'Edit');
   await page.type('textarea', 'none');
-  await page.click('button', 'Write');
+  await page.click('button', 'Put');
   await page.read('.panel pre', 'none');
   await page.go('#changes?in=/service/');
   await page.read('.event', 'max_connections: 200 → 300');

@@ -34,7 +34,7 @@ test('a backup is saved, looked at, restored and served', async (t) => {
   assert.match(await run('etcdutl', 'snapshot', 'status', 'backup.db'), /^[0-9a-f]+, 3, 1, /);
   const bytes = readFileSync(join(folder, 'backup.db'));
   writeFileSync(join(folder, 'cut.db'), bytes.subarray(0, -10));
-  await assert.rejects(run('etcdutl', 'snapshot', 'status', 'cut.db'), /checksum is cut off/);
+  await assert.rejects(run('etcdutl', 'snapshot', 'status', 'cut.db'), /checksum is truncated/);
   const { hash, hashRevision } = JSON.parse(await run('etcdutl', 'hashkv', 'backup.db', '-w=json'));
   const flags = [`--endpoints=${old.clientUrl}`, 'endpoint', 'hashkv', '-w=json'];
   const [live] = JSON.parse(await run('etcdctl', ...flags, `--rev=${hashRevision}`));

@@ -44,7 +44,7 @@ const DATABASES: readonly Refused[] = [
   {
     name: 'member record that is no JSON',
     damage: inDatabase((backend) => backend.put('members', '7', latin1Bytes('{"id":'))),
-    words: /^member 7 of the database is not readable$/,
+    words: /^cannot parse member 7 in the database$/,
   },
   {
     name: 'removed member',
@@ -57,39 +57,39 @@ const DATABASES: readonly Refused[] = [
   {
     name: 'consistent index of five bytes',
     damage: (dataDir) => replaceIndex(dataDir),
-    words: /^the database is damaged: consistent_index in bucket meta is no index$/,
+    words: /^the database is corrupt: consistent_index in bucket meta is not a valid index$/,
   },
   {
     name: 'key record that is no KeyValue',
     damage: inDatabase((backend) => backend.putRevision(400, 0, false, Uint8Array.of(0xff))),
-    words: /^the database is damaged: failed to unmarshal mvccpb\.KeyValue$/,
+    words: /^the database is corrupt: failed to unmarshal mvccpb\.KeyValue$/,
   },
   {
     name: 'lease record that is no Lease',
     damage: inDatabase((backend) =>
       backend.put('lease', '\0\0\0\0\0\0\0\x07', Uint8Array.of(0xff)),
     ),
-    words: /^the database is damaged: a record in bucket lease cannot be parsed/,
+    words: /^the database is corrupt: a record in bucket lease cannot be parsed/,
   },
   {
     name: 'alarm record that is no AlarmMember',
     damage: inDatabase((backend) => backend.put('alarm', '\xff', new Uint8Array(0))),
-    words: /^the database is damaged: a record in bucket alarm cannot be parsed/,
+    words: /^the database is corrupt: a record in bucket alarm cannot be parsed/,
   },
   {
     name: 'user record that is no User',
     damage: inDatabase((backend) => backend.put('authUsers', 'root', Uint8Array.of(0xff))),
-    words: /^the database is damaged: a record in bucket authUsers cannot be parsed/,
+    words: /^the database is corrupt: a record in bucket authUsers cannot be parsed/,
   },
   {
     name: 'role record that is no Role',
     damage: inDatabase((backend) => backend.put('authRoles', 'r', Uint8Array.of(0xff))),
-    words: /^the database is damaged: a record in bucket authRoles cannot be parsed/,
+    words: /^the database is corrupt: a record in bucket authRoles cannot be parsed/,
   },
   {
     name: 'auth revision of three bytes',
     damage: inDatabase((backend) => backend.put('auth', 'authRevision', new Uint8Array(3))),
-    words: /^the database is damaged: authRevision in bucket auth is no revision$/,
+    words: /^the database is corrupt: authRevision in bucket auth is not a valid revision$/,
   },
   {
     name: 'key record whose key is no revision',
@@ -97,12 +97,12 @@ const DATABASES: readonly Refused[] = [
       const element = elementAt(firstLeaf(file), 1);
       file.writeUInt8(0x60, element + file.readUInt32LE(element + 4) + 8);
     }),
-    words: /^the database is damaged: a key in bucket key is no revision$/,
+    words: /^the database is corrupt: a key in bucket key is not a valid revision$/,
   },
   {
     name: 'finished compaction that is no revision',
     damage: inDatabase((backend) => backend.put('meta', 'finishedCompactRev', new Uint8Array(3))),
-    words: /^the database is damaged: finishedCompactRev in bucket meta is no revision$/,
+    words: /^the database is corrupt: finishedCompactRev in bucket meta is not a valid revision$/,
   },
   {
     name: 'a half-made defragmentation beside a newer database',
@@ -120,7 +120,7 @@ const DATABASES: readonly Refused[] = [
       file.fill(0x5a, 16, 40);
       file.fill(0x5a, PAGE_BYTES + 16, PAGE_BYTES + 40);
     }),
-    words: /db is damaged: invalid database$/,
+    words: /db is corrupt: invalid database$/,
   },
   {
     name: 'both checksums wrong',
@@ -128,17 +128,17 @@ const DATABASES: readonly Refused[] = [
       file.writeUInt8(file.readUInt8(72) ^ 1, 72);
       file.writeUInt8(file.readUInt8(PAGE_BYTES + 72) ^ 1, PAGE_BYTES + 72);
     }),
-    words: /db is damaged: checksum error$/,
+    words: /db is corrupt: checksum error$/,
   },
   {
     name: 'a text file',
     damage: (dataDir) => writeFileSync(databasePath(dataDir), 'this is no database\n'.repeat(1000)),
-    words: /db is damaged: invalid database$/,
+    words: /db is corrupt: invalid database$/,
   },
   {
     name: 'a few bytes',
     damage: (dataDir) => writeFileSync(databasePath(dataDir), 'x'),
-    words: /db is damaged: file size too small 1$/,
+    words: /db is corrupt: file size too small 1$/,
   },
   {
     name: 'a directory',
@@ -151,21 +151,21 @@ const DATABASES: readonly Refused[] = [
   {
     name: 'cut short',
     damage: (dataDir) => truncateSync(databasePath(dataDir), 3 * PAGE_BYTES),
-    words: /db is damaged: file is cut short/,
+    words: /db is corrupt: file is truncated/,
   },
   {
     name: 'page that calls itself another',
     damage: inDatabaseFile((file) => {
       file.writeUInt32LE(4711, bucketRoot(file, 'key') * PAGE_BYTES);
     }),
-    words: /db is damaged: page \d+: identifies itself as 4711$/,
+    words: /db is corrupt: page \d+: identifies itself as 4711$/,
   },
   {
     name: 'page of no kind',
     damage: inDatabaseFile((file) => {
       file.writeUInt16LE(0x40, bucketRoot(file, 'key') * PAGE_BYTES + 8);
     }),
-    words: /db is damaged: page \d+: invalid type/,
+    words: /db is corrupt: page \d+: invalid type/,
   },
   {
     name: 'cross-linked pages',
@@ -173,7 +173,7 @@ const DATABASES: readonly Refused[] = [
       const [first = 0, second = 0] = childFields(file, bucketRoot(file, 'key'));
       file.copy(file, second, first, first + 8);
     }),
-    words: /db is damaged: page \d+: multiple references/,
+    words: /db is corrupt: page \d+: multiple references/,
   },
   {
     name: 'child beyond the last page',
@@ -181,21 +181,21 @@ const DATABASES: readonly Refused[] = [
       const [first = 0] = childFields(file, bucketRoot(file, 'key'));
       file.writeUInt32LE(1_000_000, first);
     }),
-    words: /db is damaged: page 1000000: out of bounds/,
+    words: /db is corrupt: page 1000000: out of bounds/,
   },
   {
     name: 'more elements than a page holds',
     damage: inDatabaseFile((file) => {
       file.writeUInt16LE(60_000, bucketRoot(file, 'key') * PAGE_BYTES + 10);
     }),
-    words: /db is damaged: page \d+: 60000 elements do not fit$/,
+    words: /db is corrupt: page \d+: 60000 elements do not fit$/,
   },
   {
     name: 'key that lies outside its page',
     damage: inDatabaseFile((file) => {
       file.writeUInt32LE(100_000, elementAt(firstLeaf(file), 0) + 4);
     }),
-    words: /db is damaged: page \d+: /,
+    words: /db is corrupt: page \d+: /,
   },
   {
     name: 'keys out of order',
@@ -203,22 +203,22 @@ const DATABASES: readonly Refused[] = [
       const element = elementAt(firstLeaf(file), 1);
       file.writeUInt8(0xff, element + file.readUInt32LE(element + 4));
     }),
-    words: /db is damaged: /,
+    words: /db is corrupt: /,
   },
   {
     name: 'root page beyond the last',
     damage: inDatabaseFile((file) => editMetas(file, (meta) => meta.writeUInt32LE(1_000_000, 16))),
-    words: /db is damaged: page 1000000: out of bounds: \d+ \(root\)$/,
+    words: /db is corrupt: page 1000000: out of bounds: \d+ \(root\)$/,
   },
   {
     name: 'page size of three bytes',
     damage: inDatabaseFile((file) => editMetas(file, (meta) => meta.writeUInt32LE(3, 8))),
-    words: /db is damaged: page size 3 is not supported$/,
+    words: /db is corrupt: page size 3 is not supported$/,
   },
   {
     name: 'format of a later bbolt',
     damage: inDatabaseFile((file) => editMetas(file, (meta) => meta.writeUInt32LE(3, 4))),
-    words: /db is damaged: version mismatch$/,
+    words: /db is corrupt: version mismatch$/,
   },
 ];
 

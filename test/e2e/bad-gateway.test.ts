@@ -68,7 +68,7 @@ const BODIES: readonly Row[] = [
     name: 'a stream without a request',
     path: 'watch',
     body: '',
-    answer: /400 .*holds no request/s,
+    answer: /400 .*contains no message/s,
   },
 ];
 
@@ -190,7 +190,7 @@ async function unreadSnapshots(server: MemberProcess): Promise<void> {
   await assertServes(server, 'snapshots that nobody reads');
   const last = clients.at(-1);
   last?.readAgain();
-  await last?.untilSaid(/429 .*"etcdserver: too many snapshots are being read"/s);
+  await last?.untilSaid(/429 .*"etcdserver: too many concurrent snapshot streams"/s);
   for (const client of clients) client.close();
 }
 

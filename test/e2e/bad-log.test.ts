@@ -99,7 +99,7 @@ const LOGS: readonly Refused[] = [
       const at = frameFromEnd(log, 200);
       log.writeUInt8(0x7f, at + 5);
     }),
-    words: /is damaged at position \d+ .*the log is not repaired$/,
+    words: /is corrupt at position \d+ .*the WAL cannot be repaired$/,
   },
   {
     name: 'zeros over a record in the middle',
@@ -107,18 +107,18 @@ const LOGS: readonly Refused[] = [
       const list = frames(log);
       log.fill(0, list.at(-200), list.at(-199));
     }),
-    words: /is damaged at position \d+ \(zeros\), and a later write follows it/,
+    words: /is corrupt at position \d+ \(zeros\), and a later write follows it/,
   },
   {
     name: 'an empty segment',
     damage: (dataDir) => truncateSync(segmentPaths(dataDir)[0] ?? '', 0),
-    words: /^wal: 0000000000000000-0000000000000000\.wal has lost its head$/,
+    words: /^wal: 0000000000000000-0000000000000000\.wal is missing its header records$/,
   },
   {
     name: 'a text file',
     damage: (dataDir) =>
       writeFileSync(segmentPaths(dataDir)[0] ?? '', 'this is no log\n'.repeat(1000)),
-    words: /^wal: 0000000000000000-0000000000000000\.wal has lost its head$/,
+    words: /^wal: 0000000000000000-0000000000000000\.wal is missing its header records$/,
   },
   {
     name: 'a text file, beside an empty database',
@@ -126,7 +126,7 @@ const LOGS: readonly Refused[] = [
       truncateSync(databasePath(dataDir), 0);
       writeFileSync(segmentPaths(dataDir)[0] ?? '', 'this is no log\n'.repeat(1000));
     },
-    words: /^wal: 0000000000000000-0000000000000000\.wal has lost its head$/,
+    words: /^wal: 0000000000000000-0000000000000000\.wal is missing its header records$/,
   },
   {
     name: 'a directory in place of a segment',
@@ -229,7 +229,7 @@ const SEGMENTS: readonly Refused[] = [
       const path = segmentPaths(dataDir)[1] ?? '';
       truncateSync(path, statSync(path).size - 100);
     },
-    words: /is damaged at position \d+, and later segments follow/,
+    words: /is corrupt at position \d+, and later segments follow/,
   },
   {
     name: 'other metadata in a later segment',

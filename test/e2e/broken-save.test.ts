@@ -97,5 +97,5 @@ test('of two saves under one name at once, the one that says so is there', async
   const pages = file.subarray(0, -32);
   assert.deepEqual(file.subarray(-32), createHash('sha256').update(pages).digest());
   assert.equal(first.code, 5);
-  assert.match(first.stderr, /another save/);
+  assert.match(first.stderr, /another snapshot save/);
 });

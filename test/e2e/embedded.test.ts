@@ -186,15 +186,15 @@ test('what cannot be is refused in one line, with the names of the program', asy
   const unset: { dataDir?: string } = {};
   const rows: readonly (readonly [object, string])[] = [
     [{ listenClientUrls: url }, `listen tcp 127.0.0.1:${port}: bind: address already in use`],
-    [{ datadir: './data' }, 'there is no option "datadir"; there is dataDir'],
+    [{ datadir: './data' }, 'unknown option "datadir"; did you mean dataDir?'],
     [
       { heartbeatInterval: 10 },
-      'there is no option "heartbeatInterval"; there is heartbeatIntervalMs',
+      'unknown option "heartbeatInterval"; did you mean heartbeatIntervalMs?',
     ],
-    [{ logLevel: 'info' }, 'there is no option "logLevel"'],
-    [{ log: 'stderr' }, 'log is no function'],
-    [{ dataDir: unset.dataDir }, 'dataDir is empty; a member in memory is started without it'],
-    [{ walDir: '/tmp/wal' }, 'walDir needs a dataDir'],
+    [{ logLevel: 'info' }, 'unknown option "logLevel"'],
+    [{ log: 'stderr' }, 'log must be a function'],
+    [{ dataDir: unset.dataDir }, 'dataDir must not be empty; omit it to start an in-memory member'],
+    [{ walDir: '/tmp/wal' }, 'walDir requires dataDir'],
     [
       { heartbeatIntervalMs: 'soon' },
       'invalid value "soon" for option heartbeatIntervalMs: parse error',

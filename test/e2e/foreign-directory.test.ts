@@ -33,11 +33,11 @@ function notItsOwn(name: string, place: string): Refused {
     name: `--wal-dir is ${name}`,
     damage: instead(() => undefined),
     flags: (dataDir) => [`--wal-dir=${join(dataDir, place)}`],
-    words: /^--wal-dir .* is not a directory of its own: .* of the data directory is in it$/,
+    words: /^--wal-dir .* must be a dedicated directory: it contains the data path .+$/,
   };
 }
 
-const HOLDS_NO_WAL = /wal holds no WAL, and is not an empty directory$/;
+const HOLDS_NO_WAL = /wal contains no WAL and is not an empty directory$/;
 
 const PLACES: readonly Refused[] = [
   {
@@ -96,12 +96,12 @@ const PLACES: readonly Refused[] = [
   {
     name: 'a database without its log',
     damage: (dataDir) => rmSync(walDir(dataDir), { recursive: true }),
-    words: /^the database has applied log entries, but there is no WAL beside it$/,
+    words: /^the database has applied log entries, but the WAL is missing$/,
   },
   {
     name: 'a log elsewhere than --wal-dir says',
     damage: (dataDir) => renameSync(walDir(dataDir), besideWal(dataDir)),
-    words: /^the database has applied log entries, but there is no WAL beside it$/,
+    words: /^the database has applied log entries, but the WAL is missing$/,
   },
   {
     name: 'a snapshot record, and no database',
@@ -136,7 +136,7 @@ function request(name: string, body: Partial<InternalRaftRequest>): Refused {
   return {
     name: `${name} in the log`,
     damage: logged((place) => requestEntry(place, body)),
-    words: /^log entry \d+: a request of a kind that this version does not know$/,
+    words: /^log entry \d+: request type is not supported by this version$/,
   };
 }
 
@@ -146,12 +146,12 @@ const KINDS: readonly Refused[] = [
     name: 'a request of a later version in the log',
     // Field 5000, a message without content.
     damage: logged((place) => newEntry({ ...place, data: Uint8Array.of(0xc2, 0xb8, 0x02, 0) })),
-    words: /^log entry \d+: a request of a kind that this version does not know$/,
+    words: /^log entry \d+: request type is not supported by this version$/,
   },
   {
     name: 'bytes that are no request in the log',
     damage: logged((place) => newEntry({ ...place, data: Uint8Array.of(0xff) })),
-    words: /^log entry \d+: not a request \(/,
+    words: /^log entry \d+: invalid request \(/,
   },
   {
     name: 'a request of etcd 2 in the log',
@@ -159,14 +159,15 @@ const KINDS: readonly Refused[] = [
     damage: logged((place) =>
       newEntry({ ...place, data: latin1Bytes('\x08\x07\x12\x03PUT\x1a\x02/0') }),
     ),
-    words: /^log entry \d+: a request of etcd 3\.5 or older; start etcd 3\.6 with this directory/,
+    words:
+      /^log entry \d+: v2 request from etcd 3\.5 or older; start etcd 3\.6 with this directory/,
   },
   {
     name: 'a ConfChangeV2 in the log',
     damage: logged((place) =>
       newEntry({ ...place, type: EntryType.confChangeV2, data: latin1Bytes('x') }),
     ),
-    words: /^log entry \d+: a ConfChangeV2, which etcd never writes$/,
+    words: /^log entry \d+: unexpected ConfChangeV2, which etcd never writes$/,
   },
   {
     name: 'a kind of entry that nobody knows',

@@ -156,7 +156,7 @@ export const PEER_REQUESTS: readonly PeerRequest[] = [
   {
     name: 'a version that is none',
     request: posted(message(), { 'X-Server-Version': 'new' }),
-    says: '400 a version header is not a version',
+    says: '400 invalid version header',
     realSays: CUT,
   },
   {
@@ -167,7 +167,7 @@ export const PEER_REQUESTS: readonly PeerRequest[] = [
   {
     name: 'peer URLs that are none',
     request: posted(message(), { 'X-Server-From': STRANGER, 'X-Peerurls': 'nonsense' }),
-    says: '400 a peer URL is not a URL',
+    says: '400 invalid peer URL',
     realSays: CUT,
   },
   {

@@ -125,7 +125,7 @@ test('certificates are replaced without a restart', async (t) => {
   writeFiles(server.folder, { 'server.key': addressKeyPem });
   await newClient(t, server, { caPem: addressPem }).kv.put('a', '3');
   await before.kv.put('a', '4');
-  assert.match(server.member.logText, /the former ones serve on/);
+  assert.match(server.member.logText, /keeping the previous certificates/);
 });
 
 test('garbage, half a hello, silence and renegotiation harm nobody', async (t) => {

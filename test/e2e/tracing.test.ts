@@ -45,7 +45,7 @@ async function startTraced(t: TestContext, target: string): Promise<MemberProces
 test('without a collector the server serves and stops as ever, and says so once', async (t) => {
   const member = await startTraced(t, `127.0.0.1:${await freePort()}`);
   await putMany(member.clientUrl);
-  await member.untilLogged(/does not take all spans/, 10_000);
+  await member.untilLogged(/failed to export some spans/, 10_000);
   // More than may wait: each further span is lost.
   for (let i = 0; i < 3; i++) await putMany(member.clientUrl);
   assert.equal([...member.logText.matchAll(LOSS)].length, 1);

@@ -179,7 +179,7 @@ for (const [binary, who, version] of [
       `--peer-client-cert-file=${other?.cert}`,
       `--peer-client-key-file=${other?.key}`,
     ]);
-    await refused.untilLogged(/; the other side probably refuses our certificate/, 15_000);
+    await refused.untilLogged(/; the remote side probably rejected the local certificate/, 15_000);
     await cluster.member(0).untilLogged(/"rejected connection on peer endpoint"/, 5000);
   });
 }

@@ -361,7 +361,7 @@ test('of a damaged log we never take what Go refuses, nor anything else than it 
         // The cases where etcd drops durable records in silence.
         assert.match(
           mine.error,
-          /not repaired|do not increase continuously|malformed length|lost its head/,
+          /cannot be repaired|do not increase continuously|malformed length|missing its header records/,
           `seed ${seed}`,
         );
         counts.onlyGo++;

@@ -282,7 +282,7 @@ const REFUSALS: readonly Refusal[] = [
     name: 'joins again, its data lost',
     options: JOIN,
     answers: { [`${B}/members`]: membersJson([1, A, ',"clientURLs":["http://a"]'], [2, B]) },
-    words: /^member 1 has already been bootstrapped: its data is gone/,
+    words: /^member 1 has already been bootstrapped: its data is missing/,
   },
   {
     name: 'joins a newer cluster',
@@ -310,7 +310,7 @@ const REFUSALS: readonly Refusal[] = [
       [`${B}/members`]: RUNNING,
       [`${B}/version`]: '{"etcdserver":"3.7.3","etcdcluster":"not_decided"}',
     },
-    words: `incompatible with current running cluster: no other member knows the cluster's version`,
+    words: `incompatible with current running cluster: no other member reported a cluster version`,
   },
   {
     name: 'joins as one learner too many',

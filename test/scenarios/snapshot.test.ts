@@ -76,7 +76,7 @@ test('a client that reads nothing of a snapshot keeps nobody, and is given up in
   member.time.advance(1000);
   const refused = ask(grpc);
   member.runUntil(() => refused.status() !== undefined);
-  assert.match(refused.status()?.message ?? '', /too many snapshots/);
+  assert.match(refused.status()?.message ?? '', /too many concurrent snapshot streams/);
   const { backend } = member.running().state;
   const sizeBytes = backend.sizeBytes();
   for (let round = 0; round < 10; round++) {
@@ -89,7 +89,10 @@ test('a client that reads nothing of a snapshot keeps nobody, and is given up in
   member.time.advance(SNAPSHOT_STALL_MS);
   for (const call of calls) call.resume();
   member.runUntil(() => calls.every((call) => call.status() !== undefined));
-  assert.match(calls[0]?.status()?.message ?? '', /nothing of the snapshot was read/);
+  assert.match(
+    calls[0]?.status()?.message ?? '',
+    /timed out waiting for the client to read the snapshot/,
+  );
   assert.equal(backend.pinCount(), 0);
   const next = ask(grpc);
   member.runUntil(() => next.status() !== undefined);

@@ -70,7 +70,7 @@ test('a disk that lies about durable writes of the log', () => {
   };
   // What a power loss takes may leave a hole in the log instead of a short one. Then the member
   // refuses it at its next start, before the checker can count what is missing.
-  const hole = /^it does not start: wal: .* records that were durable are lost/;
+  const hole = /^it does not start: wal: .* durable records are lost/;
   for (const seam of ['direct', 'network'] as const) {
     const short = [...failuresOf({ host }, seam)].filter((failure) => !hole.test(failure));
     assert.ok(short.length > 0, 'every lie left a hole');

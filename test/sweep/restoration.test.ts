@@ -17,7 +17,7 @@ for (const walDir of [undefined, '/log']) {
 
 test('a snapshot of a database that has lost something is refused, with a raised revision too', () => {
   const refusal = new RestorationSweep(undefined, 20).refusal();
-  assert.equal(refusal, 'the database is damaged: changes of revision 20 are missing');
+  assert.equal(refusal, 'the database is corrupt: changes of revision 20 are missing');
 });
 
 test('a snapshot that is cut or altered anywhere is refused', () => {

@@ -144,7 +144,7 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     if (this.isOver) return;
     if (!this.method.clientStreaming) this.run(this.request ?? EMPTY_BYTES);
     else if (this.call !== undefined) this.call.halfClose();
-    else this.refuse(Code.invalidArgument, 'the body holds no request');
+    else this.refuse(Code.invalidArgument, 'the request body contains no message');
   }
 
   private run(request: Uint8Array): void {

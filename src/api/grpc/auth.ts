@@ -195,6 +195,6 @@ function bodyOf(outcome: Applied): Uint8Array | undefined {
     case 'permissions':
       return encodeAuthRoleGetResponse(newAuthRoleGetResponse({ perm: [...outcome.permissions] }));
     default:
-      return fail('a request about users answers with what it asked');
+      return fail('an auth request must return a result of the same kind');
   }
 }

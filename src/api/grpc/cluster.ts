@@ -98,7 +98,7 @@ function orRefusal(call: ServerCall, tell: (members: readonly MemberRecord[]) =>
   return (outcome) => {
     if (isEtcdError(outcome)) call.fail(outcome);
     else if (outcome.kind === 'members') tell(outcome.members);
-    else fail('a change of the membership answers with the members');
+    else fail('a membership change must return the member list');
   };
 }
 

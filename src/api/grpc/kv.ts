@@ -213,7 +213,7 @@ class KvService {
         call.fail(outcome);
         return;
       }
-      if (outcome.kind !== 'compaction') fail('a compaction answers as one');
+      if (outcome.kind !== 'compaction') fail('a compaction must return a compaction result');
       if (physical) outcome.whenFinished(() => this.replyCompaction(outcome, call));
       else this.replyCompaction(outcome, call);
     });
@@ -256,7 +256,7 @@ class KvService {
       case 'txn':
         return encodeTxnResponse(outcome, this.server.header(outcome.revision), this.arena);
       default:
-        return fail('a key-value request answers with a key-value result');
+        return fail('a key-value request must return a key-value result');
     }
   }
 

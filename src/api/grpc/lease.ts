@@ -93,7 +93,7 @@ function grant(server: Server, call: ServerCall, bytes: Uint8Array): void {
       call.fail(outcome);
       return;
     }
-    if (outcome.kind !== 'lease') fail('a grant answers with its lease');
+    if (outcome.kind !== 'lease') fail('a lease grant must return its lease');
     const response = newLeaseGrantResponse({ id: outcome.id, ttl: outcome.ttlSeconds });
     answer(call, withHeader(currentHeader(server), encodeLeaseGrantResponse(response)));
   });

@@ -83,7 +83,7 @@ function alarm(server: Server, call: ServerCall, bytes: Uint8Array): void {
       call.fail(outcome);
       return;
     }
-    if (outcome.kind !== 'alarm') fail('an alarm request answers with alarms');
+    if (outcome.kind !== 'alarm') fail('an alarm request must return alarms');
     const body = encodeAlarmResponse(newAlarmResponse({ alarms: [...outcome.alarms] }));
     answer(call, withHeader(server.header(server.state.store.currentRevision), body));
   });

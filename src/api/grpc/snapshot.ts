@@ -27,10 +27,13 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { registerServerStream } from './answers.js';
 
-const TOO_MANY = etcdError(Code.resourceExhausted, 'etcdserver: too many snapshots are being read');
+const TOO_MANY = etcdError(
+  Code.resourceExhausted,
+  'etcdserver: too many concurrent snapshot streams',
+);
 const STALLED = etcdError(
   Code.aborted,
-  'etcdserver: nothing of the snapshot was read for too long',
+  'etcdserver: timed out waiting for the client to read the snapshot',
 );
 
 export function registerSnapshot(methods: GrpcMethods, server: Server): void {

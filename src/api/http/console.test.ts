@@ -42,7 +42,7 @@ test('files are opened once, however often somebody asks', () => {
   };
   for (const path of ['/console/', '/console/index.html', '/console/icon.svg']) ask(path);
   time.settle();
-  const missing = '404 the files of the console are not installed\n';
+  const missing = '404 the web console files are not installed\n';
   assert.deepEqual(answers, ['200 <html>', '200 <html>', missing]);
   const names = ['index.html', 'console.js', 'console.css', 'icon.svg'];
   assert.deepEqual(

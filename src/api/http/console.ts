@@ -64,7 +64,7 @@ class ConsolePage {
       plainError(exchange, 405, 'Method Not Allowed\n', [['Allow', 'GET, HEAD']]);
     } else if (name === TIMES) this.sendTimes(exchange);
     else if (bytes !== undefined) this.send(exchange, name, bytes);
-    else plainError(exchange, 404, 'the files of the console are not installed\n');
+    else plainError(exchange, 404, 'the web console files are not installed\n');
   }
 
   private sendTimes(exchange: HttpExchange): void {

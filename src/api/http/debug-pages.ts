@@ -30,8 +30,8 @@ const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json; charset=utf-8'
 const HTML_TYPE: HttpHeader = ['Content-Type', 'text/html; charset=utf-8'];
 const PROFILES = '/debug/pprof/';
 const INDEX = `<html><title>${PROFILES}</title><ul>
-<li><a href="profile?seconds=10">profile</a>: where time goes, for ten seconds</li>
-<li><a href="heap">heap</a>: what fills JavaScript's heap</li>
+<li><a href="profile?seconds=10">profile</a>: 10-second CPU profile</li>
+<li><a href="heap">heap</a>: JavaScript heap profile</li>
 <li><a href="cmdline">cmdline</a>: the command line</li>
 </ul></html>
 `;

@@ -27,7 +27,7 @@ export function tellInitDaemon(log: Logger, state: ServiceState): void {
   };
   const tryFrom = (at: number): void => {
     const sender = SENDERS[at];
-    if (sender === undefined) return fail('neither systemd-notify nor perl is there');
+    if (sender === undefined) return fail('neither systemd-notify nor perl is installed');
     const [command, args] = sender;
     const child = spawn(command, [...args, state], { stdio: ['ignore', 'ignore', 'pipe'] });
     let complaint = '';

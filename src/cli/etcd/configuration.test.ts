@@ -331,7 +331,8 @@ peer-transport-security: {auto-tls: true, trusted-ca-file: /ca, allowed-cn: [a, 
   assert.equal(peerTls?.selfSigned?.folder, '/data/fixtures/peer');
   assert.deepEqual([peerTls?.trustedCaPath, peerTls?.allowedCommonNames], ['', []]);
   const useless = '{"flags":["peer-trusted-ca-file","peer-cert-allowed-cn"]}';
-  const warning = 'with --peer-auto-tls members verify nobody; these flags have no effect';
+  const warning =
+    '--peer-auto-tls disables peer certificate verification; these flags have no effect';
   assert.ok(own.lines.includes(`warn ${warning} ${useless}`), own.lines.join('\n'));
 });
 
@@ -367,7 +368,7 @@ test('variables fill in what no flag said, and passwords are not told', async ()
   for (const known of [
     '"variable-name":"ETCD_DATA_DIR","variable-value":"/d"',
     'unrecognized environment variable {"environment-variable":"ETCD_MAX_WALS="}',
-    'it is --max-learners now',
+    'use --max-learners instead',
     '"--discovery-user","root:***"',
   ]) {
     assert.ok(log.includes(known), `${known} is not in ${log}`);

@@ -130,7 +130,7 @@ function decide(
 ): Configuration {
   if (read.text('discovery-fallback') === 'proxy') {
     const words = `v2 proxy is deprecated, and --discovery-fallback can't be configured as "proxy"`;
-    const hint = 'a member that finds its cluster full ends; leave --discovery-fallback out';
+    const hint = 'a member exits if the discovered cluster is full; remove --discovery-fallback';
     return refuse(around, early, words, hint);
   }
   const logging = logSettings(read);

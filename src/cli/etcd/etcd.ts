@@ -73,7 +73,7 @@ function serve({ settings, program, log }: Start): void {
       process.exit(1);
     },
     fatal: (error) => {
-      log.fatal('the member stops: a file or an invariant failed', {
+      log.fatal('stopping the member after an I/O error or a failed assertion', {
         error: error.message,
         stacktrace: error.stack,
       });

@@ -5,10 +5,10 @@
 import { OPTIONS } from '../../config/options.js';
 
 const DISCOVERY =
-  'the discovery service of etcd 2 is gone: founders meet in another etcd cluster now ' +
-  '(--discovery-token, --discovery-endpoints), or by DNS (--discovery-srv)';
-const SECOND_API = 'the API of etcd 2 is gone: clients speak the third one';
-const SECOND_PROXY = 'the proxy of etcd 2 is gone: clients speak to the members';
+  'v2 discovery has been removed; use v3 discovery (--discovery-token, ' +
+  '--discovery-endpoints) or DNS discovery (--discovery-srv)';
+const SECOND_API = 'the v2 API has been removed; use the v3 API';
+const SECOND_PROXY = 'the v2 proxy has been removed; connect clients directly to the members';
 
 const REMOVED: Readonly<Record<string, string>> = {
   discovery: DISCOVERY,
@@ -16,11 +16,11 @@ const REMOVED: Readonly<Record<string, string>> = {
   'enable-v2': SECOND_API,
   'experimental-enable-v2v3': SECOND_API,
   proxy: SECOND_PROXY,
-  'ca-file': 'it is --trusted-ca-file now, and --client-cert-auth',
-  'peer-ca-file': 'it is --peer-trusted-ca-file now, and --peer-client-cert-auth',
-  debug: 'it is --log-level=debug now',
-  'log-output': 'it is --log-outputs now',
-  'log-package-levels': 'all parts log at one level now, --log-level',
+  'ca-file': 'use --trusted-ca-file and --client-cert-auth instead',
+  'peer-ca-file': 'use --peer-trusted-ca-file and --peer-client-cert-auth instead',
+  debug: 'use --log-level=debug instead',
+  'log-output': 'use --log-outputs instead',
+  'log-package-levels': 'per-package log levels have been removed; use --log-level',
 };
 
 /** Experimental flags that became feature gates; the others lost the word and kept their name. */
@@ -42,7 +42,7 @@ export function explainRemoved(name: string): string | undefined {
   if (name.startsWith('proxy-')) return SECOND_PROXY;
   if (!name.startsWith(EXPERIMENTAL)) return undefined;
   const settled = name.slice(EXPERIMENTAL.length);
-  if (Object.hasOwn(GATES, settled)) return `it is --feature-gates=${GATES[settled]}=true now`;
+  if (Object.hasOwn(GATES, settled)) return `use --feature-gates=${GATES[settled]}=true instead`;
   const isOption = OPTIONS.some((row) => row.name === settled);
-  return isOption ? `it is --${settled} now` : undefined;
+  return isOption ? `use --${settled} instead` : undefined;
 }

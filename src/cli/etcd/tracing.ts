@@ -54,7 +54,7 @@ export function openTracing(
   const sdk = findSdk();
   log.info('distributed tracing setup enabled');
   if (sdk !== undefined) {
-    log.info('spans go to the OpenTelemetry SDK of this process');
+    log.info('exporting spans through the OpenTelemetry SDK of this process');
     return sdk;
   }
   const { address, authority, serviceName, instanceId, tracesPerMillion } = settings;
@@ -67,7 +67,7 @@ export function openTracing(
   const tracer = new Tracer({
     ...{ clock, random, tracesPerMillion },
     ended: (span) => exporter.take(span),
-    lost: () => exporter.lose(1, 'too many spans have not ended'),
+    lost: () => exporter.lose(1, 'too many unfinished spans'),
   });
   return { startSpan: tracer.startSpan, stop: (done) => exporter.stop(done) };
 }

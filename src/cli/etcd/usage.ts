@@ -18,13 +18,13 @@ export const USAGE = `Usage:
     Show the help information about etcd.
 
   etcd --config-file
-    Path to the server configuration file. If one is given, other flags and variables do not count.
+    Path to the server configuration file. Other flags and environment variables are then ignored.
 
   etcd gateway
-    Lead connections of clients to members that can be reached.
+    Run a TCP proxy that forwards client connections to reachable members.
 
   etcd grpc-proxy
-    Stand for thousands of clients before the cluster: watches, renewals and reads are joined.
+    Run a gRPC proxy that coalesces watches, lease keep-alives and reads.
 `;
 
 export function version(): string {

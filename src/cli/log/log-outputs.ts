@@ -61,7 +61,7 @@ function openJournal(): LogOutput | string {
   // systemd says which stream it has connected.
   const { dev, ino } = fstatSync(STDERR, { bigint: true });
   if (process.env.JOURNAL_STREAM !== `${dev}:${ino}`) {
-    return 'stderr does not lead to the journal: start etcd by systemd, or with systemd-cat';
+    return 'stderr is not connected to the journal; start etcd with systemd or systemd-cat';
   }
   return {
     write: (line, level) => {

@@ -53,7 +53,10 @@ export async function discoverMembers(
     ports.log.warn('failed to validate discovered endpoints', fields);
   }
   if (proven.length > 0) return proven;
-  throw refuse(call.errors, `no member that ${domain} names proves to belong to it`);
+  throw refuse(
+    call.errors,
+    `no endpoint discovered from ${domain} passed TLS verification for that domain`,
+  );
 }
 
 function urlOf({ scheme, name, port }: DiscoveredMember): string {

@@ -27,7 +27,7 @@ export async function startGateway(call: Call): Promise<void> {
   const log = openProxyLog('info');
   const host = createNodeHost({
     onFatal: (thrown) => {
-      log.fatal('the gateway stops: an invariant failed', { error: String(thrown) });
+      log.fatal('stopping the gateway after a failed assertion', { error: String(thrown) });
       process.exit(ExitCode.error);
     },
   });

@@ -38,7 +38,10 @@ export async function startGrpcProxy(call: Call): Promise<void> {
   const host = createNodeHost({
     onFatal: (thrown) => {
       const { message, stack } = thrown instanceof Error ? thrown : new Error(String(thrown));
-      log.fatal('the proxy stops: an invariant failed', { error: message, stacktrace: stack });
+      log.fatal('stopping the gRPC proxy after a failed assertion', {
+        error: message,
+        stacktrace: stack,
+      });
       process.exit(ExitCode.error);
     },
   });
@@ -77,7 +80,7 @@ function flagsComplaint(flags: FlagValues): string | undefined {
   const idle = ['experimental-leasing-prefix', 'experimental-enable-grpc-logging'].find(
     (name) => !['', 'false'].includes(flags.text(name)),
   );
-  return idle && `--${idle} has no effect yet: leave it out`;
+  return idle && `--${idle} is not supported; remove it`;
 }
 
 /** The way to the cluster. */
@@ -92,7 +95,7 @@ async function clusterOptions(
   const texts = discovered === undefined ? flags.list('endpoints') : urlsOf(discovered);
   const endpoints = texts.map((text): Endpoint => {
     const endpoint = endpointOf(text);
-    if (endpoint === undefined) throw refuse(call.errors, `not an endpoint: ${quote(text)}`);
+    if (endpoint === undefined) throw refuse(call.errors, `invalid endpoint: ${quote(text)}`);
     return endpoint;
   });
   if (endpoints.length === 0) throw refuse(call.errors, 'etcdclient: no available endpoints');
@@ -128,7 +131,7 @@ function listenOptions(
   const text = flags.text('listen-addr');
   const place = placeIn(text);
   if (place === undefined) {
-    const words = text.includes(':') ? 'not host:port' : 'missing port in address';
+    const words = text.includes(':') ? 'expected host:port' : 'missing port in address';
     throw refuse(errors, `listen tcp: address ${text}: ${words}`);
   }
   const tls = serverTls(flags, ports, place.host);
@@ -136,7 +139,7 @@ function listenOptions(
   const url = flags.text('metrics-addr');
   const pages = placeIn(url.replace(/^https?:\/\//, ''));
   if (url !== '' && pages === undefined) {
-    throw refuse(errors, `listen tcp: address ${url}: not http://host:port`);
+    throw refuse(errors, `listen tcp: address ${url}: expected http://host:port`);
   }
   const isSecure = url.startsWith('https:');
   if (isSecure && tls === undefined) throw refuse(errors, missingCertificate(url));

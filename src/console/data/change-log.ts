@@ -110,7 +110,7 @@ export class ChangeLog {
       });
       signal.addEventListener('abort', () => {
         end();
-        reject(new DOMException('nobody wants it any more', 'AbortError'));
+        reject(new DOMException('the request was canceled', 'AbortError'));
       });
     });
   }

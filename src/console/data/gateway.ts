@@ -23,21 +23,15 @@ const UNAUTHENTICATED = 16;
 
 /** Words of etcd → what they mean at three in the morning. */
 const MEANINGS: readonly (readonly [RegExp, string])[] = [
-  [
-    /revision has been compacted/,
-    'This revision has been compacted: the cluster no longer has it.',
-  ],
-  [/future revision/, 'There is no such revision yet.'],
-  [/permission denied/, 'You have no right to this.'],
-  [/authentication failed/, 'Wrong name or password.'],
-  [/no leader/, 'The cluster has no leader: it can neither write nor read for certain now.'],
-  [/timed out/, 'The cluster did not answer in time: a majority of members may be missing.'],
-  [/database space exceeded/, 'The database is full: nothing can be written. See Cluster.'],
-  [/request is too large/, 'This is larger than the server takes (--max-request-bytes).'],
-  [
-    /corrupt cluster/,
-    'Members of the cluster have different data, so it refuses changes. See Cluster.',
-  ],
+  [/revision has been compacted/, 'This revision has been compacted and is no longer available.'],
+  [/future revision/, 'This revision does not exist yet.'],
+  [/permission denied/, 'Permission denied.'],
+  [/authentication failed/, 'Invalid user name or password.'],
+  [/no leader/, 'The cluster has no leader: writes and linearizable reads are unavailable.'],
+  [/timed out/, 'The request timed out: the cluster may have lost quorum.'],
+  [/database space exceeded/, 'The database is full: writes are rejected. See the Cluster page.'],
+  [/request is too large/, 'The request exceeds the size limit (--max-request-bytes).'],
+  [/corrupt cluster/, 'Members have inconsistent data: writes are rejected. See the Cluster page.'],
 ];
 
 export function explain(error: unknown): string {
@@ -81,7 +75,7 @@ export class Gateway {
       signal: signal ?? null,
     }).catch((error: unknown) => {
       if (signal?.aborted === true) throw error;
-      throw new GatewayError(UNAVAILABLE, 'The server does not answer.');
+      throw new GatewayError(UNAVAILABLE, 'The server is unreachable.');
     });
     const answer = (await response.json().catch(() => ({}))) as Answer & Partial<GatewayError>;
     if (response.ok) return answer;

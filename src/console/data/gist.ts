@@ -46,7 +46,7 @@ function differenceOf(before: Uint8Array, after: Uint8Array): string {
     return `${sizeText(before.length)} → ${sizeText(after.length)}`;
   }
   const lines = diffLines(old, now).filter(({ kind }) => kind !== 'same');
-  if (lines.length === 0) return 'the same value again';
+  if (lines.length === 0) return 'value unchanged';
   const telling = lines.filter(({ text }) => !NOISE.test(text));
   const told = telling.length > 0 ? telling : lines;
   const [gone, come] = (['gone', 'new'] as const).map((kind) =>
@@ -87,7 +87,7 @@ function cut(text: string): string {
 
 function leaseText(before: KeyValue, after: KeyValue): string {
   if (before.lease === after.lease) return '';
-  return after.lease === undefined ? 'lease taken off' : 'another lease';
+  return after.lease === undefined ? 'lease detached' : 'lease changed';
 }
 
 function linesOf(value: Uint8Array): string | undefined {

@@ -52,7 +52,8 @@ export async function rolesOfUser(
 /** `keys that begin with /app/` */
 export function rangeText({ key, end }: Pick<Right, 'key' | 'end'>): string {
   if (end === '') return `the key ${keyText(key)}`;
-  if (end === '\0') return key === '' || key === '\0' ? 'all keys' : `keys from ${keyText(key)} on`;
-  if (end === endOfPrefix(key)) return `keys that begin with ${keyText(key)}`;
-  return `keys from ${keyText(key)} to before ${keyText(end)}`;
+  if (end === '\0')
+    return key === '' || key === '\0' ? 'all keys' : `keys from ${keyText(key)} onward`;
+  if (end === endOfPrefix(key)) return `keys with prefix ${keyText(key)}`;
+  return `keys from ${keyText(key)} to ${keyText(end)} (exclusive)`;
 }

@@ -90,7 +90,7 @@ export function watch(gateway: Gateway, options: WatchOptions, events: WatchEven
   socket.onmessage = ({ data }) => take(JSON.parse(String(data)) as WatchMessage);
   socket.onclose = () => {
     end();
-    events.onFailure(new Error('The connection to the server is lost.'));
+    events.onFailure(new Error('The connection to the server was lost.'));
   };
   return end;
 }

@@ -74,11 +74,16 @@ export class AccessPage implements Page {
 
   private all({ isEnabled, users, roles, isOwn }: Access): Content {
     const words = isEnabled
-      ? 'Every request needs a user.'
-      : 'Authentication is off: whoever reaches this port may read and change everything.';
+      ? 'Authentication is enabled.'
+      : 'Authentication is disabled: any client that reaches this port has full access.';
     return [
       element('h2', {}, words),
-      isOwn && element('p', { class: 'quiet' }, 'You see what concerns you; root sees all.'),
+      isOwn &&
+        element(
+          'p',
+          { class: 'quiet' },
+          'Only your own user and roles are shown; listing all requires the root role.',
+        ),
       table(
         'Users',
         users.map(({ name, roles: own }) => [name, own.join(', ') || 'no role']),
@@ -87,7 +92,7 @@ export class AccessPage implements Page {
         'Roles',
         roles.map(({ name, rights }) => [
           name,
-          name === 'root' ? 'everything' : rights.map(rightText).join('\n') || 'nothing',
+          name === 'root' ? 'full access' : rights.map(rightText).join('\n') || 'no permissions',
         ]),
       ),
     ];
@@ -106,7 +111,7 @@ function table(title: string, rows: readonly (readonly [name: string, text: stri
     { key: title },
     element('h3', {}, title),
     rows.length === 0
-      ? element('p', { class: 'quiet' }, 'There are none.')
+      ? element('p', { class: 'quiet' }, 'None.')
       : element(
           'dl',
           { class: 'names' },

@@ -119,8 +119,8 @@ export class ChangesPage implements Page {
     const search = element('input', {
       class: 'search',
       type: 'search',
-      'aria-label': 'Changes of keys that begin with',
-      placeholder: 'Changes of keys that begin with …',
+      'aria-label': 'Filter changes by key prefix',
+      placeholder: 'Filter changes by key prefix …',
       spellcheck: 'false',
       value: keyText(this.prefix ?? ''),
       onchange: (event: Event) => {
@@ -206,8 +206,8 @@ export class ChangesPage implements Page {
     if (reading.isBusy || log === undefined) return 'Reading …';
     const { isComplete, begin, knownFrom } = log;
     if (isComplete) {
-      if (begin === 1) return 'That is all since the cluster began.';
-      return `The cluster has compacted what was before revision ${countText(begin)}.`;
+      if (begin === 1) return 'There are no earlier changes.';
+      return `History before revision ${countText(begin)} has been compacted.`;
     }
     const time = this.surroundings.times.of(knownFrom);
     const load = (): void => {

@@ -66,7 +66,7 @@ export class ClusterPage implements Page {
       element(
         'div',
         { class: 'actions' },
-        element('button', { onclick: () => upkeep.compact(revision) }, 'Compact the history …'),
+        element('button', { onclick: () => upkeep.compact(revision) }, 'Compact …'),
         upkeep.view(),
       ),
     );
@@ -76,10 +76,10 @@ export class ClusterPage implements Page {
 function headline({ members, leader }: ClusterState): string {
   const answering = members.filter(({ status }) => status !== undefined).length;
   const name = members.find(({ id }) => id === leader)?.name;
-  const who = name === undefined ? 'Nobody leads: nothing can be written' : `${name} leads`;
+  const who = name === undefined ? 'No leader: writes are unavailable' : `${name} is the leader`;
   const all = countOf(members.length, 'member');
-  if (members.length === 1) return `${who}, alone`;
+  if (members.length === 1) return `${who} of a single-member cluster`;
   return answering === members.length
-    ? `${who}, all ${all} answer`
-    : `${who}, ${answering} of ${all} answer`;
+    ? `${who}, all ${all} reachable`
+    : `${who}, ${answering} of ${all} reachable`;
 }

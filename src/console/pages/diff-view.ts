@@ -41,7 +41,7 @@ function folded(lines: readonly DiffLine[]): (DiffLine | number)[] {
 }
 
 function lineView(line: DiffLine | number): Element {
-  if (typeof line === 'number') return element('i', {}, `${line} equal lines\n`);
+  if (typeof line === 'number') return element('i', {}, `${line} unchanged lines\n`);
   const tag = { same: 'span', gone: 'del', new: 'ins' }[line.kind];
   return element(tag, {}, `${inOrder(line.text)}\n`);
 }

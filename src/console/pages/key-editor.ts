@@ -26,10 +26,12 @@ export function editComplaint(value: Uint8Array): string {
   const text = plainText(value);
   if (text === undefined) {
     const { kind } = valueTexts(value);
-    return kind === undefined ? 'Bytes cannot be edited here.' : `Change a ${kind} with kubectl.`;
+    return kind === undefined
+      ? 'Binary values cannot be edited here.'
+      : `Use kubectl to edit this ${kind}.`;
   }
   // A field of a page has one kind of line end: it would change the others.
-  return /\r/.test(text) ? 'Its line ends (\\r) would be lost here.' : '';
+  return /\r/.test(text) ? 'Editing this value here would drop its carriage returns (\\r).' : '';
 }
 
 export class KeyEditor {
@@ -120,11 +122,12 @@ export class KeyEditor {
 
   private conflict(): string {
     if (this.options.key === undefined) {
-      return 'There is such a key already. Nothing was written; below is what would change.';
+      return 'This key already exists. Nothing was written; the diff below shows what would change.';
     }
     return this.seen === undefined
-      ? 'Somebody has deleted this key meanwhile. Nothing was written.'
-      : 'Somebody has changed this key meanwhile. Nothing was written; below is what would change now.';
+      ? 'Another client deleted this key. Nothing was written.'
+      : 'Another client modified this key. Nothing was written; the diff below is against its ' +
+          'current value.';
   }
 
   private preview(): Content {
@@ -145,7 +148,7 @@ export class KeyEditor {
       this.surroundings.redraw();
     };
     const wasJson = seen !== undefined && valueTexts(seen.value).formats.includes('json');
-    const verb = this.isConflict ? 'Write it over that' : isNew ? 'Create the key' : 'Write';
+    const verb = this.isConflict ? 'Put and overwrite' : isNew ? 'Put new key' : 'Put';
     const attributes = { class: 'main', disabled: writing.isBusy || isSame || !hasName };
     return element(
       'div',
@@ -154,11 +157,11 @@ export class KeyEditor {
       element('button', { type: 'button', onclick: () => this.options.onEnd(undefined) }, 'Cancel'),
       json !== undefined &&
         json !== text &&
-        element('button', { type: 'button', onclick: format }, 'Indent the JSON'),
+        element('button', { type: 'button', onclick: format }, 'Format JSON'),
       element('span', { class: 'complaint' }, writing.complaint),
       wasJson &&
         json === undefined &&
-        element('span', { class: 'complaint' }, 'This is no JSON any more.'),
+        element('span', { class: 'complaint' }, 'The value is no longer valid JSON.'),
     );
   }
 }

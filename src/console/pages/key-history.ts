@@ -157,15 +157,15 @@ export class KeyHistory {
         element(
           'button',
           { onclick: () => onRestore(old.value) },
-          after === undefined ? 'Restore what was deleted' : 'Restore this value',
+          after === undefined ? 'Restore deleted value' : 'Restore this value',
         ),
       change !== at &&
-        element('a', { class: 'button', href: everything }, 'See everything at this revision'),
+        element('a', { class: 'button', href: everything }, 'Browse keys at this revision'),
     );
   }
 
   private oldestRow({ modRevision, version }: KeyValue): Element {
-    const lost = version > 1 ? ` ${countOf(version - 1, 'older version')} went with it.` : '';
+    const lost = version > 1 ? ` Compaction removed ${countOf(version - 1, 'older version')}.` : '';
     return element(
       'li',
       { key: 'oldest', class: 'oldest' },
@@ -173,7 +173,7 @@ export class KeyHistory {
       element(
         'span',
         { class: 'gist' },
-        `version ${version}; what it changed is compacted.${lost}`,
+        `version ${version}; the previous value is compacted.${lost}`,
       ),
     );
   }
@@ -182,9 +182,9 @@ export class KeyHistory {
     const { log, reading } = this;
     if (reading.isBusy) return 'Reading …';
     if (log === undefined) return '';
-    if (!log.isComplete) return `Known back to revision ${countText(log.knownFrom)}.`;
-    if (log.begin === 1) return 'That is all since the cluster began.';
-    return `The cluster has compacted what was before revision ${countText(log.begin)}.`;
+    if (!log.isComplete) return `History loaded back to revision ${countText(log.knownFrom)}.`;
+    if (log.begin === 1) return 'There are no earlier changes.';
+    return `History before revision ${countText(log.begin)} has been compacted.`;
   }
 }
 

@@ -130,7 +130,7 @@ export class KeyList {
     const { top } = this.shownTree ?? {};
     if (reading.complaint !== '') return reading.complaint;
     if (top === undefined) return reading.isBusy ? 'Reading …' : '';
-    const where = top.prefix === '' ? '' : ` below ${keyText(top.prefix)}`;
+    const where = top.prefix === '' ? '' : ` under ${keyText(top.prefix)}`;
     const again = (): void => {
       this.refresh();
       this.surroundings.redraw();
@@ -138,7 +138,7 @@ export class KeyList {
     const isStill = followed === undefined && tree?.at === undefined;
     return [
       `${countOf(top.count, 'key')}${where}`,
-      isStill && element('button', { class: 'link', key: 'again', onclick: again }, 'Read again'),
+      isStill && element('button', { class: 'link', key: 'again', onclick: again }, 'Refresh'),
     ];
   }
 
@@ -168,7 +168,7 @@ function startsView(starts: readonly Right[], surroundings: Surroundings): Eleme
   });
   const words =
     starts.length > 0
-      ? 'You may read'
-      : 'No role of yours may read any key. Whoever has the role root can grant you one that may.';
+      ? 'You have read permission for'
+      : 'Your roles have no read permission. Ask a user with the root role to grant one.';
   return element('ul', { class: 'starts', key: 'starts' }, words, links);
 }

@@ -105,7 +105,9 @@ export class KeyPanel {
     this.writing.start(async () => {
       const result = await this.surroundings.store.write({ key, value, seen });
       if (result.kind === 'conflict') {
-        throw new Error('Somebody has just changed this key. Nothing was written: look again.');
+        throw new Error(
+          'Another client modified this key. Nothing was written; review it and retry.',
+        );
       }
     });
     this.surroundings.redraw();
@@ -127,9 +129,9 @@ export class KeyPanel {
     this.surroundings.ask({
       title: keyText(this.key),
       words:
-        'Delete this key? Whoever watches it learns of that at once. Its history, and so its value, ' +
-        'can be found here until the cluster compacts it.',
-      verb: 'Delete the key',
+        'Delete this key? Watchers are notified immediately. Its previous values remain in ' +
+        'the history until compaction.',
+      verb: 'Delete key',
       act: () => this.write(undefined),
     });
   }
@@ -194,7 +196,8 @@ export class KeyPanel {
         complaint !== '' && element('p', { class: 'quiet', key: 'not edited' }, complaint),
       ];
     }
-    const words = this.at === undefined ? 'There is no such key.' : 'There was no such key then.';
+    const words =
+      this.at === undefined ? 'Key not found.' : 'The key did not exist at this revision.';
     return element('p', { class: 'quiet', key: 'nothing' }, words);
   }
 

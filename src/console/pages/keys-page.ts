@@ -74,8 +74,8 @@ export class KeysPage implements Page {
     const search = element('input', {
       class: 'search',
       type: 'search',
-      'aria-label': 'Keys that begin with',
-      placeholder: 'Keys that begin with …  ( / )',
+      'aria-label': 'Filter by key prefix',
+      placeholder: 'Filter by key prefix …  ( / )',
       spellcheck: 'false',
       autocapitalize: 'off',
       autocomplete: 'off',
@@ -108,6 +108,6 @@ export class KeysPage implements Page {
 }
 
 function creationView(editor: KeyEditor): Element {
-  const head = element('header', { class: 'panel-head' }, element('h2', {}, 'A new key'));
+  const head = element('header', { class: 'panel-head' }, element('h2', {}, 'Create a key'));
   return element('section', { class: 'panel', key: 'creation' }, head, editor.view());
 }

@@ -39,7 +39,7 @@ export function secondsLeft({ endsMs }: LeaseTime): number {
 
 /** `42 s left of 60 s` */
 export function leaseText(lease: LeaseTime | undefined): string {
-  if (lease === undefined) return 'has ended';
+  if (lease === undefined) return 'expired or revoked';
   const granted = durationText(lease.grantedSeconds * 1000);
   return `${durationText(secondsLeft(lease) * 1000)} left of ${granted}`;
 }

@@ -65,7 +65,7 @@ export class LeasesPage implements Page {
       { class: 'page', key: 'leases' },
       element('h2', {}, ids.length === 0 ? 'There are no leases' : countOf(ids.length, 'lease')),
       ids.length > 0 &&
-        element('p', { class: 'quiet' }, 'Their keys go by themselves when the time is over.'),
+        element('p', { class: 'quiet' }, 'Attached keys are deleted when their lease expires.'),
       clock.complaint !== '' && element('p', { class: 'complaint' }, clock.complaint),
       element(
         'ul',
@@ -94,7 +94,7 @@ export class LeasesPage implements Page {
 
   private keys(keys: readonly string[]): Content {
     const more = keys.length - KEYS_SHOWN;
-    if (keys.length === 0) return element('span', { class: 'quiet' }, 'holds no key');
+    if (keys.length === 0) return element('span', { class: 'quiet' }, 'no attached keys');
     return [
       keys.slice(0, KEYS_SHOWN).map((key) => {
         const href = this.surroundings.link({ page: 'keys', key, change: undefined });

@@ -19,7 +19,7 @@ export class Login {
     this.redraw = redraw;
     this.onDone = onDone;
     this.user = login?.user ?? '';
-    this.complaint = login === undefined ? '' : 'Your login has ended.';
+    this.complaint = login === undefined ? '' : 'Your session has expired.';
     gateway.login = undefined;
   }
 
@@ -67,7 +67,7 @@ export class Login {
         onsubmit: submit,
         whenAdded: (node: HTMLElement) => node.querySelector('input')?.focus(),
       },
-      element('h2', {}, 'This cluster wants to know who you are'),
+      element('h2', {}, 'Authentication required'),
       field('text', 'User', user, (text) => {
         this.user = text;
       }),

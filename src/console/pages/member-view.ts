@@ -12,10 +12,10 @@ export function memberView(member: Member, state: ClusterState, onDefragment: ()
   const { id, name, status, urls, isHere, isLearner } = member;
   const isLeader = id === state.leader;
   const role =
-    status === undefined ? 'no answer' : isLeader ? 'leads' : isLearner ? 'learns' : 'follows';
+    status === undefined ? 'unreachable' : isLeader ? 'leader' : isLearner ? 'learner' : 'follower';
   const isIll = state.alarms.some(({ memberId }) => memberId === id);
   const health = status === undefined ? 'silent' : isIll ? 'ill' : 'well';
-  const where = urls.join(', ') || 'any address: it has announced none';
+  const where = urls.join(', ') || 'any address: it advertises no client URL';
   return element(
     'li',
     { key: id },
@@ -23,10 +23,10 @@ export function memberView(member: Member, state: ClusterState, onDefragment: ()
       'header',
       {},
       element('h3', { class: `pulse ${health}` }, name),
-      element('span', { class: 'quiet' }, isHere ? `${role}, and serves this page` : role),
+      element('span', { class: 'quiet' }, isHere ? `${role}, serving this page` : role),
     ),
     status === undefined
-      ? element('p', { class: 'quiet' }, `This browser gets no answer at ${where}.`)
+      ? element('p', { class: 'quiet' }, `This browser cannot reach the member at ${where}.`)
       : [spaceView(member, onDefragment), factsView(member, state)],
   );
 }
@@ -55,10 +55,10 @@ function factsView({ id, status, urls }: Member, { members }: ClusterState): Ele
   const facts: [string, string][] = [
     ['Version', status?.version ?? ''],
     ['Raft index', countText(applied)],
-    ['Behind', behind > 0 ? countOf(behind, 'entry', 'entries') : 'nothing'],
+    ['Lag', behind > 0 ? countOf(behind, 'entry', 'entries') : 'no permissions'],
     ['Term', countText(Number(status?.raftTerm ?? 0))],
-    ['Id', hexOf(id)],
-    ['Clients', urls.join(' ')],
+    ['ID', hexOf(id)],
+    ['Client URLs', urls.join(' ')],
   ];
   return element(
     'dl',

@@ -29,14 +29,14 @@ export function pastBar(surroundings: Surroundings, at: number, newest: number):
     element(
       'p',
       {},
-      'The store as it was at ',
+      'Viewing the keyspace at ',
       element('b', {}, `revision ${countText(at)}`),
       time && `, ${clockText(time)} (${agoText(time)})`,
     ),
     element(
       'div',
       { class: 'past-steps' },
-      step(-1, 'One revision back', '‹'),
+      step(-1, 'Previous revision', '‹'),
       element('input', {
         type: 'range',
         'aria-label': 'Revision',
@@ -45,8 +45,12 @@ export function pastBar(surroundings: Surroundings, at: number, newest: number):
         value: String(at),
         oninput: move,
       }),
-      step(1, 'One revision on', '›'),
-      element('a', { class: 'button', href: surroundings.link({ at: undefined }) }, 'Back to now'),
+      step(1, 'Next revision', '›'),
+      element(
+        'a',
+        { class: 'button', href: surroundings.link({ at: undefined }) },
+        'Back to latest',
+      ),
     ),
   );
 }

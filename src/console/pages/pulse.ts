@@ -54,7 +54,7 @@ export class Pulse {
     } catch (error) {
       const isRefused = needsLogin(error) || isDenied(error);
       this.health = isRefused ? 'unknown' : 'silent';
-      this.words = isRefused ? '' : 'No answer';
+      this.words = isRefused ? '' : 'Unreachable';
     }
     if (`${this.health} ${this.words} ${this.revision}` !== before) this.redraw();
   }
@@ -71,6 +71,6 @@ function illness({ leader = '0', errors = [] }: StatusMessage): string {
   if (leader === '0') return 'No leader';
   const all = errors.join(' ');
   if (/NOSPACE/.test(all)) return 'Database full';
-  if (/CORRUPT/.test(all)) return 'Data differs';
+  if (/CORRUPT/.test(all)) return 'Data inconsistent';
   return all === '' ? '' : 'Alarm';
 }

@@ -21,13 +21,13 @@ export class Upkeep {
     this.ask({
       title: `Compact up to revision ${countText(revision)}`,
       words:
-        'The cluster forgets what keys were before: nobody can look back any more, and watchers ' +
-        'that are behind must begin anew. Keys and their present values stay. The room is used ' +
-        'again; files get smaller when members are defragmented.',
-      verb: 'Forget the history',
+        'Compaction permanently discards earlier revisions and cancels watchers that still ' +
+        'need them. Current keys and values are kept. The freed space is reused; defragment ' +
+        'the members to shrink their database files.',
+      verb: 'Compact',
       work: async () => {
         await this.call('kv/compaction', { revision, physical: true });
-        return `What was before revision ${countText(revision)} is compacted.`;
+        return `Compacted revision ${countText(revision)}.`;
       },
     });
   }
@@ -42,8 +42,9 @@ export class Upkeep {
     this.ask({
       title: `Defragment ${names}`,
       words:
-        `Files are written anew without the ${sizeText(free)} that are free in them. Members of ` +
-        'Go answer nothing meanwhile, which can take minutes; ours go on.',
+        `Defragmentation rewrites the database files to release ${sizeText(free)} of free ` +
+        'space. Go etcd members block requests during defragmentation, which can take ' +
+        'minutes. etcd-ts members keep serving.',
       verb: 'Defragment',
       work: async () => {
         for (const { server } of inOrder) await this.call('maintenance/defragment', {}, server);
@@ -54,13 +55,13 @@ export class Upkeep {
 
   disarm({ kind, memberId }: Alarm): void {
     this.ask({
-      title: 'Take the alarm back',
-      words: 'If its cause is still there, the alarm comes back.',
-      verb: 'Take it back',
+      title: 'Disarm the alarm',
+      words: 'The alarm is raised again if its cause persists.',
+      verb: 'Disarm',
       work: async () => {
         const request = { action: 'DEACTIVATE', memberID: memberId, alarm: kind };
         await this.call('maintenance/alarm', request);
-        return 'The alarm is taken back.';
+        return 'Alarm disarmed.';
       },
     });
   }
@@ -106,7 +107,7 @@ export function alarmView(alarm: Alarm, state: ClusterState, upkeep: Upkeep): Co
   const steps: [words: string, act: () => void][] = [
     ['Compact the history', () => upkeep.compact(revision)],
     ['Defragment the members', () => upkeep.defragment(members, leader)],
-    ['Take the alarm back', () => upkeep.disarm(alarm)],
+    ['Disarm the alarm', () => upkeep.disarm(alarm)],
   ];
   const offered = kind === 'NOSPACE' ? steps : steps.slice(2);
   return element(
@@ -129,17 +130,18 @@ function adviceOn(kind: string, member: string): [title: string, words: string] 
   if (kind === 'NOSPACE') {
     return [
       `The database of ${member} is full`,
-      'No member takes writes until this is over; reading and deleting go on. If it comes again ' +
-        'soon, look under Changes for who writes so much, and set --auto-compaction-retention or ' +
-        'a larger --quota-backend-bytes.',
+      'The cluster accepts only reads and deletes until the alarm is disarmed. If the alarm ' +
+        'recurs, find the most frequently written keys on the Changes page, and set ' +
+        '--auto-compaction-retention or a larger --quota-backend-bytes.',
     ];
   }
   if (kind === 'CORRUPT') {
     return [
-      `${member} has other data than the rest`,
-      'The cluster takes no changes until this is over. Save a snapshot, remove this member, empty ' +
-        'its data directory and add it anew: it then gets the data of the others.',
+      `${member} is inconsistent with the other members`,
+      'The cluster rejects writes until the alarm is disarmed. Save a snapshot, remove this ' +
+        'member, empty its data directory and add it again so that it replicates from the ' +
+        'leader.',
     ];
   }
-  return [`Alarm ${kind} of ${member}`, ''];
+  return [`Alarm ${kind} on ${member}`, ''];
 }

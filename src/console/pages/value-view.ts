@@ -53,7 +53,8 @@ export class ValueView {
             { class: format, tabindex: 0 },
             inOrder(isCut ? text.slice(0, CHARACTERS_FIRST) : text),
           ),
-      isCut && element('button', { onclick: showAll }, `Show all of it: ${sizeText(value.length)}`),
+      isCut &&
+        element('button', { onclick: showAll }, `Show full value: ${sizeText(value.length)}`),
     );
   }
 

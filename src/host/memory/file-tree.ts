@@ -143,6 +143,6 @@ export function newDirectory<File>(): Directory<File> {
 
 function partsOf(path: string): string[] {
   const parts = path.split('/').filter((part) => part !== '' && part !== '.');
-  assert(!parts.includes('..'), 'paths in memory do not climb');
+  assert(!parts.includes('..'), 'in-memory paths must not contain ".."');
   return parts;
 }

@@ -172,7 +172,7 @@ export class NodeConnection implements Connection, Reader {
     this.kept = undefined;
     if (read.length > 0) socket.unshift(Buffer.from(read));
     const secureContext = this.ports.contexts.of(options);
-    assert(!(secureContext instanceof NetworkError), 'TLS options are looked at before');
+    assert(!(secureContext instanceof NetworkError), 'TLS options must already be validated');
     const secure = new TLSSocket(socket, {
       isServer: true,
       secureContext,
@@ -226,7 +226,7 @@ function refuseUnauthorized(socket: TLSSocket, options: TlsServerOptions): void 
   if (!options.requireClientCertificate) return;
   const handle = (socket as unknown as { readonly _handle: VerifyingHandle | null })._handle;
   const error = handle === null ? undefined : handle.verifyError();
-  if (error !== null) socket.destroy(error ?? new Error('the client has gone'));
+  if (error !== null) socket.destroy(error ?? new Error('the client disconnected'));
 }
 
 interface VerifyingHandle {

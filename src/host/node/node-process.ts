@@ -73,7 +73,7 @@ function sampleUse(registry: Registry): void {
     () => startSeconds,
   );
   registry
-    .gauges('nodejs_version_info', 'Which Node.js runs the server.', ['version'])
+    .gauges('nodejs_version_info', 'Node.js version of the server.', ['version'])
     .of(process.version).value = 1;
 }
 
@@ -126,25 +126,25 @@ function sampleHeap(registry: Registry, sample: () => ProcessSample): void {
   registry.sampled(
     'gauge',
     'nodejs_heap_size_used_bytes',
-    "What lives in JavaScript's heap, in bytes.",
+    'JavaScript heap in use, in bytes.',
     () => sample().heap.used_heap_size,
   );
   registry.sampled(
     'gauge',
     'nodejs_heap_size_total_bytes',
-    "What JavaScript's heap takes of the memory, in bytes.",
+    'Memory allocated for the JavaScript heap, in bytes.',
     () => sample().heap.total_heap_size,
   );
   registry.sampled(
     'gauge',
     'nodejs_heap_size_limit_bytes',
-    "What JavaScript's heap may take at most, in bytes.",
+    'JavaScript heap size limit, in bytes.',
     () => sample().heap.heap_size_limit,
   );
   registry.sampled(
     'gauge',
     'nodejs_external_memory_bytes',
-    'What JavaScript holds outside of its heap, in bytes: buffers, the index of the keys.',
+    'Memory used outside the JavaScript heap (buffers, key index), in bytes.',
     () => sample().heap.external_memory,
   );
 }
@@ -152,7 +152,7 @@ function sampleHeap(registry: Registry, sample: () => ProcessSample): void {
 function measureLateness(registry: Registry): void {
   const lateness = registry.histogram(
     'nodejs_eventloop_delay_seconds',
-    'How late the event loop comes to what is due, in seconds.',
+    'Event loop lag, in seconds.',
     LATENESS_SECONDS,
   );
   let dueMs = performance.now() + LATENESS_SAMPLE_MS;
@@ -167,7 +167,7 @@ function measureLateness(registry: Registry): void {
 function measureCollections(registry: Registry, collections: Collections): void {
   const family = registry.histograms(
     'nodejs_gc_duration_seconds',
-    'How long garbage collections hold up the event loop, in seconds, by their kind.',
+    'Garbage collection pause duration by kind, in seconds.',
     { labels: ['kind'], bounds: COLLECTION_SECONDS },
   );
   const kinds = new Map([

@@ -49,7 +49,7 @@ function answerTo<T>(ask: (done: Done<T>) => void): T {
     answers.push(answer);
   });
   const [answer] = answers;
-  if (answer === undefined) throw new Error('V8 answers its profiler later');
+  if (answer === undefined) throw new Error('the V8 profiler did not respond synchronously');
   return answer;
 }
 

@@ -33,14 +33,14 @@ export function createSigner(algorithm: SignatureAlgorithm, keys: SignatureKeys)
     const derived = privateKey === undefined ? publicKey : createPublicKey(privateKey);
     if (derived === undefined) return 'auth: missing key data';
     if (!fits(algorithm, derived) || (publicKey !== undefined && !fits(algorithm, publicKey))) {
-      return `the key is not one for ${algorithm}`;
+      return `the key type does not match ${algorithm}`;
     }
     if (publicKey?.equals(derived) === false) return "auth: public and private keys don't match";
     const signer = keySigner(algorithm, privateKey, derived);
     return canSign(signer) ? signer : `the key is too short for ${algorithm}`;
   } catch {
     // What OpenSSL says of a file that holds no key could quote it.
-    return 'a key cannot be read: it must be PEM';
+    return 'failed to parse the key: expected PEM';
   }
 }
 

@@ -228,7 +228,7 @@ export class GrpcChannel implements SocketOwner, CallOwner {
     if (takesNone || this.waiting.length >= CHANNEL_WAITING_CALLS_MAX) {
       const status = takesNone
         ? this.lossStatus()
-        : unavailable('too many calls wait for a stream');
+        : unavailable('too many calls are waiting for a stream');
       // Never before the call that made it has returned.
       this.options.timers.endOfTurn(() => call.abort(status));
       return;

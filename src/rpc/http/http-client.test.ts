@@ -250,7 +250,7 @@ test('a body of known length in pieces, and a client that closes', () => {
 });
 
 const VERDICT =
-  /^remote error: tls: bad certificate \(.+\); the other side probably refuses our certificate, /;
+  /^remote error: tls: bad certificate \(.+\); the remote side probably rejected the local certificate; /;
 
 /** Over TLS: `/late` is cut after more than a second, and all the others by who judges. */
 function secureWorld(): World & { refusal: string | undefined; fail(path?: string): string } {

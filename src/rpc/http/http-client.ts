@@ -214,7 +214,7 @@ class ClientExchange implements HttpClientStream {
     const { serverName } = this.request;
     if (serverName === undefined) return undefined;
     const refused = this.client.refused.errorOf(keyOf(this.request));
-    const tls = refused ?? this.client.options.tls?.(serverName) ?? 'nothing to speak TLS with';
+    const tls = refused ?? this.client.options.tls?.(serverName) ?? 'TLS is not configured';
     return typeof tls === 'string' ? new NetworkError('EPROTO', tls) : tls;
   }
 
@@ -466,14 +466,14 @@ class WholeAnswer implements HttpStreamEvents {
     this.done = done;
     this.collector = new BodyCollector(bodyBytesMax, (body) => {
       if (body instanceof Uint8Array) this.body = body;
-      else if (body === 'too-large') this.fail('EMSGSIZE', 'answer too large');
+      else if (body === 'too-large') this.fail('EMSGSIZE', 'response too large');
     });
   }
 
   begin(stream: HttpClientStream, timers: Timers, timeoutMs: number | undefined): void {
     this.stream = stream;
     if (timeoutMs === undefined || this.isDone) return;
-    this.timer = timers.after(timeoutMs, () => this.fail('ETIMEDOUT', 'no answer in time'));
+    this.timer = timers.after(timeoutMs, () => this.fail('ETIMEDOUT', 'response timed out'));
   }
 
   cancel(): void {
@@ -521,5 +521,5 @@ function hostAndPort(address: { readonly host: string; readonly port: number }):
 }
 
 function lost(): NetworkError {
-  return new NetworkError('ECONNRESET', 'the connection was closed before the answer');
+  return new NetworkError('ECONNRESET', 'the connection closed before the response was complete');
 }

@@ -12,7 +12,7 @@ import { NetworkError, type TimerHandle, type Timers } from '../../host/host.js'
 
 /** How a connection ends when one side does not like the other's certificate. */
 const REFUSED = ['EPROTO', 'ECONNRESET', 'EPIPE'];
-const WHERE_TO_LOOK = 'the other side probably refuses our certificate, and its log has the reason';
+const WHERE_TO_LOOK = 'the remote side probably rejected the local certificate; check its log';
 
 /**
  * What to say of a side that has left without an alert, as ours does: Node cannot send any. These

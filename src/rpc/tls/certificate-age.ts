@@ -26,7 +26,7 @@ export class CertificateAge {
       this.known.set(path, certificate);
     }
     if (this.clock.wallUs() <= certificate.endUs) return;
-    this.log.warn('the certificate is out of date; nobody accepts it until the file is replaced', {
+    this.log.warn('the certificate has expired; replace the certificate file', {
       path,
       'not-after': jsonTime(certificate.endUs),
     });

@@ -123,7 +123,7 @@ test('what cannot be used is told in the words of Go', () => {
       'tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched',
     ],
     [{ ...SERVER, trustedCaPath: '/missing' }, 'open /missing: no such file or directory'],
-    [{ ...SERVER, trustedCaPath: '/nothing' }, '/nothing holds no certificate'],
+    [{ ...SERVER, trustedCaPath: '/nothing' }, '/nothing contains no certificate'],
     [{ ...SERVER, trustedCaPath: '/broken.pem' }, 'x509: malformed certificate in /broken.pem'],
     [{ ...SERVER, crlPath: '/missing' }, 'open /missing: no such file or directory'],
     [{ ...SERVER, crlPath: '/server.pem' }, 'x509: malformed crl in /server.pem'],
@@ -148,7 +148,7 @@ test('the same files are the same object; new ones count at once, halves of them
   assert.equal(credentials.server(['h2']), first);
   assert.equal(credentials.server(['h2']), first);
   assert.deepEqual(world.lines, [
-    'warn files of certificates cannot be used; the former ones serve on ' +
+    'warn failed to reload the TLS files; keeping the previous certificates ' +
       '{"error":"tls: private key does not match public key"}',
   ]);
   world.write('/server.key', clientKeyPem);
@@ -167,7 +167,7 @@ test('that a certificate is out of date is said once, until another one lies the
     credentials.server([]);
     credentials.client(['localhost'], []);
   }
-  const words = 'the certificate is out of date; nobody accepts it until the file is replaced';
+  const words = 'the certificate has expired; replace the certificate file';
   const line = `warn ${words} {"path":"/server.pem","not-after":"2126-10-28T09:10:58Z"}`;
   assert.deepEqual(world.lines, [line]);
   world.write('/server.pem', clientPem);
@@ -218,7 +218,7 @@ test('while a revocation list cannot be used the former one counts', () => {
     credentials.judge(peer, done);
   const before = judged(world, judge, peers);
   const line =
-    'warn the revocation list cannot be used; the former one counts ' +
+    'warn failed to reload the certificate revocation list; keeping the previous one ' +
     '{"error":"x509: malformed crl in /crl.pem"}';
   for (let i = 0; i < 2; i++) {
     for (const half of [revocationListPem.slice(0, 200), '']) {

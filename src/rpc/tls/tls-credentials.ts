@@ -238,7 +238,7 @@ export class TlsCredentials {
     }
     if (former === undefined) return complaint ?? NOT_PRESENTED;
     if (this.warned !== complaint) {
-      this.ports.log.warn('files of certificates cannot be used; the former ones serve on', {
+      this.ports.log.warn('failed to reload the TLS files; keeping the previous certificates', {
         error: complaint,
       });
       this.warned = complaint;
@@ -268,7 +268,7 @@ export class TlsCredentials {
     const former = this.formerRevoked;
     if (typeof read === 'string' && former !== undefined) {
       if (this.warnedOfRevoked !== read) {
-        const words = 'the revocation list cannot be used; the former one counts';
+        const words = 'failed to reload the certificate revocation list; keeping the previous one';
         this.ports.log.warn(words, { error: read });
       }
       this.warnedOfRevoked = read;

@@ -77,7 +77,7 @@ export function readAuthorities(disk: Disk, path: string): FileText | string {
   const file = readText(disk, path);
   if (typeof file === 'string') return file;
   const certificates = decodePem(file.text).filter(({ label }) => label === 'CERTIFICATE');
-  if (certificates.length === 0) return `${path} holds no certificate`;
+  if (certificates.length === 0) return `${path} contains no certificate`;
   const isSound = certificates.every(({ bytes }) => parseCertificate(bytes) !== undefined);
   return isSound ? file : `x509: malformed certificate in ${path}`;
 }

@@ -66,7 +66,7 @@ export function checkRevisions(backend: Backend, newestMissing: Revision): Compl
     return value === undefined ? 0 : readU64BigEndian(value, 0);
   });
   if (newestMissing <= Math.max(...compactions)) return undefined;
-  return `the database is damaged: changes of revision ${newestMissing} are missing`;
+  return `the database is corrupt: changes of revision ${newestMissing} are missing`;
 }
 
 const COUNTER_BYTES = 8;
@@ -75,21 +75,21 @@ function checkCounter(backend: Backend, key: string): Complaint {
   const value = backend.get('meta', key);
   if (value === undefined) return undefined;
   if (value.length === COUNTER_BYTES && readU64BigEndian(value, 0) < COUNTER_END) return undefined;
-  return `the database is damaged: ${key} in bucket meta is no index`;
+  return `the database is corrupt: ${key} in bucket meta is not a valid index`;
 }
 
 function checkAuthRevision(backend: Backend): Complaint {
   const value = backend.get('auth', 'authRevision');
   if (value === undefined) return undefined;
   if (value.length === COUNTER_BYTES && readU64BigEndian(value, 0) < COUNTER_END) return undefined;
-  return 'the database is damaged: authRevision in bucket auth is no revision';
+  return 'the database is corrupt: authRevision in bucket auth is not a valid revision';
 }
 
 function checkRevision(backend: Backend, key: string): Complaint {
   const value = backend.get('meta', key);
   if (value === undefined) return undefined;
   if (value.length === REVISION_BYTES && isRevision(value, 0, REVISION_BYTES)) return undefined;
-  return `the database is damaged: ${key} in bucket meta is no revision`;
+  return `the database is corrupt: ${key} in bucket meta is not a valid revision`;
 }
 
 function checkBucket(
@@ -103,7 +103,7 @@ function checkBucket(
     return complaint === undefined;
   });
   if (complaint === undefined) return undefined;
-  return `the database is damaged: a record in bucket ${bucket} cannot be parsed (${complaint})`;
+  return `the database is corrupt: a record in bucket ${bucket} cannot be parsed (${complaint})`;
 }
 
 /** The decoders throw on foreign bytes: this is their border here. */
@@ -121,7 +121,7 @@ function checkMembers(backend: Backend, localId: MemberId): Complaint {
   let complaint: Complaint;
   backend.scan('members', '', undefined, (key, value) => {
     if (parseMember(fromUtf8(value)) === undefined) {
-      complaint = `member ${key} of the database is not readable`;
+      complaint = `cannot parse member ${key} in the database`;
     }
     return complaint === undefined;
   });
@@ -147,24 +147,25 @@ export function checkEntries(replay: WalReplay, consistentIndex: number): Compla
 
 /** Up to 3.5 members told their names in requests of etcd 2, which begin with a number. */
 const V2_REQUEST_TAG = 0x08;
-const V2_REQUEST = 'a request of etcd 3.5 or older; start etcd 3.6 with this directory first';
+const V2_REQUEST = 'v2 request from etcd 3.5 or older; start etcd 3.6 with this directory first';
 
 function checkEntry(entry: Entry): Complaint {
   const { data } = entry;
   if (data === undefined || data.length === 0) return undefined;
-  if (entry.type === EntryType.confChangeV2) return 'a ConfChangeV2, which etcd never writes';
+  if (entry.type === EntryType.confChangeV2)
+    return 'unexpected ConfChangeV2, which etcd never writes';
   let complaint: Complaint;
   const undecoded = undecodable(() => {
     if (entry.type === EntryType.confChange) decodeConfChange(data);
     else complaint = checkRequest(decodeInternalRaftRequest(data));
   });
   if (undecoded === undefined) return complaint;
-  return data[0] === V2_REQUEST_TAG ? V2_REQUEST : `not a request (${undecoded})`;
+  return data[0] === V2_REQUEST_TAG ? V2_REQUEST : `invalid request (${undecoded})`;
 }
 
 function checkRequest(request: InternalRaftRequest): Complaint {
   // Everything but the header and the oldest form of an id is a request.
   const { id: _id, header: _header, ...kinds } = request;
   const isServed = Object.values(kinds).some((kind) => kind !== undefined);
-  return isServed ? undefined : 'a request of a kind that this version does not know';
+  return isServed ? undefined : 'request type is not supported by this version';
 }

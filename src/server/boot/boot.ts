@@ -128,7 +128,7 @@ class Boot {
       }
       switch (facts.kind) {
         case 'foreign-wal-dir':
-          this.refuse(`${this.paths.walDir} holds no WAL, and is not an empty directory`);
+          this.refuse(`${this.paths.walDir} contains no WAL and is not an empty directory`);
           return;
         case 'member':
           this.restart();
@@ -178,7 +178,7 @@ class Boot {
         const { backend } = opened;
         if (backend.consistentIndex() > 0) {
           backend.abandon();
-          this.refuse('the database has applied log entries, but there is no WAL beside it');
+          this.refuse('the database has applied log entries, but the WAL is missing');
           return;
         }
         if (hasDatabase) prepareDataDir(host.disk, this.paths, log);
@@ -350,7 +350,10 @@ class Boot {
           return;
         }
         release();
-        this.refuse('the first start of this member was broken off, and had other flags');
+        this.refuse(
+          'an interrupted bootstrap of this member used different flags; restart with the ' +
+            'original flags',
+        );
       },
       release,
       replay.nodeId,

@@ -154,7 +154,7 @@ class Bootstrap {
         const members = this.membersOf(cluster, options.token);
         if (hasDuplicateUrl(cluster)) this.end(`discovery cluster ${text} has duplicate url`);
         else if (members.every((one) => one.id !== localId)) {
-          refuse(`another member has our name: ${text}`);
+          refuse(`another member registered with the same name: ${text}`);
         } else this.askWhetherKnown(members, localId);
       }),
     );

@@ -53,7 +53,10 @@ export function forceNewCluster(
   const { hardState, entries, nodeId, lastIndex } = replay;
   const first = entries[0]?.index ?? lastIndex + 1;
   if (first > consistentIndex + 1 || lastIndex < consistentIndex) {
-    return `--force-new-cluster needs the log from index ${consistentIndex + 1} on; it has ${first} to ${lastIndex}`;
+    return (
+      `--force-new-cluster requires log entries from index ${consistentIndex + 1}; the WAL ` +
+      `contains ${first} to ${lastIndex}`
+    );
   }
   const pending = entries.filter((entry) => entry.index > consistentIndex);
   const added = changesTo(nodeId, membersAfter(backend, pending)).map((change, at) =>

@@ -137,7 +137,8 @@ class Joining {
     // It has voted and promised before, and knows nothing of it. (etcd takes it, and may die.)
     if (local.clientUrls.length > 0 && local.id !== this.ports.startedAs) {
       this.end(
-        `member ${hex(local.id)} has already been bootstrapped: its data is gone, so remove it from the cluster and add it again`,
+        `member ${hex(local.id)} has already been bootstrapped: its data is missing, so ` +
+          'remove it from the cluster and add it again',
       );
       return;
     }

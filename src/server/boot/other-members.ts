@@ -102,7 +102,7 @@ function versionComplaint(
     });
     return `${words}: its version is ${versionText(version)}`;
   }
-  return found.length > 0 ? undefined : `${words}: no other member knows the cluster's version`;
+  return found.length > 0 ? undefined : `${words}: no other member reported a cluster version`;
 }
 
 function clusterOf(answer: PeerAnswer): RunningCluster | undefined {

@@ -40,7 +40,7 @@ export function openRegistry(host: Host, options: RegistryDiscovery): Registry |
   const endpoints: Endpoint[] = [];
   for (const text of options.endpoints) {
     const endpoint = parseEndpoint(text, tls);
-    if (endpoint === undefined) return `not an endpoint: ${JSON.stringify(text)}`;
+    if (endpoint === undefined) return `invalid endpoint: ${JSON.stringify(text)}`;
     endpoints.push(endpoint);
   }
   return new EtcdRegistry(
@@ -111,7 +111,7 @@ class EtcdRegistry implements Registry {
           done(undefined);
         },
         onEnd: (status) => {
-          if (!this.isClosed) done(this.failureOf(status) ?? 'the watch has ended');
+          if (!this.isClosed) done(this.failureOf(status) ?? 'the discovery watch was closed');
         },
       },
     );

@@ -43,11 +43,11 @@ export function askMember<Answer>(
         done(parsed, '');
         return;
       }
-      const error = answer ? `status ${answer.status}` : (reason ?? 'no answer');
-      asking.log.debug('failed to get response of a peer', { address: url + path, error });
+      const error = answer ? `status ${answer.status}` : (reason ?? 'no response');
+      asking.log.debug('failed to get a response from a peer', { address: url + path, error });
       askNext(position + 1, error);
     });
   };
-  askNext(0, 'it has no URL');
+  askNext(0, 'the member has no peer URL');
   return { cancel: () => pending.cancel() };
 }

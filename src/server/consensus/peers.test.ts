@@ -60,7 +60,7 @@ test('what a removed member has asked for is dropped, and who passes it on is no
   const { prop, heartbeatResp } = MessageType;
   const from = (id: bigint, type: number): string | undefined =>
     peers.receive(newMessage({ type, from: id, to: 1n, entries: [newEntry()] }));
-  assert.equal(from(3n, heartbeatResp), 'its sender was removed from the cluster');
+  assert.equal(from(3n, heartbeatResp), 'the sender was removed from the cluster');
   assert.equal(from(3n, prop), undefined);
   assert.deepEqual(received, []);
   assert.equal(from(2n, prop), undefined);

@@ -82,7 +82,7 @@ export class Peers implements PeerHost {
     if (good !== undefined) return good;
     const urls = this.goodUrls.get(id) ?? [];
     const fields = { 'remote-peer-id': hex(id), 'bad-peer-urls': peerUrls, 'peer-urls': urls };
-    this.ports.log.error('peer URLs of a member are none; it is looked for where it was', fields);
+    this.ports.log.error('member has invalid peer URLs; keeping its previous URLs', fields);
     return urls;
   }
 
@@ -90,7 +90,7 @@ export class Peers implements PeerHost {
     if (this.isRemoved(message.from)) {
       // What it has asked for may come from a member in good standing, which led before: nobody
       // waits for it any more, and the connection is worth keeping.
-      return mayBePassedOn(message) ? undefined : 'its sender was removed from the cluster';
+      return mayBePassedOn(message) ? undefined : 'the sender was removed from the cluster';
     }
     const complaint = peerMessageComplaint(message, this.localId);
     if (complaint === undefined) this.ports.receive(message);

@@ -187,8 +187,7 @@ export class CorruptionChecks {
     for (const id of accused) this.accuse(id, revision);
     if (accused.length > 0) return;
     if (among === 'all' || this.unclearRevision === revision) this.accuse(WHOLE_CLUSTER, revision);
-    else
-      this.ports.log.warn('hashes of a compaction differ; waiting for all members', { revision });
+    else this.ports.log.warn('compaction hashes differ; waiting for all members', { revision });
     this.unclearRevision = revision;
   }
 

@@ -88,7 +88,7 @@ export class Housekeeping {
     this.member.write({ kind: RequestKind.compaction, bytes }, (outcome) => {
       if (isEtcdError(outcome)) done(outcome);
       else if (outcome.kind === 'compaction') done(outcome.refusal);
-      else fail('a compaction answers as one');
+      else fail('a compaction must return a compaction result');
     });
   }
 }

@@ -200,7 +200,7 @@ export class Reconfiguration {
   private refusalOf(wanted: Wanted): EtcdError | undefined {
     const refusal = wanted.refusal();
     if (refusal !== undefined) {
-      this.ports.log.warn('rejecting a change of the membership', {
+      this.ports.log.warn('rejecting a membership change', {
         'local-member-id': hex(this.ports.membership().localId),
         'raft-conf-change': CHANGE_NAMES[wanted.type],
         'raft-conf-change-node-id': hex(wanted.id),

@@ -56,7 +56,7 @@ export function checksumComplaint(
 ): string | undefined {
   const sizeBytes = file.sizeBytes();
   if (!hasChecksum(sizeBytes)) {
-    return sizeBytes % SECTOR_BYTES === 0 ? undefined : 'its checksum is cut off';
+    return sizeBytes % SECTOR_BYTES === 0 ? undefined : 'the snapshot checksum is truncated';
   }
   const databaseBytes = sizeBytes - CHECKSUM_BYTES;
   const sum = crypto.sha256();

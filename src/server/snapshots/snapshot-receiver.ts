@@ -67,7 +67,7 @@ export class SnapshotReceiver {
     const { raft, localId, host, log, metrics, paths } = this.ports;
     const complaint = snapshotComplaint(message, localId);
     if (complaint !== undefined) return complaint;
-    if (message.term < raft.term) return 'a snapshot of an earlier term';
+    if (message.term < raft.term) return 'the snapshot is from an earlier term';
     if (this.incoming?.isComplete === true) return 'another snapshot is being installed';
     const index = positionOf(message.snapshot).index;
     try {
@@ -183,7 +183,7 @@ class Incoming implements SnapshotTarget {
     };
     openDatabase(host, { ...options, path, onFatal, hashSeed }, (refusal, opened) => {
       if (this.isOver) opened?.backend.abandon();
-      else if (opened === undefined) refuse(refusal ?? 'it cannot be opened');
+      else if (opened === undefined) refuse(refusal ?? 'cannot open the snapshot database');
       else {
         this.backend = opened.backend;
         const complaint = this.complaintAbout(opened, localId);
@@ -197,7 +197,7 @@ class Incoming implements SnapshotTarget {
     const { index } = positionOf(this.message.snapshot);
     const consistentIndex = backend.consistentIndex();
     if (consistentIndex < index) {
-      return `the database is at index ${consistentIndex}, its snapshot at ${index}`;
+      return `the database is at index ${consistentIndex}, but the snapshot is at index ${index}`;
     }
     return checkBackend(backend, localId) ?? checkRevisions(backend, records.newestMissing);
   }
@@ -287,7 +287,7 @@ class Incoming implements SnapshotTarget {
   }
 }
 
-const GIVEN_UP = 'the snapshot was given up';
+const GIVEN_UP = 'the snapshot was aborted';
 
 /** In the words of etcd's handler. */
 function notSaved(reason: string): string {
@@ -298,7 +298,7 @@ function snapshotComplaint(message: Message, localId: MemberId): string | undefi
   if (message.type !== MessageType.snap) return 'wrong raft message type';
   const metadata = message.snapshot?.metadata;
   if (metadata?.confState === undefined || metadata.index === 0 || metadata.term === 0) {
-    return 'a snapshot without a position';
+    return 'the snapshot metadata lacks an index, term or ConfState';
   }
   return peerMessageComplaint(message, localId);
 }

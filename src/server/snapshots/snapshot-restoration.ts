@@ -267,7 +267,7 @@ class Restoration {
       for (const path of this.made) this.ports.host.disk.removeTreeNow(path);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      this.ports.log.warn('failed to remove what was restored', { error: error.message });
+      this.ports.log.warn('failed to remove the partially restored data', { error: error.message });
     }
   }
 

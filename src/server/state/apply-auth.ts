@@ -163,7 +163,7 @@ function withPassword(
     return;
   }
   passwords.hash(password, bcryptCost, (hash) => {
-    if (hash === undefined) fail('an entry with a plain password cannot be applied');
+    if (hash === undefined) fail('an entry with a plaintext password cannot be applied');
     then(fromLatin1(hash));
   });
 }

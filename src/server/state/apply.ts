@@ -359,7 +359,7 @@ export class ApplyLoop {
       isAsked: waits,
     };
     if (!applyAuth(applier, request, done)) {
-      fail('an entry of a kind that this version does not apply');
+      fail('this version cannot apply the entry type');
     }
   }
 

@@ -67,7 +67,7 @@ export function openDatabase(
     else if (damage === undefined) done(undefined, { backend, records });
     else {
       backend.abandon();
-      done(`the database is damaged: ${damage}`, undefined);
+      done(`the database is corrupt: ${damage}`, undefined);
     }
   });
 }

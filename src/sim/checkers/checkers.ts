@@ -171,10 +171,10 @@ export class OrderRules {
     try {
       const { findings } = checkFile(file);
       const first = findings[0];
-      if (first !== undefined) violation(`the database is damaged: ${first}`);
+      if (first !== undefined) violation(`the database is corrupt: ${first}`);
     } catch (error) {
       if (!(error instanceof DamagedFile)) throw error;
-      violation(`the database is damaged: ${error.message}`);
+      violation(`the database is corrupt: ${error.message}`);
     }
   }
 

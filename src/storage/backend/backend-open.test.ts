@@ -91,8 +91,8 @@ test('a creation that was cut short is made again; anything else is refused unch
     ['both metas damaged', (good) => flip(flip(good, 0x30), 0x1030), 'checksum error'],
     ['the older meta damaged', (good) => flip(good, 0x1030), 'opens'],
     ['its transaction damaged', (good) => flip(good, 0x1040), 'opens'],
-    ['the newest meta damaged', (good) => flip(good, 0x30), 'newest meta page is damaged'],
-    ['cut', (good) => good.slice(0, 0x4000), 'file is cut short'],
+    ['the newest meta damaged', (good) => flip(good, 0x30), 'newest meta page is corrupt'],
+    ['cut', (good) => good.slice(0, 0x4000), 'file is truncated'],
   ];
   for (const [name, damage, expected] of rows) {
     const world = new World();

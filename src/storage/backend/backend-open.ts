@@ -123,8 +123,8 @@ class Opener {
   private refuseUnlockable(): void {
     this.refuse(
       'unlockable',
-      `cannot lock ${this.options.path}: neither flock nor perl is installed ` +
-        '(--unsafe-no-lock goes on without)',
+      `cannot lock ${this.options.path}: neither flock nor perl is installed (install one, ` +
+        'or skip locking with --unsafe-no-lock)',
     );
   }
 
@@ -161,14 +161,17 @@ class Opener {
     // Some foreign buckets beside ours are let be; a file without any of ours is not etcd's.
     const foreign = database.bucketsAtOpen.filter((name) => !isOurs(name));
     if (foreign.length > 0 && foreign.length === database.bucketsAtOpen.length) {
-      this.refuse('damaged', `${this.options.path} is not etcd's: it has bucket "${foreign[0]}"`);
+      this.refuse(
+        'damaged',
+        `${this.options.path} is not an etcd database: unexpected bucket "${foreign[0]}"`,
+      );
       return;
     }
     const renamed = BUCKETS.find(
       (name) => !database.bucketsAtOpen.includes(name) && foreign.some((one) => isNear(one, name)),
     );
     if (renamed !== undefined) {
-      this.refuse('damaged', `${this.options.path} is damaged: the name of bucket "${renamed}"`);
+      this.refuse('damaged', `${this.options.path} is corrupt: invalid bucket name "${renamed}"`);
       return;
     }
     const { host, options } = this;
@@ -205,7 +208,7 @@ class Opener {
       act();
     } catch (error) {
       if (error instanceof DamagedFile) {
-        this.refuse('damaged', `${this.options.path} is damaged: ${error.message}`);
+        this.refuse('damaged', `${this.options.path} is corrupt: ${error.message}`);
       } else if (error instanceof DiskError) {
         this.refuse('disk', error.message);
       } else {

@@ -120,7 +120,7 @@ export class Prefetch {
     const { cache, pageSizeBytes } = this.task.database;
     const { pagesEnd } = this.task.database.root();
     if (bytes.length < run.count * pageSizeBytes) {
-      return new DamagedFile(`page ${run.first}: lies beyond the end of the file`);
+      return new DamagedFile(`page ${run.first}: beyond the end of the file`);
     }
     try {
       if (run.isOnePage) {
@@ -132,7 +132,9 @@ export class Prefetch {
         const overflow = cache.accept(run.first + i, bytes.subarray(at, at + pageSizeBytes));
         if (overflow === 0) continue;
         if (run.first + i + overflow >= pagesEnd) {
-          return new DamagedFile(`page ${run.first + i}: overflow reaches beyond the file`);
+          return new DamagedFile(
+            `page ${run.first + i}: overflow extends past the end of the file`,
+          );
         }
         this.runs.push({ first: run.first + i, count: overflow + 1, isOnePage: true });
       }

@@ -203,7 +203,9 @@ class TreeRevision {
     this.isValid = false;
     if (!cursor.isValid) return;
     if (!isRevision(cursor.bytes, cursor.keyAt, cursor.keyBytes)) {
-      throw new DamagedFile(`bucket key: a key of ${cursor.keyBytes} bytes is no revision`);
+      throw new DamagedFile(
+        `bucket key: a key of ${cursor.keyBytes} bytes is not a valid revision`,
+      );
     }
     this.main = readU64BigEndian(cursor.bytes, cursor.keyAt);
     this.sub = readU64BigEndian(cursor.bytes, cursor.keyAt + 9);

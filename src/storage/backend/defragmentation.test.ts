@@ -217,6 +217,6 @@ test('a member that stops, or gets another database, ends it and leaves no file'
     assert.deepEqual(contentOf(again), expected);
     world.close(again);
   }
-  assert.deepEqual(ends, new Set(['the defragmentation was given up', undefined]));
+  assert.deepEqual(ends, new Set(['defragmentation was aborted', undefined]));
   assert.deepEqual(world.fatal, []);
 });

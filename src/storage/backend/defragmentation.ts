@@ -40,7 +40,7 @@ export interface DefragmentationPorts {
   readonly done: (complaint: string | undefined) => void;
 }
 
-const GIVEN_UP = 'the defragmentation was given up';
+const GIVEN_UP = 'defragmentation was aborted';
 
 type Then = (error: DiskError | undefined) => void;
 

@@ -153,7 +153,7 @@ class Check {
     const first = this.read(page, 1);
     const overflow = pageOverflow(viewOf(first), 0);
     if (page + overflow >= this.meta.pagesEnd) {
-      throw new DamagedFile(`page ${page}: overflow ${overflow} reaches beyond the file`);
+      throw new DamagedFile(`page ${page}: overflow ${overflow} extends past the end of the file`);
     }
     // A page reached twice is looked at once: what hangs below it was checked then.
     if (!this.reach(page, overflow, stack)) return;
@@ -238,7 +238,7 @@ class Check {
     const { pageSizeBytes } = this.meta;
     const bytes = new Uint8Array(count * pageSizeBytes);
     if (this.file.readAt(bytes, page * pageSizeBytes) < bytes.length) {
-      throw new DamagedFile(`page ${page}: lies beyond the end of the file`);
+      throw new DamagedFile(`page ${page}: beyond the end of the file`);
     }
     return bytes;
   }

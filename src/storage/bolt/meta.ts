@@ -80,7 +80,7 @@ function assertOlder(file: DiskFile, positionBytes: number, good: Meta): void {
   // Its transaction may be what is damaged.
   writeU64(view, META_TRANSACTION, Math.max(good.txid - 1, 0));
   if (typeof decodeMeta(view, 0) !== 'string') return;
-  throw new DamagedFile(`its newest meta page is damaged (${metaAt(file, positionBytes)})`);
+  throw new DamagedFile(`the newest meta page is corrupt (${metaAt(file, positionBytes)})`);
 }
 
 function findSecondMeta(file: DiskFile, sizeBytes: number): Meta | undefined {
@@ -112,7 +112,7 @@ function plausible(file: DiskFile, meta: Meta): Meta {
   }
   if (file.sizeBytes() < pagesEnd * pageSizeBytes) {
     throw new DamagedFile(
-      `file is cut short: ${file.sizeBytes()} bytes, its ${pagesEnd} pages need ` +
+      `file is truncated: ${file.sizeBytes()} bytes, its ${pagesEnd} pages need ` +
         `${pagesEnd * pageSizeBytes}`,
     );
   }
@@ -130,7 +130,7 @@ export function freelistExtent(
   file.readAt(header, first * meta.pageSizeBytes);
   const view = viewOf(header);
   if (readU64(view, 0) !== first || pageFlags(view, 0) !== FLAG_FREELIST) {
-    throw new DamagedFile(`page ${first}: is not the freelist that the meta names`);
+    throw new DamagedFile(`page ${first}: not the freelist that the meta page references`);
   }
   const count = pageOverflow(view, 0) + 1;
   if (first + count > meta.pagesEnd) {

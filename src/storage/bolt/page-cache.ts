@@ -191,7 +191,9 @@ export class PageCache {
 
   private fetchBig(page: number, overflow: number): void {
     if (page + overflow >= this.pagesEnd) {
-      throw new DamagedFile(`page ${page}: overflow of ${overflow} pages reaches beyond the file`);
+      throw new DamagedFile(
+        `page ${page}: overflow of ${overflow} pages extends past the end of the file`,
+      );
     }
     const bytes = new Uint8Array((overflow + 1) * this.pageSizeBytes);
     this.readExactly(bytes, page);
@@ -216,8 +218,7 @@ export class PageCache {
 
   private readExactly(target: Uint8Array, page: number): void {
     const count = this.file.readAt(target, page * this.pageSizeBytes);
-    if (count < target.length)
-      throw new DamagedFile(`page ${page}: lies beyond the end of the file`);
+    if (count < target.length) throw new DamagedFile(`page ${page}: beyond the end of the file`);
   }
 
   private check(at: { page: number; view: DataView; base: number; sizeBytes: number }): void {

@@ -170,15 +170,15 @@ test('a page that is not what it should be is named', () => {
   );
   assert.match(
     complaint((view) => view.setUint32(16, 4090, true)),
-    /element 0 does not lie behind the one before it/,
+    /element 0 does not follow the previous element/,
   );
   assert.match(
     complaint((view) => view.setUint32(20, 5000, true)),
-    /beyond its end/,
+    /past the end of the page/,
   );
   assert.match(
     complaint((view) => view.setUint8(36, 0x61)),
-    /more behind its last element/,
+    /unexpected data after the last element/,
   );
   assert.match(
     complaint((view) => view.setUint32(24, 9, true)),

@@ -152,7 +152,7 @@ function leafComplaint(place: PagePlace, count: number): string | undefined {
     const valueBytes = view.getUint32(at + 12, true);
     contentAt = valueAt + valueBytes;
     if (flags === 0) continue;
-    if (flags !== ELEMENT_IS_BUCKET) return `page ${id}: leaf element ${i} is of no known kind`;
+    if (flags !== ELEMENT_IS_BUCKET) return `page ${id}: leaf element ${i} has an unknown type`;
     if (contentAt > end) break;
     const complaint = bucketComplaint(place, valueAt, valueBytes);
     if (complaint !== undefined) return complaint;
@@ -165,16 +165,16 @@ function leafComplaint(place: PagePlace, count: number): string | undefined {
  * do not need that, but a damaged place, size or count shows in nothing else.
  */
 function strayElement(id: number, index: number): string {
-  return `page ${id}: element ${index} does not lie behind the one before it`;
+  return `page ${id}: element ${index} does not follow the previous element`;
 }
 
 /** Behind the last element a page is zero, and an inline one ends. */
 function endComplaint(place: PagePlace, contentEnd: number): string | undefined {
   const { view, base, sizeBytes, id } = place;
   const end = base + sizeBytes;
-  if (contentEnd > end) return `page ${id}: its elements reach beyond its end`;
+  if (contentEnd > end) return `page ${id}: elements extend past the end of the page`;
   const isWhole = contentEnd === end || (id !== 0 && view.getUint8(contentEnd) === 0);
-  return isWhole ? undefined : `page ${id}: there is more behind its last element`;
+  return isWhole ? undefined : `page ${id}: unexpected data after the last element`;
 }
 
 /** Buckets in inline buckets do not exist, so this goes one level down and no further. */
@@ -184,7 +184,7 @@ function bucketComplaint(
   valueBytes: number,
 ): string | undefined {
   const { view, id, pagesEnd } = place;
-  if (id === 0) return 'inline bucket: holds a bucket';
+  if (id === 0) return 'inline bucket: contains a nested bucket';
   if (valueBytes < BUCKET_HEADER_BYTES) return `page ${id}: bucket header is too short`;
   const root = readU64(view, valueAt);
   if (root !== 0) {

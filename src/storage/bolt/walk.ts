@@ -282,7 +282,7 @@ export class Walk {
       }
       const target = frame.window.subarray(from * pageSizeBytes, end * pageSizeBytes);
       const got = file.readAt(target, first * pageSizeBytes);
-      if (got < target.length) throw new DamagedFile(`page ${first}: lies beyond the end of file`);
+      if (got < target.length) throw new DamagedFile(`page ${first}: beyond the end of the file`);
       from = end;
     }
   }
@@ -339,7 +339,7 @@ export class Walk {
       bytes = this.room((overflow + 1) * pageSizeBytes);
       got = file.readAt(bytes, page * pageSizeBytes);
     }
-    if (got < bytes.length) throw new DamagedFile(`page ${page}: lies beyond the end of file`);
+    if (got < bytes.length) throw new DamagedFile(`page ${page}: beyond the end of the file`);
     const view = viewOf(bytes);
     this.check(page, view, 0, bytes.length);
     return { bytes, view, base: 0 };
@@ -406,7 +406,7 @@ export class Walk {
     const name = latin1(leaf.bytes, at.keyAt, valueAt);
     const isTop = this.tree?.isTopLevel === true;
     if (!isTop && this.options.flatBuckets?.has(this.tree?.name ?? '') === true) {
-      throw new DamagedFile(`bucket ${this.tree?.name} holds a bucket`);
+      throw new DamagedFile(`bucket ${this.tree?.name} contains a nested bucket`);
     }
     if (isTop) this.buckets.push(name);
     const visitor = isTop ? this.visitorOf(name) : undefined;

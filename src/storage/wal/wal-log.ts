@@ -205,7 +205,7 @@ export class Wal {
 
   /** Runs once, when the log is not backlogged any more. */
   onRoom(run: () => void): void {
-    assert(this.isBacklogged(), 'there is room already');
+    assert(this.isBacklogged(), 'the WAL already has capacity');
     this.roomWaiters.push(run);
   }
 
@@ -524,7 +524,7 @@ export class Wal {
 
   private pathOf(sequence: number): string {
     const segment = this.segments.find((one) => one.sequence === sequence);
-    assert(segment !== undefined, 'an index names a segment that is gone');
+    assert(segment !== undefined, 'the WAL index references a removed segment');
     return `${this.options.directory}/${segment.name}`;
   }
 

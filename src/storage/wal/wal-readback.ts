@@ -63,7 +63,7 @@ export class EntryReadback {
   read(range: EntryRange, done: EntriesDone): void {
     assert(range.from < range.to, 'an empty range of entries');
     if (this.options.index.find(range.from) === undefined) {
-      done(walError('not-found', `wal: entry ${range.from} is not in the log any more`), []);
+      done(walError('not-found', `wal: entry ${range.from} is no longer in the log`), []);
       return;
     }
     this.queue.push({ range, done });

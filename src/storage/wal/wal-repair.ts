@@ -77,7 +77,7 @@ function damageBehindZeros(
   const record = newParsedRecord();
   const hasHead = parseRecordHead(bytes, FRAME_HEADER_BYTES, bytes.length, record);
   if (isInOneSector && hasHead && judgeLength(bytes, record, end.crc) === 'wrong') {
-    return 'a whole record has a damaged length field';
+    return 'a complete record has a corrupt length field';
   }
   scan.run(FRAME_ALIGN_BYTES);
   return scan.laterWrite ? 'a later write follows it' : undefined;
@@ -93,7 +93,7 @@ function damageOfFrame(
   const record = newParsedRecord();
   const hasHead = parseRecordHead(bytes, FRAME_HEADER_BYTES, bytes.length, record);
   const length = hasHead ? judgeLength(bytes, record, end.crc) : 'unknown';
-  if (length === 'wrong') return 'a whole record has a damaged length field';
+  if (length === 'wrong') return 'a complete record has a corrupt length field';
   if (hasHead && record.type === RecordType.entry) scan.note(record.type);
   const frameBytes = FRAME_HEADER_BYTES + frameRecordBytes(bytes, 0) + framePadBytes(bytes, 0);
   // A frame with a length to be trusted is skipped whole: a client's value may look like records.
@@ -101,7 +101,7 @@ function damageOfFrame(
   if (scan.laterWrite) return 'a later write follows it';
   const isBadLength = frameBytes > restBytes || !isFrameHeader(bytes, 0);
   if (length === 'unknown' && isBadLength && scan.linked > 0) {
-    return 'whole records follow a damaged length field';
+    return 'complete records follow a corrupt length field';
   }
   return undefined;
 }
@@ -203,7 +203,7 @@ function readTail(file: DiskFile, position: number): Uint8Array {
 
 /** 8 MiB in 2 ms; byte by byte it would be 8. */
 function isAllZero(bytes: Uint8Array): boolean {
-  assert(bytes.byteOffset === 0, 'the array is not its own');
+  assert(bytes.byteOffset === 0, 'the array must start at offset 0 of its buffer');
   const words = new Int32Array(bytes.buffer, 0, bytes.length >>> 2);
   for (let i = 0; i < words.length; i++) if (words[i] !== 0) return false;
   for (let i = words.length * 4; i < bytes.length; i++) if (bytes[i] !== 0) return false;

@@ -193,12 +193,12 @@ test('a damaged length field in the middle is refused, not cut off with all that
   const content = world.content(FIRST);
   for (const byte of [2, 3, 4, 6]) {
     world.poke(FIRST, starts[1] + byte, new Uint8Array([0x77]));
-    refused(world, 'corrupt', /damaged at position \d+ .*damaged length field.*not repaired/);
+    refused(world, 'corrupt', /corrupt at position \d+ .*corrupt length field.*cannot be repaired/);
     world.poke(FIRST, starts[1] + byte, content.subarray(starts[1] + byte, starts[1] + byte + 1));
   }
   // The head of the record gone too: the records behind it tell.
   world.poke(FIRST, starts[1], new Uint8Array(40).fill(0x55));
-  refused(world, 'corrupt', /(a later write follows it|whole records follow)/);
+  refused(world, 'corrupt', /(a later write follows it|complete records follow)/);
 });
 
 test('a frame that leads nowhere, at the very end, is cut off as etcd does', () => {
@@ -281,7 +281,7 @@ test('damage in a segment that others follow is refused', () => {
   refused(
     cut.world,
     'corrupt',
-    /is damaged at position \d+, and later segments follow: unexpected EOF/,
+    /is corrupt at position \d+, and later segments follow: unexpected EOF/,
   );
   const missing = make();
   missing.world.disk.removeNow(`${WAL_DIR}/${missing.names[1]}`);

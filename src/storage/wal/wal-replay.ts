@@ -202,8 +202,8 @@ function badEnd(
   if (result === 'corrupt') return walError('corrupt', at.reader.complaint);
   return walError(
     'corrupt',
-    `wal: ${at.segment.name} is damaged at position ${at.reader.position}, ` +
-      `and later segments follow: ${at.reader.complaint}`,
+    `wal: ${at.segment.name} is corrupt at position ${at.reader.position}, and later ` +
+      `segments follow: ${at.reader.complaint}`,
   );
 }
 
@@ -265,15 +265,15 @@ class LogReading {
     const complaint = end.torn ? reader.complaint : 'zeros';
     return walError(
       'corrupt',
-      `wal: ${name} is damaged at position ${end.positionBytes} (${complaint}), and ${damage}: ` +
-        'records that were durable are lost, the log is not repaired',
+      `wal: ${name} is corrupt at position ${end.positionBytes} (${complaint}), and ` +
+        `${damage}: durable records are lost, so the WAL cannot be repaired`,
     );
   }
 
   /** A segment gets its name when its head is durable: one without was damaged. */
   private headComplaint(segment: SegmentName): WalError | undefined {
     if (this.sawMetadata) return undefined;
-    return walError('corrupt', `wal: ${segment.name} has lost its head`);
+    return walError('corrupt', `wal: ${segment.name} is missing its header records`);
   }
 
   result(rest: Pick<WalReplay, 'directory' | 'segments' | 'snapshotFound'>): WalReplay | WalError {

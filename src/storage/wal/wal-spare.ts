@@ -115,7 +115,7 @@ export class ZeroFill {
 
   /** Runs `run` once nothing is being written: now, or when the piece under way is done. */
   whenIdle(run: () => void): void {
-    assert(this.idleWaiter === undefined, 'two wait for one fill');
+    assert(this.idleWaiter === undefined, 'only one caller may wait for a spare segment');
     if (this.writingTo === 0) run();
     else this.idleWaiter = run;
   }

@@ -137,7 +137,7 @@ test('literals that are not indexed leave the table alone', () => {
 
 const BROKEN: [string, string][] = [
   ['index 0', '80'],
-  ['index beyond the table', 'be'],
+  ['index out of table range', 'be'],
   ['name index beyond the table', '7f 10 01 61'],
   ['the value is missing', '41'],
   ['a string longer than the block', '41 0a 61 62'],

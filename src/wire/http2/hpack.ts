@@ -157,7 +157,7 @@ export class HpackDecoder {
 
   private ringPosition(index: number): number {
     const age = index - STATIC_ENTRIES - 1;
-    if (age >= this.entries) throw new HpackError('index beyond the table');
+    if (age >= this.entries) throw new HpackError('index out of table range');
     return (this.newest - age) & (RING_ENTRIES - 1);
   }
 
@@ -188,7 +188,8 @@ export class HpackDecoder {
   }
 
   private resize(bytesMax: number): void {
-    if (bytesMax > HPACK_TABLE_BYTES) throw new HpackError('table larger than announced');
+    if (bytesMax > HPACK_TABLE_BYTES)
+      throw new HpackError('table size exceeds the advertised limit');
     this.tableMoved = true;
     this.tableBytesMax = bytesMax;
     this.evictTo(bytesMax);
@@ -210,7 +211,7 @@ export class HpackDecoder {
   }
 
   private byte(): number {
-    if (this.at >= this.end) throw new HpackError('block ends early');
+    if (this.at >= this.end) throw new HpackError('truncated header block');
     return this.bytes[this.at++] as number;
   }
 
@@ -218,13 +219,13 @@ export class HpackDecoder {
     const isHuffman = ((this.bytes[this.at] as number) & 0x80) !== 0;
     const length = this.integer(7);
     const start = this.at;
-    if (length > this.end - start) throw new HpackError('string ends early');
+    if (length > this.end - start) throw new HpackError('truncated string');
     this.at = start + length;
     if (!isHuffman) return latin1(this.bytes, start, this.at);
     const decodedMax = Math.ceil((length * 8) / 5);
     const scratch = this.scratchOf(decodedMax);
     const decoded = decodeHuffman(this.bytes, start, this.at, scratch);
-    if (decoded < 0) throw new HpackError('not a Huffman string');
+    if (decoded < 0) throw new HpackError('invalid Huffman string');
     return latin1(scratch, 0, decoded);
   }
 

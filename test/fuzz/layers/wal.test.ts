@@ -29,7 +29,7 @@ const FILE_BYTES = 16_384;
 
 /** Refusals of frames and checksums; the others judge what the records say. */
 const BEFORE_CONTENT =
-  /crc mismatch|malformed length|invalid wire-format|is damaged at position|lost its head/;
+  /crc mismatch|malformed length|invalid wire-format|is corrupt at position|missing its header records/;
 
 interface Piece {
   readonly type: number;

@@ -58,7 +58,7 @@ export async function save(call: Invocation): Promise<void> {
       'etcd-version': version,
     });
     if (!(await hasName(file, partPath))) {
-      throw interrupted(`another save to ${path} has begun meanwhile`);
+      throw interrupted(`another snapshot save to ${path} started during this one`);
     }
     await publish(partPath, path);
     log.info('saved', { path });
