@@ -1,7 +1,7 @@
 // The options of a member that are flags of the server, too. Made by tools/embed-options.ts from
 // the option table: change that.
 
-import type { FeatureGate } from '../config/feature-gates.js';
+import type { FeatureGate } from '../server/feature-gates.js';
 
 export interface FlagOptions {
   /** Human-readable name for this member. Default: `default`. */
@@ -40,7 +40,7 @@ export interface FlagOptions {
   readonly grpcKeepaliveIntervalMs?: number;
   /** Additional wait before closing a non-responsive connection. Default: `20s`. */
   readonly grpcKeepaliveTimeoutMs?: number;
-  /** Set socket option SO_REUSEPORT on listeners; needs Node 22.12. Default: `false`. */
+  /** Set socket option SO_REUSEPORT on listeners; requires Node 22.12. Default: `false`. */
   readonly socketReusePort?: boolean;
   /** Enable GRPC gateway. Default: `true`. */
   readonly enableGrpcGateway?: boolean;
@@ -103,15 +103,15 @@ export interface FlagOptions {
   readonly autoCompactionRetention?: string;
   /** Interpret 'auto-compaction-retention' one of: periodic|revision. Default: `periodic`. */
   readonly autoCompactionMode?: string;
-  /** Client server TLS: cert file. */
+  /** Path to the client server TLS cert file. */
   readonly certFile?: string;
-  /** Client server TLS: key file. */
+  /** Path to the client server TLS key file. */
   readonly keyFile?: string;
-  /** Client server TLS: client cert file. */
+  /** Path to the cert file used for outgoing client TLS connections. */
   readonly clientCertFile?: string;
-  /** Client server TLS: client key file. */
+  /** Path to the key file used for outgoing client TLS connections. */
   readonly clientKeyFile?: string;
-  /** Client server TLS: trusted ca file. */
+  /** Path to the client server TLS trusted CA cert file. */
   readonly trustedCaFile?: string;
   /** Enable client cert authentication. Default: `false`. */
   readonly clientCertAuth?: boolean;
@@ -121,15 +121,15 @@ export interface FlagOptions {
   readonly clientCertAllowedHostname?: string | readonly string[];
   /** Client TLS using generated certificates. Default: `false`. */
   readonly autoTls?: boolean;
-  /** Peer TLS: peer cert file. */
+  /** Path to the peer server TLS cert file. */
   readonly peerCertFile?: string;
-  /** Peer TLS: peer key file. */
+  /** Path to the peer server TLS key file. */
   readonly peerKeyFile?: string;
-  /** Peer TLS: peer client cert file. */
+  /** Path to the cert file used for outgoing peer TLS connections. */
   readonly peerClientCertFile?: string;
-  /** Peer TLS: peer client key file. */
+  /** Path to the key file used for outgoing peer TLS connections. */
   readonly peerClientKeyFile?: string;
-  /** Peer TLS: peer trusted ca file. */
+  /** Path to the peer server TLS trusted CA file. */
   readonly peerTrustedCaFile?: string;
   /** Enable peer client cert authentication. Default: `false`. */
   readonly peerClientCertAuth?: boolean;
@@ -205,6 +205,6 @@ export interface FlagOptions {
   readonly forceNewCluster?: boolean;
   /** Disables fsync, unsafe, will cause data loss. Default: `false`. */
   readonly unsafeNoFsync?: boolean;
-  /** Start although this machine offers no way to lock the database file. Default: `false`. */
+  /** Start even if file locking is unavailable for the database file. Default: `false`. */
   readonly unsafeNoLock?: boolean;
 }

@@ -240,7 +240,7 @@ async function login(t: TestContext, browser: Browser): Promise<void> {
   await page.go('#access');
   await page.click('.top button', 'guest');
   await logIn('root', 'secret');
-  await page.read('.names', 'everything');
+  await page.read('.names', 'full access');
   assert.equal(await page.evaluate('localStorage.length + sessionStorage.length'), 0);
   await page.close(REFUSED);
 }
@@ -255,7 +255,7 @@ async function upkeep(t: TestContext, browser: Browser): Promise<void> {
   const page = await ConsolePage.open(browser, `${clientUrl}/console/#leases`);
   assert.match(await page.read('.leases li', 'worker'), /^ff\s+8 min left of 8 min/);
   await page.go('#cluster');
-  await page.read('.page h2', 'm1 leads, alone');
+  await page.read('.page h2', 'm1 is the leader of a single-member cluster');
   await page.read('.top .pulse', 'Database full');
   await page.read('.alarm', 'The database of m1 is full');
   await page.click('.alarm button', 'Compact the history');

@@ -75,7 +75,7 @@ test('the console on the real etcd', { skip: skip || skipWithout(oracles) }, asy
   await put(member.clientUrl, '/service/new', 'x');
   await page.read('.event.created', '/service/new');
   await page.go('#cluster');
-  await page.read('.page h2', 'm1 leads, alone');
+  await page.read('.page h2', 'm1 is the leader of a single-member cluster');
   // It has no page that tells times.
   await page.close(/\/console\/times/);
 });

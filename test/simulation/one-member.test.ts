@@ -83,7 +83,7 @@ test('a disk that lies about syncs of the database', () => {
     withFiles(real, (file, path) => {
       if (path.endsWith('/db')) lieAboutSync(real, file);
     });
-  assert.match(failureOf({ host }), /^(rule 4|the database is damaged|it does not start)/);
+  assert.match(failureOf({ host }), /^(rule 4|the database is corrupt|it does not start)/);
 });
 
 test('a snapshot file that is not synced', () => {
@@ -141,7 +141,7 @@ test('a page of the database that is damaged at rest', () => {
       inode.overwriteEverywhere(new Uint8Array(32).fill(0xff), 5 * 4096);
     }
   };
-  assert.match(failureOf({ drive }), /^(the database is damaged|it does not start|rule 4)/);
+  assert.match(failureOf({ drive }), /^(the database is corrupt|it does not start|rule 4)/);
 });
 
 test('a read that shows what was', () => {
