@@ -15,6 +15,9 @@ import { Output, type Outputs } from './output.js';
 
 /** What a command was told. */
 export interface CallParts {
+  /** The program's command tree and the running command. Handlers do not import them. */
+  readonly root: AnyRow;
+  readonly command: AnyRow;
   /** `etcdctl`, `lease`, `grant` */
   readonly names: readonly string[];
   /** Flags that the environment may give. */
@@ -77,6 +80,8 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
   const complaint = operandComplaint(path, parsed.operands) ?? absenceOf(rows, parsed.given);
   if (complaint !== undefined) return refuse(outputs, complaint, `${usageText(path)}\n`);
   const call = program.callOf({
+    root,
+    command: commandOf(path),
     names: path.map((row) => row.name),
     globalFlags: path.slice(0, -1).flatMap((row) => row.sharedFlags ?? []),
     operands: parsed.operands,

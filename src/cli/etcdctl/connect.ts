@@ -6,14 +6,14 @@ import type { Account, TlsOptions } from '../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
 import { systemWords } from '../command/go-text.js';
-import type { FlagSide, Invocation } from './invocation.js';
+import type { FlagSide, CommandContext } from './command-context.js';
 import { askPassword } from './password.js';
 
 /** As etcd's client: a little more than the server takes by default. */
 const SEND_BYTES_MAX = 2_097_152;
 
 export async function createClient(
-  call: Invocation,
+  call: CommandContext,
   endpoints: readonly string[],
   side: FlagSide,
 ): Promise<Client> {
@@ -74,7 +74,7 @@ function readPem(path = ''): string {
 }
 
 /** A token made elsewhere wins over a user; a password of its own leaves the name whole. */
-async function accountOf(call: Invocation, side: FlagSide): Promise<Account | undefined> {
+async function accountOf(call: CommandContext, side: FlagSide): Promise<Account | undefined> {
   const { flags } = call;
   const token = side === '' ? flags.text('auth-jwt-token') : '';
   if (token !== '') return { token };

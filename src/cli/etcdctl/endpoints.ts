@@ -5,15 +5,15 @@ import type { SrvRecord } from 'node:dns';
 import { findClientRecords } from '../command/client-records.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import { quote } from '../command/go-text.js';
-import type { Invocation } from './invocation.js';
+import type { CommandContext } from './command-context.js';
 
-export async function findEndpoints(call: Invocation): Promise<readonly string[]> {
+export async function findEndpoints(call: CommandContext): Promise<readonly string[]> {
   const { flags } = call;
   const found = flags.text('discovery-srv') === '' ? [] : await discover(call);
   return found.length > 0 ? found : flags.list('endpoints').map((endpoint) => endpoint.trim());
 }
 
-async function discover(call: Invocation): Promise<readonly string[]> {
+async function discover(call: CommandContext): Promise<readonly string[]> {
   const { flags } = call;
   const found = await findClientRecords(
     flags.text('discovery-srv'),

@@ -11,13 +11,13 @@ import type { FlagRow } from '../command/flag-row.js';
 import { type FlagValues, valueComplaint } from '../command/flag-set.js';
 import { durationText } from '../../base/quantities.js';
 import { quote } from '../command/go-text.js';
-import type { Invocation } from './invocation.js';
+import type { CommandContext } from './command-context.js';
 
 const PREFIX = 'ETCDCTL_';
 /** The command `watch` reads these itself. */
 const OF_WATCH = ['ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'];
 
-export function readEnvironment(call: Invocation): void {
+export function readEnvironment(call: CommandContext): void {
   const { flags, surroundings } = call;
   const rows = call.globalFlags;
   const { environment } = surroundings;
@@ -61,7 +61,7 @@ function variableOf(row: FlagRow): string {
 }
 
 /** What --debug shows: every global flag as the variable that would say the same. */
-function printValues(call: Invocation, rows: readonly FlagRow[]): void {
+function printValues(call: CommandContext, rows: readonly FlagRow[]): void {
   for (const row of [...rows].sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const text = call.flags.text(row.name);
     const isSecret = row.name === 'password' && text !== '';

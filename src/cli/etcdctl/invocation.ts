@@ -11,18 +11,10 @@ import type { FlagRow } from '../command/flag-row.js';
 import type { FlagValues } from '../command/flag-set.js';
 import { bytesOf } from '../command/go-text.js';
 
-import type { Input } from './input.js';
-import type { Output, Outputs } from '../command/output.js';
+import type { Output } from '../command/output.js';
 import type { Printer, ResultKind, Results } from './printers/results.js';
-
-/** The program's surroundings; tests have their own. */
-export interface Surroundings extends Outputs {
-  readonly input: Input;
-  readonly environment: Readonly<Record<string, string | undefined>>;
-}
-
-/** What the names of flags about the destination of a mirror begin with. */
-export type FlagSide = '' | 'dest-';
+import type { AnyRow } from '../command/command-row.js';
+import type { CommandContext, FlagSide, Surroundings } from './command-context.js';
 
 /** Calls without a limit of their own, in the sense of --command-timeout. */
 export const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
@@ -35,7 +27,9 @@ const FORMATS: Readonly<Record<string, () => Promise<Printer>>> = {
   table: async () => (await import('./printers/printer-table.js')).tablePrinter,
 };
 
-export class Invocation {
+export class Invocation implements CommandContext {
+  readonly root: AnyRow;
+  readonly command: AnyRow;
   readonly names: readonly string[];
   readonly globalFlags: readonly FlagRow[];
   readonly operands: readonly string[];
@@ -48,6 +42,8 @@ export class Invocation {
   private foundEndpoints: Promise<readonly string[]> | undefined;
 
   constructor(parts: CallParts, surroundings: Surroundings) {
+    this.root = parts.root;
+    this.command = parts.command;
     this.names = parts.names;
     this.globalFlags = parts.globalFlags;
     this.operands = parts.operands;

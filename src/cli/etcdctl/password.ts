@@ -1,9 +1,9 @@
 // Passwords that are typed: on a terminal without an echo, else a line of the standard input.
 
-import type { Invocation } from './invocation.js';
+import type { CommandContext } from './command-context.js';
 
 /** An input that ends counts as an empty password. */
-export async function askPassword(call: Invocation, prompt: string): Promise<string> {
+export async function askPassword(call: CommandContext, prompt: string): Promise<string> {
   const { out, surroundings } = call;
   out.write(prompt);
   out.flush();

@@ -4,7 +4,6 @@ import { SERVER_VERSION, versionText } from '../../base/version.js';
 import { completionLines, completionScript } from '../command/completion.js';
 import { printHelp } from '../command/help-text.js';
 import type { Call } from './call.js';
-import { ROOT } from './commands.js';
 
 export async function version({ out }: Call): Promise<void> {
   const { major, minor } = SERVER_VERSION;
@@ -13,13 +12,13 @@ export async function version({ out }: Call): Promise<void> {
 }
 
 export async function help(call: Call): Promise<void> {
-  printHelp(ROOT, call.operands, call);
+  printHelp(call.root, call.operands, call);
 }
 
-export async function completion({ out, operands }: Call): Promise<void> {
-  out.line(completionScript(ROOT.name, operands[0] ?? ''));
+export async function completion({ out, operands, root }: Call): Promise<void> {
+  out.line(completionScript(root.name, operands[0] ?? ''));
 }
 
-export async function complete({ out, operands }: Call): Promise<void> {
-  for (const line of completionLines(ROOT, operands)) out.line(line);
+export async function complete({ out, operands, root }: Call): Promise<void> {
+  for (const line of completionLines(root, operands)) out.line(line);
 }

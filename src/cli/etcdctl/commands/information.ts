@@ -1,7 +1,6 @@
 // `version`, `options` and `help`: what the program says about itself.
 
 import { SERVER_VERSION, versionText } from '../../../base/version.js';
-import { ROOT } from './commands.js';
 import { flagLines, printHelp } from '../../command/help-text.js';
 import type { Invocation } from '../invocation.js';
 
@@ -17,5 +16,5 @@ export async function options(call: Invocation): Promise<void> {
 }
 
 export async function help(call: Invocation): Promise<void> {
-  printHelp(ROOT, call.operands, call);
+  printHelp(call.root, call.operands, call);
 }

@@ -6,8 +6,6 @@
 import type { Compare, RequestOp } from '../../../wire/gen/etcdserverpb.js';
 import { newRequestOp } from '../../../wire/gen/etcdserverpb.js';
 import { findCommand, flagsOf } from '../../command/command-line.js';
-import type { CommandRow } from './command-row.js';
-import { DEL, GET, PUT } from './commands-keys.js';
 import { parseComparison } from './comparison.js';
 import { deleteRequestOf, leaveTimeToRegret } from './del.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
@@ -17,6 +15,7 @@ import { usageText } from '../../command/help-text.js';
 import { type Invocation, UNLIMITED } from '../invocation.js';
 import { putRequestOf } from './put.js';
 import { wordsOf } from './words.js';
+import type { AnyRow } from '../../command/command-row.js';
 
 export async function txn(call: Invocation): Promise<void> {
   if (call.operands.length > 0) throw badArguments('txn command does not accept argument');
@@ -44,13 +43,16 @@ async function section<T extends Compare | RequestOp>(
 }
 
 /** The commands that a line may be; they have no name above them. */
-const OPERATIONS: CommandRow = { name: '', summary: '', commands: [PUT, GET, DEL] };
+function operationsOf({ commands = [] }: AnyRow): AnyRow {
+  const rows = commands.filter(({ name }) => ['put', 'get', 'del'].includes(name));
+  return { name: '', summary: '', commands: rows };
+}
 
 function operation(call: Invocation): (line: string) => Promise<RequestOp> {
   return async (line) => {
     const words = wordsOf(line);
     if (words.length < 2) throw invalid(`invalid txn compare request: ${line}`);
-    const found = findCommand(OPERATIONS, words);
+    const found = findCommand(operationsOf(call.root), words);
     if (typeof found === 'string') throw invalid(`invalid txn request: ${line}`);
     const rows = flagsOf(found.path);
     const parsed = parseFlags(rows, found.args);
@@ -59,18 +61,18 @@ function operation(call: Invocation): (line: string) => Promise<RequestOp> {
       throw invalid(`invalid txn request: ${line}`);
     }
     const flags = new FlagValues(rows, parsed.given);
-    return requestOf(call, found.path.at(-1), parsed.operands, flags);
+    return requestOf(call, found.path.at(-1)?.name, parsed.operands, flags);
   };
 }
 
 async function requestOf(
   call: Invocation,
-  command: CommandRow | undefined,
+  command: string | undefined,
   operands: readonly string[],
   flags: FlagValues,
 ): Promise<RequestOp> {
-  if (command === GET) return newRequestOp({ requestRange: rangeRequestOf(operands, flags) });
-  if (command === DEL) {
+  if (command === 'get') return newRequestOp({ requestRange: rangeRequestOf(operands, flags) });
+  if (command === 'del') {
     const requestDeleteRange = deleteRequestOf(operands, flags);
     await leaveTimeToRegret(call, operands, flags);
     return newRequestOp({ requestDeleteRange });

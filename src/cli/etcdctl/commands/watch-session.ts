@@ -4,16 +4,36 @@
 // are. The session ends with its input.
 
 import type { ResponseWatch } from '../../../client/watch.js';
-import { WATCH } from './commands-keys.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
 import { FlagValues, parseFlags } from '../../command/flag-set.js';
 import type { Invocation } from '../invocation.js';
-import { follow, joinOperands, openWatch, watchRequestOf } from './watch.js';
 import { wordsOf } from './words.js';
+import type { Client } from '../../../client/client.js';
+import type { WatchCreateRequest } from '../../../wire/gen/etcdserverpb.js';
+import type { FlagRow } from '../../command/flag-row.js';
+
+export interface WatchOperands {
+  /** Bytes, one a character. */
+  readonly keys: readonly string[];
+  readonly program: readonly string[];
+}
+
+/** The steps of a single watch, which the session runs for each line. */
+export interface WatchFunctions {
+  joinOperands(
+    given: WatchOperands,
+    hasSeparator: boolean,
+    fromEnvironment: readonly string[],
+  ): WatchOperands;
+  watchRequestOf(keys: readonly string[], flags: FlagValues): Partial<WatchCreateRequest> | string;
+  openWatch(client: Client, request: Partial<WatchCreateRequest>): ResponseWatch;
+  follow(call: Invocation, responses: ResponseWatch, program: readonly string[]): Promise<void>;
+}
 
 export async function watchInteractively(
   call: Invocation,
   fromEnvironment: readonly string[],
+  watches: WatchFunctions,
 ): Promise<void> {
   const client = await call.connect('watch');
   const open = new Set<ResponseWatch>();
@@ -23,9 +43,9 @@ export async function watchInteractively(
     fail = reject;
   });
   const begin = ({ request, program }: ParsedLine): void => {
-    const responses = openWatch(client, request);
+    const responses = watches.openWatch(client, request);
     open.add(responses);
-    follow(call, responses, program).then(() => open.delete(responses), fail);
+    watches.follow(call, responses, program).then(() => open.delete(responses), fail);
   };
   try {
     for (;;) {
@@ -36,7 +56,7 @@ export async function watchInteractively(
       const [command, ...words] = wordsOf(line);
       if (command === 'progress') for (const responses of open) responses.askProgress();
       else if (command === 'watch' && (words.length > 0 || fromEnvironment.length > 0)) {
-        const parsed = parseLine(words, fromEnvironment);
+        const parsed = parseLine(words, fromEnvironment, call.command.flags ?? [], watches);
         if (typeof parsed === 'string') call.warn(`Invalid command ${line} (${parsed})`);
         else begin(parsed);
       } else call.warn(complaintAbout(command, line));
@@ -53,7 +73,7 @@ function complaintAbout(command: string | undefined, line: string): string {
 }
 
 interface ParsedLine {
-  readonly request: Exclude<ReturnType<typeof watchRequestOf>, string>;
+  readonly request: Partial<WatchCreateRequest>;
   readonly program: readonly string[];
 }
 
@@ -61,8 +81,9 @@ interface ParsedLine {
 function parseLine(
   words: readonly string[],
   fromEnvironment: readonly string[],
+  rows: readonly FlagRow[],
+  { joinOperands, watchRequestOf }: WatchFunctions,
 ): ParsedLine | string {
-  const rows = WATCH.flags ?? [];
   const separator = words.indexOf('--');
   const hasSeparator = separator >= 0;
   const parsed = parseFlags(rows, hasSeparator ? words.slice(0, separator) : words);

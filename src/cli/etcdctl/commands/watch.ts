@@ -20,12 +20,7 @@ import { bytesOf, quote, quoteBytes } from '../../command/go-text.js';
 import type { Invocation } from '../invocation.js';
 import { OPEN_END } from '../key-range.js';
 import { runProgram } from './program.js';
-
-export interface WatchOperands {
-  /** Bytes, one a character. */
-  readonly keys: readonly string[];
-  readonly program: readonly string[];
-}
+import type { WatchOperands } from './watch-session.js';
 
 const NO_KEY = 'bad number of arguments';
 
@@ -33,7 +28,12 @@ export async function watch(call: Invocation): Promise<void> {
   const fromEnvironment = environmentKeys(call);
   if (call.flags.boolean('interactive')) {
     const { watchInteractively } = await import('./watch-session.js');
-    await watchInteractively(call, fromEnvironment);
+    await watchInteractively(call, fromEnvironment, {
+      joinOperands,
+      watchRequestOf,
+      openWatch,
+      follow,
+    });
     return;
   }
   const separator = call.args.indexOf('--');
@@ -58,7 +58,7 @@ function environmentKeys({ surroundings }: Invocation): string[] {
 }
 
 /** Keys are given in one place only. */
-export function joinOperands(
+function joinOperands(
   { keys, program }: WatchOperands,
   hasSeparator: boolean,
   fromEnvironment: readonly string[],
@@ -72,7 +72,7 @@ export function joinOperands(
 }
 
 /** A text is a complaint. Three keys are none too many: all but the first mean nothing then. */
-export function watchRequestOf(
+function watchRequestOf(
   keys: readonly string[],
   flags: FlagValues,
 ): Partial<WatchCreateRequest> | string {
@@ -91,12 +91,12 @@ export function watchRequestOf(
   };
 }
 
-export function openWatch(client: Client, request: Partial<WatchCreateRequest>): ResponseWatch {
+function openWatch(client: Client, request: Partial<WatchCreateRequest>): ResponseWatch {
   return client.watchResponses(request, { requireLeader: true });
 }
 
 /** Until the server ends the watch. */
-export async function follow(
+async function follow(
   call: Invocation,
   responses: ResponseWatch,
   program: readonly string[],
