@@ -15,7 +15,6 @@ import { ANSWER_SMALL_BYTES } from '../../base/limits.js';
 import { ErrorCode } from '../../wire/http2/frames.js';
 import {
   type GrpcStatus,
-  gunzipComplaint,
   MessageFlag,
   quoteGo,
   responseHeaders,
@@ -47,6 +46,7 @@ import type {
   RunningCall,
   ServerCall,
 } from '../server-call.js';
+import { decompress, type DeliveryObserver, InboundMessages } from './grpc-inbound.js';
 
 const SEND_BYTES_MAX = 2_147_483_647;
 const OK_TRAILERS = statusTrailers({ code: Code.ok, message: '' }, true);
@@ -83,13 +83,8 @@ export interface RequestTotal {
   readonly bytesMax: number;
 }
 
-interface HeldMessage {
-  readonly message: Uint8Array;
-  readonly wireBytes: number;
-}
-
 export class Http2ServerCall
-  implements RunningCall, StreamEvents, MessageSink, WheelItem, GateCall
+  implements RunningCall, StreamEvents, MessageSink, DeliveryObserver, WheelItem, GateCall
 {
   private readonly session: CallSession;
   private readonly stream: Http2Stream;
@@ -113,16 +108,13 @@ export class Http2ServerCall
   private roomListener: (() => void) | undefined = undefined;
 
   private reader: MessageReader | undefined = undefined;
-  private events: CallEvents | undefined = undefined;
+  /** Only calls with a request stream have one. */
+  private readonly inbound: InboundMessages | undefined;
   /** Unary and server streams: the request, once it is there. */
   private request: Uint8Array | undefined = undefined;
   /** 0: nobody asks how long it takes. */
   private startedUs = 0;
   answerBytes = 0;
-  private isPaused = false;
-  private halfClosed = false;
-  /** Messages that came while nobody took them. */
-  private held: HeldMessage[] | undefined = undefined;
 
   constructor(
     session: CallSession,
@@ -137,6 +129,7 @@ export class Http2ServerCall
     this.method = method;
     this.deadlineUs = deadlineUs;
     this.gate = method.kind === 'unary' ? session.answers : session.streams;
+    this.inbound = method.kind === 'stream' ? new InboundMessages(this) : undefined;
     stream.account = this.gate;
     if (method.kind === 'unary') session.callsOpen++;
   }
@@ -253,8 +246,7 @@ export class Http2ServerCall
   }
 
   receive(events: CallEvents): void {
-    this.events = events;
-    if (this.held !== undefined || this.halfClosed) this.deliverHeld();
+    this.inbound?.deliverTo(events);
   }
 
   send(message: Uint8Array): boolean {
@@ -275,13 +267,11 @@ export class Http2ServerCall
   }
 
   pause(): void {
-    this.isPaused = true;
+    this.inbound?.pause();
   }
 
   resume(): void {
-    if (!this.isPaused) return;
-    this.isPaused = false;
-    this.deliverHeld();
+    this.inbound?.resume();
   }
 
   // ------------------------------------------------------------------------------------ sending
@@ -394,7 +384,7 @@ export class Http2ServerCall
     if (this.method.kind === 'unary') session.callsOpen--;
     session.requestsBytes -= requestBytes;
     session.server.requests.bytes -= requestBytes;
-    this.held = undefined;
+    this.inbound?.close();
     this.reader?.stop();
     this.leavePlace();
     if (this.roomListener !== undefined) this.gate.forget(this.refusedIn, this);
@@ -436,7 +426,7 @@ export class Http2ServerCall
     const unpacked = flag === MessageFlag.plain ? message : this.unpack(flag, message);
     if (unpacked === undefined) return;
     if (this.method.kind === 'stream') {
-      this.takeStreamed(unpacked, wireBytes);
+      this.inbound?.push(unpacked, wireBytes);
       return;
     }
     this.stream.digest(wireBytes);
@@ -483,50 +473,16 @@ export class Http2ServerCall
     return true;
   }
 
-  private takeStreamed(message: Uint8Array, wireBytes: number): void {
-    if (this.events === undefined || this.isPaused || this.held !== undefined) {
-      this.held ??= [];
-      this.held.push({ message, wireBytes });
-      return;
-    }
-    this.deliver(this.events, message, wireBytes);
-  }
-
-  private deliver(events: CallEvents, message: Uint8Array, wireBytes: number): void {
+  onDelivered(messageBytes: number, wireBytes: number): void {
     this.stream.digest(wireBytes);
-    this.report?.received(message.length);
-    events.onMessage(message);
-  }
-
-  private deliverHeld(): void {
-    while (this.held !== undefined && this.held.length > 0) {
-      if (this.events === undefined || this.isPaused) return;
-      const next = this.held.shift() as HeldMessage;
-      this.deliver(this.events, next.message, next.wireBytes);
-    }
-    this.held = undefined;
-    if (this.halfClosed && !this.over && !this.isPaused) this.tellHalfClose();
+    this.report?.received(messageBytes);
   }
 
   /** The message as it was before the client packed it; undefined: the call has failed. */
   private unpack(flag: number, message: Uint8Array): Uint8Array | undefined {
-    if (flag !== MessageFlag.compressed) {
-      this.finish(Code.internal, `grpc: received unexpected payload format ${flag}`);
-      return undefined;
-    }
-    if (this.head.encoding !== 'gzip') {
-      this.finish(Code.internal, 'grpc: compressed flag set with identity or empty encoding');
-      return undefined;
-    }
-    const { compression, receiveBytesMax } = this.session.server.options;
-    const unpacked = compression.gunzip(message, receiveBytesMax);
-    if (unpacked === 'too-large') {
-      const words = 'grpc: received message after decompression larger than max';
-      this.finish(Code.resourceExhausted, `${words} ${receiveBytesMax}`);
-      return undefined;
-    }
-    if (unpacked instanceof Uint8Array) return unpacked;
-    this.finish(Code.internal, gunzipComplaint(message, unpacked));
+    const result = decompress(flag, message, this.head.encoding, this.session.server.options);
+    if (result instanceof Uint8Array) return result;
+    this.finish(result.code, result.message);
     return undefined;
   }
 
@@ -538,10 +494,7 @@ export class Http2ServerCall
     } else if (this.method.kind === 'unary') {
       if (this.request === undefined) this.finish(Code.unknown, 'EOF');
     } else if (this.method.kind === 'stream') {
-      this.halfClosed = true;
-      if (this.events !== undefined && !this.isPaused && this.held === undefined) {
-        this.tellHalfClose();
-      }
+      this.inbound?.halfClose();
     } else {
       this.runServerStream(this.method.run);
     }
@@ -555,12 +508,6 @@ export class Http2ServerCall
     }
     if (this.isIntercepted('stream')) return;
     run(this, this.request);
-  }
-
-  private tellHalfClose(): void {
-    const events = this.events;
-    this.halfClosed = false;
-    events?.onHalfClose();
   }
 
   onTooLarge(lengthBytes: number): void {

@@ -29,16 +29,15 @@ import {
   type RootPin,
 } from './backend.js';
 import { KeyedBatch, RevisionBatch } from './backend-batch.js';
-import { Pin } from './backend-pin.js';
-import { type KeySource, missingLeaves, Prefetch, stringSource } from './backend-prefetch.js';
-import { Reads, type RevisionPoint, scanRevisionsByText } from './backend-reads.js';
+import { type KeySource, missingLeaves, stringSource } from './backend-prefetch.js';
+import { type RevisionPoint, scanRevisionsByText } from './backend-reads.js';
 import type { SortedBatch } from '../bolt/batch.js';
 import type { Database } from '../bolt/database.js';
 import { DamagedFile } from '../bolt/page.js';
 import type { TreePlace } from '../bolt/tree.js';
 import { Defragmentation } from './defragmentation.js';
-import { FormerFiles } from './former-files.js';
 import { isRevision, TOMBSTONE_BYTES, writeRevision } from '../revision-key.js';
+import { BackendFiles } from './backend-files.js';
 
 export interface StoreParts {
   readonly host: BackendHost;
@@ -60,10 +59,7 @@ const TERM = 'term';
 export class Store implements Backend {
   private readonly host: BackendHost;
   private readonly options: BackendOptions;
-  private file: DiskFile;
-  private database: Database;
-  private reads: Reads;
-  private readonly former = new FormerFiles();
+  private readonly files: BackendFiles;
   private readonly opsMax: number;
   private readonly intervalMs: number;
 
@@ -94,7 +90,6 @@ export class Store implements Backend {
   private holds = 0;
   private hasFailed = false;
   private isClosed = false;
-  private isRetired = false;
   private defragmentation: Defragmentation | undefined;
   private mayDefragment = true;
   /** The file is about to be replaced by one that must hold all that was sealed. */
@@ -111,9 +106,11 @@ export class Store implements Backend {
   constructor(parts: StoreParts) {
     this.host = parts.host;
     this.options = parts.options;
-    this.file = parts.file;
-    this.database = parts.database;
-    this.reads = new Reads(parts.database);
+    this.files = new BackendFiles(parts.file, parts.database, {
+      timers: parts.host.timers,
+      onError: (error) => void this.failed(error),
+      onUnused: () => this.abandon(),
+    });
     this.opsMax = parts.options.batchOpsMax ?? BATCH_OPS_MAX;
     this.intervalMs = parts.options.batchIntervalMs ?? BATCH_INTERVAL_MS;
     this.keyed = Object.fromEntries(BUCKETS.map((name) => [name, new KeyedBatch()])) as Record<
@@ -139,14 +136,14 @@ export class Store implements Backend {
     this.writeIndex(bucket);
     const change = this.keyed[bucket].get(key);
     if (change !== undefined) return change === 'deleted' ? undefined : change;
-    return this.reading(() => this.reads.find(this.place(bucket), key));
+    return this.reading(() => this.files.reads.find(this.place(bucket), key));
   }
 
   /** Bucket `key` by text: for tools and tests; mvcc counts with numbers. */
   private getByRevisionKey(key: string): Uint8Array | undefined {
     const bytes = fromLatin1(key);
     if (!isRevision(bytes, 0, bytes.length)) {
-      return this.reading(() => this.reads.find(this.place('key'), key));
+      return this.reading(() => this.files.reads.find(this.place('key'), key));
     }
     const isTombstone = bytes.length === TOMBSTONE_BYTES;
     return this.getRevision(readU64BigEndian(bytes, 0), readU64BigEndian(bytes, 9), isTombstone);
@@ -159,7 +156,7 @@ export class Store implements Backend {
     if (put >= 0) return puts.values[put];
     if (deletions.find(main, sub, mark) >= 0) return undefined;
     try {
-      return this.reads.findRevision(this.place('key'), main, sub, tombstone);
+      return this.files.reads.findRevision(this.place('key'), main, sub, tombstone);
     } catch (error) {
       throw this.failed(error);
     }
@@ -177,7 +174,7 @@ export class Store implements Backend {
       return;
     }
     this.reading(() =>
-      this.reads.scan(this.place(bucket), this.keyed[bucket], { from, end }, visit),
+      this.files.reads.scan(this.place(bucket), this.keyed[bucket], { from, end }, visit),
     );
   }
 
@@ -187,12 +184,12 @@ export class Store implements Backend {
     visit: (main: number, sub: number, tombstone: boolean, value: Uint8Array) => boolean,
   ): void {
     this.reading(() =>
-      this.reads.scanRevisions(this.place('key'), this.revisions, { from, end }, visit),
+      this.files.reads.scanRevisions(this.place('key'), this.revisions, { from, end }, visit),
     );
   }
 
   private place(bucket: BucketName): TreePlace | undefined {
-    return this.database.place(bucket);
+    return this.files.database.place(bucket);
   }
 
   /** A failed read is fatal as a failed write is: what it would have shown is not known. */
@@ -319,7 +316,7 @@ export class Store implements Backend {
   commit(durable: () => void): void {
     if (this.ops === 0 && this.missingBuckets.size === 0) {
       // Nothing is open: what was asked for is in flight, or durable.
-      if (this.database.isCommitting()) this.inFlightWaiters.push(durable);
+      if (this.files.database.isCommitting()) this.inFlightWaiters.push(durable);
       else this.host.timers.endOfTurn(durable);
       return;
     }
@@ -329,7 +326,7 @@ export class Store implements Backend {
 
   private sealIfPossible(): void {
     if (this.hasFailed || (this.ops === 0 && this.waiters.length === 0)) return;
-    if (this.holds > 0 || this.isResting || this.database.isCommitting()) {
+    if (this.holds > 0 || this.isResting || this.files.database.isCommitting()) {
       this.isSealWanted = true;
       return;
     }
@@ -348,7 +345,7 @@ export class Store implements Backend {
     this.inFlightWaiters = this.waiters;
     this.waiters = [];
     try {
-      this.database.commit(batches, (error, timings) => this.committed(error, timings));
+      this.files.database.commit(batches, (error, timings) => this.committed(error, timings));
     } catch (error) {
       // Reading an old page failed: reported, as above. Anything else is our own mistake.
       const failure = this.failed(error);
@@ -395,7 +392,7 @@ export class Store implements Backend {
 
   isOverfull(): boolean {
     if (this.openBytes <= OPEN_BATCH_BYTES_MAX) return false;
-    return this.isResting || this.database.isCommitting();
+    return this.isResting || this.files.database.isCommitting();
   }
 
   onRoom(run: () => void): void {
@@ -426,7 +423,7 @@ export class Store implements Backend {
   // pins
 
   pageMisses(): number {
-    return this.former.misses + this.database.cache.misses;
+    return this.files.pageMisses();
   }
 
   missingPages(bucket: BucketName, keys: readonly string[]): number {
@@ -434,7 +431,7 @@ export class Store implements Backend {
   }
 
   prefetch(bucket: BucketName, keys: readonly string[], done: () => void): void {
-    this.fetch(this.missing(bucket, keys.length, stringSource(keys)), done);
+    this.files.fetch(this.missing(bucket, keys.length, stringSource(keys)), done);
   }
 
   prefetchRevisions(
@@ -445,67 +442,40 @@ export class Store implements Backend {
   ): void {
     const source: KeySource = (i, target) =>
       writeRevision(target, 0, mains[i] as number, subs[i] as number, false);
-    this.fetch(this.missing('key', count, source), done);
+    this.files.fetch(this.missing('key', count, source), done);
   }
 
   private missing(bucket: BucketName, count: number, source: KeySource): number[] {
     const scratch = new Uint8Array(BUCKET_KEY_BYTES_MAX);
     return this.reading(() =>
-      missingLeaves(this.database, this.place(bucket), { count, source, scratch }),
+      missingLeaves(this.files.database, this.place(bucket), { count, source, scratch }),
     );
-  }
-
-  /** `done` comes at the end of the turn when everything is here already. */
-  private fetch(pages: readonly number[], done: () => void): void {
-    if (pages.length === 0) {
-      this.host.timers.endOfTurn(done);
-      return;
-    }
-    const { database, file } = this;
-    const onError = (error: DiskError | DamagedFile): void => {
-      this.failed(error);
-    };
-    const fetched = (): void => {
-      done();
-      this.closeUnused();
-    };
-    const isOver = (): boolean => this.isClosed;
-    new Prefetch({ database, file, pages, isOver, onError, done: fetched }).start();
   }
 
   pinRoot(done: (pin: RootPin) => void, sealed?: () => void): void {
     if (sealed !== undefined && this.ops === 0) sealed();
     else if (sealed !== undefined) this.sealWaiters.push(sealed);
-    this.commit(() => done(this.pin()));
-  }
-
-  /** Pins the durable root of the present file. */
-  private pin(): Pin {
-    const { database, file } = this;
-    const { timers } = this.host;
-    const onRelease = (): void => this.closeUnused();
-    const onError = (error: DiskError | DamagedFile): void => {
-      this.failed(error);
-    };
-    return new Pin({ database, file, timers, onError, onRelease });
+    this.commit(() => done(this.files.pin()));
   }
 
   // ----------------------------------------------------------------------------- defragmentation
 
   defragment(place: DefragmentationPlace, done: (complaint: string | undefined) => void): void {
     assert(this.defragmentation === undefined, 'one defragmentation at a time');
-    const { host, database, options } = this;
+    const { host, options } = this;
     if (!this.mayDefragment) {
       host.timers.endOfTurn(() => done('the database is being closed or replaced'));
       return;
     }
     this.defragmentation = new Defragmentation({
-      ...{ host, place, present: database },
+      host,
+      place,
+      present: this.files.database,
       cacheBytes: options.cacheBytes ?? PAGE_CACHE_BYTES,
       unsafeNoSync: options.unsafeNoSync === true,
-      pin: (pinned) => this.commit(() => pinned(this.pin())),
-      rest: (pinned) => this.rest(() => pinned(this.pin())),
-      replace: (file, next) => this.replace(file, next),
+      pin: (pinned) => this.commit(() => pinned(this.files.pin())),
+      rest: (pinned) => this.rest(() => pinned(this.files.pin())),
+      replace: (file, next) => this.files.replace(file, next),
       onFatal: (error) => void this.failed(error),
       done: (complaint) => {
         this.defragmentation = undefined;
@@ -527,34 +497,26 @@ export class Store implements Backend {
   /** No commit begins any more; `then` when what was sealed is durable. */
   private rest(then: () => void): void {
     this.isResting = true;
-    if (this.database.isCommitting()) this.whenAtRest = then;
+    if (this.files.database.isCommitting()) this.whenAtRest = then;
     else this.host.timers.endOfTurn(then);
-  }
-
-  private replace(file: DiskFile, database: Database): void {
-    this.former.add({ file: this.file, database: this.database });
-    this.file = file;
-    this.database = database;
-    this.reads = new Reads(database);
-    this.closeUnused();
   }
 
   // ------------------------------------------------------------------------------------------ rest
 
   sizeBytes(): number {
-    return this.database.sizeBytes();
+    return this.files.database.sizeBytes();
   }
 
   sizeInUseBytes(): number {
-    return this.database.sizeInUseBytes();
+    return this.files.database.sizeInUseBytes();
   }
 
   pinCount(): number {
-    return this.database.freelist.pinCount() + this.former.pinCount();
+    return this.files.pinCount();
   }
 
   pendingPages(): number {
-    return this.database.freelist.pendingPages();
+    return this.files.database.freelist.pendingPages();
   }
 
   close(done: () => void): void {
@@ -571,7 +533,7 @@ export class Store implements Backend {
     if (this.hasFailed) this.host.timers.endOfTurn(closed);
     else if (this.holds === 0) this.commit(closed);
     // Half a write is not kept: the log has it whole, and what else is open.
-    else if (this.database.isCommitting()) this.inFlightWaiters.push(closed);
+    else if (this.files.database.isCommitting()) this.inFlightWaiters.push(closed);
     else this.host.timers.endOfTurn(closed);
   }
 
@@ -580,21 +542,11 @@ export class Store implements Backend {
     this.isClosed = true;
     this.hasFailed = true;
     this.timer?.cancel();
-    this.database.close();
-    this.former.close();
+    this.files.close();
   }
 
   retire(): void {
     // Who has asked for a pin before gets it before.
-    this.commit(() => {
-      this.isRetired = true;
-      this.closeUnused();
-    });
-  }
-
-  /** Files that nobody reads any more. */
-  private closeUnused(): void {
-    this.former.closeUnused();
-    if (this.isRetired && this.pinCount() === 0) this.abandon();
+    this.commit(() => this.files.retire());
   }
 }

@@ -8,12 +8,11 @@
 //   nothing is read any more, all streams are reset, and the owner closes once the output has left.
 // - What has arrived is digested at once as far as the connection's window goes, so a stream whose
 //   reader pauses does not hold up the others.
-// - The receiving side is here, the sending side in sending.ts, header assembly in assembly.ts.
+// - The receiving side is here, the sending side in sending.ts, header blocks in header-blocks.ts.
 // Source: RFC 9113; words and codes where grpc-go 1.8x has its own.
 
 import {
   HTTP2_CONNECTION_WINDOW_BYTES,
-  HTTP2_HEADER_LIST_BYTES_MAX,
   HTTP2_OUTPUT_SHARE_BYTES,
   HTTP2_WINDOW_BYTES_END,
   HTTP2_WINDOWS_PER_IDLE_FRAME,
@@ -30,9 +29,7 @@ import {
   readU32,
 } from './frames.js';
 import type { HeaderList, OutgoingHeaders } from '../headers.js';
-import { HpackDecoder, HpackError } from './hpack.js';
 import { PeerConduct } from './abuse.js';
-import { BlockAssembly } from './assembly.js';
 import { ReceiveWindow } from './flow.js';
 import { KeptHeaders } from './kept-headers.js';
 import type { Output } from './output.js';
@@ -47,18 +44,18 @@ import {
   type StreamEvents,
   type StreamOwner,
 } from './streams.js';
+import { HeaderBlockReader, type HeaderBlockSink } from './header-blocks.js';
 
 const ZEROS = new Uint8Array(PING_BYTES);
 const STREAM_ID_END = 0x7fffffff;
 
-export class Http2Connection implements FrameSink, StreamOwner, SenderOwner {
+export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner, SenderOwner {
   private readonly options: Http2Options;
   private readonly owner: ConnectionOwner;
   private readonly isServer: boolean;
   private readonly cutter: FrameCutter;
   private readonly sender: StreamSender;
-  private readonly decoder = new HpackDecoder({ listBytesMax: HTTP2_HEADER_LIST_BYTES_MAX });
-  private readonly assembly = new BlockAssembly();
+  private readonly headerBlocks = new HeaderBlockReader(this);
   private readonly window = new ReceiveWindow(HTTP2_CONNECTION_WINDOW_BYTES);
   private readonly streams = new StreamTable();
   private readonly conduct: PeerConduct;
@@ -207,14 +204,14 @@ export class Http2Connection implements FrameSink, StreamOwner, SenderOwner {
     end: number,
   ): boolean {
     // HOT: bench/micro/grpc.
-    if (this.assembly.isOpen() && type !== FrameType.continuation) {
+    if (this.headerBlocks.isOpen() && type !== FrameType.continuation) {
       this.fail(ErrorCode.protocolError, 'header block is not finished');
     } else if (!this.sawSettings && type !== FrameType.settings) {
       this.fail(ErrorCode.protocolError, 'first frame is not SETTINGS');
     } else if (type === FrameType.data) {
       this.onDataFrame(flags, streamId, bytes, start, end);
     } else if (type === FrameType.headers) {
-      this.onHeadersFrame(flags, streamId, bytes, start, end);
+      this.headerBlocks.onHeaders(flags, streamId, bytes, start, end);
     } else if (type === FrameType.windowUpdate) {
       this.onWindowUpdate(streamId, bytes, start, end);
     } else {
@@ -237,7 +234,7 @@ export class Http2Connection implements FrameSink, StreamOwner, SenderOwner {
   ): void {
     if (type === FrameType.rstStream) return this.onResetFrame(streamId, bytes, start, end);
     if (type === FrameType.continuation) {
-      return this.onContinuation(flags, streamId, bytes, start, end);
+      return this.headerBlocks.onContinuation(flags, streamId, bytes, start, end);
     }
     if (type === FrameType.settings) return this.onSettings(flags, streamId, bytes, start, end);
     if (type === FrameType.ping) return this.onPing(flags, streamId, bytes, start, end);
@@ -302,61 +299,7 @@ export class Http2Connection implements FrameSink, StreamOwner, SenderOwner {
     if (stream.localEnded) this.closeStream(stream);
   }
 
-  private onHeadersFrame(
-    flags: number,
-    streamId: number,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): void {
-    if (streamId === 0) return this.fail(ErrorCode.protocolError, 'HEADERS frame with stream ID 0');
-    let from = start;
-    let to = end;
-    if ((flags & FrameFlag.padded) !== 0) {
-      to -= from < end ? (bytes[from] as number) : 0;
-      from++;
-    }
-    if ((flags & FrameFlag.priority) !== 0) from += 5;
-    if (from > to) return this.fail(ErrorCode.protocolError, 'padding too large');
-    if ((flags & FrameFlag.endHeaders) !== 0) {
-      return this.onBlock(streamId, (flags & FrameFlag.endStream) !== 0, bytes, from, to);
-    }
-    this.assembly.open(streamId, (flags & FrameFlag.endStream) !== 0);
-    this.addToBlock(bytes, from, to);
-  }
-
-  private onContinuation(
-    flags: number,
-    streamId: number,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): void {
-    if (this.assembly.streamId !== streamId) {
-      return this.fail(ErrorCode.protocolError, 'unexpected CONTINUATION');
-    }
-    if (start === end && !this.countIdleFrame()) return;
-    if (!this.addToBlock(bytes, start, end)) return;
-    if ((flags & FrameFlag.endHeaders) === 0) return;
-    const block = this.assembly.close();
-    this.onBlock(streamId, this.assembly.endsStream, block, 0, block.length);
-  }
-
-  private addToBlock(bytes: Uint8Array, start: number, end: number): boolean {
-    if (this.assembly.add(bytes, start, end)) return true;
-    this.fail(ErrorCode.protocolError, 'header block too large');
-    return false;
-  }
-
-  private onBlock(
-    streamId: number,
-    ends: boolean,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): void {
-    const headers = this.decode(bytes, start, end);
-    if (headers === undefined) return;
+  onHeaderBlock(streamId: number, headers: HeaderList, ends: boolean): void {
     const stream = this.streams.get(streamId);
     if (stream !== undefined) return this.onLaterHeaders(stream, headers, ends);
     if (!this.isServer) return this.onStrayFrame(streamId);
@@ -376,16 +319,6 @@ export class Http2Connection implements FrameSink, StreamOwner, SenderOwner {
     this.kept.count(headers.sizeBytes);
     stream.remoteEnded = ends;
     this.owner.onStream(stream, headers, ends);
-  }
-
-  private decode(bytes: Uint8Array, start: number, end: number): HeaderList | undefined {
-    try {
-      return this.decoder.decode(bytes, start, end);
-    } catch (error) {
-      if (!(error instanceof HpackError)) throw error;
-      this.fail(ErrorCode.compressionError, error.message);
-      return undefined;
-    }
   }
 
   /** Why a request is not taken at all; noError: it is. */
@@ -585,7 +518,7 @@ export class Http2Connection implements FrameSink, StreamOwner, SenderOwner {
     if (this.closesWhenIdle && this.streams.size === 0) this.end(ErrorCode.noError);
   }
 
-  private countIdleFrame(asMany = 1): boolean {
+  countIdleFrame(asMany = 1): boolean {
     if (this.conduct.mayIdle(asMany)) return true;
     this.fail(ErrorCode.enhanceYourCalm, 'too_many_idle_frames');
     return false;

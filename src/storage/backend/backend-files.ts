@@ -1,0 +1,95 @@
+// The database files that a backend has open, and the readers that keep them open.
+//
+// Defragmentation replaces the current file, and a received snapshot retires it. In both cases
+// pinned roots and prefetches may still be reading it, so a file closes after its last reader.
+
+import type { DiskError, DiskFile, Timers } from '../../host/host.js';
+import type { Database } from '../bolt/database.js';
+import type { DamagedFile } from '../bolt/page.js';
+import { Pin } from './backend-pin.js';
+import { Prefetch } from './backend-prefetch.js';
+import { Reads } from './backend-reads.js';
+import { FormerFiles } from './former-files.js';
+
+export interface BackendFilesPorts {
+  readonly timers: Pick<Timers, 'endOfTurn'>;
+  readonly onError: (error: DiskError | DamagedFile) => void;
+  /** The last reader has finished after `retire`. */
+  readonly onUnused: () => void;
+}
+
+export class BackendFiles {
+  /** The current file's database and its reader. Only `replace` assigns them. */
+  database: Database;
+  reads: Reads;
+  private file: DiskFile;
+  private readonly ports: BackendFilesPorts;
+  private readonly former = new FormerFiles();
+  private isRetired = false;
+  private isClosed = false;
+
+  constructor(file: DiskFile, database: Database, ports: BackendFilesPorts) {
+    this.file = file;
+    this.database = database;
+    this.reads = new Reads(database);
+    this.ports = ports;
+  }
+
+  /** Pins the durable root of the current file. */
+  pin(): Pin {
+    const { database, file } = this;
+    const { timers, onError } = this.ports;
+    return new Pin({ database, file, timers, onError, onRelease: () => this.closeUnused() });
+  }
+
+  /** Loads pages into the cache. `done` is never called synchronously. */
+  fetch(pages: readonly number[], done: () => void): void {
+    if (pages.length === 0) {
+      this.ports.timers.endOfTurn(done);
+      return;
+    }
+    new Prefetch({
+      database: this.database,
+      file: this.file,
+      pages,
+      isOver: () => this.isClosed,
+      onError: this.ports.onError,
+      done: () => {
+        done();
+        this.closeUnused();
+      },
+    }).start();
+  }
+
+  replace(file: DiskFile, database: Database): void {
+    this.former.add({ file: this.file, database: this.database });
+    this.file = file;
+    this.database = database;
+    this.reads = new Reads(database);
+    this.closeUnused();
+  }
+
+  pinCount(): number {
+    return this.database.freelist.pinCount() + this.former.pinCount();
+  }
+
+  pageMisses(): number {
+    return this.former.misses + this.database.cache.misses;
+  }
+
+  retire(): void {
+    this.isRetired = true;
+    this.closeUnused();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.database.close();
+    this.former.close();
+  }
+
+  private closeUnused(): void {
+    this.former.closeUnused();
+    if (this.isRetired && this.pinCount() === 0) this.ports.onUnused();
+  }
+}
