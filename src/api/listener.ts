@@ -26,8 +26,7 @@ import { HttpServer } from '../rpc/http/http-server.js';
 import { plainError } from '../rpc/http/plain-error.js';
 import { listenPort, type Port, type PortTls } from '../rpc/port-sharing.js';
 import { GrpcMethods } from '../rpc/server-call.js';
-import { TlsCredentials, type TlsFileOptions } from '../rpc/tls/tls-credentials.js';
-import type { Server } from '../server/server.js';
+import { TlsCredentials } from '../rpc/tls/tls-credentials.js';
 import { registerAuth } from './grpc/auth.js';
 import { guardMethods } from './grpc/callers.js';
 import { registerCluster } from './grpc/cluster.js';
@@ -46,21 +45,12 @@ import { logSlowRequest } from './grpc/slow-requests.js';
 import { registerSnapshot } from './grpc/snapshot.js';
 import { TracedCalls } from './grpc/traced-calls.js';
 import { WatchService } from './grpc/watch.js';
+import type { ListenAddress, ListenOptions } from '../config/listen-options.js';
+import type { ApiServer } from './server-views.js';
 
-/** Without a word connections are plain; one port can also tell both kinds apart. */
-export type ListenAddress = Address & { readonly traffic?: 'plain' | 'secure' | 'both' };
-
-export interface ListenerOptions {
+export interface ListenerOptions extends ListenOptions {
   readonly host: Host;
   readonly log: Logger;
-  readonly clientAddresses: readonly ListenAddress[];
-  /** HTTP of clients; where there are any, the addresses above speak gRPC only. */
-  readonly httpAddresses?: readonly ListenAddress[];
-  /** For who watches over the member. */
-  readonly metricsAddresses?: readonly ListenAddress[];
-  readonly peerAddresses: readonly ListenAddress[];
-  /** For the secure ones among all but the last. */
-  readonly clientTls?: TlsFileOptions | undefined;
   /** For the secure ones of members. */
   readonly peerTls?: PortTls | undefined;
   readonly http?: HttpOptions;
@@ -73,12 +63,6 @@ export interface ListenerOptions {
   readonly startSpan?: StartSpan | undefined;
   /** Calls that take longer are told of. */
   readonly slowCallMs: number;
-  readonly concurrentStreamsMax: number;
-  readonly keepalive: {
-    readonly minTimeMs: number;
-    readonly intervalMs: number;
-    readonly timeoutMs: number;
-  };
 }
 
 /** A port to be opened, and who answers there. */
@@ -109,7 +93,7 @@ interface Services {
 }
 
 /** Every gRPC method that this version serves. */
-export function registerMethods(methods: GrpcMethods, server: Server): Services {
+export function registerMethods(methods: GrpcMethods, server: ApiServer): Services {
   new WatchService(server).register(methods);
   registerKv(methods, server);
   registerLease(methods, server);
@@ -145,7 +129,7 @@ export class Listener {
   private readonly methods = new GrpcMethods();
   private readonly calls: CallMetrics;
   private readonly clientTls: TlsCredentials | undefined;
-  private server: Server | undefined;
+  private server: ApiServer | undefined;
   private interceptor: Interceptor | undefined;
   private routes: Record<'client' | 'metrics' | 'peer', HttpRoutes> | undefined;
   private services: Services | undefined;
@@ -254,7 +238,7 @@ export class Listener {
   }
 
   /** The member exists: peers are answered from now on. */
-  serve(server: Server): void {
+  serve(server: ApiServer): void {
     const { grpc } = this;
     this.server = server;
     this.interceptor = new Interceptor(server);

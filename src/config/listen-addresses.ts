@@ -2,7 +2,7 @@
 // other machines, so etcd binds IPs and `localhost` only; an address without a host leads nowhere.
 // Source: etcd server/embed/config.go (checkBindURLs, checkHostURLs).
 
-import type { ListenAddress } from '../api/listener.js';
+import type { ListenAddress } from './listen-options.js';
 import type { Address } from '../host/host.js';
 import { parseIpAddress } from '../wire/ip-address.js';
 

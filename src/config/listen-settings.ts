@@ -4,15 +4,15 @@
 // `--listen-client-http-urls` splits the traffic of clients: with it `--listen-client-urls` speaks
 // gRPC only. Source: etcd server/embed/etcd.go (configureClientListeners).
 
-import type { MemberPorts } from '../embed/member.js';
 import { listenAddresses } from './listen-addresses.js';
 import type { OptionReader } from './option-reader.js';
 import { peerTls } from './peer-tls-settings.js';
 import { clientTls } from './tls-settings.js';
+import type { ListenOptions, PeerTlsOptions } from './listen-options.js';
 
 export interface ListenSettings {
-  readonly listener: MemberPorts['listener'];
-  readonly peerTls: NonNullable<MemberPorts['peerTls']>;
+  readonly listener: ListenOptions;
+  readonly peerTls: PeerTlsOptions;
   /** The same addresses as they were given, for the log. */
   readonly urls: Readonly<Record<'peer' | 'client' | 'http' | 'metrics', readonly string[]>>;
 }

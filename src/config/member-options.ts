@@ -16,9 +16,13 @@ import {
   WATCH_PROGRESS_INTERVAL_MS,
   WAL_PURGE_INTERVAL_MS,
 } from '../base/limits.js';
-import type { Retention } from '../server/maintenance/auto-compaction.js';
 import type { DiscoveryOptions } from './discovery-options.js';
 import { type FeatureGates, GATES_STANDARD } from './feature-gates.js';
+
+/** The history that auto-compaction keeps. */
+export type Retention =
+  | { readonly kind: 'periodic'; readonly periodMs: number }
+  | { readonly kind: 'revision'; readonly revisions: number };
 
 export interface MemberOptions {
   readonly name: string;

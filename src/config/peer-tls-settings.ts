@@ -2,7 +2,7 @@
 // Source: etcd server/embed/{etcd,config}.go.
 
 import type { Logger } from '../base/log.js';
-import type { PeerTlsOptions } from '../embed/peer-tls.js';
+import type { PeerTlsOptions } from './listen-options.js';
 import { hostAndPort, secureUrl } from './listen-addresses.js';
 import type { OptionReader } from './option-reader.js';
 import { hasFiles, namesIn, sideTls } from './tls-settings.js';

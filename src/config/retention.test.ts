@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { tell } from '../../test/doubles/told-server.js';
-import type { Retention } from '../server/maintenance/auto-compaction.js';
+import type { Retention } from './member-options.js';
 
 async function settled(mode: string, retention: string): Promise<Retention | string | undefined> {
   const flags = [`--auto-compaction-mode=${mode}`, `--auto-compaction-retention=${retention}`];

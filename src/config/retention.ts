@@ -2,7 +2,7 @@
 // number means hours, or revisions; everything else is a duration. In etcd's words where it is
 // none. Source: etcd server/embed/{config,etcd}.go (Validate, parseCompactionRetention).
 
-import type { Retention } from '../server/maintenance/auto-compaction.js';
+import type { Retention } from './member-options.js';
 import { parseDurationMs } from './flag-values.js';
 import type { OptionReader } from './option-reader.js';
 

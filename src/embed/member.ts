@@ -21,7 +21,8 @@ import { localHostOf } from '../peer/peer-url.js';
 import { RaftHttp } from '../peer/raft-http.js';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import { Server } from '../server/server.js';
-import { PeerTls, type PeerTlsOptions } from './peer-tls.js';
+import { PeerTls } from './peer-tls.js';
+import type { PeerTlsOptions } from '../config/listen-options.js';
 
 export interface MemberPorts {
   readonly host: Host;

@@ -10,12 +10,8 @@ import { securePort } from '../api/secure-port.js';
 import { CERTIFICATE_CHECK_MS } from '../base/limits.js';
 import type { TimerHandle, Timers, TlsClientOptions } from '../host/host.js';
 import type { PortTls } from '../rpc/port-sharing.js';
-import { TlsCredentials, type TlsFileOptions, type TlsPorts } from '../rpc/tls/tls-credentials.js';
-
-export interface PeerTlsOptions extends TlsFileOptions {
-  /** Whoever calls must come from an address that his certificate names. */
-  readonly checksAddress: boolean;
-}
+import { TlsCredentials, type TlsPorts } from '../rpc/tls/tls-credentials.js';
+import type { PeerTlsOptions } from '../config/listen-options.js';
 
 type PeerTlsPorts = TlsPorts & { readonly host: { readonly timers: Timers } };
 

@@ -1,10 +1,9 @@
-// One running member: joins raft, log, database and state, and is what the services above talk to.
+// One running member: connects the replicated log, the state and the request queues for the API.
 //
 // It owns the order of starting and stopping, the member's ticker, and the answer to "who leads".
 // Requests come in through `write` and `read`; everything else is looked at through `state` and the
 // small readers below. A fatal error (disk, damage) stops it at once: nothing is answered after it.
 
-import { fail } from '../base/assert.js';
 import { Errors } from '../base/errors.js';
 import type { Logger } from '../base/log.js';
 import {
@@ -20,8 +19,6 @@ import type { Host, TimerHandle } from '../host/host.js';
 import type { Publication } from '../mvcc/answers.js';
 import { WatchFeed } from '../mvcc/watch/watch.js';
 import type { AskPeer, PeerHost, PeerTransport } from '../peer/ports.js';
-import type { Raft, Ready } from '../raft/raft.js';
-import { statusOf } from '../raft/status.js';
 import { storageVersion } from '../storage/schema.js';
 import { Administration } from './membership/administration.js';
 import type { Answer } from './state/applied.js';
@@ -32,11 +29,8 @@ import { type AskLeader, askLeaderWith } from './consensus/ask-leader.js';
 import { LeaderView } from './consensus/leader-view.js';
 import type { LeaseRequests } from './leases/lease-requests.js';
 import { LeaseTime } from './leases/lease-time.js';
-import { Driver } from './consensus/driver.js';
-import { FirstElection } from './consensus/first-election.js';
 import { Housekeeping } from './maintenance/housekeeping.js';
 import { OwnRemoval } from './membership/own-removal.js';
-import { Peers } from './consensus/peers.js';
 import { electionTicks, type MemberOptions, requestTimeoutMs } from '../config/member-options.js';
 import type { MemberMetrics } from './metrics/metrics.js';
 import type { Proposal } from './requests/propose.js';
@@ -44,12 +38,12 @@ import { effectiveQuotaBytes, hasRoom, tellOfQuota } from './state/quota.js';
 import type { ReadAnswer } from './requests/read.js';
 import { Requests } from './requests/requests.js';
 import { ResponseHeaders } from './requests/response-header.js';
-import { Snapshots } from './snapshots/snapshots.js';
 import { SpaceAlarm } from './requests/space-alarm.js';
 import type { Opened } from './state/open-database.js';
 import { closeState, retireState, type State, StateBuilding } from './state/state.js';
 import { Versions } from './membership/versions.js';
 import { RequestKind } from '../wire/internal-raft-request.js';
+import { ReplicatedLog } from './replication/replicated-log.js';
 
 const NOBODY: MemberId = 0n;
 
@@ -82,14 +76,10 @@ export class Server {
   readonly housekeeping: Housekeeping;
   private readonly ports: ServerPorts;
   private readonly booted: Booted;
-  private readonly raft: Raft;
-  private readonly driver: Driver;
-  private readonly firstElection: FirstElection;
-  private readonly peers: Peers;
+  private readonly replication: ReplicatedLog;
   private readonly apply: ApplyLoop;
   private readonly leader: LeaderView;
   private readonly askLeader: AskLeader;
-  private readonly snapshots: Snapshots;
   private readonly versions: Versions;
   private readonly leaseTime: LeaseTime;
   private readonly headers: ResponseHeaders;
@@ -97,8 +87,6 @@ export class Server {
   private readonly ownRemoval: OwnRemoval;
   private readonly spaceAlarm: SpaceAlarm;
   private ticker: TimerHandle | undefined;
-  /** The cluster has removed it; until another one is elected. */
-  private hasLeaderLeft = false;
   private phase: 'new' | 'running' | 'stopping' | 'dead' = 'new';
 
   constructor(ports: ServerPorts, booted: Booted) {
@@ -106,7 +94,6 @@ export class Server {
     this.ports = ports;
     this.booted = booted;
     this.options = options;
-    this.raft = booted.raft;
     this.quotaBytes = effectiveQuotaBytes(options.quotaBackendBytes);
     this.leader = this.makeLeaderView();
     this.askLeader = askLeaderWith({
@@ -118,6 +105,8 @@ export class Server {
     this.currentState = this.buildState(booted).finish();
     this.watch = new WatchFeed(host, this.state.store);
     this.requests = this.makeRequests();
+    this.apply = this.makeApply();
+    this.replication = this.makeReplicatedLog();
     this.administration = this.makeAdministration();
     this.spaceAlarm = new SpaceAlarm({
       log,
@@ -126,8 +115,6 @@ export class Server {
       alarms: () => this.state.alarms,
       write: (request, answer) => this.write(request, answer),
     });
-    this.apply = this.makeApply();
-    this.snapshots = this.makeSnapshots();
     const { dbPath } = booted.paths;
     this.housekeeping = new Housekeeping(this, { dbPath, askPeer: ports.askPeer });
     this.versions = new Versions({
@@ -149,13 +136,6 @@ export class Server {
       isApplied: () => this.state.membership.isRemoved(this.localId),
       leave: () => this.leave(),
     });
-    this.peers = this.makePeers();
-    this.driver = this.makeDriver();
-    this.firstElection = new FirstElection({
-      ...{ host, options, raft: this.raft },
-      activeSinceUs: (id) => this.peers.transport.activeSinceUs(id),
-      scheduleTurn: () => this.driver.scheduleTurn(),
-    });
   }
 
   /** `ready` runs once the member is known to the cluster: then clients may be answered. */
@@ -170,16 +150,14 @@ export class Server {
       ...(version !== undefined && { 'cluster-id': hex(this.booted.clusterId) }),
       'cluster-version': version ?? 'to_be_decided',
     });
-    this.peers.update();
-    this.snapshots.start();
+    this.replication.connect();
     this.leaseTime.start();
     this.housekeeping.start();
     this.versions.start(() => {
       if (this.phase === 'running') ready();
     });
     this.tickLater();
-    this.firstElection.start();
-    this.driver.scheduleTurn();
+    this.replication.start();
   }
 
   /**
@@ -197,7 +175,7 @@ export class Server {
     this.requests.stop();
     this.leases.stop();
     this.administration.stop();
-    this.booted.wal.close(() => {
+    this.replication.close(() => {
       closeState(this.state);
       this.state.backend.close(done);
     });
@@ -205,8 +183,7 @@ export class Server {
 
   /** The core's older log entries are in memory again. */
   logLoaded(): void {
-    this.raft.logLoaded();
-    this.driver.scheduleTurn();
+    this.replication.logLoaded();
   }
 
   /** A disk failed or a file is damaged: nothing is answered or written any more. */
@@ -303,11 +280,11 @@ export class Server {
 
   /** For people: see raft/status. */
   raftStatus(): Readonly<Record<string, unknown>> {
-    return statusOf(this.raft);
+    return this.replication.status();
   }
 
   get committedIndex(): Index {
-    return this.raft.committedIndex;
+    return this.replication.committedIndex;
   }
 
   get appliedIndex(): Index {
@@ -338,17 +315,17 @@ export class Server {
 
   private makeRequests(): Requests {
     return new Requests({
-      ...{ ...this.ports, metrics: this.metrics, localId: this.localId, raft: this.raft },
-      takesProposals: () => this.takesProposals(),
+      ...this.ports,
+      metrics: this.metrics,
+      localId: this.localId,
+      propose: (entries) => this.replication.propose(entries),
+      readIndex: (context) => this.replication.readIndex(context),
+      committedIndex: () => this.replication.committedIndex,
+      takesProposals: () => this.replication.takesProposals(),
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),
       appliedIndex: () => this.apply.appliedIndex,
-      scheduleTurn: () => this.driver.scheduleTurn(),
+      scheduleTurn: () => this.replication.scheduleTurn(),
     });
-  }
-
-  /** Raft drops what comes while it hands over, and what comes to a leader that was removed. */
-  private takesProposals(): boolean {
-    return this.raft.isVoter(this.raft.lead) && this.raft.leadTransferee === NOBODY;
   }
 
   private makeLeaderView(): LeaderView {
@@ -361,7 +338,7 @@ export class Server {
       electionTimeoutMs: electionTicks(options) * options.heartbeatIntervalMs,
       read: (answer) => this.read(answer),
       memberIds: () => this.state.membership.members().map((member) => member.id),
-      activeSinceUs: (id) => this.peers.transport.activeSinceUs(id),
+      activeSinceUs: (id) => this.replication.transport.activeSinceUs(id),
     });
   }
 
@@ -371,24 +348,24 @@ export class Server {
       metrics: this.metrics.server,
       ids: this.requests.ids,
       askLeader: this.askLeader,
-      raft: this.raft,
+      raft: this.replication.control,
       membership: () => this.state.membership,
       proposals: this.requests.proposals,
       read: (answer) => this.read(answer),
       lead: () => this.lead,
       appliedIndex: () => this.apply.appliedIndex,
-      transport: () => this.peers.transport,
-      scheduleTurn: () => this.driver.scheduleTurn(),
+      transport: () => this.replication.transport,
+      scheduleTurn: () => this.replication.scheduleTurn(),
     });
   }
 
   private makeApply(): ApplyLoop {
-    const apply = new ApplyLoop({
+    return new ApplyLoop({
       host: this.ports.host,
       log: this.ports.log,
       metrics: this.metrics.server,
       slowMs: this.options.warningApplyMs,
-      raft: this.raft,
+      applyConfChange: (change) => this.replication.applyConfChange(change),
       ids: this.requests.ids,
       state: () => this.currentState,
       quotaBytes: this.quotaBytes,
@@ -401,7 +378,7 @@ export class Server {
         this.requests.onTermOpened();
         this.versions.onNewLeader();
         // Only its own term's makes a leader know that it has applied all that was committed before.
-        if (!this.isLeader() || term !== this.raft.term) return;
+        if (!this.isLeader() || term !== this.replication.term) return;
         this.versions.onTermOpened();
         this.leaseTime.promote();
       },
@@ -409,15 +386,11 @@ export class Server {
       onClusterVersion: (change) => {
         this.versions.onClusterVersion();
         // The log behind it must hold nothing that the older version cannot read.
-        if (change === 'lowered') this.snapshots.force();
+        if (change === 'lowered') this.replication.forceSnapshot();
       },
       onLeaseRevoked: (id) => this.leaseTime.onRevoked(id),
       onApplied: (index) => this.onApplied(index),
     });
-    const { snapshotIndex, raftLog } = this.booted;
-    const index = raftLog.lastIndex();
-    apply.startAt(snapshotIndex, { index, term: raftLog.term(index) ?? 0 });
-    return apply;
   }
 
   private makeLeaseTime(): LeaseTime {
@@ -437,11 +410,11 @@ export class Server {
       hasLeader: () => this.lead !== NOBODY,
       otherLeads: () => this.lead !== NOBODY && !this.isLeader(),
       askLeader: this.askLeader,
-      committedIndex: () => this.raft.committedIndex,
+      committedIndex: () => this.replication.committedIndex,
       appliedIndex: () => this.apply.appliedIndex,
       confirmLeadership: (done) => this.leader.confirm(done),
-      mayDecide: () => this.raft.role === 'StateLeader' && this.takesProposals(),
-      scheduleTurn: () => this.driver.scheduleTurn(),
+      mayDecide: () => this.replication.isActiveLeader(),
+      scheduleTurn: () => this.replication.scheduleTurn(),
       renewsFast: options.featureGates.FastLeaseKeepAlive,
     });
   }
@@ -461,22 +434,6 @@ export class Server {
     });
   }
 
-  private makeSnapshots(): Snapshots {
-    const { host, log, options } = this.ports;
-    return new Snapshots({
-      ...{ host, log, options, booted: this.booted },
-      state: () => this.currentState,
-      build: (opened) => this.buildState(opened),
-      takeOver: (state) => this.takeOver(state),
-      appliedTerm: () => this.apply.appliedTerm,
-      whenApplied: (run) => this.apply.whenIdle(run),
-      transport: () => this.peers.transport,
-      step: (message) => this.driver.receive(message),
-      scheduleTurn: () => this.driver.scheduleTurn(),
-      onFatal: (error) => this.fail(error),
-    });
-  }
-
   /** What a leader has sent is the state from now on; reads that were begun end on the old one. */
   private takeOver(state: State): void {
     const before = this.currentState;
@@ -487,64 +444,38 @@ export class Server {
     this.onMembersChanged();
   }
 
-  private makePeers(): Peers {
-    return new Peers({
-      log: this.ports.log,
-      membership: () => this.state.membership,
-      expectedMembers: this.booted.expectedMembers,
-      connect: this.ports.connectPeers,
-      receive: (message) => this.driver.receive(message),
-      receiveSnapshot: (message) => this.snapshots.receive(message),
-      reportUnreachable: (id) => {
-        this.raft.reportUnreachable(id);
-        this.driver.scheduleTurn();
-      },
-      onRemoved: () => this.ownRemoval.onTold(),
-    });
-  }
-
-  private makeDriver(): Driver {
-    const { host } = this.ports;
-    return new Driver({
-      raft: this.raft,
-      wal: this.booted.wal,
-      transport: this.peers.transport,
-      sendSnapshot: (message) => this.snapshots.send(message),
-      installSnapshot: (append, done) => this.snapshots.install(append, done),
-      onInstalled: ({ metadata }) => {
-        const { index, term } = metadata ?? fail('a snapshot has a position');
-        this.snapshots.onInstalled(index);
-        this.apply.skipTo({ index, term });
-      },
-      endOfTurn: (run) => host.timers.endOfTurn(run),
-      takesProposals: () => this.takesProposals(),
+  private makeReplicatedLog(): ReplicatedLog {
+    return new ReplicatedLog({
+      ...this.ports,
+      booted: this.booted,
+      apply: this.apply,
+      state: () => this.currentState,
+      build: (opened) => this.buildState(opened),
+      takeOver: (state) => this.takeOver(state),
       flushRequests: () => {
         this.leaseTime.flush();
         this.requests.flush();
         this.administration.flush();
       },
-      onLeadership: (state) => this.onLeadership(state),
+      onLeader: (lead) => this.onLeadership(lead),
       onReadState: (context, index) => this.requests.reads.onReadState(context, index),
-      apply: (work, done) => this.apply.push(work, done),
+      onRemoved: () => this.ownRemoval.onTold(),
+      onFatal: (error) => this.fail(error),
     });
   }
 
-  private onLeadership(state: NonNullable<Ready['softState']>): void {
-    if (state.lead === this.lead) return;
-    this.hasLeaderLeft = false;
-    this.leader.onLead(state.lead, this.raft.term);
+  private onLeadership(lead: MemberId): void {
+    this.leader.onLead(lead, this.replication.term);
     this.requests.proposals.onLeaderChanged();
-    this.administration.leadership.onLead(state.lead);
+    this.administration.leadership.onLead(lead);
     this.leaseTime.onLeaderChanged(this.isLeader());
-    if (state.lead === NOBODY) return;
+    if (lead === NOBODY) return;
     this.requests.reads.onNewLeader();
-    this.driver.scheduleTurn();
+    this.replication.scheduleTurn();
   }
 
   private onMembersChanged(): void {
-    this.peers.update();
-    const { membership } = this.state;
-    this.hasLeaderLeft = membership.isRemoved(this.lead);
+    this.replication.onMembersChanged();
     this.ownRemoval.onApplied();
   }
 
@@ -562,15 +493,14 @@ export class Server {
   private onApplied(index: Index): void {
     this.requests.reads.onApplied(index);
     this.leaseTime.onApplied(index);
-    this.snapshots.onApplied(index);
-    if (this.lead === NOBODY || this.hasLeaderLeft) this.firstElection.onApplied();
+    this.replication.onApplied(index);
   }
 
   private tickLater(): void {
     const { host, options } = this.ports;
     this.ticker = host.timers.after(options.heartbeatIntervalMs, () => {
       this.tickLater();
-      this.driver.tick();
+      this.replication.tick();
       const nowUs = host.clock.monotonicUs();
       this.leader.onTick(nowUs);
       this.requests.expire(nowUs);
@@ -581,12 +511,9 @@ export class Server {
   private endWork(phase: 'stopping' | 'dead'): void {
     this.phase = phase;
     this.ticker?.cancel();
-    this.firstElection.stop();
-    this.driver.stop();
-    this.peers.transport.stop();
+    this.replication.stop();
     this.watch.close();
     this.apply.stop();
-    this.snapshots.stop();
     this.housekeeping.stop();
     this.versions.stop();
     this.leaseTime.stop();

@@ -113,7 +113,7 @@ const MEMBER_BUGS: readonly Bug[] = [
         file: 'src/server/server.ts',
         find: "if (this.phase === 'running') this.requests.reads.request(answer);",
         replace:
-          'if (this.raft.configuration.incoming.length === 1) answer(undefined);\n' +
+          'if (this.booted.raft.configuration.incoming.length === 1) answer(undefined);\n' +
           "    else if (this.phase === 'running') this.requests.reads.request(answer);",
       },
       {

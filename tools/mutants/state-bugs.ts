@@ -469,9 +469,9 @@ export const STATE_BUGS: readonly Bug[] = [
       },
       // Since then a member also waits for a configuration before it tells of itself.
       {
-        file: 'src/server/server.ts',
+        file: 'src/server/replication/replicated-log.ts',
         find: 'return this.raft.isVoter(this.raft.lead) && this',
-        replace: 'return this.raft.lead !== NOBODY && this',
+        replace: 'return this.raft.lead !== NO_MEMBER && this',
       },
     ],
     says: /^it does not start: member [0-9a-f]+ has already been bootstrapped/,

@@ -12,7 +12,6 @@ import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import { wantsWebSocket } from '../../rpc/http/websocket-connection.js';
-import type { Server } from '../../server/server.js';
 import type { MethodDescription } from '../../wire/description.js';
 import { SERVICES } from '../../wire/gen/services.js';
 import { BodyBudget } from './body-budget.js';
@@ -21,6 +20,7 @@ import type { GatewayClient } from './client.js';
 import { parseCallHead } from './metadata.js';
 import { PlainClient } from './plain-client.js';
 import { SocketClient, socketToken } from './socket-client.js';
+import type { MemberView } from '../server-views.js';
 
 /** Of our own making: etcd serves these over gRPC only. */
 const MORE_PATHS = new Map([['/etcdserverpb.KV/RangeStream', '/v3/kv/rangestream']]);
@@ -43,7 +43,7 @@ const OLD_PREFIX = '/v3beta/';
 /** Everything below /v3/. */
 export function addGateway(
   routes: HttpRoutes,
-  ports: { readonly server: Server; readonly grpc: GrpcServer },
+  ports: { readonly server: MemberView; readonly grpc: GrpcServer },
 ): void {
   const gateway = new Gateway(ports.server, ports.grpc);
   for (const prefix of ['/v3/', OLD_PREFIX]) {
@@ -52,11 +52,11 @@ export function addGateway(
 }
 
 class Gateway {
-  private readonly server: Server;
+  private readonly server: MemberView;
   private readonly grpc: GrpcServer;
   private readonly bodies = new BodyBudget();
 
-  constructor(server: Server, grpc: GrpcServer) {
+  constructor(server: MemberView, grpc: GrpcServer) {
     this.server = server;
     this.grpc = grpc;
   }

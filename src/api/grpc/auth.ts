@@ -15,7 +15,6 @@ import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import type { Answer, Applied } from '../../server/state/applied.js';
 import { Authentication, isTooLong } from '../../server/requests/authentication.js';
 import type { Proposal } from '../../server/requests/propose.js';
-import type { Server } from '../../server/server.js';
 import {
   decodeAuthDisableRequest,
   decodeAuthEnableRequest,
@@ -50,6 +49,7 @@ import { answer, endWithCall, registerUnary } from './answers.js';
 import { callerRefusal, writeFor } from './callers.js';
 import { headerOnly, withHeader } from './headers.js';
 import { writeTraced } from './traced-work.js';
+import type { WriteServer } from '../server-views.js';
 
 /** Requests that go into the log as they came. */
 const PLAIN: readonly (readonly [
@@ -80,7 +80,7 @@ const PLAIN: readonly (readonly [
   ],
 ];
 
-export function registerAuth(methods: GrpcMethods, server: Server): void {
+export function registerAuth(methods: GrpcMethods, server: WriteServer): void {
   const authentication = new Authentication(server);
   for (const [name, kind, decode] of PLAIN) {
     registerUnary(methods, `/etcdserverpb.Auth/${name}`, (call, bytes) => {
@@ -140,7 +140,7 @@ export function registerAuth(methods: GrpcMethods, server: Server): void {
 
 /** Strangers do not make us hash anything. */
 function hashFor(
-  server: Server,
+  server: WriteServer,
   call: ServerCall,
   asked: { readonly authentication: Authentication; readonly password: string },
   then: (hashedPassword: string) => void,
@@ -164,11 +164,11 @@ function hostOf({ peer: { address } }: ServerCall): string {
   return address.kind === 'tcp' ? address.host : address.kind;
 }
 
-function propose(server: Server, call: ServerCall, kind: number, bytes: Uint8Array): void {
+function propose(server: WriteServer, call: ServerCall, kind: number, bytes: Uint8Array): void {
   writeFor(server, call, { kind, bytes }, (outcome) => reply(server, call, outcome));
 }
 
-function reply(server: Server, call: ServerCall, outcome: Applied | EtcdError): void {
+function reply(server: WriteServer, call: ServerCall, outcome: Applied | EtcdError): void {
   if (isEtcdError(outcome)) {
     call.fail(outcome);
     return;

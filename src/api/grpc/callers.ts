@@ -13,8 +13,8 @@ import { AUTH_CHANGES_OUTLIVED_MAX } from '../../base/limits.js';
 import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import { type Need, needOf } from '../../server/state/access.js';
 import type { Answer } from '../../server/state/applied.js';
-import type { Server } from '../../server/server.js';
 import { writeTraced } from './traced-work.js';
+import type { MemberView, WriteServer } from '../server-views.js';
 
 /** What tells who somebody is. */
 export type Caller = Pick<ServerCall, 'metadata' | 'peer'>;
@@ -26,11 +26,11 @@ const GATEWAY_MARK = 'grpcgateway-accept';
 export const IDENTITY_FIELDS: readonly string[] = ['token', 'authorization', GATEWAY_MARK];
 
 /** Puts the table before all methods that are there by now. */
-export function guardMethods(methods: GrpcMethods, server: Server): void {
+export function guardMethods(methods: GrpcMethods, server: MemberView): void {
   methods.replaceAll((path, method) => guarded(server, path, method));
 }
 
-function guarded(server: Server, path: string, method: GrpcMethod): GrpcMethod {
+function guarded(server: MemberView, path: string, method: GrpcMethod): GrpcMethod {
   if (needOf(path) === undefined) {
     const run = (call: ServerCall): void => call.fail(Errors.permissionDenied);
     return { kind: method.kind, run };
@@ -54,7 +54,7 @@ function guarded(server: Server, path: string, method: GrpcMethod): GrpcMethod {
 }
 
 /** Its messages wait with it. */
-function admitStream(server: Server, call: ServerCall, run: () => void): void {
+function admitStream(server: MemberView, call: ServerCall, run: () => void): void {
   let isWaiting = true;
   let isHeld = false;
   admit(server, call, () => {
@@ -67,7 +67,7 @@ function admitStream(server: Server, call: ServerCall, run: () => void): void {
   call.pause();
 }
 
-function admit(server: Server, call: ServerCall, run: () => void): void {
+function admit(server: MemberView, call: ServerCall, run: () => void): void {
   const decide = (): void => {
     if (call.isOver()) return;
     const need = needOf(call.path);
@@ -90,7 +90,7 @@ function tokenOf(call: Caller): string | undefined {
 }
 
 /** NOBODY: the caller has not said who he is, or nobody asks. */
-export function identityOf(server: Server, call: Caller): Identity | EtcdError {
+export function identityOf(server: MemberView, call: Caller): Identity | EtcdError {
   const { auth } = server.state;
   if (!auth.isEnabled) return NOBODY;
   const token = tokenOf(call);
@@ -105,7 +105,7 @@ export function identityOf(server: Server, call: Caller): Identity | EtcdError {
 
 /** Why he may not call; `need`: what the table says, where a request does not need more. */
 export function callerRefusal(
-  server: Server,
+  server: MemberView,
   call: Caller & Pick<ServerCall, 'path'>,
   need: Need | undefined = needOf(call.path),
 ): EtcdError | undefined {
@@ -118,7 +118,7 @@ export function callerRefusal(
 }
 
 /** Whether users or roles have changed since he was recognized: what he was given may be too much. */
-export function hasAged(server: Server, who: Identity): boolean {
+export function hasAged(server: MemberView, who: Identity): boolean {
   return who.authRevision !== 0 && who.authRevision !== server.state.auth.revision;
 }
 
@@ -129,7 +129,7 @@ export function hasAged(server: Server, who: Identity): boolean {
  * fill it.
  */
 export function writeFor(
-  server: Server,
+  server: WriteServer,
   call: ServerCall,
   request: { readonly kind: number; readonly bytes: Uint8Array },
   answer: Answer,

@@ -8,7 +8,6 @@ import { Errors, isEtcdError } from '../../base/errors.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import type { Answer } from '../../server/state/applied.js';
-import type { Server } from '../../server/server.js';
 import {
   decodeMemberAddRequest,
   decodeMemberListRequest,
@@ -25,8 +24,9 @@ import {
 import { answer, endWithCall, registerUnary, type UnaryMethod } from './answers.js';
 import { callerRefusal } from './callers.js';
 import { withHeader } from './headers.js';
+import type { ClusterServer } from '../server-views.js';
 
-export function registerCluster(methods: GrpcMethods, server: Server): void {
+export function registerCluster(methods: GrpcMethods, server: ClusterServer): void {
   const unary: readonly (readonly [string, UnaryMethod])[] = [
     ['MemberList', (call, request) => memberList(server, call, request)],
     ['MemberAdd', (call, request) => memberAdd(server, call, request)],
@@ -37,7 +37,7 @@ export function registerCluster(methods: GrpcMethods, server: Server): void {
   for (const [name, run] of unary) registerUnary(methods, `/etcdserverpb.Cluster/${name}`, run);
 }
 
-function memberList(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function memberList(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
   const list = (): void => {
     const refusal = callerRefusal(server, call);
     if (refusal === undefined) answerMembers(server, call, server.state.membership.members());
@@ -53,7 +53,7 @@ function memberList(server: Server, call: ServerCall, bytes: Uint8Array): void {
   });
 }
 
-function memberAdd(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function memberAdd(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
   const { peerUrls, isLearner } = decodeMemberAddRequest(bytes);
   const member = server.administration.members.newMember(peerUrls, isLearner);
   const refusal = member === undefined ? Errors.memberBadURLs : callerRefusal(server, call);
@@ -74,23 +74,23 @@ function memberAdd(server: Server, call: ServerCall, bytes: Uint8Array): void {
   endWithCall(call, change);
 }
 
-function memberRemove(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function memberRemove(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
   const { id } = decodeMemberRemoveRequest(bytes);
   endWithCall(call, server.administration.members.remove(id, withMembers(server, call)));
 }
 
-function memberUpdate(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function memberUpdate(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
   const { id, peerUrls } = decodeMemberUpdateRequest(bytes);
   endWithCall(call, server.administration.members.update(id, peerUrls, withMembers(server, call)));
 }
 
-function memberPromote(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function memberPromote(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
   const { id } = decodeMemberPromoteRequest(bytes);
   const token = call.metadata('token') ?? call.metadata('authorization');
   endWithCall(call, server.administration.promote(id, withMembers(server, call), token));
 }
 
-function withMembers(server: Server, call: ServerCall): Answer {
+function withMembers(server: ClusterServer, call: ServerCall): Answer {
   return orRefusal(call, (members) => answerMembers(server, call, members));
 }
 
@@ -103,7 +103,11 @@ function orRefusal(call: ServerCall, tell: (members: readonly MemberRecord[]) =>
 }
 
 /** The other responses of the service have the same fields in the same places. */
-function answerMembers(server: Server, call: ServerCall, members: readonly MemberRecord[]): void {
+function answerMembers(
+  server: ClusterServer,
+  call: ServerCall,
+  members: readonly MemberRecord[],
+): void {
   const response = newMemberListResponse({ members: members.map(memberMessage) });
   answer(call, withHeader(server.header(0), encodeMemberListResponse(response)));
 }

@@ -15,10 +15,10 @@ import type { Scalar } from '../../base/metrics.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { CallKind, RunningCall } from '../../rpc/server-call.js';
 import { electionTicks } from '../../config/member-options.js';
-import type { Server } from '../../server/server.js';
 import { decodeRangeRequest } from '../../wire/gen/etcdserverpb.js';
 import { isUtf8 as isUtf8Bytes, ProtobufError } from '../../wire/protobuf.js';
 import { EndlessStreams } from './endless-streams.js';
+import type { MemberView } from '../server-views.js';
 
 /** What a client that does not tell its version is counted as. */
 const UNKNOWN_VERSION = 'unknown';
@@ -32,7 +32,7 @@ interface Counted {
 }
 
 export class Interceptor {
-  private readonly server: Server;
+  private readonly server: MemberView;
   private readonly endless = new EndlessStreams();
   /** Those that asked for a leader, and some that are over. */
   private readonly streams = new Set<RunningCall>();
@@ -42,7 +42,7 @@ export class Interceptor {
   private timer: TimerHandle | undefined;
   private isStopped = false;
 
-  constructor(server: Server) {
+  constructor(server: MemberView) {
     this.server = server;
   }
 

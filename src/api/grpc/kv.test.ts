@@ -5,7 +5,6 @@ import { test } from 'node:test';
 import { RpcWorld } from '../../../test/doubles/rpc-world.js';
 import { silentLogger } from '../../base/log.js';
 import { latin1 } from '../../base/bytes.js';
-import type { Server } from '../../server/server.js';
 import {
   encodeHashKVRequest,
   encodeRangeRequest,
@@ -18,6 +17,7 @@ import {
 import { HealthService } from './health.js';
 import { registerKv } from './kv.js';
 import { registerMaintenance } from './maintenance.js';
+import type { ApiServer } from '../server-views.js';
 
 /** A server whose reads are long: what was begun, and what was given up. */
 class LongReads {
@@ -26,7 +26,7 @@ class LongReads {
   readonly waiting: (() => void)[] = [];
 
   /** Only what the reading methods ask for. */
-  server(): Server {
+  server(): ApiServer {
     const long = (name: string) => () => {
       this.begun.push(name);
       return { cancel: () => this.cancelled.push(name) };
@@ -43,7 +43,7 @@ class LongReads {
       requests: { times: { nowUs: () => 0, ended: () => undefined } },
       hasRoomFor: () => true,
       read: (then: (refusal: undefined) => void) => this.waiting.push(() => then(undefined)),
-    } as unknown as Server;
+    } as unknown as ApiServer;
   }
 
   afterBarrier(): void {

@@ -24,7 +24,6 @@ import type { Applied, CompactionApplied } from '../../server/state/applied.js';
 import { closedBy } from '../../server/state/apply-kv.js';
 import { putCostBytes, txnCostBytes } from '../../server/state/quota.js';
 import { READONLY_TXN } from '../../server/metrics/request-names.js';
-import type { Server } from '../../server/server.js';
 import {
   decodeCompactionRequest,
   decodeDeleteRangeRequest,
@@ -53,8 +52,9 @@ import {
   writeTraced,
 } from './traced-work.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
+import type { KvServer } from '../server-views.js';
 
-export function registerKv(methods: GrpcMethods, server: Server): void {
+export function registerKv(methods: GrpcMethods, server: KvServer): void {
   const kv = new KvService(server);
   const unary: readonly (readonly [string, UnaryMethod])[] = [
     ['Range', (call, request) => kv.range(call, request)],
@@ -71,11 +71,11 @@ export function registerKv(methods: GrpcMethods, server: Server): void {
 }
 
 class KvService {
-  private readonly server: Server;
+  private readonly server: KvServer;
   /** Small responses are cut from blocks: an array of its own costs more than its bytes. */
   private readonly arena = new Arena();
 
-  constructor(server: Server) {
+  constructor(server: KvServer) {
     this.server = server;
   }
 

@@ -17,7 +17,6 @@ import type { CallEvents, GrpcMethods, ServerCall } from '../../rpc/server-call.
 import { keysRefusal, leaseRefusal } from '../../server/state/access.js';
 import { LEASE_COST_BYTES } from '../../server/state/quota.js';
 import type { LeaseView } from '../../server/leases/lease-of-leader.js';
-import type { Server } from '../../server/server.js';
 import {
   decodeLeaseGrantRequest,
   decodeLeaseKeepAliveRequest,
@@ -43,12 +42,13 @@ import { headerOnly, withHeader } from './headers.js';
 import { LongList, PART_ITEMS } from './long-list.js';
 import { writeTraced } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
+import type { LeaseServer } from '../server-views.js';
 
 /** An answer without a list is shorter; an item of the list of leases takes so much at most. */
 const SHORT_BYTES = 100;
 const STATUS_BYTES_MAX = 13;
 
-export function registerLease(methods: GrpcMethods, server: Server): void {
+export function registerLease(methods: GrpcMethods, server: LeaseServer): void {
   const unary: readonly (readonly [string, UnaryMethod])[] = [
     ['LeaseGrant', (call, request) => grant(server, call, request)],
     ['LeaseRevoke', (call, request) => revoke(server, call, request)],
@@ -66,12 +66,12 @@ export function registerLease(methods: GrpcMethods, server: Server): void {
   });
 }
 
-function currentHeader(server: Server): Uint8Array {
+function currentHeader(server: LeaseServer): Uint8Array {
   return server.header(server.state.store.currentRevision);
 }
 
 /** A lease without an id gets one here: all members must grant the same. */
-function grant(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function grant(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
   const request = decodeLeaseGrantRequest(bytes);
   const refusal = callerRefusal(server, call);
   if (refusal !== undefined) {
@@ -99,7 +99,7 @@ function grant(server: Server, call: ServerCall, bytes: Uint8Array): void {
   });
 }
 
-function revoke(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function revoke(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
   const { id } = decodeLeaseRevokeRequest(bytes);
   call.trace?.begin('lease_revoke', { id });
   writeFor(server, call, { kind: RequestKind.leaseRevoke, bytes }, (outcome) => {
@@ -108,7 +108,7 @@ function revoke(server: Server, call: ServerCall, bytes: Uint8Array): void {
 }
 
 /** An unknown lease is no error: its time is -1. */
-function timeToLive(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function timeToLive(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
   const { id, keys } = decodeLeaseTimeToLiveRequest(bytes);
   const ask = (): void => {
     const who = keys ? identityOf(server, call) : NOBODY;
@@ -150,7 +150,7 @@ function encodeKeys(keys: string[]): Uint8Array {
 
 /** Without keys and header. What has expired and is not revoked yet has a negative time. */
 export function timeToLiveOf(
-  server: Server,
+  server: LeaseServer,
   id: LeaseId,
   lease: LeaseView | undefined,
 ): LeaseTimeToLiveResponse {
@@ -160,7 +160,7 @@ export function timeToLiveOf(
 }
 
 /** What this member knows; on the leader those that end first come first. */
-function leases(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function leases(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
   decodeLeaseLeasesRequest(bytes);
   const { lessor } = server.state;
   const make = (): LongList<Lease> => {
@@ -185,7 +185,7 @@ function leases(server: Server, call: ServerCall, bytes: Uint8Array): void {
 }
 
 /** Everything or nothing: a right to read every key that hangs on any lease. */
-function listRefusal(server: Server, call: ServerCall): EtcdError | undefined {
+function listRefusal(server: LeaseServer, call: ServerCall): EtcdError | undefined {
   const { auth, lessor } = server.state;
   if (!auth.isEnabled) return undefined;
   const who = identityOf(server, call);
@@ -200,7 +200,7 @@ function listRefusal(server: Server, call: ServerCall): EtcdError | undefined {
 }
 
 /** The caller, if he may write all keys of the lease. */
-function holderOf(server: Server, call: ServerCall, id: LeaseId): Identity | EtcdError {
+function holderOf(server: LeaseServer, call: ServerCall, id: LeaseId): Identity | EtcdError {
   if (!server.state.auth.isEnabled) return NOBODY;
   const who = identityOf(server, call);
   if (isEtcdError(who)) return who;
@@ -221,7 +221,7 @@ function whenRead(call: ServerCall, answerBytes: number | undefined, run: () => 
 
 /** Of long lists a connection may have few in the making; the others begin anew later. */
 function answerList<Item>(
-  server: Server,
+  server: LeaseServer,
   call: ServerCall,
   response: {
     readonly head: readonly Uint8Array[];
@@ -243,7 +243,7 @@ function answerList<Item>(
 /** One stream of renewals. */
 class KeepAlive implements CallEvents, SharingStream {
   heardTurn = 0;
-  private readonly server: Server;
+  private readonly server: LeaseServer;
   private readonly call: ServerCall;
   private readonly turns: TurnShare;
   /** The renewal that has no answer yet. */
@@ -255,7 +255,7 @@ class KeepAlive implements CallEvents, SharingStream {
   private isWaiting = false;
   private isPaused = false;
 
-  constructor(server: Server, call: ServerCall, turns: TurnShare) {
+  constructor(server: LeaseServer, call: ServerCall, turns: TurnShare) {
     this.server = server;
     this.call = call;
     this.turns = turns;

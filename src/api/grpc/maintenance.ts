@@ -11,7 +11,6 @@ import type { Revision } from '../../base/units.js';
 import { SERVER_VERSION, versionText } from '../../base/version.js';
 import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import type { HashKvResult } from '../../mvcc/hash.js';
-import type { Server } from '../../server/server.js';
 import type { RootPin } from '../../storage/backend/backend.js';
 import { DatabaseHash } from '../../storage/database-hash.js';
 import {
@@ -45,13 +44,14 @@ import { callerRefusal } from './callers.js';
 import { withHeader } from './headers.js';
 import { writeTraced } from './traced-work.js';
 import type { HealthService } from './health.js';
+import type { MaintenanceServer } from '../server-views.js';
 
 const UNKNOWN_ALARM_ACTION = etcdError(Code.invalidArgument, 'etcdserver: unknown alarm action');
 const NEGATIVE_REVISION = etcdError(Code.invalidArgument, 'etcdserver: negative revision');
 
 export function registerMaintenance(
   methods: GrpcMethods,
-  server: Server,
+  server: MaintenanceServer,
   health: HealthService,
 ): void {
   const unary: readonly (readonly [string, UnaryMethod])[] = [
@@ -66,7 +66,7 @@ export function registerMaintenance(
   for (const [name, run] of unary) registerUnary(methods, `/etcdserverpb.Maintenance/${name}`, run);
 }
 
-function alarm(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function alarm(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
   const { action } = decodeAlarmRequest(bytes);
   if (action < AlarmAction.get || action > AlarmAction.deactivate) {
     call.fail(UNKNOWN_ALARM_ACTION);
@@ -89,7 +89,7 @@ function alarm(server: Server, call: ServerCall, bytes: Uint8Array): void {
   });
 }
 
-function status(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function status(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
   // It has no fields, but bytes that are no message are refused as everywhere.
   decodeStatusRequest(bytes);
   const { backend, membership, store } = server.state;
@@ -116,7 +116,7 @@ function status(server: Server, call: ServerCall, bytes: Uint8Array): void {
 }
 
 /** In etcd's order; alarms as Go prints the message. */
-function statusErrors(server: Server): string[] {
+function statusErrors(server: MaintenanceServer): string[] {
   const errors = server.lead === 0n ? [Errors.noLeader.message] : [];
   for (const raised of server.state.alarms.list(AlarmType.none)) {
     errors.push(textOf(AlarmMemberDescription, raised));
@@ -126,7 +126,7 @@ function statusErrors(server: Server): string[] {
 
 /** The answer has no header, as with etcd. */
 function defragment(
-  server: Server,
+  server: MaintenanceServer,
   health: HealthService,
   call: ServerCall,
   bytes: Uint8Array,
@@ -148,7 +148,7 @@ function defragment(
 }
 
 /** Of a pinned root, which is as durable: what is written meanwhile is not in it. */
-function hash(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function hash(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
   decodeHashRequest(bytes);
   if (!call.reserve('read')) {
     call.whenRoom(() => hash(server, call, bytes));
@@ -164,7 +164,12 @@ function hash(server: Server, call: ServerCall, bytes: Uint8Array): void {
   );
 }
 
-function hashRoot(server: Server, call: ServerCall, pin: RootPin, revision: Revision): void {
+function hashRoot(
+  server: MaintenanceServer,
+  call: ServerCall,
+  pin: RootPin,
+  revision: Revision,
+): void {
   const sum = new DatabaseHash('content');
   const walk = pin.walk(sum);
   const { clock } = server.host;
@@ -180,7 +185,7 @@ function hashRoot(server: Server, call: ServerCall, pin: RootPin, revision: Revi
   });
 }
 
-function hashKv(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function hashKv(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
   const { revision } = decodeHashKVRequest(bytes);
   if (revision < 0) {
     call.fail(NEGATIVE_REVISION);
@@ -203,7 +208,7 @@ function hashKv(server: Server, call: ServerCall, bytes: Uint8Array): void {
 }
 
 /** The answer has no header, as with etcd. */
-function moveLeader(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function moveLeader(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
   const { targetId } = decodeMoveLeaderRequest(bytes);
   const transfer = server.administration.leadership.moveTo(targetId, (outcome) => {
     answer(call, isEtcdError(outcome) ? outcome : []);
@@ -214,7 +219,7 @@ function moveLeader(server: Server, call: ServerCall, bytes: Uint8Array): void {
   });
 }
 
-function downgrade(server: Server, call: ServerCall, bytes: Uint8Array): void {
+function downgrade(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
   const { action, version } = decodeDowngradeRequest(bytes);
   const { downgrades } = server.administration;
   const finish = (refusal?: EtcdError): void => {

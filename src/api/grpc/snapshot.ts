@@ -18,7 +18,6 @@ import {
 } from '../../base/limits.js';
 import type { IncrementalHash, TimerHandle } from '../../host/host.js';
 import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
-import type { Server } from '../../server/server.js';
 import type { RootPin } from '../../storage/backend/backend.js';
 import {
   decodeSnapshotRequest,
@@ -26,6 +25,7 @@ import {
   newSnapshotResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { registerServerStream } from './answers.js';
+import type { MemberView } from '../server-views.js';
 
 const TOO_MANY = etcdError(
   Code.resourceExhausted,
@@ -36,7 +36,7 @@ const STALLED = etcdError(
   'etcdserver: timed out waiting for the client to read the snapshot',
 );
 
-export function registerSnapshot(methods: GrpcMethods, server: Server): void {
+export function registerSnapshot(methods: GrpcMethods, server: MemberView): void {
   let open = 0;
   registerServerStream(methods, '/etcdserverpb.Maintenance/Snapshot', (call, request) => {
     // It has no fields, but bytes that are no message are refused as everywhere.
@@ -53,7 +53,7 @@ export function registerSnapshot(methods: GrpcMethods, server: Server): void {
 }
 
 class DatabaseStream {
-  private readonly server: Server;
+  private readonly server: MemberView;
   private readonly call: ServerCall;
   /** Nothing of it is left. */
   private readonly ended: () => void;
@@ -67,7 +67,7 @@ class DatabaseStream {
   private stall: TimerHandle | undefined;
   private warning: TimerHandle | undefined;
 
-  constructor(server: Server, call: ServerCall, ended: () => void) {
+  constructor(server: MemberView, call: ServerCall, ended: () => void) {
     this.server = server;
     this.call = call;
     this.ended = ended;

@@ -12,13 +12,13 @@ import type { SpanAttributes } from '../../rpc/call-trace.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { Answer } from '../../server/state/applied.js';
 import type { Proposal } from '../../server/requests/propose.js';
-import type { Server } from '../../server/server.js';
 import type {
   RangeRequest,
   RequestOp,
   TxnRequest,
   WatchCreateRequest,
 } from '../../wire/gen/etcdserverpb.js';
+import type { WriteServer } from '../server-views.js';
 
 /** Nobody knows what became of a request with such an answer, or it has never left. */
 const LOST: ReadonlySet<number> = new Set([Code.unavailable, Code.deadlineExceeded]);
@@ -26,7 +26,7 @@ const NO_LEASE = -1n;
 
 /** Proposes a request of this call. */
 export function writeTraced(
-  server: Server,
+  server: WriteServer,
   call: ServerCall,
   proposal: Proposal,
   answer: Answer,

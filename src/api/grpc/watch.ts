@@ -24,7 +24,6 @@ import type { TimerHandle } from '../../host/host.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
 import { endOf, type Watcher, WatchVariant, type WatchSink } from '../../mvcc/watch/watchers.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
-import type { Server } from '../../server/server.js';
 import {
   decodeWatchRequest,
   FilterType,
@@ -37,6 +36,7 @@ import { identityOf } from './callers.js';
 import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
 import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from './watch-messages.js';
+import type { WatchServer } from '../server-views.js';
 
 /** Watch id of what concerns no single watcher. */
 const NO_WATCHER = -1n;
@@ -44,14 +44,14 @@ const EMPTY_RANGE = 'mvcc: watcher range is empty';
 
 /** All watch streams of a member. */
 export class WatchService {
-  readonly server: Server;
+  readonly server: WatchServer;
   readonly messages = new EventMessages();
   readonly events: Scalar;
   /** What all watchers take together, as WATCHERS_BYTES_MAX counts. */
   watchersBytes = 0;
   readonly turns: TurnShare;
 
-  constructor(server: Server) {
+  constructor(server: WatchServer) {
     this.server = server;
     this.events = server.metrics.store.events;
     this.turns = new TurnShare(server.host.timers, WATCH_REQUESTS_PER_TURN);
@@ -68,7 +68,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   heardTurn = 0;
   readonly stalled: Watcher[] = [];
   private readonly service: WatchService;
-  private readonly server: Server;
+  private readonly server: WatchServer;
   private readonly call: ServerCall;
   private readonly watchers = new Map<bigint, Watcher>();
   /** Of a traced stream, by id. */

@@ -8,8 +8,8 @@ import { MemoryDisk } from '../../host/memory/memory-disk.js';
 import { VirtualTime } from '../../host/memory/virtual-time.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { HttpRoutes } from '../../rpc/http/http-routes.js';
-import type { Server } from '../../server/server.js';
 import { addConsole } from './console.js';
+import type { MemberView } from '../server-views.js';
 
 test('files are opened once, however often somebody asks', () => {
   const time = new VirtualTime();
@@ -27,7 +27,7 @@ test('files are opened once, however often somebody asks', () => {
     host: { clock: time, timers: time, disk: { open } },
     isRunning: () => false,
     state: { membership: { members: () => [] } },
-  } as unknown as Server;
+  } as unknown as MemberView;
   const routes = new HttpRoutes();
   addConsole(routes, server, '/console');
   const answers: string[] = [];

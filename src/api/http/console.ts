@@ -13,8 +13,8 @@ import { type Disk, DiskError } from '../../host/host.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { NO_SNIFF, plainError } from '../../rpc/http/plain-error.js';
-import type { Server } from '../../server/server.js';
 import { RevisionTimes } from './revision-times.js';
+import type { MemberView } from '../server-views.js';
 
 const PATH = '/console/';
 const PAGE = 'index.html';
@@ -30,18 +30,18 @@ const TYPES: Readonly<Record<string, string>> = { ...FILE_TYPES, [TIMES]: 'appli
 const ORIGIN = /^https?:\/\/[\w.-]+(:\d+)?$|^https?:\/\/\[[\da-f:.]+\](:\d+)?$/i;
 
 /** `folder`: where the files lie. */
-export function addConsole(routes: HttpRoutes, server: Server, folder: string): void {
+export function addConsole(routes: HttpRoutes, server: MemberView, folder: string): void {
   const page = new ConsolePage(server, folder);
   routes.below(PATH, (exchange) => page.answer(exchange));
 }
 
 class ConsolePage {
-  private readonly server: Server;
+  private readonly server: MemberView;
   /** By name. Opened for each request they would use up what the log needs for its next segment. */
   private readonly files: ReadonlyMap<string, Uint8Array | undefined>;
   private readonly times: RevisionTimes;
 
-  constructor(server: Server, folder: string) {
+  constructor(server: MemberView, folder: string) {
     const { clock, timers } = server.host;
     const newest = (): number | undefined =>
       server.isRunning() ? server.state.store.currentRevision : undefined;

@@ -10,8 +10,8 @@ import type { Host, Profile, Profiler } from '../../host/host.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { NO_SNIFF, plainError, TEXT_TYPE } from '../../rpc/http/plain-error.js';
-import type { Server } from '../../server/server.js';
 import { encodePprof } from '../../wire/pprof.js';
+import type { StatusView } from '../server-views.js';
 
 /** What a process tells of itself; a member in a simulation has none. */
 export interface ProcessView {
@@ -38,7 +38,7 @@ const INDEX = `<html><title>${PROFILES}</title><ul>
 
 export function addDebugPages(
   routes: HttpRoutes,
-  server: Server,
+  server: StatusView,
   view: ProcessView | undefined,
 ): void {
   routes.get('/debug/vars', (exchange) => {

@@ -11,16 +11,9 @@ import type { Logger } from '../../base/log.js';
 import type { ProcessView } from './debug-pages.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { plainError } from '../../rpc/http/plain-error.js';
+import type { HttpSettings } from '../../config/listen-options.js';
 
-export interface HttpOptions {
-  /** `http://host:port` of pages that may read answers; none, or `*`: all. */
-  readonly corsOrigins?: readonly string[];
-  /** What clients may call this member, without port; the same. */
-  readonly hostWhitelist?: readonly string[];
-  /** The JSON gateway below /v3/; without a word it is there. */
-  readonly hasGateway?: boolean;
-  /** Where the files of the web console lie; without a word there is none. */
-  readonly consoleFolder?: string;
+export interface HttpOptions extends HttpSettings {
   readonly process?: ProcessView;
 }
 

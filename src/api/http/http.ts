@@ -8,7 +8,6 @@ import { SERVER_VERSION, versionText } from '../../base/version.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import { HttpRoutes } from '../../rpc/http/http-routes.js';
-import type { Server } from '../../server/server.js';
 import { addConsole } from './console.js';
 import { addDebugPages } from './debug-pages.js';
 import type { HttpOptions } from './front-door.js';
@@ -18,11 +17,13 @@ import { answerLeaseQuestion } from './peer-leases.js';
 import { MetricsPage } from './metrics-page.js';
 import { answerPromotion, clusterHeader, membersJson } from './peer-members.js';
 import { type ProbePorts, Probes } from './probes.js';
+import type { PeerServer, StatusView } from '../server-views.js';
 
 const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 
 /** What plain HTTP stands on. */
 export interface HttpPorts extends ProbePorts {
+  readonly server: StatusView;
   /** Every gRPC method, as clients call it. */
   readonly grpc: GrpcServer;
   readonly options: HttpOptions;
@@ -57,7 +58,7 @@ function addPages(routes: HttpRoutes, ports: HttpPorts): void {
 }
 
 /** What the other members may ask. */
-export function peerRoutes(server: Server): HttpRoutes {
+export function peerRoutes(server: PeerServer): HttpRoutes {
   const routes = new HttpRoutes();
   routes.get('/version', (exchange) => version(server, exchange));
   routes.get('/members', (exchange) => members(server, exchange));
@@ -69,7 +70,7 @@ export function peerRoutes(server: Server): HttpRoutes {
   return routes;
 }
 
-function version(server: Server, exchange: HttpExchange): void {
+function version(server: StatusView, exchange: HttpExchange): void {
   const body =
     `{"etcdserver":"${versionText(SERVER_VERSION)}",` +
     `"etcdcluster":"${server.clusterVersionText() ?? 'not_decided'}",` +
@@ -78,7 +79,7 @@ function version(server: Server, exchange: HttpExchange): void {
 }
 
 /** The peer's view: a new member reads it to learn who it joins. */
-function members(server: Server, exchange: HttpExchange): void {
+function members(server: PeerServer, exchange: HttpExchange): void {
   const body = utf8(membersJson(server.state.membership.members()));
   exchange.respond(200, [JSON_TYPE, clusterHeader(server)], body);
 }

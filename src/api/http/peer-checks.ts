@@ -12,13 +12,13 @@ import { hex } from '../../base/units.js';
 import type { HashKvResult } from '../../mvcc/hash.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import { plainError } from '../../rpc/http/plain-error.js';
-import type { Server } from '../../server/server.js';
 import { clusterHeader } from './peer-members.js';
+import type { MemberView } from '../server-views.js';
 
 const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 
 export function answerDowngradeEnabled(
-  server: Server,
+  server: MemberView,
   exchange: Pick<HttpExchange, 'respond'>,
 ): void {
   const headers = [clusterHeader(server)];
@@ -32,7 +32,7 @@ export function answerDowngradeEnabled(
   });
 }
 
-export function answerHash(server: Server, exchange: HttpExchange): void {
+export function answerHash(server: MemberView, exchange: HttpExchange): void {
   const cluster = exchange.header('x-etcd-cluster-id') ?? '';
   if (cluster !== '' && cluster !== hex(server.clusterId)) {
     plainError(exchange, 412, 'cluster ID mismatch\n');
@@ -46,7 +46,7 @@ export function answerHash(server: Server, exchange: HttpExchange): void {
   });
 }
 
-function hash(server: Server, exchange: HttpExchange, revision: number): void {
+function hash(server: MemberView, exchange: HttpExchange, revision: number): void {
   // The body may come when the member is about to end.
   if (!server.isRunning()) {
     exchange.abort();

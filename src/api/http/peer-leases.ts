@@ -6,7 +6,6 @@ import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { PEER_QUESTION_BYTES_MAX } from '../../base/limits.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { LeaseView } from '../../server/leases/lease-of-leader.js';
-import type { Server } from '../../server/server.js';
 import {
   decodeLeaseKeepAliveRequest,
   encodeLeaseKeepAliveResponse,
@@ -21,10 +20,11 @@ import {
 import { ProtobufError } from '../../wire/protobuf.js';
 import { timeToLiveOf } from '../grpc/lease.js';
 import { plainError } from '../../rpc/http/plain-error.js';
+import type { LeaseServer } from '../server-views.js';
 
 const LATE = 'waiting for node to catch up its applied index has timed out\n';
 
-export function answerLeaseQuestion(server: Server, exchange: HttpExchange): void {
+export function answerLeaseQuestion(server: LeaseServer, exchange: HttpExchange): void {
   if (exchange.method !== 'POST') {
     plainError(exchange, 405, 'Method Not Allowed\n');
     return;
@@ -36,7 +36,7 @@ export function answerLeaseQuestion(server: Server, exchange: HttpExchange): voi
   });
 }
 
-function decodeAndAsk(server: Server, exchange: HttpExchange, body: Uint8Array): void {
+function decodeAndAsk(server: LeaseServer, exchange: HttpExchange, body: Uint8Array): void {
   try {
     if (exchange.path === '/leases') renew(server, exchange, body);
     else timeToLive(server, exchange, body);
@@ -46,14 +46,14 @@ function decodeAndAsk(server: Server, exchange: HttpExchange, body: Uint8Array):
   }
 }
 
-function renew(server: Server, exchange: HttpExchange, body: Uint8Array): void {
+function renew(server: LeaseServer, exchange: HttpExchange, body: Uint8Array): void {
   const { id } = decodeLeaseKeepAliveRequest(body);
   ask(server, exchange, { id, isRenewal: true }, (lease) =>
     encodeLeaseKeepAliveResponse(newLeaseKeepAliveResponse({ id, ttl: lease.ttlSeconds })),
   );
 }
 
-function timeToLive(server: Server, exchange: HttpExchange, body: Uint8Array): void {
+function timeToLive(server: LeaseServer, exchange: HttpExchange, body: Uint8Array): void {
   const asked = decodeLeaseInternalRequest(body).leaseTimeToLiveRequest;
   const id = asked?.id ?? 0n;
   ask(server, exchange, { id, isRenewal: false }, (lease) => {
@@ -68,7 +68,7 @@ function timeToLive(server: Server, exchange: HttpExchange, body: Uint8Array): v
 }
 
 function ask(
-  server: Server,
+  server: LeaseServer,
   exchange: HttpExchange,
   asked: { readonly id: bigint; readonly isRenewal: boolean },
   encode: (lease: LeaseView) => Uint8Array,

@@ -8,9 +8,9 @@ import { hex, type MemberId } from '../../base/units.js';
 import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import type { Peer } from '../../rpc/server-call.js';
-import type { Server } from '../../server/server.js';
 import { callerRefusal } from '../grpc/callers.js';
 import { NO_SNIFF, plainError, TEXT_TYPE } from '../../rpc/http/plain-error.js';
+import type { ClusterServer, MemberView } from '../server-views.js';
 
 const PATH = '/members/promote/';
 const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
@@ -30,7 +30,7 @@ const WORDS = new Map<EtcdError, readonly [status: number, words: string]>([
 ]);
 
 export function answerPromotion(
-  server: Server,
+  server: ClusterServer,
   exchange: Pick<HttpExchange, 'method' | 'path' | 'header' | 'respond' | 'onClose'>,
 ): void {
   const { path, method } = exchange;
@@ -68,11 +68,15 @@ export function membersJson(members: readonly MemberRecord[]): string {
   return `[${members.map(memberJson).join(',')}]\n`;
 }
 
-export function clusterHeader(server: Server): HttpHeader {
+export function clusterHeader(server: MemberView): HttpHeader {
   return ['X-Etcd-Cluster-Id', hex(server.clusterId)];
 }
 
-function refuse(server: Server, exchange: Pick<HttpExchange, 'respond'>, error: EtcdError): void {
+function refuse(
+  server: ClusterServer,
+  exchange: Pick<HttpExchange, 'respond'>,
+  error: EtcdError,
+): void {
   const [status, words] = WORDS.get(error) ?? [500, undefined];
   const headers = [clusterHeader(server)];
   if (words !== undefined) plainError(exchange, status, `${words}\n`, headers);

@@ -12,11 +12,11 @@ import type { Registry } from '../../base/metrics.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { NO_SNIFF, plainError, TEXT_TYPE } from '../../rpc/http/plain-error.js';
-import type { Server } from '../../server/server.js';
 import { AlarmType, newRangeRequest } from '../../wire/gen/etcdserverpb.js';
+import type { MemberView } from '../server-views.js';
 
 export interface ProbePorts {
-  readonly server: Server;
+  readonly server: MemberView;
   /** No new client is taken any more. */
   readonly isStopping: () => boolean;
 }
@@ -159,7 +159,7 @@ export class Probes {
   }
 }
 
-function alarmComplaint(server: Server, excluded: readonly string[]): string | undefined {
+function alarmComplaint(server: MemberView, excluded: readonly string[]): string | undefined {
   for (const raised of server.state.alarms.list(AlarmType.none)) {
     const name = alarmName(raised.alarm);
     if (!excluded.includes(name)) return `ALARM ${name}`;
@@ -173,7 +173,7 @@ export function alarmName(type: number): string {
 }
 
 /** etcd reads one key; that it answers is the point. */
-function readLocally(server: Server, done: (refusal: EtcdError | undefined) => void): void {
+function readLocally(server: MemberView, done: (refusal: EtcdError | undefined) => void): void {
   const request = newRangeRequest({ key: '\0', limit: 1, keysOnly: true });
   server.state.store.range(request, (result) => done(isEtcdError(result) ? result : undefined));
 }

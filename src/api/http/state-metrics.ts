@@ -8,12 +8,12 @@ import type { Registry } from '../../base/metrics.js';
 import { hex } from '../../base/units.js';
 import { SERVER_VERSION, versionText } from '../../base/version.js';
 import { type FeatureGate, GATES } from '../../config/feature-gates.js';
-import type { Server } from '../../server/server.js';
 import { AlarmType } from '../../wire/gen/etcdserverpb.js';
 import { alarmName } from './probes.js';
 import { declareZeros } from './zero-metrics.js';
+import type { MetricsView } from '../server-views.js';
 
-export function sampleState(registry: Registry, server: Server): void {
+export function sampleState(registry: Registry, server: MetricsView): void {
   sampleMember(registry, server);
   sampleCluster(registry, server);
   sampleConsensus(registry, server);
@@ -23,7 +23,7 @@ export function sampleState(registry: Registry, server: Server): void {
   declareZeros(registry);
 }
 
-function sampleMember(registry: Registry, server: Server): void {
+function sampleMember(registry: Registry, server: MetricsView): void {
   registry
     .gauges(
       'etcd_server_version',
@@ -61,7 +61,7 @@ function sampleMember(registry: Registry, server: Server): void {
 }
 
 /** The cluster as this member sees it. */
-function sampleCluster(registry: Registry, server: Server): void {
+function sampleCluster(registry: Registry, server: MetricsView): void {
   const { localId } = server;
   registry.states(
     'etcd_cluster_version',
@@ -95,7 +95,7 @@ function sampleCluster(registry: Registry, server: Server): void {
   );
 }
 
-function sampleConsensus(registry: Registry, server: Server): void {
+function sampleConsensus(registry: Registry, server: MetricsView): void {
   registry.sampled(
     'gauge',
     'etcd_server_has_leader',
@@ -128,7 +128,7 @@ function sampleConsensus(registry: Registry, server: Server): void {
   );
 }
 
-function sampleDatabase(registry: Registry, server: Server): void {
+function sampleDatabase(registry: Registry, server: MetricsView): void {
   registry.sampled(
     'gauge',
     'etcd_mvcc_db_total_size_in_bytes',
@@ -149,7 +149,7 @@ function sampleDatabase(registry: Registry, server: Server): void {
   );
 }
 
-function sampleWatchers(registry: Registry, server: Server): void {
+function sampleWatchers(registry: Registry, server: MetricsView): void {
   registry.sampled(
     'gauge',
     'etcd_debugging_mvcc_watcher_total',
@@ -164,7 +164,7 @@ function sampleWatchers(registry: Registry, server: Server): void {
   );
 }
 
-function sampleStore(registry: Registry, server: Server): void {
+function sampleStore(registry: Registry, server: MetricsView): void {
   registry.sampled(
     'gauge',
     'etcd_debugging_mvcc_keys_total',

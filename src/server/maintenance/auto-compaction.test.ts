@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { type EtcdError, Errors } from '../../base/errors.js';
 import { silentLogger } from '../../base/log.js';
 import { VirtualTime } from '../../host/memory/virtual-time.js';
-import { AutoCompaction, type Retention } from './auto-compaction.js';
+import { AutoCompaction } from './auto-compaction.js';
+import type { Retention } from '../../config/member-options.js';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;

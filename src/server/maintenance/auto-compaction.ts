@@ -11,11 +11,7 @@ import { AUTO_COMPACTION_REVISIONS_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { Revision } from '../../base/units.js';
 import type { Clock, TimerHandle, Timers } from '../../host/host.js';
-
-/** What is kept. */
-export type Retention =
-  | { readonly kind: 'periodic'; readonly periodMs: number }
-  | { readonly kind: 'revision'; readonly revisions: number };
+import type { Retention } from '../../config/member-options.js';
 
 export interface AutoCompactionPorts {
   readonly clock: Clock;

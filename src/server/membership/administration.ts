@@ -6,18 +6,22 @@ import type { Index, MemberId } from '../../base/units.js';
 import type { Membership } from '../../cluster/membership.js';
 import type { Host } from '../../host/host.js';
 import type { PeerTransport } from '../../peer/ports.js';
-import type { Raft } from '../../raft/raft.js';
 import type { Answer, Outcome } from '../state/applied.js';
 import type { AskLeader } from '../consensus/ask-leader.js';
 import { Downgrades } from './downgrades.js';
-import { Leadership } from '../consensus/leadership.js';
+import { Leadership, type LeadershipPorts } from '../consensus/leadership.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { ServerMetrics } from '../metrics/metrics.js';
-import { Promotion } from './promotion.js';
+import { Promotion, type PromotionPorts } from './promotion.js';
 import type { Proposals } from '../requests/propose.js';
 import type { ReadAnswer } from '../requests/read.js';
-import { Reconfiguration } from './reconfigure.js';
+import { Reconfiguration, type ReconfigurationPorts } from './reconfigure.js';
 import type { RequestIds } from '../state/request-ids.js';
+
+/** The part of Raft that membership changes and leadership transfers use. */
+export type RaftControl = LeadershipPorts['raft'] &
+  PromotionPorts['raft'] &
+  ReconfigurationPorts['raft'];
 
 export interface AdministrationPorts {
   readonly host: Host;
@@ -25,7 +29,7 @@ export interface AdministrationPorts {
   readonly options: MemberOptions;
   readonly metrics: ServerMetrics;
   readonly ids: RequestIds;
-  readonly raft: Raft;
+  readonly raft: RaftControl;
   readonly membership: () => Membership;
   readonly proposals: Proposals;
   readonly read: (answer: ReadAnswer) => void;

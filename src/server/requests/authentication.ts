@@ -18,7 +18,19 @@ import {
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { Answer } from '../state/applied.js';
 import type { Proposal } from './propose.js';
-import type { Server } from '../server.js';
+import type { Logger } from '../../base/log.js';
+import type { MemberOptions } from '../../config/member-options.js';
+import type { Host } from '../../host/host.js';
+import type { State } from '../state/state.js';
+import type { ReadAnswer } from './read.js';
+
+export interface AuthenticationPorts {
+  readonly host: Host;
+  readonly log: Logger;
+  readonly options: Pick<MemberOptions, 'bcryptCost'>;
+  readonly state: Pick<State, 'auth'>;
+  read(answer: ReadAnswer): void;
+}
 
 export interface LoginRequest {
   readonly name: string;
@@ -33,10 +45,10 @@ export interface LoginRequest {
 const NAME_LOGGED_CHARS = 100;
 
 export class Authentication {
-  private readonly server: Server;
+  private readonly server: AuthenticationPorts;
   private readonly passwords: PasswordQueue;
 
-  constructor(server: Server) {
+  constructor(server: AuthenticationPorts) {
     const { host, options } = server;
     this.server = server;
     this.passwords = new PasswordQueue({ host, bcryptCost: options.bcryptCost });

@@ -19,7 +19,9 @@ export interface RequestsPorts {
   readonly options: MemberOptions;
   readonly metrics: MemberMetrics;
   readonly localId: MemberId;
-  readonly raft: Raft;
+  readonly propose: Raft['proposeBatch'];
+  readonly readIndex: (context: Uint8Array) => void;
+  readonly committedIndex: () => Index;
   readonly takesProposals: () => boolean;
   readonly timeoutError: (sinceUs: number) => EtcdError;
   readonly appliedIndex: () => Index;
@@ -33,7 +35,7 @@ export class Requests {
   readonly reads: LinearizableReads;
 
   constructor(ports: RequestsPorts) {
-    const { host, log, options, raft, appliedIndex, scheduleTurn } = ports;
+    const { host, log, options, appliedIndex, scheduleTurn } = ports;
     const metrics = ports.metrics.server;
     const slowMs = options.warningApplyMs;
     // Wall time makes ids of different runs differ; see request-ids.ts.
@@ -48,9 +50,9 @@ export class Requests {
       requestBytesMax: options.requestBytesMax,
       revokesFirst: options.featureGates.PriorityRequest,
       takesProposals: ports.takesProposals,
-      propose: (entries) => raft.proposeBatch(entries),
+      propose: ports.propose,
       timeoutError: ports.timeoutError,
-      applyBacklog: () => raft.committedIndex - appliedIndex(),
+      applyBacklog: () => ports.committedIndex() - appliedIndex(),
       ended: (kind, isAnswered, sinceUs) => {
         if (!isAnswered) metrics.proposalsFailed.value += 1;
         times.ended(kind, isAnswered, sinceUs);
@@ -59,7 +61,7 @@ export class Requests {
     this.reads = new LinearizableReads({
       ...{ nowUs, timeoutMs, metrics, appliedIndex, scheduleTurn },
       nextContext: () => ids.whole(ids.next()),
-      readIndex: (context) => raft.readIndex(context),
+      readIndex: ports.readIndex,
     });
   }
 

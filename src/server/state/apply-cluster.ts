@@ -19,7 +19,6 @@ import {
   parseVersion,
   SERVER_VERSION,
 } from '../../base/version.js';
-import type { Raft } from '../../raft/raft.js';
 import { encodeConfState } from '../../storage/schema.js';
 import { AlarmAction, type AlarmRequest } from '../../wire/gen/etcdserverpb.js';
 import type {
@@ -27,21 +26,21 @@ import type {
   ClusterVersionSetRequest,
   DowngradeInfoSetRequest,
 } from '../../wire/gen/membershippb.js';
-import { type ConfChange, ConfChangeType } from '../../wire/gen/raftpb.js';
+import { type ConfChange, ConfChangeType, type ConfState } from '../../wire/gen/raftpb.js';
 import { type Applied, DONE, type Outcome } from './applied.js';
 import type { State } from './state.js';
 
 export function applyConfChange(options: {
   readonly state: State;
-  readonly raft: Raft;
+  readonly applyToRaft: (change: ConfChange) => ConfState;
   readonly change: ConfChange;
   readonly log: Logger;
 }): Outcome {
-  const { state, raft, change } = options;
+  const { state, applyToRaft, change } = options;
   const wanted = membershipChangeOf(change);
   const refusal = wanted === undefined ? Errors.memberNotFound : state.membership.validate(wanted);
   const accepted = refusal === undefined ? change : { ...change, nodeId: 0n };
-  const confState = raft.applyConfChange(accepted);
+  const confState = applyToRaft(accepted);
   state.backend.put('meta', 'confState', encodeConfState(confState));
   if (refusal !== undefined || wanted === undefined) return refusal ?? Errors.memberNotFound;
   state.membership.apply(wanted);

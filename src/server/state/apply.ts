@@ -15,14 +15,20 @@ import { APPLY_ENTRIES_PER_CLOCK_READ, SLICE_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { Index, LeaseId, Term } from '../../base/units.js';
 import type { Host } from '../../host/host.js';
-import type { Raft, StorageApply } from '../../raft/raft.js';
+import type { StorageApply } from '../../raft/raft.js';
 import {
   AlarmType,
   decodeInternalRaftRequest,
   type InternalRaftRequest,
   type LeaseRevokeRequest,
 } from '../../wire/gen/etcdserverpb.js';
-import { decodeConfChange, type Entry, EntryType } from '../../wire/gen/raftpb.js';
+import {
+  type ConfChange,
+  type ConfState,
+  decodeConfChange,
+  type Entry,
+  EntryType,
+} from '../../wire/gen/raftpb.js';
 import { DONE, type Outcome } from './applied.js';
 import { applyAuth } from './apply-auth.js';
 import {
@@ -53,7 +59,7 @@ export interface ApplyLoopPorts {
   readonly metrics: ServerMetrics;
   /** Longer ones are told of (`--warning-apply-duration`). */
   readonly slowMs: number;
-  readonly raft: Raft;
+  readonly applyConfChange: (change: ConfChange) => ConfState;
   readonly ids: RequestIds;
   /** The state of now: a received snapshot replaces it. */
   readonly state: () => State;
@@ -274,7 +280,7 @@ export class ApplyLoop {
     const change = decodeConfChange(entry.data ?? new Uint8Array(0));
     const outcome = applyConfChange({
       state: this.kv.state,
-      raft: ports.raft,
+      applyToRaft: ports.applyConfChange,
       change,
       log: ports.log,
     });

@@ -1,0 +1,40 @@
+// The types that describe a member's listeners: addresses, TLS, HTTP access rules and gRPC limits.
+
+import type { Address } from '../host/host.js';
+import type { TlsFileOptions } from '../rpc/tls/tls-credentials.js';
+
+/** `traffic` defaults to plain. A port with `both` detects TLS from the first bytes. */
+export type ListenAddress = Address & { readonly traffic?: 'plain' | 'secure' | 'both' };
+
+export interface ListenOptions {
+  readonly clientAddresses: readonly ListenAddress[];
+  /** Client HTTP traffic. If there are any, `clientAddresses` serve gRPC only. */
+  readonly httpAddresses?: readonly ListenAddress[];
+  readonly metricsAddresses?: readonly ListenAddress[];
+  readonly peerAddresses: readonly ListenAddress[];
+  /** Applies to the secure client, HTTP and metrics addresses. */
+  readonly clientTls?: TlsFileOptions | undefined;
+  readonly http?: HttpSettings;
+  readonly concurrentStreamsMax: number;
+  readonly keepalive: {
+    readonly minTimeMs: number;
+    readonly intervalMs: number;
+    readonly timeoutMs: number;
+  };
+}
+
+export interface HttpSettings {
+  /** Origins that may read responses. An empty list or `*` allows all. */
+  readonly corsOrigins?: readonly string[];
+  /** Accepted Host headers, without port. An empty list or `*` allows all. */
+  readonly hostWhitelist?: readonly string[];
+  /** Whether to serve the JSON gateway under /v3/. Defaults to true. */
+  readonly hasGateway?: boolean;
+  /** The directory of the web console's files. Without it, the console is not served. */
+  readonly consoleFolder?: string;
+}
+
+export interface PeerTlsOptions extends TlsFileOptions {
+  /** Requires a peer to connect from an address that its certificate names. */
+  readonly checksAddress: boolean;
+}

@@ -1,0 +1,234 @@
+// The replicated log of one member: Raft, wired to the WAL, the peer transport and snapshots.
+//
+// The server proposes entries and requests read indexes here. In return it receives committed
+// entries (through the apply loop), leader changes and, after a snapshot, a new state.
+
+import { fail } from '../../base/assert.js';
+import type { Logger } from '../../base/log.js';
+import type { Index, MemberId, Term } from '../../base/units.js';
+import type { MemberOptions } from '../../config/member-options.js';
+import type { Host } from '../../host/host.js';
+import type { PeerHost, PeerTransport } from '../../peer/ports.js';
+import type { Raft } from '../../raft/raft.js';
+import { statusOf } from '../../raft/status.js';
+import type { ConfChange, ConfState } from '../../wire/gen/raftpb.js';
+import type { Booted } from '../boot/boot.js';
+import { Driver } from '../consensus/driver.js';
+import { FirstElection } from '../consensus/first-election.js';
+import { Peers } from '../consensus/peers.js';
+import type { RaftControl } from '../membership/administration.js';
+import { Snapshots } from '../snapshots/snapshots.js';
+import type { ApplyLoop } from '../state/apply.js';
+import type { Opened } from '../state/open-database.js';
+import type { State, StateBuilding } from '../state/state.js';
+
+const NO_MEMBER: MemberId = 0n;
+
+export interface ReplicatedLogPorts {
+  readonly host: Host;
+  readonly log: Logger;
+  readonly options: MemberOptions;
+  readonly booted: Booted;
+  readonly connectPeers: (host: PeerHost) => PeerTransport;
+  /** Receives the committed entries, in order. */
+  readonly apply: Pick<ApplyLoop, 'startAt' | 'push' | 'skipTo' | 'whenIdle' | 'appliedTerm'>;
+  readonly state: () => State;
+  /** Starts building a state from the database of a received snapshot. */
+  readonly build: (opened: Opened) => StateBuilding;
+  /** Replaces the current state with one from `build`. */
+  readonly takeOver: (state: State) => void;
+  /** Called before Raft's output is processed, to submit queued proposals and reads as a batch. */
+  readonly flushRequests: () => void;
+  /** The leader has changed; 0n if there is none. */
+  readonly onLeader: (lead: MemberId) => void;
+  readonly onReadState: (context: Uint8Array, index: Index) => void;
+  /** A peer reports that this member was removed from the cluster. */
+  readonly onRemoved: () => void;
+  readonly onFatal: (error: Error) => void;
+}
+
+export class ReplicatedLog {
+  private readonly ports: ReplicatedLogPorts;
+  private readonly raft: Raft;
+  private readonly snapshots: Snapshots;
+  private readonly peers: Peers;
+  private readonly driver: Driver;
+  private readonly firstElection: FirstElection;
+  /** The leader that `onLeader` last reported. */
+  private lead = NO_MEMBER;
+  private isLeaderRemoved = false;
+
+  constructor(ports: ReplicatedLogPorts) {
+    const { raft, raftLog, snapshotIndex } = ports.booted;
+    this.ports = ports;
+    this.raft = raft;
+    const index = raftLog.lastIndex();
+    ports.apply.startAt(snapshotIndex, { index, term: raftLog.term(index) ?? 0 });
+    this.snapshots = this.makeSnapshots();
+    this.peers = this.makePeers();
+    this.driver = this.makeDriver();
+    this.firstElection = new FirstElection({
+      host: ports.host,
+      options: ports.options,
+      raft,
+      activeSinceUs: (id) => this.transport.activeSinceUs(id),
+      scheduleTurn: () => this.scheduleTurn(),
+    });
+  }
+
+  get term(): Term {
+    return this.raft.term;
+  }
+
+  get committedIndex(): Index {
+    return this.raft.committedIndex;
+  }
+
+  get transport(): PeerTransport {
+    return this.peers.transport;
+  }
+
+  get control(): RaftControl {
+    return this.raft;
+  }
+
+  status(): Readonly<Record<string, unknown>> {
+    return statusOf(this.raft);
+  }
+
+  /** Dials the peers and starts snapshot maintenance. Call before `start`. */
+  connect(): void {
+    this.peers.update();
+    this.snapshots.start();
+  }
+
+  /** Starts replaying the log and taking part in elections. */
+  start(): void {
+    this.firstElection.start();
+    this.scheduleTurn();
+  }
+
+  stop(): void {
+    this.firstElection.stop();
+    this.driver.stop();
+    this.transport.stop();
+    this.snapshots.stop();
+  }
+
+  /** Closes the WAL. Call after `stop`. */
+  close(done: () => void): void {
+    this.ports.booted.wal.close(done);
+  }
+
+  tick(): void {
+    this.driver.tick();
+  }
+
+  /** Schedules `flushRequests` and Raft's output for the end of this event-loop iteration. */
+  scheduleTurn(): void {
+    this.driver.scheduleTurn();
+  }
+
+  /** Raft drops proposals during a leadership transfer, and those sent to a removed leader. */
+  takesProposals(): boolean {
+    return this.raft.isVoter(this.raft.lead) && this.raft.leadTransferee === NO_MEMBER;
+  }
+
+  /** Whether a proposal would be appended by this member itself, rather than forwarded or dropped. */
+  isActiveLeader(): boolean {
+    return this.raft.role === 'StateLeader' && this.takesProposals();
+  }
+
+  /** Returns false if Raft dropped the entries. */
+  propose(entries: readonly Uint8Array[]): boolean {
+    return this.raft.proposeBatch(entries);
+  }
+
+  /** The result arrives through `onReadState`, with the same context. */
+  readIndex(context: Uint8Array): void {
+    this.raft.readIndex(context);
+  }
+
+  applyConfChange(change: ConfChange): ConfState {
+    return this.raft.applyConfChange(change);
+  }
+
+  /** Takes a snapshot after the next applied entries. */
+  forceSnapshot(): void {
+    this.snapshots.force();
+  }
+
+  /** Entries that Raft was waiting for have been read back from the WAL. */
+  logLoaded(): void {
+    this.raft.logLoaded();
+    this.scheduleTurn();
+  }
+
+  onMembersChanged(): void {
+    this.peers.update();
+    this.isLeaderRemoved = this.ports.state().membership.isRemoved(this.lead);
+  }
+
+  onApplied(index: Index): void {
+    this.snapshots.onApplied(index);
+    if (this.lead === NO_MEMBER || this.isLeaderRemoved) this.firstElection.onApplied();
+  }
+
+  private onLeader(lead: MemberId): void {
+    if (lead === this.lead) return;
+    this.lead = lead;
+    this.isLeaderRemoved = false;
+    this.ports.onLeader(lead);
+  }
+
+  private makeSnapshots(): Snapshots {
+    const { apply } = this.ports;
+    return new Snapshots({
+      ...this.ports,
+      appliedTerm: () => apply.appliedTerm,
+      whenApplied: (run) => apply.whenIdle(run),
+      transport: () => this.transport,
+      step: (message) => this.driver.receive(message),
+      scheduleTurn: () => this.scheduleTurn(),
+    });
+  }
+
+  private makePeers(): Peers {
+    const { log, booted, state, connectPeers, onRemoved } = this.ports;
+    return new Peers({
+      log,
+      membership: () => state().membership,
+      expectedMembers: booted.expectedMembers,
+      connect: connectPeers,
+      receive: (message) => this.driver.receive(message),
+      receiveSnapshot: (message) => this.snapshots.receive(message),
+      reportUnreachable: (id) => {
+        this.raft.reportUnreachable(id);
+        this.scheduleTurn();
+      },
+      onRemoved,
+    });
+  }
+
+  private makeDriver(): Driver {
+    const { host, booted, apply, flushRequests, onReadState } = this.ports;
+    return new Driver({
+      raft: this.raft,
+      wal: booted.wal,
+      transport: this.transport,
+      sendSnapshot: (message) => this.snapshots.send(message),
+      installSnapshot: (append, done) => this.snapshots.install(append, done),
+      onInstalled: ({ metadata }) => {
+        const { index, term } = metadata ?? fail('a snapshot has a position');
+        this.snapshots.onInstalled(index);
+        apply.skipTo({ index, term });
+      },
+      endOfTurn: (run) => host.timers.endOfTurn(run),
+      takesProposals: () => this.takesProposals(),
+      flushRequests,
+      onLeadership: ({ lead }) => this.onLeader(lead),
+      onReadState,
+      apply: (work, done) => apply.push(work, done),
+    });
+  }
+}
