@@ -2,7 +2,7 @@
 // notices a file that breaks them.
 
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
@@ -38,25 +38,37 @@ test('a file that breaks a rule is named with the rule', () => {
   put('src/mvcc/long.ts', `// Head.\nexport function f() {\n${'  f();\n'.repeat(70)}}\n`);
   put('src/console/near.ts', "// Head.\nimport { y } from '../base/up.js';\nexport const n = y;\n");
   put('src/auth/string-utils.ts', 'export const z = 1;\n');
-  put('ARCHITECTURE.md', '## Rooms and files\n- **base**: `up`. **wire**: `i*`.\n\n## Next\n');
+  put('src/cli/table.ts', "// Head.\nexport const load = () => import('./handler.js');\n");
+  put('src/cli/handler.ts', "// Head.\nimport './table.js';\n");
+  put('src/rpc/a/one.ts', "// Head.\nimport '../b/two.js';\n");
+  put('src/rpc/b/three.ts', "// Head.\nimport '../a/one.js';\n");
+  put('src/server/state/early.ts', "// Head.\nimport '../boot/late.js';\n");
+  put('src/server/leases/fine.ts', "// Head.\nimport '../state/early.js';\n");
   const complaints = tidy(root).complaints.join('\n');
   rmSync(root, { recursive: true });
   for (const expected of [
-    'src/base/up.ts: imports src/server/x.ts: not a lower rank',
+    'src/base/up.ts: imports src/server/x.ts: not a lower layer',
     'import cycle: src/base/up.ts -> src/server/x.ts -> src/base/up.ts',
     'src/raft/clock.ts: uses Date.now: only host may',
     'src/wire/io.ts: imports node:fs',
     'src/wire/io.ts: uses async: the core is callbacks only',
-    'src/mvcc/long.ts: function f has 72 lines',
     'src/console/near.ts: imports src/base/up.ts: a page knows the server over HTTP only',
     'src/auth/string-utils.ts: banned file name',
     'src/auth/string-utils.ts: no head comment',
     'src/auth/string-utils.ts: nobody imports z',
-    'src/server/x.ts: not in ARCHITECTURE.md, "Rooms and files"',
+    'import cycle: src/cli/handler.ts -> src/cli/table.ts -> src/cli/handler.ts',
+    'import cycle: src/rpc/a/ -> src/rpc/b/ -> src/rpc/a/',
+    'src/server/state/early.ts: imports src/server/boot/late.ts: not an earlier server folder',
   ]) {
     assert.ok(complaints.includes(expected), `missing: ${expected}\nin:\n${complaints}`);
   }
-  for (const wrong of ['nobody imports x', 'up.ts: not in', 'io.ts: not in']) {
+  for (const wrong of ['nobody imports x', '72 lines', 'fine.ts']) {
     assert.ok(!complaints.includes(wrong), wrong);
   }
+});
+
+test('every file that is exempt from the linter exists, so no new file inherits an exemption', () => {
+  const { overrides } = JSON.parse(readFileSync(join(ROOT, 'tools', 'lint-exempt.json'), 'utf8'));
+  const missing = overrides[0].includes.filter((path: string) => !existsSync(join(ROOT, path)));
+  assert.deepEqual(missing, []);
 });

@@ -12,7 +12,7 @@ import type { OptionRow, OptionType } from '../src/config/option-row.js';
 const HEAD = `// The options of a member that are flags of the server, too. Made by tools/embed-options.ts from
 // the option table: change that.
 
-import type { FeatureGate } from '../server/feature-gates.js';
+import type { FeatureGate } from '../config/feature-gates.js';
 
 export interface FlagOptions {
 `;

@@ -30,7 +30,7 @@ function filesOf(path: string): string[] {
 
 const [kind = '', ...given] = process.argv.slice(2);
 if (!isScenarioKind(kind)) usage(`unknown kind of scenario: ${kind || '(none)'}`);
-const files = (given.length > 0 ? given : [join(goldenFolder(), kind)]).flatMap(filesOf);
+const files = (given.length > 0 ? given : [goldenFolder(kind)]).flatMap(filesOf);
 
 let ran = 0;
 let passed = 0;

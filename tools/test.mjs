@@ -29,6 +29,7 @@ import { ROOT, runSuite, scenarioTests, testArguments, testFiles, unitTests } fr
 
 const node = process.execPath;
 const TSC = join('node_modules', 'typescript', 'bin', 'tsc');
+const BIOME = join('node_modules', '@biomejs', 'biome', 'bin', 'biome');
 const { values: flags } = parseArgs({
   options: {
     all: { type: 'boolean', default: false },
@@ -91,6 +92,7 @@ function quickSuites() {
   const { FUZZ_INPUTS = '2000' } = process.env;
   return {
     computing: [
+      program('lint', BIOME, 'check', '--error-on-warnings'),
       program('types', TSC, '-p', '.'),
       program('types of the console', TSC, '-p', join('src', 'console')),
       tests('unit', [...unitTests(), ...testFiles('tools'), ...top]),

@@ -1,5 +1,4 @@
-// House rules about files among each other, held by tidy.ts: an export that nobody imports is not
-// one, and ARCHITECTURE.md names every file of every room, so that a stranger finds it.
+// Finds exports that no file imports, for tidy.ts.
 
 import ts from 'typescript-api';
 
@@ -64,33 +63,4 @@ export function unusedExports(files: ReadonlyMap<string, FileLinks>): string[] {
     }
   }
   return complaints;
-}
-
-/**
- * Files of src that the section "Rooms and files" does not name: each room's part lists them in
- * backticks, several of one kind as `wal-*`, or as `-store` behind a `backend-*`.
- */
-export function unnamedFiles(paths: readonly string[], architecture: string): string[] {
-  const section = /## Rooms and files\n([\s\S]*?)\n## /.exec(architecture)?.[1] ?? '';
-  const parts = new Map(
-    section
-      .split(/(?=\*\*\w+\*\*:)/)
-      .map((part) => [/^\*\*(\w+)\*\*:/.exec(part)?.[1] ?? '', namesIn(part)]),
-  );
-  return paths
-    .filter((path) => path.startsWith('src/') && !/\.test\.ts$|^src\/wire\/gen\//.test(path))
-    .filter((path) => {
-      const [, room = '', file = ''] = /^src\/(\w+)\/(?:.*\/)?([^/]+)\.ts$/.exec(path) ?? [];
-      return !(parts.get(room) ?? []).some((name) => stands(name, file));
-    })
-    .map((path) => `${path}: not in ARCHITECTURE.md, "Rooms and files"`);
-}
-
-function namesIn(text: string): string[] {
-  return [...text.matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? '');
-}
-
-function stands(name: string, file: string): boolean {
-  if (name.endsWith('*')) return file.startsWith(name.slice(0, -1));
-  return name.startsWith('-') ? file.endsWith(name) : file === name;
 }

@@ -1,7 +1,7 @@
 // The options of a member that are flags of the server, too. Made by tools/embed-options.ts from
 // the option table: change that.
 
-import type { FeatureGate } from '../server/feature-gates.js';
+import type { FeatureGate } from '../config/feature-gates.js';
 
 export interface FlagOptions {
   /** Human-readable name for this member. Default: `default`. */

@@ -1,11 +1,12 @@
 // Runs scenario files of the three raft kinds and compares what they print, byte for byte.
 
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { type Directive, parseDirectives } from './raft-datadriven.js';
 import { interactionRunner } from './raft-interaction.js';
 import { confChangeRunner, quorumRunner } from './raft-small.js';
+import { execFileSync } from 'node:child_process';
+import { ROOT } from '../interop/oracles.js';
 
 export type ScenarioKind = 'raft/interaction' | 'raft/quorum' | 'raft/confchange';
 
@@ -16,12 +17,19 @@ const RUNNERS: Readonly<Record<ScenarioKind, () => (directive: Directive) => str
   'raft/confchange': confChangeRunner,
 };
 
-/** The checkout, seen from where this file is built to: dist/test/scenarios. */
-const CHECKOUT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
+const GOLDEN_FOLDERS: Readonly<Record<ScenarioKind, string>> = {
+  'raft/interaction': 'testdata',
+  'raft/quorum': 'quorum/testdata',
+  'raft/confchange': 'confchange/testdata',
+};
 
-/** Beside the checkout, or what ETCD_CONFORMANCE names. */
-export function goldenFolder(): string {
-  return process.env.ETCD_CONFORMANCE ?? join(CHECKOUT, '..', 'shared', 'conformance');
+/** The golden files in the Raft module that interop/go.mod requires. Needs Go. */
+export function goldenFolder(kind: ScenarioKind): string {
+  const download = execFileSync('go', ['mod', 'download', '-json', 'go.etcd.io/raft/v3'], {
+    cwd: join(ROOT, 'interop'),
+    encoding: 'utf8',
+  });
+  return join(JSON.parse(download).Dir, GOLDEN_FOLDERS[kind]);
 }
 
 export interface ScenarioResult {

@@ -1,41 +1,12 @@
-// The golden scenarios of etcd's raft 3.7: every file prints what it says, byte for byte.
-//
-// The files are data of another project and not part of this one. Without them the test says so and
-// is skipped; under CI=true their absence is a failure.
+// The runner of Raft scenario files. The golden files run in test/interop/raft-golden.test.ts.
 
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseDirective, parseDirectives } from './raft-datadriven.js';
-import {
-  goldenFolder,
-  isScenarioKind,
-  runScenarioFile,
-  runScenarioText,
-  scenarioKinds,
-} from './raft-golden.js';
-
-for (const kind of scenarioKinds()) {
-  const folder = join(goldenFolder(), kind);
-  const isThere = existsSync(folder);
-  const isRequired = process.env.CI === 'true';
-  const skip = !isThere && !isRequired ? `no golden files at ${folder}` : false;
-  test(`golden files of ${kind}`, { skip }, async (context) => {
-    assert.ok(isThere, `golden files are required under CI=true, at ${folder}`);
-    assert.ok(isScenarioKind(kind));
-    const files = readdirSync(folder).filter((name) => name.endsWith('.txt'));
-    assert.ok(files.length > 0, `no scenario in ${folder}`);
-    for (const file of files) {
-      await context.test(file, () => {
-        const { directives, differences } = runScenarioFile(kind, join(folder, file));
-        assert.ok(directives > 0, 'a scenario has directives');
-        assert.equal(differences.join('\n\n'), '');
-      });
-    }
-  });
-}
+import { runScenarioFile, runScenarioText } from './raft-golden.js';
 
 test('a difference is found and shown', () => {
   const folder = mkdtempSync(join(tmpdir(), 'scenario-'));
