@@ -25,9 +25,9 @@ interface Chapter {
 }
 
 const PORTS: Partial<Record<Kind, string>> = {
-  client: 'port for clients',
-  metrics: 'port for metrics',
-  peer: 'port for members',
+  client: 'Client port',
+  metrics: 'Metrics port',
+  peer: 'Peer port',
 };
 
 const CHAPTERS: readonly Chapter[] = [
@@ -43,15 +43,15 @@ const CHAPTERS: readonly Chapter[] = [
     groupOf: ({ name }) => name.split('/')[2] ?? '',
   },
   {
-    title: 'Plain HTTP',
+    title: 'HTTP endpoints',
     kinds: ['client', 'metrics', 'peer'],
-    more: '[OPERATIONS.md](OPERATIONS.md#ports) tells of ports and probes.',
+    more: '[OPERATIONS.md](OPERATIONS.md#ports) describes ports and health checks.',
     groupOf: ({ kind }) => PORTS[kind] ?? '',
   },
   {
-    title: 'Flags of the server',
+    title: 'Server flags',
     kinds: ['flag'],
-    more: '[OPTIONS.md](OPTIONS.md) says what each one does. Variables and files know them, too.',
+    more: '[OPTIONS.md](OPTIONS.md) describes each flag and its environment variable.',
     groupOf: ({ name }) =>
       OPTION_GROUPS.find(({ rows }) => rows.some((row) => row.name === name))?.title ?? '',
     groups: OPTION_GROUPS.map(({ title }) => title),
@@ -69,7 +69,7 @@ const CHAPTERS: readonly Chapter[] = [
     groupOf: ({ name }) => FAMILY_GROUPS.find(([, prefix]) => prefix.test(name))?.[0] ?? '',
     groups: FAMILY_GROUPS.map(([title]) => title),
   },
-  { title: 'Other programs in etcd', kinds: ['program'], groupOf: () => 'etcd' },
+  { title: 'Subcommands', kinds: ['program'], groupOf: () => 'etcd' },
   { title: 'etcdctl', kinds: ['etcdctl'], groupOf: topCommand },
   { title: 'etcdutl', kinds: ['etcdutl'], groupOf: topCommand },
 ];
@@ -77,23 +77,23 @@ const CHAPTERS: readonly Chapter[] = [
 const HEAD = `\
 # Compatibility with etcd 3.7
 
-For whoever thinks of putting this server in the place of Go's: everything that etcd 3.7.3 has,
-and what became of it here. The lists come from the real programs, the states from our code, and a
-test asks both again (\`test/interop/compatibility.test.ts\`). etcd's own end-to-end tests run
-against these programs, too: \`npm run etcd-tests\` ([CONTRIBUTING.md](../CONTRIBUTING.md)).
+This page lists every method, route, flag, metric and command of etcd 3.7.3 and whether etcd-ts
+supports it. It is generated from the Go binaries and the etcd-ts source, and checked by
+\`test/interop/compatibility.test.ts\`. \`npm run etcd-tests\` also runs etcd's own end-to-end tests
+against etcd-ts ([CONTRIBUTING.md](../CONTRIBUTING.md)).
 
-Data directories, snapshots and the traffic between members are etcd's as well: the servers can be
-swapped in both directions, one member at a time ([CLUSTER.md](CLUSTER.md)).
+Data directories, snapshots and the peer protocol are compatible too, so you can switch servers in
+either direction, one member at a time ([MIGRATION.md](MIGRATION.md)).
 `;
 
 const DIFFERENCES_WORDS = `
-**Otherwise on purpose** is what is served, but in some cases answers differently from Go's, mostly
-where that hangs, dies or loses something. In the tables below such a name is followed by a link to
-its rows in [DIFFERENCES.md](DIFFERENCES.md), or to the section that tells of it (→).
+**With differences** counts supported items that intentionally behave differently in some cases,
+mostly where Go etcd hangs, crashes or loses data. In the tables below, these items link to their
+rows or section (→) in [DIFFERENCES.md](DIFFERENCES.md).
 `;
 
 function topCommand({ name }: Judged): string {
-  return /^[a-z][\w-]*/.exec(name)?.[0] ?? 'every command';
+  return /^[a-z][\w-]*/.exec(name)?.[0] ?? 'Global flags';
 }
 
 function code(text: string): string {
@@ -162,7 +162,7 @@ function chapterText(chapter: Chapter, items: readonly Judged[]): string {
     .filter(([, all]) => all.length > 0)
     .map(([group, all]) => `| ${group} | ${isCommands ? commandsText(all) : servedText(all)} |\n`);
   const more = chapter.more === undefined ? '' : `${chapter.more}\n\n`;
-  return `\n## ${chapter.title}\n\n${more}| | served |\n|---|---|\n${rows.join('')}`;
+  return `\n## ${chapter.title}\n\n${more}| Group | Supported |\n|---|---|\n${rows.join('')}`;
 }
 
 function summaryRow({ title }: Chapter, items: readonly Judged[]): string {
@@ -182,7 +182,7 @@ function missingText(chapters: ReadonlyMap<Chapter, readonly Judged[]>): string 
     if (missing.length === 0) continue;
     text += `| ${title} | ${missing.map((item) => code(shown(item))).join(', ')} |\n`;
   }
-  return text === '' ? '' : `\n## Not yet\n\n| | |\n|---|---|\n${text}`;
+  return text === '' ? '' : `\n## Not implemented\n\n| | |\n|---|---|\n${text}`;
 }
 
 function impossibleText(items: readonly Judged[]): string {
@@ -195,12 +195,12 @@ function impossibleText(items: readonly Judged[]): string {
     names.set(why, (names.get(why) ?? new Set()).add(name));
   }
   const rows = [...names].map(([why, all]) => `| ${[...all].join(', ')} | ${why} |\n`);
-  return `\n## Cannot be here\n\n| | why |\n|---|---|\n${rows.join('')}`;
+  return `\n## Unsupported on Node.js\n\n| Item | Reason |\n|---|---|\n${rows.join('')}`;
 }
 
 function ownText(): string {
   const own = ownItems().map(({ kind, name }) => code(kind === 'flag' ? `--${name}` : name));
-  return `\nBesides, there is what etcd has not: ${own.join(', ')}, and the families \`nodejs_*\`.\n`;
+  return `\netcd-ts adds ${own.join(', ')}, and the metrics \`nodejs_*\`.\n`;
 }
 
 export function compatibilityPage(): string {
@@ -212,7 +212,7 @@ export function compatibilityPage(): string {
   const tables = [...chapters].map(([chapter, items]) => chapterText(chapter, items));
   return [
     HEAD,
-    '\n| | etcd has | served | of these otherwise on purpose | not yet | cannot be here |\n',
+    '\n| Area | In Go etcd | Supported | With differences | Not implemented | Unsupported |\n',
     `|---|--:|--:|--:|--:|--:|\n${summary.join('')}`,
     DIFFERENCES_WORDS,
     ownText(),

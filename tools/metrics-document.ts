@@ -10,54 +10,57 @@ import { declaredMember } from './declared-member.js';
 
 /** What the help text does not say. */
 const NOTES: Readonly<Record<string, string>> = {
-  etcd_debugging_mvcc_pending_events_total:
-    'Always 0: no events wait, who is slow reads them again.',
-  etcd_disk_backend_commit_duration_seconds: 'Beside the work: nobody waits for it.',
-  etcd_disk_wal_fsync_duration_seconds: 'One a group of writes; clients wait for it.',
-  etcd_disk_wal_write_duration_seconds: 'Encoding; the write itself is in the sync.',
-  etcd_mvcc_delete_total: 'One a request, not a key.',
-  etcd_mvcc_txn_total: 'Those with more than one operation.',
-  etcd_network_peer_received_bytes_total: 'As they travel.',
-  etcd_network_peer_sent_bytes_total: 'As they travel.',
+  etcd_debugging_mvcc_pending_events_total: 'Always 0: slow watchers reread events from the store.',
+  etcd_disk_backend_commit_duration_seconds: 'Commits run in the background.',
+  etcd_disk_wal_fsync_duration_seconds: 'One sample per batch; writes wait for it.',
+  etcd_disk_wal_write_duration_seconds: 'Encoding only; the write counts as fsync time.',
+  etcd_mvcc_delete_total: 'Counts requests, not keys.',
+  etcd_mvcc_txn_total: 'Counts transactions with more than one operation.',
+  etcd_network_peer_received_bytes_total: 'Measured on the wire.',
+  etcd_network_peer_sent_bytes_total: 'Measured on the wire.',
   etcd_network_peer_sent_failures_total: 'Rises while a member cannot be reached.',
-  etcd_server_client_requests_total: 'Beyond some thousand versions, or 256 characters: `other`.',
-  etcd_server_go_version: 'The label names Node.js: `node-v24.1.0`.',
+  etcd_server_client_requests_total:
+    'The version is `other` beyond a few thousand values or 256 characters.',
+  etcd_server_go_version: 'The label is the Node.js version, such as `node-v24.1.0`.',
   etcd_server_leader_changes_seen_total: '1 after the first election.',
-  etcd_server_proposals_applied_total: 'The index that is applied.',
-  etcd_server_proposals_committed_total: 'The index that is committed.',
-  etcd_server_quota_backend_bytes: 'Negative: there is none.',
-  etcd_server_range_duration_seconds: 'The work alone; those inside transactions do not count.',
-  etcd_server_request_duration_seconds: 'From its arrival to its answer.',
-  etcd_server_slow_apply_total: 'Longer than `--warning-apply-duration`; also slow reads.',
-  go_gc_duration_seconds: "Here V8's collections, of every kind; quantiles are of the last 256.",
-  go_gc_gomemlimit_bytes: 'Here `nodejs_heap_size_limit_bytes`.',
-  go_info: 'The label names Node.js: `node-v24.1.0`.',
-  go_memstats_alloc_bytes: 'Here `nodejs_heap_size_used_bytes`.',
-  go_memstats_alloc_bytes_total: "Here JavaScript's; 0 with a Node.js that does not tell it.",
-  go_memstats_heap_alloc_bytes: 'Here `nodejs_heap_size_used_bytes`.',
-  go_memstats_heap_idle_bytes: 'Here what is not used of `nodejs_heap_size_total_bytes`.',
-  go_memstats_heap_inuse_bytes: 'Here `nodejs_heap_size_used_bytes`.',
-  go_memstats_heap_released_bytes: 'Here what is not in memory of `nodejs_heap_size_total_bytes`.',
-  go_memstats_heap_sys_bytes: 'Here `nodejs_heap_size_total_bytes`.',
-  go_memstats_last_gc_time_seconds: "Here V8's last one.",
-  go_memstats_other_sys_bytes: 'Here `nodejs_external_memory_bytes`, and what V8 works with.',
-  go_memstats_stack_inuse_bytes: 'Here that of the main thread.',
-  go_memstats_stack_sys_bytes: 'Here that of the main thread.',
-  go_memstats_sys_bytes: 'Here heap, stack and other.',
-  go_sched_gomaxprocs_threads: 'Here the CPUs that the process may use.',
-  go_threads: 'Here those of the process.',
+  etcd_server_proposals_applied_total: 'The applied index.',
+  etcd_server_proposals_committed_total: 'The commit index.',
+  etcd_server_quota_backend_bytes: 'Negative if the quota is disabled.',
+  etcd_server_range_duration_seconds: 'Execution time only; excludes transactions.',
+  etcd_server_request_duration_seconds: 'From arrival to response.',
+  etcd_server_slow_apply_total: 'Applies and reads over `--warning-apply-duration`.',
+  go_gc_duration_seconds: 'In etcd-ts: all V8 collections; quantiles cover the last 256.',
+  go_gc_gomemlimit_bytes: 'In etcd-ts: `nodejs_heap_size_limit_bytes`.',
+  go_info: 'The label is the Node.js version, such as `node-v24.1.0`.',
+  go_memstats_alloc_bytes: 'In etcd-ts: `nodejs_heap_size_used_bytes`.',
+  go_memstats_alloc_bytes_total:
+    'In etcd-ts: JavaScript allocations, or 0 if Node.js does not report them.',
+  go_memstats_heap_alloc_bytes: 'In etcd-ts: `nodejs_heap_size_used_bytes`.',
+  go_memstats_heap_idle_bytes: 'In etcd-ts: the unused part of `nodejs_heap_size_total_bytes`.',
+  go_memstats_heap_inuse_bytes: 'In etcd-ts: `nodejs_heap_size_used_bytes`.',
+  go_memstats_heap_released_bytes:
+    'In etcd-ts: the non-resident part of `nodejs_heap_size_total_bytes`.',
+  go_memstats_heap_sys_bytes: 'In etcd-ts: `nodejs_heap_size_total_bytes`.',
+  go_memstats_last_gc_time_seconds: 'In etcd-ts: the last V8 collection.',
+  go_memstats_other_sys_bytes:
+    'In etcd-ts: `nodejs_external_memory_bytes` plus internal V8 memory.',
+  go_memstats_stack_inuse_bytes: 'In etcd-ts: the stack of the main thread.',
+  go_memstats_stack_sys_bytes: 'In etcd-ts: the stack of the main thread.',
+  go_memstats_sys_bytes: 'In etcd-ts: the sum of heap, stack and other memory.',
+  go_sched_gomaxprocs_threads: 'In etcd-ts: the number of available CPUs.',
+  go_threads: 'In etcd-ts: the thread count of the process.',
   grpc_server_handling_seconds: 'Only with `--metrics extensive`.',
-  nodejs_eventloop_delay_seconds: 'Everything else waits so long, too.',
+  nodejs_eventloop_delay_seconds: 'This delay affects every request.',
 };
 
 /** Those without a note of their own. */
 const ZEROS: readonly (readonly [prefix: RegExp, note: string])[] = [
-  [/^go_/, 'Here always 0.'],
+  [/^go_/, 'In etcd-ts: always 0.'],
   [/^etcd_grpc_proxy_/, 'Always 0.'],
-  [/^etcd_debugging_store_/, "Nothing counts: of etcd's store before version 3."],
+  [/^etcd_debugging_store_/, 'Unused: it belongs to the v2 store.'],
   [
     /^etcd_debugging_server_watch_send_loop_/,
-    'Always 0: no loop sends events, they leave in the turn in which they are applied.',
+    'Always 0: events are sent as they are applied, without a send loop.',
   ],
 ];
 
@@ -67,27 +70,27 @@ export const GROUPS: readonly (readonly [title: string, prefix: RegExp, words?: 
   ['gRPC calls', /^(grpc_server|etcd_network_client|etcd_network_server)_/],
   ['Keys and database', /^etcd_mvcc_/],
   ['Disk', /^etcd_(disk|snap)_/],
-  ['Other members', /^etcd_network_/],
+  ['Peer network', /^etcd_network_/],
   ['Process', /^(process|os|nodejs|promhttp)_/],
   [
-    "Go's runtime",
+    'Go runtime',
     /^go_/,
-    'Dashboards ask every Go program for these. There is no Go here: V8 and the process answer where\n' +
-      'they have the same thing, and what only Go has is always 0.',
+    'These exist for dashboards that expect them. They report the V8 or process equivalent, or 0\n' +
+      'if there is none.',
   ],
   [
     'gRPC proxy',
     /^etcd_grpc_proxy_/,
-    'As with etcd, members list them, too; the proxy counts on its own page ([PROXIES.md](PROXIES.md)).',
+    'As in Go etcd, members export these as 0. Read them from `/proxy/metrics` ([PROXIES.md](PROXIES.md)).',
   ],
-  ['Without a promise to stay', /^etcd_debugging_/],
+  ['Debugging (unstable)', /^etcd_debugging_/],
 ];
 
 const HEAD = [
   '# Metrics',
   '',
   '```sh &',
-  'bin/etcd --metrics extensive     # without it all but how long each kind of call takes',
+  'bin/etcd --metrics extensive     # adds per-method latency histograms',
   '# → …"ready to serve client requests"…',
   '```',
   '',
@@ -96,11 +99,10 @@ const HEAD = [
   '# → …etcd_server_has_leader 1…',
   '```',
   '',
-  'The page is the text format of Prometheus, open to whoever reaches the port. Names, types, labels',
-  "and help texts are those of etcd 3.7, so its alert rules and dashboards (etcd's `contrib/mixin`)",
-  'work as they are; [OPERATIONS.md](OPERATIONS.md#what-to-alert-on) says what to alert on. Every',
-  'value begins at 0 with the process. A family with labels appears with its first event, but for',
-  '`grpc_server_*`, whose series are there from the start.',
+  '`/metrics` serves the Prometheus text format and needs no login. Names, types, labels and help',
+  'texts match etcd 3.7, so its alert rules and dashboards (`contrib/mixin`) work unchanged. See',
+  '[what to alert on](OPERATIONS.md#what-to-alert-on). Counters reset when the process restarts. A',
+  'labelled series appears on first use, except for `grpc_server_*` series, which always exist.',
   '',
 ].join('\n');
 
@@ -117,7 +119,7 @@ export function metricsDocument(): string {
     const rows = [...rest].filter(({ name }) => prefix.test(name));
     for (const row of rows) rest.delete(row);
     text += `\n## ${title}\n\n${words === undefined ? '' : `${words}\n\n`}`;
-    text += '| Family | Type | Labels | Meaning |\n|---|---|---|---|\n';
+    text += '| Metric | Type | Labels | Description |\n|---|---|---|---|\n';
     text += rows.map(rowText).join('');
   }
   if (rest.size > 0) throw new Error(`in no group: ${[...rest].map(({ name }) => name).join()}`);

@@ -11,47 +11,46 @@ import type { OptionRow } from '../src/config/option-row.js';
 import { OPTION_GROUPS } from '../src/config/options.js';
 
 const HEAD = [
-  '# Options of the server',
+  '# Server options',
   '',
   '```sh each',
   'bin/etcd --name a --data-dir /var/lib/etcd       # flags',
-  'ETCD_NAME=a ETCD_DATA_DIR=/var/lib/etcd bin/etcd # variables',
-  'bin/etcd --config-file etcd.yaml                 # a file, which then counts alone',
+  'ETCD_NAME=a ETCD_DATA_DIR=/var/lib/etcd bin/etcd # environment variables',
+  'bin/etcd --config-file etcd.yaml                 # a file; flags and variables are ignored',
   '```',
   '',
-  'The flags are those of etcd 3.7, in its syntax: `--name a`, `--name=a`, `-name=a`. A boolean',
-  'takes a value only behind `=`. Durations are written `300ms` or `1h30m`. An option that is set',
-  'both by a flag and by its variable is refused. Mistakes end the start with the words and exit',
-  'code of etcd: 2 for the command line, 1 for all else.',
+  'Flags and their syntax match etcd 3.7: `--name a`, `--name=a` or `-name=a`. A boolean flag takes',
+  'a value only after `=`. Write durations as `300ms` or `1h30m`. Setting both a flag and its',
+  'environment variable is an error. Errors use the messages and exit codes of Go etcd: 2 for',
+  'command-line syntax and 1 otherwise.',
   '',
   'A configuration file is YAML or JSON:',
   '',
   '```yaml etcd.yaml',
   'name: a',
   'data-dir: /var/lib/etcd',
-  'listen-client-urls: http://127.0.0.1:2379,http://10.0.0.1:2379  # URLs are one text',
+  'listen-client-urls: http://127.0.0.1:2379,http://10.0.0.1:2379  # a single string',
   'advertise-client-urls: http://10.0.0.1:2379',
-  'corrupt-check-time: 10m                                       # or nanoseconds, as etcd has it',
+  'corrupt-check-time: 10m                                         # or nanoseconds',
   'log-outputs: [stderr]',
   'socket-options: {reuse-address: true}',
   '```',
   '',
-  '**refused** stands where this version cannot do yet what the option asks for: any value but the',
-  'default ends the start in one line. All others do what they say.',
+  'An option marked **Unsupported** causes a startup error unless it has its default value.',
 ].join('\n');
 
 const GATES_HEAD = [
   '',
   '## Feature gates',
   '',
-  '`--feature-gates=CompactHashCheck=true,LeaseCheckpoint=true`. AllAlpha and AllBeta stand for',
-  'all of their stage that are not named.',
+  '`--feature-gates=CompactHashCheck=true,LeaseCheckpoint=true`. `AllAlpha` and `AllBeta` set',
+  'every gate of that stage that is not listed explicitly.',
   '',
   '| Gate | Default | Stage |',
   '|---|---|---|',
 ].join('\n');
 
-const TABLE_HEAD = '| Flag | Default | Variable | Meaning |\n|---|---|---|---|\n';
+const TABLE_HEAD = '| Flag | Default | Environment variable | Description |\n|---|---|---|---|\n';
 
 function cell(text: string): string {
   return text.replaceAll('|', '\\|');
@@ -62,7 +61,7 @@ function code(text: string): string {
 }
 
 function rowText(row: OptionRow): string {
-  const refused = row.served ? '' : '**refused** ';
+  const refused = row.served ? '' : '**Unsupported.** ';
   const words = `${refused}${cell(row.help)}${placeText(row)}`;
   return `| \`--${row.name}\` | ${code(row.standard)} | \`${variableOf(row.name)}\` | ${words} |\n`;
 }
@@ -70,7 +69,9 @@ function rowText(row: OptionRow): string {
 /** Where a configuration file has it, if not below its name. */
 function placeText({ inFile }: OptionRow): string {
   if (inFile === undefined) return '';
-  return inFile === '' ? ' Not in a file.' : ` In a file: \`${inFile}\`.`;
+  return inFile === ''
+    ? ' Not available in the configuration file.'
+    : ` Configuration file key: \`${inFile}\`.`;
 }
 
 export function optionsPage(): string {

@@ -36,6 +36,7 @@ export async function checkTypes(blocks: readonly Block[], folder: string): Prom
   const config = join(folder, 'types-of-the-page.json');
   const paths = {
     'etcd-ts/client': [join(ROOT, 'src', 'client', 'client.ts')],
+    'etcd-ts/raft': [join(ROOT, 'src', 'raft', 'raft.ts')],
     'etcd-ts/embed': [join(ROOT, 'src', 'embed', 'etcd.ts')],
   };
   const typeRoots = [join(ROOT, 'node_modules', '@types')];

@@ -234,6 +234,6 @@ test('floods end the connection that floods, and nothing else', async (t) => {
   }
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(FLOODS));
 });

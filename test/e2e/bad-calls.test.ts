@@ -583,6 +583,6 @@ test('--max-request-bytes counts the entry as it goes into the log', async (t) =
   await assertServes(server, row.name);
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(WIRE_ROWS, FIELD_ROWS, COMPACTED_ROWS));
 });

@@ -126,6 +126,6 @@ test('changes that are refused: status, words, and the server goes on', async (t
   assert.equal(members.length, 2);
 });
 
-test('every refused change is listed in docs/BAD_INPUT.md', () => {
+test('every refused change is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(ROWS));
 });

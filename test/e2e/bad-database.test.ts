@@ -238,6 +238,6 @@ test('databases that are refused', CONCURRENCY, async (t) => {
   await refuseAll(t, template, DATABASES);
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(DATABASES));
 });

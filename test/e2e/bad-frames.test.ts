@@ -435,6 +435,6 @@ async function halfClosed(server: MemberProcess): Promise<void> {
   await assertServes(server, 'half-closed');
 }
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(FRAMING, HEADER_RULES, FIRST_BYTES));
 });

@@ -287,6 +287,6 @@ for (const { name, prepare, run, growthBytesMax = GROWTH_BYTES_MAX } of BURDENS)
   });
 }
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(BODIES, BURDENS));
 });

@@ -177,6 +177,6 @@ test('answers that nobody reads are not made', async (t) => {
   await assertServes(server, '2,000 pages of metrics that nobody reads');
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(ROWS));
 });

@@ -268,6 +268,6 @@ test('logs that are refused', CONCURRENCY, async (t) => {
   await refuseAll(t, several, SEGMENTS);
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(LOGS, SEGMENTS));
 });

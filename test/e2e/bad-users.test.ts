@@ -154,6 +154,6 @@ test('tokens, users, roles and passwords that are none', async (t) => {
   assert.equal((await ask('/etcdserverpb.KV/Range', range, bearer)).says, '0 ');
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(TOKENS, REQUESTS));
 });

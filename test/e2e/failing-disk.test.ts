@@ -249,6 +249,6 @@ test('a full disk: a defragmentation is refused, and the member serves on', asyn
   await assertServes(server, 'a refused defragmentation');
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(FAULTS));
 });

@@ -184,6 +184,6 @@ test('entries of kinds that are not served', CONCURRENCY, async (t) => {
   await refuseAll(t, await makeTemplate(t), KINDS);
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(PLACES, KINDS));
 });

@@ -270,6 +270,6 @@ test('lease entries in the log are applied', async (t) => {
   }
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(ROWS, LOGGED));
 });

@@ -31,6 +31,6 @@ test('a raft message in two million chunks takes no more room than its bytes', a
   assert.ok(grownBytes < 160 * 1_048_576, `it grew by ${Math.round(grownBytes / 1e6)} MB`);
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(PEER_REQUESTS));
 });

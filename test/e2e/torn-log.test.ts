@@ -133,6 +133,6 @@ test('orphans of earlier runs are removed by a start that goes on', async (t) =>
   await assertServes(server, 'orphans');
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(ROWS));
 });

@@ -200,6 +200,6 @@ test('who reads on gets every answer, and small ones pass the large', async (t) 
   connection.close();
 });
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(ROWS));
 });

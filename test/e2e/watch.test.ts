@@ -1,5 +1,5 @@
 // Watch on the built server: what is refused on a stream without ending it, what ends it, and how
-// a server stops that has streams open. docs/BAD_INPUT.md lists the rows.
+// a server stops that has streams open. test/e2e/BAD_INPUT.md lists the rows.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

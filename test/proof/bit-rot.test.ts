@@ -1,6 +1,6 @@
 // A hundred thousand flipped bits in the files of a data directory, one at a time: each is refused
 // with one line, or changes nothing that anybody reads. What the format cannot tell is counted, and
-// must lie where docs/BAD_INPUT.md says: in what users and the server have stored in the database.
+// must lie where test/e2e/BAD_INPUT.md says: in what users and the server have stored in the database.
 //
 // ROT_SEED chooses the bits, ROT_FLIPS how many. A few are tried on the built server too.
 

@@ -344,7 +344,7 @@ for (const { name, options, answers = {}, words } of REFUSALS) {
   });
 }
 
-test('each refusal is listed in docs/BAD_INPUT.md', () => {
+test('each refusal is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(namesOf(REFUSALS));
 });
 

@@ -23,9 +23,9 @@ interface Remark extends Difference {
   readonly subjects: readonly string[];
 }
 
-const HARNESS = ['Found by the differential harness', "Out of the harness' reach"];
-const HTTP = ['Plain HTTP', 'Between members'];
-const OPTIONS = ['Options of the server', 'How a member finds its cluster'];
+const HARNESS = ['gRPC responses', 'Faults and edge cases'];
+const HTTP = ['HTTP endpoints', 'Peer protocol'];
+const OPTIONS = ['Server options', 'Cluster bootstrap'];
 
 const SECTIONS: Readonly<Record<Kind, readonly string[]>> = {
   method: HARNESS,

@@ -27,9 +27,9 @@ export interface Judged extends Item {
 /** `*` stands for any end of a name. */
 export type Reason = readonly [pattern: string, why: string];
 
-const GO_LIBRARY = 'a page of a Go library; `--log-level=debug` tells of requests in the log';
+const GO_LIBRARY = 'Provided by a Go library. Use `--log-level=debug` instead.';
 
-const GO_RUNTIME = "of Go's runtime; `profile` and `heap` are there, and know their functions";
+const GO_RUNTIME = 'Specific to the Go runtime. `profile` and `heap` are available, with symbols.';
 
 const IMPOSSIBLE: Readonly<Partial<Record<Kind, readonly Reason[]>>> = {
   client: [
@@ -42,7 +42,7 @@ const IMPOSSIBLE: Readonly<Partial<Record<Kind, readonly Reason[]>>> = {
     ['/debug/pprof/threadcreate', GO_RUNTIME],
     ['/debug/pprof/trace', GO_RUNTIME],
   ],
-  flag: [['memory-mlock', 'Node.js cannot lock memory; `MemorySwapMax=0` of systemd does']],
+  flag: [['memory-mlock', 'Node.js cannot lock memory. Use `MemorySwapMax=0` in systemd.']],
 };
 
 export function judgeAll(): readonly Judged[] {
@@ -51,7 +51,8 @@ export function judgeAll(): readonly Judged[] {
   return readInventory().map((item) => {
     const reason = IMPOSSIBLE[item.kind]?.find(([pattern]) => fits(pattern, item.name));
     const isServed = served[item.kind].has(item.name);
-    if (isServed && reason !== undefined) throw new Error(`${item.name} is there all the same`);
+    if (isServed && reason !== undefined)
+      throw new Error(`${item.name} is implemented but listed as unsupported`);
     if (isServed) return { ...item, state: 'served', differences: differences.of(item), reason };
     const state = reason === undefined ? 'not yet' : 'impossible';
     return { ...item, state, differences: [], reason };

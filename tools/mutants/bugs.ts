@@ -28,7 +28,7 @@ const MEMBER_BUGS: readonly Bug[] = [
   {
     name: 'an event is told twice after a resume',
     mistake: 'who joins a walk through history gets the batch that was gathered for the others',
-    row: 'Events told twice (#17247)',
+    row: 'Duplicate watch events',
     simulation: 'keys',
     edits: [
       {
@@ -43,7 +43,7 @@ const MEMBER_BUGS: readonly Bug[] = [
   {
     name: 'an event below the start revision',
     mistake: 'nobody thinks of watchers that begin in the future',
-    row: 'A watch on a revision to come is told old events, or progress (#20221)',
+    row: 'A watch on a future revision received old events or progress',
     simulation: 'keys',
     edits: [
       {
@@ -58,7 +58,7 @@ const MEMBER_BUGS: readonly Bug[] = [
   {
     name: 'progress before its events',
     mistake: 'progress is the current revision, whatever still waits to be sent',
-    row: 'Progress told before the events up to it (#15220)',
+    row: 'A progress notification overtook events',
     simulation: 'keys',
     edits: [
       {
@@ -128,7 +128,7 @@ const MEMBER_BUGS: readonly Bug[] = [
   {
     name: 'a write is acknowledged before it is durable',
     mistake: 'the next write begins before the list of those that wait for this one is taken',
-    row: 'A member alone acknowledged a write before its log was synced (#14370)',
+    row: 'A single member acknowledged a write before syncing its WAL',
     simulation: 'keys',
     edits: [
       {

@@ -59,7 +59,7 @@ export const RAFT_BUGS: readonly Bug[] = [
   {
     name: 'a candidate asks for votes before its own is durable',
     mistake: 'raft says that these messages may leave at once',
-    row: 'A candidate asked for votes while its own was still being written',
+    row: 'A candidate requested votes before its own vote was durable',
     simulation: 'cluster',
     edits: [
       {
@@ -277,7 +277,7 @@ export const RAFT_BUGS: readonly Bug[] = [
   {
     name: 'a new leader answers reads before its first commit',
     mistake: 'the round of heartbeats is thought to be enough',
-    row: 'A stale read behind a change of leaders',
+    row: 'A stale read after a leader change',
     simulation: 'cluster',
     edits: [
       {
@@ -292,7 +292,7 @@ export const RAFT_BUGS: readonly Bug[] = [
   {
     name: 'a proposal that was passed on comes back as a forgery',
     mistake: 'nobody else speaks in our name',
-    row: 'A proposal that a deposed leader passed on came back',
+    row: 'A proposal forwarded back to its origin by a deposed leader',
     simulation: 'cluster unrest',
     edits: [
       {

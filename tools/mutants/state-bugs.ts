@@ -21,7 +21,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'the consistent index is saved apart from its change',
     mistake: 'once at the end of a turn is cheaper than with each entry',
-    row: 'the consistent index was ahead of the change that it names (#13766',
+    row: 'Divergent data after a crash: the consistent index was ahead of the applied data',
     simulation: 'cluster',
     edits: [
       {
@@ -90,7 +90,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a start trusts a log in the page cache',
     mistake: 'all writes are synced, so all that can be read is durable',
-    row: 'A start counted log records in the page cache as durable',
+    row: 'Startup treated WAL records in the page cache as durable',
     simulation: 'keys',
     edits: [
       {
@@ -105,7 +105,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a new log whose names are not durable',
     mistake: 'syncing a directory is thought to reach what lies in it',
-    row: 'A new log was renamed into place before the names inside',
+    row: 'A new WAL was renamed into place before its directory entries were durable',
     simulation: 'keys',
     edits: [
       {
@@ -120,7 +120,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a deletion at the revision of a compaction is never told',
     mistake: 'a key that is dead at that revision is gone',
-    row: 'A deletion at the revision of a compaction is never told (#18089, #19179)',
+    row: 'A delete at the compaction revision was not delivered',
     simulation: 'keys',
     edits: [
       {
@@ -135,7 +135,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a slow reader loses events',
     mistake: 'who has no room goes on behind the revision that did not fit',
-    row: 'Events lost by a reader that was slow (#17529)',
+    row: 'A slow watcher lost events',
     simulation: 'keys',
     edits: [
       {
@@ -185,7 +185,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a start trusts a database in the page cache',
     mistake: 'a meta page that can be read was synced',
-    row: 'A start took a database commit in the page cache for durable',
+    row: 'Startup treated a backend commit in the page cache as durable',
     simulation: 'keys',
     edits: [
       {
@@ -200,7 +200,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a transaction reads what is compacted',
     mistake: 'its ranges are checked like the keys that it writes: not at all',
-    row: 'A transaction reads a compacted revision, and members differ (#18667)',
+    row: 'A transaction read a compacted revision and members diverged',
     simulation: 'cluster',
     edits: [
       {
@@ -215,7 +215,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a restart goes back behind a compaction',
     mistake: 'the newest revision is that of the newest record',
-    row: 'A revision that goes down after a crash in a compaction (#17780)',
+    row: 'The revision decreased after a crash during compaction',
     simulation: 'keys',
     edits: [
       {
@@ -250,7 +250,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a leader that was replaced revokes leases',
     mistake: 'who led a moment ago still leads',
-    row: 'A leader that was replaced revokes leases',
+    row: 'A deposed leader revoked leases that its successor had renewed',
     simulation: 'cluster leases',
     edits: [
       {
@@ -270,7 +270,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a first start that was broken off waits for ever',
     mistake: 'where there is a log, there is a configuration',
-    row: 'A crash between the new log and its first durable write',
+    row: 'A crash between WAL creation and the first durable write left no configuration',
     simulation: 'keys',
     edits: [
       {
@@ -325,7 +325,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'nobody hears of a failing disk behind a snapshot',
     mistake: 'what goes wrong with a received database concerns its sender',
-    row: 'The database that a member took from a leader',
+    row: 'Write errors on a database installed from a snapshot were ignored',
     simulation: 'cluster',
     edits: [
       {
@@ -359,7 +359,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a removed member is back after a restart',
     mistake: 'it is noted among the removed, and stays among the members',
-    row: 'A removed member is started again from its old directory, or votes',
+    row: 'A removed member restarted from its old directory or voted',
     simulation: 'cluster unrest',
     edits: [
       {
@@ -374,7 +374,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a received database takes its place before the log knows',
     mistake: 'first the data, then the record that says so',
-    row: 'A snapshot and the index of its database apart',
+    row: "A snapshot's index disagreed with its database",
     simulation: 'cluster unrest',
     edits: [
       {
@@ -459,7 +459,7 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a new member that died early is refused for ever',
     mistake: 'whom the cluster knows has lost its data',
-    row: 'A new member that died while its first snapshot was on its way',
+    row: 'A new member that crashed during its first snapshot',
     simulation: 'cluster unrest',
     edits: [
       {

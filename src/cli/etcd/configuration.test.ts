@@ -233,7 +233,7 @@ function lineOf({ args, env = {} }: Row): string {
   return [...Object.entries(env).map(([name, value]) => `${name}=${value}`), ...args].join(' ');
 }
 
-test('every row is listed in docs/BAD_INPUT.md', () => {
+test('every row is listed in test/e2e/BAD_INPUT.md', () => {
   assertDocumented(ROWS.map((row) => `\`${lineOf(row)}\``));
 });
 
