@@ -122,7 +122,7 @@ test('what is no frame ends the stream, and nothing behind it is read', () => {
   const cases: readonly (readonly [reader: FrameReader, stream: string, complaint: RegExp])[] = [
     [new MessageFrames(), endless, /exceeds? the message size limit/],
     [new MessageFrames(), '0000000000000002ffff', /cannot parse/],
-    [new AppendFrames(ENDS), '03', /unknown type 3/],
+    [new AppendFrames(ENDS), '03', /unknown frame type 3/],
     [new AppendFrames(ENDS), `01${endless}`, /entry count exceeds/],
     [new AppendFrames(ENDS), `010000000000000001${endless}`, /exceeds? the message size limit/],
     [new AppendFrames(ENDS), `02${endless}`, /exceeds? the message size limit/],

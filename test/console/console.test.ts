@@ -21,7 +21,7 @@ async function browsing(t: TestContext, browser: Browser): Promise<void> {
   const page = await ConsolePage.open(browser, `${clientUrl}/console/`);
   await page.read('.tree a', 'web-config');
   await page.type('.search', '/registry/dep');
-  await page.read('.list-head', '1 key below /registry/deployments/shop/');
+  await page.read('.list-head', '1 key under /registry/deployments/shop/');
   await page.click('.tree a', 'web');
   const value = await page.read('pre', 'kind: Deployment');
   assert.match(value, /^spec:\n {2}replicas: 3\n/m);
@@ -120,7 +120,7 @@ async function compaction(t: TestContext, browser: Browser): Promise<void> {
   await put(clientUrl, 'other', '1');
   await ask(clientUrl, 'kv/compaction', { revision: 7, physical: true });
   const page = await ConsolePage.open(browser, `${clientUrl}/console/#keys?key=kept`);
-  await page.read('.history', `${COMPACTED} 7.`);
+  await page.read('.history', `${COMPACTED} 7 has been compacted.`);
   const [oldest] = await page.readAll('.timeline li');
   assert.match(
     oldest ?? '',
@@ -128,7 +128,7 @@ async function compaction(t: TestContext, browser: Browser): Promise<void> {
   );
   await page.go('#keys?key=gone');
   await page.read('.panel pre', 'y');
-  await page.read('.history', `${COMPACTED} 7.`);
+  await page.read('.history', `${COMPACTED} 7 has been compacted.`);
   // Revision 7 was the deletion: that it happened is still known, not of what.
   assert.deepEqual(await page.readAll('.timeline .gist'), ['y', 'deleted']);
   await page.go('#keys?at=3');
@@ -182,7 +182,7 @@ async function size(t: TestContext, browser: Browser): Promise<void> {
     await ask(clientUrl, 'kv/txn', { success });
   }
   const page = await ConsolePage.open(browser, `${clientUrl}/console/`);
-  await page.read('.list-head', '100,000 keys below /registry/');
+  await page.read('.list-head', '100,000 keys under /registry/');
   assert.equal((await page.readAll('.folder')).length, 40);
   assert.equal((await page.readAll('.folder'))[7], 'kind-15/2,500');
   await page.click('.folder', 'kind-15/');

@@ -301,7 +301,7 @@ export const RAFT_BUGS: readonly Bug[] = [
         replace: 'if (candidate.from === self) {',
       },
     ],
-    says: /^a member sends what none may send: it claims/,
+    says: /^a member sends what none may send: sender is the local member/,
     seed: 4,
   },
 ];
