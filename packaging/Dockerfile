@@ -1,7 +1,7 @@
 # docker build -f packaging/Dockerfile -t etcd-ts .
 # docker run -p 2379:2379 -v etcd:/var/lib/etcd etcd-ts
 #
-# Other flags: docker run … etcd-ts etcd --name a --data-dir /var/lib/etcd/data …
+# With other flags: docker run … etcd-ts etcd --name a --data-dir /var/lib/etcd/data …
 
 FROM node:22-slim AS build
 WORKDIR /build
@@ -11,6 +11,8 @@ RUN npm ci --ignore-scripts --no-audit --no-fund && node tools/build.mjs
 FROM node:22-slim
 COPY --from=build /build/bin /opt/etcd/bin
 COPY --from=build /build/dist/bin /opt/etcd/dist/bin
+COPY --from=build /build/node_modules/bcryptjs /opt/etcd/node_modules/bcryptjs
+COPY --from=build /build/node_modules/yaml /opt/etcd/node_modules/yaml
 COPY --from=build /build/package.json /build/LICENSE /opt/etcd/
 RUN ln -s /opt/etcd/bin/etcd /opt/etcd/bin/etcdctl /opt/etcd/bin/etcdutl /usr/local/bin/ \
   && install -d -m 700 -o 1000 -g 1000 /var/lib/etcd

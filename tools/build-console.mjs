@@ -1,4 +1,4 @@
-// The files of the web console, as the server gives them out: dist/bin/console/, beside its bundle.
+// The files of the web console, in dist/bin/console/. The server's bundles inline them.
 // One script and one style sheet for all browsers since 2022, small enough to be there at once.
 
 import { cpSync, mkdirSync, readdirSync, statSync } from 'node:fs';

@@ -5,7 +5,8 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { makeReady, ROOT } from './ready.mjs';
+import { ROOT } from './install.mjs';
+import { makeReady } from './ready.mjs';
 
 makeReady();
 const isPorts = (argument) => argument.startsWith('--ports=');
@@ -45,7 +46,7 @@ function start(member) {
   ];
   const program = ['--max-semi-space-size=16', join(ROOT, 'bin', 'etcd'), ...own, ...flags];
   // A terminal's Ctrl-C goes to a whole group: in their own ones they end only when we say so.
-  const options = { cwd, stdio: ['ignore', 'pipe', 'pipe'], detached: true };
+  const options = { cwd, stdio: ['ignore', 'pipe', 'pipe'], detached: true, windowsHide: true };
   member.process = spawn(process.execPath, program, options);
   for (const output of [member.process.stdout, member.process.stderr]) {
     createInterface({ input: output }).on('line', (line) => {
@@ -62,11 +63,16 @@ function start(member) {
 }
 
 const ends = members.map(start);
-let isEnding = false;
+/** One Ctrl-C arrives twice: from the terminal, and forwarded by npm. */
+const DUPLICATE_SIGNAL_MS = 1000;
+let firstSignalMs;
 async function end() {
-  // Who insists has it at once.
-  if (isEnding) for (const member of members) member.process.kill('SIGKILL');
-  isEnding = true;
+  if (firstSignalMs !== undefined) {
+    if (performance.now() - firstSignalMs < DUPLICATE_SIGNAL_MS) return;
+    for (const member of members) member.process.kill('SIGKILL');
+    return;
+  }
+  firstSignalMs = performance.now();
   // One after the other, so that each can hand its leadership on.
   for (const [at, member] of members.entries()) {
     member.process.kill('SIGTERM');
@@ -74,5 +80,11 @@ async function end() {
   }
 }
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, end);
+// Without a listener, Node opens its debugger port.
+process.on('SIGUSR1', () => undefined);
+// A closed pipe or terminal must not leave the detached members running.
+process.stdout.on('error', () => {
+  if (firstSignalMs === undefined) void end();
+});
 const codes = await Promise.all(ends);
 process.exit(Math.max(...codes));

@@ -6,16 +6,29 @@
 //
 // Plain JavaScript, like the build that it belongs to.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { installMissing, MANIFEST, ROOT } from './install.mjs';
 
-const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..');
 const TYPES = join(ROOT, 'dist', 'types');
 const DECLARED = join(ROOT, 'dist', `declared-${process.pid}`);
 const COMPILER = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
-const { exports: faces } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+/** What the declarations need, whatever the consumer's `target`, and without @types/node. */
+const LIBRARIES = '/// <reference lib="es2022" />\n/// <reference lib="esnext.disposable" />\n';
 
+const changedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+if (changedMs(join(TYPES, 'package.json')) > changedMs(join(ROOT, 'dist', '.built')))
+  process.exit(0);
+
+installMissing();
 const compilation = ['-p', 'tsconfig.package.json', '--outDir', DECLARED];
 const { status } = spawnSync(process.execPath, [COMPILER, ...compilation], {
   cwd: ROOT,
@@ -28,9 +41,13 @@ if (status !== 0) {
 
 /** Below TYPES and DECLARED alike. */
 const seen = new Set();
-const waiting = Object.values(faces)
+const waiting = Object.values(MANIFEST.exports)
   .flatMap(({ types }) => types ?? [])
   .map((path) => relative(TYPES, join(ROOT, path)));
+for (const name of new Set(waiting)) {
+  const path = join(DECLARED, name);
+  writeFileSync(path, LIBRARIES + readFileSync(path, 'utf8'));
+}
 for (let name = waiting.pop(); name !== undefined; name = waiting.pop()) {
   if (seen.has(name)) continue;
   seen.add(name);

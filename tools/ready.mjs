@@ -1,11 +1,8 @@
 // Makes a fresh clone able to run: installs what package-lock.json names if that is missing, and
 // builds if a source is newer than the last build.
 import { spawnSync } from 'node:child_process';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { installMissing } from './install.mjs';
-
-export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..');
+import { join } from 'node:path';
+import { installMissing, ROOT } from './install.mjs';
 
 function run(command, args) {
   const result = spawnSync(command, args, { cwd: ROOT, stdio: ['ignore', 2, 2] });

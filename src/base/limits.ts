@@ -557,8 +557,6 @@ export const SPAN_TEXT_BYTES_MAX = 1024;
 /** What a collector may say to a batch. */
 export const COLLECTOR_ANSWER_BYTES_MAX = 65_536;
 
-/** A file of the web console: all of them together are smaller. */
-export const CONSOLE_FILE_BYTES_MAX = 1_048_576;
 /** Revisions whose time is remembered: 16 bytes each, and thinned out to a quarter when full. */
 export const REVISION_TIMES_MAX = 4096;
 

@@ -31,7 +31,7 @@ export interface HttpSettings {
   /** Whether to serve the JSON gateway under /v3/. Defaults to true. */
   readonly hasGateway?: boolean;
   /** The directory of the web console's files. Without it, the console is not served. */
-  readonly consoleFolder?: string;
+  readonly consoleFiles?: Readonly<Record<string, string>>;
 }
 
 export interface PeerTlsOptions extends TlsFileOptions {

@@ -4,6 +4,7 @@
 // Ports for other members are opened for who speaks of other members. Everything passes the checks
 // of the command line, in its words.
 
+import { consoleFiles } from '../host/node/inlined-files.js';
 import type { Logger } from '../base/log.js';
 import { initialClusterText } from '../cluster/initial-cluster.js';
 import { FOLDER_IN_MEMORY } from './disk-in-memory.js';
@@ -28,8 +29,6 @@ const PAGE_CACHE_BYTES_IN_MEMORY = 1_048_576;
  * before may still be about to end.
  */
 const LOCK_WAIT_MS = 3000;
-/** Beside the bundle of this library. */
-const CONSOLE_FOLDER = decodeURIComponent(new URL('./console', import.meta.url).pathname);
 const FLAGS_ABOUT_OTHERS = [
   ...[
     'listen-peer-urls',
@@ -135,7 +134,7 @@ export class ToldOptions {
       },
       listener: {
         ...listener,
-        http: { ...listener.http, consoleFolder: CONSOLE_FOLDER },
+        http: { ...listener.http, consoleFiles: consoleFiles() },
         ...(isHidden && { clientAddresses: [] }),
         ...(!this.hasOthers && { peerAddresses: [] }),
       },

@@ -91,6 +91,12 @@ test('the container', { skip: !hasUsers && 'there are no namespaces with users' 
   }
   const put = spawnSync('etcdctl', ['put', 'a', 'b'], { ...user, encoding: 'utf8' });
   assert.equal(put.stdout, 'OK\n', put.stderr);
+  // Hashing a password and parsing YAML load the dependencies from the image's node_modules.
+  const added = spawnSync('etcdctl', ['user', 'add', 'a:b'], { ...user, encoding: 'utf8' });
+  assert.equal(added.stdout, 'User a created\n', added.stderr);
+  writeFileSync('/opt/etcd.yaml', 'name: [');
+  const parsed = spawnSync('etcd', ['--config-file=/opt/etcd.yaml'], { ...user, encoding: 'utf8' });
+  assert.match(parsed.stderr, /yaml: line 1/);
   const exited = once(server, 'exit');
   server.kill('SIGTERM');
   assert.deepEqual(await exited, [null, 'SIGTERM']);

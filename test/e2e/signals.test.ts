@@ -1,7 +1,7 @@
 // Signals: SIGTERM and SIGINT end the server gracefully and by that signal, with requests in
 // flight, with streams that have no end, and at any moment of a start; what was acknowledged is
 // there afterwards. SIGUSR1 and SIGUSR2, on which Node would open a debugger or die, mean nothing.
-// SIGHUP ends at once, as with etcd.
+// SIGHUP is ignored without a terminal; test/interop/launchers.test.ts covers terminals and nohup.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -139,8 +139,5 @@ test('signals that mean nothing, and SIGHUP', async (t) => {
   await assertServes(server, 'SIGUSR1 and SIGUSR2');
   assert.doesNotMatch(server.logText, /[Dd]ebugger/);
   send(server, 'SIGHUP');
-  const exit = await server.ended(STOPS_TIMEOUT_MS);
-  assert.deepEqual(exit, { code: null, signal: 'SIGHUP' });
-  await server.start();
   await assertServes(server, 'SIGHUP');
 });

@@ -1,38 +1,21 @@
 // The package as npm would publish it, installed into an empty project: no build step, its commands
-// run, its imports work, and its types hold for a strict TypeScript program.
+// run and its imports work, also when bundled. CI runs this file on every supported version of Node.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
+import { buildSync } from 'esbuild';
 import { temporaryFolder } from './folders.js';
-import { buildAlone, ROOT } from './oracles.js';
-
-const TIMEOUT_MS = 120_000;
-
-const TYPED = `
-import { Client, type KeyValue, get, missing, put } from 'etcd-ts/client';
-import { type EtcdOptions, startCluster, startEtcd } from 'etcd-ts/embed';
-export async function serve(options: EtcdOptions): Promise<readonly string[]> {
-  await using etcd = await startEtcd({ ...options, quotaBackendBytes: 1_000_000 });
-  const client: Client = etcd.client;
-  await main(client);
-  // @ts-expect-error: it is a number
-  await startCluster({ heartbeatIntervalMs: 'soon' });
-  return etcd.endpoints;
-}
-export async function main(client: Client): Promise<string | undefined> {
-  const steps = { if: [missing('a')], then: [put('a', '1')], else: [get('a')] } as const;
-  const result = await client.kv.txn(steps);
-  if (result.succeeded) return String(result.results[0].revision);
-  const kv: KeyValue | undefined = result.results[0];
-  // @ts-expect-error: there is no second result
-  result.results[1];
-  const { members } = await client.rpc.cluster.memberList({ linearizable: true });
-  return kv?.text ?? members[0]?.name;
-}
-`;
+import {
+  assertProgramsWork,
+  emptyProject,
+  newMember,
+  npmInstall,
+  pack,
+  run,
+} from './installed-package.js';
+import { ROOT } from './oracles.js';
 
 const UNTYPED = `
 import { Client } from 'etcd-ts/client';
@@ -64,45 +47,112 @@ startEtcd().then(async (etcd) => {
 });
 `;
 
-function run(command: string, args: readonly string[], cwd: string): string {
-  const result = spawnSync(command, [...args], { cwd, encoding: 'utf8', timeout: TIMEOUT_MS });
-  const said = `${result.stdout}${result.stderr}`;
-  assert.equal(result.status, 0, `${command} ${args.join(' ')}: ${result.error ?? ''}${said}`);
-  return result.stdout;
+const ENTRY_POINTS = `
+const assert = require('node:assert/strict');
+assert.equal(require('etcd-ts'), require('etcd-ts/client'));
+console.log(require('etcd-ts/package.json').name, typeof require('etcd-ts/raft').Raft);
+for (const entry of ['etcd-ts', 'etcd-ts/client', 'etcd-ts/embed', 'etcd-ts/raft']) {
+  import(entry).then((imported) => {
+    for (const [name, value] of Object.entries(require(entry))) assert.equal(imported[name], value);
+  });
+}
+`;
+
+const BUNDLED = `
+import { Client, EtcdError } from 'etcd-ts';
+import { startEtcd } from 'etcd-ts/embed';
+import { Raft } from 'etcd-ts/raft';
+startEtcd().then(async (etcd) => {
+  const client = new Client({ endpoints: etcd.endpoints, timeoutMs: 60000 });
+  await client.rpc.auth.userAdd({ name: 'a', password: 'b' });
+  const error = await etcd.client.kv.put('a', 'b', { lease: 1n }).catch((error) => error);
+  const page = await fetch(etcd.endpoints[0] + '/console/');
+  console.log(error instanceof EtcdError, page.status, typeof Raft);
+  client.close();
+  await etcd.stop();
+});
+`;
+
+/** Preloaded. At exit, prints the largest size in MiB that the two semi-spaces grow to. */
+const HEAP_PROBE = `
+process.on('exit', () => {
+  const kept = [];
+  let largest = 0;
+  for (let i = 0; i < 4e6; i += 1) {
+    kept[i % 4e5] = { list: [i] };
+    if (i % 1e5 > 0) continue;
+    const spaces = require('node:v8').getHeapSpaceStatistics();
+    largest = Math.max(largest, spaces.find((space) => space.space_name === 'new_space').space_size);
+  }
+  console.log('new space', largest >> 20);
+});
+`;
+
+function assertBundlesWork(t: TestContext, project: string): void {
+  const elsewhere = temporaryFolder(t, 'bundled');
+  for (const format of ['esm', 'cjs'] as const) {
+    const outfile = join(elsewhere, format === 'esm' ? 'app.mjs' : 'app.cjs');
+    const stdin = { contents: BUNDLED, resolveDir: project };
+    const { warnings } = buildSync({ stdin, outfile, format, bundle: true, platform: 'node' });
+    assert.deepEqual(warnings, []);
+    assert.equal(run('node', [outfile], elsewhere), 'true 200 function\n');
+  }
 }
 
-test('the package works in an empty project', (t) => {
-  const project = temporaryFolder(t, 'package');
-  // Packing builds dist/types, and several versions of Node may be tested at a time.
-  const pack = ['pack', '--json', '--pack-destination', project];
-  const packed = buildAlone(() => run('npm', pack, ROOT));
-  const [{ filename }] = JSON.parse(packed.slice(packed.indexOf('['))) as [{ filename: string }];
-  writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
-  run('npm', ['install', '--offline', '--no-audit', '--no-fund', join(project, filename)], project);
+async function assertTracingStarts(t: TestContext, etcd: string): Promise<void> {
+  const sdk = temporaryFolder(t, 'sdk');
+  const api = join('node_modules', '@opentelemetry', 'api');
+  cpSync(join(ROOT, api), join(sdk, api), { recursive: true });
+  cpSync(join(ROOT, 'dist/test/doubles/span-recorder.js'), join(sdk, 'sdk.mjs'));
+  const flags = ['--enable-distributed-tracing', `--distributed-tracing-address=unix:${sdk}/none`];
+  for (const hasSdk of [false, true]) {
+    const member = await newMember(
+      t,
+      etcd,
+      hasSdk ? { NODE_OPTIONS: `--import ${sdk}/sdk.mjs` } : {},
+    );
+    await member.start(flags);
+    assert.equal(member.logText.includes('OpenTelemetry SDK'), hasSdk);
+  }
+}
 
-  const bin = join(project, 'node_modules', '.bin');
-  assert.match(run(join(bin, 'etcd'), ['--version'], project), /etcd Version: 3\.7/);
-  assert.match(run(join(bin, 'etcdctl'), ['version'], project), /etcdctl version: 3\.7/);
-  assert.match(run(join(bin, 'etcdutl'), ['version'], project), /etcdutl version: 3\.7/);
-  writeFileSync(join(project, 'untyped.js'), UNTYPED);
-  assert.equal(run('node', ['untyped.js'], project), 'DeadlineExceeded ECONNREFUSED\n');
-  writeFileSync(join(project, 'embedded.js'), EMBEDDED);
-  assert.equal(run('node', ['embedded.js'], project), 'true true\nb\n');
-  writeFileSync(join(project, 'required.cjs'), REQUIRED);
-  assert.equal(run('node', ['required.cjs'], project), 'b\n');
+test('the package works in an empty project', async (t) => {
+  const project = emptyProject(t);
+  npmInstall(['--omit=dev', '--ignore-scripts', pack(project)], project);
+  const modules = join(project, 'node_modules');
+  const etcd = join(modules, '.bin', 'etcd');
+  const runScript = (name: string, text: string): string => {
+    writeFileSync(join(project, name), text);
+    return run('node', [name], project);
+  };
 
-  writeFileSync(join(project, 'typed.ts'), TYPED);
-  // A project of its own has the types of Node, and a compiler.
-  mkdirSync(join(project, 'node_modules', '@types'));
-  symlinkSync(
-    join(ROOT, 'node_modules', '@types', 'node'),
-    join(project, 'node_modules/@types/node'),
-  );
-  symlinkSync(
-    join(ROOT, 'node_modules', 'undici-types'),
-    join(project, 'node_modules/undici-types'),
-  );
-  const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
-  const flags = ['--strict', '--noEmit', '--module', 'nodenext', '--types', 'node', 'typed.ts'];
-  run('node', [tsc, '--exactOptionalPropertyTypes', ...flags], project);
+  await t.test('programs', async (t) => {
+    await assertProgramsWork(t, join(modules, '.bin'));
+    const npx = ['--offline', '--no', '--', 'etcd-ts', '--version'];
+    assert.match(run('npx', npx, project), /etcd Version: 3\.7/);
+  });
+  await t.test('libraries, through import and require', () => {
+    assert.equal(runScript('untyped.js', UNTYPED), 'DeadlineExceeded ECONNREFUSED\n');
+    assert.equal(runScript('embedded.js', EMBEDDED), 'true true\nb\n');
+    assert.equal(runScript('required.cjs', REQUIRED), 'b\n');
+    assert.equal(runScript('entries.cjs', ENTRY_POINTS), 'etcd-ts function\n');
+  });
+  await t.test('libraries, bundled by esbuild', (t) => assertBundlesWork(t, project));
+  await t.test('a semi-space grows to at most 16 MiB', () => {
+    writeFileSync(join(project, 'probe.cjs'), HEAP_PROBE);
+    const output = run('env', ['NODE_OPTIONS=--require ./probe.cjs', etcd, '--version'], project);
+    assert.ok(Number(/new space (\d+)/.exec(output)?.[1]) <= 32, output);
+  });
+  await t.test('tracing needs no peer dependency, and finds an SDK in another folder', (t) => {
+    assert.equal(existsSync(join(modules, '@opentelemetry', 'api')), false);
+    return assertTracingStarts(t, etcd);
+  });
+  await t.test('dependencies are loaded from node_modules', () => {
+    assert.match(
+      readFileSync(join(modules, 'etcd-ts/dist/bin/yaml-text.js'), 'utf8'),
+      /from "yaml"/,
+    );
+    rmSync(join(modules, 'bcryptjs'), { recursive: true });
+    assert.throws(() => runScript('embedded.js', EMBEDDED), /EtcdError/);
+  });
 });

@@ -8,8 +8,6 @@
 
 import { EMPTY_BYTES, utf8 } from '../../base/bytes.js';
 import { crc32c } from '../../base/crc32c.js';
-import { CONSOLE_FILE_BYTES_MAX } from '../../base/limits.js';
-import { type Disk, DiskError } from '../../host/host.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { NO_SNIFF, plainError } from '../../rpc/http/plain-error.js';
@@ -29,29 +27,25 @@ const TYPES: Readonly<Record<string, string>> = { ...FILE_TYPES, [TIMES]: 'appli
 /** Of a member; what else it might say goes into no header. */
 const ORIGIN = /^https?:\/\/[\w.-]+(:\d+)?$|^https?:\/\/\[[\da-f:.]+\](:\d+)?$/i;
 
-/** `folder`: where the files lie. */
-export function addConsole(routes: HttpRoutes, server: MemberView, folder: string): void {
-  const page = new ConsolePage(server, folder);
+/** File contents by name. */
+type ConsoleFiles = Readonly<Record<string, string>>;
+
+export function addConsole(routes: HttpRoutes, server: MemberView, files: ConsoleFiles): void {
+  const page = new ConsolePage(server, files);
   routes.below(PATH, (exchange) => page.answer(exchange));
 }
 
 class ConsolePage {
   private readonly server: MemberView;
-  /** By name. Opened for each request they would use up what the log needs for its next segment. */
-  private readonly files: ReadonlyMap<string, Uint8Array | undefined>;
+  private readonly files: ReadonlyMap<string, Uint8Array>;
   private readonly times: RevisionTimes;
 
-  constructor(server: MemberView, folder: string) {
+  constructor(server: MemberView, files: ConsoleFiles) {
     const { clock, timers } = server.host;
     const newest = (): number | undefined =>
       server.isRunning() ? server.state.store.currentRevision : undefined;
     this.server = server;
-    this.files = new Map(
-      Object.keys(FILE_TYPES).map((name) => [
-        name,
-        readFile(server.host.disk, `${folder}/${name}`),
-      ]),
-    );
+    this.files = new Map(Object.entries(files).map(([name, text]) => [name, utf8(text)]));
     this.times = new RevisionTimes({ clock, timers, newest });
   }
 
@@ -107,19 +101,5 @@ class ConsolePage {
       "require-trusted-types-for 'script'",
       "trusted-types 'none'",
     ].join('; ');
-  }
-}
-
-/** undefined: it is not there, or not to be read. */
-function readFile(disk: Disk, path: string): Uint8Array | undefined {
-  try {
-    const file = disk.open(path, { mode: 'read' });
-    const bytes = new Uint8Array(Math.min(file.sizeBytes(), CONSOLE_FILE_BYTES_MAX));
-    const readBytes = file.readAt(bytes, 0);
-    file.close();
-    return bytes.subarray(0, readBytes);
-  } catch (error) {
-    if (!(error instanceof DiskError)) throw error;
-    return undefined;
   }
 }

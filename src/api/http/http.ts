@@ -51,10 +51,10 @@ export function clientRoutes(ports: HttpPorts): {
 
 /** What people and programs without gRPC ask. */
 function addPages(routes: HttpRoutes, ports: HttpPorts): void {
-  const { hasGateway = true, consoleFolder } = ports.options;
+  const { hasGateway = true, consoleFiles } = ports.options;
   if (!hasGateway) return;
   addGateway(routes, ports);
-  if (consoleFolder !== undefined) addConsole(routes, ports.server, consoleFolder);
+  if (consoleFiles !== undefined) addConsole(routes, ports.server, consoleFiles);
 }
 
 /** What the other members may ask. */

@@ -119,7 +119,7 @@ async function fromFile(
 
 /** A program of its own in the build: only those with a file load a parser. */
 async function loadYaml(): Promise<typeof import('./yaml-text.js')> {
-  return import(new URL('./yaml-text.js', import.meta.url).href);
+  return import('./yaml-text.js');
 }
 
 function decide(

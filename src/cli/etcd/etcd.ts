@@ -5,8 +5,8 @@
 // of the running member ends the process at once: after it, nothing may be answered. Source: etcd
 // server/etcdmain/{main,etcd,config}.go.
 
-import { fileURLToPath } from 'node:url';
 import { Member } from '../../embed/member.js';
+import { consoleFiles } from '../../host/node/inlined-files.js';
 import { createNodeHost } from '../../host/node/node-host.js';
 import { sampleServerProcess } from '../../host/node/node-process.js';
 import type { Tracing } from '../../rpc/call-trace.js';
@@ -21,9 +21,6 @@ import { openServerLog, type ServerLog } from '../log/server-log.js';
 import { openTracing } from './tracing.js';
 
 type Start = Extract<Configuration, { kind: 'start' }>;
-
-/** Beside the bundle of this program. */
-const CONSOLE_FOLDER = fileURLToPath(new URL('./console', import.meta.url));
 
 async function main(): Promise<void> {
   // Whoever read them is gone; the member is not there for its log.
@@ -59,7 +56,7 @@ function serve({ settings, program, log }: Start): void {
       http: {
         ...settings.listener.http,
         process: processView(program),
-        consoleFolder: CONSOLE_FOLDER,
+        consoleFiles: consoleFiles(),
       },
       startSpan: tracing?.startSpan,
     },

@@ -2,11 +2,12 @@
 //
 //   NODE_OPTIONS='--import ./tracing.mjs' bin/etcd --enable-distributed-tracing
 //
-// SDKs register themselves through the package @opentelemetry/api, which keeps them where all its
-// copies find them, of whichever version and folder. This file finds them there, too, without the
-// package. The SDK decides on sampling, and on where spans go.
-// Source: @opentelemetry/api 1.x, internal/global-utils, context/context, trace/context-utils.
+// An SDK registers itself with @opentelemetry/api, an optional peer dependency. The SDK decides on
+// sampling and on where spans go.
 
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import type * as OpenTelemetry from '@opentelemetry/api';
 import type {
   Span,
   SpanAttributes,
@@ -19,78 +20,58 @@ import { Scope } from '../../tracing/tracer.js';
 
 type Attributes = Readonly<Record<string, string | number | boolean>>;
 
-/** What of the API's interfaces is used here. */
-interface SdkSpan {
-  isRecording(): boolean;
-  setAttributes(attributes: Attributes): unknown;
-  addEvent(name: string, attributes: Attributes): unknown;
-  setStatus(status: { readonly code: number; readonly message: string }): unknown;
-  end(): void;
-}
+type Api = typeof OpenTelemetry;
+type Sdk = OpenTelemetry.TracerProvider & { forceFlush?(): Promise<void> };
 
-interface SdkTracer {
-  startSpan(
-    name: string,
-    options: { readonly kind: number; readonly attributes: Attributes },
-    context: SdkContext,
-  ): SdkSpan;
-}
-
-interface TracerProvider {
-  getTracer(scope: string): SdkTracer;
-  getDelegate?(): TracerProvider;
-  forceFlush?(): Promise<void>;
-}
-
-interface Propagator {
-  extract(
-    context: SdkContext,
-    carrier: TracedRequest,
-    getter: { get(carrier: TracedRequest, name: string): string | undefined; keys(): string[] },
-  ): SdkContext;
-}
-
-interface Registered {
-  readonly trace?: TracerProvider;
-  readonly propagation?: Propagator;
-}
-
-const REGISTERED = Symbol.for('opentelemetry.js.api.1');
-const SPAN = Symbol.for('OpenTelemetry Context Key SPAN');
-const Kind = { internal: 0, server: 1 } as const;
-const STATUS_ERROR = 2;
+const API_PACKAGE = '@opentelemetry/api';
+const API_FILE = /[\\/]@opentelemetry[\\/]api[\\/].*index\.c?js$/;
+const PRELOAD = /--import[= ]+(?:"([^"]+)"|(\S+))/g;
 const FLUSH_MS = 3000;
 
-/** Values that are handed on along a request; never changed. */
-class SdkContext {
-  private readonly values: ReadonlyMap<symbol, unknown>;
+/** The locations of the modules that Node loaded with --import. */
+function preloads(): string[] {
+  const options = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
+  return [...options.matchAll(PRELOAD)]
+    .map(([, quoted, plain = '']) => quoted ?? plain)
+    .map((specifier) => (specifier.startsWith('file:') ? specifier : resolve(specifier)));
+}
 
-  constructor(values: ReadonlyMap<symbol, unknown>) {
-    this.values = values;
+/**
+ * The copies of the API that an SDK may have used: those loaded as CommonJS, those next to a
+ * preloaded module, then the peer dependency. A global or standalone etcd has no peer installed,
+ * and a newer copy of the API ignores an SDK that registered with an older one.
+ */
+function* apiCopies(): Generator<Partial<Api> | undefined> {
+  // A standalone executable has no module URL.
+  const self = import.meta.url ?? process.execPath;
+  for (const [path, loaded] of Object.entries(createRequire(self).cache)) {
+    if (API_FILE.test(path)) yield loaded?.exports;
   }
-
-  getValue(key: symbol): unknown {
-    return this.values.get(key);
-  }
-
-  setValue(key: symbol, value: unknown): SdkContext {
-    return new SdkContext(new Map(this.values).set(key, value));
-  }
-
-  deleteValue(key: symbol): SdkContext {
-    return new SdkContext(new Map([...this.values].filter(([each]) => each !== key)));
+  for (const location of [...preloads(), self]) {
+    try {
+      yield createRequire(location)(API_PACKAGE);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error;
+    }
   }
 }
 
-const ROOT = new SdkContext(new Map());
-
-/** undefined: none has registered itself. */
+/** Returns undefined if no SDK is registered. */
 export function findSdk(): Tracing | undefined {
-  const { trace, propagation } = (globalThis as { [REGISTERED]?: Registered })[REGISTERED] ?? {};
-  if (trace === undefined) return undefined;
-  const sdk = trace.getDelegate?.() ?? trace;
+  for (const api of apiCopies()) {
+    const provider: (Sdk & Partial<OpenTelemetry.ProxyTracerProvider>) | undefined =
+      api?.trace?.getTracerProvider();
+    if (provider === undefined) continue;
+    // Without an SDK, the API returns a proxy that has no delegate.
+    if (provider.getDelegateTracer && !provider.getDelegateTracer(Scope.call)) continue;
+    return tracingOf(api as Api, provider.getDelegate?.() ?? provider);
+  }
+  return undefined;
+}
+
+function tracingOf(api: Api, sdk: Sdk): Tracing {
   return {
-    startSpan: starterOf(trace, propagation),
+    startSpan: starterOf(api, sdk),
     stop: (done) => {
       // At once where nothing waits; never later than a stop may take.
       const late = new Promise((resolve) => setTimeout(resolve, FLUSH_MS));
@@ -100,7 +81,7 @@ export function findSdk(): Tracing | undefined {
   };
 }
 
-function starterOf(provider: TracerProvider, propagation: Propagator | undefined): StartSpan {
+function starterOf(api: Api, provider: Sdk): StartSpan {
   const calls = provider.getTracer(Scope.call);
   const work = provider.getTracer(Scope.work);
   const getter = {
@@ -108,28 +89,35 @@ function starterOf(provider: TracerProvider, propagation: Propagator | undefined
     keys: () => [],
   };
   return (request, name, attributes) => {
-    const caller = propagation?.extract(ROOT, request, getter) ?? ROOT;
-    const options = { kind: Kind.server, attributes: sdkAttributes(attributes) };
+    const caller = api.propagation.extract(api.ROOT_CONTEXT, request, getter);
+    const options = { kind: api.SpanKind.SERVER, attributes: sdkAttributes(attributes) };
     const span = calls.startSpan(name, options, caller);
-    return span.isRecording() ? new SpanOfSdk(work, span, caller) : undefined;
+    return span.isRecording() ? new SpanOfSdk(api, work, span, caller) : undefined;
   };
 }
 
 class SpanOfSdk implements Span {
-  private readonly tracer: SdkTracer;
-  private readonly span: SdkSpan;
-  private readonly context: SdkContext;
+  private readonly api: Api;
+  private readonly tracer: OpenTelemetry.Tracer;
+  private readonly span: OpenTelemetry.Span;
+  private readonly context: OpenTelemetry.Context;
 
-  constructor(tracer: SdkTracer, span: SdkSpan, parent: SdkContext) {
+  constructor(
+    api: Api,
+    tracer: OpenTelemetry.Tracer,
+    span: OpenTelemetry.Span,
+    parent: OpenTelemetry.Context,
+  ) {
+    this.api = api;
     this.tracer = tracer;
     this.span = span;
-    this.context = parent.setValue(SPAN, span);
+    this.context = api.trace.setSpan(parent, span);
   }
 
   child(name: string, attributes: SpanAttributes): Span {
-    const options = { kind: Kind.internal, attributes: sdkAttributes(attributes) };
+    const options = { kind: this.api.SpanKind.INTERNAL, attributes: sdkAttributes(attributes) };
     const span = this.tracer.startSpan(name, options, this.context);
-    return new SpanOfSdk(this.tracer, span, this.context);
+    return new SpanOfSdk(this.api, this.tracer, span, this.context);
   }
 
   event(name: string, attributes: SpanAttributes = {}): void {
@@ -139,7 +127,8 @@ class SpanOfSdk implements Span {
   end(result?: SpanResult): void {
     if (result !== undefined) this.span.setAttributes(sdkAttributes(result.attributes));
     const fault = result?.fault;
-    if (fault !== undefined) this.span.setStatus({ code: STATUS_ERROR, message: fault });
+    if (fault !== undefined)
+      this.span.setStatus({ code: this.api.SpanStatusCode.ERROR, message: fault });
     this.span.end();
   }
 }

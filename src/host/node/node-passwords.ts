@@ -7,6 +7,7 @@
 import { Worker } from 'node:worker_threads';
 import type { Border } from './border.js';
 import type { Passwords } from '../host.js';
+import { passwordWorkerScript } from './inlined-files.js';
 import type { PasswordJob } from './password-worker.js';
 
 type Done = (answer: string | boolean | undefined) => void;
@@ -16,6 +17,12 @@ type Done = (answer: string | boolean | undefined) => void;
  * of etcdctl has no such address, and hashes nothing.
  */
 const workerUrl = (): URL => new URL('./password-worker.js', import.meta.url);
+
+function startWorker(): Worker {
+  const script = passwordWorkerScript();
+  // Flags of the application, such as --input-type, would change how the worker is loaded.
+  return new Worker(script ?? workerUrl(), { eval: script !== undefined, execArgv: [] });
+}
 
 export function createNodePasswords(border: Border): Passwords & { close(): void } {
   let worker: Worker | undefined;
@@ -27,7 +34,7 @@ export function createNodePasswords(border: Border): Passwords & { close(): void
     if (done !== undefined) border.run1(done, value);
   };
   const start = (): Worker => {
-    const started = new Worker(workerUrl());
+    const started = startWorker();
     started.unref();
     started.on('message', answer);
     // An error ends the thread, and this comes after it.

@@ -1,0 +1,81 @@
+// Installs the package outside the checkout, and checks that an installation serves requests.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { MemberProcess } from '../e2e/member-process.js';
+import { temporaryFolder } from './folders.js';
+import { buildAlone, ROOT } from './oracles.js';
+
+const TIMEOUT_MS = 400_000;
+
+/** Returns the standard output of a command that must succeed. */
+export function run(command: string, args: readonly string[], cwd: string): string {
+  const result = spawnSync(command, args, { cwd, encoding: 'utf8', timeout: TIMEOUT_MS });
+  const output = `${result.error ?? ''}${result.stdout}${result.stderr}`;
+  assert.equal(result.status, 0, `${command} ${args.join(' ')}: ${output}`);
+  return result.stdout;
+}
+
+export function npmInstall(args: readonly string[], cwd: string): void {
+  run('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', ...args], cwd);
+}
+
+export function emptyProject(t: TestContext): string {
+  const project = temporaryFolder(t, 'a project');
+  writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
+  return project;
+}
+
+/** Returns the path of the tarball. */
+export function pack(folder: string): string {
+  // Packing builds dist/types, and several versions of Node may be tested at a time.
+  const packed = buildAlone(() =>
+    run('npm', ['pack', '--json', '--pack-destination', folder], ROOT),
+  );
+  const [{ filename }] = JSON.parse(packed.slice(packed.indexOf('['))) as [{ filename: string }];
+  return join(folder, filename);
+}
+
+/** A member with free ports that has not been started. It is killed when the test ends. */
+export async function newMember(
+  t: TestContext,
+  binary: string,
+  env: Record<string, string> = {},
+): Promise<MemberProcess> {
+  t.after(() => member.kill9());
+  const cwd = temporaryFolder(t, 'installed');
+  const member = new MemberProcess({ binary, cwd, env, dataDir: join(cwd, 'data') });
+  await member.choosePorts();
+  return member;
+}
+
+/** Runs the programs in `bin` with a YAML file, a password and the console. Leaves etcd running. */
+export async function assertProgramsWork(t: TestContext, bin: string): Promise<MemberProcess> {
+  const member = await newMember(t, join(bin, 'etcd'));
+  const config = [
+    'name: from-yaml',
+    `data-dir: ${member.dataDir}`,
+    `listen-client-urls: ${member.clientUrl}`,
+    `advertise-client-urls: ${member.clientUrl}`,
+    `listen-peer-urls: ${member.peerUrl}`,
+    'enable-grpc-gateway: true',
+  ];
+  writeFileSync(`${member.dataDir}.yaml`, config.join('\n'));
+  await member.start([`--config-file=${member.dataDir}.yaml`]);
+  const etcdctl = (...args: string[]): string =>
+    run(
+      join(bin, 'etcdctl'),
+      [`--endpoints=${member.clientUrl}`, '--command-timeout=60s', ...args],
+      bin,
+    );
+  assert.match(member.logText, /"name":"from-yaml"/);
+  assert.equal(etcdctl('put', 'a', 'b'), 'OK\n');
+  assert.equal(etcdctl('get', 'a'), 'a\nb\n');
+  assert.equal(etcdctl('user', 'add', 'root:secret'), 'User root created\n');
+  assert.match(await (await fetch(`${member.clientUrl}/console/`)).text(), /console\.js/);
+  assert.match(run(join(bin, 'etcdutl'), ['version'], bin), /etcdutl version: 3\.7/);
+  return member;
+}

@@ -1,0 +1,132 @@
+// Bundles each program and library into one file under dist/bin/, so that it starts without loading
+// hundreds of modules. Dependencies stay external and are loaded from node_modules.
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { ROOT } from './install.mjs';
+
+const OUTPUT = join(ROOT, 'dist', 'bin');
+
+/**
+ * Bundle name to entry point. Short-lived programs are CommonJS, which Node starts 25 ms sooner.
+ * Libraries are CommonJS so that `import` and `require` share one instance of each class.
+ */
+const BUNDLES = {
+  'etcd.mjs': 'src/cli/etcd/etcd.ts',
+  'etcd-proxy.mjs': 'src/cli/proxy/etcd-proxy.ts',
+  'etcdctl.cjs': 'src/cli/etcdctl/etcdctl.ts',
+  'etcdutl.cjs': 'src/cli/etcdutl/etcdutl.ts',
+  'client.cjs': 'src/client/client.ts',
+  'embed.cjs': 'src/embed/etcd.ts',
+  'password-worker.js': 'src/host/node/password-worker.ts',
+  'yaml-text.js': 'src/cli/etcd/yaml-text.ts',
+  'raft.cjs': 'src/raft/raft.ts',
+};
+
+export const BUNDLE_SETTINGS = {
+  absWorkingDir: ROOT,
+  platform: 'node',
+  target: 'node20',
+  bundle: true,
+  legalComments: 'none',
+  logLevel: 'error',
+};
+
+/** Loads the modules that match `filter` from another bundle instead of including them. */
+function separateBundle(filter, path) {
+  return {
+    name: 'separate-bundle',
+    setup: ({ onResolve }) => onResolve({ filter }, () => ({ path, external: true })),
+  };
+}
+
+/** An application may bundle a library into an ES module, where `require` does not exist. */
+const BUILTINS_WITHOUT_REQUIRE = {
+  name: 'builtins-without-require',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:/ }, ({ path, namespace }) =>
+      namespace === 'builtin'
+        ? { path, external: true }
+        : { path, namespace: 'builtin', sideEffects: false },
+    );
+    onLoad({ filter: /^/, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule?.('${path}') ?? require('${path}');`,
+    }));
+  },
+};
+
+export function licenseOf(name) {
+  return readFileSync(join(ROOT, 'node_modules', name, 'LICENSE'), 'utf8');
+}
+
+/** A string literal with the password worker and bcryptjs as one script. */
+export async function passwordWorkerLiteral() {
+  const { outputFiles } = await build({
+    ...BUNDLE_SETTINGS,
+    entryPoints: [BUNDLES['password-worker.js']],
+    banner: { js: `/*\n${licenseOf('bcryptjs')}*/` },
+    minify: true,
+    write: false,
+  });
+  return JSON.stringify(outputFiles[0].text);
+}
+
+function consoleLiteral() {
+  const folder = join(OUTPUT, 'console');
+  const files = readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]);
+  return JSON.stringify(Object.fromEntries(files));
+}
+
+/** Selects the inlined worker only after an application's bundler has moved the code. */
+async function embedBanner() {
+  return `'use strict';
+const isInPackage = typeof __filename === 'string' && /dist.bin.embed\\.cjs$/.test(__filename);
+const moduleUrl = isInPackage ? require('node:url').pathToFileURL(__filename).href : undefined;
+const inlinedPasswordWorker = isInPackage ? undefined : ${await passwordWorkerLiteral()};`;
+}
+
+async function settingsOf(name) {
+  switch (name) {
+    case 'etcd.mjs':
+      return {
+        define: { INLINED_CONSOLE: consoleLiteral() },
+        plugins: [separateBundle(/\/yaml-text\.js$/, './yaml-text.js')],
+      };
+    case 'embed.cjs':
+      return {
+        banner: { js: await embedBanner() },
+        define: {
+          'import.meta.url': 'moduleUrl',
+          INLINED_CONSOLE: consoleLiteral(),
+          INLINED_PASSWORD_WORKER: 'inlinedPasswordWorker',
+        },
+        // A second copy of the client would have its own EtcdError class.
+        plugins: [
+          separateBundle(/\/client\/client\.js$/, './client.cjs'),
+          BUILTINS_WITHOUT_REQUIRE,
+        ],
+      };
+    case 'client.cjs':
+    case 'raft.cjs':
+      return { plugins: [BUILTINS_WITHOUT_REQUIRE] };
+    default:
+      return {};
+  }
+}
+
+/** The console must be built first. */
+export async function buildBundles({ onlyMissing }) {
+  for (const [name, entry] of Object.entries(BUNDLES)) {
+    const outfile = join(OUTPUT, name);
+    if (onlyMissing && existsSync(outfile)) continue;
+    await build({
+      ...BUNDLE_SETTINGS,
+      entryPoints: [entry],
+      outfile,
+      format: name.endsWith('.cjs') ? 'cjs' : 'esm',
+      packages: 'external',
+      sourcemap: 'linked',
+      ...(await settingsOf(name)),
+    });
+  }
+}
