@@ -57,7 +57,7 @@ function program(words: readonly string[]): string | undefined {
   return unknown === undefined ? undefined : `${path} reads no ${unknown}`;
 }
 
-const OF_NPM = new Set(['ci', 'install']);
+const OF_NPM = new Set(['ci', 'install', 'pack']);
 /** They hand all flags to the server. */
 const SERVERS = new Set(['start', 'cluster']);
 
