@@ -58,7 +58,18 @@ export type { KeyValue } from './key-value.js';
 export type { Key, Keys } from './keys.js';
 export type { Kv } from './kv.js';
 export type { Lock, LockOptions } from './lock.js';
-export type * from './operations.js';
+export type {
+  DeleteOptions,
+  Deletion,
+  LeaseRef,
+  List,
+  ListOptions,
+  Operation,
+  Put,
+  PutOptions,
+  Value,
+  ViewOptions,
+} from './operations.js';
 export type { Scope } from './scope.js';
 export type { Lease, LeaseLife, Session, SessionOptions } from './session.js';
 export type { Stm, StmOptions, StmResult } from './stm.js';
