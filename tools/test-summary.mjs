@@ -1,8 +1,9 @@
 // A reporter for node:test that prints what failed, with its error, and one closing line of counts:
 // `N passed, N failed`. What passes stays silent, but for lines of "ran N of N" and, with
-// TEST_FIGURES=true, all that it prints.
+// TEST_FIGURES=true, all that it prints. TEST_TIMES=true lists the tests that take over 300 ms.
 
 const TOLD = process.env.TEST_FIGURES === 'true' ? /./ : /ran \d+ of \d+|skipped:/;
+const LISTED_MS = process.env.TEST_TIMES === 'true' ? 300 : Number.POSITIVE_INFINITY;
 
 export default async function* summary(source) {
   let passed = 0;
@@ -14,6 +15,10 @@ export default async function* summary(source) {
     }
     if (event.type === 'test:stdout' && TOLD.test(event.data.message)) {
       yield event.data.message;
+    }
+    const durationMs = event.type === 'test:pass' ? event.data.details.duration_ms : 0;
+    if (durationMs > LISTED_MS && event.data.nesting === 0) {
+      yield `${Math.round(durationMs)} ms ${event.data.file} ${event.data.name}\n`;
     }
     if (event.type === 'test:fail') {
       const isFile = event.data.details?.type === 'suite';

@@ -118,6 +118,7 @@ function slowSuites() {
       onNewestNode(program('planted bugs', join('dist', 'tools', 'mutants', 'main.js'), '--known')),
     ],
     waiting: [
+      tests('compatibility', testFiles('test/compatibility'), { env: IN_MEMORY }),
       tests('clusters', testFiles('test/clusters'), { env: IN_MEMORY }),
       tests('proof', [...testFiles('test/proof'), FUZZ_OF_SERVER], { figures: true }),
       tests('big things', testFiles('test/big'), { figures: true }),

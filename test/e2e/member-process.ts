@@ -276,7 +276,9 @@ function answersRead(url: string): Promise<boolean> {
     });
     stream.on('error', () => finish(false));
     stream.on('response', (headers) => {
-      if (headers['grpc-status'] !== undefined) finish(headers['grpc-status'] === '0');
+      // With auth enabled, the read is rejected only after it has passed the ReadIndex round.
+      if (headers['grpc-message'] === 'etcdserver: user name is empty') finish(true);
+      else if (headers['grpc-status'] !== undefined) finish(headers['grpc-status'] === '0');
     });
     stream.on('trailers', (trailers) => finish(trailers['grpc-status'] === '0'));
     stream.on('close', () => finish(false));

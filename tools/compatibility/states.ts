@@ -72,7 +72,7 @@ function fits(pattern: string, name: string): boolean {
   return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 }
 
-function servedNames(): Readonly<Record<Kind, ReadonlySet<string>>> {
+export function servedNames(): Readonly<Record<Kind, ReadonlySet<string>>> {
   const { methods, paths, families } = declaredMember();
   const programs = [...USAGE.matchAll(/^ {2}etcd ([a-z][\w-]*)$/gm)].map(([, name = '']) => name);
   return {
@@ -91,7 +91,7 @@ function servedNames(): Readonly<Record<Kind, ReadonlySet<string>>> {
 }
 
 /** Commands and their flags; those that only group others are commands, too. */
-function namesBelow(row: AnyRow, path: string): string[] {
+export function namesBelow(row: AnyRow, path: string): string[] {
   const flags = [...(row.flags ?? []), ...(row.sharedFlags ?? [])];
   const commands = (row.commands ?? []).flatMap((one) => {
     const name = `${path} ${one.name}`.trim();

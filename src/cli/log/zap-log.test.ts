@@ -16,7 +16,7 @@ test('a line has zap keys in zap order, and the place that logged it', () => {
   assert.equal(lines.length, 1);
   const line: Record<string, unknown> = JSON.parse(lines[0] ?? '');
   assert.deepEqual(Object.keys(line), ['level', 'ts', 'logger', 'caller', 'msg', 'id', 'error']);
-  assert.match(String(line.caller), /^cli\/zap-log\.test\.(ts|js):\d+$/);
+  assert.match(String(line.caller), /^log\/zap-log\.test\.(ts|js):\d+$/);
   assert.equal(line.id, 'ff');
   assert.equal(line.error, 'why');
 });

@@ -1,0 +1,51 @@
+// The two compatibility promises, for every recorded release: programs written against it keep
+// working, and the data that it wrote keeps opening. 0.1.0 was recorded on commit 50a2b3c.
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { startServer } from '../e2e/built-server.js';
+import { temporaryFolder } from '../interop/folders.js';
+import { ROOT } from '../interop/oracles.js';
+import { publicSurface } from './public-surface.js';
+import { contentsOf, etcdctl, READER, RELEASES, ROOT_USER, unpack } from './stored-data.js';
+
+for (const release of readdirSync(RELEASES)) {
+  const recorded = (name) => readFileSync(join(RELEASES, release, name), 'utf8');
+  const unpacked = (t) => {
+    const folder = temporaryFolder(t, 'release');
+    unpack(join(RELEASES, release, 'files.json.gz'), folder);
+    return folder;
+  };
+  const assertWhole = async (t, dataDir) => {
+    const member = await startServer(t, { dataDir });
+    assert.deepEqual(contentsOf(member), JSON.parse(recorded('contents.json')));
+    etcdctl(member, `--user=${ROOT_USER}`, 'put', 'app/version', '4');
+    assert.equal(etcdctl(member, `--user=${READER}`, 'get', 'app/version'), 'app/version\n4\n');
+    assert.throws(() => etcdctl(member, `--user=${READER}`, 'get', '配置'), /permission denied/);
+    assert.equal((await fetch(`${member.clientUrl}/console/`)).status, 200);
+    await member.kill9();
+  };
+
+  test(`the exports, flags and routes of ${release} still exist`, async () => {
+    const current = new Set(await publicSurface());
+    const released = recorded('surface.txt').trim().split('\n');
+    assert.deepEqual(
+      released.filter((name) => !current.has(name)),
+      [],
+    );
+  });
+
+  test(`a data directory written by ${release} opens whole`, async (t) => {
+    await assertWhole(t, join(unpacked(t), 'data'));
+  });
+
+  test(`a snapshot saved by ${release} restores whole`, async (t) => {
+    const cwd = unpacked(t);
+    const args = ['snapshot', 'restore', 'snapshot.db', '--data-dir=restored'];
+    execFileSync(join(ROOT, 'bin', 'etcdutl'), args, { cwd, stdio: 'pipe' });
+    await assertWhole(t, join(cwd, 'restored'));
+  });
+}
