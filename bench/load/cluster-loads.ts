@@ -42,10 +42,10 @@ export async function measureLoad(
   const usedMs = cpuMsOf(cluster) - cpuMs;
   load.close();
   return {
-    'a second': perSecond,
+    'ops/s': perSecond,
     'p50, ms': p50Ms,
     'p99, ms': p99Ms,
-    'CPU each, µs': (1000 * usedMs) / requests,
+    'CPU per request, µs': (1000 * usedMs) / requests,
     'leader changes': await changes(),
   };
 }

@@ -36,13 +36,13 @@ const ROWS = [...LOADS, 'heartbeats', 'failover', 'restarts', 'catch-up'];
 const RESTARTS_MS_MAX = 600_000;
 
 const MARKS: Marks = {
-  'put-100x10: a second': { ratioMin: 1.5 },
-  'follower-range-100x10: a second': { ratioMin: 2 },
+  'put-100x10: ops/s': { ratioMin: 1.5 },
+  'follower-range-100x10: ops/s': { ratioMin: 2 },
   'put-1: p50, ms': { ratio: 1 },
   'failover: median, ms': { ratio: 1.2 },
   'restarts: failed calls, %': { ours: 0.1 },
-  'restarts: without a write, median, ms': { ratio: 1 },
-  'catch-up: s': { ratio: 1 },
+  'restarts: write stall, median, ms': { ratio: 1 },
+  'catch-up: duration, s': { ratio: 1 },
   'leader changes': { ours: 0 },
 };
 

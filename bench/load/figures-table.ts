@@ -17,8 +17,8 @@ export interface Mark {
 /** By the figure's name, or `scene: name`, which counts more. */
 export type Marks = Readonly<Record<string, Mark>>;
 
-const TITLES = ['Scene', 'Figure', 'Ours', 'etcd', 'Ratio', 'Wanted', ''] as const;
-const WIDTHS = [22, 24, 9, 9, 7, 9, 10] as const;
+const TITLES = ['Scenario', 'Metric', 'etcd-ts', 'Go etcd', 'Ratio', 'Target', 'Result'] as const;
+const WIDTHS = [22, 28, 9, 9, 7, 9, 10] as const;
 
 /** Cells, the titles first; scenes in the order of `scenes`. */
 export function tableOf(scenes: readonly string[], results: Results, marks: Marks): string[][] {
@@ -27,7 +27,7 @@ export function tableOf(scenes: readonly string[], results: Results, marks: Mark
     const { ours = {}, etcd = {} } = results[scene] ?? {};
     for (const [name, value] of Object.entries(ours)) {
       const theirs = etcd[name];
-      const ratio = theirs === undefined || theirs === 0 ? undefined : value / theirs;
+      const ratio = theirs === undefined || theirs <= 0 || value < 0 ? undefined : value / theirs;
       const mark = marks[`${scene}: ${name}`] ?? marks[name];
       const verdict = verdictOn(mark, value, ratio);
       rows.push([scene, name, short(value), short(theirs), short(ratio), ...verdict]);

@@ -71,9 +71,9 @@ async function underLoad(
   const part = (share: number): number => lateMs[Math.floor(lateMs.length * share)] ?? 0;
   return {
     heartbeats: lateMs.length,
-    'late, p50, ms': part(0.5),
-    'late, p99.9, ms': part(0.999),
-    'puts a second': perSecond,
+    'delay, p50, ms': part(0.5),
+    'delay, p99.9, ms': part(0.999),
+    'puts/s': perSecond,
     'leader changes': await changes(),
   };
 }

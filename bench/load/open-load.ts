@@ -33,6 +33,8 @@ const GONE = -1;
 export interface OpenTally {
   /** `code` is gRPC's. */
   answered(code: number, tookMs: number): void;
+  /** Receives the request message of each call that succeeded. */
+  readonly acknowledged?: ((message: Uint8Array) => void) | undefined;
   lost(reason: string): void;
 }
 
@@ -76,6 +78,8 @@ class OpenConnection implements FrameSink {
   private readonly dataBytes: number;
   /** When each request was due; request n is stream 2n+1. Those from `sent` on still wait. */
   private readonly due = new TimesRing();
+  /** In-flight request messages by stream ID; kept only for `tally.acknowledged`. */
+  private readonly messages = new Map<number, Uint8Array>();
   private sent = 0;
   private answers = 0;
   private windowBytes = DEFAULT_WINDOW_BYTES;
@@ -145,7 +149,10 @@ class OpenConnection implements FrameSink {
     const streamId = 2 * this.sent++ + 1;
     writeU32(bytes, at + 5, streamId);
     writeU32(bytes, at + dataAt + 5, streamId);
-    this.shape.vary?.(bytes, at + dataAt + FRAME_HEADER_BYTES + PREFIX_BYTES);
+    const start = at + dataAt + FRAME_HEADER_BYTES + PREFIX_BYTES;
+    this.shape.vary?.(bytes, start);
+    if (this.tally.acknowledged === undefined) return;
+    this.messages.set(streamId, bytes.subarray(start, start + this.shape.message.length));
   }
 
   private onRead(count: number): boolean {
@@ -196,6 +203,10 @@ class OpenConnection implements FrameSink {
     this.answers++;
     this.tally.answered(headers.memo as number, performance.now() - this.due.at(number));
     this.due.forget(number);
+    const message = this.messages.get(streamId);
+    if (message === undefined) return;
+    this.messages.delete(streamId);
+    if (headers.memo === 0) this.tally.acknowledged?.(message);
   }
 
   private consumed(sizeBytes: number): void {

@@ -82,21 +82,21 @@ export function overload(seconds: number): Scene {
       }
       const { accepted, refused } = answers;
       const figures = {
-        'capacity, a second': capacity,
-        'accepted a second': accepted.count / seconds,
-        'refused or failed a second': refused / seconds,
+        'capacity, puts/s': capacity,
+        'accepted puts/s': accepted.count / seconds,
+        'rejected or failed puts/s': refused / seconds,
         'accepted, p50, ms': accepted.percentileMs(0.5),
         'accepted, p99, ms': accepted.percentileMs(0.99),
-        'renewals, p99, ms': renewals.accepted.percentileMs(0.99),
-        'renewals failed': renewals.refused,
-        'leader grown by, MiB': mostMib - beforeMib,
+        'keep-alives, p99, ms': renewals.accepted.percentileMs(0.99),
+        'failed keep-alives': renewals.refused,
+        'leader RSS growth, MiB': mostMib - beforeMib,
       };
       renewing.close();
       load.perSecond = capacity * NORMAL_SHARE;
       const normalAfterS = await untilNormal(load, answers);
       load.close();
       const rest = {
-        'normal again after, s': normalAfterS,
+        'recovery time, s': normalAfterS,
         'connections lost': answers.lostConnections,
         'leader changes': await changes(),
       };
@@ -157,10 +157,10 @@ export async function logins(server: ServerProcess): Promise<Record<string, Figu
   client.close();
   const [aloneMs, besideMs] = [alone, beside].map((tookMs) => tookMs.percentileMs(0.99));
   const figures = {
-    'puts alone, p99, ms': aloneMs ?? 0,
-    'puts beside, p99, ms': besideMs ?? 0,
-    'p99 beside, of alone': (besideMs ?? 0) / (aloneMs ?? 0),
-    'logins a second': count / seconds,
+    'baseline puts, p99, ms': aloneMs ?? 0,
+    'puts during logins, p99, ms': besideMs ?? 0,
+    'p99 slowdown factor': (besideMs ?? 0) / (aloneMs ?? 0),
+    'logins/s': count / seconds,
   };
   return { logins: figures };
 }
@@ -218,5 +218,5 @@ export async function idleConnections(server: ServerProcess): Promise<Record<str
   await pause(SETTLING_MS);
   const grownBytes = server.residentBytes() - beforeBytes;
   for (const load of loads) load.close();
-  return { 'idle-connections': { 'memory of each, KiB': grownBytes / 1024 / IDLE } };
+  return { 'idle-connections': { 'memory per connection, KiB': grownBytes / 1024 / IDLE } };
 }

@@ -10,14 +10,14 @@ import { onServer, runScenes, SCENE_OPTIONS } from './scene-bench.js';
 
 const MARKS: Marks = {
   'accepted, p99, ms': { ours: 2000 },
-  'renewals, p99, ms': { ours: 1000 },
-  'renewals failed': { ours: 0 },
+  'keep-alives, p99, ms': { ours: 1000 },
+  'failed keep-alives': { ours: 0 },
   'leader changes': { ours: 0 },
   'connections lost': { ours: 0 },
-  'leader grown by, MiB': { ours: 512 },
-  'normal again after, s': { ours: 10 },
-  'p99 beside, of alone': { ours: 3 },
-  'memory of each, KiB': { ours: 40 },
+  'leader RSS growth, MiB': { ours: 512 },
+  'recovery time, s': { ours: 10 },
+  'p99 slowdown factor': { ours: 3 },
+  'memory per connection, KiB': { ours: 40 },
 };
 
 const { values } = parseArgs({

@@ -2,7 +2,7 @@
 // written by hand and stays.
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import { COLUMNS, type Mark, type RowResult } from './report.js';
+import { COLUMNS, type Mark, type RowResult, serverLabel } from './report.js';
 
 /** What comes before the figures that a script of package.json records. */
 const beginOf = (script: string): string => `<!-- figures: npm run ${script} -- --record -->\n`;
@@ -59,15 +59,15 @@ function marksTable(marks: readonly Mark[]): string {
     const verdict = isMet === undefined ? 'not measured' : isMet ? 'met' : '**missed**';
     return `| ${name} | ${wanted} | ${value?.toFixed(2) ?? ''} | ${verdict} |`;
   });
-  return `| Ours divided by etcd's | Wanted | Now | |\n|---|---|---|---|\n${lines.join('\n')}\n`;
+  return `| Ratio of etcd-ts to Go etcd | Target | Measured | Result |\n|---|---|---|---|\n${lines.join('\n')}\n`;
 }
 
 function rowsTable(results: readonly RowResult[]): string {
-  const titles = ['Row', 'Server', ...COLUMNS.map((column) => column.title)];
+  const titles = ['Scenario', 'Server', ...COLUMNS.map((column) => column.title)];
   const lines = results.flatMap(({ row, samples }) =>
     Object.entries(samples).map(
       ([server, all]) =>
-        `| ${[row, server, ...COLUMNS.map((column) => column.show(all))].join(' | ')} |`,
+        `| ${[row, serverLabel(server), ...COLUMNS.map((column) => column.show(all))].join(' | ')} |`,
     ),
   );
   const rule = titles.map(() => '---').join('|');

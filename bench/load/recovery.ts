@@ -41,8 +41,8 @@ export async function failovers(
     const at = (index: number): number => sorted.at(index) ?? 0;
     return {
       'median, ms': at(Math.floor(kills / 2)),
-      'least, ms': at(0),
-      'most, ms': at(-1),
+      'min, ms': at(0),
+      'max, ms': at(-1),
     };
   });
 }
@@ -95,7 +95,7 @@ export async function catchUp(cluster: ClusterProcesses, keys: number): Promise<
   const tookMs = performance.now() - startMs;
   const usedMs = processCpuMs(away.pid ?? 0);
   await cluster.assertEqualHashes();
-  return { s: tookMs / 1000, 'CPU of the member, s': usedMs / 1000 };
+  return { 'duration, s': tookMs / 1000, 'member CPU, s': usedMs / 1000 };
 }
 
 /** A put that failed or was left: another one is on its way. */

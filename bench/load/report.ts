@@ -96,16 +96,20 @@ function fixed(value: number | undefined, digits: number): string {
   return value === undefined ? '' : value.toFixed(digits);
 }
 
+export function serverLabel(server: string): string {
+  return server === 'ours' ? 'etcd-ts' : 'Go etcd';
+}
+
 export function printTitle(): void {
   const titles = COLUMNS.map((column) => column.title.padStart(9)).join('');
   console.log('Longest loop delay, commit, GC and readAt in ms; load CPU: cores of the generator.');
-  console.log(`${'row'.padEnd(20)}${'server'.padEnd(6)}${titles}`);
+  console.log(`${'scenario'.padEnd(20)}${'server'.padEnd(7)}${titles}`);
 }
 
 export function printRow(result: RowResult): RowResult {
   for (const [server, samples] of Object.entries(result.samples)) {
     const cells = COLUMNS.map((column) => column.show(samples).padStart(9)).join('');
-    console.log(`${result.row.padEnd(20)}${server.padEnd(6)}${cells}`);
+    console.log(`${result.row.padEnd(20)}${serverLabel(server).padEnd(7)}${cells}`);
   }
   return result;
 }
@@ -129,9 +133,9 @@ export function marksOf(results: readonly RowResult[]): Mark[] {
     atMost('CPU per Put', ratio('put-100x10', 'cpuUs'), 0.5),
     atMost('CPU per Range', ratio('range-100x10', 'cpuUs'), 0.5),
     atMost('CPU of a prefix Range with limit 1', ratio('prefix-limit-1', 'cpuUs'), 0.2),
-    atMost('memory per key', ratio('memory', 'bytesPerKey'), 0.7),
-    atMost('restart on 1,000,000 keys', ratio('restart', 'restartMs'), 0.7),
-    atMost('longest loop delay, ms', loopDelayMs, 50),
+    atMost('Memory per key', ratio('memory', 'bytesPerKey'), 0.7),
+    atMost('Restart time, 1,000,000 keys', ratio('restart', 'restartMs'), 0.7),
+    atMost('Max event-loop delay, ms (absolute)', loopDelayMs, 50),
   ];
 }
 
@@ -154,7 +158,7 @@ function atMost(name: string, value: number | undefined, wanted: number): Mark {
 }
 
 export function printMarks(marks: readonly Mark[]): void {
-  console.log("\nmark (ours divided by etcd's)          wanted    now");
+  console.log('\nratio of etcd-ts to Go etcd             target    measured');
   for (const { name, wanted, value, isMet } of marks) {
     if (value === undefined) continue;
     const verdict = isMet === true ? 'met' : 'MISSED';

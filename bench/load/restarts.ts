@@ -53,11 +53,11 @@ export async function restarts(
   return {
     restarts: silencesMs.length,
     'failed calls, %': (100 * failed) / all,
-    'without a write, median, ms': medianOf(silencesMs),
-    'without a write, mean, ms': silencesMs.reduce((sum, ms) => sum + ms, 0) / silencesMs.length,
-    'without a write, most, ms': Math.max(...silencesMs),
-    'until stopped, median, ms': medianOf(stopsMs),
-    'writes, each there': clients.acknowledged.size,
+    'write stall, median, ms': medianOf(silencesMs),
+    'write stall, mean, ms': silencesMs.reduce((sum, ms) => sum + ms, 0) / silencesMs.length,
+    'write stall, max, ms': Math.max(...silencesMs),
+    'shutdown time, median, ms': medianOf(stopsMs),
+    'writes verified': clients.acknowledged.size,
   };
 }
 

@@ -76,7 +76,7 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
     for (const name of values.scenes?.split(',') ?? Object.keys(scenes)) {
       const scene = scenes[name];
       if (scene === undefined) {
-        throw new Error(`no scene ${name}; there are ${Object.keys(scenes).join(', ')}`);
+        throw new Error(`unknown scenario ${name}; choose from ${Object.keys(scenes).join(', ')}`);
       }
       const measured: Results = {};
       for (const kind of kinds) {

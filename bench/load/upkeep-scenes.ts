@@ -10,6 +10,7 @@ import { performance } from 'node:perf_hooks';
 import { Client } from '../../src/client/client.js';
 import { ROOT } from '../../test/interop/oracles.js';
 import {
+  decodePutRequest,
   encodeCompactionRequest,
   encodeDefragmentRequest,
   encodeDeleteRangeRequest,
@@ -25,6 +26,7 @@ import { firstRequest, preface, type RequestShape } from './connection.js';
 import type { Figures } from './figures-table.js';
 import { Load } from './generator.js';
 import { Latencies } from './latencies.js';
+import { countLostKeys } from './lost-keys.js';
 import { OpenLoad, type OpenTally } from './open-load.js';
 import { FILL_ROWS, PUT_RANDOM, putMany, rangeOne } from './requests.js';
 import { pause } from './rows.js';
@@ -39,10 +41,17 @@ const EVERYTHING = { key: '\0', rangeEnd: '\0' };
 /** Requests that come by the clock, and how long each took. */
 class Steady implements OpenTally {
   readonly done = new Latencies();
+  readonly acknowledged: OpenTally['acknowledged'];
   failed = 0;
   private readonly load: OpenLoad;
 
-  constructor(port: number, request: RequestShape, perSecond: number) {
+  constructor(
+    port: number,
+    request: RequestShape,
+    perSecond: number,
+    acknowledged?: OpenTally['acknowledged'],
+  ) {
+    this.acknowledged = acknowledged;
     this.load = new OpenLoad(port, { connections: 10, perSecond, request, tally: this });
   }
 
@@ -67,22 +76,22 @@ async function besidePuts(
   server: ServerProcess,
   act: () => Promise<unknown>,
   request = FILL_ROWS(),
-): Promise<{ readonly done: number; readonly figures: Figures }> {
-  const puts = new Steady(server.clientPort, request, PUTS_A_SECOND);
+  acknowledged?: OpenTally['acknowledged'],
+): Promise<Figures> {
+  const puts = new Steady(server.clientPort, request, PUTS_A_SECOND, acknowledged);
   server.forgetPeak();
   const beforeBytes = server.residentBytes();
   const startMs = performance.now();
   await act();
   const tookMs = performance.now() - startMs;
   await puts.stop();
-  const figures = {
-    'took, s': tookMs / 1000,
-    'puts that failed': puts.failed,
+  return {
+    'duration, s': tookMs / 1000,
+    'failed puts': puts.failed,
     'puts, p99, ms': puts.done.percentileMs(0.99),
-    'puts, longest, ms': puts.done.longestMs,
-    'grown by, MiB': (server.peakBytes() - beforeBytes) / MIB,
+    'puts, max, ms': puts.done.longestMs,
+    'RSS growth, MiB': (server.peakBytes() - beforeBytes) / MIB,
   };
-  return { done: puts.done.count, figures };
 }
 
 /** One request, whatever its answer is like: that is looked at only as frames. */
@@ -138,7 +147,7 @@ export function actsOn({ keys, unreadSeconds }: ActsOptions) {
       await fill(server, putMany(KEYS_TOGETHER), Math.round(keys / KEYS_TOGETHER));
     const results: Record<string, Figures> = {};
     const run = async (name: (typeof ACTS)[number], act: () => Promise<unknown>) => {
-      results[name] = (await besidePuts(server, act)).figures;
+      results[name] = await besidePuts(server, act);
     };
     await run('nothing', () => pause(IDLE_MS));
     await run('hash', () =>
@@ -159,7 +168,7 @@ export function actsOn({ keys, unreadSeconds }: ActsOptions) {
     const reads = new Steady(server.clientPort, rangeOne(true), READS_A_SECOND);
     await run('delete', () => deleteMany(server, keys));
     await reads.stop();
-    results.delete = { ...results.delete, 'reads, longest, ms': reads.done.longestMs };
+    results.delete = { ...results.delete, 'reads, max, ms': reads.done.longestMs };
     await run('defragment', () =>
       ask(server, 'Maintenance/Defragment', encodeDefragmentRequest({})),
     );
@@ -169,10 +178,14 @@ export function actsOn({ keys, unreadSeconds }: ActsOptions) {
   };
 }
 
+function keyOf(number: number): string {
+  return `k${String(number).padStart(7, '0')}`;
+}
+
 /** The last ones: the first are those that are put and read meanwhile. */
 function deleteMany(server: ServerProcess, keys: number): Promise<void> {
   const from = keys - Math.min(DELETED_KEYS, keys / 2);
-  const key = `k${String(from).padStart(7, '0')}`;
+  const key = keyOf(from);
   const request = newDeleteRangeRequest({ key, rangeEnd: 'l' });
   return ask(server, 'KV/DeleteRange', encodeDeleteRangeRequest(request));
 }
@@ -200,20 +213,26 @@ export function defragmentLarge(mebibytes: number) {
     const requests = Math.round((mebibytes * MIB) / LARGE_VALUE_BYTES / LARGE_VALUES_TOGETHER);
     await fill(server, putMany(LARGE_VALUES_TOGETHER, LARGE_VALUE_BYTES), requests);
     const keys = requests * LARGE_VALUES_TOGETHER;
-    const rangeEnd = `k${String(Math.round(keys * FREED_SHARE)).padStart(7, '0')}`;
+    const freed = Math.round(keys * FREED_SHARE);
+    const rangeEnd = keyOf(freed);
     const unlimited = { timeoutMs: 600_000 };
     const { header } = await client.rpc.kv.deleteRange({ key: 'k', rangeEnd }, unlimited);
     await client.rpc.kv.compact({ revision: header?.revision ?? 0, physical: true }, unlimited);
-    const count = async (): Promise<number> =>
-      (await client.rpc.kv.range({ ...EVERYTHING, countOnly: true })).count;
-    const before = await count();
+    const expected: string[] = [];
     const defragment = (): Promise<void> =>
       ask(server, 'Maintenance/Defragment', encodeDefragmentRequest({}));
-    const { done, figures } = await besidePuts(server, defragment, PUT_RANDOM());
-    const lost = before + done - (await count());
+    const figures = await besidePuts(server, defragment, PUT_RANDOM(), (message) => {
+      expected.push(decodePutRequest(message).key);
+    });
+    for (let i = freed; i < keys; i++) expected.push(keyOf(i));
+    const lost = await countLostKeys(client, expected);
     client.close();
     await server.stop();
-    const row = { ...figures, 'keys lost': lost, "size, of etcdutl's": againstEtcdutl(server) };
+    const row = {
+      ...figures,
+      'keys lost': lost,
+      'size vs. etcdutl defrag': againstEtcdutl(server),
+    };
     return { 'defragment-large': row };
   };
 }

@@ -15,13 +15,13 @@ const FLAGS = ['--quota-backend-bytes=16000000000'];
 
 const MARKS: Marks = {
   'puts, p99, ms': { ours: 100 },
-  'puts that failed': { ours: 0 },
+  'failed puts': { ours: 0 },
   'delete: puts, p99, ms': { ours: 1000 },
-  'delete: puts, longest, ms': { ours: 1000 },
-  'delete: reads, longest, ms': { ours: 200 },
-  'defragment-large: puts, longest, ms': { ours: 200 },
+  'delete: puts, max, ms': { ours: 1000 },
+  'delete: reads, max, ms': { ours: 200 },
+  'defragment-large: puts, max, ms': { ours: 200 },
   'defragment-large: keys lost': { ours: 0 },
-  "defragment-large: size, of etcdutl's": { ours: 1.05 },
+  'defragment-large: size vs. etcdutl defrag': { ours: 1.05 },
 };
 
 const text = { type: 'string' } as const;

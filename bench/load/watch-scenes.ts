@@ -89,7 +89,7 @@ async function standstill(server: ServerProcess): Promise<Figures> {
   const longest = await server.takeLongest();
   return longest === undefined
     ? {}
-    : { 'turn, ms': longest.turnMs, 'loop, ms': longest.loopDelayMs };
+    : { 'max iteration CPU, ms': longest.turnMs, 'max event-loop delay, ms': longest.loopDelayMs };
 }
 
 function longestOf(all: readonly Figures[]): Figures {
@@ -132,8 +132,8 @@ export function fanOut(streams: number, rounds: number): Scene {
     clients.close();
     caller.channel.close();
     return {
-      'to the last, ms': tookMs[rounds >> 1] as number,
-      'CPU an event, µs': (usedMs * 1000) / (rounds * streams),
+      'delivery to all, p50, ms': tookMs[rounds >> 1] as number,
+      'CPU per event, µs': (usedMs * 1000) / (rounds * streams),
       ...(await standstill(server)),
     };
   };
@@ -158,8 +158,8 @@ export const flow: Scene = async (server, host) => {
   await caller.callAll(puts, 50, () => put);
   await until(() => clients.events === streams * (warmUp + puts));
   const figures = {
-    'events a second': (streams * puts) / (now() - start),
-    'CPU an event, µs': ((server.cpuMs() - cpuMs) * 1000) / (streams * puts),
+    'events/s': (streams * puts) / (now() - start),
+    'CPU per event, µs': ((server.cpuMs() - cpuMs) * 1000) / (streams * puts),
     ...(await standstill(server)),
   };
   clients.close();
@@ -196,8 +196,8 @@ export const idle: Scene = async (server, host) => {
   clients.close();
   await pause(1000);
   return {
-    'memory a watcher, B': bytes,
-    'to create one, µs': (seconds * 1e6) / count,
+    'memory per watcher, B': bytes,
+    'creation per watcher, µs': (seconds * 1e6) / count,
     ...longestOf([created, await standstill(server)]),
   };
 };
@@ -243,7 +243,7 @@ export const leases: Scene = async (server, host) => {
   caller.channel.close();
   return {
     'revoked early': early,
-    'until all are gone, s': seconds,
+    'time to revoke all, s': seconds,
     ...(await standstill(server)),
   };
 };
@@ -315,7 +315,7 @@ export const stalled: Scene = async (server, host) => {
   const read = await standstill(server);
   clients.close();
   caller.channel.close();
-  return { 'grown by, MiB': grown, 'to catch up, s': seconds, ...longestOf([written, read]) };
+  return { 'RSS growth, MiB': grown, 'catch-up time, s': seconds, ...longestOf([written, read]) };
 };
 
 // -------------------------------------------------------------------------------- range stream
@@ -349,8 +349,8 @@ export const rangeStream: Scene = async (server, host) => {
   const seconds = now() - start;
   assert.equal(decodeRangeStreamResponse(last).rangeResponse?.count, KEYS);
   const figures = {
-    'all keys, s': seconds,
-    'grown by, MiB': Math.max(0, server.peakBytes() - before) / MIB,
+    'scan time, s': seconds,
+    'RSS growth, MiB': Math.max(0, server.peakBytes() - before) / MIB,
   };
   caller.channel.close();
   return { ...figures, ...(await standstill(server)) };

@@ -22,14 +22,14 @@ const SCENES: Readonly<Record<string, Scene>> = {
 };
 
 const MARKS: Marks = {
-  'to the last, ms': { ratio: 1 },
-  'CPU an event, µs': { ratio: 0.7 },
-  'memory a watcher, B': { ours: 1024 },
+  'delivery to all, p50, ms': { ratio: 1 },
+  'CPU per event, µs': { ratio: 0.7 },
+  'memory per watcher, B': { ours: 1024 },
   'revoked early': { ours: 0 },
-  'until all are gone, s': { ours: 25 },
-  'stalled: grown by, MiB': { ours: 256 },
-  'range-stream: grown by, MiB': { ours: 64 },
-  'turn, ms': { ours: 50 },
+  'time to revoke all, s': { ours: 25 },
+  'stalled: RSS growth, MiB': { ours: 256 },
+  'range-stream: RSS growth, MiB': { ours: 64 },
+  'max iteration CPU, ms': { ours: 50 },
 };
 
 const host = createNodeHost({
