@@ -39,7 +39,7 @@ const output = resolve(process.env.INIT_CWD ?? '.', requested);
 
 async function buildBlob(name, scratch) {
   // The relative path appears in stack traces and in the `caller` field of the log.
-  const main = `bin/${name}.cjs`;
+  const main = `etcd-ts/bin/${name}.cjs`;
   await build({
     ...BUNDLE_SETTINGS,
     entryPoints: [join(ROOT, 'bin', name)],

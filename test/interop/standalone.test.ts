@@ -54,5 +54,7 @@ test('the standalone executables need no Node', async (t) => {
     assert.throws(() => get('root:wrong'), /authentication failed/);
   });
   assert.deepEqual(await member.stop(), { code: null, signal: 'SIGTERM' });
-  for (const line of member.logText.trim().split('\n')) assert.ok(JSON.parse(line).msg, line);
+  for (const line of member.logText.trim().split('\n')) {
+    assert.match(JSON.parse(line).caller, /^\S+:\d+$/);
+  }
 });
