@@ -47,6 +47,7 @@ import { TracedCalls } from './grpc/traced-calls.js';
 import { WatchService } from './grpc/watch.js';
 import type { ListenAddress, ListenOptions } from '../config/listen-options.js';
 import type { ApiServer } from './server-views.js';
+import { descriptorBudget, type ListenerKind } from '../rpc/descriptor-budget.js';
 
 export interface ListenerOptions extends ListenOptions {
   readonly host: Host;
@@ -71,6 +72,7 @@ interface Place {
   readonly grpc?: GrpcServer;
   readonly http?: HttpServer;
   readonly connectionsMax: number;
+  readonly isAffordable: () => boolean;
   readonly held?: boolean;
   /** Who comes with a certificate must come from an address that it names. */
   readonly checksAddress?: boolean;
@@ -225,11 +227,25 @@ export class Listener {
     const { clientAddresses, httpAddresses = [], metricsAddresses = [], host } = this.options;
     const { grpc, clientHttp, metricsHttp, peerHttp, clientPorts, metricsPorts, peerPorts } = this;
     const connectionsMax = Math.max(1, host.limits.openFilesMax() - CONNECTIONS_RESERVED);
-    const client = { connectionsMax, held: true, into: clientPorts };
+    const budget = (kind: ListenerKind): (() => boolean) =>
+      descriptorBudget(host, this.options.log, kind);
+    // A flood on the peer ports must leave descriptors for clients.
+    const peersMax = Math.floor(host.limits.openFilesMax() / 2 / this.options.peerAddresses.length);
+    const peer = { connectionsMax: peersMax, isAffordable: budget('peer') };
+    const client = {
+      connectionsMax,
+      isAffordable: budget('client'),
+      held: true,
+      into: clientPorts,
+    };
     const isShared = httpAddresses.length === 0;
-    const metrics = { connectionsMax: METRICS_CONNECTIONS_MAX, checksAddress: true };
+    const metrics = {
+      connectionsMax: METRICS_CONNECTIONS_MAX,
+      isAffordable: budget('metrics'),
+      checksAddress: true,
+    };
     const places: readonly (readonly [readonly ListenAddress[], Omit<Place, 'address'>])[] = [
-      [this.options.peerAddresses, { http: peerHttp, connectionsMax, into: peerPorts }],
+      [this.options.peerAddresses, { ...peer, http: peerHttp, into: peerPorts }],
       [clientAddresses, { ...client, grpc, ...(isShared && { http: clientHttp }) }],
       [httpAddresses, { ...client, http: clientHttp }],
       [metricsAddresses, { ...metrics, http: metricsHttp, into: metricsPorts }],
@@ -331,11 +347,11 @@ export class Listener {
 
   private openPort(place: Place, done: (error: NetworkError | undefined) => void): void {
     const { network, timers } = this.options.host;
-    const { grpc, http, connectionsMax, held = false } = place;
+    const { grpc, http, connectionsMax, isAffordable, held = false } = place;
     const { traffic = 'plain' } = place.address;
     const tls = traffic === 'plain' ? undefined : this.tlsOf(place);
     const plain = traffic !== 'secure';
-    const options = { network, timers, grpc, http, plain, tls, connectionsMax, held };
+    const options = { network, timers, grpc, http, plain, tls, connectionsMax, isAffordable, held };
     listenPort(options, place.address, (error, port) => {
       if (port !== undefined) place.into.push(port);
       done(error);

@@ -237,7 +237,9 @@ export const AUTH_CHANGES_OUTLIVED_MAX = 8;
 
 /** Descriptors kept back for files and peers when client connections are bounded (etcd: 150). */
 export const CONNECTIONS_RESERVED = 150;
-/** Of these for who watches over the member: clients must not lock Prometheus and probes out. */
+/** The part of them that no socket may take: for the WAL, the database and Node.js itself. */
+export const FILES_RESERVED = 64;
+/** Connections to one metrics listener. */
 export const METRICS_CONNECTIONS_MAX = 50;
 
 /** Reading the clock costs as much as a tenth of a put: the apply loop looks once in so many. */
@@ -521,6 +523,11 @@ export const WATCH_REQUESTS_PER_TURN = 256;
 export const LEASE_RENEWALS_PER_TURN = 512;
 /** Changes of one revision above which its watchers read them from the store, in slices. */
 export const WATCH_CHANGES_AT_ONCE = 1024;
+/**
+ * Changes of one revision that are kept as separate objects. Deleting a prefix or revoking a lease
+ * can make millions, which would exhaust the heap on every replay. Above WATCH_CHANGES_AT_ONCE.
+ */
+export const CHANGES_ON_HEAP_MAX = 65_536;
 /** Event bytes after which a walk through history hands out what it has gathered. */
 export const WATCH_BATCH_BYTES = 65_536;
 /** Block that events are cut from. */

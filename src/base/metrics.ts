@@ -244,7 +244,7 @@ export class Registry {
     this.pagesCount += 1;
     let text = '';
     for (const { name, type, help, lines } of this.sorted ?? []) {
-      const series = lines();
+      const series = linesOrNothing(lines);
       if (series === '') continue;
       text += `# HELP ${name} ${escapeHelp(help)}\n# TYPE ${name} ${type}\n${series}`;
     }
@@ -281,6 +281,15 @@ export class Registry {
     assert(!this.listed.has(family.name), 'a metric family must be registered only once');
     this.listed.set(family.name, family);
     this.sorted = undefined;
+  }
+}
+
+/** A family that cannot be sampled, as when /proc is unreadable, must not stop the member. */
+function linesOrNothing(lines: () => string): string {
+  try {
+    return lines();
+  } catch {
+    return '';
   }
 }
 

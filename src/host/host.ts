@@ -420,4 +420,6 @@ export interface Profiler {
 export interface HostLimits {
   /** Descriptors that this process may open. */
   openFilesMax(): number;
+  /** Sockets of all hosts in the process. Absent where connections take no descriptors. */
+  socketsOpen?(): number;
 }

@@ -36,6 +36,7 @@ import { type Advertised, registryOf } from './proxy-cluster.js';
 import { addProxyPages } from './proxy-pages.js';
 import { registerServices } from './proxy-services.js';
 import { Registration } from './registration.js';
+import { descriptorBudget } from '../rpc/descriptor-budget.js';
 
 export interface GrpcProxyOptions {
   readonly host: Host;
@@ -143,7 +144,9 @@ export class GrpcProxy {
   ): void {
     const { network, timers } = this.options.host;
     const { address, tls, ...rest } = place;
-    const options = { network, timers, plain: tls === undefined, tls, ...rest };
+    const kind = place.grpc === undefined ? 'metrics' : 'client';
+    const isAffordable = descriptorBudget(this.options.host, this.options.log, kind);
+    const options = { network, timers, plain: tls === undefined, tls, isAffordable, ...rest };
     listenPort(options, address, (error, port) => {
       if (port !== undefined) this.ports.push(port);
       done(error && bindError(error, address));

@@ -57,6 +57,8 @@ export interface PortOptions {
   readonly tls?: PortTls | undefined;
   /** More are closed at once. */
   readonly connectionsMax: number;
+  /** A connection is also closed at once if this returns false. */
+  readonly isAffordable?: () => boolean;
   /** Read nothing until `release`. */
   readonly held?: boolean;
 }
@@ -112,6 +114,7 @@ class SharedPort implements Port {
   }
 
   accept(connection: Connection): void {
+    if (this.options.isAffordable?.() === false) return connection.reset();
     if (this.connectionsCount() >= this.options.connectionsMax) return connection.reset();
     const sniffer = new Sniffer(this, connection, false);
     this.sniffers.add(sniffer);

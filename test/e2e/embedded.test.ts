@@ -309,7 +309,8 @@ describe('with other programs, or waiting', { concurrency: true }, () => {
   });
 
   test('a server keeps its program alive, unless the program says otherwise', async () => {
-    const use = `await etcd.client.kv.put('a', 'b'); await etcd.client.kv.get('a');`;
+    const use = `await etcd.client.kv.put('a', 'b'); await etcd.client.kv.get('a');
+      await etcd.client.rpc.auth.userAdd({ name: 'ann', password: 'hashed on a worker' });`;
     const [asServer, unreferenced, stopped] = await Promise.all([
       runsOut(`const etcd = await startEtcd(); ${use}`),
       runsOut(`const etcd = (await startEtcd()).unref(); ${use}`),

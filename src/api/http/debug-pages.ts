@@ -41,16 +41,19 @@ export function addDebugPages(
   server: StatusView,
   view: ProcessView | undefined,
 ): void {
-  routes.get('/debug/vars', (exchange) => {
-    const variables = Object.entries({
-      cmdline: view?.commandLine ?? [],
-      file_descriptor_limit: server.host.limits.openFilesMax(),
-      memstats: view?.memory() ?? {},
-      'raft.status': server.raftStatus(),
-    });
-    const lines = variables.map(([name, value]) => `"${name}": ${JSON.stringify(value)}`);
-    exchange.respond(200, [JSON_TYPE], utf8(`{\n${lines.join(',\n')}\n}\n`));
-  });
+  routes.get(
+    '/debug/vars',
+    guarded((exchange) => {
+      const variables = Object.entries({
+        cmdline: view?.commandLine ?? [],
+        file_descriptor_limit: server.host.limits.openFilesMax(),
+        memstats: view?.memory() ?? {},
+        'raft.status': server.raftStatus(),
+      });
+      const lines = variables.map(([name, value]) => `"${name}": ${JSON.stringify(value)}`);
+      exchange.respond(200, [JSON_TYPE], utf8(`{\n${lines.join(',\n')}\n}\n`));
+    }),
+  );
   if (view !== undefined) addProfiles(routes, server.host, view);
 }
 
@@ -64,10 +67,27 @@ export function addProfiles(routes: HttpRoutes, host: ProfileHost, view: Process
   routes.any(`${PROFILES}cmdline`, (exchange) => {
     exchange.respond(200, [TEXT_TYPE, NO_SNIFF], utf8(view.commandLine.join('\0')));
   });
-  routes.any(`${PROFILES}heap`, (exchange) => {
-    answerProfile(host, exchange, { name: 'heap', profile: profiler.heap() });
-  });
-  routes.any(`${PROFILES}profile`, (exchange) => answerCpuProfile(host, exchange, profiler));
+  routes.any(
+    `${PROFILES}heap`,
+    guarded((exchange) => {
+      answerProfile(host, exchange, { name: 'heap', profile: profiler.heap() });
+    }),
+  );
+  routes.any(
+    `${PROFILES}profile`,
+    guarded((exchange) => answerCpuProfile(host, exchange, profiler)),
+  );
+}
+
+/** These endpoints change no state, so a failure ends the request and not the member. */
+function guarded(handle: (exchange: HttpExchange) => void): (exchange: HttpExchange) => void {
+  return (exchange) => {
+    try {
+      handle(exchange);
+    } catch (error) {
+      plainError(exchange, 500, `cannot collect diagnostics: ${String(error)}\n`);
+    }
+  };
 }
 
 function answerCpuProfile(host: ProfileHost, exchange: HttpExchange, profiler: Profiler): void {
@@ -79,7 +99,9 @@ function answerCpuProfile(host: ProfileHost, exchange: HttpExchange, profiler: P
     return;
   }
   const timer = host.timers.after(Math.min(seconds, PROFILE_SECONDS_MAX) * 1000, () => {
-    answerProfile(host, exchange, { name: 'profile', profile: profiler.stopCpu() });
+    guarded(() => answerProfile(host, exchange, { name: 'profile', profile: profiler.stopCpu() }))(
+      exchange,
+    );
   });
   // The next one need not wait for nobody's.
   exchange.onClose(() => {

@@ -3,6 +3,7 @@
 
 import { readFileSync } from 'node:fs';
 import type { HostLimits } from '../host.js';
+import { socketsOpen } from './socket-count.js';
 
 /** What systems give at least, where the process cannot ask. */
 const OPEN_FILES_FALLBACK = 1024;
@@ -10,6 +11,7 @@ const OPEN_FILES_FALLBACK = 1024;
 export const nodeLimits: HostLimits = {
   // Node raises the soft limit to the hard one when it starts; Linux tells the result here.
   openFilesMax: () => openFilesFrom(readLimits()),
+  socketsOpen,
 };
 
 export function openFilesFrom(text: string): number {

@@ -35,6 +35,9 @@ import {
 import { ReadingTurns } from './reading-turns.js';
 import { TlsContexts } from './tls-contexts.js';
 import { tlsError } from './tls-words.js';
+import { FILES_RESERVED } from '../../base/limits.js';
+import { nodeLimits } from './node-limits.js';
+import { countSocket, socketsOpen } from './socket-count.js';
 
 const KEEP_ALIVE_MS = 30_000;
 /** Connections that the kernel holds until they are accepted. */
@@ -79,6 +82,8 @@ export class NodeNetwork implements Network {
   /** By address as text: listeners that wait for who will answer there. */
   private readonly claims = new Map<string, Claim>();
   private keepsAlive = true;
+  /** A host that listens leaves descriptors for its files, however many connections it dials. */
+  private socketsMax = Number.POSITIVE_INFINITY;
   /** Newer than the types. */
   private readonly shared: { readonly reusePort?: true };
 
@@ -139,6 +144,7 @@ export class NodeNetwork implements Network {
       this.border.run2(done, undefined, this.listenerOf(server, address));
     });
     this.servers.add(server);
+    this.socketsMax = nodeLimits.openFilesMax() - FILES_RESERVED;
     if (!this.keepsAlive) server.unref();
     if (address.kind === 'unix') {
       const { path } = address;
@@ -161,6 +167,11 @@ export class NodeNetwork implements Network {
     const context = tls && this.contexts.of(tls);
     if (context instanceof NetworkError) {
       setImmediate(() => this.border.run2(done, context, undefined));
+      return;
+    }
+    if (socketsOpen() >= this.socketsMax) {
+      const error = new NetworkError('EMFILE', `connect ${textOf(address)}: too many open files`);
+      setImmediate(() => this.border.run2(done, error, undefined));
       return;
     }
     const plain = openSocket(address, options.localHost);
@@ -235,6 +246,7 @@ export class NodeNetwork implements Network {
 
   private keep(socket: Socket): void {
     this.sockets.add(socket);
+    countSocket(socket);
     if (!this.keepsAlive) socket.unref();
     socket.once('close', () => this.sockets.delete(socket));
   }

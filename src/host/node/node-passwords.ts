@@ -35,8 +35,9 @@ export function createNodePasswords(border: Border): Passwords & { close(): void
   };
   const start = (): Worker => {
     const started = startWorker();
-    started.unref();
     started.on('message', answer);
+    // After the listener, because adding one references the worker's port again.
+    started.unref();
     // An error ends the thread, and this comes after it.
     started.on('error', () => undefined);
     started.on('exit', () => {
