@@ -1,85 +1,58 @@
-// What falls due, soonest first: a binary heap whose items know their place in it, so that one can
-// be put off or taken out in log(n) steps. An item that is taken out leaves nothing behind: leases
-// that are granted for years and revoked at once must not pile up.
+// A binary min-heap of table rows by due time, outside the JavaScript heap. It tracks the position
+// of each row, so a row is rescheduled or removed in O(log n) and leaves no stale entry behind.
 
-import { assert } from '../base/assert.js';
+import { Column } from '../base/column.js';
 
-/** One item in a heap; whoever added it keeps it to change it later. */
-export interface DueItem<T> {
-  readonly value: T;
-  /** On the monotonic clock. Changed by the heap alone. */
-  dueUs: number;
-  /** Index in the heap; -1 once it is out. */
-  place: number;
-}
+export class DueHeap {
+  private size = 0;
+  // By position; the root is at 1.
+  private readonly rows = new Column();
+  private readonly duesUs = new Column(Float64Array);
+  /** By row; 0 if the row is not in the heap. */
+  private readonly positions = new Column();
 
-export class DueHeap<T> {
-  private items: DueItem<T>[] = [];
-
-  get size(): number {
-    return this.items.length;
+  has(row: number): boolean {
+    return this.positions.get(row) !== 0;
   }
 
-  first(): DueItem<T> | undefined {
-    return this.items[0];
+  /** The earliest row if it is due, otherwise 0. */
+  firstDue(nowUs: number): number {
+    return this.size > 0 && this.duesUs.get(1) <= nowUs ? this.rows.get(1) : 0;
   }
 
-  add(value: T, dueUs: number): DueItem<T> {
-    const item: DueItem<T> = { value, dueUs, place: this.items.length };
-    this.items.push(item);
-    this.rise(item);
-    return item;
+  /** Adds or reschedules a row. */
+  set(row: number, dueUs: number): void {
+    this.settle(this.positions.get(row) || ++this.size, row, dueUs);
   }
 
-  /** Sooner or later than before. */
-  move(item: DueItem<T>, dueUs: number): void {
-    assert(this.items[item.place] === item, 'only what is in the heap is moved');
-    const isLater = dueUs > item.dueUs;
-    item.dueUs = dueUs;
-    if (isLater) this.sink(item);
-    else this.rise(item);
+  /** Does nothing if the row is not in the heap. */
+  remove(row: number): void {
+    const position = this.positions.get(row);
+    if (position === 0) return;
+    this.positions.set(row, 0);
+    const last = this.size--;
+    if (position !== last) this.settle(position, this.rows.get(last), this.duesUs.get(last));
   }
 
-  remove(item: DueItem<T>): void {
-    assert(this.items[item.place] === item, 'only what is in the heap is removed');
-    const { place } = item;
-    const last = this.items.pop();
-    item.place = -1;
-    if (last === undefined || last === item) return;
-    this.put(last, place);
-    this.sink(last);
-    this.rise(last);
-  }
-
-  private rise(item: DueItem<T>): void {
-    let place = item.place;
-    while (place > 0) {
-      const parent = this.items[(place - 1) >> 1];
-      if (parent === undefined || parent.dueUs <= item.dueUs) break;
-      const above = parent.place;
-      this.put(parent, place);
-      place = above;
+  /** Sifts a row up or down from a vacant position. */
+  private settle(vacant: number, row: number, dueUs: number): void {
+    const { rows, duesUs, size } = this;
+    let at = vacant;
+    for (; at > 1 && duesUs.get(at >> 1) > dueUs; at >>= 1) {
+      this.put(at, rows.get(at >> 1), duesUs.get(at >> 1));
     }
-    this.put(item, place);
-  }
-
-  private sink(item: DueItem<T>): void {
-    let place = item.place;
-    for (;;) {
-      const left = this.items[2 * place + 1];
-      const right = this.items[2 * place + 2];
-      const child =
-        right !== undefined && left !== undefined && right.dueUs < left.dueUs ? right : left;
-      if (child === undefined || child.dueUs >= item.dueUs) break;
-      const below = child.place;
-      this.put(child, place);
-      place = below;
+    for (let child = 2 * at; child <= size; child = 2 * at) {
+      if (child < size && duesUs.get(child + 1) < duesUs.get(child)) child++;
+      if (duesUs.get(child) >= dueUs) break;
+      this.put(at, rows.get(child), duesUs.get(child));
+      at = child;
     }
-    this.put(item, place);
+    this.put(at, row, dueUs);
   }
 
-  private put(item: DueItem<T>, place: number): void {
-    this.items[place] = item;
-    item.place = place;
+  private put(position: number, row: number, dueUs: number): void {
+    this.rows.set(position, row);
+    this.duesUs.set(position, dueUs);
+    this.positions.set(row, position);
   }
 }

@@ -4,6 +4,8 @@
 // server/lease/lessor.go (Promote), which sorts all leases for it; a count for each second does.
 
 const SECOND_US = 1_000_000;
+/** Bounds the heap. Leases that expire in this many different seconds are spread out already. */
+const SECONDS_TRACKED_MAX = 100_000;
 
 export class ExpirySpread {
   private readonly perSecondMax: number;
@@ -20,6 +22,7 @@ export class ExpirySpread {
   place(dueUs: number): number {
     const wanted = Math.floor(dueUs / SECOND_US);
     const second = this.roomFrom(wanted);
+    if (this.counts.size >= SECONDS_TRACKED_MAX) this.counts.clear();
     const count = (this.counts.get(second) ?? 0) + 1;
     if (count < this.perSecondMax) this.counts.set(second, count);
     else {

@@ -10,8 +10,10 @@ import { createPrng } from '../host/prng.js';
 import { decodeLease } from '../wire/gen/leasepb.js';
 import { DueHeap } from './due-heap.js';
 import { ExpirySpread } from './expiry-spread.js';
-import { type Lease, Lessor, type LessorOptions } from './lessor.js';
+import { Lessor, type LessorOptions } from './lessor.js';
 import { leaseMetrics } from './metrics.js';
+import { LeasedKeys } from '../mvcc/index/leased-keys.js';
+import { type Lease, Logged } from './lease-table.js';
 
 const SECOND_US = 1_000_000;
 const always = (): boolean => false;
@@ -43,6 +45,8 @@ class Bucket {
 
 function lessorOn(backend: Bucket, options: Partial<LessorOptions> = {}): Lessor {
   const lessor = new Lessor({
+    keys: new LeasedKeys(1, String),
+    hashSeed: 1,
     metrics: leaseMetrics(new Registry()),
     backend,
     ttlSecondsMin: 2,
@@ -114,9 +118,9 @@ test('a lease whose checkpoint a renewal takes back gets no other meanwhile', ()
   const lessor = lessorOn(new Bucket(), { checkpointIntervalUs: 300 * SECOND_US });
   lessor.promote(0, 0);
   const lease = granted(lessor, 1n, 1000);
-  lease.logged = 'restoring';
+  lease.logged = Logged.restoring;
   assert.deepEqual(lessor.takeCheckpoints(300 * SECOND_US, 10), []);
-  lease.logged = 'whole';
+  lease.logged = Logged.whole;
   assert.deepEqual(lessor.takeCheckpoints(600 * SECOND_US, 10), [{ id: 1n, remainingTtl: 400 }]);
 });
 
@@ -149,21 +153,24 @@ test('the spread never places sooner, and keeps its limit', () => {
 test('the heap gives out in order, whatever was moved or removed', () => {
   const seed = Number(process.env.LEASE_SEED ?? Math.floor(Math.random() * 2 ** 31));
   const random = createPrng(seed);
-  const heap = new DueHeap<number>();
-  const items = Array.from({ length: 500 }, (_, i) => heap.add(i, random.below(1000)));
-  for (let i = 0; i < 2000; i++) {
-    const item = items[random.below(items.length)] ?? assert.fail();
-    if (item.place < 0) continue;
-    if (random.below(5) === 0) heap.remove(item);
-    else heap.move(item, random.below(1000));
+  const heap = new DueHeap();
+  const dues = new Map<number, number>();
+  for (let i = 0; i < 2500; i++) {
+    const [row, dueUs] = [1 + random.below(500), random.below(1000)];
+    if (random.below(5) === 0) {
+      heap.remove(row);
+      dues.delete(row);
+    } else {
+      heap.set(row, dueUs);
+      dues.set(row, dueUs);
+    }
   }
-  const left = items.filter((item) => item.place >= 0);
-  const order: number[] = [];
-  for (let first = heap.first(); first !== undefined; first = heap.first()) {
-    order.push(first.dueUs);
-    heap.remove(first);
+  const order = [];
+  for (let row = heap.firstDue(1000); row !== 0; row = heap.firstDue(1000)) {
+    order.push(dues.get(row));
+    heap.remove(row);
   }
-  const sorted = left.map((item) => item.dueUs).sort((a, b) => a - b);
+  const sorted = [...dues.values()].sort((a, b) => a - b);
   assert.deepEqual(order, sorted, `LEASE_SEED=${seed}`);
 });
 
@@ -192,10 +199,6 @@ class Twin {
     for (const row of found) row.listUs = nowUs + retryUs;
     return found.map((row) => row.id);
   }
-
-  keyOwner(key: string): LeaseId {
-    return this.rows.find((row) => row.keys.has(key))?.id ?? 0n;
-  }
 }
 
 class Pair {
@@ -203,11 +206,12 @@ class Pair {
   lessor: Lessor;
   private readonly random: ReturnType<typeof createPrng>;
   private readonly bucket = new Bucket();
+  private readonly keys = new LeasedKeys(1, String);
   private nowUs = 0;
 
   constructor(seed: number) {
     this.random = createPrng(seed);
-    this.lessor = lessorOn(this.bucket);
+    this.lessor = lessorOn(this.bucket, { keys: this.keys });
   }
 
   step(): void {
@@ -216,7 +220,7 @@ class Pair {
     const row = twin.rows[random.below(Math.max(1, twin.rows.length))];
     const act = random.below(100);
     if (act < 25) this.grant(BigInt(random.below(60)) - 5n, random.below(12) - 1);
-    else if (act < 50 && row !== undefined) this.attach(row, `k${random.below(30)}`);
+    else if (act < 50 && row !== undefined) this.attach(row, `${1 + random.below(30)}`);
     else if (act < 65 && row !== undefined) this.renew(row);
     else if (act < 72 && row !== undefined) this.revoke(row);
     else if (act < 75) this.promote();
@@ -237,11 +241,8 @@ class Pair {
 
   /** As the store does it: off the old lease, onto the new one. */
   private attach(row: Row, key: string): void {
-    const owner = this.lessor.of(key);
-    assert.equal(owner, this.twin.keyOwner(key));
-    if (owner !== 0n) this.lessor.detach(owner, key);
     for (const each of this.twin.rows) each.keys.delete(key);
-    assert.ok(this.lessor.attach(row.id, key));
+    this.keys.set(Number(key), row.id);
     row.keys.add(key);
   }
 
@@ -253,7 +254,7 @@ class Pair {
   }
 
   private revoke(row: Row): void {
-    for (const key of row.keys) this.lessor.detach(row.id, key);
+    for (const key of row.keys) this.keys.set(Number(key), 0n);
     this.lessor.remove(this.lessor.find(row.id) ?? assert.fail('both know it'));
     this.twin.rows = this.twin.rows.filter((each) => each !== row);
   }
@@ -270,8 +271,7 @@ class Pair {
   }
 
   private restart(): void {
-    this.lessor = lessorOn(this.bucket);
-    for (const row of this.twin.rows) for (const key of row.keys) this.lessor.attach(row.id, key);
+    this.lessor = lessorOn(this.bucket, { keys: this.keys });
     this.twin.isPrimary = false;
   }
 
@@ -281,7 +281,8 @@ class Pair {
     assert.equal(lessor.isPrimary, twin.isPrimary);
     const expired = lessor.takeExpired(nowUs, PLENTY).map((lease) => lease.id);
     assert.deepEqual(expired.sort(), twin.expired(nowUs, PLENTY.retryUs).sort());
-    const shown = lessor.all().map((lease) => [lease.id, lease.ttlSeconds, lease.keys().sort()]);
+    const leases = Array.from(lessor.all().ids, (id) => lessor.find(id) ?? assert.fail());
+    const shown = leases.map((lease) => [lease.id, lease.ttlSeconds, lease.keys().sort()]);
     const wanted = twin.rows.map((row) => [row.id, row.ttl, [...row.keys].sort()]);
     const byId = (a: unknown[], b: unknown[]): number => (String(a[0]) < String(b[0]) ? -1 : 1);
     assert.deepEqual(shown.sort(byId), wanted.sort(byId));

@@ -1,8 +1,7 @@
-// Leases: who lives how long, and which keys hang on whom.
+// Grants, renews and expires leases.
 //
-// Lease records lie in the bucket `lease` (8-byte big-endian id → leasepb.Lease); which keys hang
-// on a lease is nowhere on disk but in each key's own record, and is rebuilt from there at boot. A
-// key hangs on at most one lease.
+// Lease records are stored in the bucket `lease` (8-byte big-endian ID → leasepb.Lease). The key
+// index tracks which keys are attached to them (mvcc/index/leased-keys.ts).
 //
 // Every member keeps the tables; only the leader's lessor is *primary* and knows when leases end.
 // Nothing about time is in the log: whoever becomes primary lets every lease begin anew, with what
@@ -22,94 +21,22 @@ import {
   LEASE_SPREAD_MIN,
   LEASE_TTL_SECONDS_MAX,
 } from '../base/limits.js';
-import { ShardedMap, spreadOfId, spreadOfName } from '../base/sharded-map.js';
 import type { LeaseId } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
 import { decodeLease, encodeLease } from '../wire/gen/leasepb.js';
-import { DueHeap, type DueItem } from './due-heap.js';
+import { DueHeap } from './due-heap.js';
 import { ExpirySpread } from './expiry-spread.js';
 import type { LeaseMetrics } from './metrics.js';
+import { type AttachedKeys, Lease, LeaseTable, Logged, SECOND_US } from './lease-table.js';
 
 /** A lease without a lease id: what a key without a lease has. */
 const NO_LEASE: LeaseId = 0n;
-const SECOND_US = 1_000_000;
 const LEASES_PER_CLOCK_READ = 64;
-
-interface AttachedKeys {
-  readonly names: Set<string>;
-  /** None lies outside; a key that is gone does not bring them closer. */
-  lowest: string;
-  highest: string;
-}
-
-export class Lease {
-  readonly id: LeaseId;
-  /** As granted. */
-  readonly ttlSeconds: number;
-  /** What a checkpoint left of it; 0: the whole time counts. */
-  remainingSeconds: number;
-  /** Made with the first key: there may be millions of leases. */
-  private attached: AttachedKeys | undefined = undefined;
-  /** End of its life on the monotonic clock; Infinity while this member does not decide it. */
-  expiryUs = Number.POSITIVE_INFINITY;
-  /** When the lessor lists it as expired, the first time or again. */
-  listing: DueItem<Lease> | undefined = undefined;
-  /** When what is left of it should go into the log. */
-  checkpointing: DueItem<Lease> | undefined = undefined;
-  /**
-   * What a next leader would find of its time: all; a part, as a checkpoint says that is in the log
-   * or on its way there; or soon all again, because a renewal is taking the checkpoint back.
-   */
-  logged: 'whole' | 'part' | 'restoring';
-
-  constructor(id: LeaseId, ttlSeconds: number, remainingSeconds: number) {
-    this.id = id;
-    this.ttlSeconds = ttlSeconds;
-    this.remainingSeconds = remainingSeconds;
-    this.logged = remainingSeconds > 0 ? 'part' : 'whole';
-  }
-
-  get keysCount(): number {
-    return this.attached?.names.size ?? 0;
-  }
-
-  /** The keys that hang on it, in no order. */
-  keys(): string[] {
-    return [...this.attachedKeys()];
-  }
-
-  /** The same without a copy, for who looks at them in this turn. */
-  attachedKeys(): Iterable<string> {
-    return this.attached?.names ?? [];
-  }
-
-  /** A range that holds them all, and others. */
-  keysRange(): { readonly key: string; readonly rangeEnd: string } {
-    const { lowest, highest } = this.attached ?? { lowest: '', highest: '' };
-    return { key: lowest, rangeEnd: `${highest}\0` };
-  }
-
-  /** Cut to whole seconds, as this member decides; negative while its revocation is on its way. */
-  secondsLeft(nowUs: number): number {
-    return Math.trunc((this.expiryUs - nowUs) / SECOND_US);
-  }
-
-  /** For the lessor alone, which knows the lease of each key. */
-  attach(key: string): void {
-    this.attached ??= { names: new Set(), lowest: key, highest: key };
-    const { attached } = this;
-    attached.names.add(key);
-    if (key < attached.lowest) attached.lowest = key;
-    if (key > attached.highest) attached.highest = key;
-  }
-
-  detach(key: string): void {
-    this.attached?.names.delete(key);
-  }
-}
 
 export interface LessorOptions {
   readonly metrics: LeaseMetrics;
+  readonly keys: AttachedKeys;
+  readonly hashSeed: number;
   readonly backend: Pick<Backend, 'scan' | 'put' | 'delete'>;
   /** Shorter leases live so long: a new leader must be there before they end. */
   readonly ttlSecondsMin: number;
@@ -123,17 +50,16 @@ export interface LessorOptions {
 interface Primary {
   readonly sinceUs: number;
   readonly graceUs: number;
-  /** Leases of the time before that have no end yet; undefined: all have. */
-  waiting: Iterator<Lease> | undefined;
+  /** Leases from this row on may not be scheduled yet. */
+  nextRow: number;
   readonly spread: ExpirySpread | undefined;
 }
 
 export class Lessor {
   private readonly options: LessorOptions;
-  private readonly leases = new ShardedMap<LeaseId, Lease>(spreadOfId);
-  private readonly leaseOfKey = new ShardedMap<string, Lease>(spreadOfName);
-  private expiries = new DueHeap<Lease>();
-  private checkpoints = new DueHeap<Lease>();
+  private readonly table: LeaseTable;
+  private expiries = new DueHeap();
+  private checkpoints = new DueHeap();
   private primary: Primary | undefined;
   private readonly records = new Arena();
   /** Records of the backend from here on are not read yet; undefined: all are. */
@@ -141,6 +67,7 @@ export class Lessor {
 
   constructor(options: LessorOptions) {
     this.options = options;
+    this.table = new LeaseTable(options.keys, options.hashSeed);
   }
 
   /**
@@ -155,7 +82,9 @@ export class Lessor {
     let readCount = 0;
     backend.scan('lease', from, undefined, (key, value) => {
       const { id, ttl, remainingTtl } = decodeLease(value);
-      this.leases.set(id, new Lease(id, Math.max(ttl, ttlSecondsMin), remainingTtl));
+      if (id !== NO_LEASE && !this.exists(id)) {
+        this.table.add(id, Math.max(ttl, ttlSecondsMin), remainingTtl);
+      }
       if (++readCount % LEASES_PER_CLOCK_READ === 0 && pastBudget()) this.readFrom = `${key}\0`;
       return this.readFrom === undefined;
     });
@@ -163,43 +92,27 @@ export class Lessor {
   }
 
   get size(): number {
-    return this.leases.size;
+    return this.table.ids.size;
   }
 
   find(id: LeaseId): Lease | undefined {
-    return this.leases.get(id);
+    const row = this.table.ids.find(id);
+    return row === 0 ? undefined : new Lease(this.table, row);
   }
-
-  all(): Lease[] {
-    return [...this.leases.values()];
-  }
-
-  // ------------------------------------------------------------------------- keys of the store
 
   exists(id: LeaseId): boolean {
-    return this.leases.has(id);
+    return this.table.ids.find(id) !== 0;
   }
 
-  /** The lease that a key hangs on; 0n if none. */
-  of(key: string): LeaseId {
-    return this.leaseOfKey.get(key)?.id ?? NO_LEASE;
-  }
-
-  /** false: no such lease, and nothing changed. */
-  attach(id: LeaseId, key: string): boolean {
-    const lease = this.leases.get(id);
-    if (lease === undefined) return false;
-    lease.attach(key);
-    this.leaseOfKey.set(key, lease);
-    return true;
-  }
-
-  /** A key that hangs on another lease by now stays there. */
-  detach(id: LeaseId, key: string): void {
-    const lease = this.leases.get(id);
-    assert(lease !== undefined, 'a key is detached from a lease that exists');
-    lease.detach(key);
-    if (this.leaseOfKey.get(key) === lease) this.leaseOfKey.delete(key);
+  /** Every lease ID, with its expiry at the same index. */
+  all(): { readonly ids: BigInt64Array; readonly expiriesUs: Float64Array } {
+    const ids = new BigInt64Array(this.size);
+    const expiriesUs = new Float64Array(this.size);
+    for (let row = 1, count = 0; count < ids.length; row++) {
+      ids[count] = this.table.ids.idAt(row);
+      if (ids[count] !== NO_LEASE) expiriesUs[count++] = this.expiryAt(row);
+    }
+    return { ids, expiriesUs };
   }
 
   // -------------------------------------------------------------------------- committed entries
@@ -207,37 +120,40 @@ export class Lessor {
   grant(id: LeaseId, askedSeconds: number, nowUs: number): Lease | EtcdError {
     if (id === NO_LEASE) return Errors.leaseNotFound;
     if (askedSeconds > LEASE_TTL_SECONDS_MAX) return Errors.leaseTTLTooLarge;
-    if (this.leases.has(id)) return Errors.leaseExist;
-    const lease = new Lease(id, Math.max(askedSeconds, this.options.ttlSecondsMin), 0);
-    this.leases.set(id, lease);
-    this.persist(lease);
+    if (this.exists(id)) return Errors.leaseExist;
+    const row = this.table.add(id, Math.max(askedSeconds, this.options.ttlSecondsMin), 0);
+    const lease = new Lease(this.table, row);
+    this.persist(row);
     this.options.metrics.granted.value += 1;
     this.options.metrics.seconds.observe(lease.ttlSeconds);
-    if (this.primary !== undefined) this.live(lease, nowUs + lease.ttlSeconds * SECOND_US, nowUs);
+    if (this.primary !== undefined) this.live(row, nowUs + lease.ttlSeconds * SECOND_US, nowUs);
     return lease;
   }
 
   /** The lease is revoked, and its keys are deleted: in the same transaction of the backend. */
   remove(lease: Lease): void {
     assert(lease.keysCount === 0, 'keys must be deleted before their lease is revoked');
-    this.leases.delete(lease.id);
+    const { row } = lease;
+    this.table.ids.remove(row);
     this.options.metrics.revoked.value += 1;
     this.options.backend.delete('lease', recordKey(lease.id));
-    this.forget(lease);
+    this.expiries.remove(row);
+    this.checkpoints.remove(row);
   }
 
   /** What is left of the lease for the next leader; 0: all of it. */
   checkpoint(id: LeaseId, remainingSeconds: number, nowUs: number): void {
-    const lease = this.leases.get(id);
-    if (lease === undefined) return;
-    lease.remainingSeconds = remainingSeconds;
-    lease.logged = remainingSeconds > 0 ? 'part' : 'whole';
-    if (this.options.persistsCheckpoints()) this.persist(lease);
-    if (this.primary !== undefined) this.planCheckpoint(lease, nowUs);
+    const row = this.table.ids.find(id);
+    if (row === 0) return;
+    this.table.setRemaining(row, remainingSeconds);
+    if (this.options.persistsCheckpoints()) this.persist(row);
+    if (this.primary !== undefined) this.planCheckpoint(row, nowUs);
   }
 
-  private persist(lease: Lease): void {
-    const { id, ttlSeconds: ttl, remainingSeconds: remainingTtl } = lease;
+  private persist(row: number): void {
+    const id = this.table.ids.idAt(row);
+    const ttl = this.table.ttlSeconds.get(row);
+    const remainingTtl = this.table.remainingSeconds.get(row);
     const record = encodeLease({ id, ttl, remainingTtl }, this.records);
     this.options.backend.put('lease', recordKey(id), record);
   }
@@ -254,11 +170,11 @@ export class Lessor {
    */
   promote(nowUs: number, graceUs: number): void {
     this.demote();
-    const isCrowded = this.leases.size >= LEASE_SPREAD_MIN;
+    const isCrowded = this.table.ids.size >= LEASE_SPREAD_MIN;
     this.primary = {
       sinceUs: nowUs,
       graceUs,
-      waiting: this.leases.values(),
+      nextRow: 1,
       spread: isCrowded ? new ExpirySpread(LEASE_EXPIRIES_PER_SECOND) : undefined,
     };
   }
@@ -266,13 +182,13 @@ export class Lessor {
   /** In slices, as there may be millions of leases; true: all have their ends. */
   continuePromotion(pastBudget: () => boolean): boolean {
     const primary = this.primary;
-    for (let begun = 1; primary?.waiting !== undefined; begun++) {
-      const next = primary.waiting.next();
-      if (next.done === true) primary.waiting = undefined;
-      else this.begin(next.value);
-      if (begun % LEASES_PER_CLOCK_READ === 0 && pastBudget()) break;
+    const { ids } = this.table;
+    while (primary !== undefined && primary.nextRow < ids.end) {
+      const row = primary.nextRow++;
+      if (ids.idAt(row) !== NO_LEASE) this.begin(row);
+      if (row % LEASES_PER_CLOCK_READ === 0 && pastBudget()) return false;
     }
-    return primary?.waiting === undefined;
+    return true;
   }
 
   /** Another member decides now, or nobody: until somebody is promoted no lease ends. */
@@ -281,38 +197,41 @@ export class Lessor {
     this.primary = undefined;
     this.expiries = new DueHeap();
     this.checkpoints = new DueHeap();
-    for (const lease of this.leases.values()) {
-      lease.expiryUs = Number.POSITIVE_INFINITY;
-      lease.listing = undefined;
-      lease.checkpointing = undefined;
-    }
   }
 
   /** When the lease ends, as this primary decides. */
   expiryUs(lease: Lease): number {
+    return this.expiryAt(lease.row);
+  }
+
+  private expiryAt(row: number): number {
+    if (row === 0 || this.primary === undefined) return Number.POSITIVE_INFINITY;
     // Asked for before its turn in the promotion.
-    this.begin(lease);
-    return lease.expiryUs;
+    this.begin(row);
+    return this.table.expiryUs.get(row);
   }
 
   /** Its whole time from now on. */
   renew(lease: Lease, nowUs: number): void {
-    assert(this.expiryUs(lease) > nowUs, 'an expired lease is not renewed');
-    assert(lease.logged === 'whole', 'a checkpoint must be cleared before renewal');
-    assert(lease.listing !== undefined, 'the primary lessor must know the expiry of each lease');
+    const { row } = lease;
+    assert(this.expiryAt(row) > nowUs, 'an expired lease is not renewed');
+    assert(
+      this.table.logged.get(row) === Logged.whole,
+      'a checkpoint must be cleared before renewal',
+    );
+    assert(this.expiries.has(row), 'the primary lessor must know the expiry of each lease');
     this.options.metrics.renewed.value += 1;
-    lease.expiryUs = nowUs + lease.ttlSeconds * SECOND_US;
-    this.expiries.move(lease.listing, lease.expiryUs);
+    this.expireAt(row, nowUs + lease.ttlSeconds * SECOND_US);
   }
 
   /** Leases to revoke, at most `max`. Those that are still there after `retryUs` come again. */
   takeExpired(nowUs: number, options: { readonly max: number; readonly retryUs: number }): Lease[] {
     const expired: Lease[] = [];
     while (expired.length < options.max) {
-      const first = this.expiries.first();
-      if (first === undefined || first.dueUs > nowUs) break;
-      expired.push(first.value);
-      this.expiries.move(first, nowUs + options.retryUs);
+      const row = this.expiries.firstDue(nowUs);
+      if (row === 0) break;
+      expired.push(new Lease(this.table, row));
+      this.expiries.set(row, nowUs + options.retryUs);
     }
     return expired;
   }
@@ -321,49 +240,44 @@ export class Lessor {
   takeCheckpoints(nowUs: number, max: number): { id: LeaseId; remainingTtl: number }[] {
     const due: { id: LeaseId; remainingTtl: number }[] = [];
     while (due.length < max) {
-      const first = this.checkpoints.first();
-      if (first === undefined || first.dueUs > nowUs) break;
-      const lease = first.value;
-      this.checkpoints.remove(first);
-      lease.checkpointing = undefined;
-      const remainingTtl = Math.ceil((lease.expiryUs - nowUs) / SECOND_US);
+      const row = this.checkpoints.firstDue(nowUs);
+      if (row === 0) break;
+      const lease = new Lease(this.table, row);
+      this.checkpoints.remove(row);
+      const remainingTtl = Math.ceil((this.expiryAt(row) - nowUs) / SECOND_US);
       if (remainingTtl <= 0) continue;
       // Renewed a moment ago, or about to be: what is left now would be too little soon.
-      if (remainingTtl >= lease.ttlSeconds || lease.logged === 'restoring') {
-        this.planCheckpoint(lease, nowUs);
+      if (remainingTtl >= lease.ttlSeconds || lease.logged === Logged.restoring) {
+        this.planCheckpoint(row, nowUs);
         continue;
       }
-      lease.logged = 'part';
+      lease.logged = Logged.part;
       due.push({ id: lease.id, remainingTtl });
     }
     return due;
   }
 
-  private begin(lease: Lease): void {
+  private begin(row: number): void {
     const primary = this.primary;
-    if (primary === undefined || lease.listing !== undefined) return;
-    const expiryUs = primary.sinceUs + primary.graceUs + secondsLeft(lease) * SECOND_US;
-    this.live(lease, primary.spread?.place(expiryUs) ?? expiryUs, primary.sinceUs);
+    if (primary === undefined || this.expiries.has(row)) return;
+    const expiryUs = primary.sinceUs + primary.graceUs + this.table.lifetimeUs(row);
+    this.live(row, primary.spread?.place(expiryUs) ?? expiryUs, primary.sinceUs);
   }
 
-  private live(lease: Lease, expiryUs: number, nowUs: number): void {
-    lease.expiryUs = expiryUs;
-    lease.listing = this.expiries.add(lease, expiryUs);
-    this.planCheckpoint(lease, nowUs);
+  private live(row: number, expiryUs: number, nowUs: number): void {
+    this.expireAt(row, expiryUs);
+    this.planCheckpoint(row, nowUs);
   }
 
-  private planCheckpoint(lease: Lease, nowUs: number): void {
+  private planCheckpoint(row: number, nowUs: number): void {
     const intervalUs = this.options.checkpointIntervalUs;
-    if (intervalUs === undefined || secondsLeft(lease) * SECOND_US <= intervalUs) return;
-    if (lease.checkpointing !== undefined) this.checkpoints.remove(lease.checkpointing);
-    lease.checkpointing = this.checkpoints.add(lease, nowUs + intervalUs);
+    if (intervalUs === undefined || this.table.lifetimeUs(row) <= intervalUs) return;
+    this.checkpoints.set(row, nowUs + intervalUs);
   }
 
-  private forget(lease: Lease): void {
-    if (lease.listing !== undefined) this.expiries.remove(lease.listing);
-    if (lease.checkpointing !== undefined) this.checkpoints.remove(lease.checkpointing);
-    lease.listing = undefined;
-    lease.checkpointing = undefined;
+  private expireAt(row: number, expiryUs: number): void {
+    this.table.expiryUs.set(row, expiryUs);
+    this.expiries.set(row, expiryUs);
   }
 }
 
@@ -377,8 +291,4 @@ function recordKey(id: LeaseId): string {
 function halfKey(half: number): string {
   const { fromCharCode } = String;
   return fromCharCode(half >>> 24, (half >>> 16) & 0xff, (half >>> 8) & 0xff, half & 0xff);
-}
-
-function secondsLeft(lease: Lease): number {
-  return lease.remainingSeconds > 0 ? lease.remainingSeconds : lease.ttlSeconds;
 }

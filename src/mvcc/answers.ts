@@ -67,5 +67,6 @@ export interface Change {
 /** All changes of one revision, in sub order; they become visible together. */
 export interface Publication {
   readonly revision: Revision;
+  /** Cut off at CHANGES_ON_HEAP_MAX. Watchers read a revision that large from the backend. */
   readonly changes: readonly Change[];
 }

@@ -10,6 +10,7 @@ import { RangeWork, type RecordSource, TAG_PREV_KVS } from './range.js';
 import { SlicedSort } from './sliced-sort.js';
 import type { Progress, Slice, Work } from './work.js';
 import type { Writer } from './writer.js';
+import type { KeyIndex } from './index/key-index.js';
 
 /** A delete costs about as much as looking at this many index records. */
 const VISITS_PER_DELETE = 8;
@@ -74,28 +75,24 @@ export class DeleteWork implements Work {
   }
 }
 
-/** Deletes keys one by one in key order, those that are live: what hung on a revoked lease. */
+/** Deletes live keys, given by record number, in key order: those of a revoked lease. */
 export class DeleteKeysWork implements Work {
-  private readonly source: RecordSource;
-  private readonly keys: readonly string[];
+  private readonly keys: Uint32Array;
   private readonly writer: Writer;
   private readonly sort: SlicedSort;
   private next = 0;
 
-  constructor(source: RecordSource, keys: readonly string[], writer: Writer) {
-    this.source = source;
+  constructor(index: KeyIndex, keys: Uint32Array, writer: Writer) {
     this.keys = keys;
     writer.deletes += keys.length;
     this.writer = writer;
-    this.sort = new SlicedSort(keys.length, (a, b) => (keys[a] < keys[b] ? -1 : 1));
+    this.sort = new SlicedSort(keys.length, (a, b) => index.compare(keys[a], keys[b]));
   }
 
   run(slice: Slice): Progress {
     if (!this.sort.run(slice)) return 'again';
-    const index = this.source.index;
     while (this.next < this.keys.length) {
-      const id = index.find(this.keys[this.sort.order[this.next++]]);
-      if (id !== 0 && index.isLive(id)) this.writer.delete(id);
+      this.writer.delete(this.keys[this.sort.order[this.next++]]);
       if (slice.isOver(VISITS_PER_DELETE)) return 'again';
     }
     return 'done';
@@ -109,7 +106,7 @@ export class DeleteKeysWork implements Work {
     return {
       kind: 'delete-range',
       revision: this.writer.revision(),
-      deleted: this.writer.changes.length,
+      deleted: this.keys.length,
       prevKvs: [],
       prevKvsCount: 0,
       prevKvsBytes: 0,

@@ -6,7 +6,7 @@
 // compactions is the store's to read. Source: etcd server/storage/mvcc/kvstore.go, restore.
 
 import { assert } from '../base/assert.js';
-import { latin1, readU64BigEndian } from '../base/bytes.js';
+import { readU64BigEndian } from '../base/bytes.js';
 import { MVCC_CHANGES_MAX } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import type { LeaseId, Revision } from '../base/units.js';
@@ -16,14 +16,12 @@ import { KeyIndex } from './index/key-index.js';
 import { KeyValueFields } from './key-value.js';
 import type { LeasePort } from './ports.js';
 
-const KEYS_PER_CLOCK_READ = 64;
+const LEASES_PER_CLOCK_READ = 64;
 
 export class Restore {
   /** Main revision of the last record; 1 if there was none. */
   newestMain: Revision = 1;
-  /** Live keys that name a lease. */
-  readonly leaseOf = new Map<string, LeaseId>();
-
+  readonly hashSeed: number;
   readonly index: KeyIndex;
   readonly fields = new KeyValueFields();
   /**
@@ -33,10 +31,11 @@ export class Restore {
   newestMissing: Revision = 0;
   private lastMain = 1;
   private lastSub = -1;
-  private unattached: Iterator<[string, LeaseId]> | undefined;
+  private unchecked: Iterator<LeaseId> | undefined;
 
   /** `hashSeed` spreads the keys over the hash; any number. */
   constructor(hashSeed: number) {
+    this.hashSeed = hashSeed;
     this.index = new KeyIndex(hashSeed);
     this.index.beginRestore();
   }
@@ -89,14 +88,14 @@ export class Restore {
     if (sub > MVCC_CHANGES_MAX || !isPlausible(fields, main, isTombstone)) {
       throw new DamagedRecord(`the record of revision ${main}.${sub} is inconsistent`);
     }
-    index.restore(bytes, fields.keyAt, fields.keyLength, {
+    const id = index.restore(bytes, fields.keyAt, fields.keyLength, {
       main,
       sub,
       isTombstone,
       created: isTombstone ? 0 : fields.created,
       version: isTombstone ? 1 : fields.version,
     });
-    this.noteLease(isTombstone ? 0n : fields.lease, bytes);
+    index.leased.set(id, isTombstone ? 0n : fields.lease);
   }
 
   /**
@@ -115,19 +114,21 @@ export class Restore {
   }
 
   /**
-   * Hangs the live keys on their leases, which are all there. False: past the budget, to be called
-   * again.
+   * Completes the attachments once all leases are loaded: a key whose lease does not exist is
+   * detached. Returns false when the time budget is spent; call it again.
    */
-  attachSome(leases: Pick<LeasePort, 'attach'>, log: Logger, pastBudget: () => boolean): boolean {
-    this.unattached ??= this.leaseOf.entries();
-    let attachedCount = 0;
-    for (let next = this.unattached.next(); next.done !== true; next = this.unattached.next()) {
-      const [key, lease] = next.value;
-      if (!leases.attach(lease, key)) {
+  attachSome(leases: LeasePort, log: Logger, pastBudget: () => boolean): boolean {
+    const { leased } = this.index;
+    this.unchecked ??= leased.leaseIds();
+    let checkedCount = 0;
+    for (let next = this.unchecked.next(); next.done !== true; next = this.unchecked.next()) {
+      const lease = next.value;
+      if (!leases.exists(lease)) {
+        for (const key of leased.keys(lease)) leased.set(key, 0n);
         const id = BigInt.asUintN(64, lease).toString(16).padStart(16, '0');
         log.error('failed to attach a lease', { 'lease-id': id, error: 'lease not found' });
       }
-      if (++attachedCount % KEYS_PER_CLOCK_READ === 0 && pastBudget()) return false;
+      if (++checkedCount % LEASES_PER_CLOCK_READ === 0 && pastBudget()) return false;
     }
     return true;
   }
@@ -136,14 +137,6 @@ export class Restore {
   private noteGap(main: Revision, sub: number): void {
     if (sub !== (main === this.lastMain ? this.lastSub + 1 : 0)) this.newestMissing = main;
     else if (main > this.lastMain + 1) this.newestMissing = main - 1;
-  }
-
-  private noteLease(lease: LeaseId, bytes: Uint8Array): void {
-    if (lease === 0n && this.leaseOf.size === 0) return;
-    const { keyAt, keyLength } = this.fields;
-    const key = latin1(bytes, keyAt, keyAt + keyLength);
-    if (lease === 0n) this.leaseOf.delete(key);
-    else this.leaseOf.set(key, lease);
   }
 }
 

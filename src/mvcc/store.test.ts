@@ -112,10 +112,11 @@ test('store: keys of a lease are deleted in one revision, in key order', () => {
   for (const count of [3, 10_000]) {
     const w = world();
     const keys = Array.from({ length: count }, (_, i) => `k${(i * 7919) % count}`);
-    for (const key of keys) ok(w.put(key));
+    w.leases.known.add(7n);
+    for (const key of keys) ok(w.put(key, '', { lease: 7n }));
     ok(w.put('other'));
     const result = w.wait<{ revision: number; deleted: number }>((done) =>
-      w.store.deleteKeys(['unknown', ...keys], done),
+      w.store.deleteKeys(7n, done),
     );
     assert.deepEqual([result.revision, result.deleted], [count + 3, count]);
     assert.deepEqual(w.texts('\0', '\0'), ['other=']);

@@ -14,7 +14,7 @@
 import { Arena } from '../base/arena.js';
 import { assert } from '../base/assert.js';
 import { type EtcdError, Errors } from '../base/errors.js';
-import type { Revision } from '../base/units.js';
+import type { LeaseId, Revision } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
 import { encodeRevision } from '../storage/revision-key.js';
 import { compactionRevision } from '../storage/schema.js';
@@ -48,6 +48,7 @@ import { SortedRangeStream } from './sorted-range-stream.js';
 import { isReadOnlyTxn, TxnWork } from './transaction.js';
 import { type Pending, runAsJob, tryNow, type Work } from './work.js';
 import { Writer } from './writer.js';
+import type { LeasedKeys } from './index/leased-keys.js';
 
 export interface StoreOptions extends CompactionHost {
   readonly backend: Backend;
@@ -117,6 +118,10 @@ export class Store {
   }
 
   // ------------------------------------------------------------------------------------ state
+
+  get leased(): LeasedKeys {
+    return this.source.index.leased;
+  }
 
   /** Keys that are live now. */
   get keysCount(): number {
@@ -359,10 +364,10 @@ export class Store {
     this.write(work, writer, () => done(work.result()));
   }
 
-  /** Deletes single keys in key order, those that are live (a revoked lease's). */
-  deleteKeys(keys: readonly string[], done: (answer: DeleteResult) => void): void {
+  /** Deletes the keys attached to a lease, in key order. */
+  deleteKeys(lease: LeaseId, done: (answer: DeleteResult) => void): void {
     const writer = this.beginWrite();
-    const work = new DeleteKeysWork(this.source, keys, writer);
+    const work = new DeleteKeysWork(this.source.index, this.leased.keys(lease), writer);
     this.write(work, writer, () => done(work.result()));
   }
 
@@ -386,7 +391,7 @@ export class Store {
 
   private beginWrite(): Writer {
     assert(this.writer === undefined && !this.isClosed, 'writes come one after the other');
-    const writer = new Writer(this.source, this.options.leases, this.currentRevision);
+    const writer = new Writer(this.source, this.currentRevision);
     this.writer = writer;
     return writer;
   }

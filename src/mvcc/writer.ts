@@ -12,24 +12,24 @@ import type { Change } from './answers.js';
 import type { KeyId } from './index/key-index.js';
 import { encodeKeyValue, encodeTombstone } from './key-value.js';
 import type { StoreCalls } from './metrics.js';
-import type { LeasePort } from './ports.js';
 import { type RecordSource, readRecord } from './range.js';
+import { CHANGES_ON_HEAP_MAX } from '../base/limits.js';
 
 export class Writer implements StoreCalls {
   /** The revision that the changes get. */
   readonly main: Revision;
   readonly changes: Change[] = [];
+  /** Includes those that `changes` omits. */
+  private changesCount = 0;
   ranges = 0;
   puts = 0;
   deletes = 0;
   putBytes = 0;
 
   private readonly source: RecordSource;
-  private readonly leases: LeasePort;
 
-  constructor(source: RecordSource, leases: LeasePort, current: Revision) {
+  constructor(source: RecordSource, current: Revision) {
     this.source = source;
-    this.leases = leases;
     this.main = current + 1;
   }
 
@@ -52,25 +52,22 @@ export class Writer implements StoreCalls {
     const main = this.main;
     this.puts++;
     this.putBytes += key.length + value.length;
-    const sub = this.changes.length;
-    const id = index.find(key);
-    const oldLease = id !== 0 && index.isLive(id) ? this.leases.of(key) : 0n;
-    index.put(id, main, sub);
+    const sub = this.changesCount++;
+    const id = index.put(index.find(key), main, sub);
     const created = index.foundCreated;
     const version = index.foundVersion;
     const numbers = { created, main, version };
     const bytes = encodeKeyValue(key, numbers, value, lease, this.source.records);
     this.source.backend.putRevision(main, sub, false, bytes);
-    this.changes.push({ key, tombstone: false, createRevision: created, version, bytes });
-    if (oldLease === lease) return;
-    if (oldLease !== 0n) this.leases.detach(oldLease, key);
-    if (lease !== 0n) this.leases.attach(lease, key);
+    if (sub < CHANGES_ON_HEAP_MAX)
+      this.changes.push({ key, tombstone: false, createRevision: created, version, bytes });
+    index.leased.set(id, lease);
   }
 
   /** Deletes a live key. */
   delete(id: KeyId): void {
     const index = this.source.index;
-    const sub = this.changes.length;
+    const sub = this.changesCount++;
     const isLive = index.get(id, this.main);
     assert(isLive, 'only a live key is deleted');
     const key = index.key(id);
@@ -78,8 +75,8 @@ export class Writer implements StoreCalls {
     index.tombstone(id, this.main, sub);
     const bytes = encodeTombstone(key, this.source.records);
     this.source.backend.putRevision(this.main, sub, true, bytes);
-    this.changes.push({ key, tombstone: true, createRevision, version: 0, bytes });
-    const lease = this.leases.of(key);
-    if (lease !== 0n) this.leases.detach(lease, key);
+    if (sub < CHANGES_ON_HEAP_MAX)
+      this.changes.push({ key, tombstone: true, createRevision, version: 0, bytes });
+    index.leased.set(id, 0n);
   }
 }

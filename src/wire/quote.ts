@@ -5,15 +5,15 @@ import { quoteGo } from './grpc.js';
 /** Of blanks only U+0020 is printed as it is; of letters, marks, numbers and signs all are. */
 const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S}]/u;
 
+const NOT_PLAIN_ASCII = /[^ !#-[\]-~]/gu;
+
 export function quote(text: string): string {
-  let quoted = '"';
-  for (const character of text) {
+  const escaped = text.replace(NOT_PLAIN_ASCII, (character) => {
     const code = character.codePointAt(0) ?? 0;
-    if (code < 0x80) quoted += quoteGo(character).slice(1, -1);
-    else if (UNPRINTABLE.test(character)) quoted += escapeOf(code);
-    else quoted += character;
-  }
-  return `${quoted}"`;
+    if (code < 0x80) return quoteGo(character).slice(1, -1);
+    return UNPRINTABLE.test(character) ? escapeOf(code) : character;
+  });
+  return `"${escaped}"`;
 }
 
 function escapeOf(code: number): string {

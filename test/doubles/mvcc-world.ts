@@ -36,7 +36,20 @@ import {
 /** Leases as the store sees them: those in `known` exist. */
 class LeaseBook implements LeasePort {
   readonly known = new Set<bigint>();
-  readonly attached = new Map<string, bigint>();
+  private readonly store: () => Store;
+
+  constructor(store: () => Store) {
+    this.store = store;
+  }
+
+  get attached(): Map<string, bigint> {
+    const { leased } = this.store();
+    return new Map(
+      [...leased.leaseIds()].flatMap((id) =>
+        Array.from(leased.names(id), (key) => [key, id] as const),
+      ),
+    );
+  }
 
   exists(id: bigint): boolean {
     return this.known.has(id);
@@ -44,17 +57,6 @@ class LeaseBook implements LeasePort {
 
   of(key: string): bigint {
     return this.attached.get(key) ?? 0n;
-  }
-
-  attach(id: bigint, key: string): boolean {
-    if (!this.known.has(id)) return false;
-    this.attached.set(key, id);
-    return true;
-  }
-
-  detach(id: bigint, key: string): void {
-    assert.equal(this.attached.get(key), id, 'only what is attached is detached');
-    this.attached.delete(key);
   }
 }
 
@@ -66,7 +68,7 @@ export interface BackendMaker {
 
 export class MvccWorld {
   readonly time = new VirtualTime();
-  readonly leases = new LeaseBook();
+  readonly leases = new LeaseBook(() => this.store);
   readonly published: Publication[] = [];
   readonly logs: string[] = [];
   readonly logFields: LogFields[] = [];
@@ -96,7 +98,6 @@ export class MvccWorld {
   restart(): void {
     this.store.close();
     this.backend = this.maker.reopen(this.time, this.backend);
-    this.leases.attached.clear();
     const records = new Restore(1);
     this.store = this.newStore(records.index);
     this.backend.scanRevisions({ main: 0, sub: 0 }, undefined, (main, sub, tombstone, record) => {

@@ -97,8 +97,8 @@ const MEMBER_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/lease/lessor.ts',
-        find: 'this.leases.set(id, lease);\n    this.persist(lease);',
-        replace: 'this.leases.set(id, lease);',
+        find: 'const lease = new Lease(this.table, row);\n    this.persist(row);',
+        replace: 'const lease = new Lease(this.table, row);',
       },
     ],
     says: /^lease .* is still there$/,

@@ -154,8 +154,8 @@ export const STATE_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/lease/lessor.ts',
-        find: 'if (this.primary !== undefined) this.live(lease,',
-        replace: 'this.live(lease,',
+        find: 'if (this.primary !== undefined) this.live(row,',
+        replace: 'this.live(row,',
       },
     ],
     says: /^lease .*: early$/,
@@ -170,11 +170,6 @@ export const STATE_BUGS: readonly Bug[] = [
         file: 'src/lease/lessor.ts',
         find: `    this.expiries = new DueHeap();
     this.checkpoints = new DueHeap();
-    for (const lease of this.leases.values()) {
-      lease.expiryUs = Number.POSITIVE_INFINITY;
-      lease.listing = undefined;
-      lease.checkpointing = undefined;
-    }
 `,
         replace: '',
       },

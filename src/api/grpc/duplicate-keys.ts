@@ -65,7 +65,7 @@ function nestedPuts(
       if (!isTwin && (puts.has(key) || covers(deletes, key))) return undefined;
       puts.add(key);
     }
-    deletes.push(...success.deletes, ...failure.deletes);
+    for (const range of [...success.deletes, ...failure.deletes]) deletes.push(range);
   }
   return puts;
 }

@@ -10,7 +10,6 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { LEASE_RENEWALS_PER_TURN } from '../../base/limits.js';
 import type { LeaseId } from '../../base/units.js';
-import type { Lease } from '../../lease/lessor.js';
 import { SlicedSort } from '../../mvcc/sliced-sort.js';
 import { runAsJob, tryNow } from '../../mvcc/work.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
@@ -163,9 +162,8 @@ export function timeToLiveOf(
 function leases(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
   decodeLeaseLeasesRequest(bytes);
   const { lessor } = server.state;
-  const make = (): LongList<Lease> => {
-    const all = lessor.all();
-    const endsUs = Float64Array.from(all, (lease) => lessor.expiryUs(lease));
+  const make = (): LongList<LeaseId> => {
+    const { ids: all, expiriesUs: endsUs } = lessor.all();
     // Without a primary none has an end: they stay as they are.
     const sort = lessor.isPrimary
       ? new SlicedSort(all.length, (a, b) => endsUs[a] - endsUs[b])
@@ -186,13 +184,13 @@ function leases(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void 
 
 /** Everything or nothing: a right to read every key that hangs on any lease. */
 function listRefusal(server: LeaseServer, call: ServerCall): EtcdError | undefined {
-  const { auth, lessor } = server.state;
+  const { auth, store } = server.state;
   if (!auth.isEnabled) return undefined;
   const who = identityOf(server, call);
   if (isEtcdError(who)) return who;
   if (who === NOBODY) return Errors.userEmpty;
   if (auth.rootRefusal(who) === undefined) return undefined;
-  for (const { id } of lessor.all()) {
+  for (const id of store.leased.leaseIds()) {
     const refusal = leaseRefusal(server.state, who, id, 'read');
     if (refusal !== undefined) return refusal;
   }
@@ -208,8 +206,8 @@ function holderOf(server: LeaseServer, call: ServerCall, id: LeaseId): Identity 
   return leaseRefusal(server.state, who, id, 'write') ?? who;
 }
 
-function encodeIds(part: Lease[]): Uint8Array {
-  const listed = part.map(({ id }) => newLeaseStatus({ id }));
+function encodeIds(part: LeaseId[]): Uint8Array {
+  const listed = part.map((id) => newLeaseStatus({ id }));
   return encodeLeaseLeasesResponse(newLeaseLeasesResponse({ leases: listed }));
 }
 

@@ -11,7 +11,7 @@ const VISITS_PER_ITEM = 2;
 
 export class LongList<Item> implements Work {
   readonly chunks: Uint8Array[] = [];
-  private readonly items: readonly Item[];
+  private readonly items: ArrayLike<Item>;
   private readonly encode: (part: Item[]) => Uint8Array;
   /** Gives the order; undefined: as they are. */
   private sort: SlicedSort | undefined;
@@ -19,7 +19,7 @@ export class LongList<Item> implements Work {
   private next = 0;
 
   constructor(
-    items: readonly Item[],
+    items: ArrayLike<Item>,
     encode: (part: Item[]) => Uint8Array,
     sort: SlicedSort | undefined,
   ) {
@@ -52,7 +52,8 @@ export class LongList<Item> implements Work {
 
   private part(end: number): Item[] {
     const { order, items } = this;
-    if (order === undefined) return items.slice(this.next, end);
-    return Array.from(order.subarray(this.next, end), (row) => items[row]);
+    const part: Item[] = [];
+    for (let i = this.next; i < end; i++) part.push(items[order?.[i] ?? i]);
+    return part;
   }
 }

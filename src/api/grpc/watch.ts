@@ -304,7 +304,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
 
   deliver(watcher: Watcher, batch: EventBatch): void {
     if (this.hasEnded) return;
-    this.service.events.value += batch.events.length;
+    this.service.events.value += batch.count;
     const header = this.server.header(batch.headerRevision);
     if (this.quiet.size > 0 && this.quiet.has(watcher)) this.quiet.set(watcher, false);
     const message = this.service.messages.whole(header, watcher.id, batch);

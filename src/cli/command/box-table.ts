@@ -11,7 +11,7 @@ export function printTable(
   const titles = columns.map((title) => title.replaceAll('_', ' ').toUpperCase());
   const cells = rows.map((row) => row.map((cell) => cell.trim()));
   const widths = titles.map((title, column) =>
-    Math.max(columnsOf(title), ...cells.map((row) => columnsOf(row[column] ?? ''))),
+    cells.reduce((widest, row) => Math.max(widest, columnsOf(row[column] ?? '')), columnsOf(title)),
   );
   const rule = (left: string, middle: string, right: string): void =>
     out.line(left, widths.map((width) => '─'.repeat(width + 2)).join(middle), right);

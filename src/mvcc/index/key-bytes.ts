@@ -66,6 +66,11 @@ export class KeyBytes {
     this.probeBytes = length;
   }
 
+  setProbeStored(place: number, length: number): void {
+    if (length > this.probe.length) this.probe = new Uint8Array(length);
+    this.probeBytes = this.copyTo(place, length, this.probe, 0);
+  }
+
   /** 32 bits over the probe (FNV-1a, then murmur3's finish: the low bits pick the bucket). */
   hashProbe(): number {
     const probe = this.probe;

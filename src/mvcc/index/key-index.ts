@@ -38,6 +38,7 @@ import {
 import { KeyTree, TreeCursor } from './key-tree.js';
 import { Slab } from './slab.js';
 import type { TreeBuild } from './tree-build.js';
+import { LeasedKeys } from './leased-keys.js';
 
 /** Number of a key's record; 0 is no key. Good until the key leaves the index. */
 export type KeyId = number;
@@ -67,6 +68,7 @@ export class KeyIndex {
   newestMain = 0;
 
   readonly tree: KeyTree;
+  readonly leased: LeasedKeys;
   private readonly records = new Slab(KEY_RECORD_BYTES);
   private readonly bytes: KeyBytes;
   private readonly hash: KeyHash;
@@ -80,6 +82,7 @@ export class KeyIndex {
   private build: TreeBuild | undefined;
 
   constructor(seed: number) {
+    this.leased = new LeasedKeys(seed, (id) => this.key(id));
     this.bytes = new KeyBytes(seed);
     this.hash = new KeyHash(this.records, this.bytes);
     this.tree = new KeyTree(this.records, this.bytes);
@@ -107,6 +110,13 @@ export class KeyIndex {
 
   key(id: KeyId): string {
     return this.bytes.text(this.records.word(id, KEY_PLACE), this.records.word(id, KEY_LENGTH));
+  }
+
+  /** Compares two keys in byte order. Replaces the key of the last `find`. */
+  compare(first: KeyId, second: KeyId): number {
+    const { records, bytes } = this;
+    bytes.setProbeStored(records.word(first, KEY_PLACE), records.word(first, KEY_LENGTH));
+    return bytes.compareProbe(records.word(second, KEY_PLACE), records.word(second, KEY_LENGTH));
   }
 
   keyLength(id: KeyId): number {

@@ -8,6 +8,8 @@
 import type { Arena } from '../../base/arena.js';
 import type { Revision } from '../../base/units.js';
 import { sizeBlock, sizeVarint, writeVarint } from '../../wire/varint.js';
+import { concatBytes } from '../../base/bytes.js';
+import { CHANGES_ON_HEAP_MAX } from '../../base/limits.js';
 
 const TAG_EVENTS = 0x5a;
 const TAG_TYPE = 0x08;
@@ -16,25 +18,41 @@ const TAG_KV = 0x12;
 const TAG_PREV_KV = 0x1a;
 const TAG_MOD_REVISION = 0x18;
 
+const JOINED_EVENTS = 64;
+/** Well below the size of a fragment, which cannot end within joined events. */
+const JOINED_BYTES_MAX = 65_536;
+
 /** Events of one or more whole revisions, in order. */
 export interface EventBatch {
   /** For header.revision: of live events their own, of history the newest when it is delivered. */
   headerRevision: Revision;
-  /** Encoded `events` fields. */
+  /** Encoded `events` fields. In a very large batch an element can hold several of one revision. */
   readonly events: Uint8Array[];
   /** The revision of each. */
   readonly revisions: Revision[];
   sizeBytes: number;
+  count: number;
 }
 
 export function newBatch(headerRevision: Revision): EventBatch {
-  return { headerRevision, events: [], revisions: [], sizeBytes: 0 };
+  return { headerRevision, events: [], revisions: [], sizeBytes: 0, count: 0 };
 }
 
 export function addEvent(batch: EventBatch, event: Uint8Array, revision: Revision): void {
   batch.events.push(event);
   batch.revisions.push(revision);
   batch.sizeBytes += event.length;
+  if (++batch.count > CHANGES_ON_HEAP_MAX && batch.count % JOINED_EVENTS === 0) joinLast(batch);
+}
+
+/** Replaces the last events by one array, because each array costs about 100 bytes of heap. */
+function joinLast({ events, revisions }: EventBatch): void {
+  const from = events.length - JOINED_EVENTS;
+  const last = events.slice(from);
+  const sizeBytes = last.reduce((sum, event) => sum + event.length, 0);
+  if (sizeBytes > JOINED_BYTES_MAX || revisions[from] !== revisions.at(-1)) return;
+  events.splice(from, JOINED_EVENTS, concatBytes(last));
+  revisions.length = events.length;
 }
 
 /** The part of a batch from `revision` on: the batch itself where that is all. */
@@ -44,6 +62,8 @@ export function batchFrom(batch: EventBatch, revision: Revision): EventBatch {
   for (let i = 0; i < batch.events.length; i++) {
     if (batch.revisions[i] >= revision) addEvent(part, batch.events[i], batch.revisions[i]);
   }
+  // Joined events belong to the last revision, since a batch that large is full.
+  if (part.count > 0) part.count += batch.count - batch.events.length;
   return part;
 }
 

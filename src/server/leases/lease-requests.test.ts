@@ -18,6 +18,7 @@ import type { LeaseView } from './lease-of-leader.js';
 import { type LeaseAnswer, LeaseRequests } from './lease-requests.js';
 import { Proposals } from '../requests/propose.js';
 import { RequestIds } from '../state/request-ids.js';
+import { LeasedKeys } from '../../mvcc/index/leased-keys.js';
 
 const SECOND_US = 1_000_000;
 
@@ -25,6 +26,8 @@ class Fixture {
   readonly time = new VirtualTime();
   readonly metrics = leaseMetrics(new Registry());
   readonly lessor = new Lessor({
+    keys: new LeasedKeys(1, String),
+    hashSeed: 1,
     metrics: this.metrics,
     backend: { scan: () => undefined, put: () => undefined, delete: () => undefined },
     ttlSecondsMin: 2,

@@ -12,7 +12,7 @@
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import { APPLY_WAIT_MS } from '../../base/limits.js';
 import type { Index, LeaseId } from '../../base/units.js';
-import type { Lease, Lessor } from '../../lease/lessor.js';
+import type { Lessor } from '../../lease/lessor.js';
 import {
   encodeLeaseCheckpointRequest,
   newLeaseCheckpoint,
@@ -22,6 +22,7 @@ import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { AskLeader } from '../consensus/ask-leader.js';
 import { leaseIn, type LeaseView, questionFor } from './lease-of-leader.js';
 import type { Proposals } from '../requests/propose.js';
+import { type Lease, Logged } from '../../lease/lease-table.js';
 
 /** The other members match on the words, and ask the next. */
 const NOT_PRIMARY = etcdError(Code.unknown, 'not a primary lessor');
@@ -233,7 +234,7 @@ export class LeaseRequests {
       const place = this.forRevocation.get(lease.id) ?? new Set();
       this.forRevocation.set(lease.id, place);
       this.wait(question, place, Number.POSITIVE_INFINITY);
-    } else if (lease.logged !== 'whole') this.takeBackCheckpoint(question, lease);
+    } else if (lease.logged !== Logged.whole) this.takeBackCheckpoint(question, lease);
     else {
       lessor.renew(lease, nowUs());
       question.finish(lease);
@@ -247,13 +248,13 @@ export class LeaseRequests {
   private takeBackCheckpoint(question: Question, lease: Lease): void {
     const whole = newLeaseCheckpoint({ id: lease.id, remainingTtl: 0 });
     const bytes = encodeLeaseCheckpointRequest(newLeaseCheckpointRequest({ checkpoints: [whole] }));
-    lease.logged = 'restoring';
+    lease.logged = Logged.restoring;
     this.ports.proposals.submit({ kind: RequestKind.leaseCheckpoint, bytes }, (outcome) => {
       if (!isEtcdError(outcome)) {
         this.decide(question);
         return;
       }
-      lease.logged = 'part';
+      lease.logged = Logged.part;
       question.finish(outcome);
     });
   }

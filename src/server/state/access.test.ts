@@ -9,11 +9,11 @@ import { Errors } from '../../base/errors.js';
 import { silentLogger } from '../../base/log.js';
 import { createNodeCrypto } from '../../host/node/node-crypto.js';
 import { VirtualTime } from '../../host/memory/virtual-time.js';
-import { Lease } from '../../lease/lessor.js';
 import { memoryBackends } from '../../../test/doubles/memory-backend.js';
 import { newPutRequest, newRequestOp, newTxnRequest } from '../../wire/gen/etcdserverpb.js';
 import { txnRefusal } from './access.js';
 import type { State } from './state.js';
+import { LeasedKeys } from '../../mvcc/index/leased-keys.js';
 
 const READWRITE = 2;
 
@@ -34,16 +34,15 @@ function world(keys: readonly string[]) {
   auth.grantRole('ann', 'ann');
   auth.grantRole('root', 'root');
   assert.equal(auth.enable(), undefined);
-  const lease = new Lease(7n, 60, 0);
-  for (const key of keys) lease.attach(key);
+  const leased = new LeasedKeys(1, (key) => keys[key - 1]);
+  for (let key = 1; key <= keys.length; key++) leased.set(key, 7n);
   const looks = { count: 0 };
-  const attachedKeys = lease.attachedKeys.bind(lease);
-  lease.attachedKeys = () => {
+  const eachKeyRefusal = auth.eachKeyRefusal.bind(auth);
+  auth.eachKeyRefusal = (...args) => {
     looks.count++;
-    return attachedKeys();
+    return eachKeyRefusal(...args);
   };
-  const lessor = { find: (id: bigint) => (id === 7n ? lease : undefined) };
-  const state = { auth, lessor } as unknown as State;
+  const state = { auth, store: { leased } } as unknown as State;
   return { state, looks, ann: { username: 'ann', authRevision: auth.revision } };
 }
 
@@ -63,4 +62,15 @@ test('a key of the lease that is not his refuses him, wherever it hangs', () => 
     const request = newTxnRequest({ success: [put('a1')] });
     assert.equal(txnRefusal(state, ann, request), Errors.permissionDenied, keys.join());
   }
+});
+
+test('a key attached to a large lease after a permission check is checked too', () => {
+  const keys = Array.from({ length: 100 }, (_, i) => `a${i}`);
+  const { state, looks, ann } = world(keys);
+  const refusal = () => txnRefusal(state, ann, newTxnRequest({ success: [put('a1')] }));
+  assert.deepEqual([refusal(), looks.count], [undefined, 0]);
+  state.store.leased.set(keys.push('b'), 7n);
+  assert.equal(refusal(), Errors.permissionDenied);
+  state.store.leased.set(keys.length, 0n);
+  assert.equal(refusal(), undefined);
 });

@@ -188,12 +188,13 @@ function operationRefusal(
 
 /** A right on every key that hangs on the lease; root need not ask, and a lease may be unknown. */
 export function leaseRefusal(state: State, author: Author, id: LeaseId, right: KeyRight): Refusal {
-  const lease = state.lessor.find(id);
-  if (lease === undefined || lease.keysCount === 0) return undefined;
+  const { leased } = state.store;
+  if (state.auth.rootRefusal(author ?? NOBODY) === undefined || leased.count(id) === 0)
+    return undefined;
   // Nearly always one right covers them all: a put must not take longer with each key of its lease.
-  const { key, rangeEnd } = lease.keysRange();
+  const { key, rangeEnd } = leased.range(id);
   const refusal = state.auth.keyRefusal(author ?? NOBODY, right, key, rangeEnd);
-  return refusal && keysRefusal(state, author, lease.attachedKeys(), right);
+  return refusal && keysRefusal(state, author, leased.names(id), right);
 }
 
 export function keysRefusal(

@@ -48,7 +48,7 @@ export function applyLeaseRevoke(
     done(DONE);
     return;
   }
-  state.store.deleteKeys(lease.keys(), () => {
+  state.store.deleteKeys(lease.id, () => {
     state.lessor.remove(lease);
     done(DONE);
   });

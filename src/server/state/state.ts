@@ -62,6 +62,8 @@ export class StateBuilding {
     this.membership = membership;
     this.lessor = new Lessor({
       metrics: metrics.leases,
+      keys: options.records.index.leased,
+      hashSeed: options.records.hashSeed,
       backend,
       ttlSecondsMin: leaseTtlSecondsMin(member),
       checkpointIntervalUs: gates.LeaseCheckpoint ? LEASE_CHECKPOINT_INTERVAL_MS * 1000 : undefined,

@@ -10,6 +10,7 @@ import { assert } from '../../base/assert.js';
 import { writeLatin1 } from '../../base/bytes.js';
 import type { SortedBatch } from '../bolt/batch.js';
 import { TOMBSTONE_BYTES, writeRevision } from '../revision-key.js';
+import { ViewList } from '../../base/view-list.js';
 
 const RUN_CAPACITY_MIN = 256;
 
@@ -19,7 +20,7 @@ export class RevisionRun {
   mains = new Float64Array(RUN_CAPACITY_MIN);
   subs = new Float64Array(RUN_CAPACITY_MIN);
   tombstones = new Uint8Array(RUN_CAPACITY_MIN);
-  values: (Uint8Array | undefined)[] = [];
+  values = new ViewList();
 
   /** Index of the first entry at or behind this revision. */
   lowerBound(main: number, sub: number, tombstone: number): number {
@@ -45,7 +46,7 @@ export class RevisionRun {
   set(main: number, sub: number, tombstone: number, value: Uint8Array | undefined): void {
     const index = this.lowerBound(main, sub, tombstone);
     if (index < this.count && this.compareAt(index, main, sub, tombstone) === 0) {
-      this.values[index] = value;
+      this.values.set(index, value);
       return;
     }
     if (this.count === this.mains.length) this.grow();
@@ -53,20 +54,18 @@ export class RevisionRun {
     this.mains[index] = main;
     this.subs[index] = sub;
     this.tombstones[index] = tombstone;
-    if (index === this.count) this.values.push(value);
-    else this.values.splice(index, 0, value);
+    this.values.set(index, value);
     this.count++;
   }
 
   remove(index: number): void {
     this.shift(index + 1, index);
-    this.values.splice(index, 1);
     this.count--;
   }
 
   clear(): void {
     this.count = 0;
-    this.values = [];
+    this.values = new ViewList();
   }
 
   compareAt(index: number, main: number, sub: number, tombstone: number): number {
@@ -81,6 +80,11 @@ export class RevisionRun {
     this.mains.copyWithin(to, from, this.count);
     this.subs.copyWithin(to, from, this.count);
     this.tombstones.copyWithin(to, from, this.count);
+    const moved = this.count - from;
+    for (let i = 0; i < moved; i++) {
+      const offset = to < from ? i : moved - 1 - i;
+      this.values.set(to + offset, this.values.at(from + offset));
+    }
   }
 
   private grow(): void {
@@ -124,7 +128,7 @@ export class RevisionBatch {
     const keys = new Uint8Array(count * TOMBSTONE_BYTES);
     const keyAt = new Uint32Array(count + 1);
     // Without deletions, the usual case, the array of values is handed over as it is.
-    const values = deletions.count === 0 ? puts.values : new Array<Uint8Array | undefined>(count);
+    const values = deletions.count === 0 ? puts.values : new ViewList();
     let at = 0;
     let put = 0;
     let deletion = 0;
@@ -134,7 +138,7 @@ export class RevisionBatch {
       const main = run.mains[index] as number;
       at = writeRevision(keys, at, main, run.subs[index] as number, run.tombstones[index] === 1);
       keyAt[i + 1] = at;
-      if (values !== puts.values) values[i] = run.values[index];
+      if (values !== puts.values) values.set(i, run.values.at(index));
     }
     puts.clear();
     deletions.clear();

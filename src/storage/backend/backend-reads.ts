@@ -171,7 +171,7 @@ function visitPut(
   const main = puts.mains[index] as number;
   const sub = puts.subs[index] as number;
   const tombstone = puts.tombstones[index] as number;
-  const goesOn = visit(main, sub, tombstone === 1, puts.values[index] as Uint8Array);
+  const goesOn = visit(main, sub, tombstone === 1, puts.values.at(index) as Uint8Array);
   // Nothing was deleted, so the positions still hold. Otherwise they are looked for anew.
   if (puts.count === count) return goesOn;
   const next = puts.lowerBound(main, sub, tombstone);

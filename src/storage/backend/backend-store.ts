@@ -153,7 +153,7 @@ export class Store implements Backend {
     const { puts, deletions } = this.revisions;
     const mark = tombstone ? 1 : 0;
     const put = puts.find(main, sub, mark);
-    if (put >= 0) return puts.values[put];
+    if (put >= 0) return puts.values.at(put);
     if (deletions.find(main, sub, mark) >= 0) return undefined;
     try {
       return this.files.reads.findRevision(this.place('key'), main, sub, tombstone);

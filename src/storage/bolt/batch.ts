@@ -14,7 +14,7 @@ export interface SortedBatch {
   /** Key i is keys[keyAt[i], keyAt[i + 1]): count + 1 entries. */
   readonly keyAt: Uint32Array;
   /** undefined: deletion (of a key that may be missing). */
-  readonly values: readonly (Uint8Array | undefined)[];
+  readonly values: { at(index: number): Uint8Array | undefined };
   /** Share of a page that is filled when it splits: 0.9 for ascending puts, else 0.5. */
   readonly fill: number;
 }
@@ -27,7 +27,7 @@ export function keyBytesOf(batch: SortedBatch, index: number): number {
 export function batchSizeBytes(batch: SortedBatch): number {
   let sizeBytes = batch.keyAt[batch.count] as number;
   for (let i = 0; i < batch.count; i++) {
-    const value = batch.values[i];
+    const value = batch.values.at(i);
     if (value !== undefined) sizeBytes += value.length + 16;
   }
   return sizeBytes;

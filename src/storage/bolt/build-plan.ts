@@ -165,7 +165,8 @@ class Descent {
 
 /** Only a deletion can leave a page without a change, or too empty. */
 function hasDeletion(node: Touched, batch: SortedBatch): boolean {
-  for (let op = node.opFrom; op < node.opTo; op++) if (batch.values[op] === undefined) return true;
+  for (let op = node.opFrom; op < node.opTo; op++)
+    if (batch.values.at(op) === undefined) return true;
   return false;
 }
 

@@ -134,7 +134,7 @@ export class Gathering {
         assert(isBucketAt(leaf, index) === opsAreBuckets, 'a key stays a value or a bucket');
         done = index + 1;
       }
-      const value = batch.values[op];
+      const value = batch.values.at(op);
       if (value !== undefined) this.add(FROM_NEW, op, keyBytesOf(batch, op) + value.length);
     }
     if (opsAreBuckets) this.holdsBucket = true;
@@ -155,7 +155,7 @@ export class Gathering {
   /** Changes alone: a tree that has no page yet. */
   addOps(ops: OpRange): void {
     for (let op = ops.from; op < ops.to; op++) {
-      const value = ops.batch.values[op];
+      const value = ops.batch.values.at(op);
       if (value === undefined) continue;
       this.add(FROM_NEW, op, keyBytesOf(ops.batch, op) + value.length);
     }
@@ -199,7 +199,7 @@ export function measureLeaf(leaf: PageRef, ops: OpRange): Measure {
   let isChanged = false;
   let from = 0;
   for (let op = ops.from; op < ops.to; op++) {
-    const value = batch.values[op];
+    const value = batch.values.at(op);
     const index = from < old.count ? opIndex(leaf, batch, op, from) : old.count;
     const isThere = index < old.count && isOpAt(leaf, batch, op, index);
     from = isThere ? index + 1 : index;

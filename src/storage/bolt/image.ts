@@ -217,7 +217,7 @@ export class ImageWriter {
   private copyOp(ops: OpSource, op: number, elementAt: number, keyAt: number): number {
     const { batch } = ops;
     const keyBytes = keyBytesOf(batch, op);
-    const value = batch.values[op];
+    const value = batch.values.at(op);
     assert(value !== undefined, 'a deletion is never written');
     this.view.setUint32(elementAt, ops.areBuckets ? ELEMENT_IS_BUCKET : 0, true);
     this.view.setUint32(elementAt + 4, keyAt - elementAt, true);

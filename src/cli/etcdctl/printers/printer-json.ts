@@ -20,19 +20,47 @@ import {
 import { EventDescription } from '../../../wire/gen/mvccpb.js';
 import { messagePrinter } from './messages.js';
 import type { OfEndpoint, Printer, PrintOptions } from './results.js';
+import type { Output } from '../../command/output.js';
 
-/** Text that is JSON already, by name; undefined is left out. */
-type Fields = Readonly<Record<string, string | undefined>>;
+/** JSON text, or a function that writes it piece by piece: a response may not fit in one string. */
+type Json = string | ((out: Output) => void);
 
-function object(fields: Fields): string {
-  const parts = Object.entries(fields)
-    .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `${quoted(name)}:${value}`);
-  return `{${parts.join(',')}}`;
+/** Fields that are undefined are left out. */
+type Fields = Readonly<Record<string, Json | undefined>>;
+
+function write(out: Output, json: Json): void {
+  if (typeof json === 'string') out.write(json);
+  else json(out);
 }
 
-function list(values: readonly string[]): string {
-  return `[${values.join(',')}]`;
+function writeLine(out: Output, json: Json): void {
+  write(out, json);
+  out.line();
+}
+
+function object(fields: Fields): Json {
+  return (out) => {
+    let separator = '';
+    out.write('{');
+    for (const [name, value] of Object.entries(fields)) {
+      if (value === undefined) continue;
+      out.write(`${separator}"${name}":`);
+      write(out, value);
+      separator = ',';
+    }
+    out.write('}');
+  };
+}
+
+function list<Item>(items: readonly Item[], jsonOf: (item: Item) => Json): Json {
+  return (out) => {
+    out.write('[');
+    for (const [i, item] of items.entries()) {
+      if (i > 0) out.write(',');
+      write(out, jsonOf(item));
+    }
+    out.write(']');
+  };
 }
 
 const HTML = /[<>&\u2028\u2029]/g;
@@ -58,15 +86,15 @@ const WITH_HEX_IDS: ReadonlySet<MessageDescription> = new Set<MessageDescription
   MemberListResponseDescription,
 ]);
 
-function messageJson(description: MessageDescription, message: object, hexIds = false): string {
+function messageJson(description: MessageDescription, message: object, hexIds = false): Json {
   return object(fieldsOf(description, message, hexIds));
 }
 
 function fieldsOf(description: MessageDescription, message: object, hexIds: boolean): Fields {
   // Whether a field is there is told by its name; those of a choice share the name of the choice.
   const values = message as Readonly<Record<string, unknown>>;
-  const fields: Record<string, string | undefined> = {};
-  const chosen: Record<string, string | undefined> = {};
+  const fields: Record<string, Json | undefined> = {};
+  const chosen: Record<string, Json | undefined> = {};
   let choice: string | undefined;
   for (const field of description.fields) {
     const text = fieldJson(field, values[field.property], hexIds);
@@ -85,22 +113,22 @@ function capital(name: string): string {
   return name.charAt(0).toUpperCase() + name.slice(1);
 }
 
-function fieldJson(field: FieldDescription, value: unknown, hexIds: boolean): string | undefined {
+function fieldJson(field: FieldDescription, value: unknown, hexIds: boolean): Json | undefined {
   // Go's structs with ids as texts are others: they show a header and members also if there are none.
   const isShown = hexIds && field.type === 'message';
   if (Array.isArray(value)) {
     if (value.length === 0 && !isShown) return undefined;
-    return list(value.map((each) => valueJson(field, each, hexIds)));
+    return list(value, (each) => valueJson(field, each, hexIds));
   }
   if (isShown && value === undefined) return 'null';
   const isHexId = hexIds && field.kind === 'identity';
-  const isZero = value === undefined || value === '' || value === false || Number(value) === 0;
+  const isZero = !value;
   const isEmpty = value instanceof Uint8Array && value.length === 0;
   const isThere = isHexId || (field.type === 'message' ? value !== undefined : !isZero);
   return isThere && !isEmpty ? valueJson(field, value, hexIds) : undefined;
 }
 
-function valueJson(field: FieldDescription, value: unknown, hexIds: boolean): string {
+function valueJson(field: FieldDescription, value: unknown, hexIds: boolean): Json {
   const message = field.message?.();
   // The description says that such a field holds messages.
   if (message !== undefined) return messageJson(message, value as object, hexIds);
@@ -120,27 +148,28 @@ function endpoints<M extends object>(
   description: MessageDescription<M>,
 ): (results: readonly OfEndpoint<M>[], options: PrintOptions) => void {
   return (results, { out }) => {
-    const shown = results.map(({ endpoint, response }) =>
+    const shown = orNull(results, ({ endpoint, response }) =>
       object({ Endpoint: quoted(endpoint), [name]: messageJson(description, response) }),
     );
-    out.line(orNull(shown));
+    writeLine(out, shown);
   };
 }
 
 /** Go's empty slices are null unless somebody made them. */
-function orNull(values: readonly string[]): string {
-  return values.length === 0 ? 'null' : list(values);
+function orNull<Item>(items: readonly Item[], jsonOf: (item: Item) => Json): Json {
+  return items.length === 0 ? 'null' : list(items, jsonOf);
 }
 
 export const jsonPrinter: Printer = {
   ...messagePrinter((description, message, { out, hex }) =>
-    out.line(messageJson(description, message, hex && WITH_HEX_IDS.has(description))),
+    writeLine(out, messageJson(description, message, hex && WITH_HEX_IDS.has(description))),
   ),
   watch: ({ response }, { out }) =>
-    out.line(
+    writeLine(
+      out,
       object({
         Header: object(headerFields(response.header)),
-        Events: orNull(response.events.map((event) => messageJson(EventDescription, event))),
+        Events: orNull(response.events, (event) => messageJson(EventDescription, event)),
         CompactRevision: String(response.compactRevision),
         Canceled: String(response.canceled),
         Created: String(response.created),
@@ -148,30 +177,33 @@ export const jsonPrinter: Printer = {
       }),
     ),
   leaseGrant: ({ response: { header, id, ttl, error } }, { out }) =>
-    out.line(
+    writeLine(
+      out,
       object({ ...headerFields(header), ID: String(id), TTL: String(ttl), Error: quoted(error) }),
     ),
   leaseKeepAlive: ({ response: { header, id, ttl } }, { out }) =>
-    out.line(object({ ...headerFields(header), ID: String(id), TTL: String(ttl) })),
+    writeLine(out, object({ ...headerFields(header), ID: String(id), TTL: String(ttl) })),
   leaseTimeToLive: ({ response: { header, id, ttl, grantedTtl, keys } }, { out }) =>
-    out.line(
+    writeLine(
+      out,
       object({
         ...headerFields(header),
         id: String(id),
         ttl: String(ttl),
         'granted-ttl': String(grantedTtl),
-        keys: orNull(keys.map((key) => base64(fromLatin1(key)))),
+        keys: orNull(keys, (key) => base64(fromLatin1(key))),
       }),
     ),
   leaseList: ({ response: { header, leases } }, { out }) =>
-    out.line(
+    writeLine(
+      out,
       object({
         ...headerFields(header),
-        leases: list(leases.map(({ id }) => object({ id: String(id) }))),
+        leases: list(leases, ({ id }) => object({ id: String(id) })),
       }),
     ),
   endpointHealth: (results, { out }) => {
-    const shown = results.map(({ endpoint, isHealthy, took, error }) =>
+    const shown = orNull(results, ({ endpoint, isHealthy, took, error }) =>
       object({
         endpoint: quoted(endpoint),
         health: String(isHealthy),
@@ -179,7 +211,7 @@ export const jsonPrinter: Printer = {
         error: error === '' ? undefined : quoted(error),
       }),
     );
-    out.line(orNull(shown));
+    writeLine(out, shown);
   },
   endpointStatus: endpoints('Status', StatusResponseDescription),
   endpointHashKv: endpoints('HashKV', HashKVResponseDescription),

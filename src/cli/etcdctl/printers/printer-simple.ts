@@ -58,7 +58,11 @@ function printTimeToLive(result: Results['leaseTimeToLive'], out: Output): void 
     return;
   }
   out.write(`lease ${leaseId(id)} granted with TTL(${grantedTtl}s), remaining(${ttl}s)`);
-  if (result.withKeys) out.write(', attached keys([', fromLatin1(keys.join(' ')), '])');
+  if (result.withKeys) {
+    out.write(', attached keys([');
+    for (const [i, key] of keys.entries()) out.write(i === 0 ? '' : ' ', fromLatin1(key));
+    out.write('])');
+  }
   out.line();
 }
 

@@ -145,3 +145,12 @@ test('table: columns are as wide as they look', () => {
     ].join('\n'),
   );
 });
+
+test('json keeps keys and values that JavaScript would convert to zero', () => {
+  for (const text of ['\0', '0', ' ', '0.0', '\n']) {
+    const kvs = [newKeyValue({ key: text, value: new Uint8Array(Buffer.from(text)) })];
+    const result = { response: newRangeResponse({ kvs }), valuesOnly: false };
+    const printed = JSON.parse(bytesOf(jsonPrinter, 'get', result).toString());
+    assert.deepEqual(printed.kvs, [{ key: btoa(text), value: btoa(text) }]);
+  }
+});
