@@ -162,6 +162,12 @@ export const APPLY_WAIT_MS = 1000;
 
 /** How often it is looked whether they are, where nothing tells. */
 export const APPLY_POLL_MS = 10;
+/** A leader tolerates a stalled database commit this many times longer than a stalled WAL write. */
+export const STALL_BACKEND_FACTOR = 3;
+/** The most election timeouts that a leader tolerates a stalled WAL write, after repeated stalls. */
+export const STALL_BACKOFF_MAX = 4;
+/** Election timeouts without a stall after which the tolerance returns to one. */
+export const STALL_BACKOFF_RESET_TIMEOUTS = 300;
 /** Pause between two attempts to ask the leader something (etcd: 50 ms, or none). */
 export const PEER_QUESTION_PAUSE_MS = 50;
 /** One message on a raft stream (etcd: 512 MiB); memory is taken as it arrives. */
@@ -405,6 +411,25 @@ export const CLIENT_RETRIES_MAX = 100;
 export const CLIENT_RETRY_PAUSE_MS = 25;
 /** Longest pause before a stream that must go on is opened again. */
 export const CLIENT_REOPEN_PAUSE_MS_MAX = 1000;
+/** The minimum interval of keepalive pings; servers disconnect clients that ping more (gRPC: 10 s). */
+export const CLIENT_PING_INTERVAL_MS_MIN = 10_000;
+/** A client with several endpoints probes them at this interval while it has calls in flight. */
+export const CLIENT_PROBE_INTERVAL_MS = 5000;
+export const CLIENT_PROBE_TIMEOUT_MS = 2000;
+/** A unary call without a response for one to two of these periods triggers a probe. */
+export const CLIENT_SLOW_CALL_MS = 500;
+/** A login without a response for this long is also sent to the next endpoint. */
+export const CLIENT_LOGIN_HEDGE_MS = 500;
+/** The same for a lease renewal, unless a tenth of the TTL is shorter. */
+export const CLIENT_RENEWAL_HEDGE_MS = 1000;
+/** Concurrent renewals of one lease. */
+export const CLIENT_RENEWAL_ATTEMPTS_MAX = 4;
+/** Requests that a stream keeps until its first response, to resend them if a learner refuses. */
+export const CLIENT_STREAM_REPLAY_MAX = 1024;
+/** How long a failed lock or campaign waits for the deletion of its key before it rejects. */
+export const CLIENT_CLEANUP_WAIT_MS = 1000;
+/** The proxy resends unanswered renewals to the next member after this time, doubled per round. */
+export const PROXY_RENEWAL_RESEND_MS = 400;
 /** Runs of a function whose keys others always change first; 9 rivals for one key need up to 40. */
 export const CLIENT_STM_ATTEMPTS_MAX = 1000;
 /** Pause between two runs, doubled with each conflict; of this span a random part is waited. */

@@ -104,6 +104,11 @@ export class Driver {
     this.scheduleTurn();
   }
 
+  /** Whether Raft's output, including a change of leader, waits for a WAL write. */
+  isBlocked(): boolean {
+    return this.storesChange || this.ports.wal.isBacklogged();
+  }
+
   /** No output is taken any more; completions that are still under way do nothing. */
   stop(): void {
     this.stopped = true;

@@ -37,6 +37,8 @@ export class LeaderView {
   private tickedAtUs = Number.NEGATIVE_INFINITY;
   /** When this member became the leader, the last time. */
   private electedAtUs = Number.NEGATIVE_INFINITY;
+  /** After a pause, the time by which Raft's quorum check has noticed a new leader. */
+  private doubtfulUntilUs = Number.NEGATIVE_INFINITY;
 
   constructor(ports: LeaderViewPorts) {
     this.ports = ports;
@@ -60,6 +62,10 @@ export class LeaderView {
     const quietMs = (nowUs - tickedAtUs) / 1000;
     const hasLed = this.isLocal() && this.electedAtUs <= tickedAtUs;
     this.tickedAtUs = nowUs;
+    const { electionTimeoutMs, heartbeatMs, memberIds } = this.ports;
+    if (hasLed && quietMs > electionTimeoutMs - heartbeatMs && memberIds().length > 1) {
+      this.doubtfulUntilUs = nowUs + 2 * electionTimeoutMs * 1000;
+    }
     if (hasLed && quietMs > LATE_HEARTBEATS * this.ports.heartbeatMs) this.tellOfLate(quietMs);
   }
 
@@ -85,8 +91,9 @@ export class LeaderView {
    */
   confirm(done: (leads: boolean) => void): void {
     const { nowUs, heartbeatMs, read } = this.ports;
-    const quietUs = nowUs() - this.tickedAtUs;
-    if (quietUs < QUIET_HEARTBEATS_MAX * heartbeatMs * 1000) done(this.isLocal());
+    const timeUs = nowUs();
+    const isTicking = timeUs - this.tickedAtUs < QUIET_HEARTBEATS_MAX * heartbeatMs * 1000;
+    if (isTicking && timeUs >= this.doubtfulUntilUs) done(this.isLocal());
     else read((refusal) => done(refusal === undefined && this.isLocal()));
   }
 

@@ -138,6 +138,7 @@ export class LeaseRequests {
 
   /** The lessor is not primary any more: expired leases are the next one's business. */
   onDemoted(): void {
+    this.resume(this.forApply);
     const places = [...this.forRevocation.values()];
     this.forRevocation.clear();
     for (const place of places) this.resume(place);
@@ -187,7 +188,8 @@ export class LeaseRequests {
       // A leader that hangs may have been replaced: a renewal would promise what it cannot keep.
       confirmLeadership((leads) => {
         if (leads) this.afterApply(question);
-        else question.finish(NOT_PRIMARY);
+        else if (lessor().isPrimary) question.finish(NOT_PRIMARY);
+        else this.awaitPrimary(question);
       });
     }
   }

@@ -6,7 +6,7 @@
 import { fail } from '../../base/assert.js';
 import type { Logger } from '../../base/log.js';
 import type { Index, MemberId, Term } from '../../base/units.js';
-import type { MemberOptions } from '../../config/member-options.js';
+import { electionTicks, type MemberOptions } from '../../config/member-options.js';
 import type { Host } from '../../host/host.js';
 import type { PeerHost, PeerTransport } from '../../peer/ports.js';
 import type { Raft } from '../../raft/raft.js';
@@ -16,6 +16,7 @@ import type { Booted } from '../boot/boot.js';
 import { Driver } from '../consensus/driver.js';
 import { FirstElection } from '../consensus/first-election.js';
 import { Peers } from '../consensus/peers.js';
+import { StorageStall } from '../consensus/storage-stall.js';
 import type { RaftControl } from '../membership/administration.js';
 import { Snapshots } from '../snapshots/snapshots.js';
 import type { ApplyLoop } from '../state/apply.js';
@@ -54,6 +55,7 @@ export class ReplicatedLog {
   private readonly peers: Peers;
   private readonly driver: Driver;
   private readonly firstElection: FirstElection;
+  private readonly storageStall: StorageStall;
   /** The leader that `onLeader` last reported. */
   private lead = NO_MEMBER;
   private isLeaderRemoved = false;
@@ -67,6 +69,12 @@ export class ReplicatedLog {
     this.snapshots = this.makeSnapshots();
     this.peers = this.makePeers();
     this.driver = this.makeDriver();
+    this.storageStall = new StorageStall({
+      raft,
+      log: ports.log,
+      electionTicks: electionTicks(ports.options),
+      isBackendFull: () => ports.state().backend.isOverfull(),
+    });
     this.firstElection = new FirstElection({
       host: ports.host,
       options: ports.options,
@@ -121,7 +129,10 @@ export class ReplicatedLog {
   }
 
   tick(): void {
+    this.storageStall.tick();
     this.driver.tick();
+    // Raft's output can wait for the disk indefinitely, but a deposed leader must stop renewing leases.
+    if (this.lead === this.raft.id && this.driver.isBlocked()) this.onLeader(this.raft.lead);
   }
 
   /** Schedules `flushRequests` and Raft's output for the end of this event-loop iteration. */
