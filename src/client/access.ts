@@ -3,6 +3,7 @@
 
 import type { CallOptions, GrpcChannel } from '../rpc/grpc/grpc-channel.js';
 import { Balance, type BalanceOptions, type ChannelDone } from './balance.js';
+import type { Tried } from './call-port.js';
 import { type Account, Credentials } from './credentials.js';
 
 export interface AccessOptions extends BalanceOptions {
@@ -21,15 +22,18 @@ export class Access {
   }
 
   /** A channel that is ready, if there is one and it may be used at once. */
-  pick(): GrpcChannel | undefined {
-    return this.credentials.isMissing ? undefined : this.balance.pick();
+  pick(tried?: Tried): GrpcChannel | undefined {
+    return this.credentials.isMissing ? undefined : this.balance.pick(tried);
   }
 
   /** Waits for a ready channel, and for a token where one is needed. */
-  wait(deadlineUs: number, done: ChannelDone): { cancel(): void } {
-    return this.credentials.isMissing
-      ? this.credentials.wait(deadlineUs, done)
-      : this.balance.wait(deadlineUs, done);
+  wait(deadlineUs: number, tried: Tried | undefined, done: ChannelDone): { cancel(): void } {
+    const source = this.credentials.isMissing ? this.credentials : this.balance;
+    return source.wait(deadlineUs, (channel, refusal) => {
+      // After a login this is the member that issued the token, which is sure to accept it.
+      if (channel !== undefined) tried?.add(channel.address);
+      done(channel, refusal);
+    });
   }
 
   deadlineUsOf(options: CallOptions): number {

@@ -3,6 +3,7 @@
 // The first call connects to all of them; from then on each that is lost is connected again, with
 // growing pauses while it refuses. Whoever wants a channel gets the next ready one; if there is
 // none it waits until one is ready or its time is up: a dead endpoint alone never fails a call.
+// Endpoints that failed a health check are used only when no other is left.
 // Source: how etcd's client behaves (round robin, wait for ready).
 
 import { Code } from '../base/errors.js';
@@ -10,12 +11,15 @@ import {
   CHANNEL_WAITING_CALLS_MAX,
   CLIENT_CONNECT_PAUSE_MS,
   CLIENT_CONNECT_PAUSE_MS_MAX,
+  CLIENT_PING_INTERVAL_MS_MIN,
 } from '../base/limits.js';
 import type { Host, NetworkError, TimerHandle } from '../host/host.js';
 import type { WheelItem } from '../rpc/deadline-wheel.js';
 import { ChannelShared, GrpcChannel, type GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { Keepalive } from '../rpc/grpc/http2-socket.js';
 import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
+import type { Tried } from './call-port.js';
+import { EndpointHealth } from './endpoint-health.js';
 import type { Endpoint } from './endpoint.js';
 
 export interface BalanceOptions {
@@ -41,6 +45,7 @@ const CLOSED: GrpcStatus = {
 export class Balance {
   readonly options: BalanceOptions;
   readonly shared: ChannelShared;
+  readonly health: EndpointHealth;
   private links: Link[];
   /** Out of use, with calls that still run. */
   private retired: Link[] = [];
@@ -55,6 +60,9 @@ export class Balance {
   constructor(options: BalanceOptions) {
     this.options = options;
     this.shared = new ChannelShared(options.host);
+    this.health = new EndpointHealth(options.host.timers, () =>
+      this.links.flatMap((link) => link.ready() ?? []),
+    );
     this.links = options.endpoints.map((endpoint) => new Link(this, endpoint));
   }
 
@@ -63,13 +71,23 @@ export class Balance {
   }
 
   /** The next ready channel in turn; undefined: none is ready. */
-  pick(): GrpcChannel | undefined {
-    const { links } = this;
+  pick(tried?: Tried): GrpcChannel | undefined {
     if (!this.hasBegun) this.begin();
+    const channel = this.find(tried, true) ?? this.find(tried, false);
+    if (channel !== undefined) tried?.add(channel.address);
+    if (channel !== undefined || tried === undefined || tried.size === 0) return channel;
+    tried.clear();
+    return this.pick(tried);
+  }
+
+  /** The next ready channel that has not been tried. */
+  find(tried: Tried | undefined, mustBeHealthy: boolean): GrpcChannel | undefined {
+    const { links } = this;
     for (let i = 0; i < links.length; i++) {
       const at = (this.next + i) % links.length;
       const channel = links[at]?.ready();
-      if (channel === undefined) continue;
+      if (channel === undefined || tried?.has(channel.address) === true) continue;
+      if (mustBeHealthy && !this.health.isHealthy(channel.address)) continue;
       this.next = at + 1;
       return channel;
     }
@@ -114,6 +132,7 @@ export class Balance {
 
   close(): void {
     this.isClosed = true;
+    this.health.setEnabled(false);
     for (const link of [...this.links, ...this.retired]) link.close();
     for (const waiting of [...this.waiting]) waiting.end(undefined, CLOSED);
     this.shared.callWheel.close();
@@ -123,6 +142,7 @@ export class Balance {
   private begin(): void {
     this.hasBegun = true;
     if (this.isClosed) return;
+    this.health.setEnabled(this.links.length > 1);
     // The first to be ready gets the first call, and of a thousand etcdctl each makes but one.
     const first = this.options.host.random.below(this.links.length);
     for (const link of [...this.links.slice(first), ...this.links.slice(0, first)]) link.connect();
@@ -136,6 +156,13 @@ export class Balance {
       waiting.end(channel, NO_REFUSAL);
     }
   }
+}
+
+/** As in Go's client, an interval of 0 disables pings and a short one is raised to gRPC's minimum. */
+function keepaliveOf({ keepalive }: BalanceOptions): { keepalive?: Keepalive } {
+  if (keepalive === undefined || keepalive.intervalMs <= 0) return {};
+  const intervalMs = Math.max(keepalive.intervalMs, CLIENT_PING_INTERVAL_MS_MIN);
+  return { keepalive: { ...keepalive, intervalMs } };
 }
 
 /** Somebody without a channel. */
@@ -207,7 +234,7 @@ class Link {
     const channel = new GrpcChannel({
       ...{ network, clock, timers, compression, address, authority, shared },
       ...(tls === undefined ? {} : { tls }),
-      ...(options.keepalive === undefined ? {} : { keepalive: options.keepalive }),
+      ...keepaliveOf(options),
       connectTimeoutMs: options.connectTimeoutMs,
       receiveBytesMax: options.receiveBytesMax,
     });

@@ -3,7 +3,7 @@
 // needs a little more.
 
 import { Code } from '../base/errors.js';
-import type { Clock, Random, Timers } from '../host/host.js';
+import type { Address, Clock, Random, Timers } from '../host/host.js';
 import type {
   CallOptions,
   ClientCall,
@@ -19,17 +19,29 @@ import type { EtcdError } from './etcd-error.js';
 export interface Target {
   readonly path: string;
   readonly isRepeatable: boolean;
+  /** False: the call may take long, and stays on its endpoint even if that is unhealthy. */
+  readonly isQuick?: boolean;
+  /** The caller retries by itself: on an unhealthy endpoint the call fails with Unavailable. */
+  readonly failsFast?: boolean;
 }
+
+/** The endpoints that earlier attempts have used. The next attempt prefers another, and adds it. */
+export type Tried = Set<Address>;
 
 export type UnaryDone = (status: GrpcStatus, message: Uint8Array) => void;
 
 export interface StreamOptions extends CallOptions {
   /** How long the stream waits for a connection; as long as it takes if not given. */
   readonly readyTimeoutMs?: number;
+  readonly tried?: Tried;
+  /** The owner reopens the stream: on an unhealthy endpoint it ends with Unavailable. */
+  readonly failsFast?: boolean;
 }
 
 export interface CallPort {
   readonly host: { readonly clock: Clock; readonly timers: Timers; readonly random: Random };
+  /** Undefined if the calls go to a member in this process. */
+  readonly endpointCount?: number;
   unary(target: Target, request: Uint8Array, options: CallOptions, done: UnaryDone): ClientCall;
   stream(path: string, options: StreamOptions, events: ClientStreamEvents): ClientStream;
   /** Whether a refusal is about our token, and the next call will bring another. */

@@ -10,7 +10,7 @@ import {
   GRPC_CONNECT_TIMEOUT_MS,
 } from '../base/limits.js';
 import { createNodeHost } from '../host/node/node-host.js';
-import type { WatchCreateRequest } from '../wire/gen/etcdserverpb.js';
+import type { LeaseKeepAliveResponse, WatchCreateRequest } from '../wire/gen/etcdserverpb.js';
 import { authMethods, clusterMethods, maintenanceMethods } from './admin-methods.js';
 import type { BalanceOptions } from './balance.js';
 import { Caller, type Calls, type RequestOptions } from './calls.js';
@@ -35,6 +35,7 @@ import type { LeaseRef } from './operations.js';
 import { Scope } from './scope.js';
 import {
   grantLease,
+  keepAliveResponses,
   type Lease,
   type LeaseLife,
   lookUpLease,
@@ -193,6 +194,11 @@ export class Client {
   /** A lease that is kept alive until it is closed, or cannot be reached any more. */
   openSession(options: SessionOptions = {}): Promise<Session> {
     return openSession(this.caller, options);
+  }
+
+  /** Renews a lease and yields each response. Throws `leaseNotFound` when it may have expired. */
+  keepAliveResponses(lease: LeaseRef): AsyncIterableIterator<LeaseKeepAliveResponse> {
+    return keepAliveResponses(this.caller, lease);
   }
 
   /** From now on these; connections to endpoints that stay are kept. */

@@ -56,6 +56,10 @@ export class Connection implements ClientPort {
     return this.access.balance.options.host;
   }
 
+  get endpointCount(): number {
+    return this.access.balance.endpointCount;
+  }
+
   renewsToken(status: GrpcStatus): boolean {
     const { credentials } = this.access;
     if (!credentials.refuses(status)) return false;

@@ -5,10 +5,11 @@
 // server without authentication needs none. Source: etcd client/v3 credentials and auth retries.
 
 import { Code, Errors } from '../base/errors.js';
+import { CLIENT_LOGIN_HEDGE_MS } from '../base/limits.js';
 import { SERVER_VERSION } from '../base/version.js';
 import { latin1, utf8 } from '../base/bytes.js';
 import type { TimerHandle } from '../host/host.js';
-import type { GrpcChannel, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
+import type { ClientCall, GrpcChannel, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
 import {
   decodeAuthenticateResponse,
@@ -16,6 +17,8 @@ import {
   newAuthenticateRequest,
 } from '../wire/gen/etcdserverpb.js';
 import type { Balance, ChannelDone } from './balance.js';
+import type { Tried } from './call-port.js';
+import { isFromLearner } from './transient.js';
 
 /** A user with a password, or a token that was made elsewhere (JWT) and is never renewed. */
 export type Account =
@@ -46,6 +49,7 @@ export class Credentials {
     this.login = account !== undefined && 'user' in account ? account : undefined;
     this.isMissing = this.login !== undefined;
     this.metadata = VERSION;
+    balance.health.metadata = VERSION;
     this.hasGivenToken = account !== undefined && 'token' in account;
     if (account !== undefined && 'token' in account) this.setToken(account.token);
   }
@@ -107,26 +111,61 @@ export class Credentials {
     return { cancel: leave };
   }
 
-  private authenticate(channel: GrpcChannel): void {
+  /** Every call waits for the login, so a member that is slow to respond is not the only one asked. */
+  private authenticate(first: GrpcChannel): void {
     const { user: name, password } = this.login ?? { user: '', password: '' };
     const request = encodeAuthenticateRequest(newAuthenticateRequest({ name, password }));
     const options = { metadata: VERSION, timeoutMs: this.balance.options.connectTimeoutMs };
     this.isLoggingIn = true;
-    channel.unary(AUTHENTICATE, request, options, (status, message) => {
-      this.isLoggingIn = false;
-      const hasNone = status.message === Errors.authNotEnabled.message;
-      const isDone = status.code === Code.ok || hasNone;
-      if (hasNone) this.setToken('');
-      else if (isDone) this.setToken(decodeAuthenticateResponse(message).token);
-      for (const done of [...this.waiting]) {
-        if (isDone) done(channel, status);
-        else done(undefined, { ...status, isUnseen: true });
-      }
-    });
+    const { balance } = this;
+    const tried: Tried = new Set();
+    const calls = new Set<ClientCall>();
+    let timer: TimerHandle | undefined;
+    const sendToNext = (): void => {
+      timer?.cancel();
+      timer = balance.options.host.timers.after(CLIENT_LOGIN_HEDGE_MS, sendToNext);
+      const channel = balance.find(tried, true) ?? balance.find(tried, false);
+      if (channel !== undefined) send(channel);
+    };
+    const send = (channel: GrpcChannel): void => {
+      tried.add(channel.address);
+      const call = channel.unary(AUTHENTICATE, request, options, (status, message) => {
+        if (!calls.delete(call)) return;
+        if (status.code === Code.unavailable || isFromLearner(status)) {
+          if (isFromLearner(status)) sendToNext();
+          // The member may recover after an election, while the others that were asked hang.
+          else tried.delete(channel.address);
+          if (calls.size > 0) return;
+        }
+        timer?.cancel();
+        for (const other of calls) {
+          calls.delete(other);
+          other.cancel();
+        }
+        this.onLogin(channel, status, message);
+      });
+      calls.add(call);
+    };
+    send(first);
+    if (balance.endpointCount === 1) return;
+    timer = balance.options.host.timers.after(CLIENT_LOGIN_HEDGE_MS, sendToNext);
+  }
+
+  private onLogin(channel: GrpcChannel, status: GrpcStatus, message: Uint8Array): void {
+    this.isLoggingIn = false;
+    const hasNone = status.message === Errors.authNotEnabled.message;
+    const isDone = status.code === Code.ok || hasNone;
+    if (hasNone) this.setToken('');
+    else if (isDone) this.setToken(decodeAuthenticateResponse(message).token);
+    for (const done of [...this.waiting]) {
+      if (isDone) done(channel, status);
+      else done(undefined, { ...status, isUnseen: true });
+    }
   }
 
   private setToken(token: string): void {
     this.isMissing = false;
     this.metadata = token === '' ? VERSION : [...VERSION, ['token', latin1(utf8(token))]];
+    this.balance.health.metadata = this.metadata;
   }
 }

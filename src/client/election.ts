@@ -11,12 +11,13 @@ import {
 } from '../wire/gen/etcdserverpb.js';
 import type { KeyValue as Message } from '../wire/gen/mvccpb.js';
 import type { Caller, RequestOptions } from './calls.js';
+import { Claim } from './claim.js';
 import { Inbox } from './inbox.js';
 import { KeyValue, keyValueOf } from './key-value.js';
 import type { Key, KeySpace } from './keys.js';
 import { LeaderWatch } from './leader-watch.js';
 import { headRequest, type Place } from './line.js';
-import { changePlace, isStanding, removePlace, standInLine } from './lock.js';
+import { changePlace, isStanding } from './lock.js';
 import { kvMethods } from './methods.js';
 import { bytesOf, type Value } from './operations.js';
 import type { Session } from './session.js';
@@ -39,11 +40,11 @@ export class Election {
   async campaign(
     session: Session,
     value: Value,
-    options: { readonly signal?: AbortSignal } = {},
+    options: RequestOptions = {},
   ): Promise<Leadership> {
     const line = { prefix: this.prefix, value: bytesOf(value), replacesValue: true };
-    const place = await standInLine(this.caller, session, line, options.signal);
-    return new Leadership(this.caller, place, session);
+    const claim = new Claim(this.caller, session, line);
+    return new Leadership(this.caller, claim, await claim.acquire(options), session);
   }
 
   /** The leader's key and value; undefined: nobody leads. */
@@ -100,14 +101,16 @@ class Leadership {
   private readonly caller: Caller;
   private readonly place: Place;
   private readonly session: Session;
+  private readonly claim: Claim;
 
-  constructor(caller: Caller, place: Place, session: Session) {
+  constructor(caller: Caller, claim: Claim, place: Place, session: Session) {
+    this.claim = claim;
     this.caller = caller;
     this.place = place;
     this.session = session;
     this.key = place.key;
     this.revision = place.revision;
-    this.signal = session.signal;
+    this.signal = claim.signal;
     this.isHeld = isStanding(place);
   }
 
@@ -121,6 +124,6 @@ class Leadership {
 
   /** The next one leads. Harmless when the leadership was lost. */
   resign(options: RequestOptions = {}): Promise<void> {
-    return removePlace(this.caller, this.place, options);
+    return this.claim.release(options);
   }
 }

@@ -1,6 +1,13 @@
 // A stream that may be opened before there is a connection for it: what is sent meanwhile is kept,
-// and goes out in order. It is opened once; when it ends, its owner decides what comes next.
+// and goes out in order. It is sent again only if a learner refused it or no server saw it; otherwise
+// its owner decides what comes next.
 
+import { Code } from '../base/errors.js';
+import {
+  CLIENT_RETRIES_MAX,
+  CLIENT_RETRY_PAUSE_MS,
+  CLIENT_STREAM_REPLAY_MAX,
+} from '../base/limits.js';
 import type {
   ClientStream,
   ClientStreamEvents,
@@ -9,7 +16,9 @@ import type {
 } from '../rpc/grpc/grpc-channel.js';
 import type { Access } from './access.js';
 import { CANCELED } from './balance.js';
-import type { StreamOptions } from './call-port.js';
+import type { StreamOptions, Tried } from './call-port.js';
+import { type MonitoredCall, UNHEALTHY } from './endpoint-health.js';
+import { isFromLearner } from './transient.js';
 
 export class LaterStream implements ClientStream {
   private readonly access: Access;
@@ -18,7 +27,12 @@ export class LaterStream implements ClientStream {
   private readonly events: ClientStreamEvents;
   private stream: ClientStream | undefined = undefined;
   private waiting: { cancel(): void } | undefined = undefined;
+  private monitored: MonitoredCall | undefined = undefined;
   private early: Uint8Array[] = [];
+  private readonly deadlineUs: number;
+  private readonly tried: Tried;
+  /** While positive, `early` holds every request so far. */
+  private retriesLeft = CLIENT_RETRIES_MAX;
   private isHalfClosed = false;
   private isPaused = false;
   private isOver = false;
@@ -28,32 +42,73 @@ export class LaterStream implements ClientStream {
     this.path = path;
     this.options = options;
     this.events = events;
+    this.deadlineUs = access.deadlineUsOf(options);
+    this.tried = options.tried ?? new Set();
   }
 
   begin(): void {
-    const deadlineUs = this.access.deadlineUsOf(this.options);
-    const channel = this.access.pick();
+    const { deadlineUs, tried } = this;
+    const channel = this.access.pick(tried);
     if (channel !== undefined) {
       this.open(channel, deadlineUs);
       return;
     }
     const { readyTimeoutMs: timeoutMs } = this.options;
     const readyUs = timeoutMs === undefined ? deadlineUs : this.access.deadlineUsOf({ timeoutMs });
-    this.waiting = this.access.wait(Math.min(deadlineUs, readyUs), (ready, refusal) => {
+    this.waiting = this.access.wait(Math.min(deadlineUs, readyUs), tried, (ready, refusal) => {
       this.waiting = undefined;
       if (ready !== undefined) this.open(ready, deadlineUs);
-      else this.end(refusal);
+      else this.onStatus(refusal);
     });
   }
 
   private open(channel: GrpcChannel, deadlineUs: number): void {
     const options = this.access.optionsFor(this.options, deadlineUs, false);
-    const stream = channel.stream(this.path, options, this.events);
+    const { health } = this.access.balance;
+    let isMoved = false;
+    const move = (): void => {
+      isMoved = true;
+      stream.cancel();
+    };
+    const { failsFast = false } = this.options;
+    if (failsFast) this.monitored = health.monitor(channel.address, 'stream', move);
+    const stream = channel.stream(this.path, options, {
+      onMessage: (message) => {
+        if (this.retriesLeft > 0) this.stopRetrying();
+        this.events.onMessage(message);
+      },
+      onDrain: () => this.events.onDrain?.(),
+      onStatus: (status) => {
+        this.release(status);
+        this.onStatus(isMoved ? UNHEALTHY : status);
+      },
+    });
     this.stream = stream;
     if (this.isPaused) stream.pause();
     for (const message of this.early) stream.send(message);
-    this.early = [];
     if (this.isHalfClosed) stream.halfClose();
+  }
+
+  private release(status: GrpcStatus): void {
+    if (this.monitored !== undefined) this.access.balance.health.release(this.monitored, status);
+    this.monitored = undefined;
+  }
+
+  private stopRetrying(): void {
+    this.retriesLeft = 0;
+    this.early = [];
+  }
+
+  private onStatus(status: GrpcStatus): void {
+    const { endpointCount, options } = this.access.balance;
+    const isUnseen = status.code === Code.unavailable && status.isUnseen === true;
+    const mayRetry = isUnseen || (isFromLearner(status) && endpointCount > 1);
+    if (!mayRetry || --this.retriesLeft <= 0) {
+      this.end(status);
+      return;
+    }
+    this.stream = undefined;
+    this.waiting = options.host.timers.after(CLIENT_RETRY_PAUSE_MS, () => this.begin());
   }
 
   private end(status: GrpcStatus): void {
@@ -64,9 +119,11 @@ export class LaterStream implements ClientStream {
   }
 
   send(message: Uint8Array): boolean {
-    if (this.stream !== undefined) return this.stream.send(message);
-    if (!this.isOver) this.early.push(message);
-    return true;
+    if (this.isOver) return true;
+    if (this.retriesLeft > 0) this.early.push(message);
+    if (this.stream === undefined) return true;
+    if (this.early.length > CLIENT_STREAM_REPLAY_MAX) this.stopRetrying();
+    return this.stream.send(message);
   }
 
   halfClose(): void {
@@ -85,6 +142,7 @@ export class LaterStream implements ClientStream {
   }
 
   cancel(): void {
+    this.release(CANCELED);
     if (this.stream !== undefined) {
       this.stream.cancel();
       return;

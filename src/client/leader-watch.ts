@@ -7,9 +7,7 @@
 import { Code } from '../base/errors.js';
 import type { CallOptions, ClientCall, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
-  decodeRangeResponse,
   decodeWatchResponse,
-  encodeRangeRequest,
   FilterType,
   newResponseHeader,
   type ResponseHeader,
@@ -17,12 +15,11 @@ import {
   type WatchResponse,
 } from '../wire/gen/etcdserverpb.js';
 import { EventType, type KeyValue } from '../wire/gen/mvccpb.js';
-import { type CallPort, callWith, type Target } from './call-port.js';
+import { type CallPort } from './call-port.js';
 import { prefixEnd } from './keys.js';
 import { headRequest } from './line.js';
+import { readRange } from './read-range.js';
 import { Watcher } from './watcher.js';
-
-const RANGE: Target = { path: '/etcdserverpb.KV/Range', isRepeatable: true };
 
 export interface LeaderEvents {
   /** `header.revision`: when it was so. */
@@ -68,9 +65,9 @@ export class LeaderWatch {
   }
 
   private lookUp(): void {
-    const request = encodeRangeRequest(headRequest(this.prefix));
+    const request = headRequest(this.prefix);
     const { port, options } = this;
-    this.call = callWith(port, RANGE, request, options, decodeRangeResponse, (status, answer) => {
+    this.call = readRange(port, request, options, (status, answer) => {
       if (this.isOver) return;
       if (answer === undefined) {
         this.end(status);
@@ -125,6 +122,7 @@ export class LeaderWatch {
   ): void {
     this.watcher = new Watcher(this.port, request, this.options, {
       decode: decodeWatchResponse,
+      knownChange: this.told && { key: this.told.key, modRevision: this.told.modRevision },
       onResponse,
       onEnd: (status) => {
         if (status.code === Code.outOfRange) this.lookUp();

@@ -13,12 +13,8 @@ import { bytesEqual } from '../base/bytes.js';
 import { Code } from '../base/errors.js';
 import type { CallOptions, ClientCall, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
-  decodeRangeResponse,
   decodeTxnResponse,
-  decodeWatchResponse,
-  encodeRangeRequest,
   encodeTxnRequest,
-  FilterType,
   newCompare,
   newDeleteRangeRequest,
   newPutRequest,
@@ -31,12 +27,16 @@ import {
   type ResponseHeader,
   type TxnResponse,
 } from '../wire/gen/etcdserverpb.js';
+import type { KeyValue } from '../wire/gen/mvccpb.js';
 import { type CallPort, callWith, type Target } from './call-port.js';
+import { watchDeletion } from './deletion-watch.js';
 import { prefixEnd } from './keys.js';
-import { Watcher } from './watcher.js';
+import { readRange } from './read-range.js';
+import { isTransient, persist } from './transient.js';
 
 const TXN: Target = { path: '/etcdserverpb.KV/Txn', isRepeatable: true };
-const RANGE: Target = { path: '/etcdserverpb.KV/Range', isRepeatable: true };
+/** Repeated here rather than by the connection, to report each attempt of unknown outcome. */
+const JOIN: Target = { path: TXN.path, isRepeatable: false, failsFast: true };
 const CREATE_REVISION = 1;
 const SORT_BY_CREATION = 2;
 const ASCEND = 1;
@@ -67,6 +67,8 @@ export interface Place {
 export interface LineEvents {
   /** Somebody else is at the head. */
   onWait?(): void;
+  /** A write got no response, and may create the key at any later time. */
+  onUncertain?(): void;
   /** At the head, or why not; the last event. */
   onEnd(status: GrpcStatus, place: Place | undefined): void;
 }
@@ -91,11 +93,27 @@ export function guarded(
     compare: [newCompare({ key, target: CREATE_REVISION, createRevision })],
     success: [operation],
   });
-  return callWith(port, TXN, encodeTxnRequest(request), options, decodeTxnResponse, done);
+  // A put that is sent to a second member could be applied again later, over a newer value.
+  const target = operation.requestPut === undefined ? TXN : { ...TXN, isQuick: false };
+  return callWith(port, target, encodeTxnRequest(request), options, decodeTxnResponse, done);
 }
 
 export function removal(key: string): RequestOp {
   return newRequestOp({ requestDeleteRange: newDeleteRangeRequest({ key }) });
+}
+
+/** Deletes the key if it is the one created at this revision. Retries while members fail. */
+export function removeKey(
+  port: CallPort,
+  place: Pick<Place, 'key' | 'revision'>,
+  done: (status: GrpcStatus) => void,
+): void {
+  persist(port, (end) => guarded(port, place, removal(place.key), {}, end), done);
+}
+
+export function keyOf({ prefix, lease }: LineOptions): string {
+  // As Go prints a signed number: a negative lease has its minus.
+  return prefix + lease.toString(16);
 }
 
 export class PlaceInLine {
@@ -107,36 +125,42 @@ export class PlaceInLine {
   private joined: ResponseHeader | undefined = undefined;
   private isOver = false;
   private pending: { cancel(): void } | undefined = undefined;
+  private ownKeyWatch: ClientCall | undefined = undefined;
+  private isRemoved = false;
+  private onRemoved: (() => void) | undefined = undefined;
 
   constructor(port: CallPort, options: LineOptions, events: LineEvents) {
     this.port = port;
     this.options = options;
     this.events = events;
-    // As Go prints a signed number: a negative lease has its minus.
-    this.key = options.prefix + options.lease.toString(16);
+    this.key = keyOf(options);
     this.join();
   }
 
-  /** Out of the line, wherever in it; nothing is told any more. */
-  leave(): void {
+  /** Leaves the wait queue without further events. `done` runs when the key has been removed. */
+  leave(done?: () => void): void {
+    if (this.isRemoved) done?.();
+    else this.onRemoved = done;
     if (this.isOver) return;
-    this.isOver = true;
+    this.stop();
     // While it joins, only the answer can tell which key is ours to remove.
-    if (this.revision === 0) return;
-    this.pending?.cancel();
-    this.remove();
+    if (this.revision !== 0) this.remove();
   }
 
-  /** The lease has ended: there is no use in waiting on. */
-  expire(): void {
+  private stop(): void {
+    this.isOver = true;
     this.pending?.cancel();
-    this.end(EXPIRED, undefined);
+    this.ownKeyWatch?.cancel();
   }
 
   private remove(): void {
     const { key, revision } = this;
-    if (revision === 0) return;
-    guarded(this.port, { key, revision }, removal(key), {}, () => undefined);
+    const done = (): void => {
+      this.isRemoved = true;
+      this.onRemoved?.();
+    };
+    if (revision === 0) done();
+    else removeKey(this.port, { key, revision }, done);
   }
 
   private join(): void {
@@ -148,14 +172,23 @@ export class PlaceInLine {
       success: [newRequestOp({ requestPut: newPutRequest({ key, value, lease }) }), head],
       failure: [newRequestOp({ requestRange: newRangeRequest({ key }) }), head],
     });
-    callWith(this.port, TXN, encodeTxnRequest(request), call, decodeTxnResponse, (status, answer) =>
-      this.onJoined(status, answer),
+    const { port } = this;
+    const bytes = encodeTxnRequest(request);
+    persist<TxnResponse>(
+      port,
+      (end) =>
+        callWith(port, JOIN, bytes, call, decodeTxnResponse, (status, answer) => {
+          if (answer === undefined && isTransient(port, status)) this.events.onUncertain?.();
+          end(this.isOver ? EXPIRED : status, answer);
+        }),
+      (status, answer) => this.onJoined(status, answer),
     );
   }
 
   private onJoined(status: GrpcStatus, answer: TxnResponse | undefined): void {
     if (answer === undefined) {
-      this.end(status, undefined);
+      if (this.isOver) this.remove();
+      else this.end(status, undefined);
       return;
     }
     const [own, head] = answer.responses;
@@ -201,26 +234,22 @@ export class PlaceInLine {
         return;
       }
       this.events.onWait?.();
-      if (!this.isOver) this.watch(previous.key, (header?.revision ?? 0) + 1);
+      if (!this.isOver) this.watch(previous, header?.revision ?? 0);
     });
   }
 
-  private watch(key: string, startRevision: number): void {
-    const request = { key, startRevision, filters: [FilterType.noput] };
-    const watcher: Watcher = new Watcher(this.port, request, this.options.call, {
-      decode: decodeWatchResponse,
-      onResponse: ({ events }) => {
-        if (events.length === 0) return;
-        watcher.cancel();
-        this.wait();
-      },
-      onEnd: (status) => {
-        // What was compacted in the meantime is looked up again.
-        if (status.code === Code.outOfRange) this.wait();
-        else this.end(status, undefined);
-      },
+  /** Waits for the previous key, and fails as soon as the own key is deleted. */
+  private watch({ key, createRevision }: KeyValue, seenAt: number): void {
+    const { port, options } = this;
+    const joinedAt = this.joined?.revision ?? this.revision;
+    const own = { key: this.key, createRevision: this.revision, seenAt: joinedAt };
+    this.ownKeyWatch ??= watchDeletion(port, own, options.call, (failure) =>
+      this.end(failure ?? EXPIRED, undefined),
+    );
+    this.pending = watchDeletion(port, { key, createRevision, seenAt }, options.call, (failure) => {
+      if (failure === undefined) this.wait();
+      else this.end(failure, undefined);
     });
-    this.pending = watcher;
   }
 
   private checkOwn(): void {
@@ -231,20 +260,10 @@ export class PlaceInLine {
   }
 
   private read(request: RangeRequest, use: (answer: RangeResponse) => void): void {
-    const bytes = encodeRangeRequest(request);
-    const { call } = this.options;
-    this.pending = callWith(
-      this.port,
-      RANGE,
-      bytes,
-      call,
-      decodeRangeResponse,
-      (status, answer) => {
-        if (this.isOver) return;
-        if (answer === undefined) this.end(status, undefined);
-        else use(answer);
-      },
-    );
+    this.pending = readRange(this.port, request, this.options.call, (status, answer) => {
+      if (answer === undefined) this.end(status, undefined);
+      else use(answer);
+    });
   }
 
   private win(won: ResponseHeader | undefined): void {
@@ -255,7 +274,7 @@ export class PlaceInLine {
   /** Whoever does not get to the head leaves no key behind. */
   private end(status: GrpcStatus, place: Place | undefined): void {
     if (this.isOver) return;
-    this.isOver = true;
+    this.stop();
     if (place === undefined) this.remove();
     this.events.onEnd(status, place);
   }

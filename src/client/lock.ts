@@ -9,11 +9,14 @@
 
 import { newCompare, type RequestOp } from '../wire/gen/etcdserverpb.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
+import { CLIENT_CLEANUP_WAIT_MS } from '../base/limits.js';
 import type { Caller, RequestOptions } from './calls.js';
+import { Claim } from './claim.js';
 import type { Key, KeySpace } from './keys.js';
-import { guarded, type Place, PlaceInLine, removal } from './line.js';
+import { guarded, type Place } from './line.js';
 import { openSession, type Session, type SessionOptions } from './session.js';
 import type { Condition } from './txn.js';
+import { remaining } from './waits.js';
 
 export interface LockOptions extends SessionOptions {
   /** The lock stands on this session; one of its own if not given. */
@@ -31,41 +34,34 @@ export class Lock {
   readonly signal: AbortSignal;
   /** For transactions that may only happen under the lock. */
   readonly isHeld: Condition;
-  private readonly caller: Caller;
-  private readonly place: Place;
-  private readonly session: Session;
-  private readonly ownsSession: boolean;
+  private readonly claim: Claim;
+  private readonly ownSession: Session | undefined;
 
-  constructor(caller: Caller, place: Place, session: Session, ownsSession: boolean) {
-    this.caller = caller;
-    this.place = place;
-    this.session = session;
-    this.ownsSession = ownsSession;
+  constructor(claim: Claim, place: Place, ownSession: Session | undefined) {
+    this.claim = claim;
+    this.ownSession = ownSession;
     this.key = place.key;
     this.revision = place.revision;
     this.heldFrom = place.won?.revision ?? place.revision;
-    this.signal = session.signal;
+    this.signal = claim.signal;
     this.isHeld = isStanding(place);
   }
 
   /** The next one may go on. Harmless when the lock was lost. */
   async unlock(options: RequestOptions = {}): Promise<void> {
-    await removePlace(this.caller, this.place, options);
-    if (this.ownsSession) await endQuietly(this.session);
+    try {
+      await this.claim.release(options);
+    } catch (error) {
+      this.ownSession?.leave();
+      throw error;
+    }
+    await endQuietly(this.ownSession, options);
   }
 }
 
 /** The key exists as it was made: nobody has come after. */
 export function isStanding({ key, revision: createRevision }: Place): Condition {
   return () => newCompare({ key, target: 1, createRevision });
-}
-
-export async function removePlace(
-  caller: Caller,
-  place: Place,
-  options: RequestOptions,
-): Promise<void> {
-  await changePlace(caller, place, removal(place.key), options);
 }
 
 /** Resolves with whether the key was still the one of this place. */
@@ -91,50 +87,22 @@ export async function acquireLock(
   name: Key,
   options: LockOptions,
 ): Promise<Lock> {
+  const line = { prefix: `${space.key(name)}/`, value: EMPTY_BYTES, replacesValue: false };
+  const startUs = caller.connection.host.clock.monotonicUs();
   const session = options.session ?? (await openSession(caller, options));
-  const ownsSession = options.session === undefined;
+  const ownSession = options.session === undefined ? session : undefined;
   try {
-    const line = { prefix: `${space.key(name)}/`, value: EMPTY_BYTES, replacesValue: false };
-    const place = await standInLine(caller, session, line, options.signal);
-    return new Lock(caller, place, session, ownsSession);
+    const claim = new Claim(caller, session, line);
+    return new Lock(claim, await claim.acquire(remaining(caller, options, startUs)), ownSession);
   } catch (error) {
-    if (ownsSession) await endQuietly(session);
+    // The caller's own lease may hold other keys.
+    if (options.lease !== undefined) ownSession?.leave();
+    else await endQuietly(ownSession, { timeoutMs: CLIENT_CLEANUP_WAIT_MS });
     throw error;
   }
 }
 
-/** Resolves at the head of the line; rejects, and leaves it, when the session or `signal` ends. */
-export function standInLine(
-  { connection }: Caller,
-  session: Session,
-  line: { readonly prefix: string; readonly value: Uint8Array; readonly replacesValue: boolean },
-  signal: AbortSignal | undefined,
-): Promise<Place> {
-  const signals = signal === undefined ? [session.signal] : [session.signal, signal];
-  const aborted = signals.find((each) => each.aborted);
-  if (aborted !== undefined) return Promise.reject(aborted.reason);
-  return new Promise((resolve, reject) => {
-    const stopListening = (): void => {
-      for (const each of signals) each.removeEventListener('abort', leave);
-    };
-    const leave = (): void => {
-      stopListening();
-      place.leave();
-      reject(signals.find((each) => each.aborted)?.reason);
-    };
-    const request = { ...line, lease: session.id, call: {} };
-    const place = new PlaceInLine(connection, request, {
-      onEnd: (status, won) => {
-        stopListening();
-        if (won === undefined) reject(connection.errorOf(status));
-        else resolve(won);
-      },
-    });
-    for (const each of signals) each.addEventListener('abort', leave);
-  });
-}
-
 /** A session that was lost has ended already, or will by itself. */
-async function endQuietly(session: Session): Promise<void> {
-  await session.close().catch(() => undefined);
+async function endQuietly(session: Session | undefined, options: RequestOptions): Promise<void> {
+  await session?.close(options).catch(() => undefined);
 }

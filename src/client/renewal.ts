@@ -1,11 +1,12 @@
 // Keeps one lease alive, over lost streams and dead members, and knows when it may have ended.
 //
 // The lease is renewed each third of its time. It is safe until its whole time has passed since a
-// renewal that was answered was *sent*: counted so, we give it up before the server does. A stream
-// that leaves a renewal unanswered for a third is replaced, on the next member in turn.
+// renewal that was answered was *sent*: counted so, we give it up before the server does. A renewal
+// without a prompt response is also sent to the next member. The earlier attempts stay open, so a
+// slow cluster still renews the lease; the first response wins, and its stream is kept.
 
 import { Code } from '../base/errors.js';
-import { CLIENT_REOPEN_PAUSE_MS_MAX, CLIENT_RETRY_PAUSE_MS } from '../base/limits.js';
+import { CLIENT_RENEWAL_ATTEMPTS_MAX, CLIENT_RENEWAL_HEDGE_MS } from '../base/limits.js';
 import type { LeaseId } from '../base/units.js';
 import type { TimerHandle } from '../host/host.js';
 import type { ClientStream, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
@@ -14,18 +15,24 @@ import {
   encodeLeaseKeepAliveRequest,
   type LeaseKeepAliveResponse,
 } from '../wire/gen/etcdserverpb.js';
-import { type CallPort, decodeFor } from './call-port.js';
+import { type CallPort, decodeFor, type Tried } from './call-port.js';
+import { backoffMs, isTransient } from './transient.js';
 
 const PATH = '/etcdserverpb.Lease/LeaseKeepAlive';
-/** For an answer to the first renewal of a lease that is not known. */
-const FIRST_ANSWER_US = 5_000_000;
 const EXPIRED: GrpcStatus = {
   code: Code.notFound,
   message: 'etcdserver: requested lease not found',
 };
 
+interface Attempt {
+  readonly stream: ClientStream;
+  /** When the renewal was sent that has no response yet. */
+  sentUs: number | undefined;
+}
+
 export interface RenewalEvents {
-  onRenewed?(response: LeaseKeepAliveResponse): void;
+  /** The lease's TTL counts from `sentUs` at the earliest. */
+  onRenewed?(response: LeaseKeepAliveResponse, sentUs: number): void;
   /** It has ended, or may have: nothing that stands on it holds any more. The last event. */
   onLost(status: GrpcStatus): void;
 }
@@ -37,14 +44,11 @@ export class Renewal {
   private ttlUs: number;
   /** The lease lives at least until then. */
   private safeUntilUs: number;
-  /** When the renewal was sent that has no answer yet. */
-  private sentUs: number | undefined = undefined;
-  private stream: ClientStream | undefined = undefined;
-  private streamNumber = 0;
+  /** Oldest first. Events of a stream that is not listed are ignored. */
+  private readonly attempts = new Set<Attempt>();
+  private readonly tried: Tried = new Set();
   private failures = 0;
-  private hasNewToken = false;
   private timer: TimerHandle | undefined = undefined;
-  private isOver = false;
 
   /**
    * `grantedUs`: when the request was sent that was answered with the lease. 0 seconds: not known,
@@ -64,13 +68,22 @@ export class Renewal {
     // Open before it is needed: so a connection that is closed for good is noticed at once.
     this.open();
     // Of a lease that is older there may be little left.
-    this.arrange(isKnown ? Math.min(this.ttlUs, this.safeUntilUs - this.nowUs) / 3 : 0);
+    this.arrange(isKnown ? lease.grantedUs + this.ttlUs / 3 - this.nowUs : 0);
   }
 
   stop(): void {
-    this.isOver = true;
     this.timer?.cancel();
-    this.stream?.cancel();
+    for (const attempt of this.attempts) this.drop(attempt);
+  }
+
+  private drop(attempt: Attempt): void {
+    this.attempts.delete(attempt);
+    attempt.stream.cancel();
+  }
+
+  private get hedgeUs(): number {
+    const longestUs = CLIENT_RENEWAL_HEDGE_MS * 1000;
+    return this.ttlUs > 0 ? Math.min(this.ttlUs / 10, longestUs) : longestUs / 2;
   }
 
   private get nowUs(): number {
@@ -91,60 +104,57 @@ export class Renewal {
       this.lose(EXPIRED);
       return;
     }
-    if (this.sentUs !== undefined) this.stream?.cancel();
-    if (this.sentUs !== undefined || this.stream === undefined) this.open();
-    this.sentUs = this.nowUs;
-    this.stream?.send(this.request);
-    this.arrange(this.ttlUs > 0 ? this.ttlUs / 3 : FIRST_ANSWER_US);
+    const [first, second] = this.attempts;
+    if (second !== undefined && this.attempts.size >= CLIENT_RENEWAL_ATTEMPTS_MAX)
+      this.drop(second);
+    const attempt = first !== undefined && first.sentUs === undefined ? first : this.open();
+    attempt.sentUs = this.nowUs;
+    this.arrange(this.hedgeUs);
+    attempt.stream.send(this.request);
   }
 
-  private open(): void {
-    const number = ++this.streamNumber;
-    const isCurrent = (): boolean => number === this.streamNumber && !this.isOver;
-    this.stream = this.port.stream(
+  private open(): Attempt {
+    const stream = this.port.stream(
       PATH,
-      {},
+      { tried: this.tried },
       {
         onMessage: (message) => {
-          if (isCurrent()) this.receive(message);
+          if (this.attempts.has(attempt)) this.receive(attempt, message);
         },
         onStatus: (status) => {
-          if (isCurrent()) this.onEnd(status);
+          if (this.attempts.delete(attempt)) this.onEnd(status);
         },
       },
     );
+    const attempt: Attempt = { stream, sentUs: undefined };
+    this.attempts.add(attempt);
+    return attempt;
   }
 
-  private receive(message: Uint8Array): void {
+  private receive(attempt: Attempt, message: Uint8Array): void {
     decodeFor(decodeLeaseKeepAliveResponse, message, (status, response) => {
       if (response === undefined) this.lose(status);
       else if (response.ttl <= 0) this.lose(EXPIRED);
-      else this.onRenewed(response);
+      else this.onRenewed(attempt, response);
     });
   }
 
-  private onRenewed(response: LeaseKeepAliveResponse): void {
+  private onRenewed(attempt: Attempt, response: LeaseKeepAliveResponse): void {
+    const { sentUs } = attempt;
+    if (sentUs === undefined) return;
+    attempt.sentUs = undefined;
+    for (const other of this.attempts) if (other !== attempt) this.drop(other);
     this.failures = 0;
-    this.hasNewToken = false;
     this.ttlUs = response.ttl * 1_000_000;
-    this.safeUntilUs = (this.sentUs ?? this.nowUs) + this.ttlUs;
-    this.sentUs = undefined;
-    this.arrange(this.ttlUs / 3);
-    this.events.onRenewed?.(response);
+    this.safeUntilUs = sentUs + this.ttlUs;
+    this.arrange(sentUs + this.ttlUs / 3 - this.nowUs);
+    this.events.onRenewed?.(response, sentUs);
   }
 
   private onEnd(status: GrpcStatus): void {
-    this.stream = undefined;
-    this.sentUs = undefined;
-    const isRefused =
-      status.code !== Code.unavailable && status.code !== Code.internal && status.code !== Code.ok;
-    if (isRefused && (this.hasNewToken || !this.port.renewsToken(status))) {
-      this.lose(status);
-      return;
-    }
-    this.hasNewToken ||= isRefused;
-    const pauseMs = CLIENT_RETRY_PAUSE_MS * 2 ** Math.min(this.failures++, 10);
-    this.arrange(Math.min(pauseMs, CLIENT_REOPEN_PAUSE_MS_MAX) * 1000);
+    if (isTransient(this.port, status) || this.port.renewsToken(status)) {
+      this.arrange(Math.min(backoffMs(this.failures++) * 1000, this.hedgeUs));
+    } else this.lose(status);
   }
 
   private lose(status: GrpcStatus): void {

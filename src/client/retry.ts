@@ -4,18 +4,21 @@
 // - What was answered with Unavailable may have been done: only calls that do no harm twice are
 //   repeated, the others end with that status and their caller decides.
 // - A learner refuses nearly everything: with several endpoints another one is asked.
+// - A repeatable call on an endpoint that fails a health check moves to another one.
 // - A token that the server no longer knows is replaced, once for each sending.
 // - Rights that change while a call is under way let it fail: it is sent again.
 // A pause lies before each round over half of the endpoints. Source: etcd client/v3 retry rules.
 
 import { EMPTY_BYTES } from '../base/bytes.js';
-import { Code, Errors } from '../base/errors.js';
+import { Code } from '../base/errors.js';
 import { CLIENT_RETRIES_MAX, CLIENT_RETRY_PAUSE_MS } from '../base/limits.js';
 import type { TimerHandle } from '../host/host.js';
 import type { CallOptions, ClientCall, GrpcChannel, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { Access } from './access.js';
 import { CANCELED } from './balance.js';
 import type { Target, UnaryDone } from './call-port.js';
+import { UNHEALTHY } from './endpoint-health.js';
+import { isFromLearner } from './transient.js';
 
 export class RetriedCall implements ClientCall {
   private readonly access: Access;
@@ -25,6 +28,7 @@ export class RetriedCall implements ClientCall {
   private readonly deadlineUs: number;
   private done: UnaryDone | undefined;
   private sendings = 0;
+  private moves = 0;
   private hasNewToken = false;
   private sentWith: CallOptions['metadata'] = undefined;
   /** What the call waits for: a channel, an answer, or the end of a pause. */
@@ -53,7 +57,7 @@ export class RetriedCall implements ClientCall {
       this.send(channel);
       return;
     }
-    this.pending = this.access.wait(this.deadlineUs, (ready, refusal) => {
+    this.pending = this.access.wait(this.deadlineUs, undefined, (ready, refusal) => {
       if (ready === undefined) this.judge(refusal);
       else this.send(ready);
     });
@@ -77,11 +81,23 @@ export class RetriedCall implements ClientCall {
       this.deadlineUs,
       this.sendings === 1 && this.pending === undefined,
     );
-    this.pending = channel.unary(this.target.path, this.request, options, (status, message) => {
+    const { health, endpointCount } = this.access.balance;
+    const { path, isRepeatable, isQuick, failsFast } = this.target;
+    let isMoved = false;
+    const move = (): void => {
+      // Bounded, because it may be this call's own response that delays the probes.
+      isMoved = failsFast === true || (isRepeatable && this.moves++ < endpointCount);
+      if (isMoved) call.cancel();
+    };
+    const isMonitored = endpointCount > 1 && isQuick !== false;
+    const monitored = isMonitored ? health.monitor(channel.address, 'unary', move) : undefined;
+    const call = channel.unary(path, this.request, options, (status, message) => {
+      if (monitored !== undefined) health.release(monitored, status);
       if (this.done === undefined) return;
       if (status.code === Code.ok) this.end(status, message);
-      else this.judge(status);
+      else this.judge(isMoved ? UNHEALTHY : status);
     });
+    this.pending = call;
   }
 
   private judge(status: GrpcStatus): void {
@@ -98,8 +114,7 @@ export class RetriedCall implements ClientCall {
   private mayRepeat(status: GrpcStatus): boolean {
     if (this.access.credentials.wasOvertaken(status)) return true;
     if (status.code === Code.unavailable) return this.target.isRepeatable || !!status.isUnseen;
-    const isLearner = status.message === Errors.notSupportedForLearner.message;
-    return isLearner && this.access.balance.endpointCount > 1;
+    return isFromLearner(status) && this.access.balance.endpointCount > 1;
   }
 
   private repeat(): void {

@@ -5,10 +5,13 @@
 // server gives those to others. Hand the signal to whatever may only run under the session.
 
 import { Code } from '../base/errors.js';
+import type { LeaseKeepAliveResponse } from '../wire/gen/etcdserverpb.js';
 import type { Caller, RequestOptions } from './calls.js';
+import { Inbox } from './inbox.js';
 import { leaseMethods } from './methods.js';
 import { type LeaseRef, leaseIdOf } from './operations.js';
 import { Renewal } from './renewal.js';
+import { bounded, remaining } from './waits.js';
 
 export interface Lease {
   readonly id: bigint;
@@ -60,6 +63,35 @@ export async function lookUpLease(
   return { leftSeconds, ttlSeconds: answer.grantedTtl };
 }
 
+/** Renewal continues while the reader is behind; responses are dropped meanwhile. */
+export function keepAliveResponses(
+  { connection }: Caller,
+  lease: LeaseRef,
+): AsyncIterableIterator<LeaseKeepAliveResponse> {
+  let isPaused = false;
+  const source = {
+    pause: () => {
+      isPaused = true;
+    },
+    resume: () => {
+      isPaused = false;
+    },
+    cancel: () => renewal.stop(),
+  };
+  const inbox = new Inbox<LeaseKeepAliveResponse>(source, undefined);
+  const renewal = new Renewal(
+    connection,
+    { id: leaseIdOf(lease), ttlSeconds: 0, grantedUs: 0 },
+    {
+      onRenewed: (response) => {
+        if (!isPaused) inbox.put(response);
+      },
+      onLost: (status) => inbox.finish(connection.errorOf(status)),
+    },
+  );
+  return inbox;
+}
+
 export class Session implements Lease {
   readonly id: bigint;
   readonly ttlSeconds: number;
@@ -67,47 +99,83 @@ export class Session implements Lease {
   readonly signal: AbortSignal;
   private readonly caller: Caller;
   private readonly renewal: Renewal;
-  private isOver = false;
+  private readonly lost = new AbortController();
 
   constructor(caller: Caller, lease: Lease, grantedUs: number) {
     this.caller = caller;
     this.id = lease.id;
     this.ttlSeconds = lease.ttlSeconds;
-    const lost = new AbortController();
+    const { lost } = this;
     this.signal = lost.signal;
     const { connection } = caller;
     this.renewal = new Renewal(
       connection,
       { ...lease, grantedUs },
       {
-        onLost: (status) => {
-          this.isOver = true;
-          lost.abort(connection.errorOf(status));
-        },
+        onLost: (status) => lost.abort(connection.errorOf(status)),
       },
     );
   }
 
   /** No longer kept alive; the lease ends by itself, and what stands on it. */
   leave(): void {
-    this.isOver = true;
     this.renewal.stop();
+    const message = 'etcdclient: the session was closed';
+    this.lost.abort(this.caller.connection.errorOf({ code: Code.canceled, message }));
   }
 
   /** Ends the lease now, and with it what stands on it. */
   async close(options: RequestOptions = {}): Promise<void> {
-    const wasOver = this.isOver;
+    const wasOver = this.signal.aborted;
     this.leave();
     if (!wasOver) await revokeLease(this.caller, this.id, options);
   }
 }
 
+/** Resolves with the time at which a successful renewal was sent; undefined if the lease is gone. */
+function renewOnce(
+  caller: Caller,
+  id: bigint,
+  options: RequestOptions,
+): Promise<number | undefined> {
+  const { connection } = caller;
+  let renewal: Renewal;
+  const sent = new Promise<number | undefined>((resolve, reject) => {
+    renewal = new Renewal(
+      connection,
+      { id, ttlSeconds: 0, grantedUs: 0 },
+      {
+        onRenewed: (_response, sentUs) => resolve(sentUs),
+        onLost: (status) =>
+          status.code === Code.notFound ? resolve(undefined) : reject(connection.errorOf(status)),
+      },
+    );
+  });
+  return bounded(caller, sent, options).finally(() => renewal.stop());
+}
+
 export async function openSession(caller: Caller, options: SessionOptions): Promise<Session> {
   const { clock } = caller.connection.host;
-  const grantedUs = clock.monotonicUs();
+  const startUs = clock.monotonicUs();
+  const limits = { ...options, ...caller.optionsOf(options, true) };
+  const rest = (): RequestOptions => remaining(caller, limits, startUs);
+  for (;;) {
+    const { lease, grantedUs } = await obtainLease(caller, { ...options, ...rest() });
+    // After a failover little of the TTL may be certain, and the session would abort at once.
+    const isFresh = clock.monotonicUs() - grantedUs < (lease.ttlSeconds * 1e6) / 3;
+    const renewedUs = isFresh ? grantedUs : await renewOnce(caller, lease.id, rest());
+    if (renewedUs !== undefined) return new Session(caller, lease, renewedUs);
+  }
+}
+
+async function obtainLease(
+  caller: Caller,
+  options: SessionOptions,
+): Promise<{ readonly lease: Lease; readonly grantedUs: number }> {
+  const grantedUs = caller.connection.host.clock.monotonicUs();
   if (options.lease === undefined) {
     const lease = await grantLease(caller, options.ttlSeconds ?? SESSION_TTL_SECONDS, options);
-    return new Session(caller, lease, grantedUs);
+    return { lease, grantedUs };
   }
   const id = leaseIdOf(options.lease);
   const { leftSeconds, ttlSeconds } = await lookUpLease(caller, id, options);
@@ -115,5 +183,5 @@ export async function openSession(caller: Caller, options: SessionOptions): Prom
     const message = 'etcdserver: requested lease not found';
     throw caller.connection.errorOf({ code: Code.notFound, message });
   }
-  return new Session(caller, { id, ttlSeconds }, grantedUs - (ttlSeconds - leftSeconds) * 1e6);
+  return { lease: { id, ttlSeconds }, grantedUs: grantedUs - (ttlSeconds - leftSeconds) * 1e6 };
 }

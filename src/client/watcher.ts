@@ -5,15 +5,12 @@
 //   next one, on any member, begins there; half a message (fragments) is dropped with its stream.
 // - An idle watcher asks for progress from time to time: its `nextRevision` moves on, and a
 //   compaction in the meantime does not end a watch that has missed nothing.
-// - It ends by `cancel`, by the server's refusal, or because what comes next was compacted.
+// - It ends by `cancel`, by the server's refusal, because what comes next was compacted, or because
+//   the cluster was restored from a backup.
 // Source: etcd client/v3/watch.go for what ends a watch and what opens the next stream.
 
 import { Code } from '../base/errors.js';
-import {
-  CLIENT_REOPEN_PAUSE_MS_MAX,
-  CLIENT_RETRY_PAUSE_MS,
-  CLIENT_WATCH_PROGRESS_MS,
-} from '../base/limits.js';
+import { CLIENT_WATCH_PROGRESS_MS } from '../base/limits.js';
 import type { Revision } from '../base/units.js';
 import type { TimerHandle } from '../host/host.js';
 import type { CallOptions, ClientStream, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
@@ -26,8 +23,10 @@ import {
   type WatchResponse,
 } from '../wire/gen/etcdserverpb.js';
 import { CANCELED } from './balance.js';
-import { type CallPort, decodeFor } from './call-port.js';
+import { type CallPort, decodeFor, type Tried } from './call-port.js';
 import { statusOfText } from './status-text.js';
+import { backoffMs, isTransient } from './transient.js';
+import { type KnownChange, type WatchHeader, WatchHistory } from './watch-history.js';
 
 const PATH = '/etcdserverpb.Watch/Watch';
 /** Tokens that are tried in a row: two members may have forgotten us. */
@@ -38,18 +37,20 @@ const PROGRESS = encodeWatchRequest(
 
 /** What is looked at here, however the response holds its events. */
 export interface WatchAnswer {
-  readonly header: { readonly revision: Revision } | undefined;
+  readonly header: WatchHeader | undefined;
   readonly watchId: bigint;
   readonly created: boolean;
   readonly canceled: boolean;
   readonly compactRevision: Revision;
   readonly cancelReason: string;
   fragment: boolean;
-  readonly events: { readonly kv: { readonly modRevision: Revision } | undefined }[];
+  readonly events: { readonly kv: KnownChange | undefined }[];
 }
 
 export interface WatcherEvents<Response> {
   decode(message: Uint8Array): Response;
+  /** A change before the start revision that the owner relies on. */
+  readonly knownChange?: KnownChange | undefined;
   /** The first stream is there; what happens from `revision` on will be told. */
   onBegin?(revision: Revision, response: Response): void;
   /** A later stream is there; of `response` only the header means something. */
@@ -80,6 +81,10 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   private isPaused = false;
   /** Answers about progress that the owner waits for. */
   private questions = 0;
+  private readonly history: WatchHistory;
+  /** The stream is paused until its history is verified. */
+  private isVerifying = false;
+  private readonly tried: Tried = new Set();
   private isQuiet = true;
   private timer: TimerHandle | undefined = undefined;
 
@@ -94,6 +99,8 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
     this.options = options;
     this.events = events;
     this.nextRevision = this.request.startRevision;
+    this.history = new WatchHistory(port, options, this.request.key);
+    if (events.knownChange !== undefined) this.history.recordChange(events.knownChange);
     this.open();
     this.arrangeProgress();
   }
@@ -122,12 +129,13 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
 
   resume(): void {
     this.isPaused = false;
-    this.stream?.resume();
+    if (!this.isVerifying) this.stream?.resume();
   }
 
   private open(): void {
     const number = ++this.streamNumber;
-    const stream = this.port.stream(PATH, this.options, {
+    const options = { ...this.options, tried: this.tried, failsFast: true };
+    const stream = this.port.stream(PATH, options, {
       onMessage: (message) => {
         if (number === this.streamNumber && !this.isOver) this.receive(message);
       },
@@ -144,6 +152,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
 
   private stop(): void {
     this.isOver = true;
+    this.history.cancel();
     this.timer?.cancel();
     this.stream?.cancel();
   }
@@ -154,9 +163,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   }
 
   private onLost(status: GrpcStatus): void {
-    // Those two mean that it may go on soon; a server that just stops says OK or nothing.
-    const mayGoOn =
-      status.code === Code.unavailable || status.code === Code.internal || status.code === Code.ok;
+    const mayGoOn = isTransient(this.port, status);
     const isLeaderless =
       this.options.metadata !== undefined && status.message.endsWith('no leader');
     if (mayGoOn && !isLeaderless) this.reopen();
@@ -164,18 +171,17 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   }
 
   private reopen(): void {
-    this.stream = undefined;
     this.streamNumber++;
-    const pauseMs = CLIENT_RETRY_PAUSE_MS * 2 ** Math.min(this.failures, 10);
-    this.failures++;
+    this.stream?.cancel();
+    this.stream = undefined;
+    this.history.cancel();
+    this.isVerifying = false;
+    const pauseMs = backoffMs(this.failures++);
     this.timer?.cancel();
-    this.timer = this.port.host.timers.after(
-      this.failures === 1 ? 0 : Math.min(pauseMs, CLIENT_REOPEN_PAUSE_MS_MAX),
-      () => {
-        this.open();
-        this.arrangeProgress();
-      },
-    );
+    this.timer = this.port.host.timers.after(this.failures === 1 ? 0 : pauseMs, () => {
+      this.open();
+      this.arrangeProgress();
+    });
   }
 
   // ------------------------------------------------------------------------------------ messages
@@ -190,14 +196,32 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   private take(response: Response): void {
     this.isQuiet = false;
     if (response.canceled) this.onCanceled(response);
-    else if (response.created) this.onCreated(response);
+    else if (response.created) this.verify(response);
     else this.join(response);
   }
 
+  private verify(created: Response): void {
+    let hasPaused = false;
+    this.isVerifying = true;
+    this.history.verify(created.header ?? { revision: 0 }, this.hasBegun, (failure) => {
+      this.isVerifying = false;
+      if (failure !== undefined) {
+        this.onLost(failure);
+        return;
+      }
+      this.onCreated(created);
+      if (hasPaused && !this.isPaused) this.stream?.resume();
+    });
+    hasPaused = this.isVerifying;
+    if (hasPaused) this.stream?.pause();
+  }
+
   private onCreated(response: Response): void {
+    this.tried.clear();
     this.failures = 0;
     this.refusedTokens = 0;
     if (this.nextRevision === 0) this.nextRevision = (response.header?.revision ?? 0) + 1;
+    this.history.recordRevision(Math.min(this.nextRevision - 1, response.header?.revision ?? 0));
     for (let i = 0; i < this.questions; i++) this.stream?.send(PROGRESS);
     if (this.hasBegun) {
       this.events.onAgain?.(response);
@@ -230,14 +254,17 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   }
 
   private tell(response: Response): void {
-    const last = response.events.at(-1)?.kv?.modRevision;
+    const last = response.events.at(-1)?.kv;
     if (last !== undefined) {
-      this.nextRevision = last + 1;
+      this.nextRevision = last.modRevision + 1;
+      this.history.recordChange(last);
       this.events.onResponse(response);
       return;
     }
     const revision = response.header?.revision ?? 0;
     this.nextRevision = Math.max(this.nextRevision, revision + 1);
+    // A proxy reports progress up to a start revision that does not exist yet.
+    if (revision >= this.request.startRevision) this.history.recordRevision(revision);
     const isAnswer = response.watchId === -1n;
     if (isAnswer && this.questions === 0) return;
     if (isAnswer) this.questions--;

@@ -2,22 +2,25 @@
 // keep leases alive, and one renewal where several keep the same.
 //
 // A member answers the renewals of a stream in order. A stream lives as long as there are any under
-// way on it; when it breaks they are sent again, on another member. A refusal ends the stream: it
+// way on it; when it breaks or stalls they are sent to another member. A refusal ends the stream: it
 // concerns the oldest, and the others go on. Nothing is renewed that no client has asked for: the
 // leases of clients that are gone end, and those of a proxy that is gone.
 
-import { Code, Errors } from '../base/errors.js';
-import { CLIENT_RETRY_PAUSE_MS, PROXY_RENEWALS_PER_STREAM_MAX } from '../base/limits.js';
+import { Errors } from '../base/errors.js';
+import {
+  CLIENT_RETRY_PAUSE_MS,
+  PROXY_RENEWAL_RESEND_MS,
+  PROXY_RENEWALS_PER_STREAM_MAX,
+} from '../base/limits.js';
 import type { LeaseId } from '../base/units.js';
-import type { CallPort } from '../client/call-port.js';
+import type { CallPort, Tried } from '../client/call-port.js';
+import { isTransient } from '../client/transient.js';
+import type { TimerHandle } from '../host/host.js';
 import type { ClientStream, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import { encodeLeaseKeepAliveRequest } from '../wire/gen/etcdserverpb.js';
 import { HAS_LEADER, type Metadata } from './caller-metadata.js';
 
 const PATH = '/etcdserverpb.Lease/LeaseKeepAlive';
-
-/** What a stream ends with whose member is gone, or stops. */
-const LOSSES: readonly number[] = [Code.unavailable, Code.internal, Code.ok];
 
 /** Who waits for an answer; after a refusal it is gone. */
 export interface RenewalWaiter {
@@ -90,6 +93,10 @@ class RenewalLine {
   private stream: ClientStream | undefined = undefined;
   /** All are sent anew in a moment. */
   private isBroken = false;
+  private readonly tried: Tried = new Set();
+  private stallTimer: TimerHandle | undefined = undefined;
+  /** Streams that were abandoned since the last response. */
+  private stalls = 0;
 
   constructor(ports: LinePorts, caller: Metadata | undefined, ended: () => void) {
     this.ports = ports;
@@ -109,7 +116,12 @@ class RenewalLine {
   }
 
   private open(): ClientStream {
-    const options = { metadata: [...(this.caller ?? []), HAS_LEADER] };
+    const options = {
+      metadata: [...(this.caller ?? []), HAS_LEADER],
+      tried: this.tried,
+      failsFast: true,
+    };
+    this.expectResponse();
     const stream = this.ports.port.stream(PATH, options, {
       onMessage: (answer) => {
         if (stream === this.stream) this.onAnswer(answer);
@@ -121,9 +133,30 @@ class RenewalLine {
     return stream;
   }
 
+  /** Moves to the next member unless the oldest renewal is answered in time. */
+  private expectResponse(): void {
+    const { host, endpointCount = 1 } = this.ports.port;
+    if (endpointCount === 1) return;
+    const rounds = Math.floor(this.stalls / endpointCount);
+    const [oldest] = this.underWay;
+    this.stallTimer = host.timers.after(PROXY_RENEWAL_RESEND_MS * 2 ** rounds, () => {
+      if (this.underWay[0] !== oldest) {
+        this.expectResponse();
+        return;
+      }
+      const { stream } = this;
+      this.stalls++;
+      this.stream = undefined;
+      stream?.cancel();
+      this.sendAgain();
+    });
+  }
+
   private onAnswer(answer: Uint8Array): void {
+    this.stalls = 0;
     const renewal = this.takeOldest();
     if (this.underWay.length === 0) {
+      this.stallTimer?.cancel();
       this.stream?.halfClose();
       this.stream = undefined;
       this.ended();
@@ -133,8 +166,9 @@ class RenewalLine {
 
   private onBroken(status: GrpcStatus): void {
     this.stream = undefined;
+    this.stallTimer?.cancel();
     this.isBroken = true;
-    const isLost = LOSSES.includes(status.code);
+    const isLost = isTransient(this.ports.port, status);
     const refused = isLost ? undefined : this.takeOldest();
     this.ports.port.host.timers.after(CLIENT_RETRY_PAUSE_MS, () => this.sendAgain());
     for (const waiter of refused?.waiters ?? []) waiter.onRefused(status);

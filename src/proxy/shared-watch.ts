@@ -297,7 +297,10 @@ export class SharedWatch {
     }
     for (const receiver of this.receivers) receiver.next = Math.max(receiver.next, this.told);
     const all = [...this.receivers];
-    const lost = all.filter((receiver) => this.isLost(receiver, answer));
+    // After a restore, every revision that the receivers and the proxy have seen is invalid.
+    const isRestored = status.code === Code.dataLoss;
+    if (isRestored) this.ports.newest.revision = 0;
+    const lost = all.filter((receiver) => isRestored || this.isLost(receiver, answer));
     for (const receiver of this.takeAsking()) receiver.onProgress(undefined, 0);
     for (const receiver of all) receiver.place = undefined;
     this.receivers.clear();

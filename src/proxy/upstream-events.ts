@@ -17,7 +17,8 @@ const TAG_EVENTS = 0x5a;
 interface UpstreamEvent {
   /** The whole field `events` of the response. */
   readonly field: Uint8Array;
-  readonly kv: { readonly modRevision: Revision };
+  /** Complete for the last event of a response, which the watcher verifies when it resumes. */
+  kv: { readonly modRevision: Revision };
 }
 
 export interface UpstreamAnswer extends WatchAnswer {
@@ -39,6 +40,7 @@ export function decodeUpstreamAnswer(message: Uint8Array, prefix: string): Upstr
     fragment: false,
     events: [] as UpstreamEvent[],
   };
+  let lastEvent: Uint8Array = EMPTY_BYTES;
   while (reader.at < reader.end) {
     const start = reader.at;
     const tag = reader.tag();
@@ -55,9 +57,12 @@ export function decodeUpstreamAnswer(message: Uint8Array, prefix: string): Upstr
       const event = reader.view();
       const field =
         prefix === '' ? message.subarray(start, reader.at) : fieldWithout(event, prefix);
+      lastEvent = event;
       answer.events.push({ field, kv: { modRevision: revisionOf(event) } });
     } else reader.skip(tag);
   }
+  const last = answer.events.at(-1);
+  if (last !== undefined) last.kv = decodeEvent(lastEvent).kv ?? last.kv;
   return answer;
 }
 

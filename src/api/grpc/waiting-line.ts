@@ -1,6 +1,6 @@
 // What Lock and Campaign have in common: a place in a line under the caller's lease, or under one
-// of its own (60 s, as etcd's). The lease is kept alive while the call waits, and no longer: whoever
-// has the place then renews it.
+// of its own (60 s, as etcd's). The caller renews its own lease, so that a hung caller drops out of
+// the wait queue. A lease granted here is renewed while the call waits, as the caller cannot know it.
 
 import type { CallOptions } from '../../rpc/grpc/grpc-channel.js';
 import type { ServerCall } from '../../rpc/server-call.js';
@@ -30,7 +30,7 @@ export function waitInLine(
 ): void {
   const port = inProcess.portOf(call);
   const stand = (lease: bigint): void => {
-    if (!call.isOver()) new Waiting(inProcess, call, port, { ...request, lease }, answerOf);
+    if (!call.isOver()) new Waiting(inProcess, call, port, request, lease, answerOf);
   };
   if (request.lease !== 0n) {
     stand(request.lease);
@@ -54,14 +54,17 @@ class Waiting {
     call: ServerCall,
     port: CallPort,
     request: LineRequest,
+    lease: bigint,
     answerOf: (place: Place, lease: bigint) => Uint8Array,
   ) {
-    const { name, lease, value, replacesValue } = request;
+    const { name, value, replacesValue } = request;
     this.port = port;
     this.lease = lease;
     const line = { prefix: `${name}/`, lease, value, replacesValue, call: NO_OPTIONS };
     this.place = new PlaceInLine(port, line, {
-      onWait: () => this.keepAlive(),
+      onWait: () => {
+        if (request.lease === 0n) this.keepAlive();
+      },
       onEnd: (status, place) => {
         this.renewal?.stop();
         inProcess.end(call, place === undefined ? status : answerOf(place, lease));
@@ -81,7 +84,8 @@ class Waiting {
       port,
       { id, ttlSeconds: 0, grantedUs: 0 },
       {
-        onLost: () => this.place.expire(),
+        // The call fails when its key is deleted.
+        onLost: () => undefined,
       },
     );
   }

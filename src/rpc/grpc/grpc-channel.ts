@@ -111,6 +111,10 @@ export class GrpcChannel implements SocketOwner, CallOwner {
     this.shared = options.shared ?? new ChannelShared(options);
   }
 
+  get address(): Address {
+    return this.options.address;
+  }
+
   state(): ChannelState {
     return this.current;
   }
@@ -224,6 +228,7 @@ export class GrpcChannel implements SocketOwner, CallOwner {
   }
 
   private place(call: GrpcClientCall): void {
+    this.drainIfExhausted();
     const takesNone = this.current === 'draining' || this.current === 'closed';
     if (takesNone || this.waiting.length >= CHANNEL_WAITING_CALLS_MAX) {
       const status = takesNone
@@ -371,10 +376,16 @@ export class GrpcChannel implements SocketOwner, CallOwner {
     }
     while (this.waiting.length > 0) {
       const call = this.waiting[0] as GrpcClientCall;
-      if (!call.isOver() && !this.open(call)) return;
+      if (!call.isOver() && !this.open(call)) break;
       this.waiting.shift();
     }
+    this.drainIfExhausted();
     this.closeIfDrained();
+  }
+
+  /** A connection has 2^30 stream IDs. Calls that get none end as unseen, and can be resent. */
+  private drainIfExhausted(): void {
+    if (this.current === 'ready' && this.socket?.http2.isExhausted() === true) this.drain();
   }
 
   private closeIfDrained(): void {

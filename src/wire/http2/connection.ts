@@ -140,8 +140,13 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
     return stream;
   }
 
+  /** Client: all stream IDs are used, so further requests need a new connection. */
+  isExhausted(): boolean {
+    return this.lastStreamId >= STREAM_ID_END - 2;
+  }
+
   hasRoom(): boolean {
-    if (this.isDead || this.peerGoesAway || this.lastStreamId >= STREAM_ID_END - 2) return false;
+    if (this.isDead || this.peerGoesAway || this.isExhausted()) return false;
     return this.streams.size < this.peer.streamsMax;
   }
 

@@ -47,7 +47,7 @@ async function campaign(
       });
     const response = await client.rpc.kv.range({ key: leadership.key }, UNLIMITED);
     call.print('get', { response, valuesOnly: false });
-    await aborted(asked, session.signal);
+    await aborted(asked, leadership.signal);
     if (!asked.aborted) throw new Failure(ExitCode.error, 'elect: session expired');
     await leadership.resign();
   } finally {

@@ -1,9 +1,6 @@
 // `lease`: grants, ends, shows and renews leases.
 
-import { setTimeout as sleep } from 'node:timers/promises';
-import { Errors } from '../../../base/errors.js';
-import { type Client, EtcdError } from '../../../client/client.js';
-import type { LeaseKeepAliveResponse } from '../../../wire/gen/etcdserverpb.js';
+import { EtcdError } from '../../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
 import { explain } from '../explain.js';
 import { parseInteger } from '../../command/go-text.js';
@@ -54,26 +51,16 @@ export async function keepAlive(call: Invocation): Promise<void> {
   const client = await call.connect('leaseKeepAlive');
   const isOnce = call.flags.boolean('once');
   await called('', ExitCode.badConnection, async () => {
-    for (;;) {
-      const response = await renewed(client, id);
-      if (response.ttl > 0) call.print('leaseKeepAlive', { response });
-      else if (isOnce) throw new Failure(ExitCode.badConnection, Errors.leaseNotFound.message);
-      if (isOnce || response.ttl <= 0) return;
-      await sleep((response.ttl * 1000) / RENEWALS_PER_TTL);
+    try {
+      for await (const response of client.keepAliveResponses(id)) {
+        call.print('leaseKeepAlive', { response });
+        if (isOnce) return;
+      }
+    } catch (error) {
+      if (isOnce || !(error instanceof EtcdError) || error.reason !== 'leaseNotFound') throw error;
     }
   });
   if (!isOnce && call.format === 'simple') call.say(`lease ${leaseId(id)} expired or revoked.`);
-}
-
-/** Two may be lost before the lease is. */
-const RENEWALS_PER_TTL = 3;
-
-async function renewed(client: Client, id: bigint): Promise<LeaseKeepAliveResponse> {
-  const stream = client.rpc.lease.leaseKeepAlive({ id }, UNLIMITED);
-  const { value } = await stream.next();
-  stream.cancel();
-  if (value === undefined) throw new Failure(ExitCode.badConnection, 'the server ended the stream');
-  return value;
 }
 
 function onlyOperand(call: Invocation, complaint: string): string {

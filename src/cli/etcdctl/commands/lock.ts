@@ -1,8 +1,10 @@
 // `lock`: holds a lock until a signal comes, or while a program runs.
 //
 // The lease behind it lives as long as we do, and is given back at the end: the next one waits for
-// nothing. A program is not told of signals that we get; it runs to its end under the lock.
+// nothing. A program is not told of signals that we get; it runs to its end under the lock. If the
+// lock is lost, the program is terminated.
 
+import { CLIENT_CLEANUP_WAIT_MS } from '../../../base/limits.js';
 import type { Lock } from '../../../client/lock.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
 import { type Invocation, UNLIMITED } from '../invocation.js';
@@ -38,11 +40,17 @@ export async function lock(call: Invocation): Promise<void> {
 }
 
 async function runUnder(call: Invocation, held: Lock, program: readonly string[]): Promise<void> {
-  const { exitCode, complaint } = await runProgram(program, {
+  const environment = {
     ETCD_LOCK_KEY: Buffer.from(held.key, 'latin1').toString('utf8'),
     ETCD_LOCK_REV: String(held.heldFrom),
     ...call.surroundings.environment,
-  });
+  };
+  const { exitCode, complaint } = await runProgram(program, environment, held.signal);
+  if (held.signal.aborted) {
+    const { message } = held.signal.reason as Error;
+    await held.unlock({ timeoutMs: CLIENT_CLEANUP_WAIT_MS }).catch(() => undefined);
+    throw new Failure(ExitCode.error, `lock lost, so the command was terminated (${message})`);
+  }
   await held.unlock();
   if (exitCode !== 0) throw new Failure(exitCode, complaint);
 }

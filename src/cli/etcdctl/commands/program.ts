@@ -1,8 +1,9 @@
 // Programs that `watch` and `lock` run: with our output, without our input, and Go's words for how
 // they ended.
 
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
+import { terminateTree } from './process-tree.js';
 
 export interface ProgramEnd {
   /** 0: all went well. */
@@ -26,16 +27,42 @@ const SIGNAL_WORDS: Readonly<Record<string, string>> = {
   SIGTERM: 'terminated',
 };
 
-export function runProgram(
+const START_ERRORS: Readonly<Record<string, string>> = {
+  EACCES: 'permission denied',
+  E2BIG: 'argument list too long',
+  ENOTDIR: 'not a directory',
+  ENAMETOOLONG: 'file name too long',
+  ELOOP: 'too many levels of symbolic links',
+  ERR_INVALID_ARG_VALUE: 'invalid argument',
+};
+
+/** When `stop` aborts, terminates the program and its descendants and waits for them. */
+export async function runProgram(
   words: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
+  stop?: AbortSignal,
 ): Promise<ProgramEnd> {
   const [name = '', ...args] = words;
+  let child: ChildProcess;
+  try {
+    child = spawn(name, args, { env: environment, stdio: ['ignore', 'inherit', 'inherit'] });
+  } catch (error) {
+    // Node reports only a few start failures as events, and throws the others.
+    return { exitCode: 1, complaint: startComplaint(name, error as NodeJS.ErrnoException) };
+  }
+  let terminated: Promise<void> | undefined;
+  const terminate = (): void => {
+    if (child.pid !== undefined) terminated = terminateTree(child.pid);
+  };
+  stop?.addEventListener('abort', terminate);
+  const end = await endOf(child, name);
+  stop?.removeEventListener('abort', terminate);
+  await terminated;
+  return end;
+}
+
+function endOf(child: ChildProcess, name: string): Promise<ProgramEnd> {
   return new Promise((resolve) => {
-    const child = spawn(name, args, {
-      env: environment,
-      stdio: ['ignore', 'inherit', 'inherit'],
-    });
     child.on('error', (error: NodeJS.ErrnoException) => {
       resolve({ exitCode: 1, complaint: startComplaint(name, error) });
     });
@@ -54,5 +81,5 @@ function startComplaint(name: string, error: NodeJS.ErrnoException): string {
     if (isPath) return `fork/exec ${name}: no such file or directory`;
     return `exec: "${name}": executable file not found in $PATH`;
   }
-  return `fork/exec ${name}: ${error.code === 'EACCES' ? 'permission denied' : error.message}`;
+  return `fork/exec ${name}: ${START_ERRORS[error.code ?? ''] ?? error.message}`;
 }
