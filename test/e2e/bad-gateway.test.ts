@@ -149,7 +149,9 @@ async function halfBodies(server: MemberProcess): Promise<void> {
   const [oldest, latest] = [clients[0], clients.at(-1)];
   await oldest?.untilSaid(/429 .*"etcdserver: too many requests"/s);
   const waiting = (): number => clients.filter(({ receivedBytes }) => receivedBytes === 0).length;
-  await oldest?.until(() => waiting() < 45, 'room for the others');
+  // The rejections arrive on many connections, so no single one signals the last of them.
+  for (let i = 0; i < 500 && waiting() >= 45; i++) await assertServes(server, 'rejected bodies');
+  assert.ok(waiting() < 45, `${waiting()} bodies are still held`);
   assert.equal(latest?.receivedBytes, 0, 'who came last may go on');
   await assertServes(server, 'while bodies wait');
   for (const client of clients) client.close();

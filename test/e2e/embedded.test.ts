@@ -234,7 +234,7 @@ test('a member whose disk is full ends, and says why; its neighbour goes on', as
   if (disk === undefined) return;
   const neighbour = await started(t);
   const etcd = await started(t, { dataDir: join(disk.path, 'data') });
-  const watch = etcd.client.watch('a')[Symbol.asyncIterator]().next();
+  const watch = etcd.client.watch('never written')[Symbol.asyncIterator]().next();
   const endOfWatch = assert.rejects(watch, (error: Error) => {
     return error.message === 'etcdserver: server stopped' && error.cause instanceof Error;
   });
