@@ -53,3 +53,8 @@ function lowestOf(servers: readonly (SemanticVersion | undefined)[]): SemanticVe
   }
   return lowest === undefined ? undefined : minorOnly(lowest);
 }
+
+/** Whether no member of a cluster at this version can be running etcd 3.5 or older. */
+export function isAtLeast36(cluster: SemanticVersion | undefined): boolean {
+  return cluster !== undefined && compareVersions(cluster, { major: 3, minor: 6, patch: 0 }) >= 0;
+}

@@ -166,7 +166,9 @@ export class Server {
    */
   stop(done: () => void): void {
     if (this.phase === 'running') {
-      this.administration.leadership.handOver(() => this.stopNow(done));
+      this.administration.leadership.handOver(() =>
+        this.replication.beforeStop(() => this.stopNow(done)),
+      );
     } else this.stopNow(done);
   }
 

@@ -154,15 +154,6 @@ const KINDS: readonly Refused[] = [
     words: /^log entry \d+: invalid request \(/,
   },
   {
-    name: 'a request of etcd 2 in the log',
-    // Its id, the method and the path.
-    damage: logged((place) =>
-      newEntry({ ...place, data: latin1Bytes('\x08\x07\x12\x03PUT\x1a\x02/0') }),
-    ),
-    words:
-      /^log entry \d+: v2 request from etcd 3\.5 or older; start etcd 3\.6 with this directory/,
-  },
-  {
     name: 'a ConfChangeV2 in the log',
     damage: logged((place) =>
       newEntry({ ...place, type: EntryType.confChangeV2, data: latin1Bytes('x') }),

@@ -66,7 +66,9 @@ export function findOracles(): Oracles | undefined {
 
 /** Builds the program in interop/`folder`; undefined (with one line) where Go is missing. */
 export function findInteropProgram(folder: string): string | undefined {
-  return hasGo() ? built(folder, { goPackage: `./${folder}` }) : undefined;
+  const isModule = existsSync(join(INTEROP, folder, 'go.mod'));
+  const source = isModule ? { goPackage: '.', module: folder } : { goPackage: `./${folder}` };
+  return hasGo() ? built(folder, source) : undefined;
 }
 
 const ANSWER_BYTES_MAX = 2 ** 30;

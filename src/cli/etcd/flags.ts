@@ -19,7 +19,7 @@ export interface GivenOptions {
 
 export type FlagRefusal =
   | { readonly kind: 'help' }
-  /** `hint` explains an option that there was once. */
+  /** `hint` explains the flags that have been removed. */
   | { readonly kind: 'misuse'; readonly message: string; readonly hint?: string };
 
 export type FlagResult =
@@ -43,11 +43,22 @@ export function parseFlags(args: readonly string[]): FlagResult {
     // A lone dash is an argument, not a flag.
     if (arg.length < 2 || !arg.startsWith('-')) break;
     const parsed = parseOne(arg, args[at + 1]);
-    if ('refusal' in parsed) return parsed;
+    if ('refusal' in parsed) return withRemovedFlags(parsed.refusal, args.slice(at));
     at += parsed.consumed;
     if (!IGNORED.has(parsed.name)) add(values, parsed);
   }
   return { refusal: undefined, given: { values, rest: args.slice(at) } };
+}
+
+/** Go stops at the first unknown flag. Naming all removed ones saves a failed start for each. */
+function withRemovedFlags(refusal: FlagRefusal, args: readonly string[]): FlagResult {
+  const names = new Set(args.flatMap((arg) => /^--?([\w-]+)(?:=|$)/.exec(arg)?.[1] ?? []));
+  const lines = [...names].flatMap((name) => {
+    const advice = BY_NAME.has(name) || IGNORED.has(name) ? undefined : explainRemoved(name);
+    return advice === undefined ? [] : [`--${name}: ${advice}`];
+  });
+  if (refusal.kind === 'help' || lines.length === 0) return { refusal };
+  return { refusal: { ...refusal, hint: lines.join('\n') } };
 }
 
 /** The last of repeated flags counts; feature gates add up. */
@@ -73,7 +84,7 @@ function parseOne(arg: string, next: string | undefined): OneFlag {
   const row = BY_NAME.get(name) ?? (IGNORED.has(name) ? IGNORED_ROW : undefined);
   if (row === undefined) {
     if (name === 'h' || name === 'help') return { refusal: { kind: 'help' } };
-    return misuse(`flag provided but not defined: -${name}`, explainRemoved(name));
+    return misuse(`flag provided but not defined: -${name}`);
   }
   if (equals >= 0) return checked(row, name, body.slice(equals + 1), 1);
   if (row.type === 'bool' || row === IGNORED_ROW) return { name, value: 'true', consumed: 1 };
@@ -95,6 +106,6 @@ function checked(
   return misuse(`invalid ${what} ${quote(value)} for ${flag}: ${complaint}`);
 }
 
-function misuse(message: string, hint?: string): { readonly refusal: FlagRefusal } {
-  return { refusal: { kind: 'misuse', message, ...(hint !== undefined && { hint }) } };
+function misuse(message: string): { readonly refusal: FlagRefusal } {
+  return { refusal: { kind: 'misuse', message } };
 }

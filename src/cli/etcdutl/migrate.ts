@@ -18,6 +18,7 @@ import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import { parseInteger } from '../command/go-text.js';
 import type { Call } from './call.js';
 import { assertExists, loggerOf, newHost, openForWriting } from './database-file.js';
+import { ProtobufError } from '../../wire/protobuf.js';
 
 /** The first version that writes its own down, and the oldest that can be told from others. */
 const V3_6: SemanticVersion = { major: 3, minor: 6, patch: 0 };
@@ -111,7 +112,12 @@ function newestInLog(host: Host, directory: string): SemanticVersion | string | 
   const options = { directory, logger: silentLogger, entriesBytesMax };
   const replay = replayWal(host.disk, options);
   if (replay.kind === 'wal-error') return `failed to read wal: ${replay.message}`;
-  return logVersion(replay.entries);
+  try {
+    return logVersion(replay.entries);
+  } catch (error) {
+    if (error instanceof ProtobufError) return `failed to read wal: ${error.message}`;
+    throw error;
+  }
 }
 
 function force(backend: Backend, target: SemanticVersion, log: Logger): void {

@@ -22,6 +22,7 @@ import { decodeRole, decodeUser } from '../../wire/gen/authpb.js';
 import { decodeLease } from '../../wire/gen/leasepb.js';
 import { decodeConfChange, type Entry, EntryType } from '../../wire/gen/raftpb.js';
 import { ProtobufError } from '../../wire/protobuf.js';
+import { decodeV2Request } from '../state/v2-requests.js';
 
 /** Why the member does not start; undefined: it may. */
 export type Complaint = string | undefined;
@@ -145,13 +146,10 @@ export function checkEntries(replay: WalReplay, consistentIndex: number): Compla
   return undefined;
 }
 
-/** Up to 3.5 members told their names in requests of etcd 2, which begin with a number. */
-const V2_REQUEST_TAG = 0x08;
-const V2_REQUEST = 'v2 request from etcd 3.5 or older; start etcd 3.6 with this directory first';
-
 function checkEntry(entry: Entry): Complaint {
   const { data } = entry;
-  if (data === undefined || data.length === 0) return undefined;
+  if (data === undefined || data.length === 0 || decodeV2Request(entry) !== undefined)
+    return undefined;
   if (entry.type === EntryType.confChangeV2)
     return 'unexpected ConfChangeV2, which etcd never writes';
   let complaint: Complaint;
@@ -160,7 +158,7 @@ function checkEntry(entry: Entry): Complaint {
     else complaint = checkRequest(decodeInternalRaftRequest(data));
   });
   if (undecoded === undefined) return complaint;
-  return data[0] === V2_REQUEST_TAG ? V2_REQUEST : `invalid request (${undecoded})`;
+  return `invalid request (${undecoded})`;
 }
 
 function checkRequest(request: InternalRaftRequest): Complaint {

@@ -47,6 +47,8 @@ import { defragmentIfWorth } from '../maintenance/defragment.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import { databaseOptions, type Opened, openDatabase } from '../state/open-database.js';
+import { checkV2Membership, hasV2Keys, isOfEtcd35 } from './v2-store.js';
+import { V2_KEYS_WARNING } from '../state/v2-requests.js';
 
 export interface BootOptions {
   readonly host: Host;
@@ -329,7 +331,13 @@ class Boot {
     const voters = configurationOf(backend).voters.length;
     const end = checkLogEnd(replay, { consistentIndex, voters });
     if (end !== undefined) return end.message;
-    return checkEntries(replay, consistentIndex);
+    const entries = checkEntries(replay, consistentIndex);
+    if (entries !== undefined || !isOfEtcd35(backend)) return entries;
+    const { host, log } = this.options;
+    if (hasV2Keys(host.disk, this.paths.snapDir, replay)) {
+      log.warn(V2_KEYS_WARNING, { 'snapshot-index': replay.snapshot.index });
+    }
+    return checkV2Membership(backend, replay);
   }
 
   /** A founding that was broken off is begun again, by the same flags only. */

@@ -11,6 +11,7 @@ import {
   InternalRaftRequestDescription,
 } from '../../wire/gen/etcdserverpb.js';
 import { type Entry, EntryType } from '../../wire/gen/raftpb.js';
+import { decodeV2Request } from '../state/v2-requests.js';
 
 const OF_CONF_CHANGES: Readonly<Record<number, string>> = {
   [EntryType.confChange]: '3.0',
@@ -20,7 +21,9 @@ const OF_CONF_CHANGES: Readonly<Record<number, string>> = {
 /** undefined: nothing says more than that it is etcd 3. Throws ProtobufError. */
 export function logVersion(entries: readonly Entry[]): SemanticVersion | undefined {
   const newest = new Newest();
-  for (const { type, data } of entries) {
+  for (const entry of entries) {
+    if (decodeV2Request(entry) !== undefined) continue;
+    const { type, data } = entry;
     if (type !== undefined && type !== EntryType.normal)
       newest.see(OF_CONF_CHANGES[type ?? EntryType.normal]);
     else if (data !== undefined && data.length > 0) {
@@ -55,8 +58,7 @@ class Newest {
   }
 
   private seeValue(field: FieldDescription, value: unknown): void {
-    const isUnset = value === undefined || value === '' || value === false || Number(value) === 0;
-    if (isUnset && typeof value !== 'object') return;
+    if (!value) return;
     if (value instanceof Uint8Array && value.length === 0) return;
     this.see(field.since);
     if (field.enumeration !== undefined) {

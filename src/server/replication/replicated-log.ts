@@ -32,7 +32,10 @@ export interface ReplicatedLogPorts {
   readonly booted: Booted;
   readonly connectPeers: (host: PeerHost) => PeerTransport;
   /** Receives the committed entries, in order. */
-  readonly apply: Pick<ApplyLoop, 'startAt' | 'push' | 'skipTo' | 'whenIdle' | 'appliedTerm'>;
+  readonly apply: Pick<
+    ApplyLoop,
+    'startAt' | 'push' | 'skipTo' | 'whenIdle' | 'appliedTerm' | 'lastV2Index'
+  >;
   readonly state: () => State;
   /** Starts building a state from the database of a received snapshot. */
   readonly build: (opened: Opened) => StateBuilding;
@@ -116,6 +119,11 @@ export class ReplicatedLog {
     this.scheduleTurn();
   }
 
+  /** Finishes what a graceful stop must not interrupt. Usually calls back at once. */
+  beforeStop(done: () => void): void {
+    this.snapshots.whenV2EntriesCovered(done);
+  }
+
   stop(): void {
     this.firstElection.stop();
     this.driver.stop();
@@ -197,6 +205,7 @@ export class ReplicatedLog {
     return new Snapshots({
       ...this.ports,
       appliedTerm: () => apply.appliedTerm,
+      lastV2Index: () => apply.lastV2Index,
       whenApplied: (run) => apply.whenIdle(run),
       transport: () => this.transport,
       step: (message) => this.driver.receive(message),

@@ -20,6 +20,7 @@ import type { Snapshot } from '../../wire/gen/raftpb.js';
 import type { MemberOptions } from '../../config/member-options.js';
 import { confStateOf, snapshotCut } from './snapshot-cut.js';
 import type { State } from '../state/state.js';
+import { isAtLeast36 } from '../../cluster/version-rules.js';
 
 export interface OwnSnapshotsPorts {
   readonly timers: Timers;
@@ -32,6 +33,7 @@ export interface OwnSnapshotsPorts {
   readonly termOf: (index: Index) => Term;
   /** A member is being sent a snapshot, and needs the log behind it. */
   readonly isLogNeeded: () => boolean;
+  readonly lastV2Index: () => Index;
   readonly onFatal: (error: DiskError) => void;
 }
 
@@ -40,6 +42,7 @@ export class OwnSnapshots {
   /** Index of the last snapshot on disk, and of the one under way. */
   private diskIndex: Index;
   private writing = false;
+  private readonly whenWritten: (() => void)[] = [];
   private isForced = false;
   /** Index of the last cut of the log in memory. */
   private memoryIndex: Index;
@@ -52,6 +55,10 @@ export class OwnSnapshots {
     this.ports = ports;
     this.diskIndex = startIndex;
     this.memoryIndex = startIndex;
+  }
+
+  get savedIndex(): Index {
+    return this.diskIndex;
   }
 
   /**
@@ -93,8 +100,10 @@ export class OwnSnapshots {
   /** Called after each group of applied entries. */
   onApplied(applied: Index): void {
     if (applied - this.memoryIndex > RAFT_LOG_COMPACT_ENTRIES) this.cutMemory(applied);
+    const isReplayed = applied >= this.ports.state().backend.consistentIndex();
+    const hasV2Entries = isReplayed && this.obsoleteIndex() > this.diskIndex;
     const isDue = applied - this.diskIndex > this.ports.options.snapshotCount;
-    if (!this.writing && (isDue || this.isForced)) this.write(applied);
+    if (!this.writing && (isDue || hasV2Entries || this.isForced)) this.write(applied);
   }
 
   /** The snapshot of a leader is about to be written into the log: no older one may follow it. */
@@ -109,6 +118,26 @@ export class OwnSnapshots {
     this.release(index);
   }
 
+  /**
+   * Go etcd 3.7 panics on the v2 entries of 3.5, in its own WAL or from a leader. As soon as the
+   * cluster has left 3.5, a snapshot therefore replaces the log up to the last of them.
+   */
+  private obsoleteIndex(): Index {
+    const index = this.ports.lastV2Index();
+    return index > 0 && isAtLeast36(this.ports.state().membership.clusterVersion()) ? index : 0;
+  }
+
+  /** Calls back at once, unless that snapshot is being written. */
+  whenV2EntriesCovered(run: () => void): void {
+    if (this.writing && this.obsoleteIndex() > this.diskIndex) this.whenWritten.push(run);
+    else run();
+  }
+
+  private endWriting(): void {
+    this.writing = false;
+    for (const run of this.whenWritten.splice(0)) this.ports.timers.endOfTurn(run);
+  }
+
   private cutMemory(applied: Index): void {
     const { raftLog, options, isLogNeeded } = this.ports;
     if (isLogNeeded()) return;
@@ -116,7 +145,10 @@ export class OwnSnapshots {
     // What the database may lose in a crash must stay in the log.
     const durable = Math.min(applied, state.backend.durableConsistentIndex());
     this.memoryIndex = applied;
-    const keepFrom = durable - options.snapshotCatchupEntries;
+    const keepFrom = Math.max(
+      durable - options.snapshotCatchupEntries,
+      Math.min(durable, this.obsoleteIndex()),
+    );
     if (keepFrom < raftLog.firstIndex()) return;
     raftLog.createSnapshot({ index: durable, confState: confStateOf(state), data: undefined });
     raftLog.compact(keepFrom);
@@ -151,7 +183,7 @@ export class OwnSnapshots {
       if (this.stopped) return;
       if (error !== undefined) this.ports.onFatal(error);
       // A record behind that of a newer snapshot would be the one that counts.
-      else if (index < this.receivedIndex) this.writing = false;
+      else if (index < this.receivedIndex) this.endWriting();
       else wal.saveSnapshot({ index, term, confState }, () => this.finish(index));
     });
   }
@@ -159,7 +191,7 @@ export class OwnSnapshots {
   private finish(index: Index): void {
     if (this.stopped) return;
     const { log, files } = this.ports;
-    this.writing = false;
+    this.endWriting();
     this.diskIndex = Math.max(this.diskIndex, index);
     log.info('saved snapshot to disk', { 'snapshot-index': index });
     this.cutMemory(Math.max(this.memoryIndex, index));

@@ -13,8 +13,8 @@
 // Source: etcd server/etcdserver/server.go (applySnapshot), api/rafthttp/http.go (snapshotHandler).
 
 import { assert, fail } from '../../base/assert.js';
-import type { Logger } from '../../base/log.js';
-import type { Index, MemberId } from '../../base/units.js';
+import type { LogFields, Logger } from '../../base/log.js';
+import { hex, type Index, type MemberId } from '../../base/units.js';
 import { DiskError, type Host, type Job } from '../../host/host.js';
 import type { SnapshotTarget } from '../../peer/ports.js';
 import { peerMessageComplaint, type Raft, type StorageAppend } from '../../raft/raft.js';
@@ -22,12 +22,13 @@ import type { Backend, BackendOptions } from '../../storage/backend/backend.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import type { SnapshotFiles } from '../../storage/snapshot-file.js';
 import type { Wal } from '../../storage/wal/wal.js';
-import { type Message, MessageType, type Snapshot } from '../../wire/gen/raftpb.js';
+import { type Message, MessageType, sizeMessage, type Snapshot } from '../../wire/gen/raftpb.js';
 import { checkBackend, checkRevisions } from '../boot/boot-checks.js';
 import { type Opened, openDatabase } from '../state/open-database.js';
 import { ReceivedDatabase } from './received-database.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import type { State, StateBuilding } from '../state/state.js';
+import { sizeText, durationText } from '../../base/quantities.js';
 
 export interface SnapshotReceiverPorts {
   readonly host: Host;
@@ -37,6 +38,8 @@ export interface SnapshotReceiverPorts {
   readonly paths: DataDirPaths;
   readonly backend: Omit<BackendOptions, 'path' | 'onFatal'>;
   readonly raft: Raft;
+  /** The index of this member's last snapshot. */
+  readonly savedIndex: () => Index;
   readonly wal: Wal;
   readonly files: SnapshotFiles;
   readonly build: (opened: Opened) => StateBuilding;
@@ -105,6 +108,8 @@ class Incoming implements SnapshotTarget {
   private readonly message: Message;
   private readonly database: ReceivedDatabase;
   private readonly ended: () => void;
+  private readonly startUs: number;
+  private receivedBytes = 0;
   private isOver = false;
   /** Its database is the member's own from then on. */
   private isInPlace = false;
@@ -122,6 +127,33 @@ class Incoming implements SnapshotTarget {
     this.message = message;
     this.database = database;
     this.ended = ended;
+    this.startUs = ports.host.clock.monotonicUs();
+    const messageBytes = sizeMessage(message);
+    this.logTransfer('receiving database snapshot', {
+      'incoming-snapshot-message-size-bytes': messageBytes,
+      'incoming-snapshot-message-size': sizeText(messageBytes),
+    });
+  }
+
+  private logTransfer(text: string, fields: LogFields): void {
+    this.ports.log.info(text, {
+      'local-member-id': hex(this.ports.localId),
+      'remote-snapshot-sender-id': hex(this.message.from),
+      'incoming-snapshot-index': positionOf(this.message.snapshot).index,
+      ...fields,
+    });
+  }
+
+  private logSaved(): void {
+    const { log, host } = this.ports;
+    const bytes = this.receivedBytes;
+    const size = sizeText(bytes);
+    log.info('saved database snapshot to disk', { path: this.database.path, bytes, size });
+    this.logTransfer('received and saved database snapshot', {
+      'incoming-snapshot-size-bytes': bytes,
+      'incoming-snapshot-size': size,
+      'download-took': durationText(host.clock.monotonicUs() - this.startUs),
+    });
   }
 
   // ------------------------------------------------------------------------------ from the sender
@@ -131,6 +163,7 @@ class Incoming implements SnapshotTarget {
       this.ports.host.timers.after(0, () => done(GIVEN_UP));
       return;
     }
+    this.receivedBytes += bytes.length;
     this.database.write(bytes, (error) => {
       if (error !== undefined) this.discard();
       done(error === undefined ? undefined : notSaved(error.message));
@@ -156,8 +189,10 @@ class Incoming implements SnapshotTarget {
     this.database.finish(
       (file) => this.open({ ...this.ports.backend, file }, refuse, ready),
       (error) => {
-        if (error === undefined) ready();
-        else refuse(error.message);
+        if (error === undefined) {
+          this.logSaved();
+          ready();
+        } else refuse(error.message);
       },
     );
   }
@@ -240,7 +275,20 @@ class Incoming implements SnapshotTarget {
       if (error === undefined) step();
       else onFatal(error);
     };
-    const finish = then(() => this.finish(done));
+    const { log, raft, savedIndex } = this.ports;
+    const logPosition = (text: string, saved: Index, applied: Index): void =>
+      log.info(text, {
+        'current-snapshot-index': saved,
+        'current-applied-index': applied,
+        'incoming-leader-snapshot-index': index,
+        'incoming-leader-snapshot-term': term,
+      });
+    logPosition('applying snapshot', savedIndex(), raft.appliedIndex);
+    const finish = then(() => {
+      this.finish(done);
+      log.info('applied incoming Raft snapshot', { 'snapshot-index': index });
+      logPosition('applied snapshot', index, index);
+    });
     const named = then(() => disk.syncDirectory(paths.snapDir, finish));
     const free = then(() => disk.rename(this.database.path, paths.dbPath, named));
     const logged = then(() => keepPlace(() => free(undefined)));

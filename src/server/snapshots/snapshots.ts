@@ -27,6 +27,7 @@ export interface SnapshotsPorts {
   /** From now on it is the state. */
   readonly takeOver: (state: State) => void;
   readonly appliedTerm: () => Term;
+  readonly lastV2Index: () => Index;
   readonly whenApplied: (run: () => void) => void;
   readonly transport: () => PeerTransport;
   readonly step: (message: Message) => void;
@@ -40,7 +41,7 @@ export class Snapshots {
   private readonly receiver: SnapshotReceiver;
 
   constructor(ports: SnapshotsPorts) {
-    const { host, log, options, booted, state, onFatal, transport } = ports;
+    const { host, log, options, booted, state, onFatal, transport, lastV2Index } = ports;
     const { wal, raft, raftLog, paths, localId, snapshotIndex, metrics } = booted;
     const { timers } = host;
     const files = new SnapshotFiles(host.disk, paths.snapDir, log, {
@@ -50,7 +51,19 @@ export class Snapshots {
     const termOf = (index: Index): Term => raftLog.term(index) ?? ports.appliedTerm();
     const isLogNeeded = (): boolean => this.sender.needsLog;
     this.own = new OwnSnapshots(
-      { timers, log, options, state, wal, files, raftLog, termOf, isLogNeeded, onFatal },
+      {
+        timers,
+        log,
+        options,
+        state,
+        wal,
+        files,
+        raftLog,
+        termOf,
+        isLogNeeded,
+        lastV2Index,
+        onFatal,
+      },
       snapshotIndex,
     );
     this.sender = new SnapshotSender({
@@ -67,6 +80,7 @@ export class Snapshots {
       backend: databaseOptions(options, log, metrics.storage),
       metrics,
       build: ports.build,
+      savedIndex: () => this.own.savedIndex,
       whenApplied: ports.whenApplied,
       keepPlace: (done) => state().backend.keepPlace(done),
       step: ports.step,
@@ -92,6 +106,10 @@ export class Snapshots {
   /** One of its own comes with the next applied entries. */
   force(): void {
     this.own.force();
+  }
+
+  whenV2EntriesCovered(run: () => void): void {
+    this.own.whenV2EntriesCovered(run);
   }
 
   /** Raft's MsgSnap: it goes out with a database. */

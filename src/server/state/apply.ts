@@ -52,6 +52,13 @@ import type { ServerMetrics } from '../metrics/metrics.js';
 import type { RequestIds } from './request-ids.js';
 import { kindOf } from '../metrics/request-names.js';
 import type { State } from './state.js';
+import {
+  decodeV2Request,
+  V2_KEYS_WARNING,
+  type V2Request,
+  v3Equivalent,
+  writesV2Key,
+} from './v2-requests.js';
 
 export interface ApplyLoopPorts {
   readonly host: Pick<Host, 'clock' | 'jobs' | 'passwords'>;
@@ -93,6 +100,9 @@ interface Work {
 }
 
 export class ApplyLoop {
+  /** The last entry in the v2 format, applied now or before a restart; 0 if there was none. */
+  lastV2Index: Index = 0;
+  private hasWarnedOfV2Keys = false;
   private readonly ports: ApplyLoopPorts;
   private readonly kv: KvApplier;
   private readonly queue: Work[] = [];
@@ -253,6 +263,8 @@ export class ApplyLoop {
 
   private applyEntry(entry: Entry, next: () => void): void {
     const { backend } = this.kv.state;
+    const v2 = decodeV2Request(entry);
+    if (v2 !== undefined) this.noteV2Request(entry.index, v2);
     if (entry.index <= backend.consistentIndex()) {
       next();
       return;
@@ -270,9 +282,20 @@ export class ApplyLoop {
       // A leader writes one when it is elected; nothing else is without data.
       this.ports.onTermOpened(entry.term);
       finish();
+    } else if (v2 !== undefined) {
+      const request = v3Equivalent(v2);
+      if (request === undefined) finish();
+      else this.dispatch(request, false, finish);
     } else {
       this.applyRequest(entry, decodeInternalRaftRequest(entry.data), finish);
     }
+  }
+
+  private noteV2Request(index: Index, request: V2Request): void {
+    this.lastV2Index = index;
+    if (this.hasWarnedOfV2Keys || !writesV2Key(request)) return;
+    this.hasWarnedOfV2Keys = true;
+    this.ports.log.warn(V2_KEYS_WARNING, { 'entry-index': index });
   }
 
   private applyConfChange(entry: Entry): void {

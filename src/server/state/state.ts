@@ -10,7 +10,6 @@ import type { Tokens } from '../../auth/tokens.js';
 import { LEASE_CHECKPOINT_INTERVAL_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { ClusterId, MemberId } from '../../base/units.js';
-import { compareVersions, type SemanticVersion } from '../../base/version.js';
 import { Membership } from '../../cluster/membership.js';
 import type { Host } from '../../host/host.js';
 import { Lessor } from '../../lease/lessor.js';
@@ -21,8 +20,7 @@ import type { Backend } from '../../storage/backend/backend.js';
 import { Alarms } from './alarms.js';
 import { leaseTtlSecondsMin, type MemberOptions } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
-
-const CHECKPOINTS_PERSIST_SINCE: SemanticVersion = { major: 3, minor: 6, patch: 0 };
+import { isAtLeast36 } from '../../cluster/version-rules.js';
 
 export interface State {
   readonly backend: Backend;
@@ -67,7 +65,9 @@ export class StateBuilding {
       backend,
       ttlSecondsMin: leaseTtlSecondsMin(member),
       checkpointIntervalUs: gates.LeaseCheckpoint ? LEASE_CHECKPOINT_INTERVAL_MS * 1000 : undefined,
-      persistsCheckpoints: () => gates.LeaseCheckpointPersist || isAtLeast36(membership),
+      // Older members would not know the field in their databases.
+      persistsCheckpoints: () =>
+        gates.LeaseCheckpointPersist || isAtLeast36(membership.clusterVersion()),
     });
   }
 
@@ -104,12 +104,6 @@ export class StateBuilding {
     auth.begin();
     return { backend, membership, lessor, store, alarms: new Alarms(backend), auth };
   }
-}
-
-/** Older members would not know the field in their databases. */
-function isAtLeast36(membership: Membership): boolean {
-  const version = membership.clusterVersion();
-  return version !== undefined && compareVersions(version, CHECKPOINTS_PERSIST_SINCE) >= 0;
 }
 
 /**
