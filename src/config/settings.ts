@@ -3,7 +3,7 @@
 
 import { PEER_STREAM_SILENCE_MS, WATCH_PROGRESS_INTERVAL_MS_MIN } from '../base/limits.js';
 import { absolutePath } from '../host/node/node-disk.js';
-import { canReusePorts } from '../host/node/node-network.js';
+import { withoutTrailingSeparators } from '../host/node/node-paths.js';
 import type { OptionRow } from './option-row.js';
 import { OPTIONS } from './options.js';
 import { MEMBER_DEFAULTS, type MemberOptions } from './member-options.js';
@@ -13,6 +13,7 @@ import { type ListenSettings, listenSettings } from './listen-settings.js';
 import type { OptionReader } from './option-reader.js';
 import { retentionOf } from './retention.js';
 import { userOptions } from './user-settings.js';
+import { type Directories, walDirComplaint } from './wal-directory.js';
 
 export interface Settings extends ListenSettings {
   readonly member: MemberOptions;
@@ -32,9 +33,6 @@ export function settle(read: OptionReader): Settings | string {
 
 /** Nobody shall believe in a protection or a limit that is not there. */
 function unservedComplaint(read: OptionReader): string | undefined {
-  if (read.boolean('socket-reuse-port') && !canReusePorts()) {
-    return '--socket-reuse-port requires Node 22.12 or newer';
-  }
   const row = OPTIONS.find(
     (option) =>
       !option.served && read.isGiven(option.name) && !isStandard(option, read.text(option.name)),
@@ -49,35 +47,14 @@ function isStandard({ type, standard }: OptionRow, value: string): boolean {
   return value === standard;
 }
 
-interface Directories {
-  readonly dataDir: string;
-  readonly walDir: string | undefined;
-}
-
 /** Without slashes at the end: names beside them (`<wal-dir>.tmp`) are made by appending. */
 function directories(read: OptionReader): Directories {
   const dataDir = read.text('data-dir') || `${read.text('name')}.etcd`;
   const walDir = read.text('wal-dir');
   return {
-    dataDir: withoutSlashes(dataDir),
+    dataDir: withoutTrailingSeparators(dataDir),
     walDir: walDir === '' ? undefined : absolutePath(walDir),
   };
-}
-
-function withoutSlashes(path: string): string {
-  const bare = path.replace(/\/+$/, '');
-  return bare === '' && path !== '' ? '/' : bare;
-}
-
-/** A log of its own cannot lie where the rest of the data directory lies, or around it. */
-function walDirComplaint({ dataDir, walDir }: Directories): string | undefined {
-  if (walDir === undefined) return undefined;
-  for (const taken of ['.', 'member', 'member/snap']) {
-    const place = absolutePath(`${dataDir}/${taken}`);
-    if (place !== walDir && !place.startsWith(`${walDir}/`)) continue;
-    return `--wal-dir ${walDir} must be a dedicated directory: it contains the data path ${place}`;
-  }
-  return undefined;
 }
 
 function memberOptions(read: OptionReader): MemberOptions {

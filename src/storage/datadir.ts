@@ -12,6 +12,7 @@
 
 import type { Logger } from '../base/log.js';
 import { type Disk, DiskError } from '../host/host.js';
+import { isUnused, listContents } from './volume-entries.js';
 import { hex16, parseSegmentName } from './wal/wal-segments.js';
 
 export interface DataDirPaths {
@@ -52,7 +53,7 @@ export interface DataDirFacts {
 
 /** What is there. Changes nothing. */
 export function inspectDataDir(disk: Disk, paths: DataDirPaths): DataDirFacts {
-  const names = isDirectory(disk, paths.dataDir) ? disk.list(paths.dataDir) : [];
+  const names = isDirectory(disk, paths.dataDir) ? listContents(disk, paths.dataDir) : [];
   const known = ['member', 'proxy', CERTIFICATES_NAME, PROBE_NAME];
   return {
     kind: kindOf(disk, paths),
@@ -74,10 +75,12 @@ function holdsWal(disk: Disk, walDir: string): boolean {
   return disk.list(walDir).some((name) => parseSegmentName(name) !== undefined);
 }
 
-/** May a log be created here: nothing, or a directory with nothing in it but our own probe? */
+/** The subdirectory of an existing WAL directory in which a new log is prepared. */
+export const WAL_STAGING_NAME = 'wal.tmp';
+
+/** Whether a log may be created here. What an interrupted attempt has left does not count. */
 export function isFreeForWal(disk: Disk, walDir: string): boolean {
-  if (disk.stat(walDir) === undefined) return true;
-  return isDirectory(disk, walDir) && disk.list(walDir).every((name) => name === PROBE_NAME);
+  return isUnused(disk, walDir, [PROBE_NAME, WAL_STAGING_NAME]);
 }
 
 /** Makes the directories, proves them writable and removes what earlier runs left half done. */
@@ -113,7 +116,13 @@ const DIRECTORY_PERMISSIONS = 0o700;
 /** Throws DiskError if no file can be made in the directory. */
 function probeWritable(disk: Disk, directory: string): void {
   const path = `${directory}/${PROBE_NAME}`;
-  disk.open(path, { mode: 'create' }).close();
+  try {
+    disk.open(path, { mode: 'create' }).close();
+  } catch (error) {
+    // On Windows, this file is also the lock of the database's directory.
+    if (error instanceof DiskError && error.code === 'EBUSY') return;
+    throw error;
+  }
   disk.removeNow(path);
 }
 
@@ -122,11 +131,11 @@ function probeWritable(disk: Disk, directory: string): void {
  * is acknowledged in it from now on would go with the name. Above the data directory is somebody
  * else's place, which may not be ours to open; then it was not we who made the name.
  */
-function makeNameDurable(disk: Disk, directory: string): void {
+export function makeNameDurable(disk: Disk, directory: string): void {
   try {
     disk.syncDirectoryNow(parentOf(directory));
   } catch (error) {
-    if (!(error instanceof DiskError) || error.code !== 'EACCES') throw error;
+    if (!(error instanceof DiskError) || !['EACCES', 'EPERM'].includes(error.code)) throw error;
   }
 }
 
@@ -169,6 +178,8 @@ export function snapDbName(index: number): string {
 /** The directory that has the name; paths may be relative, `default.etcd` is one. */
 export function parentOf(path: string): string {
   const slash = path.lastIndexOf('/');
+  // Only the host knows whether a backslash in a directory's path is a separator.
+  if (path.includes('\\', slash + 1)) return `${path}/..`;
   if (slash < 0) return '.';
   return slash === 0 ? '/' : path.slice(0, slash);
 }

@@ -3,7 +3,7 @@
 // The flags are judged as a server judges them that founds a cluster; then the work is that of
 // server/snapshot-restoration.
 
-import { join, relative, resolve } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { WAL_SEGMENT_BYTES } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import { checkAdvertised, type Founding, foundingMembers } from '../../cluster/founding.js';
@@ -15,7 +15,9 @@ import {
   parseInitialCluster,
 } from '../../cluster/initial-cluster.js';
 import { canonicalUrls, urlsComplaint } from '../../cluster/peer-urls.js';
+import { walDirComplaint } from '../../config/wal-directory.js';
 import type { Host } from '../../host/host.js';
+import { namesBelow } from '../../host/node/node-paths.js';
 import {
   type RestorationOptions,
   restoreSnapshot,
@@ -58,12 +60,14 @@ function failed(complaint: string): Failure {
 
 function placesOf(
   flags: FlagValues,
-): Pick<RestorationOptions, 'dataDir' | 'walDir' | 'walInMember'> {
+): Pick<RestorationOptions, 'dataDir' | 'walDir' | 'walInMember' | 'walInData'> {
   const dataDir = flags.text('data-dir') || `${flags.text('name')}.etcd`;
   const walDir = flags.text('wal-dir') || join(dataDir, 'member', 'wal');
-  const fromMember = relative(resolve(dataDir, 'member'), resolve(walDir));
-  const isOutside = fromMember === '' || fromMember.startsWith('..');
-  return { dataDir, walDir, walInMember: isOutside ? undefined : fromMember };
+  const complaint = walDirComplaint({ dataDir, walDir });
+  if (complaint !== undefined) throw failed(complaint);
+  const walInMember = namesBelow(join(dataDir, 'member'), walDir)?.join('/');
+  const isInData = namesBelow(dataDir, dirname(walDir))?.length === 0;
+  return { dataDir, walDir, walInMember, walInData: isInData ? basename(walDir) : undefined };
 }
 
 /** Who the members are, and that this one is among them where it says it is. */

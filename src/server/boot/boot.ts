@@ -184,6 +184,8 @@ class Boot {
           return;
         }
         if (hasDatabase) prepareDataDir(host.disk, this.paths, log);
+        // The log is then prepared inside --wal-dir, and nothing next to it is touched.
+        if (this.options.member.walDir !== undefined) host.disk.makeDirectory(this.paths.walDir);
         const { localId: nodeId, clusterId } = founding;
         this.startNew(opened, createWal(this.walOptions(), { nodeId, clusterId }), founding);
       });

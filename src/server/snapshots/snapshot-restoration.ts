@@ -19,9 +19,11 @@ import type { Founding } from '../../cluster/founding.js';
 import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
 import { DiskError, type DiskFile, type Host } from '../../host/host.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
-import { parentOf } from '../../storage/datadir.js';
+import { isFreeForWal, WAL_STAGING_NAME } from '../../storage/datadir.js';
 import { SnapshotFiles } from '../../storage/snapshot-file.js';
-import { createWal } from '../../storage/wal/wal.js';
+import { isUnused } from '../../storage/volume-entries.js';
+import { createWal, publishWal, stageWal } from '../../storage/wal/wal.js';
+import { segmentName } from '../../storage/wal/wal-segments.js';
 import {
   type ConfState,
   encodeConfChange,
@@ -44,10 +46,12 @@ export interface RestorationOptions {
   readonly snapshotPath: string;
   /** Missing, or an empty directory. */
   readonly dataDir: string;
-  /** Nothing lies there. */
+  /** Missing, or an empty directory. */
   readonly walDir: string;
   /** Where the log is in `<data-dir>/member`, if it is there: `wal`. */
   readonly walInMember: string | undefined;
+  /** The name of the WAL directory, if it is directly in the data directory. */
+  readonly walInData?: string | undefined;
   /** Who is in the new cluster, and which of them this one is. */
   readonly founding: Founding;
   readonly skipHashCheck: boolean;
@@ -95,7 +99,9 @@ class Restoration {
     this.stagedMember = `${this.memberDir}.tmp`;
     const { walInMember, walDir } = options;
     this.stagedWal =
-      walInMember === undefined ? `${walDir}.tmp` : `${this.stagedMember}/${walInMember}`;
+      walInMember === undefined
+        ? `${walDir}/${WAL_STAGING_NAME}`
+        : `${this.stagedMember}/${walInMember}`;
   }
 
   start(): void {
@@ -118,15 +124,20 @@ class Restoration {
 
   private placeComplaint(): string | undefined {
     const { disk } = this.ports.host;
-    const { dataDir, walDir, walInMember } = this.options;
-    const there = disk.stat(dataDir);
+    const { dataDir, walDir, walInMember, walInData = '' } = this.options;
     // What a killed restoration has left is not in the way.
-    const isFree =
-      there === undefined ||
-      (there.kind === 'directory' && disk.list(dataDir).every((name) => name === 'member.tmp'));
+    const isFree = isUnused(disk, dataDir, ['member.tmp', walInData]);
     if (!isFree) return `data-dir ${JSON.stringify(dataDir)} not empty or could not be read`;
-    const isTaken = disk.stat(walDir) !== undefined || walInMember?.startsWith('snap') === true;
+    const isTaken = !isFreeForWal(disk, walDir) || walInMember?.startsWith('snap') === true;
     return isTaken ? `wal-dir ${JSON.stringify(walDir)} exists` : undefined;
+  }
+
+  /** Only a directory that is created here is removed after a failure. */
+  private ensureDirectory(path: string): void {
+    const { disk } = this.ports.host;
+    if (disk.stat(path) !== undefined) return;
+    disk.makeDirectory(path);
+    this.made.unshift(path);
   }
 
   // ------------------------------------------------------------------------------- the database
@@ -136,7 +147,7 @@ class Restoration {
     const { disk, crypto, random } = host;
     const { snapshotPath, skipHashCheck, dataDir } = this.options;
     const from = disk.open(snapshotPath, { mode: 'read' });
-    if (disk.stat(dataDir) === undefined) this.made.push(dataDir);
+    this.ensureDirectory(dataDir);
     this.made.unshift(this.stagedMember);
     disk.removeTreeNow(this.stagedMember);
     const snapDir = `${this.stagedMember}/snap`;
@@ -195,11 +206,11 @@ class Restoration {
 
   private writeLog(): void {
     const { host, log } = this.ports;
-    const { founding, walInMember, walSegmentBytes } = this.options;
+    const { founding, walDir, walInMember, walSegmentBytes } = this.options;
     const { members, localId: nodeId, clusterId } = founding;
     if (walInMember === undefined) {
-      this.made.unshift(this.stagedWal);
-      host.disk.removeTreeNow(this.stagedWal);
+      this.ensureDirectory(walDir);
+      this.made.unshift(stageWal(host.disk, walDir));
     }
     const wal = createWal(
       {
@@ -243,9 +254,9 @@ class Restoration {
     const { disk } = this.ports.host;
     const { dataDir, walDir, walInMember } = this.options;
     if (walInMember === undefined) {
-      disk.renameNow(this.stagedWal, walDir);
-      this.made.unshift(walDir);
-      disk.syncDirectoryNow(parentOf(walDir));
+      const segment = `${walDir}/${segmentName(0, 0).name}`;
+      if (disk.stat(segment) === undefined) this.made.unshift(segment);
+      publishWal(disk, this.stagedWal, walDir);
     }
     disk.renameNow(this.stagedMember, this.memberDir);
     this.made.unshift(this.memberDir);

@@ -11,6 +11,7 @@
 
 import type { Disk } from '../../host/host.js';
 import type { Logger } from '../../base/log.js';
+import { listContents } from '../volume-entries.js';
 
 /** Why a log is refused. A value: boot prints the message in one line and stops. */
 export interface WalError {
@@ -68,7 +69,7 @@ export function parseSegmentName(name: string): SegmentName | undefined {
 /** All segments in a directory, in order; other files are named in a warning, as etcd does. */
 export function listSegments(disk: Disk, directory: string, logger: Logger): SegmentName[] {
   const segments: SegmentName[] = [];
-  for (const name of disk.list(directory)) {
+  for (const name of listContents(disk, directory)) {
     const segment = parseSegmentName(name);
     if (segment !== undefined) segments.push(segment);
     else if (!name.endsWith('.tmp')) {

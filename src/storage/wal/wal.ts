@@ -2,8 +2,10 @@
 // once.
 //
 // Creating: everything is made in `<directory>.tmp` and renamed, so that a log exists wholly or not
-// at all. etcd deletes whatever lies where the log belongs; here only a missing or empty directory
-// is taken (datadir.ts looks before). Opening: this is where a torn tail is cut (a copy stays as
+// at all. An existing directory may be a mount point or a symbolic link, so it is kept: the log is
+// made in a subdirectory and its one segment is moved up. etcd deletes whatever is in the
+// directory; here it must be empty (datadir.ts checks).
+// Opening: this is where a torn tail is cut (a copy stays as
 // `<segment>.broken`), and stray bytes behind the end are wiped, so that only zeros follow the last
 // record. Go reads on where we stop and the other way round: the segment keeps its full size, zeros
 // behind its records.
@@ -11,12 +13,12 @@
 
 import { assert } from '../../base/assert.js';
 import { WAL_FILL_BYTES } from '../../base/limits.js';
-import type { Disk, DiskFile } from '../../host/host.js';
+import { type Disk, DiskError, type DiskFile } from '../../host/host.js';
 import { encodeMetadata } from '../../wire/gen/etcdserverpb.js';
 import { newHardState } from '../../wire/gen/raftpb.js';
 import { Wal, type WalOptions } from './wal-log.js';
 import { WalIndex } from './wal-index.js';
-import { isFreeForWal, parentOf } from '../datadir.js';
+import { isFreeForWal, makeNameDurable, parentOf, WAL_STAGING_NAME } from '../datadir.js';
 import { PURGE_NAME } from './wal-purge.js';
 import { RecordEncoder, SECTOR_BYTES } from './wal-record.js';
 import { cutTornTail } from './wal-repair.js';
@@ -41,9 +43,7 @@ export function createWal(options: WalOptions, identity: WalIdentity): Wal {
   encoder.snapshot({ index: 0, term: 0, confState: undefined });
 
   const segment = segmentName(0, 0);
-  const temporary = `${directory}.tmp`;
-  disk.removeTreeNow(temporary);
-  disk.makeDirectory(temporary);
+  const temporary = stageWal(disk, directory);
   const path = `${temporary}/${segment.name}`;
   const file = disk.open(path, { mode: 'create-new', dsync: durableWrites });
   file.truncateNow(segmentBytes);
@@ -55,7 +55,7 @@ export function createWal(options: WalOptions, identity: WalIdentity): Wal {
   file.close();
   // The rename makes the directory's name durable, not the names in it.
   disk.syncDirectoryNow(temporary);
-  publishDirectory(disk, temporary, directory);
+  publishWal(disk, temporary, directory);
 
   const published = disk.open(`${directory}/${segment.name}`, {
     mode: 'read-write',
@@ -74,11 +74,27 @@ export function createWal(options: WalOptions, identity: WalIdentity): Wal {
   });
 }
 
-function publishDirectory(disk: Disk, temporary: string, directory: string): void {
-  const there = disk.stat(directory);
-  if (there !== undefined) {
-    assert(isFreeForWal(disk, directory), 'a log is only created where nothing is');
-    disk.removeTreeNow(directory);
+/** Creates an empty directory from which `publishWal` can move a log to `directory` atomically. */
+export function stageWal(disk: Disk, directory: string): string {
+  const exists = disk.stat(directory) !== undefined;
+  const temporary = exists ? `${directory}/${WAL_STAGING_NAME}` : `${directory}.tmp`;
+  disk.removeTreeNow(temporary);
+  disk.makeDirectory(temporary);
+  return temporary;
+}
+
+/** Moves a closed, durable log of one segment into place. */
+export function publishWal(disk: Disk, temporary: string, directory: string): void {
+  if (disk.stat(directory) !== undefined) {
+    if (!isFreeForWal(disk, directory))
+      throw new DiskError('ENOTEMPTY', 'create WAL in', directory);
+    assert(disk.list(temporary).length === 1, 'a new log has one segment');
+    const { name } = segmentName(0, 0);
+    disk.renameNow(`${temporary}/${name}`, `${directory}/${name}`);
+    disk.syncDirectoryNow(directory);
+    disk.removeTreeNow(temporary);
+    makeNameDurable(disk, directory);
+    return;
   }
   disk.renameNow(temporary, directory);
   disk.syncDirectoryNow(parentOf(directory));

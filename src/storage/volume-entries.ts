@@ -1,0 +1,36 @@
+// Entries that a directory has before anything is stored in it: those that file systems and
+// desktops create on a volume, and placeholders for version control. They are ignored, never removed.
+
+import type { Disk } from '../host/host.js';
+
+const VOLUME_ENTRIES = new Set([
+  'lost+found',
+  '.snapshot',
+  '.snapshots',
+  '.snap',
+  '.zfs',
+  '.DS_Store',
+  '.fseventsd',
+  '.Spotlight-V100',
+  '.TemporaryItems',
+  '.Trashes',
+  'System Volume Information',
+  '$RECYCLE.BIN',
+  'desktop.ini',
+  '.gitkeep',
+  '.keep',
+]);
+
+/** The names in a directory, without those entries. */
+export function listContents(disk: Disk, directory: string): string[] {
+  return disk.list(directory).filter((name) => !VOLUME_ENTRIES.has(name));
+}
+
+/** Whether the path is missing, or a directory with no contents except the `allowed` names. */
+export function isUnused(disk: Disk, path: string, allowed: readonly string[]): boolean {
+  const stat = disk.stat(path);
+  if (stat === undefined) return true;
+  return (
+    stat.kind === 'directory' && listContents(disk, path).every((name) => allowed.includes(name))
+  );
+}
