@@ -64,7 +64,16 @@ export function listenAddresses(urls: readonly string[]): readonly ListenAddress
     const isBoth = others !== undefined && others.traffic !== traffic;
     places.set(key, { ...address, traffic: isBoth ? 'both' : traffic });
   }
-  return [...places.values()];
+  const all = [...places.values()];
+  return all.map((one) => (hasIpv6Sibling(one, all) ? { ...one, isIpv4Only: true } : one));
+}
+
+/** A dual-stack 0.0.0.0 would conflict with an IPv6 address that is listed for the same port. */
+function hasIpv6Sibling(one: Address, all: readonly Address[]): boolean {
+  if (one.kind !== 'tcp' || one.host !== '0.0.0.0') return false;
+  return all.some(
+    (other) => other.kind === 'tcp' && other.port === one.port && other.host.includes(':'),
+  );
 }
 
 function addressOf(parts: UrlParts): Address {

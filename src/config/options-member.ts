@@ -171,7 +171,7 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
     standard: 'false',
     inFile: 'socket-options.reuse-port',
     served: true,
-    help: 'Set socket option SO_REUSEPORT on listeners; requires Node 22.12.',
+    help: 'Set socket option SO_REUSEPORT on listeners; ignored before Node 22.12, on macOS and on Windows.',
   },
   {
     name: 'socket-reuse-address',

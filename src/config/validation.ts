@@ -9,6 +9,7 @@ import { WATCH_PROGRESS_INTERVAL_MS_MIN } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import { discoveryComplaint } from './cluster-settings.js';
 import { durationText, sizeText } from '../base/quantities.js';
+import { canReusePorts } from '../host/node/node-network.js';
 import { quote } from '../wire/quote.js';
 import { gatesComplaint } from './gate-values.js';
 import { bindComplaint, hostComplaint, portComplaint } from './listen-addresses.js';
@@ -58,7 +59,16 @@ export function startComplaint(read: OptionReader, log: Logger): string | undefi
     clientTlsComplaint(read, log) ??
     retentionComplaint(read) ??
     warnOfExtremes(read, log) ??
+    warnOfPortReuse(read, log) ??
     tokenComplaint(read, log)
+  );
+}
+
+function warnOfPortReuse(read: OptionReader, log: Logger): undefined {
+  if (!read.boolean('socket-reuse-port') || canReusePorts()) return;
+  log.warn(
+    'ignoring --socket-reuse-port: SO_REUSEPORT requires Node 22.12 or newer, and is unavailable ' +
+      'on macOS and Windows',
   );
 }
 

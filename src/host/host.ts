@@ -103,7 +103,7 @@ export interface OpenOptions {
    * 'create-new': fails with EEXIST if it exists.
    */
   readonly mode: 'read' | 'read-write' | 'create' | 'create-new';
-  /** O_DSYNC: a write that has completed is durable (data and the size needed to read it). */
+  /** As O_DSYNC: a write that has completed is durable (data and the size needed to read it). */
   readonly dsync?: boolean;
   /** Permission bits of a new file; 0o600 if not given. The umask applies. */
   readonly permissions?: number;
@@ -191,7 +191,13 @@ export interface Disk {
 // ------------------------------------------------------------------------------------- network
 
 export type Address =
-  | { readonly kind: 'tcp'; readonly host: string; readonly port: number }
+  | {
+      readonly kind: 'tcp';
+      readonly host: string;
+      readonly port: number;
+      /** Keeps a listener on 0.0.0.0 from also accepting IPv6. */
+      readonly isIpv4Only?: boolean;
+    }
   | { readonly kind: 'unix'; readonly path: string };
 
 /** `code` is the errno name ('ECONNREFUSED', 'EADDRINUSE', …); 'EPROTO' of TLS. */

@@ -2,9 +2,10 @@
 // and `_etcd-client` for the others. One that is missing does not matter if the other is there.
 // Source: etcd client/pkg/srv/srv.go (GetClient).
 
-import { resolveSrv, type SrvRecord } from 'node:dns';
+import type { SrvRecord } from 'node:dns';
 import { lookupWords } from '../../cluster/host-addresses.js';
 import { NetworkError } from '../../host/host.js';
+import { lookupSrv } from '../../host/node/srv-lookup.js';
 
 export interface ClientRecords {
   readonly secure: readonly SrvRecord[];
@@ -33,9 +34,7 @@ export async function findClientRecords(
 /** Those that are preferred come first. */
 function ask(service: string): Promise<readonly SrvRecord[] | string> {
   return new Promise((resolve) => {
-    resolveSrv(service, (error, found) => {
-      const records = error === null ? found : [];
-      records.sort((a, b) => a.priority - b.priority || b.weight - a.weight);
+    lookupSrv(service, (error, records) => {
       const why = error === null ? undefined : new NetworkError(error.code ?? '', error.message);
       resolve(records.length > 0 ? records : lookupWords(service, why));
     });

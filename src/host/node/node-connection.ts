@@ -249,7 +249,8 @@ function addressOf(
   port: number | undefined,
 ): Address {
   if (path !== undefined) return { kind: 'unix', path };
-  return { kind: 'tcp', host: host ?? '', port: port ?? 0 };
+  // A dual-stack socket reports IPv4 addresses as ::ffff:a.b.c.d.
+  return { kind: 'tcp', host: host?.replace(/^::ffff:(?=\d+\.)/, '') ?? '', port: port ?? 0 };
 }
 
 function certificateOf(socket: TLSSocket): PeerCertificate | undefined {

@@ -5,15 +5,16 @@
 //   a crash it is stale.
 // - A name with both kinds of address is listened on at the IPv4 one, as by Go: clients expect
 //   `localhost` to be 127.0.0.1.
+// - 0.0.0.0 and :: both accept IPv4 and IPv6, as in Go, or only IPv4 on a host without IPv6.
 // - SRV goes through c-ares (it needs no thread of the pool); addresses through getaddrinfo,
 //   because /etc/hosts counts.
 // - Every callback of the rooms above runs inside the border.
 // - Each listener takes turns of its own with its sockets, and so do those that we have opened: the
 //   other members are heard however much clients send.
 
-import { lookup, resolveSrv, reverse } from 'node:dns';
+import { lookup, reverse } from 'node:dns';
 import { lstatSync, unlink } from 'node:fs';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
 import type { Border } from './border.js';
 import {
@@ -38,10 +39,14 @@ import { tlsError } from './tls-words.js';
 import { FILES_RESERVED } from '../../base/limits.js';
 import { nodeLimits } from './node-limits.js';
 import { countSocket, socketsOpen } from './socket-count.js';
+import { lookupSrv } from './srv-lookup.js';
 
 const KEEP_ALIVE_MS = 30_000;
 /** Connections that the kernel holds until they are accepted. */
 const BACKLOG = 4096;
+/** How binding a dual-stack socket fails on a host that has none. */
+const NO_DUAL_STACK = ['EAFNOSUPPORT', 'EPROTONOSUPPORT', 'EADDRNOTAVAIL', 'ENOTSUP', 'EINVAL'];
+const REUSE_PORT_PLATFORMS = ['linux', 'freebsd', 'sunos', 'aix'];
 
 type ListenDone = (error: NetworkError | undefined, listener: Listener | undefined) => void;
 type ConnectDone = (error: NetworkError | undefined, connection: Connection | undefined) => void;
@@ -59,8 +64,12 @@ export interface NetworkOptions {
   readonly reusesPorts: boolean;
 }
 
-/** Older Nodes ignore the option. */
-export function canReusePorts(nodeVersion = process.versions.node): boolean {
+/** Older Nodes ignore the option, and libuv rejects it on macOS and Windows. */
+export function canReusePorts(
+  nodeVersion = process.versions.node,
+  platform = process.platform,
+): boolean {
+  if (!REUSE_PORT_PLATFORMS.includes(platform)) return false;
   const [major = 0, minor = 0] = nodeVersion.split('.').map(Number);
   return major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12);
 }
@@ -90,7 +99,7 @@ export class NodeNetwork implements Network {
   constructor(border: Border, { reusesPorts }: NetworkOptions) {
     this.border = border;
     this.ports = { border, turns: new ReadingTurns(), contexts: this.contexts };
-    this.shared = reusesPorts ? { reusePort: true } : {};
+    this.shared = reusesPorts && canReusePorts() ? { reusePort: true } : {};
   }
 
   /**
@@ -134,11 +143,20 @@ export class NodeNetwork implements Network {
       this.keep(socket);
       this.border.run1(accept, new NodeConnection(socket, ports, path));
     });
-    server.once('error', (error: NodeJS.ErrnoException) => {
+    let fallBack: (() => void) | undefined;
+    const onError = (error: NodeJS.ErrnoException): void => {
+      const retry = NO_DUAL_STACK.includes(error.code ?? '') ? fallBack : undefined;
+      fallBack = undefined;
+      if (retry !== undefined && this.servers.has(server)) {
+        retry();
+        return;
+      }
       this.servers.delete(server);
       this.border.run2(done, networkErrorOf(error), undefined);
-    });
+    };
+    server.on('error', onError);
     server.once('listening', () => {
+      server.off('error', onError);
       // From now on errors are those of single accepts (EMFILE): the next accept tries again.
       server.on('error', () => undefined);
       this.border.run2(done, undefined, this.listenerOf(server, address));
@@ -156,8 +174,13 @@ export class NodeNetwork implements Network {
       lookup(host, { all: true }, (error, found) => {
         if (!this.servers.has(server)) return;
         const ip = error === null ? found.sort((a, b) => a.family - b.family)[0] : undefined;
+        const bind = (to: string) =>
+          server.listen({ host: to, port, backlog: BACKLOG, ...this.shared });
         // What has no address fails with the name, and with its own error.
-        server.listen({ host: ip?.address ?? host, port, backlog: BACKLOG, ...this.shared });
+        const wanted = ip?.address ?? host;
+        const isDualStack = wanted === '::' || (wanted === '0.0.0.0' && !address.isIpv4Only);
+        if (isDualStack) fallBack = () => bind('0.0.0.0');
+        bind(isDualStack ? '::' : wanted);
       });
     }
   }
@@ -215,9 +238,10 @@ export class NodeNetwork implements Network {
         answer(error, error === null ? found.map((each) => each.address) : []);
       });
     } else if (kind === 'srv') {
-      resolveSrv(name, (error, found) => {
-        answer(error, error === null ? found.sort(byPriority).map(hostAndPort) : []);
-      });
+      lookupSrv(name, (error, found) => answer(error, found.map(hostAndPort)));
+    } else if (isIP(name) === 0) {
+      // A socket that was reset has no remote address, and `reverse` would throw.
+      setImmediate(() => answer(new NetworkError('EINVAL', `invalid IP address "${name}"`), []));
     } else {
       reverse(name, (error, found) => answer(error, error === null ? found : []));
     }
@@ -256,7 +280,11 @@ export class NodeNetwork implements Network {
     const bound = server.address();
     const address: Address =
       asked.kind === 'tcp' && bound !== null && typeof bound === 'object'
-        ? { kind: 'tcp', host: bound.address, port: bound.port }
+        ? {
+            kind: 'tcp',
+            host: asked.host === '0.0.0.0' ? asked.host : bound.address,
+            port: bound.port,
+          }
         : asked;
     return {
       address,
@@ -328,13 +356,6 @@ function removeStaleSocket(path: string, done: () => void): void {
     if (isStale) unlink(path, () => done());
     else done();
   });
-}
-
-function byPriority(
-  a: { priority: number; weight: number },
-  b: { priority: number; weight: number },
-): number {
-  return a.priority - b.priority || b.weight - a.weight;
 }
 
 function hostAndPort(record: { name: string; port: number }): string {
