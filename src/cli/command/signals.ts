@@ -22,7 +22,8 @@ export function aborted(...signals: readonly AbortSignal[]): Promise<void> {
 /** Ends the program as the signal would have, for who waits for it. */
 export function endBy(signal: NodeJS.Signals): void {
   // As the first process of a container a signal without a handler would have no effect.
-  if (process.pid === 1) process.exit(0);
+  // Windows has no exit by signal, and would report a clean stop as exit code 1.
+  if (process.pid === 1 || process.platform === 'win32') process.exit(0);
   process.removeAllListeners(signal);
   process.kill(process.pid, signal);
 }

@@ -1,6 +1,7 @@
 // How the server logs: `--logger`, `--log-level`, `--log-format`, `--log-outputs` and the rotation of
 // a file among them. Source: etcd server/embed/config_logging.go, client/pkg/logutil.
 
+import { devNull } from 'node:os';
 import type { LogLevel } from '../../base/log.js';
 import { quote } from '../command/go-text.js';
 import type { RotationSettings } from './log-rotation.js';
@@ -72,7 +73,7 @@ function outputsOf(read: OptionReader): readonly string[] | string {
     }
   }
   // Who names it wants to hear nothing, whatever stands beside it.
-  if (outputs.includes(NOWHERE)) return [NOWHERE];
+  if (outputs.includes(NOWHERE)) return [devNull];
   return outputs.length === 0
     ? ['stderr']
     : outputs.map((name) => (name === DEFAULT ? 'stderr' : name));

@@ -6,14 +6,11 @@
 // are new.
 
 import {
-  close,
   closeSync,
   constants,
+  existsSync,
   fstatSync,
-  fsync,
-  fsyncSync,
   mkdirSync,
-  open,
   openSync,
   readdirSync,
   rename,
@@ -28,6 +25,7 @@ import {
 import { dirname, resolve } from 'node:path';
 import { assert } from '../../base/assert.js';
 import type { Border } from './border.js';
+import { syncDirectory, syncDirectoryNow } from './directory-sync.js';
 import { DiskCalls } from './disk-calls.js';
 import { atOnce, toDiskError } from './disk-error.js';
 import {
@@ -38,6 +36,7 @@ import {
   type FileStat,
   type OpenOptions,
 } from '../host.js';
+import { SyncAfterWrite } from '../sync-after-write.js';
 import { NodeFile } from './node-file.js';
 import { lockDescriptor, lockDescriptorNow } from './node-lock.js';
 
@@ -61,14 +60,19 @@ const MODE_FLAGS: Readonly<Record<OpenOptions['mode'], number>> = {
 };
 
 export class NodeDisk implements Disk {
-  private readonly border: Border;
-  private readonly calls = new DiskCalls();
+  protected readonly border: Border;
+  protected readonly calls = new DiskCalls();
 
   constructor(border: Border) {
     this.border = border;
   }
 
   open(path: string, options: OpenOptions): DiskFile {
+    if (options.dsync !== true || process.platform === 'linux') return this.openFile(path, options);
+    return new SyncAfterWrite(this.openFile(path, { ...options, dsync: false }));
+  }
+
+  protected openFile(path: string, options: OpenOptions): NodeFile {
     const flags = MODE_FLAGS[options.mode] | (options.dsync === true ? constants.O_DSYNC : 0);
     const permissions = options.permissions ?? PERMISSIONS_DEFAULT;
     const fd = atOnce('open', path, () => openSync(path, flags, permissions));
@@ -109,8 +113,9 @@ export class NodeDisk implements Disk {
   makeDirectory(path: string): void {
     const missing: string[] = [];
     let at = resolve(path);
-    // Upwards to what exists; the root always does.
+    // Upwards to what exists; on Windows even the root may be missing.
     while (this.stat(at) === undefined) {
+      if (at === dirname(at)) throw new DiskError('ENOENT', 'mkdir', path);
       missing.push(at);
       at = dirname(at);
     }
@@ -133,15 +138,9 @@ export class NodeDisk implements Disk {
 
   syncDirectory(path: string, done: DiskDone): void {
     this.calls.begin();
-    // A directory is synced through a descriptor of its own; it is not worth keeping one.
-    open(path, constants.O_RDONLY | constants.O_DIRECTORY, (openError, fd) => {
-      if (openError !== null) {
-        this.answer(done, openError, 'open', path);
-        return;
-      }
-      fsync(fd, (syncError) => {
-        close(fd, (closeError) => this.answer(done, syncError ?? closeError, 'fsync', path));
-      });
+    syncDirectory(path, (error) => {
+      this.calls.end();
+      this.border.run1(done, error);
     });
   }
 
@@ -171,14 +170,7 @@ export class NodeDisk implements Disk {
   }
 
   syncDirectoryNow(path: string): void {
-    const fd = atOnce('open', path, () =>
-      openSync(path, constants.O_RDONLY | constants.O_DIRECTORY),
-    );
-    try {
-      atOnce('fsync', path, () => fsyncSync(fd));
-    } finally {
-      closeSync(fd);
-    }
+    syncDirectoryNow(path);
   }
 
   lockNow(file: DiskFile): 'locked' | 'busy' | 'unsupported' {
@@ -213,6 +205,8 @@ function makeOne(path: string): void {
   } catch (error) {
     const failure = toDiskError(error, 'mkdir', path);
     if (failure.code !== 'EEXIST') throw failure;
+    // Its target may be a volume that is not mounted, so it is not created.
+    if (!existsSync(path)) throw new DiskError('ENOENT', 'follow symbolic link', path);
   }
 }
 

@@ -63,12 +63,15 @@ interface ReadInFlight {
 
 export class NodeFile implements DiskFile {
   readonly path: string;
-  readonly fd: number;
+  /** Changes only on Windows, while the file is idle (windows-disk.ts). */
+  fd: number;
+  onClosed: (() => void) | undefined;
   private readonly border: Border;
   private readonly calls: DiskCalls;
   private readonly writes: WriteInFlight[] = [];
   /** Calls that need the descriptor; a close waits for them. */
   private callsInFlight = 0;
+  private pausedReads: Parameters<DiskFile['read']>[] | undefined;
   private isTruncating = false;
   private isClosed = false;
 
@@ -95,7 +98,29 @@ export class NodeFile implements DiskFile {
   }
 
   read(target: Uint8Array, positionBytes: number, done: ReadDone): void {
-    this.beginCall();
+    this.assertOpen();
+    this.callsInFlight++;
+    if (this.pausedReads === undefined) this.startRead(target, positionBytes, done);
+    else this.pausedReads.push([target, positionBytes, done]);
+  }
+
+  /** Queues new bulk reads, so that overlapping ones cannot keep the file busy indefinitely. */
+  pauseReads(): void {
+    this.pausedReads ??= [];
+  }
+
+  resumeReads(): void {
+    for (const args of this.pausedReads ?? []) this.startRead(...args);
+    this.pausedReads = undefined;
+  }
+
+  /** Whether the thread pool has no call on the descriptor. */
+  isIdle(): boolean {
+    return this.callsInFlight === (this.pausedReads?.length ?? 0);
+  }
+
+  private startRead(target: Uint8Array, positionBytes: number, done: ReadDone): void {
+    this.calls.begin();
     const call: ReadInFlight = {
       target,
       positionBytes,
@@ -297,6 +322,7 @@ export class NodeFile implements DiskFile {
     if (fstatSync(this.fd).nlink > 0) closeSync(this.fd);
     // What matters was synced before; a late error of close has nobody to tell.
     else close(this.fd, () => undefined);
+    this.onClosed?.();
   }
 
   private assertOpen(): void {

@@ -15,6 +15,7 @@ import { nodeLimits } from './node-limits.js';
 import { createNodeNetwork, type NodeNetwork } from './node-network.js';
 import { createNodePasswords } from './node-passwords.js';
 import { createNodeRandom } from './node-random.js';
+import { WindowsDisk } from './windows-disk.js';
 
 export interface NodeHost extends Host {
   /** See `NodeNetwork.claimPort`. */
@@ -43,7 +44,7 @@ export function createNodeHost({ onFatal, reusesPorts = false }: NodeHostOptions
   const border = createBorder(onFatal);
   const timers = createNodeTimers(border);
   const network = createNodeNetwork(border, { reusesPorts });
-  const disk = new NodeDisk(border);
+  const disk = process.platform === 'win32' ? new WindowsDisk(border) : new NodeDisk(border);
   const passwords = createNodePasswords(border);
   return {
     clock: nodeClock,

@@ -1,18 +1,44 @@
 // What this process may use of the machine. The server bounds its client connections by it, so that
 // descriptors are left for files and peers.
 
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { HostLimits } from '../host.js';
 import { socketsOpen } from './socket-count.js';
 
 /** What systems give at least, where the process cannot ask. */
 const OPEN_FILES_FALLBACK = 1024;
+/** Sockets are handles on Windows, and this is the limit of handles per process. */
+const WINDOWS_HANDLES_MAX = 2 ** 24;
+const SHELL_TIMEOUT_MS = 5000;
 
-export const nodeLimits: HostLimits = {
-  // Node raises the soft limit to the hard one when it starts; Linux tells the result here.
-  openFilesMax: () => openFilesFrom(readLimits()),
-  socketsOpen,
-};
+let shellLimit: number | undefined;
+
+export const nodeLimits: HostLimits = { openFilesMax, socketsOpen };
+
+/** Node raises the soft limit to the hard one when it starts; this is the result. */
+function openFilesMax(): number {
+  if (process.platform === 'win32') return WINDOWS_HANDLES_MAX;
+  const text = readLimits();
+  if (text !== '') return openFilesFrom(text);
+  shellLimit ??= askShell();
+  return shellLimit;
+}
+
+/** A child inherits the limit. macOS also enforces a kernel limit, which may be lower. */
+function askShell(): number {
+  const script = 'ulimit -n && { /usr/sbin/sysctl -n kern.maxfilesperproc || true; }';
+  try {
+    const output = execFileSync('/bin/sh', ['-c', script], {
+      encoding: 'latin1',
+      stdio: ['ignore', 'pipe', 'ignore'],
+      timeout: SHELL_TIMEOUT_MS,
+    });
+    return Math.min(Number.MAX_SAFE_INTEGER, ...(output.match(/^\d+$/gm) ?? []).map(Number));
+  } catch {
+    return OPEN_FILES_FALLBACK;
+  }
+}
 
 export function openFilesFrom(text: string): number {
   const soft = softLimit(text, 'Max open files') ?? OPEN_FILES_FALLBACK;

@@ -10,6 +10,7 @@ import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Client } from '../../../client/client.js';
 import { EtcdError } from '../../../client/client.js';
+import { syncDirectoryNow } from '../../../host/node/directory-sync.js';
 import { nodeClock } from '../../../host/node/node-clock.js';
 import { zapLogger } from '../../log/zap-log.js';
 import { explain } from '../explain.js';
@@ -77,16 +78,17 @@ async function create(path: string): Promise<FileHandle> {
 }
 
 async function hasName(file: FileHandle, path: string): Promise<boolean> {
-  const [own, there] = await Promise.all([file.stat(), stat(path).catch(() => undefined)]);
-  return there !== undefined && there.ino === own.ino && there.dev === own.dev;
+  // File IDs on Windows need all 64 bits.
+  const own = await file.stat({ bigint: true });
+  const there = await stat(path, { bigint: true }).catch(() => undefined);
+  return there?.ino === own.ino;
 }
 
 /** Also the name is durable: a backup that is told of must outlive a power failure. */
 async function publish(partPath: string, path: string): Promise<void> {
   try {
     await rename(partPath, path);
-    const directory = await open(dirname(path), 'r');
-    await directory.sync().finally(() => directory.close());
+    syncDirectoryNow(dirname(path));
   } catch (error) {
     const reason = reasonOf(error as NodeJS.ErrnoException);
     throw interrupted(`could not rename ${partPath} to ${path} (${reason})`);
