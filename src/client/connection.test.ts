@@ -8,6 +8,8 @@ import type { Address } from '../host/host.js';
 import { nodeCompression } from '../host/node/node-compression.js';
 import { createPrng } from '../host/prng.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
+import type { Keepalive } from '../rpc/grpc/http2-socket.js';
+import { Http2Connection } from '../wire/http2/connection.js';
 import { listenPort } from '../rpc/port-sharing.js';
 import type { GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import { RpcWorld } from '../../test/doubles/rpc-world.js';
@@ -36,7 +38,12 @@ class ClientWorld extends RpcWorld {
   readonly refusals: (typeof Errors)[keyof typeof Errors][] = [];
 
   constructor(
-    options: { endpoints?: readonly string[]; account?: Account; sendBytesMax?: number } = {},
+    options: {
+      endpoints?: readonly string[];
+      account?: Account;
+      sendBytesMax?: number;
+      keepalive?: Keepalive;
+    } = {},
   ) {
     super();
     for (const { path } of [READ, WRITE]) this.methods.unary(path, this.answer);
@@ -54,7 +61,7 @@ class ClientWorld extends RpcWorld {
       connectTimeoutMs: 1000,
       receiveBytesMax: 1_000_000,
       sendBytesMax: options.sendBytesMax,
-      keepalive: undefined,
+      keepalive: options.keepalive,
       account: options.account,
     });
   }
@@ -102,6 +109,46 @@ test('a call goes out and comes back', () => {
   const { status, message } = world.call(READ);
   assert.equal(status.code, Code.ok);
   assert.deepEqual([...message], [...REQUEST]);
+});
+
+test('a connection that runs out of stream IDs is drained and replaced', (t) => {
+  const world = new ClientWorld();
+  const request = t.mock.method(Http2Connection.prototype, 'request');
+  const events: string[] = [];
+  const chat = () =>
+    world.connection.stream(
+      '/test.Test/Chat',
+      {},
+      {
+        onMessage: () => events.push('echo'),
+        onStatus: ({ message }) => events.push(message),
+      },
+    );
+  const skipIds = (lastStreamId: number): void => {
+    Object.assign(request.mock.calls.at(-1)?.this as object, { lastStreamId });
+  };
+  const old = chat();
+  world.call(WRITE, 1000);
+  skipIds(2 ** 31 - 7);
+  for (let i = 0; i < 6; i++) assert.equal(world.call(WRITE, 1000).status.message, '');
+  assert.equal(world.seen.length, 7);
+  skipIds(2 ** 31 - 1);
+  chat().send(REQUEST);
+  old.send(REQUEST);
+  world.time.advance(1000);
+  assert.deepEqual(events, ['echo', 'echo']);
+  assert.equal(new Set(request.mock.calls.map((call) => call.this)).size, 3);
+});
+
+test('a short keepalive interval does not get a slow call disconnected', () => {
+  for (const intervalMs of [0, 2000]) {
+    const world = new ClientWorld({ keepalive: { intervalMs, timeoutMs: 2000 } });
+    const slow = { path: '/test.Test/Defragment', isRepeatable: false };
+    world.methods.unary(slow.path, (call) => {
+      world.time.after(50_000, () => call.respond(REQUEST));
+    });
+    assert.equal(world.call(slow).status.message, '');
+  }
 });
 
 test('Unavailable: a read is repeated, a write is not', () => {

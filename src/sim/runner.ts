@@ -6,6 +6,8 @@
 //   --alone | --cluster    members alone, or clusters, for all seeds; otherwise every fourth seed
 //                          is a member alone, and the others are clusters of 1 to 7
 //   --unrest               clusters whose leaders and members change all the time
+//   --sessions             only the client library against half-alive members, which otherwise
+//                          runs in addition for every fourth seed, unless a kind is given
 //   --seam direct|network  for members alone; otherwise each seed draws its own
 //   --leases               the simulation of leases in place of the one of keys; with --cluster
 //                          that of leases in a cluster
@@ -21,6 +23,7 @@ import { nodeClock } from '../host/node/node-clock.js';
 import { simulateClusterLeases } from './cluster-leases.js';
 import { simulateCluster } from './cluster-simulation.js';
 import { simulateLeases } from './lease-simulation.js';
+import { simulateSessions } from './session-simulation.js';
 import { type SimulationResult, simulate } from './simulation.js';
 import type { Seam } from './simulated-member.js';
 
@@ -44,12 +47,13 @@ interface Flags {
   readonly isTraced: boolean;
   readonly seam: Seam | undefined;
   readonly isAboutLeases: boolean;
+  readonly isAboutSessions: boolean;
   readonly isUnrest: boolean;
   /** undefined: the seed decides. */
   readonly isAlone: boolean | undefined;
 }
 
-function main(): void {
+async function main(): Promise<void> {
   const flags = parseFlags(process.argv.slice(2));
   if (typeof flags === 'string') {
     process.stderr.write(`${flags}\n`);
@@ -66,7 +70,7 @@ function main(): void {
   };
   if (flags.seeds > 1) runOnAllCores(flags, totals, finished);
   else {
-    const [result, ...more] = runSeed(flags.from, flags);
+    const [result, ...more] = await runSeed(flags.from, flags);
     if (result !== undefined) writeLine(describe(result));
     for (const each of [result, ...more]) if (each !== undefined) totals.add(each);
     finished(1);
@@ -77,6 +81,7 @@ function main(): void {
 const SWITCHES: ReadonlySet<string> = new Set([
   '--trace',
   '--leases',
+  '--sessions',
   '--alone',
   '--cluster',
   '--unrest',
@@ -111,7 +116,18 @@ function parseFlags(args: readonly string[]): Flags | string {
   // Clusters know one seam.
   if (seam !== undefined) isAlone = true;
   if (isUnrest) isAlone = false;
-  return { from, seeds, secondsMax, isTraced, seam, isAboutLeases, isUnrest, isAlone };
+  const isAboutSessions = args.includes('--sessions');
+  return {
+    from,
+    seeds,
+    secondsMax,
+    isTraced,
+    seam,
+    isAboutSessions,
+    isAboutLeases,
+    isUnrest,
+    isAlone,
+  };
 }
 
 function runLeases({ from, seeds, isTraced, isAlone = true }: Flags): boolean {
@@ -138,17 +154,29 @@ function runLeases({ from, seeds, isTraced, isAlone = true }: Flags): boolean {
   return totals.failures === 0;
 }
 
-/** The results of one seed: of this rhythm's seeds two, which must not differ. */
-function runSeed(seed: number, { isTraced, seam, isUnrest, isAlone }: Flags): SimulationResult[] {
+/** The results of each simulation that the flags select for this seed. */
+async function runSeed(seed: number, flags: Flags): Promise<SimulationResult[]> {
+  const { isTraced, seam, isUnrest, isAlone, isAboutSessions } = flags;
   const print = isTraced ? writeLine : undefined;
   const options = { seed, ...(print !== undefined && { print }) };
   const run = (): SimulationResult =>
     (isAlone ?? seed % ALONE_EACH === 0)
       ? simulate({ ...options, ...(seam && { seam }) })
       : simulateCluster({ ...options, ...(isUnrest && { isUnrest }) });
-  const result = run();
+  const results = isAboutSessions ? [] : await runChecked(seed, run);
+  const hasSessions = isAboutSessions || (isAlone === undefined && seed % ALONE_EACH === 0);
+  if (!hasSessions) return results;
+  return [...results, ...(await runChecked(seed, () => simulateSessions(options)))];
+}
+
+/** Runs some seeds twice, to check that they are deterministic. */
+async function runChecked(
+  seed: number,
+  run: () => SimulationResult | Promise<SimulationResult>,
+): Promise<SimulationResult[]> {
+  const result = await run();
   if (seed % TWICE_EACH !== 0) return [result];
-  const again = run();
+  const again = await run();
   const isSame = again.traceHash === result.traceHash && again.events === result.events;
   return [result, isSame ? again : { ...again, failure: 'the second run of the seed differs' }];
 }
@@ -190,7 +218,7 @@ function runOnAllCores(flags: Flags, totals: Totals, finished: (seedsDone: numbe
 function serveSeeds(): void {
   const flags = parseFlags(process.argv.slice(3));
   if (typeof flags === 'string') return;
-  process.on('message', (seed: number) => process.send?.(runSeed(seed, flags)));
+  process.on('message', async (seed: number) => process.send?.(await runSeed(seed, flags)));
 }
 
 /** What a block of seeds comes to. */
@@ -216,7 +244,8 @@ class Totals {
     if (result.failure === undefined) return;
     this.failures++;
     const [line] = result.failure.split('\n');
-    const kind = isOfCluster(result.seam) ? this.clusterFlag : `--seam ${result.seam}`;
+    const other = result.seam === 'sessions' ? '--sessions' : `--seam ${result.seam}`;
+    const kind = isOfCluster(result.seam) ? this.clusterFlag : other;
     writeLine(`FAILED: ${line} (npm run sim -- --seed ${result.seed} ${kind} --trace)`);
   }
 
@@ -252,4 +281,4 @@ function writeLine(line: string): void {
 }
 
 if (process.argv[2] === SERVE) serveSeeds();
-else main();
+else await main();

@@ -31,6 +31,25 @@ export interface Fault {
 
 /** From when this resolves, every such call of the process fails. */
 export function failCalls(t: TestContext, pid: number, fault: Fault): Promise<void> {
+  return inject(t, pid, fault, `error=${fault.error}`);
+}
+
+/** From when this resolves, every such call of the process hangs for `delayMs`. */
+export function delayCalls(
+  t: TestContext,
+  pid: number,
+  fault: Omit<Fault, 'error'>,
+  delayMs: number,
+): Promise<void> {
+  return inject(t, pid, fault, `delay_enter=${delayMs * 1000}`);
+}
+
+function inject(
+  t: TestContext,
+  pid: number,
+  fault: Omit<Fault, 'error'>,
+  action: string,
+): Promise<void> {
   const args = [
     '-f',
     '-p',
@@ -39,7 +58,7 @@ export function failCalls(t: TestContext, pid: number, fault: Fault): Promise<vo
     '-e',
     `trace=${fault.calls}`,
     '-e',
-    `inject=${fault.calls}:error=${fault.error}`,
+    `inject=${fault.calls}:${action}`,
   ];
   const tracer = spawn('strace', args, { stdio: ['ignore', 'ignore', 'pipe'] });
   t.after(() => tracer.kill('SIGKILL'));

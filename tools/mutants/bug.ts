@@ -16,7 +16,13 @@ export interface Bug {
   readonly mistake: string;
   /** It was made once, here or in etcd: words of its row in test/TRACK_RECORD.md. */
   readonly row?: string;
-  readonly simulation: 'keys' | 'leases' | 'cluster' | 'cluster unrest' | 'cluster leases';
+  readonly simulation:
+    | 'keys'
+    | 'leases'
+    | 'cluster'
+    | 'cluster unrest'
+    | 'cluster leases'
+    | 'sessions';
   readonly edits: readonly Edit[];
   /**
    * What the judge of that very promise reports: an assertion of the program, or a crash, does not

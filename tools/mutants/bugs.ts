@@ -5,6 +5,7 @@
 import { ACCESS_BUGS } from './access-bugs.js';
 import type { Bug } from './bug.js';
 import { RAFT_BUGS } from './raft-bugs.js';
+import { SESSION_BUGS } from './session-bugs.js';
 import { STATE_BUGS } from './state-bugs.js';
 
 const MONOTONIC = 'clock.monotonicUs()';
@@ -162,4 +163,10 @@ const MEMBER_BUGS: readonly Bug[] = [
   },
 ];
 
-export const BUGS: readonly Bug[] = [...MEMBER_BUGS, ...RAFT_BUGS, ...STATE_BUGS, ...ACCESS_BUGS];
+export const BUGS: readonly Bug[] = [
+  ...MEMBER_BUGS,
+  ...RAFT_BUGS,
+  ...STATE_BUGS,
+  ...ACCESS_BUGS,
+  ...SESSION_BUGS,
+];

@@ -41,10 +41,10 @@ interface Verdict {
   readonly isGood: boolean;
 }
 
-function search(run: RunSeed, says: RegExp, { from, seedsMax }: Search): Found {
+async function search(run: RunSeed, says: RegExp, { from, seedsMax }: Search): Promise<Found> {
   const others: string[] = [];
   for (let seeds = 1; seeds <= seedsMax; seeds++) {
-    const words = run(from + seeds - 1)?.split('\n')[0];
+    const words = (await run(from + seeds - 1))?.split('\n')[0];
     if (words === undefined) continue;
     if (says.test(words)) return { seeds, words, others };
     others.push(words);
@@ -59,7 +59,7 @@ async function judgeBug(bug: Bug, searches: readonly Search[]): Promise<Verdict>
   let isGood = true;
   try {
     for (const each of searches) {
-      const { seeds, words, others } = search(copy.run, bug.says, each);
+      const { seeds, words, others } = await search(copy.run, bug.says, each);
       const without =
         words === undefined ? undefined : await runWithout(bug, each.from + seeds - 1);
       isGood &&= words !== undefined && without === undefined;
@@ -79,7 +79,7 @@ const resultsWithout = new Map<string, string | undefined>();
 
 async function runWithout(bug: Bug, seed: number): Promise<string | undefined> {
   const name = `${bug.simulation} ${seed}`;
-  if (!resultsWithout.has(name)) resultsWithout.set(name, (await runnerWithout(bug))(seed));
+  if (!resultsWithout.has(name)) resultsWithout.set(name, await (await runnerWithout(bug))(seed));
   return resultsWithout.get(name);
 }
 

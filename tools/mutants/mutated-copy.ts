@@ -16,10 +16,11 @@ const MODULES: Readonly<Record<Bug['simulation'], string>> = {
   cluster: 'cluster-simulation.ts',
   'cluster unrest': 'cluster-simulation.ts',
   'cluster leases': 'cluster-leases.ts',
+  sessions: 'session-simulation.ts',
 };
 
 /** What a seed of the bug's simulation finds; undefined: every promise was kept. */
-export type RunSeed = (seed: number) => string | undefined;
+export type RunSeed = (seed: number) => string | undefined | Promise<string | undefined>;
 
 export interface MutatedCopy {
   readonly run: RunSeed;
@@ -80,6 +81,10 @@ function edited(source: string, { file, find, replace, times = 1 }: Edit): strin
 
 async function simulationIn(path: string, kind: Bug['simulation']): Promise<RunSeed> {
   const loaded = await import(pathToFileURL(path).href);
+  if (kind === 'sessions') {
+    const { simulateSessions }: typeof import('../../src/sim/session-simulation.js') = loaded;
+    return async (seed) => (await simulateSessions({ seed })).failure;
+  }
   if (kind === 'leases') {
     const { simulateLeases }: typeof import('../../src/sim/lease-simulation.js') = loaded;
     return (seed) => simulateLeases({ seed }).failure;

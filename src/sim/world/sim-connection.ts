@@ -25,6 +25,7 @@ const SILENCE_US_MAX = 15_000_000;
 
 /** The way from one half to the other. */
 export interface Link {
+  readonly splitsWrites: boolean;
   readonly from: string;
   readonly to: string;
   isCut(): boolean;
@@ -196,7 +197,8 @@ export class Half implements Connection {
   }
 
   private splitInto(bytes: Uint8Array, done: (() => void) | undefined): void {
-    const pieceCount = bytes.length > 1 ? this.prng.between(1, PIECES_MAX) : 1;
+    const pieceCount =
+      bytes.length > 1 && this.link.splitsWrites ? this.prng.between(1, PIECES_MAX) : 1;
     let start = 0;
     for (let i = 1; i <= pieceCount; i++) {
       const isLast = i === pieceCount;
@@ -210,7 +212,7 @@ export class Half implements Connection {
   private send(cargo: Cargo): void {
     const soonestUs = this.world.nowUs + this.link.drawLatencyUs();
     this.lastArrivalUs = Math.max(this.lastArrivalUs, soonestUs);
-    this.sent.push({ ...cargo, arrivesUs: this.lastArrivalUs });
+    this.sent.push(Object.assign(cargo, { arrivesUs: this.lastArrivalUs }));
   }
 
   /** Runs as an event of the other side's host. */

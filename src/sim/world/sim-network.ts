@@ -48,6 +48,8 @@ type Kind = 'address' | 'srv' | 'ptr';
 
 export class SimNetwork {
   latency: SimNetworkLatency = USUAL_LATENCY;
+  /** Whether a write may arrive in several pieces, which costs an event each. */
+  splitsWrites = true;
   private readonly world: World;
   private readonly prng: Prng;
   private readonly endpoints = new Map<string, Endpoint>();
@@ -148,6 +150,7 @@ export class SimNetwork {
     const link = (from: Endpoint, to: Endpoint): Link => ({
       from: from.name,
       to: to.name,
+      splitsWrites: this.splitsWrites,
       isCut: () => this.isCut(from.name, to.name),
       drawLatencyUs: () => this.drawLatencyUs(),
     });

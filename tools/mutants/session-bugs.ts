@@ -1,0 +1,69 @@
+// Mutants that lose sessions, or break locks and watches, when a member is half alive.
+
+import type { Bug } from './bug.js';
+
+export const SESSION_BUGS: readonly Bug[] = [
+  {
+    name: 'sessions: a renewal takes its own cancellation for a refusal',
+    mistake: 'the stream is canceled while its events still count',
+    row: 'A renewal treated the cancellation of its own stream as a refusal',
+    simulation: 'sessions',
+    edits: [
+      {
+        file: 'src/client/renewal.ts',
+        find: 'const [first, second] = this.attempts;',
+        replace:
+          'const [first, second] = this.attempts;\n' +
+          'if (first?.sentUs !== undefined) first.stream.cancel();',
+      },
+      {
+        file: 'src/client/renewal.ts',
+        find: 'Math.min(this.ttlUs / 10, longestUs)',
+        replace: 'this.ttlUs / 3',
+      },
+    ],
+    says: /^session lost: .*context canceled/,
+    seed: 1,
+  },
+  {
+    name: 'sessions: a leader with a hung disk stays leader',
+    mistake: 'heartbeats are taken as proof of health, although storage writes are asynchronous',
+    row: 'A leader with a hung disk kept sending heartbeats',
+    simulation: 'sessions',
+    edits: [
+      {
+        file: 'src/server/replication/replicated-log.ts',
+        find: 'this.storageStall.tick();',
+        replace: '',
+      },
+    ],
+    says: /^session (lost|not opened)/,
+    seed: 1,
+  },
+  {
+    name: 'sessions: contenders of one session share the lock',
+    mistake: 'the cluster is trusted to order contenders that have the same key',
+    row: 'Concurrent locks on one session shared a key',
+    simulation: 'sessions',
+    edits: [
+      {
+        file: 'src/client/key-queue.ts',
+        find: 'if (all.size === 1) start();',
+        replace: 'start();',
+      },
+    ],
+    says: /^two holders/,
+    seed: 1,
+  },
+  {
+    name: 'sessions: a watch stays on a member that is cut off',
+    mistake: 'an open connection is taken as proof of health',
+    row: 'Watches stayed on a member that was cut off',
+    simulation: 'sessions',
+    edits: [
+      { file: 'src/client/watcher.ts', find: 'failsFast: true', replace: 'failsFast: false' },
+    ],
+    says: /^(watch|lock) stuck/,
+    seed: 1,
+  },
+];
