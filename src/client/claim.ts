@@ -70,7 +70,8 @@ export class Claim {
   async release(options: RequestOptions): Promise<void> {
     const { caller } = this;
     this.abort(caller.connection.errorOf(RELEASED));
-    const limits = { ...options, ...caller.optionsOf(options, true) };
+    // Only the timeout applies: the caller's signal may be the one that was just aborted.
+    const limits = caller.optionsOf(options, true);
     const status = await bounded(caller, this.remove(), limits);
     if (status !== undefined && status.code !== Code.ok) throw caller.connection.errorOf(status);
   }

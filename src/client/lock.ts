@@ -55,7 +55,7 @@ export class Lock {
       this.ownSession?.leave();
       throw error;
     }
-    await endQuietly(this.ownSession, options);
+    await endQuietly(this.ownSession, {});
   }
 }
 

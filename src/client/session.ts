@@ -7,6 +7,7 @@
 import { Code } from '../base/errors.js';
 import type { LeaseKeepAliveResponse } from '../wire/gen/etcdserverpb.js';
 import type { Caller, RequestOptions } from './calls.js';
+import { EtcdError } from './etcd-error.js';
 import { Inbox } from './inbox.js';
 import { leaseMethods } from './methods.js';
 import { type LeaseRef, leaseIdOf } from './operations.js';
@@ -128,7 +129,15 @@ export class Session implements Lease {
   async close(options: RequestOptions = {}): Promise<void> {
     const wasOver = this.signal.aborted;
     this.leave();
-    if (!wasOver) await revokeLease(this.caller, this.id, options);
+    if (wasOver) return;
+    const { signal, ...rest } = options;
+    try {
+      // The session's own signal has just aborted, and must not cancel the revocation.
+      await revokeLease(this.caller, this.id, signal === this.signal ? rest : options);
+    } catch (error) {
+      // A revocation that was resent to another member may have been applied already.
+      if (!(error instanceof EtcdError && error.reason === 'leaseNotFound')) throw error;
+    }
   }
 }
 

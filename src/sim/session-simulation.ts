@@ -87,7 +87,8 @@ class SessionSimulation {
       this.faults++;
     }
     await cluster.sleep(config.between(0, 3000));
-    await this.injectFaults(voters, hitsLeader);
+    // A member with a hung disk never applies the grant of this lease.
+    await Promise.all([this.injectFaults(voters, hitsLeader), workload.openSession(client)]);
     await cluster.sleep(config.between(500, 2000));
     await workload.stop(client);
   }
@@ -97,7 +98,7 @@ class SessionSimulation {
     const { process: prng } = cluster.world.streams;
     const leader = cluster.leader();
     const followers = cluster.members.slice(0, voters).filter((member) => member !== leader);
-    const durationMs = prng.chance(1, 2) ? LONG_FAULT_MS : prng.between(500, 8000);
+    const durationMs = prng.chance(2, 5) ? LONG_FAULT_MS : prng.between(500, 6000);
     for (let i = 0; i < (voters - 1) / 2; i++) {
       const [follower] = followers.splice(prng.below(followers.length), 1);
       const fault = MEMBER_FAULTS[prng.below(MEMBER_FAULTS.length)];

@@ -96,7 +96,8 @@ export class SessionWorkload {
     }
   }
 
-  private async openSession(client: Client): Promise<Session> {
+  /** Its loss fails the run. */
+  async openSession(client: Client): Promise<Session> {
     const session = await client
       .openSession({ ttlSeconds: this.ttlSeconds })
       .catch((error: unknown) => violation(`session not opened: ${error}`));
@@ -109,8 +110,7 @@ export class SessionWorkload {
 
   private async close(session: Session): Promise<void> {
     this.closed.add(session);
-    // The revocation may have been applied by the member that it was sent to first.
-    await session.close().catch(tolerate(Code.notFound));
+    await session.close();
   }
 
   private async contend(client: Client, session: Session, isImpatient: boolean): Promise<void> {

@@ -9,7 +9,7 @@ import { parseEndpoint } from '../../src/client/endpoint.js';
 import { GrpcProxy } from '../../src/proxy/grpc-proxy.js';
 import { ClientCluster } from '../../src/sim/client-cluster.js';
 
-const LIMIT_MS = 300_000;
+const LIMIT_MS = 150_000;
 
 export function scenario(
   name: string,
