@@ -202,6 +202,7 @@ class GrpcSession implements SocketOwner, CallSession {
         keepalive: keepalive.intervalMs > 0 && keepalive.timeoutMs > 0 ? keepalive : undefined,
         http2: {
           role: 'server',
+          isStrict: web !== undefined,
           clock,
           settings: [
             SettingId.maxFrameSize,
@@ -254,6 +255,8 @@ class GrpcSession implements SocketOwner, CallSession {
     web: HttpServer,
   ): void {
     if (!isHttpRequest(headers)) return stream.reset(ErrorCode.protocolError);
+    stream.bodyBytesLeft = Number(headers.get('content-length') ?? -1);
+    if (!stream.countBody(0, ended)) return stream.reset(ErrorCode.protocolError);
     const exchange = new Http2Exchange(stream, headers, {
       peer: this.peer,
       ended,

@@ -30,6 +30,9 @@ const CONNECTION_FIELDS = ['connection', 'transfer-encoding', 'keep-alive', 'upg
 export function isHttpRequest(headers: HeaderList): boolean {
   if (headers.sizeBytes > HTTP_HEAD_BYTES_MAX) return false;
   if (CONNECTION_FIELDS.some((name) => headers.get(name) !== undefined)) return false;
+  if (!/^https?$/.test(headers.get(':scheme') ?? '')) return false;
+  if ((headers.get('te') ?? 'trailers') !== 'trailers') return false;
+  if (!/^\d{1,15}$/.test(headers.get('content-length') ?? '0')) return false;
   const isAsked = parseTarget(headers.get(':path') ?? '') !== undefined;
   return headers.get(':method') !== undefined && isAsked;
 }

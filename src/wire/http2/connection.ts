@@ -20,6 +20,7 @@ import {
 import {
   CLIENT_PREFACE,
   DEFAULT_WINDOW_BYTES,
+  dependsOnItself,
   ErrorCode,
   FrameCutter,
   FrameFlag,
@@ -52,6 +53,7 @@ const STREAM_ID_END = 0x7fffffff;
 export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner, SenderOwner {
   private readonly options: Http2Options;
   private readonly owner: ConnectionOwner;
+  readonly isStrict: boolean;
   private readonly isServer: boolean;
   private readonly cutter: FrameCutter;
   private readonly sender: StreamSender;
@@ -68,6 +70,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   };
   /** Largest stream that the peer has opened (server), or we have (client). */
   private lastStreamId = 0;
+  private highestResetId = 0;
   private readonly kept: KeptHeaders;
   private wantsOutput = false;
   private peerGoesAway = false;
@@ -79,6 +82,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   constructor(options: Http2Options, owner: ConnectionOwner) {
     this.options = options;
     this.owner = owner;
+    this.isStrict = options.isStrict === true;
     this.isServer = options.role === 'server';
     this.cutter = new FrameCutter(this);
     this.sender = new StreamSender(this, options.outputTotal);
@@ -251,6 +255,9 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
       const code = streamId === 0 ? ErrorCode.protocolError : ErrorCode.frameSizeError;
       return this.fail(code, 'bad PRIORITY');
     }
+    if (type === FrameType.priority && this.isStrict && dependsOnItself(streamId, bytes, start)) {
+      return this.fail(ErrorCode.protocolError, 'stream depends on itself');
+    }
     // PRIORITY has no meaning any more; unknown types are ignored (RFC 9113 §5.5).
     this.countIdleFrame();
   }
@@ -280,9 +287,10 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
     const ends = (flags & FrameFlag.endStream) !== 0;
     if (from === to && !ends && !this.countIdleFrame()) return;
     const stream = this.streams.get(streamId);
-    if (stream === undefined) return this.onStrayFrame(streamId);
+    if (stream === undefined) return this.onStrayData(streamId);
     if (stream.remoteEnded) return this.failStream(stream, ErrorCode.streamClosed);
     if (!stream.receive(length)) return this.failStream(stream, ErrorCode.flowControlError);
+    if (!stream.countBody(to - from, ends)) return this.failStream(stream, ErrorCode.protocolError);
     if (to - from < length) stream.digest(length - (to - from));
     if (ends) stream.remoteEnded = true;
     if (to > from) stream.events.onData(bytes, from, to);
@@ -292,6 +300,13 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   /** For a stream that is not open: closed ones are ignored, others never existed. */
   private onStrayFrame(streamId: number): void {
     if (this.isIdle(streamId)) this.fail(ErrorCode.protocolError, 'frame on an idle stream');
+  }
+
+  /** DATA on a closed stream is an error, unless it may have crossed our RST_STREAM or GOAWAY. */
+  private onStrayData(streamId: number): void {
+    const mayHaveCrossed = streamId <= this.highestResetId || this.refusesStreams;
+    if (!this.isStrict || mayHaveCrossed || this.isIdle(streamId)) this.onStrayFrame(streamId);
+    else this.resetById(streamId, ErrorCode.streamClosed);
   }
 
   private isIdle(streamId: number): boolean {
@@ -345,7 +360,8 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   /** Trailers of a request; headers, then trailers of a response. */
   private onLaterHeaders(stream: Http2Stream, headers: HeaderList, ends: boolean): void {
     if (stream.remoteEnded) return this.failStream(stream, ErrorCode.streamClosed);
-    const isBad = headers.problem !== 'none' || (this.isServer && !ends);
+    const isBad =
+      headers.problem !== 'none' || (this.isServer && !ends) || !stream.countBody(0, ends);
     if (isBad) return this.failStream(stream, ErrorCode.protocolError);
     if (ends) stream.remoteEnded = true;
     stream.events.onHeaders(headers);
@@ -470,6 +486,8 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   onLocalEnd(stream: Http2Stream): void {
     if (stream.isClosed) return;
     if (stream.remoteEnded) return this.closeStream(stream);
+    // The rest of a short body is probably in flight, and its length is still to be checked.
+    if (stream.bodyBytesLeft >= 0 && stream.bodyBytesLeft < DEFAULT_WINDOW_BYTES) return;
     // A server that has said everything does not listen on (grpc-go does the same).
     if (this.isServer) this.resetStream(stream, ErrorCode.noError);
   }
@@ -515,6 +533,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
     if (this.isServer && code !== ErrorCode.noError && !this.conduct.mayReset()) {
       return this.fail(ErrorCode.enhanceYourCalm, 'too_many_resets');
     }
+    this.highestResetId = Math.max(this.highestResetId, streamId);
     this.sender.controlU32(FrameType.rstStream, streamId, code);
     this.announceOutput();
   }

@@ -209,3 +209,8 @@ function frameLength(bytes: Uint8Array, at: number): number {
     ((bytes[at] as number) << 16) | ((bytes[at + 1] as number) << 8) | (bytes[at + 2] as number)
   );
 }
+
+/** Whether the priority fields at `at` name their own stream, which is an error (RFC 7540 §5.3.1). */
+export function dependsOnItself(streamId: number, bytes: Uint8Array, at: number): boolean {
+  return (readU32(bytes, at) & 0x7fffffff) === streamId;
+}

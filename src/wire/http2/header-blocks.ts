@@ -7,12 +7,13 @@
 import { HTTP2_HEADER_LIST_BYTES_MAX } from '../../base/limits.js';
 import type { HeaderList } from '../headers.js';
 import { BlockAssembly } from './assembly.js';
-import { ErrorCode, FrameFlag } from './frames.js';
+import { dependsOnItself, ErrorCode, FrameFlag } from './frames.js';
 import { HpackDecoder, HpackError } from './hpack.js';
 
 const PRIORITY_BYTES = 5;
 
 export interface HeaderBlockSink {
+  readonly isStrict: boolean;
   onHeaderBlock(streamId: number, headers: HeaderList, endsStream: boolean): void;
   /** Counts a frame that makes no progress. Returns false if that ended the connection. */
   countIdleFrame(): boolean;
@@ -41,12 +42,19 @@ export class HeaderBlockReader {
       to -= from < end ? (bytes[from] as number) : 0;
       from++;
     }
-    if ((flags & FrameFlag.priority) !== 0) from += PRIORITY_BYTES;
+    const hasPriority = (flags & FrameFlag.priority) !== 0;
+    if (hasPriority) from += PRIORITY_BYTES;
     const endsStream = (flags & FrameFlag.endStream) !== 0;
     if (streamId === 0) {
       this.sink.fail(ErrorCode.protocolError, 'HEADERS frame with stream ID 0');
     } else if (from > to) {
       this.sink.fail(ErrorCode.protocolError, 'padding too large');
+    } else if (
+      hasPriority &&
+      this.sink.isStrict &&
+      dependsOnItself(streamId, bytes, from - PRIORITY_BYTES)
+    ) {
+      this.sink.fail(ErrorCode.protocolError, 'stream depends on itself');
     } else if ((flags & FrameFlag.endHeaders) !== 0) {
       this.decode(streamId, endsStream, bytes, from, to);
     } else {

@@ -28,6 +28,8 @@ export interface OutputTotal {
 }
 
 export interface Http2Options {
+  /** Server: rejects self-dependency and DATA on a closed stream, as net/http does and grpc-go not. */
+  readonly isStrict?: boolean;
   readonly role: 'server' | 'client';
   readonly clock: Clock;
   /** Announced at the start: identifier, value, … */

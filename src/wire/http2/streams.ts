@@ -86,6 +86,8 @@ export class Http2Stream {
   /** Bytes that the other side takes; negative after it shrank its windows. */
   sendWindow: number;
 
+  /** What is left of a request's content-length; -1 if it has none. */
+  bodyBytesLeft = -1;
   /** The other side has ended, we have ended (END_STREAM is written), all is over. */
   remoteEnded = false;
   localEnded = false;
@@ -120,6 +122,13 @@ export class Http2Stream {
     this.events = events;
     this.sendWindow = options.sendWindow;
     this.receiveWindow = new ReceiveWindow(options.receiveWindowBytes);
+  }
+
+  /** Returns false if the body contradicts its content-length (RFC 9113 §8.1.1). */
+  countBody(sizeBytes: number, isLast: boolean): boolean {
+    if (this.bodyBytesLeft < 0) return true;
+    this.bodyBytesLeft -= sizeBytes;
+    return isLast ? this.bodyBytesLeft === 0 : this.bodyBytesLeft >= 0;
   }
 
   // ------------------------------------------------------------------------------- receiving
