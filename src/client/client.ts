@@ -60,6 +60,15 @@ export type { Key, Keys } from './keys.js';
 export type { Kv } from './kv.js';
 export type { Lock, LockOptions } from './lock.js';
 export type {
+  bytesOf,
+  deleteRequest,
+  deletionOf,
+  getRequest,
+  leaseIdOf,
+  listOf,
+  listRequest,
+  putOf,
+  putRequest,
   DeleteOptions,
   Deletion,
   LeaseRef,
