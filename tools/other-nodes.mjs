@@ -7,7 +7,7 @@
 // Plain JavaScript, as the other programs that only start others.
 import { delimiter, join } from 'node:path';
 import { binOf, HAS_PACKAGES, installNodes, VERSIONS } from './nodes.mjs';
-import { runSuite, scenarioTests, testArguments, unitTests } from './suites.mjs';
+import { runSuite, scenarioTests, slowUnitTests, testArguments, unitTests } from './suites.mjs';
 
 const PROGRAM_TESTS = [
   join('dist', 'test', 'e2e', 'quiet-start.test.js'),
@@ -19,7 +19,7 @@ function runOn(version) {
   const bin = binOf(version);
   // First in the path, so that whatever a test starts by the name `node` is this one, too.
   const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
-  const files = [...unitTests(), ...scenarioTests(), ...PROGRAM_TESTS];
+  const files = [...unitTests(), ...scenarioTests(), ...slowUnitTests(), ...PROGRAM_TESTS];
   const args = testArguments(files, { atOnce: 1 });
   return runSuite({ name: `Node ${version}`, command: join(bin, 'node'), args, env });
 }

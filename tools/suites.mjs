@@ -6,6 +6,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isQuick, isSlow } from './slow-tests.mjs';
 
 export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..');
 
@@ -29,12 +30,14 @@ export function testFiles(...folders) {
 }
 
 /**
- * One file that stands for all tests below `folder`, which share a process then: to start one takes
+ * One file that stands for the quick tests below `folder`, which share a process then: to start one takes
  * longer than most of them.
  */
 function together(folder) {
   const path = join('dist', 'together', `${folder.replaceAll('/', '-')}.js`);
-  const imports = testFiles(folder).map((file) => `import '../../${file}';\n`);
+  const imports = testFiles(folder)
+    .filter(isQuick)
+    .map((file) => `import '../../${file}';\n`);
   mkdirSync(dirname(join(ROOT, path)), { recursive: true });
   writeFileSync(join(ROOT, path), imports.join(''));
   return path;
@@ -44,11 +47,16 @@ function together(folder) {
 export function unitTests() {
   const rooms = readdirSync(join(ROOT, 'dist', 'src')).filter((room) => room !== 'sim');
   const folders = rooms.map((room) => `src/${room}`).filter((one) => testFiles(one).length > 0);
-  return [...testFiles('src/sim'), ...folders.map(together)];
+  return [...testFiles('src/sim').filter(isQuick), ...folders.map(together)];
 }
 
 export function scenarioTests() {
   return [together('test/scenarios')];
+}
+
+/** The unit and scenario tests that the two functions above leave out. */
+export function slowUnitTests() {
+  return testFiles('src', 'test/scenarios').filter(isSlow);
 }
 
 /** The arguments of a Node that runs test files, so many at a time, each in a process of its own. */

@@ -1,5 +1,5 @@
 // `npm test`: builds, checks types and house rules, runs unit, contract and scenario tests, a block
-// of simulation, and drives a started server over the wire; three to five minutes. `npm run test:all`
+// of simulation, and drives a started server over the wire; about two minutes. `npm run test:all`
 // adds what needs more time or other programs: interop with the real etcd, fuzzing, crashes at every
 // disk operation, more seeds.
 //
@@ -25,7 +25,16 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { installMissing } from './install.mjs';
 import { binOf, HAS_PACKAGES, installNodes, VERSIONS } from './nodes.mjs';
-import { ROOT, runSuite, scenarioTests, testArguments, testFiles, unitTests } from './suites.mjs';
+import { isQuick, isSlow } from './slow-tests.mjs';
+import {
+  ROOT,
+  runSuite,
+  scenarioTests,
+  slowUnitTests,
+  testArguments,
+  testFiles,
+  unitTests,
+} from './suites.mjs';
 
 const node = process.execPath;
 const TSC = join('node_modules', 'typescript', 'bin', 'tsc');
@@ -98,9 +107,9 @@ function quickSuites() {
       tests('unit', [...unitTests(), ...testFiles('tools'), ...top]),
       tests('contract and scenarios', [...testFiles('test/contract'), ...scenarioTests()]),
       tests('fuzz, briefly', testFiles('test/fuzz/layers'), { env: { FUZZ_INPUTS } }),
-      seeds({ count: 40, from: 1, seconds: 20 }),
+      seeds({ count: 40, from: 1, seconds: 10 }),
     ],
-    waiting: [tests('end to end', testFiles('test/e2e'), { env: IN_MEMORY })],
+    waiting: [tests('end to end', testFiles('test/e2e').filter(isQuick), { env: IN_MEMORY })],
   };
 }
 
@@ -108,17 +117,19 @@ function slowSuites() {
   const fuzz = testFiles('test/fuzz').filter((file) => file !== FUZZ_OF_SERVER);
   return {
     computing: [
-      program('build of the real etcd', join('dist', 'test', 'interop', 'build-oracles.js')),
+      program('build of Go etcd', join('dist', 'test', 'interop', 'build-oracles.js')),
       // While servers run that mostly wait: what they leave of the processor is enough for it.
       onNewestNode(seeds({ count: 900, from: 1001, seconds: 300 })),
       onNewestNode(tests('sweep', testFiles('test/sweep'), { figures: true })),
+      tests('unit and scenarios, slow', slowUnitTests()),
       tests('fuzz', fuzz),
       onNewestNode(tests('simulation of broken members', testFiles('test/simulation'))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
-      onNewestNode(program('planted bugs', join('dist', 'tools', 'mutants', 'main.js'), '--known')),
+      onNewestNode(program('mutants', join('dist', 'tools', 'mutants', 'main.js'), '--known')),
     ],
     waiting: [
       tests('compatibility', testFiles('test/compatibility'), { env: IN_MEMORY }),
+      tests('end to end, slow', testFiles('test/e2e').filter(isSlow), { env: IN_MEMORY }),
       tests('clusters', testFiles('test/clusters'), { env: IN_MEMORY }),
       tests('proof', [...testFiles('test/proof'), FUZZ_OF_SERVER], { figures: true }),
       tests('big things', testFiles('test/big'), { figures: true }),

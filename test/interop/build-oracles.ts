@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { findTestProgram } from './etcd-tests/programs.js';
 import { findInteropProgram, findOracles, ROOT } from './oracles.js';
 import { findPythonPackages } from './python-packages.js';
+import { spawnSync } from 'node:child_process';
 
 findOracles();
 const folders = readdirSync(join(ROOT, 'interop')).filter((folder) =>
@@ -13,5 +14,7 @@ const folders = readdirSync(join(ROOT, 'interop')).filter((folder) =>
 );
 for (const folder of folders) findInteropProgram(folder);
 findTestProgram('e2e');
+// Go compiles pprof on first use, which takes longer than the manual's example may.
+spawnSync('go', ['tool', '-n', 'pprof']);
 findPythonPackages('etcd3-python');
 console.log(`built: etcd, etcdctl, etcdutl, bbolt, tests of etcd, ${folders.join(', ')}`);
