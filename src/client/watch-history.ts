@@ -82,7 +82,7 @@ export class WatchHistory {
 
   /** Serializable, so that a watch can resume without a quorum. A compacted change proves nothing. */
   private verifyChange(done: Verified, serializable = true): void {
-    const { change } = this;
+    const change = this.change;
     if (change?.key === undefined) {
       done(undefined);
       return;

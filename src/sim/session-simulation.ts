@@ -34,7 +34,7 @@ class SessionSimulation {
   }
 
   async run(): Promise<SimulationResult> {
-    const { cluster } = this;
+    const cluster = this.cluster;
     const { world, members } = cluster;
     let failure: string | undefined;
     try {
