@@ -12,17 +12,19 @@ const OPEN_FILES_FALLBACK = 1024;
 const WINDOWS_HANDLES_MAX = 2 ** 24;
 const SHELL_TIMEOUT_MS = 5000;
 
-let shellLimit: number | undefined;
+export const nodeLimits: HostLimits = createLimits();
 
-export const nodeLimits: HostLimits = { openFilesMax, socketsOpen };
-
-/** Node raises the soft limit to the hard one when it starts; this is the result. */
-function openFilesMax(): number {
-  if (process.platform === 'win32') return WINDOWS_HANDLES_MAX;
-  const text = readLimits();
-  if (text !== '') return openFilesFrom(text);
-  shellLimit ??= askShell();
-  return shellLimit;
+function createLimits(): HostLimits {
+  let shellLimit: number | undefined;
+  // Node raises the soft limit to the hard one when it starts; this is the result.
+  const openFilesMax = (): number => {
+    if (process.platform === 'win32') return WINDOWS_HANDLES_MAX;
+    const text = readLimits();
+    if (text !== '') return openFilesFrom(text);
+    shellLimit ??= askShell();
+    return shellLimit;
+  };
+  return { openFilesMax, socketsOpen };
 }
 
 /** A child inherits the limit. macOS also enforces a kernel limit, which may be lower. */
