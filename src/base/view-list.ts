@@ -16,7 +16,7 @@ export class ViewList {
 
   at(index: number): Uint8Array | undefined {
     if (index < VIEWS_KEPT) return this.views[index];
-    const { places } = this;
+    const places = this.places;
     const buffer = places.get(3 * index);
     if (buffer === 0) return undefined;
     return new Uint8Array(

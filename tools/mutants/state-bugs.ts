@@ -444,7 +444,7 @@ export const STATE_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/server/snapshots/own-snapshots.ts',
-        find: 'else if (index < this.receivedIndex) this.writing = false;',
+        find: 'else if (index < this.receivedIndex) this.endWriting();',
         replace: '',
       },
     ],

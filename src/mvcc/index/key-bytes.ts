@@ -9,8 +9,10 @@
 
 import { assert } from '../../base/assert.js';
 import { latin1 } from '../../base/bytes.js';
+import { Column } from '../../base/column.js';
 
-const SHORT_KEY_BYTES_MAX = 256;
+/** An array of its own costs about 200 bytes of heap, which must be small beside the key. */
+const SHORT_KEY_BYTES_MAX = 4096;
 const UNIT_SHIFT = 3;
 const CHUNK_SHIFT = 20;
 const CHUNK_BYTES = 1 << CHUNK_SHIFT;
@@ -27,6 +29,11 @@ const HASHED_BYTES_MAX = 256;
 /** Of `sortHead`: three of its six characters. */
 const THREE_CHARACTERS = 257 ** 3;
 
+interface FreePlaces {
+  readonly places: Column;
+  count: number;
+}
+
 export class KeyBytes {
   /** The key looked for: bytes [0, probeBytes). */
   probe = new Uint8Array(SHORT_KEY_BYTES_MAX);
@@ -37,7 +44,7 @@ export class KeyBytes {
   private chunkUsed = 0;
   private chunkBytes = 0;
   /** Freed places by size in units. */
-  private readonly freePlaces: number[][] = [];
+  private readonly freePlaces: (FreePlaces | undefined)[] = [];
   private readonly longKeys: (Uint8Array | undefined)[] = [];
   private readonly freeLong: number[] = [];
   private longBytes = 0;
@@ -45,9 +52,6 @@ export class KeyBytes {
 
   constructor(seed: number) {
     this.seed = seed | 0;
-    for (let units = 0; units <= SHORT_KEY_BYTES_MAX >>> UNIT_SHIFT; units++) {
-      this.freePlaces.push([]);
-    }
   }
 
   /** The key of all searches until the next call. */
@@ -101,7 +105,10 @@ export class KeyBytes {
 
   free(place: number, length: number): void {
     if (length <= SHORT_KEY_BYTES_MAX) {
-      this.freePlaces[(length + 7) >>> UNIT_SHIFT].push(place);
+      const units = (length + 7) >>> UNIT_SHIFT;
+      const free = this.freePlaces[units] ?? { places: new Column(), count: 0 };
+      this.freePlaces[units] = free;
+      free.places.set(free.count++, place);
       return;
     }
     assert(this.longKeys[place]?.length === length, 'a long key is freed once');
@@ -206,8 +213,8 @@ export class KeyBytes {
   }
 
   private takePlace(units: number): number {
-    const freed = this.freePlaces[units].pop();
-    if (freed !== undefined) return freed;
+    const free = this.freePlaces[units];
+    if (free !== undefined && free.count > 0) return free.places.get(--free.count);
     const sizeBytes = units << UNIT_SHIFT;
     if (this.chunkUsed + sizeBytes > this.chunkBytes) this.makeRoom();
     const place =

@@ -118,7 +118,7 @@ function assertEqual(index: KeyIndex, twin: Twin, from: number, to: number): voi
 
 function randomKey(random: (limit: number) => number, spread: number): string {
   const n = random(spread);
-  if (n % 50 === 0) return `${'long'.repeat(80)}${n}`;
+  if (n % 50 === 0) return `${'long'.repeat(n % 100 === 0 ? 1025 : 80)}${n}`;
   return n % 3 === 0 ? `k/${n}` : String.fromCharCode(n & 255, (n >>> 8) & 255, 0);
 }
 
