@@ -54,6 +54,12 @@ import { becomeFollower } from './roles.js';
 import { step, tick } from './step.js';
 import type { Configuration } from './tracker.js';
 
+export {
+  decodeConfChange,
+  decodeConfChangeV2,
+  decodeMessage,
+  encodeMessage,
+} from '../wire/gen/raftpb.js';
 export { type ReadState, type Role, type StepRefusal, StepRefusals } from './core.js';
 export { mayBePassedOn, peerMessageComplaint } from './messages.js';
 export type { RaftOptions, RaftRandom } from './options.js';
