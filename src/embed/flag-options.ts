@@ -40,7 +40,10 @@ export interface FlagOptions {
   readonly grpcKeepaliveIntervalMs?: number;
   /** Additional wait before closing a non-responsive connection. Default: `20s`. */
   readonly grpcKeepaliveTimeoutMs?: number;
-  /** Set socket option SO_REUSEPORT on listeners; requires Node 22.12. Default: `false`. */
+  /**
+   * Set socket option SO_REUSEPORT on listeners; ignored before Node 22.12, on macOS and on
+   * Windows. Default: `false`.
+   */
   readonly socketReusePort?: boolean;
   /** Enable GRPC gateway. Default: `true`. */
   readonly enableGrpcGateway?: boolean;
