@@ -22,7 +22,7 @@ export function keyQueueOf(port: CallPort): KeyQueue {
   return queue;
 }
 
-export class KeyQueue {
+class KeyQueue {
   private readonly port: CallPort;
   /** For each key its contenders in order; the first one has started. */
   private readonly contenders = new Map<string, Set<() => void>>();
