@@ -1,5 +1,5 @@
 // Importing this module switches every simulated disk of the process to the write path of macOS and
-// Windows. Any sweep can run that way:
+// Windows. The full sweeps can run that way:
 //
 //   node --import ./dist/test/sweep/without-dsync.js dist/test/sweep/crashes-even.test.js
 

@@ -143,20 +143,12 @@ export class NodeNetwork implements Network {
       this.keep(socket);
       this.border.run1(accept, new NodeConnection(socket, ports, path));
     });
-    let fallBack: (() => void) | undefined;
-    const onError = (error: NodeJS.ErrnoException): void => {
-      const retry = NO_DUAL_STACK.includes(error.code ?? '') ? fallBack : undefined;
-      fallBack = undefined;
-      if (retry !== undefined && this.servers.has(server)) {
-        retry();
-        return;
-      }
+    const fail = (error: NodeJS.ErrnoException): void => {
       this.servers.delete(server);
       this.border.run2(done, networkErrorOf(error), undefined);
     };
-    server.on('error', onError);
     server.once('listening', () => {
-      server.off('error', onError);
+      server.removeAllListeners('error');
       // From now on errors are those of single accepts (EMFILE): the next accept tries again.
       server.on('error', () => undefined);
       this.border.run2(done, undefined, this.listenerOf(server, address));
@@ -166,6 +158,7 @@ export class NodeNetwork implements Network {
     if (!this.keepsAlive) server.unref();
     if (address.kind === 'unix') {
       const { path } = address;
+      server.once('error', fail);
       removeStaleSocket(path, () => {
         if (this.servers.has(server)) server.listen({ path, backlog: BACKLOG });
       });
@@ -174,15 +167,27 @@ export class NodeNetwork implements Network {
       lookup(host, { all: true }, (error, found) => {
         if (!this.servers.has(server)) return;
         const ip = error === null ? found.sort((a, b) => a.family - b.family)[0] : undefined;
-        const bind = (to: string) =>
-          server.listen({ host: to, port, backlog: BACKLOG, ...this.shared });
         // What has no address fails with the name, and with its own error.
         const wanted = ip?.address ?? host;
         const isDualStack = wanted === '::' || (wanted === '0.0.0.0' && !address.isIpv4Only);
-        if (isDualStack) fallBack = () => bind('0.0.0.0');
-        bind(isDualStack ? '::' : wanted);
+        this.bind(server, { hosts: isDualStack ? ['::', '0.0.0.0'] : [wanted], port }, fail);
       });
     }
+  }
+
+  /** Binds the first of `hosts` whose address family this machine supports. */
+  private bind(
+    server: Server,
+    { hosts, port }: { hosts: readonly string[]; port: number },
+    fail: (error: NodeJS.ErrnoException) => void,
+  ): void {
+    const [host, ...others] = hosts;
+    server.once('error', (error: NodeJS.ErrnoException) => {
+      const canFallBack = others.length > 0 && NO_DUAL_STACK.includes(error.code ?? '');
+      if (canFallBack && this.servers.has(server)) this.bind(server, { hosts: others, port }, fail);
+      else fail(error);
+    });
+    server.listen({ host, port, backlog: BACKLOG, ...this.shared });
   }
 
   connect(address: Address, options: ConnectOptions, done: ConnectDone): void {
