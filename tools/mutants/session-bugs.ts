@@ -23,7 +23,7 @@ export const SESSION_BUGS: readonly Bug[] = [
       },
     ],
     says: /^session lost: .*context canceled/,
-    seed: 1,
+    seed: 3,
   },
   {
     name: 'sessions: a leader with a hung disk stays leader',
