@@ -9,12 +9,14 @@ export interface PemBlock {
   readonly bytes: Uint8Array;
 }
 
-const BLOCK = /-----BEGIN ([^\r\n-]+)-----([^-]*)-----END \1-----/g;
+/** A block whose first line is commented out with `#` is skipped. */
+const BLOCK = /-----BEGIN (?<!#.{0,80})([^\r\n-]+)-----([^-]*)-----END \1-----/g;
 const LINE_CHARACTERS = 64;
 
 export function decodePem(text: string): PemBlock[] {
   const blocks: PemBlock[] = [];
-  for (const [, label = '', body = ''] of text.matchAll(BLOCK)) {
+  // PEM is ASCII, so dropping zero bytes decodes the UTF-16 that Windows PowerShell writes.
+  for (const [, label = '', body = ''] of text.replaceAll('\0', '').matchAll(BLOCK)) {
     const bytes = decodeBase64(body.replace(/\s+/g, ''), 'standard');
     if (bytes !== undefined) blocks.push({ label, bytes });
   }
@@ -28,4 +30,9 @@ export function encodePem({ label, bytes }: PemBlock): string {
     lines.push(digits.slice(at, at + LINE_CHARACTERS));
   }
   return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
+}
+
+/** Rewrites PEM for OpenSSL, which silently stops at blank lines, indentation or CR line ends. */
+export function normalizePem(text: string): string {
+  return decodePem(text).map(encodePem).join('') || text;
 }

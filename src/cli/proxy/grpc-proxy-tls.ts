@@ -17,6 +17,7 @@ import { TlsCredentials, type TlsFileOptions } from '../../rpc/tls/tls-credentia
 import { isCipherSuite } from '../../rpc/tls/tls-ciphers.js';
 import type { FlagValues } from '../command/flag-set.js';
 import { quote } from '../command/go-text.js';
+import { normalizePem } from '../../base/pem.js';
 
 export interface TlsPorts {
   readonly host: Host;
@@ -146,7 +147,7 @@ class SecureEndpoint implements Endpoint {
 }
 
 function nameComplaint(certPath: string): string | undefined {
-  const { subject } = new X509Certificate(readFileSync(certPath));
+  const { subject } = new X509Certificate(normalizePem(readFileSync(certPath, 'latin1')));
   const name = /^CN=(.+)$/m.exec(subject ?? '')?.[1];
   return name && `cert has non empty Common Name (${name}): ${certPath}`;
 }

@@ -22,8 +22,8 @@ import {
   type TlsServerOptions,
 } from '../host.js';
 import type { Reader, ReadingTurns } from './reading-turns.js';
-import type { TlsContexts } from './tls-contexts.js';
-import { tlsErrorOf } from './tls-words.js';
+import { chainError, type TlsContexts } from './tls-contexts.js';
+import { tlsError, tlsErrorOf } from './tls-words.js';
 
 /** What the connections of a listener share. */
 export interface ConnectionPorts {
@@ -46,6 +46,8 @@ export class NodeConnection implements Connection, Reader {
   private hasClosed = false;
   /** TLS has taken the socket over: this object is done. */
   private isHandedOver = false;
+  /** No data is delivered until the required client certificate has been verified. */
+  private isUnverified = false;
   /** Its owner wants no data. */
   private isPaused = false;
   /** Read, but not told yet: the turn was over. */
@@ -85,7 +87,8 @@ export class NodeConnection implements Connection, Reader {
     const { border, socket } = this;
     const onDrain = () => this.events?.onDrain();
     socket.on('data', (bytes: Uint8Array) => {
-      if (this.ports.turns.mayRead()) border.run1(this.tellData, bytes);
+      if (this.isUnverified) socket.destroy(tlsError('tls: client certificate was not verified'));
+      else if (this.ports.turns.mayRead()) border.run1(this.tellData, bytes);
       else this.keep(bytes);
     });
     socket.on('end', () => {
@@ -171,17 +174,26 @@ export class NodeConnection implements Connection, Reader {
     const read = this.kept === undefined ? firstBytes : concatBytes([firstBytes, this.kept]);
     this.kept = undefined;
     if (read.length > 0) socket.unshift(Buffer.from(read));
-    const secureContext = this.ports.contexts.of(options);
-    assert(!(secureContext instanceof NetworkError), 'TLS options must already be validated');
+    const context = this.ports.contexts.of(options);
+    assert(!(context instanceof NetworkError), 'TLS options must already be validated');
     const secure = new TLSSocket(socket, {
       isServer: true,
-      secureContext,
+      secureContext: context.secureContext,
       requestCert: options.requireClientCertificate,
       rejectUnauthorized: options.requireClientCertificate,
       ALPNProtocols: [...options.alpn],
     });
-    secure.on('secure', () => refuseUnauthorized(secure, options));
-    return new NodeConnection(secure, this.ports, unixPathOf(this.local));
+    const connection = new NodeConnection(secure, this.ports, unixPathOf(this.local));
+    if (options.requireClientCertificate) {
+      // A TLSSocket outside a tls.Server requires a certificate, but accepts any.
+      connection.isUnverified = true;
+      secure.on('secure', () => {
+        const error = chainError(context, connection.peerCertificate, 'clientAuth');
+        if (error === undefined) connection.isUnverified = false;
+        else secure.destroy(tlsError(error));
+      });
+    }
+    return connection;
   }
 
   /** The same listener comes with every write: its wrapper is made once. */
@@ -218,22 +230,6 @@ export class NodeConnection implements Connection, Reader {
   }
 }
 
-/**
- * Only tls.Server draws the consequence of a failed verification; a TLSSocket made by hand leaves
- * it to its maker, and shows the result nowhere but in its handle.
- */
-function refuseUnauthorized(socket: TLSSocket, options: TlsServerOptions): void {
-  if (!options.requireClientCertificate) return;
-  const handle = (socket as unknown as { readonly _handle: VerifyingHandle | null })._handle;
-  const error = handle === null ? undefined : handle.verifyError();
-  if (error !== null) socket.destroy(error ?? new Error('the client disconnected'));
-}
-
-interface VerifyingHandle {
-  /** null: the peer's certificate is there and good. */
-  verifyError(): Error | null | undefined;
-}
-
 export function networkErrorOf(error: NodeJS.ErrnoException): NetworkError {
   if (error instanceof NetworkError) return error;
   return tlsErrorOf(error) ?? new NetworkError(error.code ?? 'EIO', error.message);
@@ -253,12 +249,12 @@ function addressOf(
   return { kind: 'tcp', host: host?.replace(/^::ffff:(?=\d+\.)/, '') ?? '', port: port ?? 0 };
 }
 
-function certificateOf(socket: TLSSocket): PeerCertificate | undefined {
+export function certificateOf(socket: TLSSocket): PeerCertificate | undefined {
   const leaf = socket.getPeerCertificate(true);
   return leaf?.raw === undefined ? undefined : peerCertificate(leaf);
 }
 
-export function peerCertificate(leaf: DetailedPeerCertificate): PeerCertificate {
+function peerCertificate(leaf: DetailedPeerCertificate): PeerCertificate {
   const chain: Uint8Array[] = [];
   // A self-signed certificate is its own issuer.
   for (let each: DetailedPeerCertificate | undefined = leaf; each?.raw !== undefined; ) {

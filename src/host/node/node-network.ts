@@ -15,7 +15,7 @@
 import { lookup, reverse } from 'node:dns';
 import { lstatSync, unlink } from 'node:fs';
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
-import { connect as connectTls, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
+import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
 import type { Border } from './border.js';
 import {
   type Address,
@@ -31,10 +31,10 @@ import {
   type ConnectionPorts,
   NodeConnection,
   networkErrorOf,
-  peerCertificate,
+  certificateOf,
 } from './node-connection.js';
 import { ReadingTurns } from './reading-turns.js';
-import { TlsContexts } from './tls-contexts.js';
+import { chainError, type TlsContext, TlsContexts } from './tls-contexts.js';
 import { tlsError } from './tls-words.js';
 import { FILES_RESERVED } from '../../base/limits.js';
 import { nodeLimits } from './node-limits.js';
@@ -203,7 +203,8 @@ export class NodeNetwork implements Network {
       return;
     }
     const plain = openSocket(address, options.localHost);
-    const socket = tls === undefined ? plain : openTls(plain, { address, tls, context });
+    const call = tls && context && { address, tls, context };
+    const socket = call === undefined ? plain : openTls(plain, call);
     this.keep(socket);
     // Connected, failed, timed out: whichever comes first is the answer.
     let isDone = false;
@@ -231,7 +232,10 @@ export class NodeNetwork implements Network {
     // Also where `close` has cut it, which is no error.
     socket.once('close', () => clearTimeout(timer));
     socket.once('error', onError);
-    socket.once(tls === undefined ? 'connect' : 'secureConnect', () => finish(undefined));
+    socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
+      const error = call && serverError(socket as TLSSocket, call);
+      finish(error === undefined ? undefined : tlsError(error));
+    });
   }
 
   resolve(kind: 'address' | 'srv' | 'ptr', name: string, done: ResolveDone): void {
@@ -321,27 +325,33 @@ function openSocket(address: Address, localHost: string | undefined): Socket {
 interface SecureCall {
   readonly address: Address;
   readonly tls: TlsClientOptions;
-  readonly context: SecureContext | undefined;
+  readonly context: TlsContext;
 }
 
 function openTls(socket: Socket, { address, tls, context }: SecureCall): Socket {
-  const { judgeServer } = tls;
   return connectTls({
     socket,
     servername: tls.serverName,
-    // Without a name, the certificate is checked against this.
     ...(address.kind === 'tcp' && { host: address.host }),
-    ...(context !== undefined && { secureContext: context }),
-    rejectUnauthorized: !tls.skipVerification,
+    secureContext: context.secureContext,
     ALPNProtocols: [...tls.alpn],
-    ...(judgeServer !== undefined && {
-      checkServerIdentity: (_name, certificate) => {
-        // Node gives the whole chain, and types say less.
-        const refusal = judgeServer(peerCertificate(certificate as DetailedPeerCertificate));
-        return refusal === undefined ? undefined : tlsError(refusal);
-      },
-    }),
+    // `serverError` checks the chain and the name before the caller gets the connection.
+    rejectUnauthorized: false,
+    checkServerIdentity: () => undefined,
   }).pause();
+}
+
+/** Why the server's certificate is rejected; undefined if it is accepted. */
+function serverError(socket: TLSSocket, { address, tls, context }: SecureCall): string | undefined {
+  if (tls.skipVerification) return undefined;
+  const certificate = certificateOf(socket);
+  if (certificate === undefined) return 'tls: the server presented no certificate';
+  const error = chainError(context, certificate, 'serverAuth');
+  if (error !== undefined) return error;
+  if (tls.judgeServer !== undefined) return tls.judgeServer(certificate);
+  const name = tls.serverName || (address.kind === 'tcp' ? address.host : 'localhost');
+  const mismatch = checkServerIdentity(name, socket.getPeerCertificate());
+  return mismatch && `tls: failed to verify certificate: ${mismatch.message}`;
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   verify,
 } from 'node:crypto';
 import type { SignatureAlgorithm, SignatureKeys, Signer } from '../host.js';
+import { normalizePem } from '../../base/pem.js';
 
 const CURVES: Readonly<Record<string, string>> = {
   ES256: 'prime256v1',
@@ -48,8 +49,8 @@ function isGiven(bytes: Uint8Array | undefined): bytes is Uint8Array {
   return bytes !== undefined && bytes.length > 0;
 }
 
-function pem(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes);
+function pem(bytes: Uint8Array): string {
+  return normalizePem(Buffer.from(bytes).toString('latin1'));
 }
 
 /** An RSA key of 1024 bits has no room for a signature of PS512. */

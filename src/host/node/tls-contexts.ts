@@ -4,30 +4,56 @@
 // ever taken up again: who comes back proves anew who he is, and may have been revoked meanwhile.
 // Nor may a client make the server begin a handshake once more within a connection.
 
-import { constants } from 'node:crypto';
+import { constants, createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
-import type { NetworkError, TlsClientOptions, TlsServerOptions } from '../host.js';
+import type { NetworkError, PeerCertificate, TlsClientOptions, TlsServerOptions } from '../host.js';
 import { tlsError } from './tls-words.js';
+import { normalizePem } from '../../base/pem.js';
+import { systemCas } from './x509/system-cas.js';
+import { TrustStore, type Usage } from './x509/trust-store.js';
 
 const { SSL_OP_NO_RENEGOTIATION, SSL_OP_NO_TICKET } = constants;
+const KEY_MISMATCH = 'tls: private key does not match public key';
 
 /** Why OpenSSL does not take something in, in the words of Go. */
 const WORDS: Readonly<Record<string, string>> = {
   ERR_OSSL_PEM_NO_START_LINE: 'tls: failed to find any PEM data in certificate input',
   ERR_OSSL_UNSUPPORTED: 'tls: failed to parse private key',
-  ERR_OSSL_X509_KEY_VALUES_MISMATCH: 'tls: private key does not match public key',
+  ERR_OSSL_X509_KEY_VALUES_MISMATCH: KEY_MISMATCH,
   ERR_SSL_NO_CIPHER_MATCH: 'tls: none of the cipher suites is available',
 };
 
+export interface TlsContext {
+  readonly secureContext: SecureContext;
+  /** undefined: the system's CAs. */
+  readonly cas: TrustStore | undefined;
+}
+
+/** Why the peer's certificate chain is rejected; undefined if it is valid. */
+export function chainError(
+  { cas = systemCas() }: TlsContext,
+  peer: PeerCertificate | undefined,
+  usage: Usage,
+): string | undefined {
+  const error = cas.verify(peer?.chain ?? [], usage);
+  return error && `tls: failed to verify certificate: ${error}`;
+}
+
 export class TlsContexts {
-  private readonly known = new WeakMap<TlsServerOptions | TlsClientOptions, SecureContext>();
+  private readonly known = new WeakMap<TlsServerOptions | TlsClientOptions, TlsContext>();
 
   /** The error says what of the options cannot be used. */
-  of(options: TlsServerOptions | TlsClientOptions): SecureContext | NetworkError {
+  of(options: TlsServerOptions | TlsClientOptions): TlsContext | NetworkError {
     const known = this.known.get(options);
     if (known !== undefined) return known;
     try {
-      const context = createSecureContext(contextOptions(options));
+      const secureContext = createSecureContext(contextOptions(options));
+      if (!isMatchingPair(options)) return tlsError(KEY_MISMATCH);
+      const cas = options.caPem ? new TrustStore(String(options.caPem)) : undefined;
+      if (cas?.isEmpty && !('skipVerification' in options && options.skipVerification)) {
+        return tlsError('tls: failed to find any valid PEM certificate in CA input');
+      }
+      const context = { secureContext, cas };
       this.known.set(options, context);
       return context;
     } catch (error) {
@@ -37,13 +63,24 @@ export class TlsContexts {
   }
 }
 
+/** JavaScript callers also pass Buffers. */
+function pem(text: string): string {
+  return text && normalizePem(String(text));
+}
+
+/** OpenSSL compares a key only with a certificate of the same algorithm. */
+function isMatchingPair({ certificatePem, keyPem }: TlsServerOptions | TlsClientOptions): boolean {
+  if (!certificatePem || !keyPem) return true;
+  return new X509Certificate(pem(certificatePem)).checkPrivateKey(createPrivateKey(pem(keyPem)));
+}
+
 function contextOptions(options: TlsServerOptions | TlsClientOptions): SecureContextOptions {
   const { certificatePem, keyPem, caPem, minVersion, maxVersion, cipherSuites } = options;
   return {
-    ...(certificatePem !== undefined && { cert: certificatePem }),
-    ...(keyPem !== undefined && { key: keyPem }),
+    ...(certificatePem !== undefined && { cert: pem(certificatePem) }),
+    ...(keyPem !== undefined && { key: pem(keyPem) }),
     // As in Go, each certificate that is trusted ends a chain, whoever has signed it.
-    ...(caPem !== undefined && { ca: caPem, allowPartialTrustChain: true }),
+    ...(caPem !== undefined && { ca: pem(caPem), allowPartialTrustChain: true }),
     ...(cipherSuites !== undefined && { ciphers: cipherSuites.join(':') }),
     minVersion: minVersion ?? 'TLSv1.2',
     ...(maxVersion !== undefined && { maxVersion }),

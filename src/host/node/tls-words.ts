@@ -1,27 +1,8 @@
 // Why a handshake failed, in the words of Go's TLS: operators look for them in logs, and clients in
 // errors. What OpenSSL and Node say differs from one version of them to the next.
-// Source: Go crypto/tls (alert.go, handshake_server.go), crypto/x509 (verify.go).
+// Source: Go crypto/tls (alert.go, handshake_server.go).
 
 import { NetworkError } from '../host.js';
-
-const UNKNOWN_AUTHORITY = 'x509: certificate signed by unknown authority';
-const OUT_OF_TIME = 'x509: certificate has expired or is not yet valid';
-
-/** What is wrong with the certificate of the other side. */
-const CERTIFICATE_WORDS: Readonly<Record<string, string>> = {
-  CERT_HAS_EXPIRED: OUT_OF_TIME,
-  CERT_NOT_YET_VALID: OUT_OF_TIME,
-  CERT_REJECTED: UNKNOWN_AUTHORITY,
-  CERT_SIGNATURE_FAILURE: UNKNOWN_AUTHORITY,
-  CERT_UNTRUSTED: UNKNOWN_AUTHORITY,
-  DEPTH_ZERO_SELF_SIGNED_CERT: UNKNOWN_AUTHORITY,
-  INVALID_CA: UNKNOWN_AUTHORITY,
-  INVALID_PURPOSE: 'x509: certificate specifies an incompatible key usage',
-  SELF_SIGNED_CERT_IN_CHAIN: UNKNOWN_AUTHORITY,
-  UNABLE_TO_GET_ISSUER_CERT: UNKNOWN_AUTHORITY,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNKNOWN_AUTHORITY,
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_AUTHORITY,
-};
 
 const HANDSHAKE_WORDS: Readonly<Record<string, string>> = {
   ERR_SSL_HTTP_REQUEST: 'tls: first record does not look like a TLS handshake',
@@ -43,12 +24,7 @@ const ALERT_WORDS: Readonly<Record<string, string>> = {
 
 /** undefined: this was no error of TLS. */
 export function tlsErrorOf(error: NodeJS.ErrnoException): NetworkError | undefined {
-  const { code = '', message } = error;
-  const isMisnamed = code === 'ERR_TLS_CERT_ALTNAME_INVALID';
-  const certificateWords = isMisnamed ? message : CERTIFICATE_WORDS[code];
-  if (certificateWords !== undefined) {
-    return tlsError(`tls: failed to verify certificate: ${certificateWords}`);
-  }
+  const { code = '' } = error;
   if (!code.startsWith('ERR_SSL_') && !code.startsWith('ERR_TLS_')) return undefined;
   // OpenSSL 3.5, as in Node 22 and 24, has another name for its first protocol.
   const alert = /^ERR_SSL_(?:SSLV3|SSL\/TLS|TLSV1|TLSV13)_ALERT_(\w+)$/.exec(code)?.[1];

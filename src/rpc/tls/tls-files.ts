@@ -98,9 +98,14 @@ export class RevocationList {
     const file = readText(this.disk, this.path);
     if (typeof file === 'string') return file;
     if (this.known?.text === file.text) return this.known.serials;
-    const [block] = decodePem(file.text);
-    const serials = parseRevocationList(block?.bytes ?? fromLatin1(file.text));
-    if (serials === undefined) return `x509: malformed crl in ${this.path}`;
+    // A PEM file may have one list per CA, and certificates between them.
+    const blocks = decodePem(file.text).filter(({ label }) => label.endsWith('CRL'));
+    const lists = blocks.length > 0 ? blocks.map(({ bytes }) => bytes) : [fromLatin1(file.text)];
+    const serials = new Set<string>();
+    for (const list of lists.map(parseRevocationList)) {
+      if (list === undefined) return `x509: malformed crl in ${this.path}`;
+      for (const serial of list) serials.add(serial);
+    }
     this.known = { text: file.text, serials };
     return serials;
   }

@@ -3,7 +3,7 @@
 // Source: RFC 5280; etcd client/pkg/transport/listener.go (SelfCert), as made by 3.7.
 
 import { fromLatin1 } from '../../base/bytes.js';
-import { DerTag, encodeDer, encodeDerInteger, encodeObjectId } from './der.js';
+import { DerTag, encodeDer, encodeDerInteger, encodeObjectId } from '../../base/der.js';
 import { jsonTime } from '../http-text.js';
 import { parseIpAddress } from '../ip-address.js';
 

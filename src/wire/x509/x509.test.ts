@@ -8,7 +8,7 @@ import { revocationListPem, revokedPem } from '../../../test/doubles/revoked-cer
 import { fromLatin1 } from '../../base/bytes.js';
 import { decodePem, encodePem } from '../../base/pem.js';
 import { createNodeCrypto } from '../../host/node/node-crypto.js';
-import { encodeDer, encodeDerInteger, parseDer } from './der.js';
+import { encodeDer, encodeDerInteger, parseDer } from '../../base/der.js';
 import { ipAddressText, parseIpAddress } from '../ip-address.js';
 import { encodeOwnCertificate, signCertificate } from './own-certificate.js';
 import { nameComplaint, parseCertificate, parseRevocationList } from './x509.js';

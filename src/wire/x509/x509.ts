@@ -6,7 +6,7 @@
 // Source: RFC 5280; Go crypto/x509 (VerifyHostname).
 
 import { latin1 } from '../../base/bytes.js';
-import { DerTag, type DerValue, encodeObjectId, parseDer, withoutZeros } from './der.js';
+import { DerTag, type DerValue, encodeObjectId, parseDer, withoutZeros } from '../../base/der.js';
 import { ipAddressText, parseIpAddress } from '../ip-address.js';
 
 export interface CertificateNames {

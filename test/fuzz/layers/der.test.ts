@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { decodePem } from '../../../src/base/pem.js';
-import { encodeDer, parseDer } from '../../../src/wire/x509/der.js';
+import { encodeDer, parseDer } from '../../../src/base/der.js';
 import {
   nameComplaint,
   parseCertificate,

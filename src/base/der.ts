@@ -2,7 +2,7 @@
 // again.
 // Source: ITU-T X.690.
 
-import { concatBytes } from '../../base/bytes.js';
+import { concatBytes } from './bytes.js';
 
 export const DerTag = {
   boolean: 0x01,
