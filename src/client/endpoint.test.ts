@@ -15,6 +15,10 @@ const ENDPOINTS = [
   ['https://a:1/', false, 'a 1', 'a:1', 'a'],
   ['https://10.0.0.1:1', false, '10.0.0.1 1', '10.0.0.1:1', ''],
   ['http://a', false, 'a 2379', 'a:2379', undefined],
+  [':2379', true, 'localhost 2379', 'localhost:2379', 'localhost'],
+  ['http://:1', false, 'localhost 1', 'localhost:1', undefined],
+  ['http://a:1/v3', false, 'a 1', 'a:1', undefined],
+  ['HTTPS://a:1?x=y', false, 'a 1', 'a:1', 'a'],
   ['[::1]:5', false, '::1 5', '[::1]:5', undefined],
   ['unix:///run/etcd', false, '/run/etcd', 'etcd', undefined],
   ['unix:///run/etcd', true, '/run/etcd', 'etcd', 'etcd'],
@@ -36,7 +40,18 @@ test('endpoints', () => {
 });
 
 test('what is none', () => {
-  for (const text of ['', ' ', 'http://', 'a:b', 'a:99999', 'a b:1', '::1:5', 'http://a:1/x']) {
+  for (const text of [
+    '',
+    ' ',
+    'http://',
+    'a:b',
+    'a:99999',
+    'a b:1',
+    '::1:5',
+    ':',
+    'http:///x',
+    'http://a:1/,http://b:1',
+  ]) {
     assert.equal(parseEndpoint(text, undefined), undefined, text);
   }
 });

@@ -32,7 +32,8 @@ const DEFAULT_PORT = 2379;
 /** undefined: not an endpoint. */
 export function parseEndpoint(text: string, tls: TlsOptions | undefined): Endpoint | undefined {
   const written = text.trim();
-  const match = /^(?:(https?|unixs?):(?:\/\/)?)?(.+)$/.exec(written);
+  const lowered = written.replace(/^https?:\/\//i, (prefix) => prefix.toLowerCase());
+  const match = /^(?:(https?|unixs?):(?:\/\/)?)?(.+)$/.exec(lowered);
   const scheme = match?.[1] ?? '';
   const place = match?.[2] ?? '';
   if (place === '') return undefined;
@@ -48,7 +49,9 @@ export function parseEndpoint(text: string, tls: TlsOptions | undefined): Endpoi
       tls: isSecure ? tlsOf(authority.replace(/:\d+$/, ''), tls) : undefined,
     };
   }
-  const address = parseTcp(place.replace(/\/+$/, ''));
+  // As in Go, only the host and port of a URL count, and an empty host is this machine.
+  const hostPort = place.replace(scheme === '' ? /\/+$/ : /[/?#][^,;\s@]*$/, '');
+  const address = parseTcp(hostPort.replace(/^:(?=\d+$)/, 'localhost:'));
   if (address === undefined) return undefined;
   const { host, port } = address;
   const name = host.includes(':') ? `[${host}]` : host;

@@ -2,7 +2,7 @@
 // away. What it prints in general is compared with the real one in test/interop.
 
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -128,4 +128,32 @@ test('who waits for a lock and is told to stop leaves the line', async (t) => {
   assert.equal(await holder.exit(), 0);
   assert.equal(await inLine(), '0');
   assert.equal(await printed(t, server, 'lease list'), 'found 0 leases\n');
+});
+
+test('input keeps its bytes, and incomplete input is explained', async (t) => {
+  const server = await startServer(t);
+  const run = (line: string, input = ''): string => {
+    const { stdout, stderr } = spawnSync('sh', ['-c', `bin/etcdctl ${line}`], {
+      cwd: ROOT,
+      env: { PATH: process.env.PATH, ETCDCTL_ENDPOINTS: `${server.clientUrl}/v3` },
+      input,
+      encoding: 'latin1',
+    });
+    return stdout + stderr;
+  };
+  // The second half of U+1F4A9 in UTF-16 is in the range that stands for invalid bytes.
+  const value = 'caf\xe9\xf0\x9f\x92\xa9\xef\xbf\xbd\xa0';
+  const puts = `\nput k\xe8 ${value}\nput k\xe9 "${value}"\n\n\n`;
+  assert.equal(run('txn', puts), 'SUCCESS\n\nOK\n\nOK\n');
+  const compare = `value("k\xe9") = "${value}"\r\n\r\nget 'k\xe8'\r\n\r\n\r\n`;
+  assert.equal(run('txn', compare), `SUCCESS\n\nk\xe8\n${value}\n`);
+  if (process.platform === 'linux') {
+    assert.equal(run(`get $(printf 'k\\350 k\\351')`), `k\xe8\n${value}\n`);
+  }
+  assert.match(run('txn', '\nput a b\n'), /ended in the success requests.*blank line/);
+  assert.match(run('txn', '\xff\xfe\n\0'), /is UTF-16/);
+  assert.match(run(`get k --cacert='"ca.pem"'`), /--cacert includes literal quotes/);
+  run('user add root --interactive=false', 'secret');
+  run('auth enable');
+  assert.equal(run('user list --user root:secret'), 'root\n');
 });

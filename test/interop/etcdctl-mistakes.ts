@@ -195,7 +195,6 @@ const TXN_LINES: readonly string[] = [
   '\nget --bogus a',
   '\nput "a\\q" c',
   '\nde -- a b c',
-  '',
 ];
 
 const transactions: Command[] = TXN_LINES.map((line) =>
@@ -215,4 +214,5 @@ export const MISTAKES: readonly Command[] = [
   ...connections,
   ...environment,
   ...transactions,
+  run('txn', { input: '\n', status: 3, differs: 'C7' }),
 ];

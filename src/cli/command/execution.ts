@@ -12,6 +12,9 @@ import { FlagValues, parseFlags } from './flag-set.js';
 import { quote } from './go-text.js';
 import { helpText, usageText } from './help-text.js';
 import { Output, type Outputs } from './output.js';
+import { strayWarning } from './stray-characters.js';
+
+const PATH_OR_NAME = /(dir|file|cert|key|name|namespace|prefix|token|user|cluster|srv)$/;
 
 /** What a command was told. */
 export interface CallParts {
@@ -79,6 +82,11 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
   }
   const complaint = operandComplaint(path, parsed.operands) ?? absenceOf(rows, parsed.given);
   if (complaint !== undefined) return refuse(outputs, complaint, `${usageText(path)}\n`);
+  for (const [name, value] of parsed.given) {
+    const warning = PATH_OR_NAME.test(name) ? strayWarning(`--${name}`, value) : undefined;
+    if (warning !== undefined) outputs.errors.line(`Warning: ${warning}`);
+  }
+  outputs.errors.flush();
   const call = program.callOf({
     root,
     command: commandOf(path),

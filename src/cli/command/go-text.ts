@@ -2,6 +2,7 @@
 // quoted strings (%q), integers (strconv), errors of the system. Durations
 // and sizes are in base/quantities.
 
+import { isUtf8 } from 'node:buffer';
 import { quote } from '../../wire/quote.js';
 
 export { quote };
@@ -29,17 +30,10 @@ export function quoteBytes(bytes: Uint8Array): string {
   return `${quoted}"`;
 }
 
-const strict = new TextDecoder('utf-8', { ignoreBOM: true, fatal: true });
-
 /** Bytes of the UTF-8 character at `at`, or 0. */
 function characterBytes(bytes: Uint8Array, at: number): number {
   for (let sizeBytes = 1; sizeBytes <= 4 && at + sizeBytes <= bytes.length; sizeBytes++) {
-    try {
-      strict.decode(bytes.subarray(at, at + sizeBytes));
-      return sizeBytes;
-    } catch {
-      // Not a whole character yet, or none at all.
-    }
+    if (isUtf8(bytes.subarray(at, at + sizeBytes))) return sizeBytes;
   }
   return 0;
 }
@@ -93,9 +87,32 @@ function unescape(body: string): string | undefined {
   return latin1 + bytesOf(body.slice(end));
 }
 
+/** An invalid byte becomes this plus its value: a lone surrogate, which UTF-8 never decodes to. */
+const BYTE_ESCAPE = 0xdc00;
+
+/** Decodes UTF-8 so that `bytesOf` restores every byte, as a Go string would keep it. */
+export function losslessText(bytes: Uint8Array): string {
+  if (isUtf8(bytes)) return utf8.decode(bytes);
+  let text = '';
+  for (let at = 0; at < bytes.length; ) {
+    const sizeBytes = characterBytes(bytes, at);
+    if (sizeBytes === 0) text += String.fromCharCode(BYTE_ESCAPE + (bytes[at] ?? 0));
+    else text += utf8.decode(bytes.subarray(at, at + sizeBytes));
+    at += sizeBytes || 1;
+  }
+  return text;
+}
+
 /** The UTF-8 bytes of a text, one character a byte. */
 export function bytesOf(text: string): string {
-  return Buffer.from(text, 'utf8').toString('latin1');
+  return text
+    .split(/([\udc80-\udcff])/u)
+    .map((part, i) =>
+      i % 2 === 0
+        ? Buffer.from(part).toString('latin1')
+        : String.fromCharCode(part.charCodeAt(0) - BYTE_ESCAPE),
+    )
+    .join('');
 }
 
 /** strconv.ParseInt and ParseUint: a text says what is wrong, with the function's name. */

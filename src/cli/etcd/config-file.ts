@@ -72,10 +72,17 @@ const URLS = [
 /** As text, or the code of the error. */
 export function readFile(path: string): { readonly text: string } | { readonly code: string } {
   try {
-    return { text: readFileSync(path, 'utf8') };
+    return { text: decodeText(readFileSync(path)) };
   } catch (error) {
     return { code: (error as NodeJS.ErrnoException).code ?? String(error) };
   }
+}
+
+/** UTF-8, or UTF-16 as YAML detects it: by a byte order mark, or a zero in the first character. */
+function decodeText(bytes: Buffer): string {
+  const start = bytes.toString('hex', 0, 2);
+  if (/^(feff|00..)$/.test(start)) return new TextDecoder('utf-16be').decode(bytes);
+  return /^(fffe|..00)$/.test(start) ? new TextDecoder('utf-16le').decode(bytes) : bytes.toString();
 }
 
 const DEFAULT_IF_EMPTY = new Set([...URLS, 'host-whitelist']);

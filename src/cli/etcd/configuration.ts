@@ -20,6 +20,8 @@ import { type Settings, settle } from '../../config/settings.js';
 import { type TracingSettings, tracingSettings } from './tracing.js';
 import { help, USAGE, version } from './usage.js';
 import { ADVERTISE_MISSING, settingsComplaint, startComplaint } from '../../config/validation.js';
+import { strayWarning, withoutStrayCharacters } from '../command/stray-characters.js';
+import { OPTIONS } from '../../config/options.js';
 
 export interface Surroundings {
   /** The program first. */
@@ -90,6 +92,7 @@ async function fromFile(
   early: Logger,
   { path, flags }: { readonly path: string; readonly flags: ReadonlyMap<string, string> },
 ): Promise<Configuration> {
+  warnOfStrayCharacters(early, 'config-file', path);
   const file = around.readFile(path);
   if ('code' in file) {
     const call = file.code === 'EISDIR' ? 'read' : 'open';
@@ -133,6 +136,9 @@ function decide(
     const hint = 'a member exits if the discovered cluster is full; remove --discovery-fallback';
     return refuse(around, early, words, hint);
   }
+  for (const { name } of OPTIONS) warnOfStrayCharacters(early, name, read.text(name));
+  const missed = missedDataDirectory(around, read);
+  if (missed !== undefined) return refuse(around, early, missed);
   const logging = logSettings(read);
   const log = typeof logging === 'string' ? logging : around.openLog(logging);
   if (typeof log === 'string') return refuse(around, early, log);
@@ -151,6 +157,25 @@ function decide(
   }
   log.fatal('discovery failed', { error: settings });
   return { kind: 'end', exitCode: 1 };
+}
+
+function warnOfStrayCharacters(log: Logger, option: string, value: string): void {
+  const warning = strayWarning(`--${option} (${variableOf(option)})`, value);
+  if (warning !== undefined) log.warn(warning, {});
+}
+
+/** An error if stray characters would start an empty store beside the member's data. */
+function missedDataDirectory(around: Surroundings, read: OptionReader): string | undefined {
+  const directory = (text: (name: string) => string): string =>
+    text('data-dir') || `${text('name')}.etcd`;
+  const given = directory((name) => read.text(name));
+  const meant = directory((name) => withoutStrayCharacters(read.text(name)));
+  const hasData = (path: string): boolean => {
+    const member = around.readFile(`${path}/member`);
+    return 'code' in member && member.code === 'EISDIR';
+  };
+  if (given === meant || hasData(given) || !hasData(meant)) return undefined;
+  return `data directory ${quote(given)} has no data, but ${quote(meant)} does; remove the stray characters from --data-dir or --name`;
 }
 
 function programSettings(read: OptionReader): ProgramSettings {

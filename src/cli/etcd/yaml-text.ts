@@ -2,41 +2,110 @@
 // times stay texts; the first document counts, and of two equal keys the last. A program of its own
 // in the build, since only a server with a configuration file needs the parser.
 
-import { parseAllDocuments } from 'yaml';
+import { type Document, isCollection, parseAllDocuments, type ScalarTag, visit } from 'yaml';
 
 /** What Go's parser does not know of YAML 1.1, or gives back as the text that it was. */
 const FOREIGN_TAGS = ['timestamp', 'binary', 'omap', 'pairs', 'set'].map(
   (name) => `tag:yaml.org,2002:${name}`,
 );
-const BASE_60 = 'TIME';
+/** They replace YAML 1.1's numbers, which include `e1`, `.` and `12:30`. */
+const NUMBER_TAGS = ['int', 'float'].map(
+  (name): ScalarTag => ({
+    tag: `tag:yaml.org,2002:${name}`,
+    default: true,
+    test: /^[-+.\d]/,
+    resolve: numberOrText,
+  }),
+);
+const REMOVED_TAGS = [...FOREIGN_TAGS, ...NUMBER_TAGS.map(({ tag }) => tag)];
+/** A quoted scalar, a comment or a bracket. */
+const FLOW_TOKEN = /(?<![^\s[{,:])(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')|(?<=\s)#[^\n]*|[[\]{}]/gs;
+/** Each one parses the file again. */
+const INDENT_REPAIRS_MAX = 200;
+const TOO_DEEP = { complaint: 'the document is nested too deeply' };
 
 export type YamlResult = { readonly value: unknown } | { readonly complaint: string };
 
-export function parseYaml(text: string): YamlResult {
-  const documents = parseAllDocuments(text, {
-    version: '1.1',
-    intAsBigInt: true,
-    uniqueKeys: false,
-    prettyErrors: false,
-    logLevel: 'error',
-    customTags: (tags) =>
-      tags.filter(
-        (tag) =>
-          typeof tag === 'string' || !(FOREIGN_TAGS.includes(tag.tag) || tag.format === BASE_60),
-      ),
-  });
-  if (!Array.isArray(documents)) return { value: undefined };
-  const first = documents[0];
-  const error = first?.errors[0];
-  if (first === undefined) return { value: undefined };
-  if (error !== undefined) {
-    const line = text.slice(0, error.pos[0]).split('\n').length;
-    return { complaint: `line ${line}: ${error.message}` };
-  }
+export function parseYaml(written: string): YamlResult {
+  let text = written.replace(/^\ufeff+/, '').replace(/\r\n?/g, '\n');
   try {
-    return { value: first.toJS() };
+    for (let repairs = 0; ; repairs++) {
+      const document = firstDocument(text);
+      // Go needs no space between a closing quote and a comment.
+      const error = document?.errors.find(
+        ({ code, pos }) => code !== 'MISSING_CHAR' || !/^["'\]}]#/.test(text.slice(pos[0] - 1)),
+      );
+      if (document === undefined || error === undefined) return { value: document?.toJS() };
+      if (error.code === 'RESOURCE_EXHAUSTION') return TOO_DEEP;
+      const repaired = repairs < INDENT_REPAIRS_MAX ? indentNextValue(text, document) : text;
+      if (repaired === text) {
+        const line = text.slice(0, error.pos[0]).split('\n').length;
+        return { complaint: `line ${line}: ${error.message}` };
+      }
+      text = repaired;
+    }
   } catch (thrown) {
+    if (thrown instanceof RangeError) return TOO_DEEP;
     // An alias that names nothing, or makes too much of little.
     return { complaint: thrown instanceof Error ? thrown.message : String(thrown) };
   }
+}
+
+function firstDocument(text: string): Document | undefined {
+  return parseAllDocuments(text, {
+    version: '1.1',
+    uniqueKeys: false,
+    prettyErrors: false,
+    logLevel: 'error',
+    customTags: (tags) => [
+      ...tags.filter((tag) => typeof tag === 'string' || !REMOVED_TAGS.includes(tag.tag)),
+      ...NUMBER_TAGS,
+    ],
+  })[0];
+}
+
+/** Go takes a plain scalar for a number only if strconv parses it. */
+function numberOrText(text: string): bigint | number | string {
+  const digits = text.replaceAll('_', '').replace(/^[-+]/, '');
+  const sign = text.startsWith('-') ? -1 : 1;
+  if (/^(\d+|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i.test(digits)) {
+    return BigInt(sign) * BigInt(digits.replace(/^0(?=[0-7]+$)/, '0o'));
+  }
+  if (/^\.(inf|Inf|INF)$/.test(digits)) return sign * Number.POSITIVE_INFINITY;
+  if (/^\.(nan|NaN|NAN)$/.test(text)) return Number.NaN;
+  return /^[.\d]/.test(digits) && Number.isFinite(Number(digits)) ? sign * Number(digits) : text;
+}
+
+/**
+ * Go lets a bracketed or quoted value continue on lines of any indentation. This indents the first
+ * value that the parser cut short for that reason, which changes neither it nor any line number.
+ */
+function indentNextValue(text: string, document: Document): string {
+  let repaired = text;
+  visit(document, {
+    Value(_key, node) {
+      const isDelimited = isCollection(node) ? node.flow : node.type?.startsWith('QUOTE');
+      if (!isDelimited || !node.range) return undefined;
+      const [start, parsedEnd] = node.range;
+      const end = start + delimitedLength(text.slice(start));
+      if (end <= parsedEnd) return visit.SKIP;
+      const indent = ' '.repeat(start - text.lastIndexOf('\n', start));
+      const value = text.slice(start, end).replace(/\n[ \t]*/g, `\n${indent}`);
+      repaired = text.slice(0, start) + value + text.slice(end);
+      return visit.BREAK;
+    },
+  });
+  return repaired;
+}
+
+/** The length of the bracketed or quoted value that starts `text`; 0 if it is never closed. */
+function delimitedLength(text: string): number {
+  let depth = 0;
+  for (const { 0: token, index } of text.matchAll(FLOW_TOKEN)) {
+    if (depth === 0 && index > 0) break;
+    if ('[{'.includes(token)) depth += 1;
+    if (']}'.includes(token)) depth -= 1;
+    if (depth === 0) return index + token.length;
+  }
+  return 0;
 }

@@ -12,6 +12,7 @@ import { type FlagValues, valueComplaint } from '../command/flag-set.js';
 import { durationText } from '../../base/quantities.js';
 import { quote } from '../command/go-text.js';
 import type { CommandContext } from './command-context.js';
+import { strayWarning } from '../command/stray-characters.js';
 
 const PREFIX = 'ETCDCTL_';
 /** The command `watch` reads these itself. */
@@ -47,6 +48,8 @@ export function readEnvironment(call: CommandContext): void {
       const message = `invalid value ${quote(value)} for ${variable}: ${complaint}`;
       throw new Failure(ExitCode.badArguments, message);
     }
+    const warning = strayWarning(variable, value);
+    if (warning !== undefined) log.warn(warning, {});
     flags.set(row.name, value);
   }
   for (const [name, value] of Object.entries(environment).sort(([a], [b]) => (a < b ? -1 : 1))) {

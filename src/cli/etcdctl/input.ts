@@ -1,6 +1,7 @@
 // The standard input: whole for values, line by line for transactions and interactive watches.
 
 import { concatBytes } from '../../base/bytes.js';
+import { bytesOf, losslessText } from '../command/go-text.js';
 
 const NEWLINE = 10;
 
@@ -42,6 +43,12 @@ export class Input {
     return byte;
   }
 
+  /** The next line as valid Unicode, whether or not it has a line end. */
+  async password(): Promise<string> {
+    const line = (await this.line()) ?? losslessText(await this.whole());
+    return Buffer.from(bytesOf(line), 'latin1').toString();
+  }
+
   /** The next line without its end; undefined: the input ended before one. */
   async line(): Promise<string | undefined> {
     const parts: Uint8Array[] = [];
@@ -51,7 +58,7 @@ export class Input {
       if (end >= 0) {
         this.held = chunk.subarray(end + 1);
         parts.push(chunk.subarray(0, end));
-        return Buffer.from(concatBytes(parts)).toString('utf8');
+        return losslessText(concatBytes(parts));
       }
       parts.push(chunk);
       const next = await this.source.next();

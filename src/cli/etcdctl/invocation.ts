@@ -9,12 +9,12 @@ import type { CallParts } from '../command/execution.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import type { FlagRow } from '../command/flag-row.js';
 import type { FlagValues } from '../command/flag-set.js';
-import { bytesOf } from '../command/go-text.js';
 
 import type { Output } from '../command/output.js';
 import type { Printer, ResultKind, Results } from './printers/results.js';
 import type { AnyRow } from '../command/command-row.js';
 import type { CommandContext, FlagSide, Surroundings } from './command-context.js';
+import { argumentBytes } from './argument-bytes.js';
 
 /** Calls without a limit of their own, in the sense of --command-timeout. */
 export const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
@@ -62,7 +62,7 @@ export class Invocation implements CommandContext {
 
   /** Operands that are keys or values: their bytes, one a character. */
   get byteOperands(): readonly string[] {
-    return this.operands.map(bytesOf);
+    return argumentBytes(this.operands);
   }
 
   get format(): string {

@@ -10,7 +10,7 @@ export async function askPassword(call: CommandContext, prompt: string): Promise
   const { stdin } = process;
   const isTerminal = stdin.isTTY === true;
   if (!isTerminal) {
-    const line = (await surroundings.input.line()) ?? '';
+    const line = await surroundings.input.password();
     call.say('');
     return line.replace(/\r$/, '');
   }

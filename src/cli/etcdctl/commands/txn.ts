@@ -17,6 +17,9 @@ import { putRequestOf } from './put.js';
 import { wordsOf } from './words.js';
 import type { AnyRow } from '../../command/command-row.js';
 
+/** A byte order mark, as `Input.line` returns it, or the zero byte of a first ASCII character. */
+const UTF_16 = /^(\udcff\udcfe|\udcfe\udcff|.?\0)/;
+
 export async function txn(call: Invocation): Promise<void> {
   if (call.operands.length > 0) throw badArguments('txn command does not accept argument');
   const client = await call.connect('txn');
@@ -36,7 +39,13 @@ async function section<T extends Compare | RequestOp>(
   const items: T[] = [];
   for (;;) {
     const line = (await call.surroundings.input.line())?.trim();
-    if (line === undefined) throw new Failure(ExitCode.invalidInput, 'EOF');
+    if (line === undefined) {
+      throw invalid(
+        `EOF: the input ended in the ${title.replace(/ \(.*|:/, '')}, so the transaction was not sent; ` +
+          'end each of the three sections with a blank line (LF or CRLF)',
+      );
+    }
+    if (UTF_16.test(line)) throw invalid('the txn input is UTF-16; convert it to UTF-8');
     if (line === '') return items;
     items.push(await read(line));
   }

@@ -31,7 +31,7 @@ async function newUserOf(
 /** Typed twice, or with --interactive=false the first word of the input. */
 async function newPassword(call: Invocation, name: string): Promise<string> {
   if (!call.flags.boolean('interactive')) {
-    const line = (await call.surroundings.input.line()) ?? '';
+    const line = await call.surroundings.input.password();
     return line.trim().split(/\s/)[0] ?? '';
   }
   const password = await askPassword(call, `Password of ${name}: `);

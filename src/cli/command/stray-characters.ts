@@ -1,0 +1,20 @@
+// Detects characters that reach a flag or variable by accident: from a file with CRLF line ends, or
+// from `docker run --env-file`, which keeps quotes. They are legal in paths and names, so the value
+// is used as given.
+
+const CAUSES: readonly (readonly [RegExp, string])[] = [
+  [/\r/, 'contains a carriage return; save the file that sets it with LF line ends'],
+  [/^["'“‘].*["'”’]$/s, 'includes literal quotes; remove them'],
+  [/^\s|\s$/, 'starts or ends with whitespace; remove it'],
+  [/\ufffd/, 'is not valid UTF-8; save the file that sets it as UTF-8'],
+];
+
+/** The warning omits the value, which may be a secret. */
+export function strayWarning(name: string, value: string): string | undefined {
+  const cause = CAUSES.find(([pattern]) => pattern.test(value))?.[1];
+  return cause && `the value of ${name} ${cause}`;
+}
+
+export function withoutStrayCharacters(value: string): string {
+  return value.trim().replace(/^["'“‘](.*)["'”’]$/s, '$1');
+}
