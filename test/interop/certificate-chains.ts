@@ -43,6 +43,8 @@ export class Chains {
     // etcd checks the CRL for incoming connections only.
     this.add('revoked', 'server', revoked);
     this.add('revoked CA', 'server', this.issue([HERE, ...RECIPES.anyUsage], revokedCa));
+    const deep = this.issue([HERE], this.issue([CA], revokedCa));
+    this.add('revoked CA, out of order', 'server', reorder(deep));
     this.crl = authority.revoke([revoked, revokedCa].map(({ cert }) => cert.slice(0, -4)));
   }
 
@@ -96,11 +98,18 @@ export class Chains {
     ] as const) {
       this.add(names, validAs, this.issue([`${HERE},${names}`, NO_SIGNING], strict));
     }
-    this.add('RSA-PSS', 'both', this.issue([HERE], last, ['-sigopt', 'rsa_padding_mode:pss']));
-    const reversed = this.issue([HERE], this.issue([CA], this.issue([CA])));
-    const [leaf, lower, upper] = readFileSync(reversed.cert, 'utf8').split(/(?=-----BEGIN)/);
-    writeFileSync(reversed.cert, `${leaf}${upper}${lower}`);
-    this.add('intermediates out of order', 'both', reversed);
+    this.add(
+      'RSA-PSS',
+      'both',
+      this.issue([HERE], last, [
+        '-sigopt',
+        'rsa_padding_mode:pss',
+        '-sigopt',
+        'rsa_pss_saltlen:digest',
+      ]),
+    );
+    const deep = this.issue([HERE], this.issue([CA], this.issue([CA])));
+    this.add('intermediates out of order', 'both', reorder(deep));
   }
 
   private addLeaves(): void {
@@ -161,5 +170,11 @@ function corrupt(pair: KeptPair): KeptPair {
   const bytes = Buffer.from(new X509Certificate(readFileSync(pair.cert)).raw);
   bytes[bytes.length - 1] = (bytes.at(-1) ?? 0) ^ 1;
   writeFileSync(pair.cert, encodePem({ label: 'CERTIFICATE', bytes }));
+  return pair;
+}
+
+function reorder(pair: KeptPair): KeptPair {
+  const [leaf, lower, upper] = readFileSync(pair.cert, 'utf8').split(/(?=-----BEGIN)/);
+  writeFileSync(pair.cert, `${leaf}${upper}${lower}`);
   return pair;
 }

@@ -9,7 +9,7 @@
 // - TLS takes the socket over with the bytes that were read from it: Node reads them back first.
 
 import type { Socket } from 'node:net';
-import { type DetailedPeerCertificate, TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import { assert } from '../../base/assert.js';
 import { concatBytes } from '../../base/bytes.js';
 import type { Border } from './border.js';
@@ -22,8 +22,9 @@ import {
   type TlsServerOptions,
 } from '../host.js';
 import type { Reader, ReadingTurns } from './reading-turns.js';
-import { chainError, type TlsContexts } from './tls-contexts.js';
+import type { TlsContexts } from './tls-contexts.js';
 import { tlsError, tlsErrorOf } from './tls-words.js';
+import { certificateOf, verifyPeer } from './tls-peer.js';
 
 /** What the connections of a listener share. */
 export interface ConnectionPorts {
@@ -188,7 +189,7 @@ export class NodeConnection implements Connection, Reader {
       // A TLSSocket outside a tls.Server requires a certificate, but accepts any.
       connection.isUnverified = true;
       secure.on('secure', () => {
-        const error = chainError(context, connection.peerCertificate, 'clientAuth');
+        const error = verifyPeer(secure, context, 'clientAuth');
         if (error === undefined) connection.isUnverified = false;
         else secure.destroy(tlsError(error));
       });
@@ -247,24 +248,4 @@ function addressOf(
   if (path !== undefined) return { kind: 'unix', path };
   // A dual-stack socket reports IPv4 addresses as ::ffff:a.b.c.d.
   return { kind: 'tcp', host: host?.replace(/^::ffff:(?=\d+\.)/, '') ?? '', port: port ?? 0 };
-}
-
-export function certificateOf(socket: TLSSocket): PeerCertificate | undefined {
-  const leaf = socket.getPeerCertificate(true);
-  return leaf?.raw === undefined ? undefined : peerCertificate(leaf);
-}
-
-function peerCertificate(leaf: DetailedPeerCertificate): PeerCertificate {
-  const chain: Uint8Array[] = [];
-  // A self-signed certificate is its own issuer.
-  for (let each: DetailedPeerCertificate | undefined = leaf; each?.raw !== undefined; ) {
-    chain.push(each.raw);
-    each = each.issuerCertificate === each ? undefined : each.issuerCertificate;
-  }
-  // Of several names Go takes the last, and members must agree on who a client is.
-  const commonName: string | string[] | undefined = leaf.subject?.CN;
-  return {
-    commonName: (Array.isArray(commonName) ? commonName.at(-1) : commonName) ?? '',
-    chain,
-  };
 }

@@ -14,6 +14,7 @@ import {
 import type { Address, TlsClientOptions } from '../host.js';
 import { createNodeHost } from './node-host.js';
 import { canReusePorts } from './node-network.js';
+import { createSigner } from './node-signer.js';
 
 /** Connects to a server with this certificate; tells the name that it shows, or what is wrong. */
 async function connector(
@@ -116,3 +117,28 @@ test('two processes may listen on one port if both say so', { skip: isOldNode },
 });
 
 function ignore(): void {}
+
+test('PEM is read as editors save it', async (t) => {
+  const connect = await connector(t, { cert: addressPem, key: addressKeyPem });
+  const verified = { serverName: '', skipVerification: false };
+  const forms: readonly ((pem: string) => string)[] = [
+    ...['\r\n', '\r', '\n\n', ' \n  ', ' '].map(
+      (end) => (pem: string) => pem.replaceAll('\n', end),
+    ),
+    (pem) => `# comment\n\xef\xbb\xbf${pem.slice(pem.indexOf('-----')).trim()}`,
+    (pem) => Buffer.from(`\ufeff${pem}`, 'utf16le').toString('latin1'),
+  ];
+  for (const form of forms) {
+    const pair = { certificatePem: form(addressPem), keyPem: form(addressKeyPem) };
+    const caPem = form(twoNamesPem) + form(addressPem);
+    assert.match(await connect({ ...verified, ...pair, caPem }), /^connected/);
+    const signer = createSigner('ES256', {
+      privateKey: Buffer.from(pair.keyPem, 'latin1'),
+      publicKey: Buffer.from(pair.certificatePem, 'latin1'),
+    });
+    assert.equal(typeof signer, 'object');
+  }
+  const disabled = addressPem.replace('-----BEGIN', '# $&');
+  assert.match(await connect({ ...verified, caPem: twoNamesPem + disabled }), /unknown authority/);
+  assert.match(await connect({ ...verified, caPem: 'ca.pem' }), /PEM certificate in CA input/);
+});

@@ -27,19 +27,15 @@ import {
   type TlsClientOptions,
   type TlsServerOptions,
 } from '../host.js';
-import {
-  type ConnectionPorts,
-  NodeConnection,
-  networkErrorOf,
-  certificateOf,
-} from './node-connection.js';
+import { type ConnectionPorts, NodeConnection, networkErrorOf } from './node-connection.js';
 import { ReadingTurns } from './reading-turns.js';
-import { chainError, type TlsContext, TlsContexts } from './tls-contexts.js';
+import { type TlsContext, TlsContexts } from './tls-contexts.js';
 import { tlsError } from './tls-words.js';
 import { FILES_RESERVED } from '../../base/limits.js';
 import { nodeLimits } from './node-limits.js';
 import { countSocket, socketsOpen } from './socket-count.js';
 import { lookupSrv } from './srv-lookup.js';
+import { certificateOf, verifyPeer } from './tls-peer.js';
 
 const KEEP_ALIVE_MS = 30_000;
 /** Connections that the kernel holds until they are accepted. */
@@ -346,7 +342,7 @@ function serverError(socket: TLSSocket, { address, tls, context }: SecureCall): 
   if (tls.skipVerification) return undefined;
   const certificate = certificateOf(socket);
   if (certificate === undefined) return 'tls: the server presented no certificate';
-  const error = chainError(context, certificate, 'serverAuth');
+  const error = verifyPeer(socket, context, 'serverAuth');
   if (error !== undefined) return error;
   if (tls.judgeServer !== undefined) return tls.judgeServer(certificate);
   const name = tls.serverName || (address.kind === 'tcp' ? address.host : 'localhost');

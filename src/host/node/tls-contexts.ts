@@ -6,11 +6,10 @@
 
 import { constants, createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
-import type { NetworkError, PeerCertificate, TlsClientOptions, TlsServerOptions } from '../host.js';
+import type { NetworkError, TlsClientOptions, TlsServerOptions } from '../host.js';
 import { tlsError } from './tls-words.js';
 import { normalizePem } from '../../base/pem.js';
-import { systemCas } from './x509/system-cas.js';
-import { TrustStore, type Usage } from './x509/trust-store.js';
+import { TrustStore } from './x509/trust-store.js';
 
 const { SSL_OP_NO_RENEGOTIATION, SSL_OP_NO_TICKET } = constants;
 const KEY_MISMATCH = 'tls: private key does not match public key';
@@ -27,16 +26,6 @@ export interface TlsContext {
   readonly secureContext: SecureContext;
   /** undefined: the system's CAs. */
   readonly cas: TrustStore | undefined;
-}
-
-/** Why the peer's certificate chain is rejected; undefined if it is valid. */
-export function chainError(
-  { cas = systemCas() }: TlsContext,
-  peer: PeerCertificate | undefined,
-  usage: Usage,
-): string | undefined {
-  const error = cas.verify(peer?.chain ?? [], usage);
-  return error && `tls: failed to verify certificate: ${error}`;
 }
 
 export class TlsContexts {

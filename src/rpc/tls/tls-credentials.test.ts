@@ -24,6 +24,7 @@ import { createNodeNetwork } from '../../host/node/node-network.js';
 import { VirtualTime } from '../../host/memory/virtual-time.js';
 import type { Peer } from '../server-call.js';
 import { TlsCredentials, type TlsFileOptions } from './tls-credentials.js';
+import { generateKeyPairSync } from 'node:crypto';
 
 const NOTHING: TlsFileOptions = {
   certPath: '',
@@ -300,4 +301,24 @@ test('a certificate of its own serves at once, is kept when told, and found agai
     invalid.complaint(),
     'selfSignedCertValidity is invalid,it should be greater than 0',
   );
+});
+
+test('a key of another algorithm is refused at startup and ignored on reload', () => {
+  const world = new World();
+  const running = world.credentials(SERVER);
+  const before = running.server([]);
+  const { privateKey } = generateKeyPairSync('ed25519');
+  world.write('/server.key', String(privateKey.export({ type: 'pkcs8', format: 'pem' })));
+  assert.equal(world.credentials(SERVER).complaint(), 'tls: private key does not match public key');
+  assert.equal(running.server([]), before);
+});
+
+test('a CRL may follow other PEM blocks', () => {
+  const world = new World();
+  world.write('/crl.pem', caPem + revocationListPem);
+  const credentials = world.credentials({ crlPath: '/crl.pem' });
+  const [error] = judged(world, (peer, done) => credentials.judge(peer, done), [
+    peerOf(revokedPem),
+  ]);
+  assert.match(error ?? '', /revoked$/);
 });
