@@ -142,7 +142,11 @@ test('certificate chains', { skip: skipWithout(oracles) }, async (t) => {
   for (const name of ['encipherment, intermediate', 'anyUsage, two intermediates']) {
     await t.test(`a mixed cluster forms with ${name}`, async (t) => {
       const flags = flagsOf('peer-', chains.named(name), chains.ca);
-      const cluster = await startCluster(t, { binaries: [GO_ETCD, OUR_ETCD], flags, peerScheme: 'https' });
+      const cluster = await startCluster(t, {
+        binaries: [GO_ETCD, OUR_ETCD],
+        flags,
+        peerScheme: 'https',
+      });
       assert.ok(cluster.members.includes(await cluster.leader()));
     });
   }

@@ -24,13 +24,14 @@ import {
 import type { Reader, ReadingTurns } from './reading-turns.js';
 import type { TlsContexts } from './tls-contexts.js';
 import { tlsError, tlsErrorOf } from './tls-words.js';
-import { certificateOf, verifyPeer } from './tls-peer.js';
+import type { TlsPeers } from './tls-peer.js';
 
 /** What the connections of a listener share. */
 export interface ConnectionPorts {
   readonly border: Border;
   readonly turns: ReadingTurns;
   readonly contexts: TlsContexts;
+  readonly peers: TlsPeers;
 }
 
 /** Buffered bytes at which `write` says to wait. */
@@ -78,7 +79,9 @@ export class NodeConnection implements Connection, Reader {
   }
 
   get peerCertificate(): PeerCertificate | undefined {
-    return this.socket instanceof TLSSocket ? certificateOf(this.socket) : undefined;
+    return this.socket instanceof TLSSocket
+      ? this.ports.peers.certificateOf(this.socket)
+      : undefined;
   }
 
   start(events: ConnectionEvents): void {
@@ -189,7 +192,7 @@ export class NodeConnection implements Connection, Reader {
       // A TLSSocket outside a tls.Server requires a certificate, but accepts any.
       connection.isUnverified = true;
       secure.on('secure', () => {
-        const error = verifyPeer(secure, context, 'clientAuth');
+        const error = this.ports.peers.verify(secure, context, 'clientAuth');
         if (error === undefined) connection.isUnverified = false;
         else secure.destroy(tlsError(error));
       });

@@ -35,7 +35,7 @@ import { FILES_RESERVED } from '../../base/limits.js';
 import { nodeLimits } from './node-limits.js';
 import { countSocket, socketsOpen } from './socket-count.js';
 import { lookupSrv } from './srv-lookup.js';
-import { certificateOf, verifyPeer } from './tls-peer.js';
+import { TlsPeers } from './tls-peer.js';
 
 const KEEP_ALIVE_MS = 30_000;
 /** Connections that the kernel holds until they are accepted. */
@@ -94,7 +94,12 @@ export class NodeNetwork implements Network {
 
   constructor(border: Border, { reusesPorts }: NetworkOptions) {
     this.border = border;
-    this.ports = { border, turns: new ReadingTurns(), contexts: this.contexts };
+    this.ports = {
+      border,
+      turns: new ReadingTurns(),
+      contexts: this.contexts,
+      peers: new TlsPeers(),
+    };
     this.shared = reusesPorts && canReusePorts() ? { reusePort: true } : {};
   }
 
@@ -229,7 +234,7 @@ export class NodeNetwork implements Network {
     socket.once('close', () => clearTimeout(timer));
     socket.once('error', onError);
     socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
-      const error = call && serverError(socket as TLSSocket, call);
+      const error = call && serverError(this.ports.peers, socket as TLSSocket, call);
       finish(error === undefined ? undefined : tlsError(error));
     });
   }
@@ -338,11 +343,15 @@ function openTls(socket: Socket, { address, tls, context }: SecureCall): Socket 
 }
 
 /** Why the server's certificate is rejected; undefined if it is accepted. */
-function serverError(socket: TLSSocket, { address, tls, context }: SecureCall): string | undefined {
+function serverError(
+  peers: TlsPeers,
+  socket: TLSSocket,
+  { address, tls, context }: SecureCall,
+): string | undefined {
   if (tls.skipVerification) return undefined;
-  const certificate = certificateOf(socket);
+  const certificate = peers.certificateOf(socket);
   if (certificate === undefined) return 'tls: the server presented no certificate';
-  const error = verifyPeer(socket, context, 'serverAuth');
+  const error = peers.verify(socket, context, 'serverAuth');
   if (error !== undefined) return error;
   if (tls.judgeServer !== undefined) return tls.judgeServer(certificate);
   const name = tls.serverName || (address.kind === 'tcp' ? address.host : 'localhost');

@@ -4,58 +4,68 @@ import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import type { PeerCertificate } from '../host.js';
 import type { TlsContext } from './tls-contexts.js';
 import { hex } from './x509/certificate.js';
-import { systemCas } from './x509/system-cas.js';
-import type { Usage } from './x509/trust-store.js';
+import { readSystemCas } from './x509/system-cas.js';
+import type { TrustStore, Usage } from './x509/trust-store.js';
 
-/** Each chain includes every intermediate that validation used, so the CRL check covers them. */
-const peers = new WeakMap<TLSSocket, PeerCertificate>();
-/** By leaf certificate; see `presentedChain`. */
-const presentedChains = new Map<string, readonly Uint8Array[]>();
-let presentedBytesLeft = 2 * 1024 * 1024;
+const PRESENTED_BYTES_MAX = 2 * 1024 * 1024;
 
-export function certificateOf(socket: TLSSocket): PeerCertificate | undefined {
-  if (!peers.has(socket)) {
-    const leaf = socket.getPeerCertificate(true);
-    if (leaf?.raw !== undefined) peers.set(socket, peerCertificate(leaf));
+export class TlsPeers {
+  /** Each chain includes every intermediate that validation used, so the CRL check covers them. */
+  private readonly peers = new WeakMap<TLSSocket, PeerCertificate>();
+  /** By leaf certificate; see `presentedChain`. */
+  private readonly presentedChains = new Map<string, readonly Uint8Array[]>();
+  private presentedBytesLeft = PRESENTED_BYTES_MAX;
+  private systemCas: TrustStore | undefined;
+
+  certificateOf(socket: TLSSocket): PeerCertificate | undefined {
+    if (!this.peers.has(socket)) {
+      const leaf = socket.getPeerCertificate(true);
+      if (leaf?.raw !== undefined) this.peers.set(socket, peerCertificate(leaf));
+    }
+    return this.peers.get(socket);
   }
-  return peers.get(socket);
-}
 
-/** Why the peer's certificate chain is rejected; undefined if it is valid. */
-export function verifyPeer(
-  socket: TLSSocket,
-  { cas = systemCas() }: TlsContext,
-  usage: Usage,
-): string | undefined {
-  const peer = certificateOf(socket);
-  let error = cas.verify(peer?.chain ?? [], usage);
-  const leaf = peer?.chain[0];
-  if (error !== undefined && peer !== undefined && leaf !== undefined) {
-    const chain = [...peer.chain, ...presentedChain(socket, leaf).slice(1)];
-    peers.set(socket, { ...peer, chain });
-    error = cas.verify(chain, usage);
+  /** Why the peer's certificate chain is rejected; undefined if it is valid. */
+  verify(
+    socket: TLSSocket,
+    { cas = this.defaultCas() }: TlsContext,
+    usage: Usage,
+  ): string | undefined {
+    const peer = this.certificateOf(socket);
+    let error = cas.verify(peer?.chain ?? [], usage);
+    const leaf = peer?.chain[0];
+    if (error !== undefined && peer !== undefined && leaf !== undefined) {
+      const chain = [...peer.chain, ...this.presentedChain(socket, leaf).slice(1)];
+      this.peers.set(socket, { ...peer, chain });
+      error = cas.verify(chain, usage);
+    }
+    return error && `tls: failed to verify certificate: ${error}`;
   }
-  return error && `tls: failed to verify certificate: ${error}`;
-}
 
-/**
- * getPeerCertificate drops intermediates that are out of order or cross-signed. This finds them,
- * but getPeerX509Certificate leaks the chain in Node 20, so it is called once per leaf and within
- * a budget. After that, a new peer must send its chain in order.
- */
-function presentedChain(socket: TLSSocket, leaf: Uint8Array): readonly Uint8Array[] {
-  const known = presentedChains.get(hex(leaf));
-  if (known !== undefined || presentedBytesLeft <= 0) return known ?? [];
-  const chain: Uint8Array[] = [];
-  presentedBytesLeft -= leaf.length;
-  let each = socket.getPeerX509Certificate?.();
-  while (each !== undefined && presentedBytesLeft > 0) {
-    chain.push(each.raw);
-    presentedBytesLeft -= each.raw.length;
-    each = each.issuerCertificate;
+  /**
+   * getPeerCertificate drops intermediates that are out of order or cross-signed. This finds them,
+   * but getPeerX509Certificate leaks the chain in Node 20, so it is called once per leaf and within
+   * a budget. After that, a new peer must send its chain in order.
+   */
+  private presentedChain(socket: TLSSocket, leaf: Uint8Array): readonly Uint8Array[] {
+    const known = this.presentedChains.get(hex(leaf));
+    if (known !== undefined || this.presentedBytesLeft <= 0) return known ?? [];
+    const chain: Uint8Array[] = [];
+    this.presentedBytesLeft -= leaf.length;
+    let each = socket.getPeerX509Certificate?.();
+    while (each !== undefined && this.presentedBytesLeft > 0) {
+      chain.push(each.raw);
+      this.presentedBytesLeft -= each.raw.length;
+      each = each.issuerCertificate;
+    }
+    this.presentedChains.set(hex(leaf), chain);
+    return chain;
   }
-  presentedChains.set(hex(leaf), chain);
-  return chain;
+
+  private defaultCas(): TrustStore {
+    this.systemCas ??= readSystemCas();
+    return this.systemCas;
+  }
 }
 
 function peerCertificate(leaf: DetailedPeerCertificate): PeerCertificate {

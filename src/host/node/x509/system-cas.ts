@@ -17,12 +17,8 @@ const BUNDLES = [
 ];
 const DIRECTORIES = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
 
-let store: TrustStore | undefined;
-
-/** Loaded once per process, on first use. */
-export function systemCas(): TrustStore {
-  store ??= new TrustStore(readCas().join('\n'));
-  return store;
+export function readSystemCas(): TrustStore {
+  return new TrustStore(readCas().join('\n'));
 }
 
 function readCas(): readonly string[] {
