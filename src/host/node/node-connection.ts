@@ -79,6 +79,7 @@ export class NodeConnection implements Connection, Reader {
   }
 
   get peerCertificate(): PeerCertificate | undefined {
+    if (this.isUnverified) return undefined;
     return this.socket instanceof TLSSocket
       ? this.ports.peers.certificateOf(this.socket)
       : undefined;
