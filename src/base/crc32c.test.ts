@@ -3,6 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from './crc32c.js';
+import { execFileSync } from 'node:child_process';
+import { createPrng } from '../host/prng.js';
+import { createFold } from './crc32c-fold.js';
 
 const ascii = (text: string) => new TextEncoder().encode(text);
 
@@ -57,4 +60,22 @@ test('crc32c goes on from any cut', () => {
   for (let cut = 0; cut <= bytes.length; cut++) {
     assert.equal(crc32c(crc32c(0, bytes, 0, cut), bytes, cut, bytes.length), whole);
   }
+});
+
+test('long inputs give the same checksum with and without WebAssembly', () => {
+  assert.notEqual(createFold(), undefined);
+  const random = createPrng(1);
+  const bytes = Uint8Array.from({ length: 100_000 }, () => random.below(256));
+  const edges = [6144, 2 * 3344, 3344 + 24_576, 3344 + 2 * 24_576];
+  const lengths = edges.flatMap((edge) => [-16, -1, 0, 1, 16].map((offset) => edge + offset));
+  for (const length of [...lengths, ...edges.map(() => random.below(99_000))]) {
+    const start = random.below(40);
+    const chained = crc32c(crc32c(0, bytes, 0, start), bytes, start, start + length);
+    assert.equal(chained, slowCrc32c(bytes.subarray(0, start + length)), `${length} from ${start}`);
+  }
+  const program = `const input = require('node:fs').readFileSync(0);
+    delete globalThis.WebAssembly;
+    import(process.argv[1]).then(({ crc32c }) => console.log(String(crc32c(0, input))));`;
+  const args = ['-e', program, new URL('./crc32c.js', import.meta.url).href];
+  assert.equal(Number(execFileSync(process.execPath, args, { input: bytes })), slowCrc32c(bytes));
 });

@@ -11,10 +11,16 @@
 // member. Guarded by bench/micro/wal.ts.
 // Source: RFC 3720 appendix B.4 for the check values; Go's hash/crc32 for the chaining.
 
+import { createFold, type Fold } from './crc32c-fold.js';
+
 const POLYNOMIAL = 0x82f63b78;
 const SLICES = 16;
 /** From here on a view of words is worth its 100 ns. */
 const WORDS_BYTES_MIN = 1024;
+/** From here on folding the input first is faster. */
+const FOLDED_BYTES_MIN = 6144;
+/** Compiled on first use, since most programs never need it. */
+const compiled: { isTried: boolean; fold: Fold | undefined } = { isTried: false, fold: undefined };
 const HAS_LITTLE_END_FIRST = new Uint8Array(Int32Array.of(1).buffer)[0] === 1;
 
 /** Table k holds, for each byte, the checksum of that byte followed by k zero bytes. */
@@ -43,6 +49,7 @@ const [T0, T1, T2, T3, T4, T5, T6, T7, T8, T9, T10, T11, T12, T13, T14, T15] = m
  */
 export function crc32c(crc: number, bytes: Uint8Array, start = 0, end = bytes.length): number {
   if (end - start >= WORDS_BYTES_MIN && HAS_LITTLE_END_FIRST) {
+    if (end - start >= FOLDED_BYTES_MIN) return crcFolded(crc, bytes, start, end);
     return crcInWords(crc, bytes, start, end);
   }
   let c = ~crc;
@@ -69,6 +76,16 @@ export function crc32c(crc: number, bytes: Uint8Array, start = 0, end = bytes.le
   }
   for (; i < end; i++) c = (c >>> 8) ^ T0[(c ^ bytes[i]) & 255];
   return ~c >>> 0;
+}
+
+function crcFolded(crc: number, bytes: Uint8Array, start: number, end: number): number {
+  if (!compiled.isTried) compiled.fold = createFold();
+  compiled.isTried = true;
+  if (compiled.fold === undefined) return crcInWords(crc, bytes, start, end);
+  const wordsEnd = end - ((end - start) % 16);
+  const remainder = compiled.fold(crc, bytes.subarray(start, wordsEnd));
+  // The checksum is the inverted register, so this one starts it at zero.
+  return crc32c(crc32c(0xffffffff, remainder), bytes, wordsEnd, end);
 }
 
 /** The same, with words for the whole blocks of 16 bytes that lie at a multiple of four. */
