@@ -30,7 +30,12 @@ export function writePage(
 }
 
 /** The benches of scenes. */
-export type SceneScript = 'bench:watch' | 'bench:cluster' | 'bench:overload' | 'bench:upkeep';
+export type SceneScript =
+  | 'bench:watch'
+  | 'bench:cluster'
+  | 'bench:overload'
+  | 'bench:upkeep'
+  | 'bench:sizes';
 
 /** The table of a bench of scenes: rows of cells, the titles first. */
 export function writeTable(

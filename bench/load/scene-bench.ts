@@ -47,6 +47,8 @@ export interface SceneBench {
   /** Of the table, in their order; those of the scenes' names otherwise. */
   readonly rows?: readonly string[];
   readonly marks: Marks;
+  /** Runs of each scenario on each server, alternately. The table has their medians. */
+  readonly rounds?: number;
 }
 
 /** A scene that needs one server, which is there when it begins. */
@@ -79,10 +81,13 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
         throw new Error(`unknown scenario ${name}; choose from ${Object.keys(scenes).join(', ')}`);
       }
       const measured: Results = {};
-      for (const kind of kinds) {
+      const runs = new Map<string, Figures[]>();
+      for (const kind of Array.from({ length: bench.rounds ?? 1 }, () => kinds).flat()) {
         const place = join(folder, `${name}-${kind.name}`);
         for (const [row, figures] of Object.entries(await scene(kind, place))) {
-          measured[row] = { ...measured[row], [kind.name]: figures };
+          const all = [...(runs.get(`${kind.name} ${row}`) ?? []), figures];
+          runs.set(`${kind.name} ${row}`, all);
+          measured[row] = { ...measured[row], [kind.name]: mediansOf(all) };
         }
         rmSync(place, { recursive: true, force: true });
       }
@@ -93,6 +98,12 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
     rmSync(folder, { recursive: true, force: true });
   }
   if (values.record === true) record(bench, results);
+}
+
+function mediansOf(runs: readonly Figures[]): Figures {
+  const medianOf = (name: string): number =>
+    runs.map((run) => run[name]).sort((a, b) => a - b)[runs.length >> 1];
+  return Object.fromEntries(Object.keys(runs[0]).map((name) => [name, medianOf(name)]));
 }
 
 function kindsOf({ node, peer }: SceneValues): ServerKind[] {

@@ -1,0 +1,124 @@
+// `npm run bench:sizes -- --peer PATH_OF_ETCD`: puts and lists across value sizes, with etcd's own
+// benchmark tool as the load generator. Needs Go. Other flags are in scene-bench.ts.
+//
+//   --rounds N   runs of each scenario on each server, each on a fresh one; 3
+
+import { execFile } from 'node:child_process';
+import { parseArgs, promisify } from 'node:util';
+import { built } from '../../test/interop/oracles.js';
+import type { Figures, Marks } from './figures-table.js';
+import { onServer, runScenes, SCENE_OPTIONS, type Scene } from './scene-bench.js';
+import type { ServerProcess } from './server-process.js';
+
+const TOOL = built('benchmark', {
+  goPackage: 'go.etcd.io/etcd/v3/tools/benchmark',
+  module: 'benchmark',
+});
+const NEW_KEYS = ['--key-size=32', '--sequential-keys', '--key-space-size=100000000'];
+
+interface Workload {
+  readonly command: readonly string[];
+  readonly connections: number;
+  readonly clients: number;
+  readonly total: number;
+}
+
+const put = (valueBytes: number): string[] => ['put', ...NEW_KEYS, `--val-size=${valueBytes}`];
+const list = (limit: number): string[] => ['range', '', '--prefix', `--limit=${limit}`];
+
+/** The rows of a scenario run in order on the same server. */
+const SCENARIOS: Readonly<Record<string, Readonly<Record<string, Workload>>>> = {
+  cold: { 'first puts': { command: put(256), connections: 1, clients: 1, total: 4000 } },
+  '256B': { 'put 256 B': { command: put(256), connections: 100, clients: 1000, total: 60_000 } },
+  '2KiB': {
+    'put 2 KiB': { command: put(2048), connections: 4, clients: 100, total: 20_000 },
+    'list 500 x 2 KiB': { command: list(500), connections: 4, clients: 4, total: 1000 },
+  },
+  '8KiB': {
+    'put 8 KiB': { command: put(8192), connections: 4, clients: 100, total: 20_000 },
+    'list 500 x 8 KiB': { command: list(500), connections: 4, clients: 4, total: 500 },
+    'list 20,000 x 8 KiB': { command: list(0), connections: 2, clients: 2, total: 12 },
+  },
+  '500KB': { 'put 500 KB': { command: put(500_000), connections: 2, clients: 8, total: 600 } },
+  txn: {
+    'txn of 64 puts': {
+      command: [
+        'txn-put',
+        '--txn-ops=64',
+        '--key-size=32',
+        '--key-space-size=100000000',
+        '--val-size=256',
+      ],
+      connections: 4,
+      clients: 50,
+      total: 4000,
+    },
+  },
+};
+
+const MARKS: Marks = {
+  'first puts: requests/s': { ratioMin: 0.95 },
+  'put 256 B: requests/s': { ratioMin: 1.8 },
+  'put 256 B: p99, ms': { ratio: 0.8 },
+  'put 8 KiB: requests/s': { ratioMin: 1.2 },
+  'put 8 KiB: CPU per request, µs': { ratio: 0.9 },
+  'list 500 x 8 KiB: requests/s': { ratioMin: 1.1 },
+  'list 500 x 8 KiB: CPU per request, µs': { ratio: 0.9 },
+  'list 20,000 x 8 KiB: requests/s': { ratioMin: 1 },
+  'list 20,000 x 8 KiB: peak RSS, MiB': { ratio: 0.5 },
+  'put 500 KB: requests/s': { ratioMin: 1 },
+  'txn of 64 puts: requests/s': { ratioMin: 1.4 },
+  'txn of 64 puts: p99, ms': { ratio: 1 },
+};
+
+async function measure(server: ServerProcess, workload: Workload): Promise<Figures> {
+  const { command, connections, clients, total } = workload;
+  const args = [
+    ...command,
+    `--endpoints=127.0.0.1:${server.clientPort}`,
+    `--conns=${connections}`,
+    `--clients=${clients}`,
+    `--total=${total}`,
+    '--precise',
+  ];
+  server.forgetPeak();
+  const cpuMs = server.cpuMs();
+  const { stdout } = await promisify(execFile)(TOOL, args);
+  const read = (label: string): number =>
+    Number(new RegExp(`${label}\\s+([\\d.e+-]+)`).exec(stdout)?.[1]);
+  const rate = read('Requests/sec:');
+  if (!(rate > 0) || stdout.includes('Error distribution'))
+    throw new Error(`requests to ${server.name} failed:\n${stdout}`);
+  return {
+    'requests/s': rate,
+    'CPU per request, µs': ((server.cpuMs() - cpuMs) * 1000) / total,
+    // The tool prints no p99 for fewer than 100 requests.
+    'p99, ms': (read('99% in') || read('Slowest:')) * 1000,
+    'peak RSS, MiB': server.peakBytes() / 2 ** 20,
+  };
+}
+
+function sceneOf(rows: Readonly<Record<string, Workload>>): Scene {
+  return onServer([], async (server) => {
+    const figures: Record<string, Figures> = {};
+    for (const [row, workload] of Object.entries(rows))
+      figures[row] = await measure(server, workload);
+    return figures;
+  });
+}
+
+const { values } = parseArgs({
+  options: { ...SCENE_OPTIONS, rounds: { type: 'string', default: '3' } },
+});
+await runScenes(
+  {
+    script: 'bench:sizes',
+    scenes: Object.fromEntries(
+      Object.entries(SCENARIOS).map(([name, rows]) => [name, sceneOf(rows)]),
+    ),
+    rows: Object.values(SCENARIOS).flatMap(Object.keys),
+    marks: MARKS,
+    rounds: Number(values.rounds),
+  },
+  values,
+);
