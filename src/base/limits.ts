@@ -521,6 +521,8 @@ export const BATCH_INTERVAL_MS = 100;
 export const OPEN_BATCH_BYTES_MAX = 64 * 1_048_576;
 /** Frames of the backend's page cache in all. */
 export const PAGE_CACHE_BYTES = 64 * 1_048_576;
+/** By default the value cache may take an eighth of the memory, up to this size. */
+export const VALUE_CACHE_DEFAULT_BYTES_MAX = 1024 * 1_048_576;
 /** Page size of a new db (bbolt takes the machine's; x86-64: 4096). */
 export const NEW_PAGE_BYTES = 4096;
 /** Longest key of a bucket (bbolt: MaxKeySize). */

@@ -77,6 +77,7 @@ export interface MemberOptions {
   readonly backendBatchIntervalMs: number;
   readonly backendBatchOperationsMax: number;
   readonly pageCacheBytes: number;
+  readonly valueCacheBytes: number;
   /** History that is kept without anybody asking; undefined: all of it. */
   readonly retention: Retention | undefined;
   /** How often the leader compares all members, by everything (0: never) and by compactions. */
@@ -140,6 +141,7 @@ export const MEMBER_DEFAULTS = {
   backendBatchIntervalMs: BATCH_INTERVAL_MS,
   backendBatchOperationsMax: BATCH_OPS_MAX,
   pageCacheBytes: PAGE_CACHE_BYTES,
+  valueCacheBytes: PAGE_CACHE_BYTES,
   retention: undefined,
   corruptCheckMs: 0,
   compactHashCheckMs: 60_000,

@@ -103,6 +103,13 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
     help: 'Raise alarms when backend size exceeds the given quota (0 means 2 GiB).',
   },
   {
+    name: 'value-cache-bytes',
+    type: 'int64',
+    standard: '0',
+    served: true,
+    help: 'Cache size for large values (0 means 1/8 of the memory limit, at most 1 GiB; negative disables it).',
+  },
+  {
     name: 'backend-bbolt-freelist-type',
     type: 'string',
     standard: 'map',

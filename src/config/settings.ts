@@ -1,7 +1,11 @@
 // From the texts of options to what a member is started with. That they fit together was looked at
 // before (validation.ts). Source: etcd server/embed/config.go.
 
-import { PEER_STREAM_SILENCE_MS, WATCH_PROGRESS_INTERVAL_MS_MIN } from '../base/limits.js';
+import {
+  PEER_STREAM_SILENCE_MS,
+  VALUE_CACHE_DEFAULT_BYTES_MAX,
+  WATCH_PROGRESS_INTERVAL_MS_MIN,
+} from '../base/limits.js';
 import { absolutePath } from '../host/node/node-disk.js';
 import { withoutTrailingSeparators } from '../host/node/node-paths.js';
 import type { OptionRow } from './option-row.js';
@@ -14,6 +18,7 @@ import type { OptionReader } from './option-reader.js';
 import { retentionOf } from './retention.js';
 import { userOptions } from './user-settings.js';
 import { type Directories, walDirComplaint } from './wal-directory.js';
+import { memoryLimitBytes } from '../host/node/node-limits.js';
 
 export interface Settings extends ListenSettings {
   readonly member: MemberOptions;
@@ -82,6 +87,10 @@ function memberOptions(read: OptionReader): MemberOptions {
     snapshotsMax: read.integer('max-snapshots'),
     walsMax: read.integer('max-wals'),
     quotaBackendBytes: read.integer('quota-backend-bytes'),
+    valueCacheBytes: read.integerOr(
+      'value-cache-bytes',
+      Math.min(memoryLimitBytes() / 8, VALUE_CACHE_DEFAULT_BYTES_MAX),
+    ),
     requestBytesMax: read.integer('max-request-bytes'),
     txnOpsMax: read.integer('max-txn-ops'),
     backendBatchIntervalMs:

@@ -24,6 +24,11 @@ export interface FlagOptions {
   readonly maxWals?: number;
   /** Raise alarms when backend size exceeds the given quota (0 means 2 GiB). Default: `0`. */
   readonly quotaBackendBytes?: number;
+  /**
+   * Cache size for large values (0 means 1/8 of the memory limit, at most 1 GiB; negative disables
+   * it). Default: `0`.
+   */
+  readonly valueCacheBytes?: number;
   /** Maximum time before committing the backend transaction. Default: `100ms`. */
   readonly backendBatchIntervalMs?: number;
   /** Maximum operations before committing the backend transaction. Default: `10000`. */

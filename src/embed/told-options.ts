@@ -129,6 +129,11 @@ export class ToldOptions {
         ...member,
         ...(isHidden && { advertiseClientUrls: [] }),
         lockWaitMs: LOCK_WAIT_MS,
+        // The application's memory is not the member's to size a cache by.
+        valueCacheBytes: read.integerOr(
+          'value-cache-bytes',
+          this.isInMemory ? 0 : PAGE_CACHE_BYTES,
+        ),
         pageCacheBytes: this.isInMemory ? PAGE_CACHE_BYTES_IN_MEMORY : PAGE_CACHE_BYTES,
         ...(this.isInMemory && LOG_IN_MEMORY),
       },

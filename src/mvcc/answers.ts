@@ -2,7 +2,7 @@
 //
 // Records in results are encoded fields, copied from the store once (fields-writer.ts); response.ts
 // puts them behind a header without looking into them, and makes message objects where somebody
-// wants to read them. Whoever gets a result owns its bytes for good.
+// wants to read them. The bytes of a result stay valid, but may be shared: do not modify them.
 
 import type { Revision } from '../base/units.js';
 
@@ -15,7 +15,7 @@ export interface RangeResult {
   readonly count: number;
   readonly more: boolean;
   readonly kvsCount: number;
-  /** Encoded `kvs` fields (number 2), whole fields in each chunk. */
+  /** Encoded `kvs` fields (number 2). A field may span chunks. */
   readonly kvs: readonly Uint8Array[];
   readonly kvsBytes: number;
 }

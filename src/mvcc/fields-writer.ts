@@ -3,7 +3,7 @@
 // A field is tag, length, message. The bytes of a record are only valid in the turn in which the
 // backend gave them, so they are copied once, into chunks as large as the fields to come may need:
 // a single key's answer is one exact chunk, a million keys' a list of 256 KiB ones. Chunks never
-// move.
+// move. A large record that the backend keeps unchanged is referenced instead.
 
 import type { Arena } from '../base/arena.js';
 import { sizeBlock, sizeVarint, writeVarint } from '../wire/varint.js';
@@ -26,7 +26,10 @@ export class FieldsWriter {
   private readonly arena: Arena;
   private readonly chunks: Uint8Array[] = [];
   private chunk: Uint8Array | undefined;
+  /** The bytes of `chunk` from `start` to `used` are not in `chunks` yet. */
+  private start = 0;
   private used = 0;
+  private referencedBytes = 0;
 
   /** `tag`: of a length-delimited field with a number below 16. */
   constructor(tag: number, arena: Arena) {
@@ -39,6 +42,14 @@ export class FieldsWriter {
     const chunk = this.begin(message.length);
     chunk.set(message, this.used);
     this.used += message.length;
+  }
+
+  /** A message whose bytes never change: it becomes a chunk of its own, without a copy. */
+  addByReference(message: Uint8Array): void {
+    const chunk = this.begin(message.length, 0);
+    this.chunks.push(chunk.subarray(this.start, this.used), message);
+    this.start = this.used;
+    this.referencedBytes += message.length;
   }
 
   /** A stored record without its value field, whose place `fields` knows. */
@@ -73,11 +84,12 @@ export class FieldsWriter {
   }
 
   /** Makes room for a field and writes its tag and length; the chunk it goes into. */
-  private begin(messageBytes: number): Uint8Array {
+  private begin(messageBytes: number, copiedBytes = messageBytes): Uint8Array {
     const fieldBytes = 1 + sizeBlock(messageBytes);
+    const neededBytes = fieldBytes - messageBytes + copiedBytes;
     let chunk = this.chunk;
-    if (chunk === undefined || chunk.length - this.used < fieldBytes) {
-      chunk = this.openChunk(fieldBytes);
+    if (chunk === undefined || chunk.length - this.used < neededBytes) {
+      chunk = this.openChunk(neededBytes);
     }
     chunk[this.used] = this.tag;
     this.used = writeVarint(chunk, this.used + 1, messageBytes);
@@ -90,6 +102,7 @@ export class FieldsWriter {
   private openChunk(fieldBytes: number): Uint8Array {
     if (this.chunk !== undefined) this.closeChunk(this.chunk);
     this.chunk = this.arena.take(Math.max(fieldBytes, this.plannedBytes(fieldBytes)));
+    this.start = 0;
     this.used = 0;
     return this.chunk;
   }
@@ -98,12 +111,14 @@ export class FieldsWriter {
   private plannedBytes(fieldBytes: number): number {
     if (this.fieldsLeft <= 1) return fieldBytes;
     if (this.count === 0) return Math.min(FIRST_CHUNK_BYTES_MAX, fieldBytes * this.fieldsLeft);
-    const averageBytes = this.sizeBytes / this.count;
+    const averageBytes = (this.sizeBytes - this.referencedBytes) / this.count;
     return Math.min(CHUNK_BYTES_MAX, Math.ceil(averageBytes * this.fieldsLeft * 1.125));
   }
 
   private closeChunk(chunk: Uint8Array): void {
-    this.chunks.push(this.used === chunk.length ? chunk : chunk.subarray(0, this.used));
+    const { start, used } = this;
+    if (used > start)
+      this.chunks.push(used - start === chunk.length ? chunk : chunk.subarray(start, used));
     this.chunk = undefined;
   }
 }

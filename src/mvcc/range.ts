@@ -16,7 +16,12 @@
 
 import type { Arena } from '../base/arena.js';
 import { fail } from '../base/assert.js';
-import { MVCC_FETCH_BYTES, MVCC_FETCH_VALUES, MVCC_VALUES_AT_ONCE } from '../base/limits.js';
+import {
+  HTTP2_COPIED_BYTES_MAX,
+  MVCC_FETCH_BYTES,
+  MVCC_FETCH_VALUES,
+  MVCC_VALUES_AT_ONCE,
+} from '../base/limits.js';
 import type { Revision } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
 import type { RangeRequest } from '../wire/gen/etcdserverpb.js';
@@ -35,6 +40,8 @@ const SortTarget = { key: 0, version: 1, create: 2, mod: 3, value: 4 } as const;
 export const TAG_KVS = 0x12;
 export const TAG_PREV_KVS = 0x1a;
 
+/** Smaller records fit in ordinary pages. */
+const RETAINED_BYTES_MIN = 512;
 /** The order of a walk: nothing is sorted. */
 const UNSORTED = -1;
 /** In the place of a record that nobody needs any more. */
@@ -129,7 +136,9 @@ function writeRecord(
   writer: FieldsWriter,
 ): void {
   if (!request.keysOnly) {
-    writer.addMessage(record);
+    const isStable = record.length >= RETAINED_BYTES_MIN && source.backend.retain(record);
+    if (isStable && record.length > HTTP2_COPIED_BYTES_MAX) writer.addByReference(record);
+    else writer.addMessage(record);
     return;
   }
   source.fields.parse(record);

@@ -21,6 +21,7 @@ import type { KeyValue } from '../wire/gen/mvccpb.js';
 import { sizeBlock, sizeVarint, writeVarint } from '../wire/varint.js';
 import type { DeleteResult, OpResult, PutResult, RangeResult, TxnResult } from './answers.js';
 import { KeyValueFields, keyValueOf } from './key-value.js';
+import { concatBytes } from '../base/bytes.js';
 
 /** Answers up to this size are one chunk. */
 const CONTIGUOUS_BYTES_MAX = 65_536;
@@ -259,7 +260,7 @@ class Output {
 
 // ---------------------------------------------------------------------------------------- objects
 
-/** The records of an answer as objects; their values are views into the result. */
+/** The records of an answer as objects. */
 export function keyValuesOf(result: RangeResult): KeyValue[] {
   return readFields(result.kvs);
 }
@@ -312,20 +313,19 @@ function headerObject(result: OpResult): ResponseHeader {
 function readFields(chunks: readonly Uint8Array[]): KeyValue[] {
   const fields = new KeyValueFields();
   const messages: KeyValue[] = [];
-  for (const chunk of chunks) {
-    let at = 0;
-    while (at < chunk.length) {
-      let length = 0;
-      let scale = 1;
-      at++;
-      for (; chunk[at] >= 128; at++) {
-        length += (chunk[at] & 127) * scale;
-        scale *= 128;
-      }
-      length += chunk[at++] * scale;
-      messages.push(keyValueOf(chunk.subarray(at, at + length), fields));
-      at += length;
+  const chunk = concatBytes(chunks);
+  let at = 0;
+  while (at < chunk.length) {
+    let length = 0;
+    let scale = 1;
+    at++;
+    for (; chunk[at] >= 128; at++) {
+      length += (chunk[at] & 127) * scale;
+      scale *= 128;
     }
+    length += chunk[at++] * scale;
+    messages.push(keyValueOf(chunk.subarray(at, at + length), fields));
+    at += length;
   }
   return messages;
 }

@@ -96,6 +96,10 @@ class MemoryBackend implements Backend {
     keys.splice(lowerBound(keys, key), 1);
   }
 
+  retain(): boolean {
+    return false;
+  }
+
   getRevision(main: number, sub: number, tombstone = false): Uint8Array | undefined {
     this.reads++;
     return this.get('key', revisionKey(main, sub, tombstone));

@@ -104,7 +104,7 @@ async function decisionOf({ args, env, yaml }: Telling): Promise<Answer> {
 function explanationOf({ option, yaml }: Row, ours: Answer, theirs: Answer): string | undefined {
   const isRefused = ours.words === `--${option.name} has no effect in this version; remove it`;
   if (isRefused && !option.served) return 'O1';
-  if (option.name === 'unsafe-no-lock') return 'O2';
+  if (['unsafe-no-lock', 'value-cache-bytes'].includes(option.name)) return 'O2';
   // A panic, with the same words.
   const cause = ours.words.replace(/^unexpected error setting up cors: /, '');
   if (theirs.code === 2 && ours.code === 1 && theirs.words.endsWith(cause)) return 'O3';

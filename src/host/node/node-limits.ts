@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { HostLimits } from '../host.js';
 import { socketsOpen } from './socket-count.js';
+import { totalmem } from 'node:os';
 
 /** What systems give at least, where the process cannot ask. */
 const OPEN_FILES_FALLBACK = 1024;
@@ -40,6 +41,11 @@ function askShell(): number {
   } catch {
     return OPEN_FILES_FALLBACK;
   }
+}
+
+/** The memory of the machine, or of the container if that is less. */
+export function memoryLimitBytes(): number {
+  return Math.min(totalmem(), process.constrainedMemory?.() || Number.POSITIVE_INFINITY);
 }
 
 export function openFilesFrom(text: string): number {

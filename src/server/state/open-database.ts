@@ -22,6 +22,7 @@ export function databaseOptions(
     batchIntervalMs: member.backendBatchIntervalMs,
     batchOpsMax: member.backendBatchOperationsMax,
     cacheBytes: member.pageCacheBytes,
+    valueCacheBytes: member.valueCacheBytes,
     unsafeNoSync: member.unsafeNoFsync,
     unsafeNoLock: member.unsafeNoLock,
     lockWaitMs: member.lockWaitMs,

@@ -162,6 +162,10 @@ export class Store implements Backend {
     }
   }
 
+  retain(value: Uint8Array): boolean {
+    return this.files.database.cache.retain(value, this.options.valueCacheBytes ?? 0);
+  }
+
   scan(
     bucket: BucketName,
     from: string,

@@ -59,6 +59,8 @@ export interface BackendOptions {
   readonly batchOpsMax?: number;
   /** Memory of the page cache; 64 MiB. */
   readonly cacheBytes?: number;
+  /** Memory for large values that clients have read (`--value-cache-bytes`); none. */
+  readonly valueCacheBytes?: number;
   /** No sync at all (`--unsafe-no-fsync`). */
   readonly unsafeNoSync?: boolean;
   /** Go on where this machine cannot lock files (`--unsafe-no-lock`). */
@@ -119,6 +121,11 @@ export interface Backend {
   // HOT: the same for bucket `key`, without strings. A revision is main, sub and the tombstone
   // mark.
   getRevision(main: number, sub: number, tombstone?: boolean): Uint8Array | undefined;
+  /**
+   * Marks the value that `getRevision` has just returned as worth caching. Returns true if its bytes
+   * never change, so that the caller may keep the view instead of copying it.
+   */
+  retain(value: Uint8Array): boolean;
   /** Ascending over revisions [from, end), both as (main, sub); false from visit stops. */
   scanRevisions(
     from: { readonly main: number; readonly sub: number },

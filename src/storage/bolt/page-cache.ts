@@ -1,5 +1,5 @@
 // Pages in memory: one arena of frames for what was read, one arena of page images for the commit
-// that is being built or in flight, and a few private buffers for pages with overflow.
+// that is being built or in flight, and private buffers for pages with overflow.
 //
 // `table` says where a page is: frame + 1, or −(arena page + 1), or 0 for "not here". A reader
 // calls `locate(page)` and then uses `bytes`, `view` and `base`, which point at the page.
@@ -10,15 +10,17 @@
 // turn in which its commit ended. Numbers: a hit is 5 ns, a miss one readAt (2.2 µs hot in the OS).
 
 import { assert } from '../../base/assert.js';
-import { BIG_PAGES_BYTES_MAX, BIG_PAGES_MAX } from '../../base/limits.js';
 import type { DiskFile, Timers } from '../../host/host.js';
 import { DamagedFile, pageComplaint, pageOverflow, readU64, viewOf } from './page.js';
+import { type OverflowPage, OverflowPages } from './overflow-pages.js';
 
 /** A commit arena above this size is not kept for the next commit. */
 const SPARE_ARENA_BYTES_MAX = 16 * 1024 * 1024;
 const ARENA_BYTES_MIN = 64 * 1024;
 /** Pages fetched at once when misses ascend (a scan): one read of 8 costs less than two of 1. */
 const READ_AHEAD_PAGES = 8;
+/** A view keeps its whole page alive, so a value is shared only if it is a good part of it. */
+const SHARED_PAGE_FACTOR_MAX = 5;
 
 export interface CacheOptions {
   readonly file: DiskFile;
@@ -26,11 +28,6 @@ export interface CacheOptions {
   readonly pageSizeBytes: number;
   readonly cacheBytes: number;
   readonly pagesEnd: number;
-}
-
-interface BigPage {
-  readonly bytes: Uint8Array;
-  readonly view: DataView;
 }
 
 export class PageCache {
@@ -74,8 +71,9 @@ export class PageCache {
   private lastMiss = 0;
   private readonly ahead: Uint8Array;
 
-  private readonly bigPages = new Map<number, BigPage>();
-  private bigBytes = 0;
+  private readonly bigPages = new OverflowPages();
+  /** The overflow page that was located last. */
+  private lastBig: OverflowPage | undefined = undefined;
 
   constructor(options: CacheOptions) {
     this.file = options.file;
@@ -112,8 +110,16 @@ export class PageCache {
     }
   }
 
+  /** See `Backend.retain`. `bytesMax` bounds the retained pages. */
+  retain(value: Uint8Array, bytesMax: number): boolean {
+    const page = this.lastBig;
+    if (page === undefined || page.bytes.buffer !== value.buffer) return false;
+    this.bigPages.retain(page, bytesMax);
+    return value.length * SHARED_PAGE_FACTOR_MAX >= page.bytes.length;
+  }
+
   isHere(page: number): boolean {
-    return this.table[page] !== 0 || this.bigPages.has(page);
+    return this.table[page] !== 0 || this.bigPages.get(page) !== undefined;
   }
 
   /** Frames that a prefetch may fill without pushing out what it just brought. */
@@ -132,6 +138,7 @@ export class PageCache {
   private fetch(page: number): void {
     const big = this.bigPages.get(page);
     if (big !== undefined) {
+      this.lastBig = big;
       this.pointAt(big.bytes, big.view, 0);
       return;
     }
@@ -197,23 +204,14 @@ export class PageCache {
     }
     const bytes = new Uint8Array((overflow + 1) * this.pageSizeBytes);
     this.readExactly(bytes, page);
-    this.acceptBig(page, bytes);
-    this.pointAt(bytes, viewOf(bytes), 0);
+    this.lastBig = this.acceptBig(page, bytes);
+    this.pointAt(bytes, this.lastBig.view, 0);
   }
 
-  private acceptBig(page: number, bytes: Uint8Array): void {
+  private acceptBig(page: number, bytes: Uint8Array): OverflowPage {
     const view = viewOf(bytes);
     this.check({ page, view, base: 0, sizeBytes: bytes.length });
-    // Oldest first. Views stay valid: a buffer lives as long as somebody holds it.
-    for (const [old, big] of this.bigPages) {
-      const fits =
-        this.bigPages.size < BIG_PAGES_MAX && this.bigBytes + bytes.length <= BIG_PAGES_BYTES_MAX;
-      if (fits) break;
-      this.bigPages.delete(old);
-      this.bigBytes -= big.bytes.length;
-    }
-    this.bigPages.set(page, { bytes, view });
-    this.bigBytes += bytes.length;
+    return this.bigPages.add(page, bytes, view);
   }
 
   private readExactly(target: Uint8Array, page: number): void {
@@ -331,11 +329,7 @@ export class PageCache {
       this.referenced[slot - 1] = 0;
       this.table[page] = 0;
     }
-    if (this.bigPages.size === 0) return;
-    const big = this.bigPages.get(page);
-    if (big === undefined) return;
     this.bigPages.delete(page);
-    this.bigBytes -= big.bytes.length;
   }
 
   /** The commit is durable: a placed page moves into a frame if it is small, and can be fetched. */

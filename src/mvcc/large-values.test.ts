@@ -1,0 +1,57 @@
+// Lists of large values, which are cached and shared with the response instead of copied.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { boltBackends } from '../../test/doubles/bolt-backends.js';
+import { MvccWorld } from '../../test/doubles/mvcc-world.js';
+import { concatBytes, latin1 } from '../base/bytes.js';
+import { createPrng } from '../host/prng.js';
+import { OverflowPages } from '../storage/bolt/overflow-pages.js';
+import { decodeRangeResponse } from '../wire/gen/etcdserverpb.js';
+import { encodeRangeResponse } from './response.js';
+
+test('an unsent response keeps its bytes while the pages are freed and reused', () => {
+  const random = createPrng(1);
+  const world = new MvccWorld(boltBackends());
+  const model = new Map();
+  const unsent = [];
+  for (let round = 0; round < 12; round++) {
+    for (let i = 0; i < 25; i++) {
+      const [key, size] = [`k${10 + random.below(40)}`, [10, 1500, 5000, 30_000][random.below(4)]];
+      model.set(key, ''.padEnd(size, `${round}.${i} `));
+      world.put(key, model.get(key));
+    }
+    world.wait((done) => world.store.compact(world.store.currentRevision, () => done(true)));
+    world.commit();
+    const chunks = encodeRangeResponse(world.range('k', 'l'), new Uint8Array(0));
+    unsent.push({ chunks, expected: [...model].sort() });
+  }
+  for (const { chunks, expected } of unsent) {
+    const { kvs } = decodeRangeResponse(concatBytes(chunks));
+    assert.deepEqual(
+      kvs.map(({ key, value }) => [key, latin1(value)]),
+      expected,
+    );
+  }
+});
+
+test('a repeated list neither reads nor copies the values again', () => {
+  const world = new MvccWorld(boltBackends());
+  for (let i = 0; i < 700; i++) world.put(`k${i}`, 'v'.repeat(5000));
+  world.commit();
+  const records = () => world.range('k', 'l').kvs.filter((chunk) => chunk.length > 5000);
+  const buffers = new Set(records().map(({ buffer }) => buffer));
+  assert.equal(records().filter(({ buffer }) => buffers.has(buffer)).length, 700);
+});
+
+test('retained pages stay within their limit, and a scan does not displace them', () => {
+  const pages = new OverflowPages();
+  const add = (id) => pages.add(id, new Uint8Array(10), undefined);
+  const ids = Array.from({ length: 1000 }, (_, id) => id);
+  for (const id of ids) {
+    pages.retain(add(id), 5000);
+    if (id % 7 === 0) pages.delete(id - 3);
+  }
+  for (const id of ids) add(1000 + id);
+  assert.equal(ids.filter((id) => pages.get(id) !== undefined).length, 500);
+});
