@@ -28,7 +28,9 @@ function oneIsReady() {
       `${name}: clients on 127.0.0.1:${port}, peers on ${peerPort}, process ${pid}`,
   );
   const first = `bin/etcdctl --endpoints=${endpoints} endpoint status -w table`;
-  console.log(`\nThe cluster serves. Ctrl-C ends it.\n${lines.join('\n')}\nTry: ${first}\n`);
+  console.log(
+    `\nThe cluster is ready. Press Ctrl-C to stop it.\n${lines.join('\n')}\nTry: ${first}\n`,
+  );
 }
 
 function start(member) {

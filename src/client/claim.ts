@@ -95,7 +95,7 @@ export class Claim {
     if (this.signal.aborted) return;
     const watched = { key, createRevision, seenAt: won?.revision ?? createRevision };
     this.watch = watchDeletion(connection, watched, {}, (failure) => {
-      const message = `etcdclient: the key ${JSON.stringify(key)} was deleted or its lease ended`;
+      const message = `etcdclient: the key ${JSON.stringify(key)} was deleted, or its lease expired or was revoked`;
       this.abort(connection.errorOf(failure ?? { code: Code.notFound, message }));
       if (failure === undefined) this.leaveQueue();
       else void this.remove();

@@ -78,7 +78,7 @@ test('`npm run cluster`: three founders serve; a signal ends them all', async (t
   tool.stdout.on('data', (part: Buffer) => {
     output += part.toString();
   });
-  while (!output.includes('The cluster serves.')) await once(tool.stdout, 'data');
+  while (!output.includes('The cluster is ready.')) await once(tool.stdout, 'data');
   const clients = ports.map((port) => new Client({ endpoints: `127.0.0.1:${port}` }));
   await clients[0]?.kv.put('k', 'v');
   for (const client of clients) {

@@ -96,12 +96,14 @@ const PLACES: readonly Refused[] = [
   {
     name: 'a database without its log',
     damage: (dataDir) => rmSync(walDir(dataDir), { recursive: true }),
-    words: /^the database has applied log entries, but the WAL is missing$/,
+    words:
+      /^the database has applied log entries, but the WAL is missing from \/.+; check --wal-dir/,
   },
   {
     name: 'a log elsewhere than --wal-dir says',
     damage: (dataDir) => renameSync(walDir(dataDir), besideWal(dataDir)),
-    words: /^the database has applied log entries, but the WAL is missing$/,
+    words:
+      /^the database has applied log entries, but the WAL is missing from \/.+; check --wal-dir/,
   },
   {
     name: 'a snapshot record, and no database',

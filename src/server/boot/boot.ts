@@ -180,7 +180,9 @@ class Boot {
         const { backend } = opened;
         if (backend.consistentIndex() > 0) {
           backend.abandon();
-          this.refuse('the database has applied log entries, but the WAL is missing');
+          this.refuse(
+            `the database has applied log entries, but the WAL is missing from ${this.paths.walDir}; check --wal-dir and its mount or link`,
+          );
           return;
         }
         if (hasDatabase) prepareDataDir(host.disk, this.paths, log);
