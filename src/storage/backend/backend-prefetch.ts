@@ -1,6 +1,7 @@
 // Bringing leaf pages into the cache ahead of reads, with few and long reads that do not stop the
 // loop: pages sorted, adjacent ones joined up to 256 KiB, two reads in flight (more push a WAL
-// write to 7 ms).
+// write to 7 ms). Only a page's own header says how long it is, so reads assume that leaves are as
+// long as the previous one, and a longer leaf is read again.
 //
 // The root is pinned meanwhile: a commit may free a page under the read, but it is not written
 // again before the read is over, so what arrives is what that root had.
@@ -17,8 +18,8 @@ const READS_IN_FLIGHT_MAX = 2;
 interface PageRun {
   readonly first: number;
   readonly count: number;
-  /** One page with its overflow, not `count` pages. */
-  readonly isOnePage: boolean;
+  /** The leaves that start in it. The other pages are their overflow, or unrelated. */
+  readonly leaves: readonly number[];
 }
 
 /** Writes key `index` into `target` and returns its size. */
@@ -69,7 +70,10 @@ export interface PrefetchTask {
 
 export class Prefetch {
   private readonly task: PrefetchTask;
-  private readonly runs: PageRun[];
+  /** Leaves that turned out longer than the run that they were in. */
+  private readonly repeats: PageRun[] = [];
+  /** Buffers of finished reads. */
+  private readonly buffers: Uint8Array[] = [];
   private readonly txid: number;
   private next = 0;
   private inFlight = 0;
@@ -78,7 +82,6 @@ export class Prefetch {
   constructor(task: PrefetchTask) {
     this.task = task;
     this.txid = task.database.root().txid;
-    this.runs = joinPages(task.pages, READ_BYTES_MAX / task.database.pageSizeBytes);
   }
 
   /** `pages` must not be empty. */
@@ -89,14 +92,38 @@ export class Prefetch {
 
   private fillPipe(): void {
     const { pageSizeBytes } = this.task.database;
-    while (this.inFlight < READS_IN_FLIGHT_MAX && this.next < this.runs.length) {
-      const run = this.runs[this.next++] as PageRun;
+    while (this.inFlight < READS_IN_FLIGHT_MAX) {
+      const run = this.repeats.pop() ?? this.nextRun();
+      if (run === undefined) return;
       this.inFlight++;
-      const target = new Uint8Array(run.count * pageSizeBytes);
-      this.task.file.read(target, run.first * pageSizeBytes, (error, bytes) =>
-        this.arrived(run, error, bytes),
+      const sizeBytes = run.count * pageSizeBytes;
+      const spare = this.buffers.pop();
+      const buffer =
+        spare !== undefined && spare.length >= sizeBytes ? spare : new Uint8Array(sizeBytes);
+      this.task.file.read(
+        buffer.subarray(0, sizeBytes),
+        run.first * pageSizeBytes,
+        (error, bytes) => {
+          this.buffers.push(buffer);
+          this.arrived(run, error, bytes);
+        },
       );
     }
+  }
+
+  private nextRun(): PageRun | undefined {
+    const { pages, database } = this.task;
+    if (this.next === pages.length) return undefined;
+    const pagesMax = READ_BYTES_MAX / database.pageSizeBytes;
+    const span = Math.min(database.cache.lastSpan, pagesMax);
+    const from = this.next++;
+    const first = pages[from];
+    for (; this.next < pages.length; this.next++) {
+      const page = pages[this.next];
+      if (page - pages[this.next - 1] >= 2 * span || page + span - first > pagesMax) break;
+    }
+    const count = pages[this.next - 1] + span - first;
+    return { first, count, leaves: pages.slice(from, this.next) };
   }
 
   private arrived(run: PageRun, error: DiskError | undefined, bytes: Uint8Array): void {
@@ -115,28 +142,20 @@ export class Prefetch {
     this.task.done();
   }
 
-  /** Pages into the cache, each checked; one with overflow is asked for again as a whole. */
+  /** Pages into the cache, each checked; an incomplete one is read again. */
   private accept(run: PageRun, bytes: Uint8Array): DamagedFile | undefined {
     const { cache, pageSizeBytes } = this.task.database;
     const { pagesEnd } = this.task.database.root();
-    if (bytes.length < run.count * pageSizeBytes) {
-      return new DamagedFile(`page ${run.first}: beyond the end of the file`);
-    }
+    const isEndOfFile = bytes.length < run.count * pageSizeBytes;
     try {
-      if (run.isOnePage) {
-        cache.accept(run.first, bytes);
-        return undefined;
-      }
-      for (let i = 0; i < run.count; i++) {
-        const at = i * pageSizeBytes;
-        const overflow = cache.accept(run.first + i, bytes.subarray(at, at + pageSizeBytes));
-        if (overflow === 0) continue;
-        if (run.first + i + overflow >= pagesEnd) {
-          return new DamagedFile(
-            `page ${run.first + i}: overflow extends past the end of the file`,
-          );
+      for (const page of run.leaves) {
+        const count = cache.accept(page, bytes.subarray((page - run.first) * pageSizeBytes));
+        if (count === 0) continue;
+        if (page + count > pagesEnd) {
+          return new DamagedFile(`page ${page}: overflow extends past the end of the file`);
         }
-        this.runs.push({ first: run.first + i, count: overflow + 1, isOnePage: true });
+        if (isEndOfFile) return new DamagedFile(`page ${page}: beyond the end of the file`);
+        this.repeats.push({ first: page, count, leaves: [page] });
       }
       return undefined;
     } catch (error) {
@@ -144,18 +163,4 @@ export class Prefetch {
       throw error;
     }
   }
-}
-
-function joinPages(pages: readonly number[], pagesMax: number): PageRun[] {
-  const runs: PageRun[] = [];
-  for (let i = 0; i < pages.length; ) {
-    const first = pages[i] as number;
-    let count = 1;
-    while (i + count < pages.length && pages[i + count] === first + count && count < pagesMax) {
-      count++;
-    }
-    runs.push({ first, count, isOnePage: false });
-    i += count;
-  }
-  return runs;
 }

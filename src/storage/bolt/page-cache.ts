@@ -39,6 +39,8 @@ export class PageCache {
   readonly pageSizeBytes: number;
   /** Times a page had to be read from the file. */
   misses = 0;
+  /** Pages that the last leaf passed to `accept` takes, with its overflow. */
+  lastSpan = 1;
 
   private readonly file: DiskFile;
   private readonly timers: Pick<Timers, 'endOfTurn'>;
@@ -227,15 +229,19 @@ export class PageCache {
 
   /**
    * A page that was read in bulk, while its root was pinned. Ignored if the page came in by another
-   * way. Returns the overflow if the page has one: then these bytes do not suffice.
+   * way. `read` starts at the page and is copied. Returns 0, or the pages needed if it is too short.
    */
-  accept(page: number, bytes: Uint8Array): number {
-    const view = viewOf(bytes);
+  accept(page: number, read: Uint8Array): number {
+    if (read.length < this.pageSizeBytes) return 1;
+    const view = viewOf(read);
     const overflow = pageOverflow(view, 0);
-    if (overflow > 0 && bytes.length === this.pageSizeBytes) return overflow;
+    const span = overflow + 1;
+    this.lastSpan = span;
+    if (read.length < span * this.pageSizeBytes || page + span > this.pagesEnd) return span;
+    const bytes = read.subarray(0, span * this.pageSizeBytes);
     if (this.isHere(page)) return 0;
     if (overflow > 0) {
-      this.acceptBig(page, bytes);
+      this.acceptBig(page, new Uint8Array(bytes));
       return 0;
     }
     this.check({ page, view, base: 0, sizeBytes: bytes.length });
