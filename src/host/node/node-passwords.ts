@@ -1,8 +1,9 @@
 // Password hashing on a thread of its own, which is there once a password was hashed.
 //
 // Logins come one at a time (auth/password-queue.ts), and beside them what an entry of an old log
-// brings; answers come in the order of the jobs, so they need no name. The thread keeps no process
-// alive. If it dies, or none can be started, all who wait are told, and the next job tries another.
+// brings; answers come in the order of the jobs, so they need no name. Only a pending job keeps the
+// process alive. If the thread dies, or none can be started, all who wait are told, and the next
+// job tries another.
 
 import { Worker } from 'node:worker_threads';
 import type { Border } from './border.js';
@@ -31,13 +32,12 @@ export function createNodePasswords(border: Border): Passwords & { close(): void
 
   const answer = (value: string | boolean): void => {
     const done = waiting.shift();
+    if (waiting.length === 0) worker?.unref();
     if (done !== undefined) border.run1(done, value);
   };
   const start = (): Worker => {
     const started = startWorker();
     started.on('message', answer);
-    // After the listener, because adding one references the worker's port again.
-    started.unref();
     // An error ends the thread, and this comes after it.
     started.on('error', () => undefined);
     started.on('exit', () => {
@@ -53,6 +53,7 @@ export function createNodePasswords(border: Border): Passwords & { close(): void
     try {
       worker ??= start();
       worker.postMessage(job);
+      worker.ref();
       waiting.push(done);
     } catch {
       setImmediate(() => border.run1(done, undefined));
