@@ -5,6 +5,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { isQuick, isSlow } from './slow-tests.mjs';
 
@@ -67,6 +68,20 @@ export function testArguments(files, { atOnce = 2 } = {}) {
 }
 
 /**
+ * With NODE_EXTRA_CA_CERTS, each of the thousands of Node processes that the tests start spends
+ * 100 ms parsing certificates. Only npm needs them, so it gets them through its own setting.
+ */
+function suiteEnvironment() {
+  const { NODE_EXTRA_CA_CERTS: extra, ...env } = process.env;
+  if (!extra || !existsSync(extra)) return env;
+  const cafile = join(ROOT, 'dist', 'npm-cas.pem');
+  const pem = [...rootCertificates, readFileSync(extra, 'utf8')].join('\n');
+  mkdirSync(dirname(cafile), { recursive: true });
+  if (!existsSync(cafile) || readFileSync(cafile, 'utf8') !== pem) writeFileSync(cafile, pem);
+  return { npm_config_cafile: cafile, ...env };
+}
+
+/**
  * Runs a suite; true if it has passed. What it prints comes in one piece at its end, since another
  * one may speak meanwhile.
  */
@@ -76,7 +91,7 @@ export function runSuite({ name, command, args, env = {} }) {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       cwd: ROOT,
-      env: { ...process.env, ...env },
+      env: { ...suiteEnvironment(), ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     child.stdout.on('data', (part) => said.push(part));
