@@ -1,4 +1,5 @@
 // Replacing and locking open files, under the injected rules of Windows.
+// The injection changes the whole process, so this file cannot run with the unit tests.
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -6,13 +7,13 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { temporaryFolder } from '../../../test/interop/folders.js';
-import { createBorder } from './border.js';
-import { WindowsDisk } from './windows-disk.js';
+import { temporaryFolder } from '../interop/folders.js';
+import { createBorder } from '../../src/host/node/border.js';
+import { WindowsDisk } from '../../src/host/node/windows-disk.js';
 
 if (process.platform === 'linux') {
   process.env.FOREIGN_PLATFORM = 'win32';
-  await import('../../../test/doubles/foreign-platform.js');
+  await import('../doubles/foreign-platform.js');
 }
 
 function setUp(t: TestContext) {
