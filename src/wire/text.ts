@@ -7,7 +7,7 @@
 //
 // Source: protobuf-go encoding/prototext/encode.go, internal/encoding/text/encode.go.
 
-import { fromLatin1 } from '../base/bytes.js';
+import { fromLatin1, latin1, utf8 as toUtf8 } from '../base/bytes.js';
 import type { FieldDescription, MessageDescription } from './description.js';
 import { isUtf8 } from './utf8.js';
 
@@ -50,7 +50,10 @@ function textOfMap(
   map: ReadonlyMap<unknown, unknown>,
   parts: string[],
 ): void {
-  const keys = [...map.keys()].map(String).sort();
+  // Go sorts by UTF-8 bytes, which differs from JavaScript's order above U+FFFF.
+  const keys = [...map.keys()]
+    .map(String)
+    .sort((a, b) => (latin1(toUtf8(a)) < latin1(toUtf8(b)) ? -1 : 1));
   for (const key of keys) {
     const value = textOfValue(field, map.get(key));
     parts.push(`${field.name}:{key:${quotedText(key)}${SEPARATOR}value:${value}}`);
