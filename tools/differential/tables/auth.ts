@@ -329,7 +329,7 @@ const on: Row[] = [
   [
     'alice: add a member',
     'Cluster.MemberAdd',
-    { peerURLs: ['http://10.0.0.1:1'], isLearner: true },
+    { peerURLs: ['http://127.0.9.1:1'], isLearner: true },
     'PermissionDenied',
     alice,
   ],

@@ -278,24 +278,24 @@ const leading: PairRow[] = [
   ),
 ];
 
-const MOVED = { ID: '$pl', peerURLs: ['http://10.0.0.21:2380'] };
+const MOVED = { ID: '$pl', peerURLs: ['http://127.0.9.21:2380'] };
 /** One learner at a time: it is there for all of them, and goes with the last. */
 const members: Row[] = [
   [
     'pair: a learner',
     'Cluster.MemberAdd',
-    { isLearner: true, peerURLs: ['http://10.0.0.20:2380'] },
+    { isLearner: true, peerURLs: ['http://127.0.9.20:2380'] },
     'OK',
     { save: { pl: 'member.ID' } },
   ],
   pair(
     'Cluster.MemberAdd',
     { isLearner: true, peerURLs: ['x'] },
-    { isLearner: true, peerURLs: ['http://10.0.0.22:2380'] },
+    { isLearner: true, peerURLs: ['http://127.0.9.22:2380'] },
   ),
   pair('Cluster.MemberPromote', { ID: '$pl' }, { ID: 77 }),
   pair('Cluster.MemberUpdate', MOVED, { ...MOVED, ID: 77 }),
-  pair('Cluster.MemberUpdate', MOVED, { ...MOVED, peerURLs: ['http://10.0.0.23:2380'] }),
+  pair('Cluster.MemberUpdate', MOVED, { ...MOVED, peerURLs: ['http://127.0.9.23:2380'] }),
   pair('Cluster.MemberRemove', { ID: 77 }, { ID: '$pl' }),
 ];
 

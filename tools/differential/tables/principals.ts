@@ -180,7 +180,7 @@ const rest: readonly Asked[] = [
   ['members', 'Cluster.MemberList', { linearizable: true }],
   ['a bad member', 'Cluster.MemberAdd', {}],
   ['remove no member', 'Cluster.MemberRemove', { ID: 77 }],
-  ['update no member', 'Cluster.MemberUpdate', { ID: 77, peerURLs: ['http://10.0.0.1:1'] }],
+  ['update no member', 'Cluster.MemberUpdate', { ID: 77, peerURLs: ['http://127.0.9.1:1'] }],
   ['promote no member', 'Cluster.MemberPromote', { ID: 77 }],
   ['alarms', 'Maintenance.Alarm', {}],
   ['no alarm less', 'Maintenance.Alarm', { action: 2, memberID: 77, alarm: 1 }],
