@@ -1,5 +1,6 @@
 // Runs an etcdctl, the real one or ours, and makes two runs comparable: ids, sizes, terms,
-// addresses and times are replaced, and the log of Go's client library left out; nothing else.
+// addresses and times are replaced, and the log of Go's client library and the help sections
+// that list etcd-ts extensions left out; nothing else.
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -33,6 +34,8 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   // Keys of locks and elections end with a lease, in json as base64.
   [/"key":"(bDE|bDI|ZTE|ZTI)v[^"]*"/g, '"key":<key>'],
 ];
+
+const EXTENSION_HELP = /\n\netcd-ts (commands|flags)(\n {2}.*)+/g;
 
 /** In place of an exit code: ended by a signal. */
 export const SIGNALED = -1;
@@ -118,7 +121,7 @@ async function goOn({ etcdctl, endpoint, command }: Run, child: ChildProcess): P
 function normalized(bytes: Buffer, command: Command): string {
   if (command.args.includes('protobuf')) return `${bytes.length > 0 ? 'a message' : 'nothing'}`;
   const isStatus = command.args.includes('endpoint') && command.args.includes('status');
-  const text = bytes.toString('utf8');
+  const text = bytes.toString('utf8').replace(EXTENSION_HELP, '');
   // How often a lease is renewed before it is revoked is up to the machine.
   const lines = text.replace(/^(.*keepalived.*\n)\1+/m, '$1').split('\n');
   return (command.args.includes('--keys') ? inOrder(lines) : lines)
@@ -166,6 +169,7 @@ function withoutNumbers(line: string): string {
  */
 function withoutLog(stderr: string): string {
   return stderr
+    .replace(EXTENSION_HELP, '')
     .split('\n')
     .filter((line) => !/^\{"level":.*"logger":"(etcd-)?client"|^stty: |: \[core\] /.test(line))
     .map((line) => line.replace(/^\{"level":"(\w+)","ts":"[^"]*","caller":"[^"]*"/, '{"$1"'))

@@ -47,7 +47,7 @@ function commandNamed<Call>(parent: CommandRow<Call>, name: string): CommandRow<
   const commands = parent.commands ?? [];
   const exact = commands.find((each) => each.name === name);
   if (exact !== undefined) return exact;
-  const matches = commands.filter((each) => each.name.startsWith(name));
+  const matches = commands.filter((each) => !each.isExtension && each.name.startsWith(name));
   return matches.length === 1 ? matches[0] : undefined;
 }
 
@@ -100,17 +100,19 @@ function without(path: readonly AnyRow[], args: readonly string[], name: string)
 }
 
 function unknownCommand(root: AnyRow, typed: string): string {
-  const similar = (root.commands ?? [])
-    .map((row) => row.name)
-    .filter((name) => name !== 'help')
-    .filter((name) => isSimilar(name.toLowerCase(), typed.toLowerCase()));
+  const rows = (root.commands ?? []).filter(
+    (row) => row.name !== 'help' && isSimilar(row, typed.toLowerCase()),
+  );
+  const standard = rows.filter((row) => !row.isExtension);
+  const similar = (standard.length > 0 ? standard : rows).map((row) => row.name);
   const error = `unknown command ${quote(typed)} for ${quote(root.name)}`;
   if (similar.length === 0) return error;
   return `${error}\n\nDid you mean this?\n${similar.map((name) => `\t${name}\n`).join('')}`;
 }
 
-function isSimilar(name: string, typed: string): boolean {
-  return name.startsWith(typed) || editDistance(name, typed) <= SUGGESTION_DISTANCE_MAX;
+function isSimilar({ name }: AnyRow, typed: string): boolean {
+  const distanceMax = Math.min(SUGGESTION_DISTANCE_MAX, name.length - 1);
+  return name.startsWith(typed) || editDistance(name, typed) <= distanceMax;
 }
 
 /** Levenshtein's: insertions, deletions and replacements of one character. */

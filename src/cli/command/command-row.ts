@@ -14,6 +14,11 @@ export interface CommandRow<Call> {
   /** What follows the name in the usage line: `[options] <key> [range_end]`. */
   readonly operands?: string;
   readonly group?: CommandGroup;
+  /**
+   * Go etcd has no such command. It matches by its full name only, which keeps the abbreviations of
+   * its siblings unambiguous, and help lists it in a separate section. Its subcommands need no mark.
+   */
+  readonly isExtension?: boolean;
   /** The line in the list of commands. */
   readonly summary: string;
   /** What its own help opens with, where that is more than the summary. */

@@ -10,13 +10,15 @@ export interface FlagRow {
   readonly help: string;
   /** Nothing runs without it. */
   readonly isRequired?: boolean;
+  /** Added to a command of Go etcd. Help lists it in a separate section. */
+  readonly isExtension?: boolean;
 }
 
 export function flag(
   name: string,
   type: FlagRow['type'],
   help: string,
-  more: Partial<Pick<FlagRow, 'standard' | 'short' | 'isRequired'>> = {},
+  more: Partial<Pick<FlagRow, 'standard' | 'short' | 'isRequired' | 'isExtension'>> = {},
 ): FlagRow {
   return { name, type, help, standard: '', ...more };
 }

@@ -50,8 +50,11 @@ export function usageText(path: readonly AnyRow[]): string {
   const isGrouped = command.commands?.some((row) => row.group !== undefined) === true;
   if (path.length === 1 && isGrouped) parts.push(...groupsOf(command));
   else if (command.commands !== undefined) {
-    parts.push(`Available Commands:\n${commandLines(command, command.commands)}`);
+    const standard = command.commands.filter((row) => !row.isExtension);
+    parts.push(`Available Commands:\n${commandLines(command, standard)}`);
   }
+  const extensions = command.commands?.filter((row) => row.isExtension) ?? [];
+  if (extensions.length > 0) parts.push(`etcd-ts commands\n${commandLines(command, extensions)}`);
   const shown = path[0]?.hasOptionsCommand === true ? path.slice(1) : path;
   if (shown.length > 0) {
     parts.push(`Flags:\n${flagLines(ownFlagsOf(path))}`);
@@ -72,7 +75,7 @@ function usageLine(command: AnyRow, names: string): string {
 
 function groupsOf(root: AnyRow): string[] {
   return Object.entries(GROUPS).map(([group, title]) => {
-    const commands = (root.commands ?? []).filter((row) => row.group === group);
+    const commands = (root.commands ?? []).filter((row) => row.group === group && !row.isExtension);
     return `${title}\n${commandLines(root, commands)}`;
   });
 }
@@ -87,6 +90,12 @@ function commandLines(parent: AnyRow, commands: readonly AnyRow[]): string {
 }
 
 export function flagLines(rows: readonly FlagRow[]): string {
+  const standard = alignedFlags(rows.filter((row) => !row.isExtension));
+  const extensions = alignedFlags(rows.filter((row) => row.isExtension));
+  return extensions === '' ? standard : `${standard}\n\netcd-ts flags\n${extensions}`;
+}
+
+function alignedFlags(rows: readonly FlagRow[]): string {
   const heads = new Map(rows.map((row) => [row, flagHead(row)]));
   const columns = Math.max(...[...heads.values()].map((head) => head.length));
   return [...rows]

@@ -67,6 +67,7 @@ function variableOf(row: FlagRow): string {
 function printValues(call: CommandContext, rows: readonly FlagRow[]): void {
   for (const row of [...rows].sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const text = call.flags.text(row.name);
+    if (row.isExtension && text === '') continue;
     const isSecret = row.name === 'password' && text !== '';
     call.warn(`${variableOf(row)}=${isSecret ? '***' : valueText(row, call.flags)}`);
   }

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findCommand } from './command-line.js';
+import type { AnyRow } from './command-row.js';
+import { usageText } from './help-text.js';
+
+const ROOT: AnyRow = {
+  name: 'ctl',
+  summary: '',
+  commands: [
+    { name: 'txn', summary: 'standard' },
+    { name: 'tenant', summary: 'added', isExtension: true },
+  ],
+};
+
+function find(word: string): string | undefined {
+  const found = findCommand(ROOT, [word]);
+  return typeof found === 'string' ? found : found.path.at(-1)?.name;
+}
+
+test('an extension command matches by its full name only', () => {
+  assert.equal(find('t'), 'txn');
+  assert.equal(find('tenant'), 'tenant');
+  assert.match(find('tenan') ?? '', /^unknown command.*Did you mean this\?\n\ttenant\n$/s);
+});
+
+test('help lists extension commands in a separate section', () => {
+  assert.match(usageText([ROOT]), /:\n +txn +standard\n\netcd-ts commands\n +tenant +added\n\n/);
+});
