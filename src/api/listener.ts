@@ -265,8 +265,8 @@ export class Listener {
       ...clientRoutes({ server, grpc, isStopping, options }),
       peer: peerRoutes(server),
     };
-    // Those of locks and elections are listed with their first call, as etcd's are.
-    this.calls.list((path) => !path.startsWith('/v3'));
+    // Those of locks and elections (as in etcd) and of extensions are listed with their first call.
+    this.calls.list((path) => !path.startsWith('/v3') && !path.startsWith('/etcdts.'));
   }
 
   /** The data directory is this member's: certificates that it has made are kept there. */

@@ -2,7 +2,7 @@
 
 import { emitDescription, emitEnum } from './emit-description.js';
 import { emitMessage, localName } from './emit-message.js';
-import { moduleName, typeName } from './names.js';
+import { EXTENSION_PACKAGE, moduleName, typeName } from './names.js';
 import type { MessageSchema, Schema, ServiceSchema } from './schema.js';
 
 /** Symbols of a module that other generated text uses: module → symbol names. */
@@ -73,7 +73,10 @@ function emitServices(schema: Schema): string {
   const modules = new Map<string, Set<string>>();
   const body: string[] = [];
   for (const service of schema.services) body.push(...emitService(service, modules));
-  const names = schema.services.map((service) => `${service.name}Service`);
+  const rows = (areExtensions: boolean): string[] =>
+    schema.services
+      .filter((service) => (service.package === EXTENSION_PACKAGE) === areExtensions)
+      .map((service) => `  ${service.name}Service,`);
   return [
     '// Made by tools/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.',
     '//',
@@ -90,7 +93,12 @@ function emitServices(schema: Schema): string {
     '',
     ...body,
     'export const SERVICES: readonly ServiceDescription[] = [',
-    ...names.map((name) => `  ${name},`),
+    ...rows(false),
+    '];',
+    '',
+    '/** The services that Go etcd does not have. */',
+    'export const EXTENSION_SERVICES: readonly ServiceDescription[] = [',
+    ...rows(true),
     '];',
     '',
   ].join('\n');

@@ -1,5 +1,8 @@
 // How names of the schema become names of the generated modules.
 
+/** The services that Go etcd does not have. */
+export const EXTENSION_PACKAGE = 'etcdts.v1';
+
 const WORDS = /[A-Z]{2,}s?(?![a-z])|[A-Z]?[a-z0-9]+|[A-Z]+/g;
 
 /** camelCase, upper-case runs as one word: `peerURLs` → `peerUrls`, `member_ID` → `memberId`. */
@@ -23,8 +26,9 @@ export function typeName(name: string): string {
   return name.slice(0, 1).toUpperCase() + name.slice(1);
 }
 
-/** Module of a package: `grpc.health.v1` lives in `health`. */
+/** Module of a package: `grpc.health.v1` lives in `health`, `etcdts.v1` in `etcdts`. */
 export function moduleName(packageName: string): string {
+  if (packageName === EXTENSION_PACKAGE) return 'etcdts';
   return packageName === 'grpc.health.v1' ? 'health' : packageName;
 }
 

@@ -90,6 +90,7 @@ const SERVICES: Readonly<Record<string, Readonly<Record<string, Need>>>> = {
     RoleGrantPermission: 'entry',
     RoleRevokePermission: 'entry',
   },
+  'etcdts.v1.Counter': { Increment: 'keys' },
   'v3lockpb.Lock': { Lock: 'calls', Unlock: 'calls' },
   'v3electionpb.Election': {
     Campaign: 'calls',

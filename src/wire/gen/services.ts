@@ -5,6 +5,7 @@
 
 import type { ServiceDescription } from '../description.js';
 import { AlarmRequestDescription, AlarmResponseDescription, AuthDisableRequestDescription, AuthDisableResponseDescription, AuthEnableRequestDescription, AuthEnableResponseDescription, AuthRoleAddRequestDescription, AuthRoleAddResponseDescription, AuthRoleDeleteRequestDescription, AuthRoleDeleteResponseDescription, AuthRoleGetRequestDescription, AuthRoleGetResponseDescription, AuthRoleGrantPermissionRequestDescription, AuthRoleGrantPermissionResponseDescription, AuthRoleListRequestDescription, AuthRoleListResponseDescription, AuthRoleRevokePermissionRequestDescription, AuthRoleRevokePermissionResponseDescription, AuthStatusRequestDescription, AuthStatusResponseDescription, AuthUserAddRequestDescription, AuthUserAddResponseDescription, AuthUserChangePasswordRequestDescription, AuthUserChangePasswordResponseDescription, AuthUserDeleteRequestDescription, AuthUserDeleteResponseDescription, AuthUserGetRequestDescription, AuthUserGetResponseDescription, AuthUserGrantRoleRequestDescription, AuthUserGrantRoleResponseDescription, AuthUserListRequestDescription, AuthUserListResponseDescription, AuthUserRevokeRoleRequestDescription, AuthUserRevokeRoleResponseDescription, AuthenticateRequestDescription, AuthenticateResponseDescription, CompactionRequestDescription, CompactionResponseDescription, DefragmentRequestDescription, DefragmentResponseDescription, DeleteRangeRequestDescription, DeleteRangeResponseDescription, DowngradeRequestDescription, DowngradeResponseDescription, HashKVRequestDescription, HashKVResponseDescription, HashRequestDescription, HashResponseDescription, LeaseGrantRequestDescription, LeaseGrantResponseDescription, LeaseKeepAliveRequestDescription, LeaseKeepAliveResponseDescription, LeaseLeasesRequestDescription, LeaseLeasesResponseDescription, LeaseRevokeRequestDescription, LeaseRevokeResponseDescription, LeaseTimeToLiveRequestDescription, LeaseTimeToLiveResponseDescription, MemberAddRequestDescription, MemberAddResponseDescription, MemberListRequestDescription, MemberListResponseDescription, MemberPromoteRequestDescription, MemberPromoteResponseDescription, MemberRemoveRequestDescription, MemberRemoveResponseDescription, MemberUpdateRequestDescription, MemberUpdateResponseDescription, MoveLeaderRequestDescription, MoveLeaderResponseDescription, PutRequestDescription, PutResponseDescription, RangeRequestDescription, RangeResponseDescription, RangeStreamResponseDescription, SnapshotRequestDescription, SnapshotResponseDescription, StatusRequestDescription, StatusResponseDescription, TxnRequestDescription, TxnResponseDescription, WatchRequestDescription, WatchResponseDescription } from './etcdserverpb.js';
+import { IncrementRequestDescription, IncrementResponseDescription } from './etcdts.js';
 import { HealthCheckRequestDescription, HealthCheckResponseDescription, HealthListRequestDescription, HealthListResponseDescription } from './health.js';
 import { CampaignRequestDescription, CampaignResponseDescription, LeaderRequestDescription, LeaderResponseDescription, ProclaimRequestDescription, ProclaimResponseDescription, ResignRequestDescription, ResignResponseDescription } from './v3electionpb.js';
 import { LockRequestDescription, LockResponseDescription, UnlockRequestDescription, UnlockResponseDescription } from './v3lockpb.js';
@@ -423,6 +424,21 @@ export const AuthService: ServiceDescription = {
   ],
 };
 
+export const CounterService: ServiceDescription = {
+  name: 'etcdts.v1.Counter',
+  methods: [
+    {
+      name: 'Increment',
+      path: '/etcdts.v1.Counter/Increment',
+      request: IncrementRequestDescription,
+      response: IncrementResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/counter/increment'],
+    },
+  ],
+};
+
 export const HealthService: ServiceDescription = {
   name: 'grpc.health.v1.Health',
   methods: [
@@ -541,4 +557,9 @@ export const SERVICES: readonly ServiceDescription[] = [
   HealthService,
   ElectionService,
   LockService,
+];
+
+/** The services that Go etcd does not have. */
+export const EXTENSION_SERVICES: readonly ServiceDescription[] = [
+  CounterService,
 ];
