@@ -5,6 +5,7 @@
 // must not begin before it.
 
 import { closeSync } from 'node:fs';
+import { setImmediate } from './real-timers.js';
 
 export class DiskCalls {
   private readonly descriptors = new Set<number>();

@@ -19,13 +19,14 @@ import { performance } from 'node:perf_hooks';
 import type { Border } from './border.js';
 import type { Clock, TimerHandle, Timers } from '../host.js';
 import { TurnQueue } from '../turn-queue.js';
+import { clearImmediate, clearTimeout, setImmediate, setTimeout, wallMs } from './real-timers.js';
 
 /** setTimeout takes 31 bits; longer waits are made of several. */
 const NODE_DELAY_MS_MAX = 2_147_483_647;
 
 export const nodeClock: Clock = {
   monotonicUs: () => Math.floor(performance.now() * 1000),
-  wallUs: () => Date.now() * 1000,
+  wallUs: () => wallMs() * 1000,
 };
 
 export interface NodeTimers extends Timers {

@@ -25,6 +25,7 @@ import type { Reader, ReadingTurns } from './reading-turns.js';
 import type { TlsContexts } from './tls-contexts.js';
 import { tlsError, tlsErrorOf } from './tls-words.js';
 import type { TlsPeers } from './tls-peer.js';
+import { setImmediate } from './real-timers.js';
 
 /** What the connections of a listener share. */
 export interface ConnectionPorts {

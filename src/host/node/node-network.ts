@@ -36,6 +36,7 @@ import { nodeLimits } from './node-limits.js';
 import { countSocket, socketsOpen } from './socket-count.js';
 import { lookupSrv } from './srv-lookup.js';
 import { TlsPeers } from './tls-peer.js';
+import { clearTimeout, setImmediate, setTimeout } from './real-timers.js';
 
 const KEEP_ALIVE_MS = 30_000;
 /** Connections that the kernel holds until they are accepted. */

@@ -10,6 +10,7 @@ import type { Border } from './border.js';
 import type { Passwords } from '../host.js';
 import { passwordWorkerScript } from './inlined-files.js';
 import type { PasswordJob } from './password-worker.js';
+import { setImmediate } from './real-timers.js';
 
 type Done = (answer: string | boolean | undefined) => void;
 

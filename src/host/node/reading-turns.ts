@@ -12,6 +12,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { READING_MS } from '../../base/limits.js';
+import { setImmediate } from './real-timers.js';
 
 export interface Reader {
   /** Its turn has come. */

@@ -35,6 +35,7 @@ import { atOnce } from './disk-error.js';
 import { NodeDisk } from './node-disk.js';
 import { NodeFile } from './node-file.js';
 import type { LockResult } from './node-lock.js';
+import { setTimeout } from './real-timers.js';
 
 /** Flags of libuv that Node passes through but does not export: no sharing; delete on close. */
 const UV_FS_O_EXLOCK = 0x1000_0000;

@@ -9,6 +9,7 @@
 import { decodePem } from '../../../base/pem.js';
 import { Certificate, Extension, idOf, itemsOf, oid } from './certificate.js';
 import { permitsNames } from './name-constraints.js';
+import { wallMs } from '../real-timers.js';
 
 const USAGES = { serverAuth: oid('1.3.6.1.5.5.7.3.1'), clientAuth: oid('1.3.6.1.5.5.7.3.2') };
 export type Usage = keyof typeof USAGES;
@@ -101,7 +102,7 @@ function includes(certificates: readonly Certificate[], wanted: Certificate): bo
 function certificateError(certificate: Certificate): string | undefined {
   if (certificate.hasUnknownCriticalExtension) return 'x509: unhandled critical extension';
   const { validFrom, validTo, publicKey } = certificate.x509;
-  const nowMs = Date.now();
+  const nowMs = wallMs();
   const isCurrent = Date.parse(validFrom) <= nowMs && nowMs <= Date.parse(validTo);
   if (!isCurrent) return 'x509: certificate has expired or is not yet valid';
   const { modulusLength = RSA_BITS_MIN, namedCurve = '' } = publicKey.asymmetricKeyDetails ?? {};
