@@ -428,6 +428,14 @@ export const CLIENT_RENEWAL_ATTEMPTS_MAX = 4;
 export const CLIENT_STREAM_REPLAY_MAX = 1024;
 /** How long a failed lock or campaign waits for the deletion of its key before it rejects. */
 export const CLIENT_CLEANUP_WAIT_MS = 1000;
+/** How long a read that failed with `compacted` waits to learn the compact revision. */
+export const CLIENT_COMPACT_LOOKUP_MS = 5000;
+/** Keys per Range call when a cache loads, and when `scan` cannot stream. */
+export const CLIENT_PAGE_KEYS = 1000;
+/** The interval of progress requests while `cache.sync()` waits. */
+export const CLIENT_CACHE_PROGRESS_MS = 100;
+/** A WebSocket has no flow control, so a paused stream is dropped when it has buffered this much. */
+export const CLIENT_SOCKET_BUFFER_BYTES_MAX = 8_388_608;
 /** The proxy resends unanswered renewals to the next member after this time, doubled per round. */
 export const PROXY_RENEWAL_RESEND_MS = 400;
 /** Runs of a function whose keys others always change first; 9 rivals for one key need up to 40. */

@@ -21,6 +21,7 @@ import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
 import type { Tried } from './call-port.js';
 import { EndpointHealth } from './endpoint-health.js';
 import type { Endpoint } from './endpoint.js';
+import { CLOSED } from './statuses.js';
 
 export interface BalanceOptions {
   /** Only these ports of a host are used, so a simulated one will do. */
@@ -35,12 +36,6 @@ export interface BalanceOptions {
 export type ChannelDone = (channel: GrpcChannel | undefined, refusal: GrpcStatus) => void;
 
 const NO_REFUSAL: GrpcStatus = { code: Code.ok, message: '' };
-/** What a call ends with that its caller has given up. */
-export const CANCELED: GrpcStatus = { code: Code.canceled, message: 'context canceled' };
-const CLOSED: GrpcStatus = {
-  code: Code.canceled,
-  message: 'grpc: the client connection is closing',
-};
 
 export class Balance {
   readonly options: BalanceOptions;

@@ -13,7 +13,7 @@ import type {
 } from '../rpc/grpc/grpc-channel.js';
 import { ProtobufError } from '../wire/protobuf.js';
 import type { Endpoint } from './endpoint.js';
-import type { EtcdError } from './etcd-error.js';
+import type { ClientStatus, EtcdError } from './etcd-error.js';
 
 /** What a call is sent to: the path of its method, and whether a second time does no harm. */
 export interface Target {
@@ -51,7 +51,7 @@ export interface CallPort {
 /** What a client stands on: its connections, or the member that lives in the same program. */
 export interface ClientPort extends CallPort {
   /** For who reads it: where no member could be reached, also why. */
-  errorOf(status: GrpcStatus): EtcdError;
+  errorOf(status: ClientStatus): EtcdError;
   setEndpoints(endpoints: readonly Endpoint[]): void;
   /** Ends every call; there are none after it. */
   close(): void;

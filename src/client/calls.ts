@@ -6,8 +6,15 @@
 
 import type { CallOptions } from '../rpc/grpc/grpc-channel.js';
 import { callWith, type ClientPort } from './call-port.js';
-import type { Codecs, ServerStreamMethod, StreamMethod, UnaryMethod } from './method.js';
+import type {
+  Codecs,
+  RawRequest,
+  ServerStreamMethod,
+  StreamMethod,
+  UnaryMethod,
+} from './method.js';
 import { ResponseStream } from './response-stream.js';
+import { checkOptions } from './arguments.js';
 
 /** What each call may be told. */
 export interface RequestOptions {
@@ -20,12 +27,12 @@ export interface RequestOptions {
 }
 
 export type Unary<Request, Response> = (
-  request?: Partial<Request>,
+  request?: RawRequest<Request>,
   options?: RequestOptions,
 ) => Promise<Response>;
 
 export type Stream<Request, Response> = (
-  request?: Partial<Request>,
+  request?: RawRequest<Request>,
   options?: RequestOptions,
 ) => ResponseStream<Request, Response>;
 
@@ -38,16 +45,30 @@ export type Calls<Table> = {
       : never;
 };
 
+type Headed = { readonly header?: { readonly revision: number } } | undefined;
+
 const HAS_LEADER: CallOptions['metadata'] = [['hasleader', 'true']];
 
 export class Caller {
   readonly connection: ClientPort;
   /** Of quick calls that name none. */
   private readonly timeoutMs: number;
+  /** The highest revision of any response; tracked only for monotonic reads. */
+  seenRevision: number | undefined;
 
-  constructor(connection: ClientPort, timeoutMs: number) {
+  constructor(connection: ClientPort, timeoutMs: number, monotonicReads = false) {
+    this.seenRevision = monotonicReads ? 0 : undefined;
     this.connection = connection;
     this.timeoutMs = timeoutMs;
+  }
+
+  observe(revision = 0): void {
+    if (this.seenRevision !== undefined) this.seenRevision = Math.max(this.seenRevision, revision);
+  }
+
+  /** Adds the client's default timeout. */
+  withTimeout<Options extends RequestOptions>(options: Options): Options {
+    return { timeoutMs: this.timeoutMs, ...options };
   }
 
   /** Resolves with the decoded response, or rejects with an EtcdError. */
@@ -64,6 +85,7 @@ export class Caller {
         method.decode,
         (status, response) => {
           if (signal !== undefined) signal.removeEventListener('abort', abort);
+          if (this.seenRevision !== undefined) this.observe((response as Headed)?.header?.revision);
           if (response === undefined) reject(this.connection.errorOf(status));
           else resolve(response);
         },
@@ -92,12 +114,14 @@ export class Caller {
 
   private callOf(method: AnyMethod): (request?: object, options?: RequestOptions) => unknown {
     if (method.kind === 'unary') {
-      return (request, options) => this.unary(method, method.create(request), options);
+      return async (request, options) =>
+        this.unary(method, method.create(request), checkOptions(options));
     }
     return (request, options) => {
-      const stream = this.open(method, options);
+      const first = method.create(request ?? {});
+      const stream = this.open(method, checkOptions(options));
       if (method.kind === 'server-stream' || request !== undefined) {
-        stream.send(request ?? {});
+        stream.send(first);
       }
       if (method.kind === 'server-stream') stream.halfClose();
       return stream;

@@ -12,16 +12,29 @@ import { keyQueueOf } from './key-queue.js';
 import { keyOf, type LineOptions, type Place, PlaceInLine, removeKey } from './line.js';
 import type { Session } from './session.js';
 import { bounded, onAbort } from './waits.js';
+import type { ClientStatus } from './etcd-error.js';
 
-const RELEASED: GrpcStatus = {
+const RELEASED: ClientStatus = {
+  reason: 'released',
   code: Code.canceled,
   message: 'etcdclient: the lock or leadership was released',
 };
 
+const LOCKED: ClientStatus = {
+  code: Code.failedPrecondition,
+  message: 'mutex: Locked by another session',
+  reason: 'locked',
+};
+
+export interface ClaimOptions extends Omit<LineOptions, 'lease' | 'call'> {
+  /** Fails with `locked` instead of waiting. */
+  readonly isTry?: boolean;
+}
+
 export class Claim {
   private readonly caller: Caller;
   private readonly session: Session;
-  private readonly options: LineOptions;
+  private readonly options: LineOptions & ClaimOptions;
   private readonly key: string;
   private readonly lost = new AbortController();
   private line: PlaceInLine | undefined = undefined;
@@ -30,7 +43,7 @@ export class Claim {
   private unsubscribe: (() => void) | undefined = undefined;
   private onWon: ((place: Place) => void) | undefined = undefined;
 
-  constructor(caller: Caller, session: Session, line: Omit<LineOptions, 'lease' | 'call'>) {
+  constructor(caller: Caller, session: Session, line: ClaimOptions) {
     this.caller = caller;
     this.session = session;
     this.options = { ...line, lease: session.id, call: {} };
@@ -46,6 +59,9 @@ export class Claim {
     const { caller, session, signal } = this;
     session.signal.throwIfAborted();
     options.signal?.throwIfAborted();
+    if (this.options.isTry && keyQueueOf(caller.connection).isContended(this.key)) {
+      throw caller.connection.errorOf(LOCKED);
+    }
     const won = new Promise<Place>((resolve, reject) => {
       this.onWon = resolve;
       signal.addEventListener('abort', () => reject(signal.reason));
@@ -80,6 +96,9 @@ export class Claim {
     const { connection } = this.caller;
     if (this.session.signal.aborted) return;
     this.line = new PlaceInLine(connection, this.options, {
+      onWait: () => {
+        if (this.options.isTry) this.abort(connection.errorOf(LOCKED));
+      },
       onUncertain: () => keyQueueOf(connection).sweepUntil(this.key, this.session.signal),
       onEnd: (status, place) => {
         if (place === undefined) this.abort(connection.errorOf(status));
@@ -96,7 +115,9 @@ export class Claim {
     const watched = { key, createRevision, seenAt: won?.revision ?? createRevision };
     this.watch = watchDeletion(connection, watched, {}, (failure) => {
       const message = `etcdclient: the key ${JSON.stringify(key)} was deleted, or its lease expired or was revoked`;
-      this.abort(connection.errorOf(failure ?? { code: Code.notFound, message }));
+      this.abort(
+        connection.errorOf(failure ?? { code: Code.notFound, message, reason: 'lockLost' }),
+      );
       if (failure === undefined) this.leaveQueue();
       else void this.remove();
     });

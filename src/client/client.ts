@@ -10,7 +10,10 @@ import {
   GRPC_CONNECT_TIMEOUT_MS,
 } from '../base/limits.js';
 import { createNodeHost } from '../host/node/node-host.js';
-import type { LeaseKeepAliveResponse, WatchCreateRequest } from '../wire/gen/etcdserverpb.js';
+import {
+  type WatchCreateRequest,
+  WatchCreateRequestDescription,
+} from '../wire/gen/etcdserverpb.js';
 import { authMethods, clusterMethods, maintenanceMethods } from './admin-methods.js';
 import type { BalanceOptions } from './balance.js';
 import { Caller, type Calls, type RequestOptions } from './calls.js';
@@ -18,11 +21,8 @@ import type { ClientPort } from './call-port.js';
 import { Connection } from './connection.js';
 import type { Account } from './credentials.js';
 import { type Endpoint, parseEndpoint, type TlsOptions } from './endpoint.js';
-import type { Election } from './election.js';
 import { invalidArgument } from './etcd-error.js';
-import { type Key, type Keys, KeySpace } from './keys.js';
-import type { Kv } from './kv.js';
-import type { Lock, LockOptions } from './lock.js';
+import { KeySpace } from './keys.js';
 import {
   electionMethods,
   healthMethods,
@@ -31,34 +31,39 @@ import {
   lockMethods,
   watchMethods,
 } from './methods.js';
-import type { LeaseRef } from './operations.js';
 import { Scope } from './scope.js';
+import { ResponseWatch } from './watch.js';
+import { fromUtf8 } from '../base/bytes.js';
 import {
-  grantLease,
-  keepAliveResponses,
-  type Lease,
-  type LeaseLife,
-  lookUpLease,
-  openSession,
-  revokeLease,
-  type Session,
-  type SessionOptions,
-} from './session.js';
-import type { Stm, StmOptions, StmResult } from './stm.js';
-import { ResponseWatch, type Watch, type WatchOptions } from './watch.js';
+  asAccount,
+  asBoolean,
+  asBytes,
+  asEndpoints,
+  asNumber,
+  asString,
+  type Check,
+  type Checks,
+  checkOptions,
+  isRecord,
+  objectWith,
+  rejectArgument,
+} from './arguments.js';
+import { checkedMethods, checkMessage } from './raw-requests.js';
 
-export { EtcdError } from './etcd-error.js';
-export { del, get, list, put } from './operations.js';
-export { compare, exists, missing } from './txn.js';
-export type { RequestOptions } from './calls.js';
-export type { Account } from './credentials.js';
-export type { Election } from './election.js';
+export * from './core-exports.js';
+export type { WatchCreateRequest, WatchResponse, RangeResponse } from '../wire/gen/etcdserverpb.js';
+export type * as authpb from '../wire/gen/authpb.js';
+export type * as etcdserverpb from '../wire/gen/etcdserverpb.js';
+export type * as healthpb from '../wire/gen/health.js';
+export type * as mvccpb from '../wire/gen/mvccpb.js';
+export type * as v3electionpb from '../wire/gen/v3electionpb.js';
+export type * as v3lockpb from '../wire/gen/v3lockpb.js';
+export type { ClientPort } from './call-port.js';
+export type { Calls, Stream, Unary } from './calls.js';
+export type { Election, Leadership } from './election.js';
 export type { TlsOptions } from './endpoint.js';
-export type { Reason } from './etcd-error.js';
-export type { KeyValue } from './key-value.js';
-export type { Key, Keys } from './keys.js';
-export type { Kv } from './kv.js';
 export type { Lock, LockOptions } from './lock.js';
+export type { RawField, RawRequest } from './method.js';
 export type {
   bytesOf,
   deleteRequest,
@@ -69,22 +74,13 @@ export type {
   listRequest,
   putOf,
   putRequest,
-  DeleteOptions,
-  Deletion,
-  LeaseRef,
-  List,
-  ListOptions,
-  Operation,
-  Put,
-  PutOptions,
-  Value,
-  ViewOptions,
 } from './operations.js';
+export type { ResponseStream } from './response-stream.js';
 export type { Scope } from './scope.js';
-export type { Lease, LeaseLife, Session, SessionOptions } from './session.js';
 export type { Stm, StmOptions, StmResult } from './stm.js';
-export type { Condition, TxnResult, TxnSteps } from './txn.js';
-export type { Watch, WatchBatch, WatchEvent, WatchOptions } from './watch.js';
+export type { ResponseWatch } from './watch.js';
+
+export type ClientHost = BalanceOptions['host'];
 
 export interface ClientOptions {
   /** `127.0.0.1:2379`, `https://host:port`, `unix:///path`; one or several. */
@@ -101,8 +97,10 @@ export interface ClientOptions {
   readonly receiveBytesMax?: number;
   /** Larger requests are not sent; if not given, the server decides. Streams are not asked. */
   readonly sendBytesMax?: number;
+  /** Serializable reads never return a revision older than one that this client has seen. */
+  readonly monotonicReads?: boolean;
   /** Ports of another host than this Node process: a simulation, or a network in memory. */
-  readonly host?: BalanceOptions['host'];
+  readonly host?: ClientHost;
   /** Instead of connections: a member in this program, as `etcd-ts/embed` gives it. */
   readonly port?: ClientPort;
 }
@@ -110,13 +108,49 @@ export interface ClientOptions {
 const KEEPALIVE = { intervalMs: 10_000, timeoutMs: 6000 };
 const RECEIVE_BYTES_MAX = 2 ** 31 - 1;
 
-export class Client {
+/** Node's `tls` also takes bytes, and arrays of either. */
+const asPem: Check = (value, name) => {
+  const text = [value]
+    .flat()
+    .map((part) => fromUtf8(asBytes(part, name)))
+    .join('\n');
+  const isPath = /^[^\n]*\.(pem|crt|key|cert?)$/.test(text);
+  return isPath ? rejectArgument(name, 'PEM text, not a path', value) : text;
+};
+const TLS_CHECKS: Checks = {
+  caPem: asPem,
+  certificatePem: asPem,
+  keyPem: asPem,
+  serverName: asString,
+  skipVerification: asBoolean,
+};
+const KEEPALIVE_CHECKS: Checks = { intervalMs: asNumber, timeoutMs: asNumber };
+const CLIENT_CHECKS: Checks = {
+  endpoints: asEndpoints,
+  tls: (value, name) => {
+    if (typeof value === 'boolean') return value ? {} : undefined;
+    return checkOptions(value, TLS_CHECKS, name);
+  },
+  account: asAccount,
+  timeoutMs: asNumber,
+  connectTimeoutMs: asNumber,
+  keepalive: (value, name) => {
+    if (typeof value === 'boolean') return value ? KEEPALIVE : { ...KEEPALIVE, intervalMs: 0 };
+    return { ...KEEPALIVE, ...checkOptions(value as object, KEEPALIVE_CHECKS, name) };
+  },
+  receiveBytesMax: asNumber,
+  sendBytesMax: asNumber,
+  monotonicReads: asBoolean,
+  host: (value, name) =>
+    isRecord(value) && 'timers' in value
+      ? value
+      : rejectArgument(name, 'a simulated host (an address belongs in "endpoints")', value),
+  port: objectWith('unary', 'an in-process transport (a TCP port belongs in "endpoints")'),
+};
+
+export class Client extends Scope {
   private readonly tls: TlsOptions | undefined;
   private readonly connection: ClientPort;
-  private readonly caller: Caller;
-  private readonly all: Scope;
-  /** Keys and values. */
-  readonly kv: Kv;
   /** Every method of etcd, in its own messages. */
   readonly rpc: {
     readonly kv: Calls<typeof kvMethods>;
@@ -130,84 +164,41 @@ export class Client {
     readonly election: Calls<typeof electionMethods>;
   };
 
-  constructor(options: ClientOptions = {}) {
+  constructor(given: ClientOptions = {}) {
+    const isAddress = typeof given === 'string' || Array.isArray(given);
+    const options = checkOptions<ClientOptions>(
+      isAddress ? { endpoints: given } : given,
+      CLIENT_CHECKS,
+    );
+    const connection = options.port ?? connectionOf(options);
+    const caller = new Caller(
+      connection,
+      options.timeoutMs ?? CLIENT_TIMEOUT_MS,
+      options.monotonicReads,
+    );
+    super(caller, new KeySpace(''));
     this.tls = options.tls;
-    this.connection = options.port ?? connectionOf(options);
-    const caller = new Caller(this.connection, options.timeoutMs ?? CLIENT_TIMEOUT_MS);
-    this.caller = caller;
-    this.all = new Scope(caller, new KeySpace(''));
-    this.kv = this.all.kv;
+    this.connection = connection;
     this.rpc = {
-      kv: caller.callsOf(kvMethods),
-      watch: caller.callsOf(watchMethods),
-      lease: caller.callsOf(leaseMethods),
-      cluster: caller.callsOf(clusterMethods),
-      maintenance: caller.callsOf(maintenanceMethods),
-      auth: caller.callsOf(authMethods),
-      health: caller.callsOf(healthMethods),
-      lock: caller.callsOf(lockMethods),
-      election: caller.callsOf(electionMethods),
+      kv: caller.callsOf(checkedMethods(kvMethods)),
+      watch: caller.callsOf(checkedMethods(watchMethods)),
+      lease: caller.callsOf(checkedMethods(leaseMethods)),
+      cluster: caller.callsOf(checkedMethods(clusterMethods)),
+      maintenance: caller.callsOf(checkedMethods(maintenanceMethods)),
+      auth: caller.callsOf(checkedMethods(authMethods)),
+      health: caller.callsOf(checkedMethods(healthMethods)),
+      lock: caller.callsOf(checkedMethods(lockMethods)),
+      election: caller.callsOf(checkedMethods(electionMethods)),
     };
   }
 
-  /** Changes of keys, from now on or from an earlier revision, for `for await`. */
-  watch(keys: Keys, options: WatchOptions = {}): Watch {
-    return this.all.watch(keys, options);
-  }
-
-  /** The same in etcd's messages. */
+  /** `watch` in etcd's messages. */
   watchResponses(
     request: Partial<WatchCreateRequest>,
     options: RequestOptions = {},
   ): ResponseWatch {
-    return new ResponseWatch(this.caller, request, options);
-  }
-
-  /** Runs `work` until what it read is still true when what it wrote is stored. */
-  stm<Result>(
-    work: (stm: Stm) => Result | Promise<Result>,
-    options: StmOptions = {},
-  ): Promise<StmResult<Result>> {
-    return this.all.stm(work, options);
-  }
-
-  /** Resolves when nobody else holds the lock of this name. */
-  lock(name: Key, options: LockOptions = {}): Promise<Lock> {
-    return this.all.lock(name, options);
-  }
-
-  election(name: Key): Election {
-    return this.all.election(name);
-  }
-
-  /** As if there were only the keys behind this prefix. */
-  within(prefix: Key): Scope {
-    return this.all.within(prefix);
-  }
-
-  /** A lease that ends after so many seconds unless somebody keeps it alive. */
-  grantLease(ttlSeconds: number, options: RequestOptions = {}): Promise<Lease> {
-    return grantLease(this.caller, ttlSeconds, options);
-  }
-
-  /** Ends a lease, and removes its keys. */
-  revokeLease(lease: LeaseRef, options: RequestOptions = {}): Promise<void> {
-    return revokeLease(this.caller, lease, options);
-  }
-
-  /** How long a lease has to live. */
-  lookUpLease(lease: LeaseRef, options: RequestOptions = {}): Promise<LeaseLife> {
-    return lookUpLease(this.caller, lease, options);
-  }
-
-  /** A lease that is kept alive until it is closed, or cannot be reached any more. */
-  openSession(options: SessionOptions = {}): Promise<Session> {
-    return openSession(this.caller, options);
-  }
-
-  /** Renews a lease and yields each response. Throws `leaseNotFound` when it may have expired. */
-  keepAliveResponses(lease: LeaseRef): AsyncIterableIterator<LeaseKeepAliveResponse> {
-    return keepAliveResponses(this.caller, lease);
+    const checked = checkMessage(WatchCreateRequestDescription, request, 'request');
+    return new ResponseWatch(this.caller, checked, checkOptions(options));
   }
 
   /** From now on these; connections to endpoints that stay are kept. */
@@ -218,6 +209,14 @@ export class Client {
   /** Ends every call and connection; calls under way are rejected with Canceled. */
   close(): void {
     this.connection.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close();
   }
 }
 
@@ -240,7 +239,7 @@ function connectTimeoutOf(givenMs: number | undefined): number {
 }
 
 function endpointsOf(texts: string | readonly string[], tls: TlsOptions | undefined): Endpoint[] {
-  const all = typeof texts === 'string' ? texts.split(',') : texts;
+  const all = asEndpoints(texts, 'endpoints');
   if (all.length === 0) throw invalidArgument('no available endpoints');
   return all.map((text) => {
     const endpoint = parseEndpoint(text, tls);

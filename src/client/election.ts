@@ -1,7 +1,6 @@
 // Elections among programs: `client.election(name)`. One of those that campaign leads at a time;
 // everybody can see who, and the value that it proclaims. What lock.ts says of locks holds here.
 
-import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   newPutRequest,
   newRangeResponse,
@@ -20,10 +19,13 @@ import { headRequest, type Place } from './line.js';
 import { changePlace, isStanding } from './lock.js';
 import { kvMethods } from './methods.js';
 import { bytesOf, type Value } from './operations.js';
-import type { Session } from './session.js';
+import { asSession, type Session } from './session.js';
 import type { Condition } from './txn.js';
+import { checkOptions } from './arguments.js';
+import type { ClientStatus } from './etcd-error.js';
+import { Printable } from './printable.js';
 
-const NOT_LEADER: GrpcStatus = { code: 2, message: 'election: not leader' };
+const NOT_LEADER: ClientStatus = { code: 2, reason: 'lockLost', message: 'election: not leader' };
 
 export class Election {
   private readonly caller: Caller;
@@ -33,7 +35,7 @@ export class Election {
   constructor(caller: Caller, space: KeySpace, name: Key) {
     this.caller = caller;
     this.space = space;
-    this.prefix = `${space.key(name)}/`;
+    this.prefix = `${space.key(name, 'name')}/`;
   }
 
   /** Resolves when this session leads; `value` is what the others see then. */
@@ -42,21 +44,25 @@ export class Election {
     value: Value,
     options: RequestOptions = {},
   ): Promise<Leadership> {
+    asSession(session, 'session');
     const line = { prefix: this.prefix, value: bytesOf(value), replacesValue: true };
     const claim = new Claim(this.caller, session, line);
-    return new Leadership(this.caller, claim, await claim.acquire(options), session);
+    return new Leadership(this.caller, claim, await claim.acquire(checkOptions(options)), session);
   }
 
   /** The leader's key and value; undefined: nobody leads. */
   async leader(options: RequestOptions = {}): Promise<KeyValue | undefined> {
     const request = headRequest(this.prefix);
-    const { kvs } = await this.caller.unary(kvMethods.range, request, options);
+    const { kvs } = await this.caller.unary(kvMethods.range, request, checkOptions(options));
     return keyValueOf(kvs[0], this.space.prefix);
   }
 
   /** The leader now, and each new one or new value, for `for await`. */
   observe(options: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<KeyValue> {
-    return this.follow((_header, leader) => new KeyValue(leader, this.space.prefix), options);
+    return this.follow(
+      (_header, leader) => new KeyValue(leader, this.space.prefix),
+      checkOptions(options),
+    );
   }
 
   /** The same in etcd's messages: the leader's key as a read would bring it. */
@@ -89,7 +95,7 @@ export class Election {
   }
 }
 
-class Leadership {
+export class Leadership extends Printable {
   /** The key that stands for the leadership; one character a byte. */
   readonly key: string;
   /** Grows with each new leader. */
@@ -104,6 +110,7 @@ class Leadership {
   private readonly claim: Claim;
 
   constructor(caller: Caller, claim: Claim, place: Place, session: Session) {
+    super();
     this.claim = claim;
     this.caller = caller;
     this.place = place;
@@ -114,16 +121,24 @@ class Leadership {
     this.isHeld = isStanding(place);
   }
 
+  toJSON(): object {
+    return { key: this.key, revision: this.revision };
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.resign();
+  }
+
   /** Another value for the others to see; fails with `election: not leader` when it was lost. */
   async proclaim(value: Value, options: RequestOptions = {}): Promise<void> {
     const put = { key: this.place.key, value: bytesOf(value), lease: this.session.id };
     const operation = newRequestOp({ requestPut: newPutRequest(put) });
-    const isLeader = await changePlace(this.caller, this.place, operation, options);
+    const isLeader = await changePlace(this.caller, this.place, operation, checkOptions(options));
     if (!isLeader) throw this.caller.connection.errorOf(NOT_LEADER);
   }
 
   /** The next one leads. Harmless when the leadership was lost. */
-  resign(options: RequestOptions = {}): Promise<void> {
-    return this.claim.release(options);
+  async resign(options: RequestOptions = {}): Promise<void> {
+    return this.claim.release(checkOptions(options));
   }
 }

@@ -7,19 +7,40 @@ import { Code, codeName, Errors, type StatusCode } from '../base/errors.js';
 import type { GrpcStatus } from '../wire/grpc.js';
 
 /** etcd's names of its errors: `leaseNotFound`, `compacted`, `permissionDenied`, … */
-export type Reason = keyof typeof Errors;
+export type Reason = keyof typeof Errors | ClientReason;
+
+/** Errors outside etcd's table. Those without a name of their own have that of their gRPC code. */
+export type ClientReason =
+  | keyof typeof Code
+  | 'closed'
+  | 'conflict'
+  | 'keyExists'
+  | 'locked'
+  | 'lockLost'
+  | 'released'
+  | 'restored'
+  | 'sessionClosed'
+  | 'tooManyClients';
+
+export interface ClientStatus extends GrpcStatus {
+  readonly reason?: Reason;
+  readonly compactRevision?: number | undefined;
+}
 
 export class EtcdError extends Error {
   override readonly name = 'EtcdError';
   /** gRPC status code: 5 for NotFound. */
   readonly code: StatusCode;
-  /** undefined: not from etcd's table (a gRPC or network failure, or a refusal of this library). */
+  /** Undefined only for an `etcdserver:` error that this version does not know. */
   readonly reason: Reason | undefined;
+  /** With `compacted`: the oldest revision that can still be read. */
+  declare readonly compactRevision?: number;
 
-  constructor(status: GrpcStatus, cause?: unknown) {
+  constructor(status: ClientStatus, cause?: unknown) {
     super(status.message, cause === undefined ? undefined : { cause });
     this.code = status.code;
-    this.reason = REASONS.get(status.message);
+    this.reason = status.reason ?? REASONS.get(status.message) ?? reasonOfCode(status);
+    if (status.compactRevision !== undefined) this.compactRevision = status.compactRevision;
   }
 
   /** The code's name as Go prints it: `NotFound`. */
@@ -29,10 +50,26 @@ export class EtcdError extends Error {
 }
 
 const REASONS: ReadonlyMap<string, Reason> = new Map(
-  (Object.keys(Errors) as Reason[]).map((reason) => [Errors[reason].message, reason]),
+  (Object.keys(Errors) as (keyof typeof Errors)[]).map((reason) => [
+    Errors[reason].message,
+    reason,
+  ]),
 );
 
 /** A refusal of this library, before anything is sent. */
 export function invalidArgument(message: string): EtcdError {
   return new EtcdError({ code: Code.invalidArgument, message: `etcdclient: ${message}` });
+}
+
+export function clientError(code: StatusCode, reason: Reason, message: string): EtcdError {
+  return new EtcdError({ code, reason, message: `etcdclient: ${message}` });
+}
+
+export function hasReason(error: unknown, ...reasons: readonly Reason[]): error is EtcdError {
+  return error instanceof EtcdError && reasons.some((reason) => reason === error.reason);
+}
+
+function reasonOfCode({ code, message }: GrpcStatus): Reason | undefined {
+  if (message.startsWith('etcdserver: ')) return undefined;
+  return (Object.keys(Code) as (keyof typeof Code)[]).find((name) => Code[name] === code);
 }

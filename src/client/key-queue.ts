@@ -32,6 +32,10 @@ class KeyQueue {
     this.port = port;
   }
 
+  isContended(key: string): boolean {
+    return this.contenders.has(key);
+  }
+
   /** Calls `start` once all earlier contenders have left, which may be at once. */
   enter(key: string, start: () => void): void {
     const all = this.contenders.get(key) ?? new Set();

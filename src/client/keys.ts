@@ -6,6 +6,7 @@
 
 import { fromLatin1, fromUtf8, latin1, utf8 } from '../base/bytes.js';
 import { invalidArgument } from './etcd-error.js';
+import { asBytes, isRecord, rejectArgument, warnUnknown } from './arguments.js';
 
 export type Key = string | Uint8Array;
 
@@ -25,9 +26,36 @@ const NOT_ASCII = /[^\0-\x7f]/;
 /** As a key: the first of all. As the end of a range: none. */
 const FIRST = '\0';
 
-function byteKey(key: Key): string {
-  if (typeof key !== 'string') return latin1(key);
-  return NOT_ASCII.test(key) ? latin1(utf8(key)) : key;
+const LONE_SURROGATE = /\p{Surrogate}/u;
+const RANGE_PROPERTIES = ['prefix', 'from', 'to'];
+
+function byteKey(key: unknown, name: string): string {
+  if (!isKey(key)) rejectArgument(name, 'a string or a Uint8Array', key);
+  if (typeof key !== 'string') return latin1(asBytes(key, name));
+  if (!NOT_ASCII.test(key)) return key;
+  // All lone surrogates encode as U+FFFD, so different keys would overwrite each other.
+  if (LONE_SURROGATE.test(key)) rejectArgument(name, 'well-formed Unicode', key);
+  return latin1(utf8(key));
+}
+
+function isKey(keys: unknown): keys is Key {
+  return typeof keys === 'string' || ArrayBuffer.isView(keys);
+}
+
+/** An ignored bound would widen the range, and a deletion with it. */
+function checkRange(keys: unknown): void {
+  const accepted = 'a key, { prefix } or { from, to }';
+  if (!isRecord(keys) || !('prefix' in keys || 'from' in keys))
+    rejectArgument('keys', accepted, keys);
+  if ('prefix' in keys && (keys.from ?? keys.to) !== undefined)
+    rejectArgument('keys', accepted, keys);
+  for (const name in keys) {
+    if (RANGE_PROPERTIES.includes(name)) continue;
+    if ((keys.prefix ?? keys.to) === undefined && isKey(keys[name])) {
+      rejectArgument('keys', `${accepted}, without ${JSON.stringify(name)}`, keys);
+    }
+    warnUnknown('keys', name, RANGE_PROPERTIES);
+  }
 }
 
 /** The text of a key; bytes that are no UTF-8 become U+FFFD. */
@@ -43,27 +71,28 @@ export class KeySpace {
   }
 
   within(prefix: Key): KeySpace {
-    return new KeySpace(this.prefix + byteKey(prefix));
+    return new KeySpace(this.prefix + byteKey(prefix, 'prefix'));
   }
 
-  key(key: Key): string {
-    const bytes = byteKey(key);
+  key(key: Key, name = 'key'): string {
+    const bytes = byteKey(key, name);
     if (bytes === '') throw invalidArgument('the key is empty');
     return this.prefix + bytes;
   }
 
   range(keys: Keys): KeyRange {
-    if (typeof keys === 'string' || keys instanceof Uint8Array) {
+    if (isKey(keys)) {
       return { key: this.key(keys), rangeEnd: '' };
     }
+    checkRange(keys);
     if ('prefix' in keys) {
-      const prefix = this.prefix + byteKey(keys.prefix);
+      const prefix = this.prefix + byteKey(keys.prefix, 'keys.prefix');
       return { key: prefix === '' ? FIRST : prefix, rangeEnd: prefixEnd(prefix) };
     }
-    const from = this.prefix + byteKey(keys.from);
+    const from = this.prefix + byteKey(keys.from, 'keys.from');
     const key = from === '' ? FIRST : from;
     if (keys.to === undefined) return { key, rangeEnd: prefixEnd(this.prefix) };
-    const rangeEnd = this.prefix + byteKey(keys.to);
+    const rangeEnd = this.prefix + byteKey(keys.to, 'keys.to');
     // etcd has no words for a range that ends before every key, and would take others.
     if (rangeEnd === '' || rangeEnd === FIRST)
       throw invalidArgument('the range is empty: no key sorts before `to`');

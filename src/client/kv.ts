@@ -2,13 +2,18 @@
 
 import { Code } from '../base/errors.js';
 import { CLIENT_RETRIES_MAX } from '../base/limits.js';
-import { newRangeRequest } from '../wire/gen/etcdserverpb.js';
+import { newRangeRequest, type PutRequest, type PutResponse } from '../wire/gen/etcdserverpb.js';
 import type { Caller, RequestOptions } from './calls.js';
-import { EtcdError } from './etcd-error.js';
+import { EtcdError, hasReason } from './etcd-error.js';
 import { KeyValue, keyValueOf } from './key-value.js';
 import type { Key, Keys, KeySpace } from './keys.js';
 import { kvMethods } from './methods.js';
 import {
+  checkPutOptions,
+  DELETE_CHECKS,
+  LIST_CHECKS,
+  PUT_CHECKS,
+  VIEW_CHECKS,
   type DeleteOptions,
   type Deletion,
   deleteRequest,
@@ -26,6 +31,30 @@ import {
   type ViewOptions,
 } from './operations.js';
 import { type Operations, runTxn, type TxnResult, type TxnSteps } from './txn.js';
+import { warnOnce } from '../host/warnings.js';
+import {
+  asBoolean,
+  asCount,
+  asInteger,
+  checkOptions,
+  REQUEST_CHECKS,
+  rejectArgument,
+} from './arguments.js';
+import { read, readPages, withCompactRevision } from './reads.js';
+import { grantLease } from './session.js';
+import { remaining } from './waits.js';
+
+export interface TtlOptions {
+  /** Attaches the key to a new lease with this TTL, which is not renewed. */
+  readonly ttlSeconds?: number;
+}
+
+const VIEW = { ...VIEW_CHECKS, ...REQUEST_CHECKS };
+const LIST = { ...LIST_CHECKS, ...REQUEST_CHECKS };
+const SCAN = { ...VIEW, keysOnly: asBoolean, limit: LIST_CHECKS.limit };
+const PUT = { ...PUT_CHECKS, ttlSeconds: asCount, ...REQUEST_CHECKS };
+const DELETE = { ...DELETE_CHECKS, ...REQUEST_CHECKS };
+const COMPACT = { physical: asBoolean, ...REQUEST_CHECKS };
 
 export class Kv {
   private readonly caller: Caller;
@@ -37,32 +66,64 @@ export class Kv {
   }
 
   /** One key; undefined if it does not exist. */
-  async get(key: Key, options: ViewOptions & RequestOptions = {}): Promise<KeyValue | undefined> {
+  async get(key: Key, given?: ViewOptions & RequestOptions): Promise<KeyValue | undefined> {
+    const options = checkOptions(given, VIEW);
     const request = getRequest(this.space, key, options);
-    const { kvs } = await this.caller.unary(kvMethods.range, request, options);
+    const { kvs } = await read(this.caller, request, options);
     return keyValueOf(kvs[0], this.space.prefix);
   }
 
   /** Several keys in one answer; for very many take `scan`. */
-  async list(keys: Keys, options: ListOptions & RequestOptions = {}): Promise<List> {
+  async list(keys: Keys, given?: ListOptions & RequestOptions): Promise<List> {
+    const options = checkOptions(given, LIST);
     const request = listRequest(this.space, keys, options);
-    return listOf(await this.caller.unary(kvMethods.range, request, options), this.space);
+    return listOf(await read(this.caller, request, options), this.space);
   }
 
   /** How many keys there are. */
-  async count(keys: Keys, options: ViewOptions & RequestOptions = {}): Promise<number> {
+  async count(keys: Keys, given?: ViewOptions & RequestOptions): Promise<number> {
+    const options = checkOptions(given, VIEW);
     const request = { ...listRequest(this.space, keys, options), countOnly: true };
-    return (await this.caller.unary(kvMethods.range, request, options)).count;
+    return (await read(this.caller, request, options)).count;
   }
 
   /** Stores a value. */
-  async put(key: Key, value: Value, options: PutOptions & RequestOptions = {}): Promise<Put> {
+  async put(
+    key: Key,
+    value: Value,
+    given?: PutOptions & TtlOptions & RequestOptions,
+  ): Promise<Put> {
+    const options = checkPutOptions(given, PUT);
     const request = putRequest(this.space, key, value, options);
-    return putOf(await this.caller.unary(kvMethods.put, request, options), this.space);
+    const response =
+      options.ttlSeconds === undefined
+        ? this.caller.unary(kvMethods.put, request, options)
+        : this.putWithTtl(request, options.ttlSeconds, options);
+    return putOf(await response, this.space);
+  }
+
+  /** If the put fails, its lease is left to expire: the write may have been applied. */
+  private async putWithTtl(
+    request: PutRequest,
+    ttlSeconds: number,
+    options: RequestOptions,
+  ): Promise<PutResponse> {
+    const { caller } = this;
+    const startUs = caller.connection.host.clock.monotonicUs();
+    if (request.ignoreLease)
+      rejectArgument('options.ttlSeconds', 'omitted with ignoreLease', ttlSeconds);
+    if (request.lease === 0n) request.lease = (await grantLease(caller, ttlSeconds, options)).id;
+    else warnOnce('etcdclient: ignoring options.ttlSeconds, because options.lease is set');
+    return caller.unary(
+      kvMethods.put,
+      request,
+      remaining(caller, caller.withTimeout(options), startUs),
+    );
   }
 
   /** Removes keys; that there are none is no error. */
-  async delete(keys: Keys, options: DeleteOptions & RequestOptions = {}): Promise<Deletion> {
+  async delete(keys: Keys, given?: DeleteOptions & RequestOptions): Promise<Deletion> {
+    const options = checkOptions(given, DELETE);
     const request = deleteRequest(this.space, keys, options);
     return deletionOf(await this.caller.unary(kvMethods.deleteRange, request, options), this.space);
   }
@@ -70,7 +131,7 @@ export class Kv {
   /** Several operations as one change, where conditions hold. */
   txn<const Then extends Operations = [], const Else extends Operations = []>(
     steps: TxnSteps<Then, Else>,
-    options: RequestOptions = {},
+    options?: RequestOptions,
   ): Promise<TxnResult<Then, Else>> {
     return runTxn(this.caller, this.space, steps, options);
   }
@@ -78,14 +139,15 @@ export class Kv {
   /**
    * Any number of keys in order, a batch at a time, all as of one revision. Memory is bounded by a
    * few batches of a MiB or so. After a lost connection it goes on where it was. Fails with
-   * `compacted` when a compaction passes its revision. Needs etcd 3.7.
+   * `compacted` when a compaction passes its revision. Reads pages where RangeStream is unavailable.
    */
   async *scan(
     keys: Keys,
-    options: ViewOptions & RequestOptions & { readonly keysOnly?: boolean } = {},
+    given?: ViewOptions & RequestOptions & { readonly keysOnly?: boolean },
   ): AsyncGenerator<readonly KeyValue[], void, undefined> {
+    const options = checkOptions(given, SCAN);
     const request = listRequest(this.space, keys, options);
-    if (request.revision === 0) request.revision = await this.revision(options);
+    if (request.revision === 0) request.revision = await this.revision(request.key, options);
     let failures = 0;
     for (;;) {
       const stream = this.caller.open(kvMethods.rangeStream, options);
@@ -103,23 +165,37 @@ export class Kv {
         }
         return;
       } catch (error) {
+        if (hasReason(error, 'unimplemented')) break;
         const isLost = error instanceof EtcdError && error.code === Code.unavailable;
-        if (!isLost || request.rangeEnd === '' || ++failures > CLIENT_RETRIES_MAX) throw error;
+        if (!isLost || request.rangeEnd === '' || ++failures > CLIENT_RETRIES_MAX) {
+          throw await withCompactRevision(this.caller, request.key, error);
+        }
       }
+    }
+    for await (const page of readPages(this.caller, request, options)) {
+      if (page.kvs.length > 0) yield listOf(page, this.space).kvs;
     }
   }
 
   /** Forgets what was before `revision`: reads and watches that begin there fail from now on. */
   async compact(
     revision: number,
-    options: RequestOptions & { readonly physical?: boolean } = {},
+    given?: RequestOptions & { readonly physical?: boolean },
   ): Promise<void> {
-    const request = { revision, physical: options.physical ?? false };
+    const options = checkOptions(given, COMPACT);
+    const request = {
+      revision: asInteger(revision, 'revision'),
+      physical: options.physical ?? false,
+    };
     await this.caller.unary(kvMethods.compact, request, options);
   }
 
-  private async revision(options: ViewOptions & RequestOptions): Promise<number> {
-    const request = newRangeRequest({ key: '\0', serializable: options.serializable ?? false });
-    return (await this.caller.unary(kvMethods.range, request, options)).header?.revision ?? 0;
+  private async revision(key: string, options: ViewOptions & RequestOptions): Promise<number> {
+    const request = newRangeRequest({
+      key,
+      countOnly: true,
+      serializable: options.serializable ?? false,
+    });
+    return (await read(this.caller, request, options)).header?.revision ?? 0;
   }
 }

@@ -15,6 +15,7 @@ import type { CallOptions, ClientCall, GrpcStatus } from '../rpc/grpc/grpc-chann
 import {
   decodeTxnResponse,
   encodeTxnRequest,
+  FilterType,
   newCompare,
   newDeleteRangeRequest,
   newPutRequest,
@@ -33,6 +34,8 @@ import { watchDeletion } from './deletion-watch.js';
 import { prefixEnd } from './keys.js';
 import { readRange } from './read-range.js';
 import { isTransient, persist } from './transient.js';
+import type { ClientStatus } from './etcd-error.js';
+import { watchOnce } from './next-event.js';
 
 const TXN: Target = { path: '/etcdserverpb.KV/Txn', isRepeatable: true };
 /** Repeated here rather than by the connection, to report each attempt of unknown outcome. */
@@ -43,11 +46,19 @@ const ASCEND = 1;
 const DESCEND = 2;
 
 const OK: GrpcStatus = { code: Code.ok, message: '' };
-const EXPIRED: GrpcStatus = { code: Code.unknown, message: 'mutex: session is expired' };
+const EXPIRED: ClientStatus = {
+  code: Code.unknown,
+  reason: 'lockLost',
+  message: 'mutex: session is expired',
+};
 
 export interface LineOptions {
   /** With its slash. */
   readonly prefix: string;
+  /** The own key, if it is not named after the lease. Only keys under `prefix` block it. */
+  readonly key?: string;
+  /** How many contenders may hold at once; 1 by default. */
+  readonly capacity?: number;
   readonly lease: bigint;
   readonly value: Uint8Array;
   /** A key that is there already gets the value, too. */
@@ -111,9 +122,9 @@ export function removeKey(
   persist(port, (end) => guarded(port, place, removal(place.key), {}, end), done);
 }
 
-export function keyOf({ prefix, lease }: LineOptions): string {
+export function keyOf({ key, prefix, lease }: LineOptions): string {
   // As Go prints a signed number: a negative lease has its minus.
-  return prefix + lease.toString(16);
+  return key ?? prefix + lease.toString(16);
 }
 
 export class PlaceInLine {
@@ -221,15 +232,15 @@ export class PlaceInLine {
 
   /** For the youngest of those in front of us. */
   private wait(): void {
-    const { prefix } = this.options;
+    const { prefix, capacity = 1 } = this.options;
     const request = newRangeRequest({
-      ...{ key: prefix, rangeEnd: prefixEnd(prefix), limit: 1, keysOnly: true },
+      ...{ key: prefix, rangeEnd: prefixEnd(prefix), limit: capacity, keysOnly: true },
       ...{ sortTarget: SORT_BY_CREATION, sortOrder: DESCEND },
       maxCreateRevision: this.revision - 1,
     });
     this.read(request, ({ kvs, header }) => {
       const [previous] = kvs;
-      if (previous === undefined) {
+      if (kvs.length < capacity) {
         this.checkOwn();
         return;
       }
@@ -246,10 +257,23 @@ export class PlaceInLine {
     this.ownKeyWatch ??= watchDeletion(port, own, options.call, (failure) =>
       this.end(failure ?? EXPIRED, undefined),
     );
-    this.pending = watchDeletion(port, { key, createRevision, seenAt }, options.call, (failure) => {
-      if (failure === undefined) this.wait();
+    const done = (failure: GrpcStatus | undefined): void => {
+      if (failure === undefined || failure.code === Code.outOfRange) this.wait();
       else this.end(failure, undefined);
-    });
+    };
+    const { prefix, capacity = 1 } = options;
+    if (capacity === 1) {
+      this.pending = watchDeletion(port, { key, createRevision, seenAt }, options.call, done);
+      return;
+    }
+    // Any of several holders may leave first.
+    const deletions = {
+      key: prefix,
+      rangeEnd: prefixEnd(prefix),
+      startRevision: seenAt + 1,
+      filters: [FilterType.noput],
+    };
+    this.pending = watchOnce(port, deletions, options.call, done);
   }
 
   private checkOwn(): void {

@@ -11,19 +11,28 @@ import { newCompare, type RequestOp } from '../wire/gen/etcdserverpb.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import { CLIENT_CLEANUP_WAIT_MS } from '../base/limits.js';
 import type { Caller, RequestOptions } from './calls.js';
-import { Claim } from './claim.js';
-import type { Key, KeySpace } from './keys.js';
+import { Claim, type ClaimOptions } from './claim.js';
 import { guarded, type Place } from './line.js';
-import { openSession, type Session, type SessionOptions } from './session.js';
+import {
+  asSession,
+  openSession,
+  SESSION_CHECKS,
+  type Session,
+  type SessionOptions,
+} from './session.js';
 import type { Condition } from './txn.js';
 import { remaining } from './waits.js';
+import { checkOptions } from './arguments.js';
+import { Printable } from './printable.js';
 
 export interface LockOptions extends SessionOptions {
   /** The lock stands on this session; one of its own if not given. */
   readonly session?: Session;
 }
 
-export class Lock {
+export const LOCK_CHECKS = { session: asSession, ...SESSION_CHECKS };
+
+export class Lock extends Printable {
   /** The key that stands for the lock while it is held; one character a byte. */
   readonly key: string;
   /** Grows with each new holder. */
@@ -38,6 +47,7 @@ export class Lock {
   private readonly ownSession: Session | undefined;
 
   constructor(claim: Claim, place: Place, ownSession: Session | undefined) {
+    super();
     this.claim = claim;
     this.ownSession = ownSession;
     this.key = place.key;
@@ -47,8 +57,17 @@ export class Lock {
     this.isHeld = isStanding(place);
   }
 
+  toJSON(): object {
+    return { key: this.key, revision: this.revision };
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.unlock();
+  }
+
   /** The next one may go on. Harmless when the lock was lost. */
-  async unlock(options: RequestOptions = {}): Promise<void> {
+  async unlock(given?: RequestOptions): Promise<void> {
+    const options = checkOptions(given);
     try {
       await this.claim.release(options);
     } catch (error) {
@@ -83,11 +102,10 @@ export function changePlace(
 
 export async function acquireLock(
   caller: Caller,
-  space: KeySpace,
-  name: Key,
+  queue: Omit<ClaimOptions, 'value' | 'replacesValue'>,
   options: LockOptions,
 ): Promise<Lock> {
-  const line = { prefix: `${space.key(name)}/`, value: EMPTY_BYTES, replacesValue: false };
+  const line = { ...queue, value: EMPTY_BYTES, replacesValue: false };
   const startUs = caller.connection.host.clock.monotonicUs();
   const session = options.session ?? (await openSession(caller, options));
   const ownSession = options.session === undefined ? session : undefined;

@@ -5,6 +5,21 @@
 // answer is due soon, so the client's usual timeout holds; the others take as long as there is work
 // or somebody else holds the lock.
 
+/** A request as programs write it: fields are optional at every depth, and bytes may be text. */
+export type RawRequest<Message> = {
+  [Name in keyof Message]?: Name extends 'key' | 'rangeEnd'
+    ? string | Uint8Array
+    : RawField<Message[Name]>;
+};
+
+export type RawField<Field> = Field extends Uint8Array
+  ? Uint8Array | string
+  : Field extends readonly (infer Item)[]
+    ? readonly RawField<Item>[]
+    : Field extends object
+      ? RawRequest<Field>
+      : Field;
+
 export interface Codecs<Request, Response> {
   readonly path: string;
   create(init?: Partial<Request>): Request;

@@ -1,7 +1,7 @@
 // The four operations on keys, each as a request and as what programs get for its response. `kv`
 // sends them alone, a transaction together.
 
-import { utf8 } from '../base/bytes.js';
+import { EMPTY_BYTES } from '../base/bytes.js';
 import {
   type DeleteRangeRequest,
   type DeleteRangeResponse,
@@ -21,6 +21,17 @@ import {
 } from '../wire/gen/etcdserverpb.js';
 import { KeyValue, keyValueOf } from './key-value.js';
 import type { Key, Keys, KeySpace } from './keys.js';
+import {
+  asBoolean,
+  asBytes,
+  asInteger,
+  asReference,
+  type Checks,
+  checkOptions,
+  isRecord,
+  oneOf,
+  rejectArgument,
+} from './arguments.js';
 
 /** Text is stored as UTF-8. */
 export type Value = string | Uint8Array;
@@ -34,7 +45,15 @@ export interface ViewOptions {
   readonly serializable?: boolean;
 }
 
-export interface ListOptions extends ViewOptions {
+/** Inclusive bounds. They filter the returned keys, but not `count`. */
+export interface RevisionFilters {
+  readonly minModRevision?: number;
+  readonly maxModRevision?: number;
+  readonly minCreateRevision?: number;
+  readonly maxCreateRevision?: number;
+}
+
+export interface ListOptions extends ViewOptions, RevisionFilters {
   /** At most so many keys. */
   readonly limit?: number;
   readonly sortBy?: keyof typeof SORT_TARGETS;
@@ -46,6 +65,10 @@ export interface ListOptions extends ViewOptions {
 export interface PutOptions {
   /** The key ends with this lease. */
   readonly lease?: LeaseRef;
+  /** Keeps the lease of the existing key. */
+  readonly ignoreLease?: boolean;
+  /** Keeps the value of the existing key; pass '' as the value. */
+  readonly ignoreValue?: boolean;
   /** Answers also with what was there before. */
   readonly previous?: boolean;
 }
@@ -83,6 +106,35 @@ const SORT_TARGETS = { key: 0, version: 1, createRevision: 2, modRevision: 3, va
 const ASCEND = 1;
 const DESCEND = 2;
 
+export const VIEW_CHECKS: Checks = { revision: asInteger, serializable: asBoolean };
+export const LIST_CHECKS: Checks = {
+  ...VIEW_CHECKS,
+  limit: (value, name) => (value === Number.POSITIVE_INFINITY ? 0 : asInteger(value, name)),
+  sortBy: oneOf(Object.keys(SORT_TARGETS)),
+  descending: asBoolean,
+  keysOnly: asBoolean,
+  minModRevision: asInteger,
+  maxModRevision: asInteger,
+  minCreateRevision: asInteger,
+  maxCreateRevision: asInteger,
+};
+export const DELETE_CHECKS: Checks = { previous: asBoolean };
+export const PUT_CHECKS: Checks = {
+  // `{ lease: isTemporary && lease }` means no lease.
+  lease: (value, name) => (value === false || value === '' ? 0n : asReference(value, name)),
+  previous: asBoolean,
+  ignoreLease: asBoolean,
+  ignoreValue: asBoolean,
+};
+
+/** A lease in place of the options would leave the key without it. */
+export function checkPutOptions<Options>(options: Options | undefined, checks: Checks): Options {
+  if (isRecord(options) && typeof options.id === 'bigint' && options.lease === undefined) {
+    rejectArgument('options', '{ lease }, not the lease itself', options);
+  }
+  return checkOptions(options, checks);
+}
+
 export function getRequest(space: KeySpace, key: Key, options: ViewOptions): RangeRequest {
   const { revision = 0, serializable = false } = options;
   return newRangeRequest({ key: space.key(key), revision, serializable });
@@ -95,6 +147,10 @@ export function listRequest(space: KeySpace, keys: Keys, options: ListOptions): 
     ...{ revision, serializable, limit, keysOnly },
     sortTarget: SORT_TARGETS[options.sortBy ?? 'key'],
     sortOrder: options.descending === true ? DESCEND : ASCEND,
+    minModRevision: options.minModRevision,
+    maxModRevision: options.maxModRevision,
+    minCreateRevision: options.minCreateRevision,
+    maxCreateRevision: options.maxCreateRevision,
   });
 }
 
@@ -106,7 +162,9 @@ export function putRequest(
 ): PutRequest {
   return newPutRequest({
     key: space.key(key),
-    value: bytesOf(value),
+    value: bytesOf(options.ignoreValue === true ? (value ?? EMPTY_BYTES) : value),
+    ignoreValue: options.ignoreValue,
+    ignoreLease: options.ignoreLease,
     lease: leaseIdOf(options.lease),
     prevKv: options.previous ?? false,
   });
@@ -121,7 +179,7 @@ export function deleteRequest(
 }
 
 export function bytesOf(value: Value): Uint8Array {
-  return typeof value === 'string' ? utf8(value) : value;
+  return asBytes(value, 'value');
 }
 
 export function leaseIdOf(lease: LeaseRef | undefined): bigint {
@@ -155,28 +213,32 @@ export interface Operation<Result> {
   resultOf(response: Partial<ResponseOp>, space: KeySpace): Result;
 }
 
-export function get(key: Key, options: ViewOptions = {}): Operation<KeyValue | undefined> {
+export function get(key: Key, given?: ViewOptions): Operation<KeyValue | undefined> {
+  const options = checkOptions(given, VIEW_CHECKS);
   return {
     requestOf: (space) => newRequestOp({ requestRange: getRequest(space, key, options) }),
     resultOf: (response, space) => keyValueOf(response.responseRange?.kvs[0], space.prefix),
   };
 }
 
-export function list(keys: Keys, options: ListOptions = {}): Operation<List> {
+export function list(keys: Keys, given?: ListOptions): Operation<List> {
+  const options = checkOptions(given, LIST_CHECKS);
   return {
     requestOf: (space) => newRequestOp({ requestRange: listRequest(space, keys, options) }),
     resultOf: ({ responseRange }, space) => listOf(responseRange ?? newRangeResponse(), space),
   };
 }
 
-export function put(key: Key, value: Value, options: PutOptions = {}): Operation<Put> {
+export function put(key: Key, value: Value, given?: PutOptions): Operation<Put> {
+  const options = checkPutOptions(given, PUT_CHECKS);
   return {
     requestOf: (space) => newRequestOp({ requestPut: putRequest(space, key, value, options) }),
     resultOf: ({ responsePut }, space) => putOf(responsePut ?? newPutResponse(), space),
   };
 }
 
-export function del(keys: Keys, options: DeleteOptions = {}): Operation<Deletion> {
+export function del(keys: Keys, given?: DeleteOptions): Operation<Deletion> {
+  const options = checkOptions(given, DELETE_CHECKS);
   return {
     requestOf: (space) => newRequestOp({ requestDeleteRange: deleteRequest(space, keys, options) }),
     resultOf: ({ responseDeleteRange }, space) =>

@@ -5,7 +5,7 @@ import { Code } from '../base/errors.js';
 import type { ClientStream } from '../rpc/grpc/grpc-channel.js';
 import { type ClientPort, decodeFor, type StreamOptions } from './call-port.js';
 import { Inbox } from './inbox.js';
-import type { Codecs } from './method.js';
+import type { Codecs, RawRequest } from './method.js';
 
 export class ResponseStream<Request, Response> implements AsyncIterable<Response> {
   private readonly connection: ClientPort;
@@ -30,8 +30,8 @@ export class ResponseStream<Request, Response> implements AsyncIterable<Response
     this.inbox.heedSignal();
   }
 
-  send(request: Partial<Request>): void {
-    this.stream.send(this.method.encode(this.method.create(request)));
+  send(request: RawRequest<Request>): void {
+    this.stream.send(this.method.encode(this.method.create(request as Partial<Request>)));
   }
 
   /** No more requests. */
@@ -51,6 +51,14 @@ export class ResponseStream<Request, Response> implements AsyncIterable<Response
 
   [Symbol.asyncIterator](): AsyncIterableIterator<Response> {
     return this.inbox;
+  }
+
+  [Symbol.dispose](): void {
+    this.cancel();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.cancel();
   }
 
   private take(message: Uint8Array): void {

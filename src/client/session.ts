@@ -13,6 +13,8 @@ import { leaseMethods } from './methods.js';
 import { type LeaseRef, leaseIdOf } from './operations.js';
 import { Renewal } from './renewal.js';
 import { bounded, remaining } from './waits.js';
+import { asReference, asSeconds, checkOptions, objectWith, REQUEST_CHECKS } from './arguments.js';
+import { Printable, withJson } from './printable.js';
 
 export interface Lease {
   readonly id: bigint;
@@ -35,6 +37,9 @@ export interface SessionOptions extends RequestOptions {
 
 const SESSION_TTL_SECONDS = 60;
 
+export const SESSION_CHECKS = { ttlSeconds: asSeconds, lease: asReference, ...REQUEST_CHECKS };
+export const asSession = objectWith('leave', 'a session from openSession()');
+
 export async function grantLease(
   caller: Caller,
   ttlSeconds: number,
@@ -42,7 +47,7 @@ export async function grantLease(
 ): Promise<Lease> {
   const request = { ttl: ttlSeconds, id: 0n };
   const { id, ttl } = await caller.unary(leaseMethods.leaseGrant, request, options);
-  return { id, ttlSeconds: ttl };
+  return withJson({ id, ttlSeconds: ttl });
 }
 
 export async function revokeLease(
@@ -93,7 +98,7 @@ export function keepAliveResponses(
   return inbox;
 }
 
-export class Session implements Lease {
+export class Session extends Printable implements Lease {
   readonly id: bigint;
   readonly ttlSeconds: number;
   /** Aborted when the lease has ended or may have; its reason is an EtcdError. */
@@ -103,6 +108,7 @@ export class Session implements Lease {
   private readonly lost = new AbortController();
 
   constructor(caller: Caller, lease: Lease, grantedUs: number) {
+    super();
     this.caller = caller;
     this.id = lease.id;
     this.ttlSeconds = lease.ttlSeconds;
@@ -118,15 +124,26 @@ export class Session implements Lease {
     );
   }
 
+  toJSON(): object {
+    return { id: String(this.id), ttlSeconds: this.ttlSeconds };
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   /** No longer kept alive; the lease ends by itself, and what stands on it. */
   leave(): void {
     this.renewal.stop();
     const message = 'etcdclient: the session was closed';
-    this.lost.abort(this.caller.connection.errorOf({ code: Code.canceled, message }));
+    this.lost.abort(
+      this.caller.connection.errorOf({ code: Code.canceled, message, reason: 'sessionClosed' }),
+    );
   }
 
   /** Ends the lease now, and with it what stands on it. */
-  async close(options: RequestOptions = {}): Promise<void> {
+  async close(given?: RequestOptions): Promise<void> {
+    const options = checkOptions(given);
     const wasOver = this.signal.aborted;
     this.leave();
     if (wasOver) return;

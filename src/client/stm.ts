@@ -26,6 +26,8 @@ import type { Key, KeySpace } from './keys.js';
 import type { Kv } from './kv.js';
 import {
   bytesOf,
+  checkPutOptions,
+  PUT_CHECKS,
   del,
   get,
   type LeaseRef,
@@ -35,6 +37,8 @@ import {
   type Value,
 } from './operations.js';
 import { type Condition, compare } from './txn.js';
+import { asFunction, checkOptions, numberWhere, oneOf, REQUEST_CHECKS } from './arguments.js';
+import { sleep } from './waits.js';
 
 /** What each level promises: all reads as of one revision; what may not have changed until then. */
 const ISOLATIONS = {
@@ -43,6 +47,12 @@ const ISOLATIONS = {
   repeatableReads: { isSnapshot: false, comparesReads: true, comparesWrites: false },
   readCommitted: { isSnapshot: false, comparesReads: false, comparesWrites: false },
 } as const;
+
+const STM_CHECKS = {
+  isolation: oneOf(Object.keys(ISOLATIONS)),
+  attemptsMax: numberWhere('at least 1', (count) => count >= 1),
+  ...REQUEST_CHECKS,
+};
 
 export interface StmOptions extends RequestOptions {
   /** `serializableSnapshot` if not given. */
@@ -88,8 +98,10 @@ interface Write {
 export async function runStm<Result>(
   { caller, kv, space }: { readonly caller: Caller; readonly kv: Kv; readonly space: KeySpace },
   work: (stm: Stm) => Result | Promise<Result>,
-  options: StmOptions,
+  given: StmOptions,
 ): Promise<StmResult<Result>> {
+  asFunction(work, 'work');
+  const options = checkOptions(given, STM_CHECKS);
   const { attemptsMax = CLIENT_STM_ATTEMPTS_MAX } = options;
   let reads: readonly Read[] = [];
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
@@ -106,7 +118,7 @@ export async function runStm<Result>(
     if (attempt < attemptsMax) await pause(caller, attempt, options.signal);
   }
   const message = `etcdclient: the transaction conflicted with concurrent writes in all ${attemptsMax} attempts`;
-  throw new EtcdError({ code: Code.aborted, message });
+  throw new EtcdError({ code: Code.aborted, message, reason: 'conflict' });
 }
 
 class Run implements Stm {
@@ -149,7 +161,8 @@ class Run implements Stm {
     return found;
   }
 
-  put(key: Key, value: Value, options: { readonly lease?: LeaseRef } = {}): void {
+  put(key: Key, value: Value, given?: { readonly lease?: LeaseRef }): void {
+    const options = checkPutOptions(given, { lease: PUT_CHECKS.lease });
     const bytes = this.space.key(key);
     const message = { key: bytes, value: bytesOf(value), lease: leaseIdOf(options.lease) };
     const kv = new KeyValue(newKeyValue(message), this.space.prefix);
@@ -214,27 +227,17 @@ async function fetch(
   kv: Kv,
   space: KeySpace,
   reads: readonly Read[],
-  options: StmOptions,
+  { timeoutMs, signal, requireLeader }: StmOptions,
 ): Promise<Known | undefined> {
   if (reads.length === 0) return undefined;
+  const options = { timeoutMs, signal, requireLeader };
   const { revision, results } = await kv.txn({ then: reads.map(({ key }) => get(key)) }, options);
   return { revision, found: new Map(reads.map(({ key }, at) => [space.key(key), results[at]])) };
 }
 
 /** Longer with each conflict, and by chance, so that rivals do not meet again. */
 function pause(caller: Caller, attempt: number, signal: AbortSignal | undefined): Promise<void> {
-  const { timers, random } = caller.connection.host;
+  const { random } = caller.connection.host;
   const longestMs = Math.min(CLIENT_STM_PAUSE_MS * 2 ** attempt, CLIENT_STM_PAUSE_MS_MAX);
-  return new Promise((resolve, reject) => {
-    const abort = (): void => {
-      timer.cancel();
-      reject(signal?.reason);
-    };
-    const timer = timers.after(random.below(longestMs + 1), () => {
-      signal?.removeEventListener('abort', abort);
-      resolve();
-    });
-    if (signal?.aborted === true) abort();
-    else signal?.addEventListener('abort', abort, { once: true });
-  });
+  return sleep(caller, random.below(longestMs + 1), signal);
 }

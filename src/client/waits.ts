@@ -1,7 +1,9 @@
 // Deadlines and abort signals for operations that consist of several calls.
 
-import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
 import type { Caller, RequestOptions } from './calls.js';
+import { EtcdError } from './etcd-error.js';
+import { TIMED_OUT } from './statuses.js';
+import { backoffMs, isTransient } from './transient.js';
 
 const listeners = new WeakMap<AbortSignal, Set<() => void>>();
 
@@ -35,7 +37,7 @@ export function bounded<Result>(
     if (signal?.aborted === true) reject(signal.reason);
     unsubscribe = signal && onAbort(signal, () => reject(signal.reason));
     if (timeoutMs === Number.POSITIVE_INFINITY) return;
-    timer = timers.after(timeoutMs, () => reject(connection.errorOf(DEADLINE_EXCEEDED)));
+    timer = timers.after(timeoutMs, () => reject(connection.errorOf(TIMED_OUT)));
   }).finally(() => {
     timer?.cancel();
     unsubscribe?.();
@@ -51,4 +53,63 @@ export function remaining(
   if (options.timeoutMs === undefined) return options;
   const elapsedMs = (caller.connection.host.clock.monotonicUs() - startUs) / 1000;
   return { ...options, timeoutMs: Math.max(1, options.timeoutMs - elapsedMs) };
+}
+
+/** Runs `work` with options whose signal combines the timeout, the caller's signal and `lifetime`. */
+export async function withDeadline<Result>(
+  { connection }: Caller,
+  { timeoutMs = Number.POSITIVE_INFINITY, signal, requireLeader }: RequestOptions,
+  lifetime: AbortSignal | undefined,
+  work: (limits: RequestOptions) => Promise<Result>,
+): Promise<Result> {
+  const sources = [signal, lifetime].filter((source) => source !== undefined);
+  for (const source of sources) source.throwIfAborted();
+  const ended = new AbortController();
+  const unsubscribers = sources.map((source) => onAbort(source, () => ended.abort(source.reason)));
+  const timer =
+    timeoutMs === Number.POSITIVE_INFINITY
+      ? undefined
+      : connection.host.timers.after(timeoutMs, () => ended.abort(connection.errorOf(TIMED_OUT)));
+  try {
+    return await work({ signal: ended.signal, requireLeader });
+  } finally {
+    timer?.cancel();
+    for (const unsubscribe of unsubscribers) unsubscribe();
+  }
+}
+
+/** While it waits, `wakers` contains a function that ends the wait early. */
+export function sleep(
+  caller: Caller,
+  delayMs: number,
+  signal: AbortSignal | undefined,
+  wakers?: Set<() => void>,
+): Promise<void> {
+  let wake = (): void => undefined;
+  const elapsed = new Promise<void>((resolve) => {
+    wake = resolve;
+  });
+  const timer = caller.connection.host.timers.after(delayMs, wake);
+  wakers?.add(wake);
+  return bounded(caller, elapsed, { signal }).finally(() => {
+    timer.cancel();
+    wakers?.delete(wake);
+  });
+}
+
+/** Repeats idempotent work while members fail, until the signal aborts. */
+export async function persistently<Result>(
+  caller: Caller,
+  { signal, requireLeader }: RequestOptions,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  for (let failures = 0; ; failures++) {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof EtcdError && isTransient(caller.connection, error))) throw error;
+      if (requireLeader === true && error.reason === 'noLeader') throw error;
+    }
+    await sleep(caller, backoffMs(failures), signal);
+  }
 }

@@ -12,6 +12,7 @@ import type { CallOptions, ClientCall, GrpcStatus } from '../rpc/grpc/grpc-chann
 import type { KeyValue } from '../wire/gen/mvccpb.js';
 import type { CallPort } from './call-port.js';
 import { readRange } from './read-range.js';
+import type { ClientStatus } from './etcd-error.js';
 
 /** A change that is known to be in the history. Version 0 is a deletion. */
 export type KnownChange = Pick<KeyValue, 'modRevision'> & Partial<KeyValue>;
@@ -109,10 +110,11 @@ function matches(
   return checksum === undefined || checksum === crc32c(0, stored.value);
 }
 
-function restored(evidence: string): GrpcStatus {
+function restored(evidence: string): ClientStatus {
   const cause = `the cluster was restored from a backup or replaced (${evidence})`;
   return {
     code: Code.dataLoss,
+    reason: 'restored',
     message: `etcdclient: cannot resume the watch: ${cause}; read the keys again and start a new watch`,
   };
 }

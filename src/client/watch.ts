@@ -9,12 +9,13 @@
 import type { WatchCreateRequest, WatchResponse } from '../wire/gen/etcdserverpb.js';
 import { decodeWatchResponse, FilterType } from '../wire/gen/etcdserverpb.js';
 import { type Event, newKeyValue } from '../wire/gen/mvccpb.js';
-import { CANCELED } from './balance.js';
+import { CANCELED } from './statuses.js';
 import type { Caller, RequestOptions } from './calls.js';
 import { Inbox } from './inbox.js';
 import { KeyValue, keyValueOf } from './key-value.js';
 import type { Keys, KeySpace } from './keys.js';
 import { Watcher } from './watcher.js';
+import { asBoolean, asInteger, checkOptions, oneOf, REQUEST_CHECKS } from './arguments.js';
 
 export interface WatchOptions extends RequestOptions {
   /** The first revision that is told; changes from now on if not given. */
@@ -40,6 +41,14 @@ export interface WatchBatch {
   readonly revision: number;
   readonly events: readonly WatchEvent[];
 }
+
+const WATCH_CHECKS = {
+  fromRevision: asInteger,
+  previous: asBoolean,
+  only: oneOf(['put', 'delete']),
+  progress: asBoolean,
+  ...REQUEST_CHECKS,
+};
 
 /** A watch in etcd's messages. */
 export class ResponseWatch implements AsyncIterable<WatchResponse> {
@@ -74,7 +83,10 @@ export class ResponseWatch implements AsyncIterable<WatchResponse> {
     this.watcher = new Watcher(connection, request, caller.optionsOf({ requireLeader }, false), {
       decode: decodeWatchResponse,
       onBegin: (revision) => begin(revision),
-      onResponse: (response) => this.inbox.put(response),
+      onResponse: (response) => {
+        caller.observe(response.header?.revision);
+        this.inbox.put(response);
+      },
       onEnd: (status, response) => {
         if (response !== undefined) this.inbox.put(response);
         const error = connection.errorOf(status);
@@ -94,6 +106,14 @@ export class ResponseWatch implements AsyncIterable<WatchResponse> {
     void this.inbox.return();
   }
 
+  [Symbol.dispose](): void {
+    this.cancel();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.cancel();
+  }
+
   [Symbol.asyncIterator](): AsyncIterableIterator<WatchResponse> {
     return this.inbox;
   }
@@ -103,7 +123,8 @@ export class Watch implements AsyncIterable<WatchBatch> {
   private readonly responses: ResponseWatch;
   private readonly prefix: string;
 
-  constructor(caller: Caller, space: KeySpace, keys: Keys, options: WatchOptions) {
+  constructor(caller: Caller, space: KeySpace, keys: Keys, given: WatchOptions) {
+    const options = checkOptions(given, WATCH_CHECKS);
     const { fromRevision = 0, previous = false, progress = false, only } = options;
     this.prefix = space.prefix;
     const request = {
@@ -121,6 +142,14 @@ export class Watch implements AsyncIterable<WatchBatch> {
 
   cancel(): void {
     this.responses.cancel();
+  }
+
+  [Symbol.dispose](): void {
+    this.cancel();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.cancel();
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<WatchBatch, void, undefined> {

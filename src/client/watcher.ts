@@ -22,11 +22,12 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from '../wire/gen/etcdserverpb.js';
-import { CANCELED } from './balance.js';
+import { CANCELED } from './statuses.js';
 import { type CallPort, decodeFor, type Tried } from './call-port.js';
 import { statusOfText } from './status-text.js';
 import { backoffMs, isTransient } from './transient.js';
 import { type KnownChange, type WatchHeader, WatchHistory } from './watch-history.js';
+import type { ClientStatus } from './etcd-error.js';
 
 const PATH = '/etcdserverpb.Watch/Watch';
 /** Tokens that are tried in a row: two members may have forgotten us. */
@@ -55,6 +56,8 @@ export interface WatcherEvents<Response> {
   onBegin?(revision: Revision, response: Response): void;
   /** A later stream is there; of `response` only the header means something. */
   onAgain?(response: Response): void;
+  /** `nextRevision` may have advanced without events. */
+  onProgress?(): void;
   /** Events of whole revisions, or news of progress (no events). */
   onResponse(response: Response): void;
   /** The last event. `response`: the server's refusal, where it sent one. */
@@ -68,6 +71,8 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   private readonly events: WatcherEvents<Response>;
   /** Everything before it was told; 0: from the start of the watch on. */
   nextRevision: Revision;
+  /** A member has accepted the current stream, and its history is verified. */
+  isEstablished = false;
   private stream: ClientStream | undefined = undefined;
   /** What belongs to the answer of an earlier stream is ignored. */
   private streamNumber = 0;
@@ -171,6 +176,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   }
 
   private reopen(): void {
+    this.isEstablished = false;
     this.streamNumber++;
     this.stream?.cancel();
     this.stream = undefined;
@@ -217,6 +223,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   }
 
   private onCreated(response: Response): void {
+    this.isEstablished = true;
     this.tried.clear();
     this.failures = 0;
     this.refusedTokens = 0;
@@ -265,6 +272,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
     this.nextRevision = Math.max(this.nextRevision, revision + 1);
     // A proxy reports progress up to a start revision that does not exist yet.
     if (revision >= this.request.startRevision) this.history.recordRevision(revision);
+    this.events.onProgress?.();
     const isAnswer = response.watchId === -1n;
     if (isAnswer && this.questions === 0) return;
     if (isAnswer) this.questions--;
@@ -280,10 +288,10 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   }
 }
 
-function cancelStatus(response: WatchAnswer): GrpcStatus {
+function cancelStatus(response: WatchAnswer): ClientStatus {
   if (response.compactRevision > 0) {
     const message = 'etcdserver: mvcc: required revision has been compacted';
-    return { code: Code.outOfRange, message };
+    return { code: Code.outOfRange, message, compactRevision: response.compactRevision };
   }
   return response.cancelReason === '' ? CANCELED : statusOfText(response.cancelReason);
 }

@@ -21,6 +21,7 @@ import type {
 import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
 import { callLocally, type LocalCall, type LocalCallEvents } from '../rpc/grpc/local-call.js';
+import { CANCELED, CLOSED } from '../client/statuses.js';
 
 /** A member that runs. */
 export interface ReachableMember {
@@ -37,11 +38,6 @@ const PEER = {
 const AUTHORITY = 'localhost';
 /** Unary calls that end by themselves; those of locks and elections wait for others. */
 const BRIEF = /^\/etcdserverpb\./;
-const CANCELED: GrpcStatus = { code: Code.canceled, message: 'context canceled' };
-const CLOSED: GrpcStatus = {
-  code: Code.canceled,
-  message: 'grpc: the client connection is closing',
-};
 /** For good: who watches, or keeps a lease alive, gives up. */
 export const ENDED: GrpcStatus = { code: Code.canceled, message: Errors.stopped.message };
 /** For a while: who watches goes on when the member is back, and new calls wait for it. */

@@ -1,0 +1,97 @@
+// The API that the gRPC client and the web client share: keys, watches, caches and leases.
+
+import type { LeaseKeepAliveResponse } from '../wire/gen/etcdserverpb.js';
+import { asReference, asSeconds, checkOptions } from './arguments.js';
+import { Cache } from './cache.js';
+import type { Caller, RequestOptions } from './calls.js';
+import { type Key, type Keys, type KeySpace, keyText } from './keys.js';
+import { Kv } from './kv.js';
+import { leaseMethods } from './methods.js';
+import type { LeaseRef } from './operations.js';
+import {
+  grantLease,
+  keepAliveResponses,
+  type Lease,
+  type LeaseLife,
+  lookUpLease,
+  openSession,
+  revokeLease,
+  SESSION_CHECKS,
+  type Session,
+  type SessionOptions,
+} from './session.js';
+import { Watch, type WatchOptions } from './watch.js';
+
+export class CoreScope {
+  protected readonly caller: Caller;
+  protected readonly space: KeySpace;
+  /** Keys and values. */
+  readonly kv: Kv;
+
+  constructor(caller: Caller, space: KeySpace) {
+    this.caller = caller;
+    this.space = space;
+    this.kv = new Kv(caller, space);
+  }
+
+  /** Changes of keys, from now on or from an earlier revision, for `for await`. */
+  watch(keys: Keys, options: WatchOptions = {}): Watch {
+    return new Watch(this.caller, this.space, keys, options);
+  }
+
+  /** A live local copy of the keys. Resolves once it is loaded; the options apply to that load. */
+  async cache(keys: Keys, options?: RequestOptions): Promise<Cache> {
+    return Cache.open(this.caller, this.space, keys, checkOptions(options));
+  }
+
+  /** The same API for the keys under a prefix, which it hides. */
+  within(prefix: Key): CoreScope {
+    return new CoreScope(this.caller, this.space.within(prefix));
+  }
+
+  /** A lease that expires after `ttlSeconds` unless it is renewed. */
+  async grantLease(ttlSeconds: number, options?: RequestOptions): Promise<Lease> {
+    return grantLease(this.caller, asSeconds(ttlSeconds, 'ttlSeconds'), checkOptions(options));
+  }
+
+  /** Revokes a lease and deletes its keys. */
+  async revokeLease(lease: LeaseRef, options?: RequestOptions): Promise<void> {
+    return revokeLease(this.caller, asReference(lease, 'lease'), checkOptions(options));
+  }
+
+  /** The remaining and the granted TTL. */
+  async lookUpLease(lease: LeaseRef, options?: RequestOptions): Promise<LeaseLife> {
+    return lookUpLease(this.caller, asReference(lease, 'lease'), checkOptions(options));
+  }
+
+  /** The IDs of all leases of the cluster. */
+  async listLeases(options?: RequestOptions): Promise<bigint[]> {
+    const { leases } = await this.caller.unary(leaseMethods.leaseLeases, {}, checkOptions(options));
+    return leases.map(({ id }) => id);
+  }
+
+  /** The keys of this scope that are attached to a lease, in order. */
+  async leaseKeys(lease: LeaseRef, options?: RequestOptions): Promise<string[]> {
+    const { prefix } = this.space;
+    const request = { id: asReference(lease, 'lease'), keys: true };
+    const { keys } = await this.caller.unary(
+      leaseMethods.leaseTimeToLive,
+      request,
+      checkOptions(options),
+    );
+    return keys
+      .filter((key) => key.startsWith(prefix))
+      .sort()
+      .map((key) => keyText(key.slice(prefix.length)));
+  }
+
+  /** A lease that is renewed until it is closed or the cluster is unreachable for its TTL. */
+  async openSession(options?: SessionOptions): Promise<Session> {
+    return openSession(this.caller, checkOptions(options, SESSION_CHECKS));
+  }
+
+  /** Renews a lease and yields each response. Throws `leaseNotFound` when it may have expired. */
+  keepAliveResponses(lease: LeaseRef): AsyncIterableIterator<LeaseKeepAliveResponse> {
+    return keepAliveResponses(this.caller, asReference(lease, 'lease'));
+  }
+}
