@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT } from './install.mjs';
+import { WEB_MESSAGES } from './web-messages.mjs';
 
 const OUTPUT = join(ROOT, 'dist', 'bin');
 
@@ -17,6 +18,8 @@ const BUNDLES = {
   'etcdctl.cjs': 'src/cli/etcdctl/etcdctl.ts',
   'etcdutl.cjs': 'src/cli/etcdutl/etcdutl.ts',
   'client.cjs': 'src/client/client.ts',
+  'web.cjs': 'src/client/web/web.ts',
+  'web.mjs': 'src/client/web/web.ts',
   'embed.cjs': 'src/embed/etcd.ts',
   'password-worker.js': 'src/host/node/password-worker.ts',
   'yaml-text.js': 'src/cli/etcd/yaml-text.ts',
@@ -105,6 +108,15 @@ async function settingsOf(name) {
           separateBundle(/\/client\/client\.js$/, './client.cjs'),
           BUILTINS_WITHOUT_REQUIRE,
         ],
+      };
+    case 'web.cjs':
+    case 'web.mjs':
+      return {
+        platform: 'neutral',
+        target: 'es2022',
+        minify: true,
+        inject: ['tools/web-buffer.mjs'],
+        plugins: [WEB_MESSAGES],
       };
     case 'client.cjs':
     case 'raft.cjs':

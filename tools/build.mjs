@@ -16,7 +16,14 @@ import { installMissing, ROOT } from './install.mjs';
 const SOURCE_FOLDERS = ['src', 'tools', 'test', 'bench'];
 const STAMP = join(ROOT, 'dist', '.built');
 /** What decides about every file; the lockfile stands for esbuild itself. */
-const RECIPE = ['tools/build.mjs', 'tools/build-bundles.mjs', 'package-lock.json', 'tsconfig.json'];
+const RECIPE = [
+  'tools/build.mjs',
+  'tools/web-buffer.mjs',
+  'tools/web-messages.mjs',
+  'tools/build-bundles.mjs',
+  'package-lock.json',
+  'tsconfig.json',
+];
 
 function sourceFiles(folder) {
   if (!existsSync(folder)) return [];

@@ -58,7 +58,10 @@ for (let name = waiting.pop(); name !== undefined; name = waiting.pop()) {
 }
 // The libraries are CommonJS, in a package of modules.
 writeFileSync(join(DECLARED, 'package.json'), '{ "type": "commonjs" }\n');
-const files = [...seen, 'package.json'];
+// Browsers load `etcd-ts/web` as an ES module, which needs a declaration of that kind.
+const WEB_MODULE = join('src', 'client', 'web', 'web.d.mts');
+writeFileSync(join(DECLARED, WEB_MODULE), "export * from './web.js';\n");
+const files = [...seen, WEB_MODULE, 'package.json'];
 for (const name of files) {
   mkdirSync(dirname(join(TYPES, name)), { recursive: true });
   renameSync(join(DECLARED, name), join(TYPES, name));

@@ -19,12 +19,6 @@ import { isFromLearner } from './transient.js';
 const PATH = '/etcdserverpb.Cluster/MemberList';
 const PROBE = encodeMemberListRequest({ linearizable: true });
 
-/** The status of a call that the client took away from an unhealthy endpoint. */
-export const UNHEALTHY: GrpcStatus = {
-  code: Code.unavailable,
-  message: 'etcdclient: the endpoint failed a health check',
-};
-
 /** A call in flight whose endpoint is monitored. */
 export interface MonitoredCall {
   readonly address: Address;

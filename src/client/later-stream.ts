@@ -15,9 +15,9 @@ import type {
   GrpcStatus,
 } from '../rpc/grpc/grpc-channel.js';
 import type { Access } from './access.js';
-import { CANCELED } from './statuses.js';
+import { CANCELED, UNHEALTHY } from './statuses.js';
 import type { StreamOptions, Tried } from './call-port.js';
-import { type MonitoredCall, UNHEALTHY } from './endpoint-health.js';
+import type { MonitoredCall } from './endpoint-health.js';
 import { isFromLearner } from './transient.js';
 
 export class LaterStream implements ClientStream {

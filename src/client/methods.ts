@@ -146,21 +146,22 @@ export const leaseMethods = {
   ),
 };
 
+// The annotations let the web bundle drop the tables that it does not use.
 export const healthMethods = {
-  check: unary(
+  check: /* @__PURE__ */ unary(
     '/grpc.health.v1.Health/Check',
     newHealthCheckRequest,
     encodeHealthCheckRequest,
     decodeHealthCheckResponse,
     READ,
   ),
-  watch: many(
+  watch: /* @__PURE__ */ many(
     '/grpc.health.v1.Health/Watch',
     newHealthCheckRequest,
     encodeHealthCheckRequest,
     decodeHealthCheckResponse,
   ),
-  list: unary(
+  list: /* @__PURE__ */ unary(
     '/grpc.health.v1.Health/List',
     newHealthListRequest,
     encodeHealthListRequest,
@@ -170,34 +171,34 @@ export const healthMethods = {
 };
 
 export const electionMethods = {
-  campaign: unary(
+  campaign: /* @__PURE__ */ unary(
     '/v3electionpb.Election/Campaign',
     newCampaignRequest,
     encodeCampaignRequest,
     decodeCampaignResponse,
     SLOW,
   ),
-  proclaim: unary(
+  proclaim: /* @__PURE__ */ unary(
     '/v3electionpb.Election/Proclaim',
     newProclaimRequest,
     encodeProclaimRequest,
     decodeProclaimResponse,
     ONCE,
   ),
-  leader: unary(
+  leader: /* @__PURE__ */ unary(
     '/v3electionpb.Election/Leader',
     newLeaderRequest,
     encodeLeaderRequest,
     decodeLeaderResponse,
     READ,
   ),
-  observe: many(
+  observe: /* @__PURE__ */ many(
     '/v3electionpb.Election/Observe',
     newLeaderRequest,
     encodeLeaderRequest,
     decodeLeaderResponse,
   ),
-  resign: unary(
+  resign: /* @__PURE__ */ unary(
     '/v3electionpb.Election/Resign',
     newResignRequest,
     encodeResignRequest,
@@ -207,8 +208,14 @@ export const electionMethods = {
 };
 
 export const lockMethods = {
-  lock: unary('/v3lockpb.Lock/Lock', newLockRequest, encodeLockRequest, decodeLockResponse, SLOW),
-  unlock: unary(
+  lock: /* @__PURE__ */ unary(
+    '/v3lockpb.Lock/Lock',
+    newLockRequest,
+    encodeLockRequest,
+    decodeLockResponse,
+    SLOW,
+  ),
+  unlock: /* @__PURE__ */ unary(
     '/v3lockpb.Lock/Unlock',
     newUnlockRequest,
     encodeUnlockRequest,

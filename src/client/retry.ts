@@ -15,9 +15,8 @@ import { CLIENT_RETRIES_MAX, CLIENT_RETRY_PAUSE_MS } from '../base/limits.js';
 import type { TimerHandle } from '../host/host.js';
 import type { CallOptions, ClientCall, GrpcChannel, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { Access } from './access.js';
-import { CANCELED } from './statuses.js';
+import { CANCELED, UNHEALTHY } from './statuses.js';
 import type { Target, UnaryDone } from './call-port.js';
-import { UNHEALTHY } from './endpoint-health.js';
 import { isFromLearner } from './transient.js';
 
 export class RetriedCall implements ClientCall {

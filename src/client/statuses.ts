@@ -13,3 +13,9 @@ export const CLOSED: ClientStatus = {
   message: 'grpc: the client connection is closing',
   reason: 'closed',
 };
+
+/** The client took the call away from an unhealthy endpoint. */
+export const UNHEALTHY: ClientStatus = {
+  code: Code.unavailable,
+  message: 'etcdclient: the endpoint failed a health check',
+};

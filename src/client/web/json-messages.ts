@@ -1,0 +1,95 @@
+// Converts between protobuf messages and the JSON of the gateway, for the methods of `CoreScope`.
+//
+// Encoded messages must stay opaque: tools/web-messages.mjs replaces the codecs in the bundle.
+
+import { fromLatin1, latin1 } from '../../base/bytes.js';
+import type { FieldDescription, MessageDescription } from '../../wire/description.js';
+import * as pb from '../../wire/gen/etcdserverpb.js';
+
+/** A message in the protobuf JSON mapping. */
+export type GatewayJson = Record<string, unknown>;
+
+export type Route = readonly [
+  path: string,
+  request: MessageDescription,
+  response: MessageDescription,
+];
+
+/** By method name. RangeStream is missing because Go etcd's gateway does not serve it. */
+const ROUTES: Readonly<Record<string, Route>> = {
+  Range: ['kv/range', pb.RangeRequestDescription, pb.RangeResponseDescription],
+  Put: ['kv/put', pb.PutRequestDescription, pb.PutResponseDescription],
+  DeleteRange: [
+    'kv/deleterange',
+    pb.DeleteRangeRequestDescription,
+    pb.DeleteRangeResponseDescription,
+  ],
+  Txn: ['kv/txn', pb.TxnRequestDescription, pb.TxnResponseDescription],
+  Compact: ['kv/compaction', pb.CompactionRequestDescription, pb.CompactionResponseDescription],
+  Watch: ['watch', pb.WatchRequestDescription, pb.WatchResponseDescription],
+  LeaseGrant: ['lease/grant', pb.LeaseGrantRequestDescription, pb.LeaseGrantResponseDescription],
+  LeaseRevoke: [
+    'lease/revoke',
+    pb.LeaseRevokeRequestDescription,
+    pb.LeaseRevokeResponseDescription,
+  ],
+  LeaseKeepAlive: [
+    'lease/keepalive',
+    pb.LeaseKeepAliveRequestDescription,
+    pb.LeaseKeepAliveResponseDescription,
+  ],
+  LeaseTimeToLive: [
+    'lease/timetolive',
+    pb.LeaseTimeToLiveRequestDescription,
+    pb.LeaseTimeToLiveResponseDescription,
+  ],
+  LeaseLeases: [
+    'lease/leases',
+    pb.LeaseLeasesRequestDescription,
+    pb.LeaseLeasesResponseDescription,
+  ],
+};
+
+export function routeOf(grpcPath: string): Route | undefined {
+  return ROUTES[grpcPath.split('/')[2]];
+}
+
+export function toJson(type: MessageDescription, message: object): GatewayJson {
+  const json: GatewayJson = {};
+  for (const field of type.fields) {
+    const value = (message as GatewayJson)[field.property];
+    if (value === undefined || (!value && field.oneof === undefined)) continue;
+    json[field.name] = Array.isArray(value)
+      ? value.map((item) => write(field, item))
+      : write(field, value);
+  }
+  return json;
+}
+
+export function fromJson(type: MessageDescription, json: GatewayJson): object {
+  const message = type.create() as GatewayJson;
+  for (const field of type.fields) {
+    const value = json[field.name];
+    if (value === undefined || value === null) continue;
+    message[field.property] = Array.isArray(value)
+      ? value.map((item) => read(field, item))
+      : read(field, value);
+  }
+  return message;
+}
+
+function write(field: FieldDescription, value: unknown): unknown {
+  if (field.message !== undefined) return toJson(field.message(), value as object);
+  if (field.type === 'bytes')
+    return btoa(typeof value === 'string' ? value : latin1(value as Uint8Array));
+  // The only IDs in these requests are signed.
+  return typeof value === 'bigint' ? String(BigInt.asIntN(64, value)) : value;
+}
+
+function read(field: FieldDescription, value: unknown): unknown {
+  if (field.message !== undefined) return fromJson(field.message(), value as GatewayJson);
+  if (typeof value !== 'string' || field.type === 'string') return value;
+  if (field.type === 'bytes') return field.kind === 'key' ? atob(value) : fromLatin1(atob(value));
+  if (field.kind === 'identity') return BigInt(value);
+  return field.enumeration?.values.find(({ name }) => name === value)?.number ?? Number(value);
+}
