@@ -161,6 +161,7 @@ const SYNONYMS: Readonly<Record<string, RegExp>> = {
   connectTimeoutMs: /^dial/,
   timeoutMs: /^deadline/,
   ttlSeconds: /^ex(pir|$)/,
+  isLearner: /learner/,
   previous: /^prev/,
   fromRevision: /^(start|rev)/,
   descending: /order|reverse/,

@@ -30,6 +30,14 @@ export interface BalanceOptions {
   readonly connectTimeoutMs: number;
   readonly receiveBytesMax: number;
   readonly keepalive: Keepalive | undefined;
+  readonly onConnection?: (message: ConnectionMessage) => void;
+}
+
+/** A change of one endpoint's connection. A failed attempt ends with `disconnected` too. */
+export interface ConnectionMessage {
+  readonly endpoint: string;
+  readonly state: 'connecting' | 'connected' | 'disconnected';
+  readonly error?: Error | undefined;
 }
 
 /** Exactly one of the two is there. */
@@ -50,7 +58,7 @@ export class Balance {
   /** In the order in which they came. */
   private readonly waiting = new Set<Waiting>();
   /** Why the last connection failed, for people. */
-  lastError: NetworkError | undefined = undefined;
+  lastError: Error | undefined = undefined;
 
   constructor(options: BalanceOptions) {
     this.options = options;
@@ -136,7 +144,7 @@ export class Balance {
 
   private begin(): void {
     this.hasBegun = true;
-    if (this.isClosed) return;
+    if (this.isClosed || this.links.length === 0) return;
     this.health.setEnabled(this.links.length > 1);
     // The first to be ready gets the first call, and of a thousand etcdctl each makes but one.
     const first = this.options.host.random.below(this.links.length);
@@ -235,7 +243,10 @@ class Link {
     });
     this.channel = channel;
     this.open.add(channel);
-    channel.onClose((error) => this.onLost(channel, error));
+    channel.onClose((error) => {
+      this.onLost(channel, error);
+      this.report('disconnected', error);
+    });
     channel.connect();
     // Connected is not enough: whoever took the connection must speak, and in time.
     this.timer = timers.after(options.connectTimeoutMs, () => channel.close());
@@ -244,7 +255,9 @@ class Link {
       this.pauseMs = 0;
       this.balance.lastError = undefined;
       this.balance.onReady();
+      this.report('connected');
     });
+    this.report('connecting');
   }
 
   close(): void {
@@ -262,6 +275,10 @@ class Link {
 
   isRetiring(): boolean {
     return this.isClosed && this.open.size > 0;
+  }
+
+  private report(state: ConnectionMessage['state'], error?: Error): void {
+    this.balance.options.onConnection?.({ endpoint: this.endpoint.text, state, error });
   }
 
   private endTimer(): void {

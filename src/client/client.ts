@@ -39,7 +39,9 @@ import {
   asBoolean,
   asBytes,
   asEndpoints,
+  asName,
   asNumber,
+  numberWhere,
   asString,
   type Check,
   type Checks,
@@ -49,6 +51,13 @@ import {
   rejectArgument,
 } from './arguments.js';
 import { checkedMethods, checkMessage } from './raw-requests.js';
+import { connectionChannel } from '../host/node/diagnostics.js';
+import { Auth, Roles, Users } from './auth-admin.js';
+import { Alarms, Members, Snapshots } from './cluster-admin.js';
+import { withDiagnostics } from './diagnostics.js';
+import { memberEndpoints, srvEndpoints } from './endpoint-discovery.js';
+import { backoffMs } from './transient.js';
+import { sleep } from './waits.js';
 
 export * from './core-exports.js';
 export type { WatchCreateRequest, WatchResponse, RangeResponse } from '../wire/gen/etcdserverpb.js';
@@ -58,6 +67,21 @@ export type * as healthpb from '../wire/gen/health.js';
 export type * as mvccpb from '../wire/gen/mvccpb.js';
 export type * as v3electionpb from '../wire/gen/v3electionpb.js';
 export type * as v3lockpb from '../wire/gen/v3lockpb.js';
+export type { Member } from '../wire/gen/etcdserverpb.js';
+export type { Auth, Permission, PermissionType, Role, Roles, User, Users } from './auth-admin.js';
+export type { ConnectionMessage } from './balance.js';
+export type { Barrier, BarrierParticipant, DoubleBarrier } from './barriers.js';
+export type { Alarm, Alarms, MemberRef, Members, Snapshots } from './cluster-admin.js';
+export type { CallMessage } from './diagnostics.js';
+export type { PriorityQueue, Queue } from './queues.js';
+export type {
+  Discovery,
+  RegisterOptions,
+  Registration,
+  Service,
+  ServiceEndpoint,
+} from './services.js';
+export type { ReadWriteLock, Semaphore } from './shared-locks.js';
 export type { ClientPort } from './call-port.js';
 export type { Calls, Stream, Unary } from './calls.js';
 export type { Election, Leadership } from './election.js';
@@ -85,6 +109,12 @@ export type ClientHost = BalanceOptions['host'];
 export interface ClientOptions {
   /** `127.0.0.1:2379`, `https://host:port`, `unix:///path`; one or several. */
   readonly endpoints?: string | readonly string[];
+  /** Instead of `endpoints`: a domain with `_etcd-client-ssl._tcp` or `_etcd-client._tcp` records. */
+  readonly discoverySrv?: string;
+  /** A suffix of the SRV service name, as in `etcdctl --discovery-srv-name`. */
+  readonly discoverySrvName?: string;
+  /** Calls `syncEndpoints` at this interval; 0, the default, disables it. */
+  readonly autoSyncIntervalMs?: number;
   readonly tls?: TlsOptions;
   readonly account?: Account;
   /** Milliseconds that a usual call may take in all; 10 s if not given. */
@@ -127,6 +157,9 @@ const TLS_CHECKS: Checks = {
 const KEEPALIVE_CHECKS: Checks = { intervalMs: asNumber, timeoutMs: asNumber };
 const CLIENT_CHECKS: Checks = {
   endpoints: asEndpoints,
+  discoverySrv: asName,
+  discoverySrvName: asString,
+  autoSyncIntervalMs: numberWhere('a number that is not negative', (ms) => ms >= 0),
   tls: (value, name) => {
     if (typeof value === 'boolean') return value ? {} : undefined;
     return checkOptions(value, TLS_CHECKS, name);
@@ -151,6 +184,14 @@ const CLIENT_CHECKS: Checks = {
 export class Client extends Scope {
   private readonly tls: TlsOptions | undefined;
   private readonly connection: ClientPort;
+  private readonly closed = new AbortController();
+  private current: readonly Endpoint[];
+  readonly auth: Auth;
+  readonly users: Users;
+  readonly roles: Roles;
+  readonly members: Members;
+  readonly alarms: Alarms;
+  readonly snapshots: Snapshots;
   /** Every method of etcd, in its own messages. */
   readonly rpc: {
     readonly kv: Calls<typeof kvMethods>;
@@ -170,9 +211,10 @@ export class Client extends Scope {
       isAddress ? { endpoints: given } : given,
       CLIENT_CHECKS,
     );
-    const connection = options.port ?? connectionOf(options);
+    const endpoints = initialEndpoints(options);
+    const connection = options.port ?? connectionOf(options, endpoints);
     const caller = new Caller(
-      connection,
+      withDiagnostics(connection),
       options.timeoutMs ?? CLIENT_TIMEOUT_MS,
       options.monotonicReads,
     );
@@ -190,6 +232,51 @@ export class Client extends Scope {
       lock: caller.callsOf(checkedMethods(lockMethods)),
       election: caller.callsOf(checkedMethods(electionMethods)),
     };
+    this.auth = new Auth(this.rpc.auth);
+    this.users = new Users(this.rpc.auth);
+    this.roles = new Roles(this.rpc.auth);
+    this.members = new Members(this.rpc.cluster);
+    this.alarms = new Alarms(this.rpc.maintenance);
+    this.snapshots = new Snapshots(this.rpc.maintenance);
+    this.current = endpoints;
+    // The loop rejects when the client is closed.
+    if (connection instanceof Connection) this.discover(connection, options).catch(() => undefined);
+  }
+
+  /** The endpoints in use. */
+  get endpoints(): string[] {
+    return this.current.map(({ text }) => text);
+  }
+
+  /** Replaces the endpoints with the client URLs that the voting members advertise. */
+  async syncEndpoints(options?: RequestOptions): Promise<void> {
+    const members = await this.members.list(options);
+    this.setEndpoints(
+      memberEndpoints(
+        members,
+        this.current.every(({ tls }) => tls !== undefined),
+      ),
+    );
+  }
+
+  /** Resolves SRV records until there are some, and again whenever an automatic sync fails. */
+  private async discover(connection: Connection, options: ClientOptions): Promise<void> {
+    const { discoverySrv, discoverySrvName, autoSyncIntervalMs = 0, tls } = options;
+    const { signal } = this.closed;
+    const resolve = async (): Promise<void> => {
+      if (discoverySrv === undefined) return;
+      await srvEndpoints(connection.host.network, discoverySrv, discoverySrvName, tls !== undefined)
+        .then((urls) => this.setEndpoints(urls))
+        .catch((error) => connection.reportDiscoveryFailure(error));
+    };
+    for (let failures = 0; this.current.length === 0; failures++) {
+      if (failures > 0) await sleep(this.caller, backoffMs(failures), signal);
+      await resolve();
+    }
+    while (autoSyncIntervalMs > 0) {
+      await sleep(this.caller, autoSyncIntervalMs, signal);
+      await this.syncEndpoints().catch(resolve);
+    }
   }
 
   /** `watch` in etcd's messages. */
@@ -203,11 +290,14 @@ export class Client extends Scope {
 
   /** From now on these; connections to endpoints that stay are kept. */
   setEndpoints(endpoints: string | readonly string[]): void {
-    this.connection.setEndpoints(endpointsOf(endpoints, this.tls));
+    const parsed = endpointsOf(endpoints, this.tls);
+    this.connection.setEndpoints(parsed);
+    this.current = parsed;
   }
 
   /** Ends every call and connection; calls under way are rejected with Canceled. */
   close(): void {
+    this.closed.abort();
     this.connection.close();
   }
 
@@ -220,10 +310,18 @@ export class Client extends Scope {
   }
 }
 
-function connectionOf(options: ClientOptions): Connection {
+function initialEndpoints({ endpoints, discoverySrv, port, tls }: ClientOptions): Endpoint[] {
+  if (port !== undefined) return [];
+  if (discoverySrv === undefined) return endpointsOf(endpoints ?? '127.0.0.1:2379', tls);
+  if (endpoints === undefined) return [];
+  return rejectArgument('options.endpoints', 'omitted with discoverySrv', endpoints);
+}
+
+function connectionOf(options: ClientOptions, endpoints: readonly Endpoint[]): Connection {
   return new Connection({
     host: options.host ?? createNodeHost({ onFatal: rethrow }),
-    endpoints: endpointsOf(options.endpoints ?? '127.0.0.1:2379', options.tls),
+    endpoints,
+    onConnection: (message) => connectionChannel.publish(message),
     connectTimeoutMs: connectTimeoutOf(options.connectTimeoutMs),
     receiveBytesMax: options.receiveBytesMax ?? RECEIVE_BYTES_MAX,
     sendBytesMax: options.sendBytesMax,

@@ -72,6 +72,11 @@ export class Connection implements ClientPort {
     return new EtcdError(status, mayBeLost ? this.access.balance.lastError : undefined);
   }
 
+  /** Becomes the cause of the calls that time out for lack of endpoints. */
+  reportDiscoveryFailure(error: Error): void {
+    this.access.balance.lastError ??= error;
+  }
+
   setEndpoints(endpoints: readonly Endpoint[]): void {
     this.access.balance.setEndpoints(endpoints);
   }

@@ -24,6 +24,7 @@ import type { Condition } from './txn.js';
 import { remaining } from './waits.js';
 import { checkOptions } from './arguments.js';
 import { Printable } from './printable.js';
+import { hasReason } from './etcd-error.js';
 
 export interface LockOptions extends SessionOptions {
   /** The lock stands on this session; one of its own if not given. */
@@ -100,9 +101,25 @@ export function changePlace(
   });
 }
 
+export type LockQueue = Omit<ClaimOptions, 'value' | 'replacesValue'>;
+
+/** Resolves with undefined instead of waiting for another contender. */
+export async function tryLock(
+  caller: Caller,
+  queue: LockQueue,
+  options: LockOptions,
+): Promise<Lock | undefined> {
+  try {
+    return await acquireLock(caller, { ...queue, isTry: true }, caller.withTimeout(options));
+  } catch (error) {
+    if (hasReason(error, 'locked')) return undefined;
+    throw error;
+  }
+}
+
 export async function acquireLock(
   caller: Caller,
-  queue: Omit<ClaimOptions, 'value' | 'replacesValue'>,
+  queue: LockQueue,
   options: LockOptions,
 ): Promise<Lock> {
   const line = { ...queue, value: EMPTY_BYTES, replacesValue: false };

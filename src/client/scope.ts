@@ -3,10 +3,15 @@
 
 import { Election } from './election.js';
 import type { Key } from './keys.js';
-import { acquireLock, LOCK_CHECKS, type Lock, type LockOptions } from './lock.js';
+import { acquireLock, LOCK_CHECKS, type Lock, type LockOptions, tryLock } from './lock.js';
 import { runStm, type Stm, type StmOptions, type StmResult } from './stm.js';
-import { checkOptions } from './arguments.js';
+import { asFunction, checkOptions } from './arguments.js';
 import { CoreScope } from './core-scope.js';
+import { Barrier, DoubleBarrier } from './barriers.js';
+import { hasReason } from './etcd-error.js';
+import { PriorityQueue, Queue } from './queues.js';
+import { Service } from './services.js';
+import { ReadWriteLock, Semaphore } from './shared-locks.js';
 
 export class Scope extends CoreScope {
   /** Runs `work` until what it read is still true when what it wrote is stored. */
@@ -25,6 +30,68 @@ export class Scope extends CoreScope {
       { prefix: this.prefixOf(name) },
       checkOptions(options, LOCK_CHECKS),
     );
+  }
+
+  /** Resolves with undefined if the lock is held. */
+  async tryLock(name: Key, options?: LockOptions): Promise<Lock | undefined> {
+    return tryLock(
+      this.caller,
+      { prefix: this.prefixOf(name) },
+      checkOptions(options, LOCK_CHECKS),
+    );
+  }
+
+  /** Runs `work` under the lock. Rejects if the lock was lost before `work` finished. */
+  async withLock<Result>(
+    name: Key,
+    work: (lock: Lock) => Result | Promise<Result>,
+    options?: LockOptions,
+  ): Promise<Result> {
+    asFunction(work, 'work');
+    const lock = await this.lock(name, options);
+    try {
+      const result = await work(lock);
+      if (!hasReason(lock.signal.reason, 'released')) lock.signal.throwIfAborted();
+      return result;
+    } finally {
+      // The outcome of the work matters more: the deletion continues in the background.
+      await lock.unlock().catch(() => undefined);
+    }
+  }
+
+  /** A lock for many readers or one writer. */
+  readWriteLock(name: string): ReadWriteLock {
+    return new ReadWriteLock(this.caller, this.space, name);
+  }
+
+  /** A lock for up to `permits` holders. All users must pass the same number. */
+  semaphore(name: string, permits: number): Semaphore {
+    return new Semaphore(this.caller, this.space, name, permits);
+  }
+
+  /** Blocks its waiters while it is held. */
+  barrier(name: string): Barrier {
+    return new Barrier(this.caller, this.space, name);
+  }
+
+  /** Lets `count` participants start together and finish together. */
+  doubleBarrier(name: string, count: number): DoubleBarrier {
+    return new DoubleBarrier(this.caller, this.space, name, count);
+  }
+
+  /** A first-in, first-out queue. */
+  queue(name: string): Queue {
+    return new Queue(this.caller, this.space, name);
+  }
+
+  /** A queue that delivers the lowest priority number first. */
+  priorityQueue(name: string): PriorityQueue {
+    return new PriorityQueue(this.caller, this.space, name);
+  }
+
+  /** Registers and discovers the instances of a service. */
+  service<Metadata = unknown>(name: string): Service<Metadata> {
+    return new Service(this.caller, this.space, name);
   }
 
   election(name: Key): Election {
