@@ -17,6 +17,7 @@ const BUNDLES = {
   'etcd-proxy.mjs': 'src/cli/proxy/etcd-proxy.ts',
   'etcdctl.cjs': 'src/cli/etcdctl/etcdctl.ts',
   'etcdutl.cjs': 'src/cli/etcdutl/etcdutl.ts',
+  'snapshot-commands.cjs': 'src/cli/etcdutl/snapshot-commands.ts',
   'client.cjs': 'src/client/client.ts',
   'web.cjs': 'src/client/web/web.ts',
   'web.mjs': 'src/client/web/web.ts',
@@ -94,6 +95,11 @@ async function settingsOf(name) {
       return {
         define: { INLINED_CONSOLE: consoleLiteral() },
         plugins: [separateBundle(/\/yaml-text\.js$/, './yaml-text.js')],
+      };
+    case 'etcdctl.cjs':
+      return {
+        supported: { 'dynamic-import': false },
+        plugins: [separateBundle(/\/snapshot-commands\.js$/, './snapshot-commands.cjs')],
       };
     case 'embed.cjs':
       return {

@@ -23,6 +23,11 @@ export function isFromLearner(status: GrpcStatus): boolean {
 /** Whether the same request may succeed later, or on another endpoint. */
 export function isTransient(port: CallPort, status: GrpcStatus): boolean {
   if (isFromLearner(status)) return (port.endpointCount ?? 1) > 1;
+  return isTemporary(status);
+}
+
+/** Whether the same request may succeed later. */
+export function isTemporary(status: GrpcStatus): boolean {
   return CODES.includes(status.code) || MESSAGES.includes(status.message);
 }
 

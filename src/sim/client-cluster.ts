@@ -116,9 +116,9 @@ export class ClientCluster {
     });
   }
 
-  /** Starts the voters, on the drives of earlier ones if given. */
+  /** Starts the voters of a new cluster, on the drives of earlier ones if given. */
   async start(voters: number, drives: readonly SimDrive[] = []): Promise<void> {
-    const names = Array.from({ length: voters }, (_, i) => nameOf(i + 1));
+    const names = Array.from({ length: voters }, (_, i) => nameOf(this.members.length + i + 1));
     for (const [i, name] of names.entries()) this.boot(name, clusterOptions(names), drives[i]);
     await this.untilServing();
   }

@@ -1,3 +1,5 @@
+// How extension commands are matched and listed.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findCommand } from './command-line.js';

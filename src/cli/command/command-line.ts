@@ -106,6 +106,8 @@ function unknownCommand(root: AnyRow, typed: string): string {
   const standard = rows.filter((row) => !row.isExtension);
   const similar = (standard.length > 0 ? standard : rows).map((row) => row.name);
   const error = `unknown command ${quote(typed)} for ${quote(root.name)}`;
+  const hint = root.hints?.get(typed);
+  if (hint !== undefined) return `${error}\n${hint}`;
   if (similar.length === 0) return error;
   return `${error}\n\nDid you mean this?\n${similar.map((name) => `\t${name}\n`).join('')}`;
 }

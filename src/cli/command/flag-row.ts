@@ -12,13 +12,17 @@ export interface FlagRow {
   readonly isRequired?: boolean;
   /** Added to a command of Go etcd. Help lists it in a separate section. */
   readonly isExtension?: boolean;
+  /** A number of seconds, which may also be written as a duration. */
+  readonly isSeconds?: boolean;
 }
 
 export function flag(
   name: string,
   type: FlagRow['type'],
   help: string,
-  more: Partial<Pick<FlagRow, 'standard' | 'short' | 'isRequired' | 'isExtension'>> = {},
+  more: Partial<
+    Pick<FlagRow, 'standard' | 'short' | 'isRequired' | 'isExtension' | 'isSeconds'>
+  > = {},
 ): FlagRow {
   return { name, type, help, standard: '', ...more };
 }

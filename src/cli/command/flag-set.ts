@@ -138,7 +138,8 @@ class FlagReader {
     return this.rows.find(matches);
   }
 
-  private take(row: FlagRow, value: string): string | undefined {
+  private take(row: FlagRow, text: string): string | undefined {
+    const value = row.isSeconds ? secondsText(text) : text;
     const complaint = valueComplaint(row.type, value);
     if (complaint !== undefined) {
       const name = row.short === undefined ? `--${row.name}` : `-${row.short}, --${row.name}`;
@@ -149,6 +150,12 @@ class FlagReader {
     this.given.set(row.name, before === undefined ? value : `${before},${value}`);
     return undefined;
   }
+}
+
+/** Converts a positive duration to whole seconds, rounding up. Returns other text unchanged. */
+export function secondsText(text: string): string {
+  const durationMs = parseDurationMs(text) ?? 0;
+  return durationMs > 0 ? String(Math.ceil(durationMs / 1000)) : text;
 }
 
 /** Why a text is not a value of its type, in the words of Go's strconv and time. */

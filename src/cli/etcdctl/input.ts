@@ -22,12 +22,18 @@ export class Input {
   }
 
   async whole(): Promise<Uint8Array> {
-    const parts = [this.held];
+    const parts: Uint8Array[] = [];
+    for await (const chunk of this.chunks()) parts.push(chunk);
+    return concatBytes(parts);
+  }
+
+  async *chunks(): AsyncGenerator<Uint8Array> {
+    yield this.held;
     this.held = new Uint8Array(0);
     for (;;) {
       const next = await this.source.next();
-      if (next.done === true) return concatBytes(parts);
-      parts.push(next.value);
+      if (next.done === true) return;
+      yield next.value;
     }
   }
 

@@ -83,7 +83,10 @@ export class Invocation implements CommandContext {
   /** A client of the cluster that the flags `--dest-…` are about. */
   async connectDestination(endpoint: string): Promise<Client> {
     await this.prepare(undefined);
-    return this.open([endpoint], 'dest-');
+    return this.open(
+      endpoint.split(',').map((one) => one.trim()),
+      'dest-',
+    );
   }
 
   /** Where the cluster is, after `prepare`; DNS is asked once. */

@@ -3,6 +3,7 @@
 import type { CommandRow } from '../command/command-row.js';
 import { flag } from '../command/flag-row.js';
 import type { Call } from './call.js';
+import { LOCK_TIMEOUT, RESTORE, STATUS } from './snapshot-rows.js';
 
 const DEFRAG: CommandRow<Call> = {
   name: 'defrag',
@@ -15,59 +16,13 @@ const DEFRAG: CommandRow<Call> = {
   load: async () => (await import('./defrag.js')).defrag,
 };
 
-const RESTORE: CommandRow<Call> = {
-  name: 'restore',
-  operands: '<filename> --data-dir {output dir} [options]',
-  summary: 'Restores an etcd member snapshot to an etcd directory',
-  flags: [
-    flag('data-dir', 'string', 'Path to the output data directory'),
-    flag('wal-dir', 'string', 'Path to the WAL directory (use --data-dir if none given)'),
-    flag('initial-cluster', 'string', 'Initial cluster configuration for restore bootstrap', {
-      standard: 'default=http://localhost:2380',
-    }),
-    flag(
-      'initial-cluster-token',
-      'string',
-      'Initial cluster token for the etcd cluster during restore bootstrap',
-      { standard: 'etcd-cluster' },
-    ),
-    flag(
-      'initial-advertise-peer-urls',
-      'string',
-      "List of this member's peer URLs to advertise to the rest of the cluster",
-      { standard: 'http://localhost:2380' },
-    ),
-    flag('name', 'string', 'Human-readable name for this member', { standard: 'default' }),
-    flag(
-      'skip-hash-check',
-      'bool',
-      'Ignore snapshot integrity hash value (required if copied from data directory)',
-    ),
-    flag(
-      'initial-memory-map-size',
-      'uint',
-      'Initial memory map size of the database in bytes. It uses the default value if not defined or defined to 0',
-      { standard: '10737418240' },
-    ),
-    flag('bump-revision', 'uint', 'How much to increase the latest revision after restore'),
-    flag(
-      'mark-compacted',
-      'bool',
-      'Mark the latest revision after restore as the point of scheduled compaction (required if --bump-revision > 0, disallowed otherwise)',
-    ),
-  ],
-  load: async () => (await import('./snapshot-restore.js')).restore,
-};
-
 const SNAPSHOT: CommandRow<Call> = {
   name: 'snapshot',
   summary: 'Manages etcd node snapshots',
   commands: [
-    RESTORE,
+    { ...RESTORE, load: async () => (await import('./snapshot-restore.js')).restore },
     {
-      name: 'status',
-      operands: '<filename>',
-      summary: 'Gets backend snapshot status of a given file',
+      ...STATUS,
       load: async () => (await import('./snapshot-status.js')).status,
     },
   ],
@@ -123,12 +78,7 @@ export const ROOT: CommandRow<Call> = {
   name: 'etcdutl',
   summary: 'An administrative command line tool for etcd3.',
   sharedFlags: [
-    flag(
-      'timeout',
-      'duration',
-      'time to wait to obtain a file lock on db file, 0 to block indefinitely',
-      { standard: '10s' },
-    ),
+    LOCK_TIMEOUT,
     flag('write-out', 'string', 'set the output format (fields, json, protobuf, simple, table)', {
       standard: 'simple',
       short: 'w',

@@ -154,7 +154,7 @@ export const LOCK: CommandRow = {
   operands: '<lockname> [exec-command arg1 arg2 ...]',
   group: 'concurrency',
   summary: 'Acquires a named lock',
-  flags: [flag('ttl', 'int', 'timeout for session', { standard: '10' })],
+  flags: [flag('ttl', 'int', 'timeout for session', { standard: '10', isSeconds: true })],
   load: async () => (await import('./lock.js')).lock,
 };
 

@@ -2,6 +2,7 @@
 
 import type { CommandRow } from './command-row.js';
 import { flag } from '../../command/flag-row.js';
+import { OFFLINE_SNAPSHOT_COMMANDS } from './offline.js';
 
 const SNAPSHOT_EXAMPLES = `  # Save snapshot to a given file
   etcdctl snapshot save /backup/etcd-snapshot.db
@@ -34,6 +35,7 @@ export const SNAPSHOT: CommandRow = {
       examples: SNAPSHOT_EXAMPLES,
       load: async () => (await import('./snapshot.js')).save,
     },
+    ...OFFLINE_SNAPSHOT_COMMANDS,
   ],
 };
 

@@ -4,6 +4,7 @@
 
 import { ALARM, DEFRAG, DOWNGRADE, ELECT, ENDPOINT } from './commands-cluster.js';
 import { LOCK, MEMBER, MOVE_LEADER } from './commands-cluster.js';
+import { COMMAND_HINTS, DATA_COMMANDS } from './commands-data.js';
 import { AUTH, ROLE, USER } from './commands-access.js';
 import { COMPACTION, DEL, GET, LEASE, PUT, TXN, WATCH } from './commands-keys.js';
 import { CHECK, COMPLETION, HELP, MAKE_MIRROR, OPTIONS } from './commands-tools.js';
@@ -91,6 +92,7 @@ export const ROOT: CommandRow = {
   sharedFlags: GLOBAL_FLAGS,
   describesCommands: true,
   hasOptionsCommand: true,
+  hints: COMMAND_HINTS,
   commands: [
     GET,
     PUT,
@@ -115,6 +117,7 @@ export const ROOT: CommandRow = {
     CHECK,
     COMPLETION,
     DOWNGRADE,
+    ...DATA_COMMANDS,
     OPTIONS,
     HELP,
   ],

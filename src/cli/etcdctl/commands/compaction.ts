@@ -10,7 +10,12 @@ export async function compaction(call: Invocation): Promise<void> {
     throw badArguments('compaction command needs 1 argument');
   }
   const revision = parseInteger(operand, { base: 10 });
-  if (typeof revision === 'string') throw new Failure(ExitCode.error, revision);
+  if (typeof revision === 'string') {
+    const hint =
+      'compaction takes a revision number and applies to all keys: type "etcdctl compaction REVISION". ' +
+      '"etcdctl endpoint status -w fields" prints the current revision.';
+    throw new Failure(ExitCode.error, `${revision}\n${hint}`);
+  }
   const client = await call.connect(undefined);
   const physical = call.flags.boolean('physical');
   await client.rpc.kv.compact({ revision: Number(revision), physical }, call.limit);

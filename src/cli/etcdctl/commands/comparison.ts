@@ -11,7 +11,7 @@ import {
   newCompare,
 } from '../../../wire/gen/etcdserverpb.js';
 import { ExitCode, Failure } from '../../command/failure.js';
-import { parseInteger, quoteBytes, unquote } from '../../command/go-text.js';
+import { bytesOf, parseInteger, quoteBytes, unquote } from '../../command/go-text.js';
 
 const OPERATORS: Readonly<Record<string, number>> = {
   '=': CompareResult.equal,
@@ -54,7 +54,28 @@ function leaseTarget(text: string): Partial<Compare> | undefined {
   return typeof lease === 'string' ? undefined : { target: CompareTarget.lease, lease };
 }
 
+/** `key = "value"`. An unquoted value is refused with < and >, where it would look numeric. */
+function shortComparison(line: string): Compare | undefined {
+  const bare = /^[^\s"'`(=!<>]+/.exec(line)?.[0];
+  const key =
+    bare === undefined ? quoted(line) : { latin1: bytesOf(bare), rest: line.slice(bare.length) };
+  const [, operator, text] = /^\s*(!=|==?|<|>)\s*(.+)$/.exec(key?.rest ?? '') ?? [];
+  if (key === undefined || text === undefined) return undefined;
+  const isWord = operator.endsWith('=') && /^[^\s"'`=<>“”‘’]+$/.test(text);
+  const value = isWord ? { latin1: bytesOf(text), rest: '' } : quoted(text);
+  if (value?.rest !== '') return undefined;
+  const result = OPERATORS[operator] ?? CompareResult.equal;
+  return newCompare({ key: key.latin1, result, ...TARGETS.value(value.latin1) });
+}
+
+function quoted(text: string): ReturnType<typeof unquote> {
+  const single = /^'([^']*)'(.*)$/.exec(text);
+  return single === null ? unquote(text) : { latin1: bytesOf(single[1]), rest: single[2] };
+}
+
 export function parseComparison(line: string): Compare {
+  const short = shortComparison(line);
+  if (short !== undefined) return short;
   const bracket = line.indexOf('(');
   if (bracket < 0) throw malformed(`malformed comparison: ${line}`);
   const name = line.slice(0, bracket);

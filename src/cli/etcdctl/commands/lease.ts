@@ -2,6 +2,7 @@
 
 import { EtcdError } from '../../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import { secondsText } from '../../command/flag-set.js';
 import { explain } from '../explain.js';
 import { parseInteger } from '../../command/go-text.js';
 import { type Invocation, UNLIMITED } from '../invocation.js';
@@ -9,8 +10,10 @@ import { leaseId } from '../printers/printer-simple.js';
 
 export async function grant(call: Invocation): Promise<void> {
   const operand = onlyOperand(call, 'lease grant command needs TTL argument');
-  const ttl = parseInteger(operand, { base: 10 });
-  if (typeof ttl === 'string') throw badArguments(`bad TTL (${ttl})`);
+  const ttl = parseInteger(secondsText(operand), { base: 10 });
+  if (typeof ttl === 'string') {
+    throw badArguments(`bad TTL (${ttl}); use seconds, or a duration such as 90s, 5m or 24h`);
+  }
   const client = await call.connect('leaseGrant');
   const response = await called('failed to grant lease', ExitCode.error, () =>
     client.rpc.lease.leaseGrant({ ttl: Number(ttl) }, call.limit),

@@ -11,6 +11,7 @@ import { deleteRequestOf, leaveTimeToRegret } from './del.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
 import { FlagValues, parseFlags } from '../../command/flag-set.js';
 import { rangeRequestOf } from './get.js';
+import { quote } from '../../command/go-text.js';
 import { usageText } from '../../command/help-text.js';
 import { type Invocation, UNLIMITED } from '../invocation.js';
 import { putRequestOf } from './put.js';
@@ -20,14 +21,45 @@ import type { AnyRow } from '../../command/command-row.js';
 /** A byte order mark, as `Input.line` returns it, or the zero byte of a first ASCII character. */
 const UTF_16 = /^(\udcff\udcfe|\udcfe\udcff|.?\0)/;
 
+/** The prompts of --interactive, which examples include as comments. */
+const HEADING = /^(# *)?(compares|(success|failure) requests( \(.*\))?):$/;
+const OPERAND_COUNTS = new Map([
+  ['put', 2],
+  ['get', 1],
+  ['del', 1],
+  ['delete', 1],
+]);
+
 export async function txn(call: Invocation): Promise<void> {
-  if (call.operands.length > 0) throw badArguments('txn command does not accept argument');
+  if (call.operands.length > 0) return inlineTxn(call);
   const client = await call.connect('txn');
   const compare = await section(call, 'compares:', async (line) => parseComparison(line));
   const success = await section(call, 'success requests (get, put, del):', operation(call));
   const failure = await section(call, 'failure requests (get, put, del):', operation(call));
   const response = await client.rpc.kv.txn({ compare, success, failure }, UNLIMITED);
   call.print('txn', { response });
+}
+
+/** `txn put a 1 del b`. Operand counts are fixed, so a key or value may be named like a request. */
+async function inlineTxn(call: Invocation): Promise<void> {
+  if (call.flags.boolean('interactive')) throw badArguments('txn --interactive takes no arguments');
+  const words = [...call.byteOperands];
+  const success: RequestOp[] = [];
+  while (words.length > 0) {
+    const [verb] = words.splice(0, 1);
+    const count = OPERAND_COUNTS.get(verb);
+    if (count === undefined || words.length < count) {
+      throw badArguments(
+        `txn request ${success.length + 1} (${quote(verb)}) must be "put KEY VALUE", "get KEY" or "del KEY"`,
+      );
+    }
+    const operands = words.splice(0, count);
+    const request = [verb];
+    while (words[0]?.startsWith('--')) request.push(...words.splice(0, 1));
+    success.push(await operation(call)(request.join(' '), [...request, '--', ...operands]));
+  }
+  const client = await call.connect('txn');
+  call.print('txn', { response: await client.rpc.kv.txn({ success }, call.limit) });
 }
 
 async function section<T extends Compare | RequestOp>(
@@ -47,7 +79,7 @@ async function section<T extends Compare | RequestOp>(
     }
     if (UTF_16.test(line)) throw invalid('the txn input is UTF-16; convert it to UTF-8');
     if (line === '') return items;
-    items.push(await read(line));
+    if (!HEADING.test(line)) items.push(await read(line));
   }
 }
 
@@ -57,9 +89,9 @@ function operationsOf({ commands = [] }: AnyRow): AnyRow {
   return { name: '', summary: '', commands: rows };
 }
 
-function operation(call: Invocation): (line: string) => Promise<RequestOp> {
-  return async (line) => {
-    const words = wordsOf(line);
+function operation(call: Invocation): (line: string, words?: string[]) => Promise<RequestOp> {
+  return async (line, words = wordsOf(line)) => {
+    if (words[0] === 'delete') words[0] = 'del';
     if (words.length < 2) throw invalid(`invalid txn compare request: ${line}`);
     const found = findCommand(operationsOf(call.root), words);
     if (typeof found === 'string') throw invalid(`invalid txn request: ${line}`);

@@ -1,0 +1,137 @@
+// Packs changes into transactions that fit a cluster's limits, which it learns from rejections.
+//
+// The changes of one source revision stay in one transaction if at all possible. etcd allows a
+// nested Txn as many operations as its parent leaves unused, so a limit of 128 admits 64 x 64.
+
+import { fromLatin1 } from '../../../base/bytes.js';
+import {
+  newDeleteRangeRequest,
+  newPutRequest,
+  newRequestOp,
+  newTxnRequest,
+  type RequestOp,
+} from '../../../wire/gen/etcdserverpb.js';
+import { ExitCode, Failure } from '../../command/failure.js';
+import { quoteBytes } from '../../command/go-text.js';
+import { hasReason, isTooLarge } from './remote.js';
+
+export interface Change {
+  readonly key: string;
+  /** undefined deletes the key. */
+  readonly value: Uint8Array | undefined;
+  readonly lease?: bigint;
+}
+
+/** Changes of distinct keys that should become visible together. */
+export interface ChangeSet {
+  readonly changes: readonly Change[];
+  /** The source revision that is complete once they are written. */
+  readonly revision?: number | undefined;
+}
+
+/** Writes one transaction. `pack` converts changes to its operations. */
+export type Commit = (
+  set: ChangeSet,
+  pack: (changes: readonly Change[]) => RequestOp[],
+) => Promise<unknown>;
+
+export const DEFAULT_TXN_OPS = 128;
+const BATCH_BYTES = 524_288;
+/** A commit may add this many changes of its own. */
+const RESERVED_OPS = 2;
+
+export function sizeOf(changes: readonly Omit<Change, 'lease'>[]): number {
+  return changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
+}
+
+function operationOf({ key, value, lease = 0n }: Change): RequestOp {
+  return value === undefined
+    ? newRequestOp({ requestDeleteRange: newDeleteRangeRequest({ key }) })
+    : newRequestOp({ requestPut: newPutRequest({ key, value, lease }) });
+}
+
+function halves<T>(items: readonly T[]): [T[], T[]] {
+  return [items.slice(0, items.length >> 1), items.slice(items.length >> 1)];
+}
+
+export class BatchWriter {
+  /** Called when the changes of a revision do not fit one transaction. */
+  onSplit: (revision: number) => void = () => undefined;
+  private readonly commit: Commit;
+  private operationsMax: number;
+  private sets: ChangeSet[] = [];
+  private readonly keys = new Set<string>();
+  private bytes = 0;
+
+  constructor(commit: Commit, operationsMax: number) {
+    this.commit = commit;
+    this.operationsMax = operationsMax;
+  }
+
+  async add(set: ChangeSet): Promise<void> {
+    const { changes } = set;
+    const bytes = sizeOf(changes);
+    const isFull =
+      this.keys.size + changes.length + RESERVED_OPS > this.operationsMax ||
+      this.bytes + bytes > BATCH_BYTES;
+    if (isFull || changes.some(({ key }) => this.keys.has(key))) await this.flush();
+    this.sets.push(set);
+    this.bytes += bytes;
+    for (const { key } of changes) this.keys.add(key);
+  }
+
+  async flush(): Promise<void> {
+    const { sets } = this;
+    this.sets = [];
+    this.keys.clear();
+    this.bytes = 0;
+    if (sets.length > 0) await this.write(sets);
+  }
+
+  private async write(sets: readonly ChangeSet[], isPart = false): Promise<void> {
+    const changes = sets.flatMap((set) => set.changes);
+    const revision = sets.at(-1)?.revision;
+    if (await this.tryCommit({ changes, revision })) return;
+    if (sets.length > 1) {
+      for (const half of halves(sets)) await this.write(half);
+      return;
+    }
+    if (!isPart && revision !== undefined) this.onSplit(revision);
+    const [first, second] = halves(changes);
+    await this.write([{ changes: first }], true);
+    await this.write([{ changes: second, revision }], true);
+  }
+
+  /** Returns false if the changes must be split. */
+  private async tryCommit(set: ChangeSet): Promise<boolean> {
+    const { changes } = set;
+    const capacity = Math.max(this.operationsMax, (this.operationsMax >> 1) ** 2 - RESERVED_OPS);
+    if (changes.length > capacity) return false;
+    try {
+      await this.commit(set, (all) => this.pack(all));
+      return true;
+    } catch (error) {
+      if (hasReason(error, 'tooManyOps') && this.operationsMax > 1) {
+        this.operationsMax >>= 1;
+        return this.tryCommit(set);
+      }
+      if (!isTooLarge(error) || changes.length === 0) throw error;
+      if (changes.length > 1) return false;
+      throw new Failure(
+        ExitCode.error,
+        `key ${quoteBytes(fromLatin1(changes[0].key.slice(0, 200)))} is too large to write (${sizeOf(changes)} bytes with its value); ` +
+          'raise --max-request-bytes on the destination and on etcdctl',
+      );
+    }
+  }
+
+  private pack(changes: readonly Change[]): RequestOp[] {
+    const operations = changes.map(operationOf);
+    if (operations.length <= Math.max(this.operationsMax, RESERVED_OPS + 1)) return operations;
+    const width = Math.ceil(Math.sqrt(operations.length));
+    return Array.from({ length: Math.ceil(operations.length / width) }, (_, i) => {
+      const success = operations.slice(i * width, (i + 1) * width);
+      return newRequestOp({ requestTxn: newTxnRequest({ success }) });
+    });
+  }
+}

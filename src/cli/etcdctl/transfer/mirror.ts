@@ -1,0 +1,161 @@
+// Copies the keys under a prefix to another cluster and follows their changes. `make-mirror` runs
+// it directly, and `migrate` adds a stored position.
+
+import type { ResponseWatch } from '../../../client/watch.js';
+import type { WatchResponse } from '../../../wire/gen/etcdserverpb.js';
+import { EventType, type KeyValue } from '../../../wire/gen/mvccpb.js';
+import { prefixRange } from '../key-range.js';
+import { BatchWriter, type Change, type ChangeSet, type Commit, sizeOf } from './batch-writer.js';
+import { scanKeys } from './key-scan.js';
+import type { Remote } from './remote.js';
+
+export interface MirrorOptions {
+  readonly source: Remote;
+  readonly destination: Remote;
+  /** One character per byte, like keys. */
+  readonly prefix: string;
+  readonly destinationPrefix: string;
+  readonly operationsMax: number;
+  warn(message: string): void;
+}
+
+interface Policy {
+  readonly commit: Commit;
+  /** Whether consecutive source revisions may share a transaction. */
+  readonly mergesRevisions: boolean;
+  isExcluded(key: string): boolean;
+}
+
+/** The watch is not read further while this much waits to be written. */
+const QUEUED_BYTES_MAX = 4 * 1_048_576;
+
+export class Mirror {
+  /** Puts and deletes written to the destination. */
+  written = 0;
+  /** While following: the source revision that the destination has reached. */
+  revision = 0;
+  readonly writer: BatchWriter;
+  private readonly options: MirrorOptions;
+  private readonly policy: Policy;
+  private watch: ResponseWatch | undefined;
+
+  constructor(options: MirrorOptions, policy?: Policy) {
+    this.options = options;
+    this.policy = policy ?? {
+      commit: ({ changes }, pack) => options.destination.txn({ success: pack(changes) }),
+      mergesRevisions: false,
+      isExcluded: () => false,
+    };
+    this.writer = new BatchWriter(async (set, pack) => {
+      await this.policy.commit(set, pack);
+      this.written += set.changes.filter(({ key }) => !this.policy.isExcluded(key)).length;
+      this.revision = set.revision ?? this.revision;
+    }, options.operationsMax);
+    this.writer.onSplit = (revision) =>
+      options.warn(
+        `source revision ${revision} exceeds the destination's limits and is written in several transactions`,
+      );
+  }
+
+  /** The source's current revision and cluster ID. */
+  async sourceHead(): Promise<{ revision: number; clusterId: bigint }> {
+    const { source, prefix } = this.options;
+    const { header } = await source.range({ key: prefixRange(prefix).key, countOnly: true });
+    return header ?? { revision: 0, clusterId: 0n };
+  }
+
+  /** The source's keys in order, under their names at the destination. */
+  async *sourceKeys(revision: number): AsyncGenerator<KeyValue, undefined> {
+    const { source, prefix } = this.options;
+    for await (const kv of scanKeys(source.range, { ...prefixRange(prefix), revision })) {
+      const key = this.rename(kv.key);
+      if (key !== undefined) yield { ...kv, key };
+    }
+  }
+
+  /** Returns the revision that was copied. */
+  async copyAll(): Promise<number> {
+    const { revision } = await this.sourceHead();
+    for await (const { key, value } of this.sourceKeys(revision)) {
+      await this.writer.add({ changes: [{ key, value }] });
+    }
+    await this.writer.flush();
+    return revision;
+  }
+
+  /** Advances `revision` past source changes outside the prefix. */
+  requestProgress(): void {
+    this.watch?.askProgress();
+  }
+
+  /** Writes every change after `revision`. Ends only with an error. */
+  async follow(revision: number): Promise<void> {
+    const { source, prefix } = this.options;
+    const watch = source.client.watchResponses({
+      ...prefixRange(prefix),
+      startRevision: revision + 1,
+    });
+    this.watch = watch;
+    this.revision = revision;
+    const queue: ChangeSet[] = [];
+    let queuedBytes = 0;
+    let writing: Promise<void> | undefined;
+    const drain = async (): Promise<void> => {
+      do {
+        queuedBytes = 0;
+        await this.write(queue.splice(0));
+      } while (queue.length > 0);
+      writing = undefined;
+    };
+    try {
+      for await (const response of watch) {
+        for (const set of this.changeSetsOf(response)) {
+          queue.push(set);
+          queuedBytes += sizeOf(set.changes);
+        }
+        if (writing === undefined) {
+          writing = drain();
+          writing.catch(() => watch.cancel());
+        } else if (queuedBytes > QUEUED_BYTES_MAX) await writing;
+      }
+    } finally {
+      this.watch = undefined;
+      await writing;
+    }
+  }
+
+  private async write(sets: readonly ChangeSet[]): Promise<void> {
+    for (const set of sets) {
+      if (set.changes.length > 0) await this.writer.add(set);
+      if (!this.policy.mergesRevisions) await this.writer.flush();
+    }
+    await this.writer.flush();
+    this.revision = Math.max(this.revision, sets.at(-1)?.revision ?? 0);
+  }
+
+  private changeSetsOf({ events, header, canceled }: WatchResponse): ChangeSet[] {
+    if (canceled) return [];
+    if (events.length === 0) return [{ changes: [], revision: header?.revision }];
+    const revisions = new Map<number, Map<string, Change>>();
+    for (const { type, kv } of events) {
+      const key = kv && this.rename(kv.key);
+      if (kv === undefined || key === undefined) continue;
+      const changes = revisions.get(kv.modRevision) ?? new Map<string, Change>();
+      changes.set(key, { key, value: type === EventType.delete ? undefined : kv.value });
+      revisions.set(kv.modRevision, changes);
+    }
+    return [...revisions].map(([revision, changes]) => ({
+      revision,
+      changes: [...changes.values()],
+    }));
+  }
+
+  private rename(key: string): string | undefined {
+    const { prefix, destinationPrefix, warn } = this.options;
+    const renamed = destinationPrefix + key.slice(prefix.length);
+    if (renamed === '')
+      warn('skipping the key that equals --prefix: its name at the destination would be empty');
+    const { isExcluded } = this.policy;
+    return renamed === '' || isExcluded(key) || isExcluded(renamed) ? undefined : renamed;
+  }
+}

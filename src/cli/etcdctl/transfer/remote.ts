@@ -1,0 +1,68 @@
+// One cluster of a transfer: retries temporary failures and names the cluster in permanent ones.
+
+import { Code } from '../../../base/errors.js';
+import { type Client, EtcdError, type RequestOptions } from '../../../client/client.js';
+import { backoffMs, isTemporary } from '../../../client/transient.js';
+import type { TxnRequest, TxnResponse } from '../../../wire/gen/etcdserverpb.js';
+import type { ReadRange } from './key-scan.js';
+
+export interface RetryOptions {
+  /** Of the first attempt. Later attempts get longer, so that a slow link makes progress. */
+  readonly timeoutMs: number;
+  /** How long one request is retried. */
+  readonly retryMs: number;
+  nowMs(): number;
+  sleep(durationMs: number): Promise<void>;
+  warn(message: string): void;
+}
+
+const TIMEOUT_FACTOR_MAX = 6;
+
+export function hasReason(error: unknown, reason: EtcdError['reason']): boolean {
+  return error instanceof EtcdError && error.reason === reason;
+}
+
+export function isTooLarge(error: unknown): boolean {
+  if (!(error instanceof EtcdError)) return false;
+  const isGrpcLimit =
+    error.code === Code.resourceExhausted && error.message.includes('larger than max');
+  return isGrpcLimit || error.reason === 'requestTooLarge';
+}
+
+export class Remote {
+  readonly name: string;
+  readonly client: Client;
+  /** The last error that a request was rejected with. */
+  lastError: unknown;
+  private readonly options: RetryOptions;
+
+  constructor(name: string, client: Client, options: RetryOptions) {
+    this.name = name;
+    this.client = client;
+    this.options = options;
+  }
+
+  readonly range: ReadRange = (request) =>
+    this.retry((limit) => this.client.rpc.kv.range(request, limit));
+
+  /** The transaction may be applied more than once, unless its comparisons prevent that. */
+  txn(request: Partial<TxnRequest>): Promise<TxnResponse> {
+    return this.retry((limit) => this.client.rpc.kv.txn(request, limit));
+  }
+
+  async retry<T>(attempt: (limit: RequestOptions) => Promise<T>): Promise<T> {
+    const { timeoutMs, retryMs, nowMs, sleep, warn } = this.options;
+    const endMs = nowMs() + retryMs;
+    for (let failures = 0; ; failures++) {
+      try {
+        return await attempt({ timeoutMs: timeoutMs * Math.min(failures + 1, TIMEOUT_FACTOR_MAX) });
+      } catch (error) {
+        this.lastError = error;
+        if (!(error instanceof EtcdError) || !isTemporary(error) || nowMs() >= endMs) throw error;
+        const cause = error.cause instanceof Error ? ` (${error.cause.message})` : '';
+        warn(`${this.name}: ${error.message}${cause}; retrying`);
+        await sleep(backoffMs(failures));
+      }
+    }
+  }
+}
