@@ -10,8 +10,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, statSync } from 'node:fs';
 import http2 from 'node:http2';
-import net from 'node:net';
 import { join } from 'node:path';
+import { freePort } from './free-port.js';
 
 export interface MemberOptions {
   /** Path of an etcd server binary; may be changed between stops with `useBinary`. */
@@ -51,25 +51,7 @@ const LOG_CHARACTERS_MAX = 1_048_576;
 /** Ports are free when picked and may be taken a moment later by another test. */
 const PORT_ATTEMPTS_MAX = 5;
 
-/** Below the ports that systems give to outgoing connections: those are taken at any moment. */
-const PORT_MIN = 10_000;
-const PORTS = 22_000;
-
-/** A port that nobody listened on a moment ago. */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = PORT_MIN + Math.floor(Math.random() * PORTS);
-    if (await isFree(port)) return port;
-  }
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = net.createServer();
-    server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
-}
+export { freePort };
 
 export class MemberProcess {
   readonly name: string;

@@ -111,10 +111,10 @@ async function compare(
 ): Promise<void> {
   const isReal = OUR_ETCD === oracles?.etcd;
   const pair = await startPair(t, OUR_ETCD, isReal ? REAL_FLAGS : [], shared);
-  const own = ['--seed', SEED, '--coverage', ...(isReal ? ['--identical'] : [])];
+  const own = ['--seed', SEED, ...(isReal ? ['--identical'] : [])];
   const { status, output } = await runTool(pair, [...flags, ...own]);
+  assert.equal(status, 0, output);
   console.log(output);
-  assert.equal(status, 0, 'see the rows marked DIFFERENT and FAILED above');
 }
 
 test('our server answers as the real one does', { skip }, (t) => compare(t, RUNS.all));

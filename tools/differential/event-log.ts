@@ -35,8 +35,11 @@ export class EventLog {
   }
 
   /** Waits until both are up to date, and compares what came since the last time. */
-  async compare(row: string): Promise<void> {
-    const [theirs, ours] = await Promise.all([this.taken(this.theirs), this.taken(this.ours)]);
+  async compare(row: string, revision: number): Promise<void> {
+    const [theirs, ours] = await Promise.all([
+      this.taken(this.theirs, revision),
+      this.taken(this.ours, revision),
+    ]);
     this.events += theirs.length;
     const question = { row, method: 'Watch.Watch', request: {} };
     this.judge.compare(question, { events: theirs }, { events: ours });
@@ -55,7 +58,7 @@ export class EventLog {
   }
 
   /** Events up to a progress message, which by promise follows all that happened before it. */
-  private async taken(session: Session): Promise<Plain[]> {
+  private async taken(session: Session, revision: number): Promise<Plain[]> {
     const progress = encode(this.method.input, { progress_request: {} }, new Map());
     const endMs = Date.now() + PROGRESS_TIMEOUT_MS;
     const events: Plain[] = [];
@@ -73,7 +76,9 @@ export class EventLog {
       );
       session.awaited += 1;
       events.push(...((message.events ?? []) as Plain[]));
-      if (message.events === undefined && message.created !== true) return events;
+      // A repeated progress request may have left a second, older response.
+      const isCurrent = Number((message.header as Plain | undefined)?.revision) >= revision;
+      if (message.events === undefined && message.created !== true && isCurrent) return events;
     }
     return [...events, { missing: 'the progress message never came' }];
   }

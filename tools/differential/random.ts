@@ -51,25 +51,37 @@ export async function runRandom(
       ? new Callers(judge, new Prng(options.seed + 1), generator)
       : undefined;
   await callers?.begin();
+  // Go etcd stores a compaction's hash only at its end, and only if the one before had ended.
+  const finishCompaction = async (): Promise<void> => {
+    if (known.compactionSettled) return;
+    const request = { revision: known.compacted, physical: true };
+    await judge.call('random: finish the compaction', 'KV.Compact', request, callers?.root);
+  };
   while (ran < options.requests) {
     const question = generator.next();
     if (isLeftOut(question)) continue;
     ran += 1;
+    const isCompaction = question.method === 'KV.Compact';
+    // Go etcd reads an event's previous value when it sends the event, unless it is compacted by then.
+    if (isCompaction) await log?.compare(`events before random ${ran}`, known.revision);
+    if (isCompaction || question.request.revision === known.compacted) await finishCompaction();
     const asker = callers?.next() ?? {};
     const verdict = await judge.call(`random ${ran}`, question.method, question.request, asker);
     learn(known, question, verdict);
     if (verdict.code === 0) successes += 1;
     if (ran % CHANGE_EVERY === 0) await callers?.change();
     if (ran % CHECKPOINT_EVERY === 0) {
+      await finishCompaction();
       for (const revision of generator.checkpointRevisions()) {
         const row = `hash after random ${ran}`;
         await judge.call(row, 'Maintenance.HashKV', { revision }, callers?.root);
         hashes += 1;
       }
-      await log?.compare(`events after random ${ran}`);
+      await log?.compare(`events after random ${ran}`, known.revision);
     }
     if (judge.unaccepted.length > DIFFERENCES_MAX) break;
   }
+  await finishCompaction();
   log?.close();
   await callers?.end();
   return { ran, successes, hashes, events: log?.events ?? 0 };

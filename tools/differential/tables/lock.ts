@@ -22,8 +22,16 @@ const locks: Row[] = [
     'OK',
     { save: { ownKey: 'key' } },
   ],
-  ['the key it made', 'KV.Range', { key: 'k/own/', range_end: 'k/own0' }, 'OK'],
+  [
+    'the key it made',
+    'KV.Range',
+    { key: 'k/own/', range_end: 'k/own0' },
+    'OK',
+    { save: { ownLease: 'kvs.0.lease' } },
+  ],
   ['unlock that', 'Lock.Unlock', { key: '$(ownKey)' }, 'OK'],
+  // It would expire during a later table, at a slightly different time on each server.
+  ['revoke its lease', 'Lease.LeaseRevoke', { ID: '$ownLease' }, 'OK'],
 ];
 
 const elections: Row[] = [

@@ -1,0 +1,40 @@
+// Ports for servers that a test starts later, or restarts. Until then nothing listens on them, so
+// each test process reserves blocks of ports by listening on their first one, and hands out every
+// other port of a block once.
+
+import net from 'node:net';
+
+/** Below the ephemeral range, whose ports any outgoing connection may take. */
+const PORT_MIN = 10_000;
+const BLOCK_PORTS = 50;
+const BLOCKS = 440;
+
+const unused: number[] = [];
+
+function listen(port: number): Promise<net.Server | undefined> {
+  return new Promise((resolve) => {
+    const server = net.createServer((socket) => socket.destroy());
+    server.once('error', () => resolve(undefined));
+    server.listen(port, '127.0.0.1', () => resolve(server));
+  });
+}
+
+async function reserveBlock(): Promise<void> {
+  const first = PORT_MIN + BLOCK_PORTS * Math.floor(Math.random() * BLOCKS);
+  const reservation = await listen(first);
+  if (reservation === undefined) return;
+  reservation.unref();
+  for (let port = first + 1; port < first + BLOCK_PORTS; port++) unused.push(port);
+}
+
+export async function freePort(): Promise<number> {
+  for (;;) {
+    const port = unused.shift();
+    if (port === undefined) {
+      await reserveBlock();
+      continue;
+    }
+    const server = await listen(port);
+    if (server !== undefined) return new Promise((resolve) => server.close(() => resolve(port)));
+  }
+}
