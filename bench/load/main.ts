@@ -3,7 +3,7 @@
 // of one run count; nothing here fails on time.
 //
 //   --peer PATH     the real etcd's binary; without it only our side is measured
-//   --rows a,b      only these rows (names as in the table)
+//   --rows a,b      only these rows (names as in the table); `sizes` stands for those of sizes.ts
 //   --json FILE     where the figures go; bench-results.json
 //   --record        writes them into docs/: benchmarks.json, and the tables of BENCHMARKS.md
 //   --dir FOLDER    where the data directories are made (and removed); the system's temporary one
@@ -12,6 +12,7 @@
 //   --server PATH   another launcher of our server (to compare two builds)
 //   --tls           the small rows come over TLS (1.3, a key on the curve P-256)
 
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -122,7 +123,11 @@ function planOf(values: Readonly<Record<string, string | undefined>>, isSecure: 
     command: [process.execPath, '--max-semi-space-size=16', '--import', PROBE, server],
     hasProbe: true,
   };
-  const all = [...Object.keys(LOAD_ROWS), ...BIG_ROWS];
+  const all = [
+    ...Object.keys(LOAD_ROWS),
+    ...BIG_ROWS,
+    ...(isSecure || values.server ? [] : ['sizes']),
+  ];
   const rows = new Set(values.rows?.split(',') ?? all);
   for (const row of rows) {
     if (!all.includes(row)) throw new Error(`no row ${row}; there are ${all.join(', ')}`);
@@ -172,7 +177,7 @@ try {
   const machine = `${cpus().length} cores, ${process.platform} ${process.arch}`;
   const seconds = Math.round((Date.now() - startMs) / 1000);
   const facts = { when: new Date().toISOString(), node: process.version, machine, seconds };
-  const isRecord = values.record === true;
+  const isRecord = values.record === true && results.length > 0;
   const file = isRecord ? join(ROOT, 'docs', 'benchmarks.json') : values.json;
   writeFileSync(
     file ?? 'bench-results.json',
@@ -182,4 +187,13 @@ try {
   console.log(`\n${seconds} s in all; figures in ${file ?? 'bench-results.json'}`);
 } finally {
   rmSync(plan.folder, { recursive: true, force: true });
+}
+if (plan.rows.has('sizes')) {
+  const flags = (['peer', 'dir', 'rounds'] as const).flatMap((name) =>
+    values[name] === undefined ? [] : [`--${name}=${values[name]}`],
+  );
+  const program = join(ROOT, 'dist', 'bench', 'load', 'sizes.js');
+  execFileSync(process.execPath, [program, ...flags, ...(values.record ? ['--record'] : [])], {
+    stdio: 'inherit',
+  });
 }

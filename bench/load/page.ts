@@ -35,7 +35,9 @@ export type SceneScript =
   | 'bench:cluster'
   | 'bench:overload'
   | 'bench:upkeep'
-  | 'bench:sizes';
+  | 'bench:sizes'
+  | 'bench:kubernetes'
+  | 'bench:scale';
 
 /** The table of a bench of scenes: rows of cells, the titles first. */
 export function writeTable(

@@ -15,6 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { type Figures, type Marks, printTable, type Results, tableOf } from './figures-table.js';
 import { type SceneScript, writeTable } from './page.js';
 import { type ServerKind, ServerProcess } from './server-process.js';
+import { writeChart } from './chart.js';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 const PROBE = join(ROOT, 'dist', 'bench', 'load', 'probe.js');
@@ -49,6 +50,8 @@ export interface SceneBench {
   readonly marks: Marks;
   /** Runs of each scenario on each server, alternately. The table has their medians. */
   readonly rounds?: number;
+  /** Runs etcd-ts without the event-loop probe, which costs CPU that Go etcd does not pay. */
+  readonly isUnprobed?: boolean;
 }
 
 /** A scene that needs one server, which is there when it begins. */
@@ -70,7 +73,7 @@ export function onServer(
 
 export async function runScenes(bench: SceneBench, values: SceneValues): Promise<void> {
   const { scenes, marks } = bench;
-  const kinds = kindsOf(values);
+  const kinds = kindsOf(values, bench.isUnprobed !== true);
   const folder = mkdtempSync(join(values.dir ?? tmpdir(), 'etcd-bench-'));
   const results: Results = {};
   printTable(tableOf([], {}, marks));
@@ -106,13 +109,15 @@ function mediansOf(runs: readonly Figures[]): Figures {
   return Object.fromEntries(Object.keys(runs[0]).map((name) => [name, medianOf(name)]));
 }
 
-function kindsOf({ node, peer }: SceneValues): ServerKind[] {
+function kindsOf({ node, peer }: SceneValues, hasProbe: boolean): ServerKind[] {
   const nodeFlags = node?.split(' ') ?? [];
-  const launcher = ['--max-semi-space-size=16', ...nodeFlags, '--import', PROBE];
+  const launcher = hasProbe
+    ? ['--max-semi-space-size=16', ...nodeFlags, '--import', PROBE]
+    : nodeFlags;
   const ours: ServerKind = {
     name: 'ours',
     command: [process.execPath, ...launcher, join(ROOT, 'bin', 'etcd')],
-    hasProbe: true,
+    hasProbe,
     isProfiled: nodeFlags.length > 0,
   };
   return peer === undefined ? [ours] : [ours, { name: 'etcd', command: [peer], hasProbe: false }];
@@ -129,4 +134,5 @@ function record({ script, scenes, rows, marks }: SceneBench, results: Results): 
   const facts = { when: new Date().toISOString(), node: process.version, machine };
   const table = tableOf(rows ?? Object.keys(scenes), known, marks);
   writeTable(join(ROOT, 'docs', 'BENCHMARKS.md'), script, facts, table);
+  writeChart(join(ROOT, 'docs'));
 }

@@ -4,11 +4,12 @@
 //   --rounds N   runs of each scenario on each server, each on a fresh one; 3
 
 import { execFile } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { built } from '../../test/interop/oracles.js';
 import type { Figures, Marks } from './figures-table.js';
 import { onServer, runScenes, SCENE_OPTIONS, type Scene } from './scene-bench.js';
-import type { ServerProcess } from './server-process.js';
+import { ServerProcess } from './server-process.js';
 
 const TOOL = built('benchmark', {
   goPackage: 'go.etcd.io/etcd/v3/tools/benchmark',
@@ -24,6 +25,12 @@ interface Workload {
 }
 
 const put = (valueBytes: number): string[] => ['put', ...NEW_KEYS, `--val-size=${valueBytes}`];
+const update = (valueBytes: number): string[] => [
+  'put',
+  '--key-size=32',
+  '--key-space-size=2000',
+  `--val-size=${valueBytes}`,
+];
 const list = (limit: number): string[] => ['range', '', '--prefix', `--limit=${limit}`];
 
 /** The rows of a scenario run in order on the same server. */
@@ -32,14 +39,20 @@ const SCENARIOS: Readonly<Record<string, Readonly<Record<string, Workload>>>> = 
   '256B': { 'put 256 B': { command: put(256), connections: 100, clients: 1000, total: 60_000 } },
   '2KiB': {
     'put 2 KiB': { command: put(2048), connections: 4, clients: 100, total: 20_000 },
-    'list 500 x 2 KiB': { command: list(500), connections: 4, clients: 4, total: 1000 },
+    'list 500 x 2 KiB': { command: list(500), connections: 4, clients: 4, total: 500 },
   },
   '8KiB': {
     'put 8 KiB': { command: put(8192), connections: 4, clients: 100, total: 20_000 },
     'list 500 x 8 KiB': { command: list(500), connections: 4, clients: 4, total: 500 },
     'list 20,000 x 8 KiB': { command: list(0), connections: 2, clients: 2, total: 12 },
   },
+  random: {
+    'update 5 KiB': { command: update(5120), connections: 4, clients: 100, total: 15_000 },
+    'list 500 x 5 KiB': { command: list(500), connections: 4, clients: 4, total: 300 },
+  },
+  '64KiB': { 'put 64 KiB': { command: put(65_536), connections: 4, clients: 32, total: 3000 } },
   '500KB': { 'put 500 KB': { command: put(500_000), connections: 2, clients: 8, total: 600 } },
+  '1MB': { 'put 1 MB': { command: put(1_000_000), connections: 2, clients: 8, total: 300 } },
   txn: {
     'txn of 64 puts': {
       command: [
@@ -60,6 +73,7 @@ const MARKS: Marks = {
   'first puts: requests/s': { ratioMin: 0.95 },
   'put 256 B: requests/s': { ratioMin: 1.8 },
   'put 256 B: p99, ms': { ratio: 0.8 },
+  'put 256 B: slowest, ms': { ratio: 1.2 },
   'put 8 KiB: requests/s': { ratioMin: 1.2 },
   'put 8 KiB: CPU per request, µs': { ratio: 0.9 },
   'list 500 x 8 KiB: requests/s': { ratioMin: 1.1 },
@@ -93,7 +107,8 @@ async function measure(server: ServerProcess, workload: Workload): Promise<Figur
     'requests/s': rate,
     'CPU per request, µs': ((server.cpuMs() - cpuMs) * 1000) / total,
     // The tool prints no p99 for fewer than 100 requests.
-    'p99, ms': (read('99% in') || read('Slowest:')) * 1000,
+    ...(total >= 100 && { 'p99, ms': read('99% in') * 1000 }),
+    'slowest, ms': read('Slowest:') * 1000,
     'peak RSS, MiB': server.peakBytes() / 2 ** 20,
   };
 }
@@ -107,16 +122,30 @@ function sceneOf(rows: Readonly<Record<string, Workload>>): Scene {
   });
 }
 
+const idle: Scene = async (kind, folder) => {
+  const server = new ServerProcess(kind, folder);
+  try {
+    await server.start();
+    const cpuMs = server.cpuMs();
+    await sleep(1000);
+    return { idle: { 'CPU to start, ms': cpuMs, 'RSS, MiB': server.residentBytes() / 2 ** 20 } };
+  } finally {
+    await server.stop('SIGKILL');
+  }
+};
+
 const { values } = parseArgs({
   options: { ...SCENE_OPTIONS, rounds: { type: 'string', default: '3' } },
 });
 await runScenes(
   {
     script: 'bench:sizes',
-    scenes: Object.fromEntries(
-      Object.entries(SCENARIOS).map(([name, rows]) => [name, sceneOf(rows)]),
-    ),
-    rows: Object.values(SCENARIOS).flatMap(Object.keys),
+    scenes: Object.fromEntries([
+      ...Object.entries(SCENARIOS).map(([name, rows]) => [name, sceneOf(rows)]),
+      ['idle', idle],
+    ]),
+    rows: [...Object.values(SCENARIOS).flatMap(Object.keys), 'idle'],
+    isUnprobed: true,
     marks: MARKS,
     rounds: Number(values.rounds),
   },
