@@ -1,6 +1,7 @@
 // Bundles each program and library into one file under dist/bin/, so that it starts without loading
 // hundreds of modules. Dependencies stay external and are loaded from node_modules.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT } from './install.mjs';
@@ -9,11 +10,11 @@ import { WEB_MESSAGES } from './web-messages.mjs';
 const OUTPUT = join(ROOT, 'dist', 'bin');
 
 /**
- * Bundle name to entry point. Short-lived programs are CommonJS, which Node starts 25 ms sooner.
+ * Bundle name to entry point. Programs are CommonJS, which can start from a code cache.
  * Libraries are CommonJS so that `import` and `require` share one instance of each class.
  */
 const BUNDLES = {
-  'etcd.mjs': 'src/cli/etcd/etcd.ts',
+  'etcd.cjs': 'src/cli/etcd/etcd.ts',
   'etcd-proxy.mjs': 'src/cli/proxy/etcd-proxy.ts',
   'etcdctl.cjs': 'src/cli/etcdctl/etcdctl.ts',
   'etcdutl.cjs': 'src/cli/etcdutl/etcdutl.ts',
@@ -23,8 +24,15 @@ const BUNDLES = {
   'web.mjs': 'src/client/web/web.ts',
   'embed.cjs': 'src/embed/etcd.ts',
   'password-worker.js': 'src/host/node/password-worker.ts',
-  'yaml-text.js': 'src/cli/etcd/yaml-text.ts',
+  'yaml-text.cjs': 'src/cli/etcd/yaml-text.ts',
   'raft.cjs': 'src/raft/raft.ts',
+};
+
+/** Bundles with a code cache, and the V8 flags that their launchers run them with. */
+const CACHED = {
+  'etcd.cjs': process.execve && process.platform !== 'win32' ? ['--max-semi-space-size=16'] : [],
+  'etcdctl.cjs': [],
+  'etcdutl.cjs': [],
 };
 
 export const BUNDLE_SETTINGS = {
@@ -91,10 +99,13 @@ const inlinedPasswordWorker = isInPackage ? undefined : ${await passwordWorkerLi
 
 async function settingsOf(name) {
   switch (name) {
-    case 'etcd.mjs':
+    case 'etcd.cjs':
       return {
-        define: { INLINED_CONSOLE: consoleLiteral() },
-        plugins: [separateBundle(/\/yaml-text\.js$/, './yaml-text.js')],
+        banner: {
+          js: `'use strict';const moduleUrl = require('node:url').pathToFileURL(__filename).href;`,
+        },
+        define: { 'import.meta.url': 'moduleUrl', INLINED_CONSOLE: consoleLiteral() },
+        plugins: [separateBundle(/\/yaml-text\.js$/, './yaml-text.cjs')],
       };
     case 'etcdctl.cjs':
       return {
@@ -132,6 +143,19 @@ async function settingsOf(name) {
   }
 }
 
+function writeCodeCache(name) {
+  // esbuild escapes other characters in strings, but not in comments and regular expressions.
+  const path = join(OUTPUT, name);
+  const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/[\u0080-\uffff]/g, escaped));
+  const args = [
+    ...CACHED[name],
+    join(ROOT, 'tools', 'write-code-cache.mjs'),
+    name.replace('.cjs', ''),
+  ];
+  execFileSync(process.execPath, args);
+}
+
 /** The console must be built first. */
 export async function buildBundles({ onlyMissing }) {
   for (const [name, entry] of Object.entries(BUNDLES)) {
@@ -144,7 +168,10 @@ export async function buildBundles({ onlyMissing }) {
       format: name.endsWith('.cjs') ? 'cjs' : 'esm',
       packages: 'external',
       sourcemap: 'linked',
+      // Cached code cannot use import().
+      supported: { 'dynamic-import': !(name in CACHED) },
       ...(await settingsOf(name)),
     });
+    if (name in CACHED) writeCodeCache(name);
   }
 }

@@ -44,7 +44,7 @@ async function buildBlob(name, scratch) {
     ...BUNDLE_SETTINGS,
     entryPoints: [join(ROOT, 'bin', name)],
     outfile: join(scratch, main),
-    define: { INLINED_PASSWORD_WORKER: await passwordWorkerLiteral() },
+    define: { IS_STANDALONE: 'true', INLINED_PASSWORD_WORKER: await passwordWorkerLiteral() },
   });
   const config = {
     main,

@@ -36,7 +36,7 @@ test('the files of the console', async (t) => {
   for (const path of [
     '/',
     '/console/main.ts',
-    '/console/%2e%2e/etcd.mjs',
+    '/console/%2e%2e/etcd.cjs',
     '/console/constructor',
   ]) {
     assert.equal(await statusOf(path), 404, path);

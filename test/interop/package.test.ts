@@ -149,8 +149,8 @@ test('the package works in an empty project', async (t) => {
   });
   await t.test('dependencies are loaded from node_modules', () => {
     assert.match(
-      readFileSync(join(modules, 'etcd-ts/dist/bin/yaml-text.js'), 'utf8'),
-      /from "yaml"/,
+      readFileSync(join(modules, 'etcd-ts/dist/bin/yaml-text.cjs'), 'utf8'),
+      /require\("yaml"\)/,
     );
     rmSync(join(modules, 'bcryptjs'), { recursive: true });
     assert.throws(() => runScript('embedded.js', EMBEDDED), /EtcdError/);

@@ -102,7 +102,7 @@ function zone(offsetMinutes: number): string {
   return `${sign}${two(Math.floor(minutes / 60))}${two(minutes % 60)}`;
 }
 
-/** Who called the logger, whose sink calls this: `bin/etcd.mjs:1204` */
+/** Who called the logger, whose sink calls this: `bin/etcd.cjs:1204` */
 export function callerOf(): string {
   const holder: { stack?: string } = {};
   Error.captureStackTrace(holder);
