@@ -129,16 +129,21 @@ class CompactionRun {
     const gone: { main: Revision; sub: number; isTombstone: boolean }[] = [];
     let stop: 'slice' | 'batch' | 'end' = 'end';
     const end = { main: revision + 1, sub: 0 };
-    this.source.backend.scanRevisions(this.from, end, (main, sub, isTombstone, record) => {
-      this.from = { main, sub: sub + 1 };
-      const isKept = isNamed(this.source, record, revision, { main, sub });
-      if (!isKept) gone.push({ main, sub, isTombstone });
-      this.sum.add(main, sub, isTombstone, record, isKept || !this.isAnyKept);
-      this.batchCount++;
-      if (this.batchCount >= this.host.batchLimit) stop = 'batch';
-      else if (slice.isOverWith(VISITS_PER_RECORD, record.length)) stop = 'slice';
-      return stop === 'end';
-    });
+    this.source.backend.scanRevisions(
+      this.from,
+      end,
+      (main, sub, isTombstone, record) => {
+        this.from = { main, sub: sub + 1 };
+        const isKept = isNamed(this.source, record, revision, { main, sub });
+        if (!isKept) gone.push({ main, sub, isTombstone });
+        this.sum.add(main, sub, isTombstone, record, isKept || !this.isAnyKept);
+        this.batchCount++;
+        if (this.batchCount >= this.host.batchLimit) stop = 'batch';
+        else if (slice.isOverWith(VISITS_PER_RECORD, record.length)) stop = 'slice';
+        return stop === 'end';
+      },
+      true,
+    );
     for (const { main, sub, isTombstone } of gone) {
       this.source.backend.deleteRevision(main, sub, isTombstone);
     }

@@ -14,13 +14,14 @@
 import { fail } from '../base/assert.js';
 import { crc32c } from '../base/crc32c.js';
 import type { Revision } from '../base/units.js';
-import { writeRevision } from '../storage/revision-key.js';
+import { TOMBSTONE_BYTES, writeRevision } from '../storage/revision-key.js';
 import type { RecordSource } from './range.js';
 import type { Progress, Slice, Work } from './work.js';
 
 const BUCKET_NAME = new Uint8Array([0x6b, 0x65, 0x79]);
 /** A record costs about as much as looking at this many keys of the index. */
 const VISITS_PER_RECORD = 4;
+const PENDING_BYTES = 131_072;
 
 /** What of the store a hash needs. */
 type HashSource = Pick<RecordSource, 'backend' | 'index' | 'fields'>;
@@ -48,7 +49,9 @@ export interface CompactionHash {
 /** The checksum itself, fed with records in ascending order. */
 export class RecordHash {
   private crc = crc32c(0, BUCKET_NAME);
-  private readonly key = new Uint8Array(18);
+  /** Records are gathered here, because CRC-32C is several times faster on long inputs. */
+  private readonly pending = new Uint8Array(PENDING_BYTES);
+  private pendingBytes = 0;
   private readonly compacted: Revision;
 
   constructor(compacted: Revision) {
@@ -65,11 +68,19 @@ export class RecordHash {
   ): void {
     if (main <= this.compacted && !isKept) return;
     if (main === this.compacted && isTombstone) return;
-    const keyBytes = writeRevision(this.key, 0, main, sub, isTombstone);
-    this.crc = crc32c(crc32c(this.crc, this.key, 0, keyBytes), record);
+    if (this.pendingBytes + TOMBSTONE_BYTES + record.length > PENDING_BYTES) this.digest();
+    this.pendingBytes = writeRevision(this.pending, this.pendingBytes, main, sub, isTombstone);
+    if (this.pendingBytes + record.length > PENDING_BYTES) {
+      this.crc = crc32c(this.digest(), record);
+      return;
+    }
+    this.pending.set(record, this.pendingBytes);
+    this.pendingBytes += record.length;
   }
 
   digest(): number {
+    this.crc = crc32c(this.crc, this.pending, 0, this.pendingBytes);
+    this.pendingBytes = 0;
     return this.crc >>> 0;
   }
 }
@@ -146,12 +157,17 @@ export class HashWork implements Work {
   private scan(slice: Slice): boolean {
     const end = { main: this.revision + 1, sub: 0 };
     let isOver = false;
-    this.source.backend.scanRevisions(this.from, end, (main, sub, isTombstone, record) => {
-      this.from = { main, sub: sub + 1 };
-      this.sum.add(main, sub, isTombstone, record, this.isKept(main, sub, isTombstone, record));
-      isOver = slice.isOverWith(VISITS_PER_RECORD, record.length);
-      return !isOver;
-    });
+    this.source.backend.scanRevisions(
+      this.from,
+      end,
+      (main, sub, isTombstone, record) => {
+        this.from = { main, sub: sub + 1 };
+        this.sum.add(main, sub, isTombstone, record, this.isKept(main, sub, isTombstone, record));
+        isOver = slice.isOverWith(VISITS_PER_RECORD, record.length);
+        return !isOver;
+      },
+      true,
+    );
     return !isOver;
   }
 

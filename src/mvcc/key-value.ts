@@ -176,7 +176,7 @@ export class KeyValueFields {
   private skip(bytes: Uint8Array, wireType: number): void {
     if (wireType === 0) this.readVarint(bytes);
     else if (wireType === 1) this.at += 8;
-    else if (wireType === 2) this.at += this.readLength(bytes);
+    else if (wireType === 2) this.at = this.readLength(bytes) + this.at;
     else if (wireType === 5) this.at += 4;
     else throw new DamagedRecord('failed to unmarshal mvccpb.KeyValue');
   }

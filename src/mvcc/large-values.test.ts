@@ -4,11 +4,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { boltBackends } from '../../test/doubles/bolt-backends.js';
 import { MvccWorld } from '../../test/doubles/mvcc-world.js';
-import { concatBytes, latin1 } from '../base/bytes.js';
+import { concatBytes, fromLatin1, latin1 } from '../base/bytes.js';
 import { createPrng } from '../host/prng.js';
 import { OverflowPages } from '../storage/bolt/overflow-pages.js';
 import { decodeRangeResponse } from '../wire/gen/etcdserverpb.js';
 import { encodeRangeResponse } from './response.js';
+import { crc32c } from '../base/crc32c.js';
+import { encodeRevision } from '../storage/revision-key.js';
+import { RecordHash } from './hash.js';
+import { KeyValueFields } from './key-value.js';
 
 test('an unsent response keeps its bytes while the pages are freed and reused', () => {
   const random = createPrng(1);
@@ -54,4 +58,44 @@ test('retained pages stay within their limit, and a scan does not displace them'
   }
   for (const id of ids) add(1000 + id);
   assert.equal(ids.filter((id) => pages.get(id) !== undefined).length, 500);
+});
+
+test('a one-pass scan reads the current pages without caching them', () => {
+  const random = createPrng(2);
+  const world = new MvccWorld(boltBackends());
+  const scan = (visit, isOnePass) =>
+    world.backend.scanRevisions(
+      { main: 0, sub: 0 },
+      undefined,
+      (...record) => visit(...record) !== false,
+      isOnePass,
+    );
+  for (let round = 0; round < 60; round++) {
+    const sizes = round < 40 ? [5000, 9000] : [10, 5000, 30_000, 70_000, 140_000];
+    for (let i = 0; i < 3; i++)
+      world.put(
+        `k${random.below(1 + (round >> 2))}`,
+        ''.padEnd(sizes[random.below(sizes.length)], `${round}.${i} `),
+      );
+    world.wait((done) => world.store.compact(world.store.currentRevision, () => done(true)));
+    const [hash, misses] = [new RecordHash(0), world.backend.pageMisses()];
+    scan((...record) => hash.add(...record, true), true);
+    if (round < 40) assert.equal(world.backend.pageMisses(), misses);
+    const parts = [fromLatin1('key')];
+    scan((main, _sub, _isTombstone, value) => parts.push(encodeRevision(main), value), false);
+    assert.equal(hash.digest(), crc32c(0, concatBytes(parts)), `round ${round}`);
+  }
+});
+
+test('two values of 8 KiB take five pages, as in bbolt', () => {
+  const world = new MvccWorld(boltBackends());
+  for (let i = 0; i < 400; i++) world.put(`k${i}`, 'v'.repeat(8192));
+  world.commit();
+  assert.equal(Math.round(world.backend.sizeInUseBytes() / 4096 / 200), 5);
+});
+
+test('an unknown length-delimited field of a record is skipped with its length', () => {
+  const fields = new KeyValueFields();
+  fields.parse(Uint8Array.of(0x3a, 2, 9, 9, 0x20, 7));
+  assert.equal(fields.version, 7);
 });

@@ -43,7 +43,7 @@ export class Slab {
     this.words = recordBytes / 4;
     this.doubles = recordBytes / 8;
     this.shift = Math.floor(Math.log2(CHUNK_BYTES_MAX / recordBytes));
-    this.mask = 2 ** this.shift - 1;
+    this.mask = (1 << this.shift) - 1;
   }
 
   /** A record whose words are all zero. */

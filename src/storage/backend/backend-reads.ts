@@ -98,12 +98,13 @@ export class Reads {
     batch: RevisionBatch,
     range: { readonly from: RevisionPoint; readonly end: RevisionPoint | undefined },
     visit: (main: number, sub: number, tombstone: boolean, value: Uint8Array) => boolean,
+    isOnePass: boolean,
   ): void {
     const { puts, deletions } = batch;
     const { from } = range;
     const endMain = range.end === undefined ? Number.POSITIVE_INFINITY : range.end.main;
     const endSub = range.end === undefined ? 0 : range.end.sub;
-    const cursor = new Cursor(this.database.cache);
+    const cursor = new Cursor(this.database.cache, isOnePass);
     const tree = new TreeRevision(cursor);
     if (place !== undefined) {
       cursor.seek(place, this.scratch, writeRevision(this.scratch, 0, from.main, from.sub, false));

@@ -186,9 +186,16 @@ export class Store implements Backend {
     from: RevisionPoint,
     end: RevisionPoint | undefined,
     visit: (main: number, sub: number, tombstone: boolean, value: Uint8Array) => boolean,
+    isOnePass = false,
   ): void {
     this.reading(() =>
-      this.files.reads.scanRevisions(this.place('key'), this.revisions, { from, end }, visit),
+      this.files.reads.scanRevisions(
+        this.place('key'),
+        this.revisions,
+        { from, end },
+        visit,
+        isOnePass,
+      ),
     );
   }
 

@@ -131,6 +131,8 @@ export interface Backend {
     from: { readonly main: number; readonly sub: number },
     end: { readonly main: number; readonly sub: number } | undefined,
     visit: (main: number, sub: number, tombstone: boolean, value: Uint8Array) => boolean,
+    /** Bypasses the page cache. A value is then valid only during its `visit`. */
+    isOnePass?: boolean,
   ): void;
   putRevision(main: number, sub: number, tombstone: boolean, value: Uint8Array): void;
   deleteRevision(main: number, sub: number, tombstone: boolean): void;

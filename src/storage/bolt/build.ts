@@ -37,6 +37,9 @@ import {
 import type { PageCache } from './page-cache.js';
 import { branchChild, Cursor, DEPTH_MAX, type TreePlace } from './tree.js';
 
+/** Beyond this, one saved page is not worth reading and rewriting a neighbour. */
+const PAIR_PAGES_MAX = 5;
+
 /** The root of the whole file that a build starts from. */
 export interface Root {
   readonly page: number;
@@ -358,7 +361,8 @@ export class Builder {
     let from = 0;
     let left = gathering.sizeBytes;
     while (left > pageSizeBytes && gathering.count - from > 1) {
-      const end = this.partEnd({ from, least: 1, fillBytes });
+      const end = this.isPair(from) ? from + 2 : this.partEnd({ from, least: 1, fillBytes });
+      if (end === gathering.count) break;
       left -= this.elementsBytes(from, end);
       writer.writeLeaf(gathering, from, end, task.ops, this.upper);
       from = end;
@@ -366,6 +370,15 @@ export class Builder {
     if (gathering.count > 0) {
       writer.writeLeaf(gathering, from, gathering.count, task.ops, this.upper);
     }
+  }
+
+  /** Whether two large elements take fewer pages in one leaf: five instead of six at 8 KiB each. */
+  private isPair(first: number): boolean {
+    const pages = (from: number, end: number): number =>
+      Math.ceil((PAGE_HEADER_BYTES + this.elementsBytes(from, end)) / this.pageSizeBytes);
+    const together = pages(first, first + 2);
+    if (together === 1 || together > PAIR_PAGES_MAX) return false;
+    return together < pages(first, first + 1) + pages(first + 1, first + 2);
   }
 
   /** The gathered children as branches; none if there are no children. */

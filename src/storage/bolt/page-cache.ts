@@ -11,8 +11,17 @@
 
 import { assert } from '../../base/assert.js';
 import type { DiskFile, Timers } from '../../host/host.js';
-import { DamagedFile, pageComplaint, pageOverflow, readU64, viewOf } from './page.js';
+import {
+  DamagedFile,
+  FLAG_LEAF,
+  pageComplaint,
+  pageFlags,
+  pageOverflow,
+  readU64,
+  viewOf,
+} from './page.js';
 import { type OverflowPage, OverflowPages } from './overflow-pages.js';
+import { ScanWindow } from './scan-window.js';
 
 /** A commit arena above this size is not kept for the next commit. */
 const SPARE_ARENA_BYTES_MAX = 16 * 1024 * 1024;
@@ -73,6 +82,7 @@ export class PageCache {
   private lastMiss = 0;
   private readonly ahead: Uint8Array;
 
+  private window: ScanWindow | undefined = undefined;
   private readonly bigPages = new OverflowPages();
   /** The overflow page that was located last. */
   private lastBig: OverflowPage | undefined = undefined;
@@ -110,6 +120,20 @@ export class PageCache {
     } else {
       this.fetch(page);
     }
+  }
+
+  /** Like `locate`, but an uncached leaf stays uncached, and is valid only until the next call. */
+  locateOnce(page: number): void {
+    this.window ??= new ScanWindow(this.file, this.pageSizeBytes);
+    const { bytes, view } = this.window;
+    const base = this.isHere(page) ? -1 : this.window.load(page);
+    const span = base < 0 ? 0 : pageOverflow(view, base) + 1;
+    if (base < 0 || page + span > this.pagesEnd || pageFlags(view, base) !== FLAG_LEAF) {
+      this.locate(page);
+      return;
+    }
+    this.check({ page, view, base, sizeBytes: span * this.pageSizeBytes });
+    this.pointAt(bytes, view, base);
   }
 
   /** See `Backend.retain`. `bytesMax` bounds the retained pages. */
@@ -307,7 +331,9 @@ export class PageCache {
     const spare = this.spareArena;
     this.spareArena = undefined;
     if (spare !== undefined && spare.length >= sizeBytes) return spare;
-    return new Uint8Array(Math.max(ARENA_BYTES_MIN, sizeBytes));
+    if (sizeBytes > SPARE_ARENA_BYTES_MAX) return new Uint8Array(sizeBytes);
+    // Rounded up, so that a slightly larger commit can reuse it.
+    return new Uint8Array(Math.max(ARENA_BYTES_MIN, 2 ** Math.ceil(Math.log2(sizeBytes))));
   }
 
   /** The commit is built: from now on its pages are read from the arena. */
@@ -343,6 +369,7 @@ export class PageCache {
     const slot = this.table[page] as number;
     assert(slot < 0, 'a placed page lies in the arena');
     this.table[page] = 0;
+    this.window?.invalidate();
     // Pages with overflow have no frame; the next reader fetches them from the file.
     if (count > 1) return;
     const frame = this.victim();

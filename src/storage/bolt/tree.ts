@@ -109,8 +109,12 @@ export class Cursor {
   private readonly pages: number[] = [];
   private readonly indexes: number[] = [];
 
-  constructor(cache: PageCache) {
+  /** See `PageCache.locateOnce`. */
+  private readonly isOnePass: boolean;
+
+  constructor(cache: PageCache, isOnePass = false) {
     this.cache = cache;
+    this.isOnePass = isOnePass;
     this.bytes = cache.bytes;
     this.view = cache.view;
   }
@@ -198,7 +202,8 @@ export class Cursor {
 
   private enter(page: number): void {
     const cache = this.cache;
-    cache.locate(page);
+    if (this.isOnePass) cache.locateOnce(page);
+    else cache.locate(page);
     this.bytes = cache.bytes;
     this.view = cache.view;
     this.base = cache.base;

@@ -321,17 +321,18 @@ export class Walk {
   private fromWindow(frame: Frame, page: number, index: number): Loaded {
     const base = (frame.slots[index - frame.windowFrom] as number) * this.options.pageSizeBytes;
     // The window has one slot a child; what is longer is read again by itself.
-    if (pageOverflow(frame.windowView, base) > 0) return this.loadAlone(page);
+    const overflow = pageOverflow(frame.windowView, base);
+    if (overflow > 0) return this.loadAlone(page, overflow);
     this.check(page, frame.windowView, base, this.options.pageSizeBytes);
     return { bytes: frame.window, view: frame.windowView, base };
   }
 
   /** A page with its overflow; good until the next one that is loaded so. */
-  private loadAlone(page: number): Loaded {
+  private loadAlone(page: number, knownOverflow = 0): Loaded {
     const { file, pageSizeBytes, pagesEnd } = this.options;
     let bytes = this.room(pageSizeBytes);
-    let got = file.readAt(bytes, page * pageSizeBytes);
-    const overflow = got < pageSizeBytes ? 0 : pageOverflow(viewOf(bytes), 0);
+    let got = knownOverflow > 0 ? 0 : file.readAt(bytes, page * pageSizeBytes);
+    const overflow = got < pageSizeBytes ? knownOverflow : pageOverflow(viewOf(bytes), 0);
     if (page + overflow >= pagesEnd) {
       throw new DamagedFile(`page ${page}: out of bounds: ${pagesEnd} (overflow ${overflow})`);
     }
