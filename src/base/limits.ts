@@ -64,7 +64,8 @@ export const WAL_BACKLOG_BYTES = 64 * 1_048_576;
 /** Zeros are written ahead of the log in pieces of this size, this far apart. */
 export const WAL_FILL_BYTES = 262_144;
 export const WAL_FILL_PAUSE_MS = 10;
-/** After a write as large as two pieces, no zeros for so long. */
+/** After a write of this size, no zeros are written for this long. */
+export const WAL_LARGE_WRITE_BYTES = 131_072;
 export const WAL_FILL_REST_MS = 100;
 /** Zeros kept ready in front of the writer. */
 export const WAL_FILL_AHEAD_BYTES = 8 * 1_048_576;
@@ -78,7 +79,7 @@ export const WAL_SHORTEN_BYTES = 4 * 1_048_576;
 export const WAL_SLOW_SYNC_MS = 1000;
 
 /** Entries of the raft log kept in memory; older ones are read back from the WAL when wanted. */
-export const RAFT_LOG_BYTES_MAX = 256 * 1_048_576;
+export const RAFT_LOG_BYTES_MAX = 64 * 1_048_576;
 /** What one bulk read of older entries should bring (one entry may be larger). */
 export const RAFT_LOG_READ_BYTES = 4 * 1_048_576;
 /** Bulk reads kept and in flight at once: one for each member that lags, and one for apply. */
@@ -250,6 +251,8 @@ export const METRICS_CONNECTIONS_MAX = 50;
 
 /** Reading the clock costs as much as a tenth of a put: the apply loop looks once in so many. */
 export const APPLY_ENTRIES_PER_CLOCK_READ = 32;
+/** For that count, a large entry is one more entry per this many bytes. */
+export const APPLY_BYTES_PER_ENTRY = 1024;
 
 /**
  * Messages inside messages that the protobuf decoder follows (Go: 10,000). A transaction level
@@ -606,6 +609,8 @@ export const REVISION_TIMES_MAX = 4096;
 export const SLICE_MS = 4;
 /** What sockets have received is taken in for so long in one turn; the rest waits for another. */
 export const READING_MS = 8;
+/** How long a listener's sockets stay unread while it accepts a backlog of connections. */
+export const ACCEPTING_MS = 32;
 
 assert(REQUEST_BYTES_MAX_DEFAULT + GRPC_OVERHEAD_BYTES === 2_097_152, 'the receive limit is 2 MiB');
 assert(

@@ -13,10 +13,11 @@ const ROUNDS_MAX = 16;
 export class TurnQueue {
   private waiting: (() => void)[] = [];
   private spare: (() => void)[] = [];
+  private isDraining = false;
 
   /** Returns true when this is the first one: the caller arranges for `drain`. */
   add(run: () => void): boolean {
-    return this.waiting.push(run) === 1;
+    return this.waiting.push(run) === 1 && !this.isDraining;
   }
 
   isEmpty(): boolean {
@@ -25,6 +26,15 @@ export class TurnQueue {
 
   /** Runs what waits. True: something is left, arrange for another `drain` in the next turn. */
   drain(): boolean {
+    this.isDraining = true;
+    try {
+      return this.runRounds();
+    } finally {
+      this.isDraining = false;
+    }
+  }
+
+  private runRounds(): boolean {
     for (let round = 0; round < ROUNDS_MAX && this.waiting.length > 0; round++) {
       const batch = this.waiting;
       this.waiting = this.spare;

@@ -21,6 +21,8 @@ import type { Http2Stream } from './http2/streams.js';
 export const PREFIX_BYTES = 5;
 /** Messages up to here are copied into the arena, side by side. */
 const COLLECT_BYTES_START = 1024;
+/** From this size on, a buffer of its own costs less than copying a request into its log entry. */
+const OWN_BUFFER_BYTES_MIN = 4096;
 
 export interface MessageSink {
   /**
@@ -41,6 +43,10 @@ export function wholeMessageLength(bytes: Uint8Array, start: number, end: number
   return length === end - start - PREFIX_BYTES ? length : -1;
 }
 
+function allocate(arena: Arena, length: number): Uint8Array {
+  return length < OWN_BUFFER_BYTES_MIN ? arena.take(length) : takeWithRoom(length);
+}
+
 /** Copies a message out of a frame. */
 export function ownMessage(
   arena: Arena,
@@ -48,7 +54,7 @@ export function ownMessage(
   start: number,
   length: number,
 ): Uint8Array {
-  const message = arena.take(length);
+  const message = allocate(arena, length);
   // Below, a loop costs less than a native call and a subarray.
   if (length > 48) message.set(bytes.subarray(start, start + length));
   else for (let i = 0; i < length; i++) message[i] = bytes[start + i] as number;
@@ -219,7 +225,9 @@ export class MessageReader {
     this.filled = 0;
     this.grant = 'none';
     if (arrived >= this.length) {
-      this.message = this.arena.take(this.length);
+      this.message = allocate(this.arena, this.length);
+    } else if (this.length >= OWN_BUFFER_BYTES_MIN && 2 * arrived >= this.length) {
+      this.message = takeWithRoom(this.length);
     } else {
       this.message = new Uint8Array(
         Math.min(this.length, Math.max(COLLECT_BYTES_START, 2 * arrived)),
@@ -247,7 +255,9 @@ export class MessageReader {
   private roomFor(sizeBytes: number): Uint8Array {
     const message = this.message as Uint8Array;
     if (sizeBytes <= message.length) return message;
-    const larger = new Uint8Array(Math.min(this.length, Math.max(sizeBytes, 2 * message.length)));
+    const grownBytes = Math.max(sizeBytes, 2 * message.length);
+    const larger =
+      grownBytes < this.length ? new Uint8Array(grownBytes) : takeWithRoom(this.length);
     larger.set(message.subarray(0, this.filled));
     this.message = larger;
     return larger;

@@ -19,6 +19,7 @@ import type { Settings } from '../../config/settings.js';
 import { logReady, logStart } from './start-log.js';
 import { openServerLog, type ServerLog } from '../log/server-log.js';
 import { openTracing } from './tracing.js';
+import { tuneV8 } from './v8-tuning.js';
 
 type Start = Extract<Configuration, { kind: 'start' }>;
 
@@ -38,6 +39,7 @@ async function main(): Promise<void> {
 }
 
 function serve({ settings, program, log }: Start): void {
+  tuneV8();
   logStart(log, settings);
   // The host is first: the border's errors have somewhere to go before anything can throw.
   const host = createNodeHost({

@@ -24,6 +24,7 @@ import {
 } from 'node:fs';
 import { assert } from '../../base/assert.js';
 import type { Border } from './border.js';
+import { CachedReads } from './cached-reads.js';
 import type { DiskCalls } from './disk-calls.js';
 import { atOnce, toDiskError } from './disk-error.js';
 import { type DiskDone, DiskError, type DiskFile } from '../host.js';
@@ -72,6 +73,8 @@ export class NodeFile implements DiskFile {
   /** Calls that need the descriptor; a close waits for them. */
   private callsInFlight = 0;
   private pausedReads: Parameters<DiskFile['read']>[] | undefined;
+  /** Only for a file that `readAt` already reads on the main thread: the database, not the WAL. */
+  private cachedReads: CachedReads | undefined;
   private isTruncating = false;
   private isClosed = false;
 
@@ -93,6 +96,7 @@ export class NodeFile implements DiskFile {
   // HOT: one page, from the page cache of the system: about 2 µs.
   readAt(target: Uint8Array, positionBytes: number): number {
     this.assertOpen();
+    this.cachedReads ??= new CachedReads();
     const count = this.readFromDisk(target, positionBytes);
     return this.writes.length === 0 ? count : this.overlay(target, positionBytes, count);
   }
@@ -130,7 +134,7 @@ export class NodeFile implements DiskFile {
       count: 0,
       retries: 0,
     };
-    const waiting: WaitingRead = { writesLeft: 0, start: () => this.continueRead(call) };
+    const waiting: WaitingRead = { writesLeft: 0, start: () => this.issueRead(call) };
     for (const write of this.writes) {
       if (write.startBytes >= positionBytes + target.length) continue;
       if (write.endBytes <= positionBytes) continue;
@@ -257,6 +261,25 @@ export class NodeFile implements DiskFile {
       target.set(bytes.subarray(from - startBytes, to - startBytes), from - positionBytes);
     }
     return end - positionBytes;
+  }
+
+  private issueRead(call: ReadInFlight): void {
+    if (this.cachedReads === undefined) {
+      this.continueRead(call);
+      return;
+    }
+    let failure: DiskError | undefined;
+    this.cachedReads.start(call.target.length, {
+      readNow: () => {
+        try {
+          call.count = this.readFromDisk(call.target, call.positionBytes);
+        } catch (error) {
+          failure = error as DiskError;
+        }
+      },
+      complete: () => this.endRead(call, failure),
+      readInPool: () => this.continueRead(call),
+    });
   }
 
   private continueRead(call: ReadInFlight): void {

@@ -143,6 +143,7 @@ export class NodeNetwork implements Network {
     const ports = { ...this.ports, turns: new ReadingTurns() };
     server.on('connection', (socket) => {
       this.keep(socket);
+      ports.turns.accepted();
       this.border.run1(accept, new NodeConnection(socket, ports, path));
     });
     const fail = (error: NodeJS.ErrnoException): void => {

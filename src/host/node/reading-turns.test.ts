@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fromLatin1, latin1 } from '../../base/bytes.js';
-import { READING_MS } from '../../base/limits.js';
+import { ACCEPTING_MS, READING_MS } from '../../base/limits.js';
 import { createBorder } from './border.js';
 import type { Address, Connection, ConnectionEvents } from '../host.js';
 import { createNodeNetwork, type NodeNetwork } from './node-network.js';
@@ -113,6 +113,8 @@ test('who comes to another port does not wait for those of a busy one', async ()
     const count = accepted.length;
     while (accepted.length === count) await nextTurn();
   }
+  // Reading resumes a few iterations after the last accept.
+  for (let i = 0; i < 5; i++) await nextTurn();
   for (const connection of accepted) {
     connection.start({
       onData(bytes) {
@@ -127,4 +129,19 @@ test('who comes to another port does not wait for those of a busy one', async ()
   while (heard.length < names.length) await nextTurn();
   network.close();
   assert.deepEqual(heard, ['busy', 'other', 'busy', 'busy', 'busy']);
+});
+
+test('reading waits for a backlog of connections, but not for an endless one', async (t) => {
+  let nowMs = 1;
+  t.mock.method(performance, 'now', () => nowMs);
+  const turns = new ReadingTurns();
+  let readAtMs = 0;
+  turns.accepted();
+  assert.ok(!turns.mayRead());
+  turns.wait({ readOn: () => (readAtMs = nowMs) });
+  for (; nowMs < 2 * ACCEPTING_MS; nowMs++) {
+    turns.accepted();
+    await nextTurn();
+  }
+  assert.equal(readAtMs, 1 + ACCEPTING_MS);
 });

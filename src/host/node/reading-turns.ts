@@ -6,13 +6,17 @@
 // handed out in the next turns, with timers in between. Where 100,000 watchers are created in a
 // burst, the longest turn takes 55-76 ms of CPU instead of 102-156 (bench/load/watch idle).
 //
+// libuv accepts one connection per loop iteration, so under load the last of 100 new clients would
+// wait for 100 long iterations. Reading therefore pauses while connections arrive back to back, for
+// at most ACCEPTING_MS at a time.
+//
 // What always holds
 // - First come, first served: while anybody waits, nobody overtakes.
 // - A socket has at most one piece here, so memory does not grow with what clients send.
 
 import { performance } from 'node:perf_hooks';
-import { READING_MS } from '../../base/limits.js';
 import { setImmediate } from './real-timers.js';
+import { ACCEPTING_MS, READING_MS } from '../../base/limits.js';
 
 export interface Reader {
   /** Its turn has come. */
@@ -24,6 +28,16 @@ export class ReadingTurns {
   private at = 0;
   private isUnderWay = false;
   private endMs = 0;
+  /** A connection was accepted since `goOn` last ran. */
+  private hasAccepted = false;
+  private acceptEndMs = 0;
+
+  accepted(): void {
+    this.hasAccepted = true;
+    this.acceptEndMs ||= performance.now() + ACCEPTING_MS;
+    if (!this.isUnderWay) this.begin(0);
+    this.endMs = 0;
+  }
 
   /** HOT: bench/load. False: keep what was read and `wait`. */
   mayRead(): boolean {
@@ -47,12 +61,20 @@ export class ReadingTurns {
 
   /** An immediate of an immediate: timers and a poll come first. */
   private readonly turnIsOver = (): void => {
-    if (this.waiting.length > 0) setImmediate(this.goOn);
+    if (this.waiting.length > 0 || this.hasAccepted) setImmediate(this.goOn);
     else this.isUnderWay = false;
   };
 
   private readonly goOn = (): void => {
-    const endMs = performance.now() + READING_MS;
+    const nowMs = performance.now();
+    const isAccepting = this.hasAccepted && nowMs < this.acceptEndMs;
+    this.hasAccepted = false;
+    if (isAccepting) {
+      setImmediate(this.goOn);
+      return;
+    }
+    this.acceptEndMs = 0;
+    const endMs = nowMs + READING_MS;
     while (this.at < this.waiting.length) {
       this.waiting[this.at++]?.readOn();
       if (performance.now() >= endMs) break;

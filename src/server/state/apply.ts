@@ -11,7 +11,11 @@
 
 import { assert, fail } from '../../base/assert.js';
 import { Errors, isEtcdError } from '../../base/errors.js';
-import { APPLY_ENTRIES_PER_CLOCK_READ, SLICE_MS } from '../../base/limits.js';
+import {
+  APPLY_BYTES_PER_ENTRY,
+  APPLY_ENTRIES_PER_CLOCK_READ,
+  SLICE_MS,
+} from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { Index, LeaseId, Term } from '../../base/units.js';
 import type { Host } from '../../host/host.js';
@@ -203,7 +207,7 @@ export class ApplyLoop {
         backend.onRoom(() => this.resume());
         return false;
       }
-      if (++sinceClock === APPLY_ENTRIES_PER_CLOCK_READ) {
+      if (++sinceClock >= APPLY_ENTRIES_PER_CLOCK_READ) {
         sinceClock = 0;
         const nowUs = this.nowUs();
         this.times.settle(nowUs);
@@ -212,6 +216,7 @@ export class ApplyLoop {
           return false;
         }
       }
+      sinceClock += Math.floor((work.entries[work.next].data?.length ?? 0) / APPLY_BYTES_PER_ENTRY);
       if (!this.step(work)) return false;
     }
     return true;

@@ -17,7 +17,7 @@
 import { assert } from '../../base/assert.js';
 import {
   WAL_BACKLOG_BYTES,
-  WAL_FILL_BYTES,
+  WAL_LARGE_WRITE_BYTES,
   WAL_SLOW_SYNC_MS,
   WAL_WRITE_BYTES_MAX,
 } from '../../base/limits.js';
@@ -294,7 +294,7 @@ export class Wal {
     const encodedUs = options.clock.monotonicUs();
     options.observer.encoded((encodedUs - startedUs) / 1e6);
     options.observer.wrote(encoder.end);
-    if (encoder.end >= 2 * WAL_FILL_BYTES) this.spare.rest();
+    if (encoder.end >= WAL_LARGE_WRITE_BYTES) this.spare.rest();
     this.tail.write(encoder, (error) => {
       if (error !== undefined) this.fail(error);
       if (this.failed) this.rest();

@@ -4,7 +4,7 @@
 // sparse file (105 against 162 µs for 4 KiB), for the file system has nothing to allocate; and a
 // full disk shows here first, while the log itself still has room. Node has no fallocate, so zeros
 // are written: 256 KiB at a time, 10 ms apart, so that they do not stand in the way of the log.
-// Writes of two pieces and more gain nothing from them and soon overtake them: while such come, the
+// Writes of 128 KiB and more gain nothing from them and soon overtake them: while such come, the
 // fill rests. (93 puts of 1 MB in a row came with 141 pieces.)
 //
 // The spare is called `spare.tmp`, never `0.tmp`: etcd would take that for its own and use it

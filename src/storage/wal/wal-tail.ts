@@ -11,7 +11,7 @@
 // for the one piece under way.
 
 import { FRAME_HEADER_BYTES, type RecordEncoder } from './wal-record.js';
-import { WAL_FILL_AHEAD_BYTES } from '../../base/limits.js';
+import { WAL_FILL_AHEAD_BYTES, WAL_LARGE_WRITE_BYTES } from '../../base/limits.js';
 import type { DiskDone, DiskError, DiskFile, Timers } from '../../host/host.js';
 import type { SegmentName } from './wal-segments.js';
 import { fillPieceBytes, fillTarget, ZeroFill } from './wal-spare.js';
@@ -74,7 +74,7 @@ export class WalTail {
     const start = this.position;
     const recordsEnd = start + encoder.end;
     this.fill.skipTo(this.pieceBehind(start + paddedBytes));
-    if (paddedBytes >= 2 * this.pieceBytes) this.fill.rest();
+    if (paddedBytes >= Math.min(2 * this.pieceBytes, WAL_LARGE_WRITE_BYTES)) this.fill.rest();
     const end = (error: DiskError | undefined) => {
       this.position = recordsEnd;
       this.advanceFill();
