@@ -69,6 +69,7 @@ export const GROUPS: readonly (readonly [title: string, prefix: RegExp, words?: 
   ['Members and requests', /^etcd_(server|cluster)_/],
   ['gRPC calls', /^(grpc_server|etcd_network_client|etcd_network_server)_/],
   ['Keys and database', /^etcd_mvcc_/],
+  ['Tenants and counters', /^etcd_(tenant|counter)_/, 'Go etcd does not have these.'],
   ['Disk', /^etcd_(disk|snap)_/],
   ['Peer network', /^etcd_network_/],
   ['Process', /^(process|os|nodejs|promhttp)_/],

@@ -16,7 +16,7 @@ const describe = (rows) => ({
 });`;
 
 async function generatedExports() {
-  const contents = ['etcdserverpb', 'mvccpb']
+  const contents = ['etcdserverpb', 'mvccpb', 'etcdts']
     .map((name) => `export * from './src/wire/gen/${name}.ts';`)
     .join('');
   const { outputFiles } = await build({
@@ -70,7 +70,7 @@ export const WEB_MESSAGES = {
   name: 'web-messages',
   setup({ onResolve, onLoad }) {
     const namespace = 'web-messages';
-    onResolve({ filter: /\/gen\/(etcdserverpb|mvccpb)\.js$/ }, () => ({
+    onResolve({ filter: /\/gen\/(etcdserverpb|mvccpb|etcdts)\.js$/ }, () => ({
       path: 'messages',
       namespace,
     }));

@@ -30,6 +30,7 @@ import { TlsCredentials } from '../rpc/tls/tls-credentials.js';
 import { registerAuth } from './grpc/auth.js';
 import { guardMethods } from './grpc/callers.js';
 import { registerCluster } from './grpc/cluster.js';
+import { registerCounter } from './grpc/counter.js';
 import { registerElection } from './grpc/election.js';
 import { HealthService } from './grpc/health.js';
 import { FrontDoor, type HttpOptions } from './http/front-door.js';
@@ -47,6 +48,8 @@ import { TracedCalls } from './grpc/traced-calls.js';
 import { WatchService } from './grpc/watch.js';
 import type { ListenAddress, ListenOptions } from '../config/listen-options.js';
 import type { ApiServer } from './server-views.js';
+import { registerTenants } from './tenants/administration.js';
+import { routeTenants } from './tenants/router.js';
 import { descriptorBudget, type ListenerKind } from '../rpc/descriptor-budget.js';
 
 export interface ListenerOptions extends ListenOptions {
@@ -108,6 +111,9 @@ export function registerMethods(methods: GrpcMethods, server: ApiServer): Servic
   registerLock(methods, inProcess);
   registerElection(methods, inProcess);
   registerAuth(methods, server);
+  registerCounter(methods, server);
+  registerTenants(methods, server);
+  routeTenants(methods, server, inProcess);
   guardMethods(methods, server);
   return {
     begin: () => health.setServing(true, ''),

@@ -10,6 +10,7 @@ import type { LeaseRequests } from '../server/leases/lease-requests.js';
 import type { Housekeeping } from '../server/maintenance/housekeeping.js';
 import type { Administration } from '../server/membership/administration.js';
 import type { MemberMetrics } from '../server/metrics/metrics.js';
+import type { Counters } from '../server/requests/counters.js';
 import type { Proposal } from '../server/requests/propose.js';
 import type { ReadAnswer } from '../server/requests/read.js';
 import type { Requests } from '../server/requests/requests.js';
@@ -55,6 +56,7 @@ export interface WriteServer extends MemberView {
 
 export interface KvServer extends WriteServer {
   readonly requests: Pick<Requests, 'times'>;
+  readonly counters: Pick<Counters, 'increment'>;
   /** Whether admission control would reject a write from a client with this many open calls. */
   isFullFor(callsOpen: number): boolean;
 }

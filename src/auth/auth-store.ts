@@ -272,8 +272,8 @@ export class AuthStore {
 
   // ------------------------------------------------------------------------------------ roles
 
-  roleNames(): string[] {
-    return this.namesIn('authRoles');
+  roleNames(prefix = ''): string[] {
+    return this.namesIn('authRoles', keyOf(prefix));
   }
 
   /** Of the role root not what is stored, but what it may do. */
@@ -388,9 +388,10 @@ export class AuthStore {
     this.backend.put('authRoles', keyOf(name), encodeRole(record));
   }
 
-  private namesIn(bucket: 'authUsers' | 'authRoles'): string[] {
+  private namesIn(bucket: 'authUsers' | 'authRoles', prefix = ''): string[] {
     const names: string[] = [];
-    this.backend.scan(bucket, '', undefined, (key) => {
+    this.backend.scan(bucket, prefix, undefined, (key) => {
+      if (!key.startsWith(prefix)) return false;
       names.push(fromUtf8(fromLatin1(key)));
       return true;
     });

@@ -32,6 +32,18 @@ export const CALLS_OPEN_FEW = 16;
 
 /** Requests that may wait for a leader at once, and their bytes; etcd bounds neither. */
 export const PROPOSALS_WAITING_MAX = 20_000;
+/** A counter remembers the members that contend for it for this long after its last use. */
+export const COUNTER_IDLE_MS = 500;
+/** The share of the backend quota that tenants cannot use, so that they do not raise NOSPACE. */
+export const TENANT_BACKEND_RESERVE = 0.1;
+/** Writes of one tenant that wait for a quota decision. */
+export const TENANT_WRITES_WAITING_MAX = 2048;
+/** After a revision with more changes, usage is counted again instead of updated. */
+export const TENANT_CHANGES_FOLLOWED_MAX = 256;
+/** The records that a usage count reads in one event-loop iteration. */
+export const TENANT_SCAN_PAGE_BYTES = 131_072;
+/** Concurrent lease revocations while a tenant is deleted. */
+export const TENANT_REVOKES_AT_ONCE = 128;
 export const PROPOSALS_WAITING_BYTES_MAX = 256 * 1_048_576;
 
 /**

@@ -130,6 +130,11 @@ export class Family<Value> {
     return series.value;
   }
 
+  clear(): void {
+    this.byLabels.clear();
+    this.sorted = undefined;
+  }
+
   /** In the order of the page. */
   series(): readonly Series<Value>[] {
     this.sorted ??= [...this.byLabels.values()].sort(byValues);
@@ -197,6 +202,19 @@ export class Registry {
 
   gauges(name: string, help: string, labels: readonly string[]): Family<Scalar> {
     return this.scalars('gauge', name, help, labels, undefined);
+  }
+
+  /** Gauges whose series `fill` creates anew for each page. */
+  sampledGauges(
+    name: string,
+    help: string,
+    labels: readonly string[],
+    fill: (family: Family<Scalar>) => void,
+  ): void {
+    const family = this.scalars('gauge', name, help, labels, () => {
+      family.clear();
+      fill(family);
+    });
   }
 
   /**

@@ -22,6 +22,7 @@ import { Connection } from './connection.js';
 import type { Account } from './credentials.js';
 import { type Endpoint, parseEndpoint, type TlsOptions } from './endpoint.js';
 import { invalidArgument } from './etcd-error.js';
+import { counterMethods, tenantMethods } from './extension-methods.js';
 import { KeySpace } from './keys.js';
 import {
   electionMethods,
@@ -201,6 +202,8 @@ export class Client extends Scope {
     readonly maintenance: Calls<typeof maintenanceMethods>;
     readonly auth: Calls<typeof authMethods>;
     readonly health: Calls<typeof healthMethods>;
+    readonly counter: Calls<typeof counterMethods>;
+    readonly tenant: Calls<typeof tenantMethods>;
     readonly lock: Calls<typeof lockMethods>;
     readonly election: Calls<typeof electionMethods>;
   };
@@ -229,6 +232,8 @@ export class Client extends Scope {
       maintenance: caller.callsOf(checkedMethods(maintenanceMethods)),
       auth: caller.callsOf(checkedMethods(authMethods)),
       health: caller.callsOf(checkedMethods(healthMethods)),
+      counter: caller.callsOf(checkedMethods(counterMethods)),
+      tenant: caller.callsOf(checkedMethods(tenantMethods)),
       lock: caller.callsOf(checkedMethods(lockMethods)),
       election: caller.callsOf(checkedMethods(electionMethods)),
     };

@@ -4,8 +4,18 @@ import {
   decodeIncrementResponse,
   encodeIncrementRequest,
   newIncrementRequest,
+  decodeTenantResponse,
+  decodeTenantListResponse,
+  newTenantRequest,
+  encodeTenantRequest,
+  newTenantLimitsRequest,
+  encodeTenantLimitsRequest,
+  newTenantListRequest,
+  encodeTenantListRequest,
+  newTenantUserRequest,
+  encodeTenantUserRequest,
 } from '../wire/gen/etcdts.js';
-import { ONCE, unary } from './method.js';
+import { ONCE, READ, SLOW, unary } from './method.js';
 
 export const counterMethods = {
   increment: unary(
@@ -13,6 +23,58 @@ export const counterMethods = {
     newIncrementRequest,
     encodeIncrementRequest,
     decodeIncrementResponse,
+    ONCE,
+  ),
+};
+
+export const tenantMethods = {
+  tenantAdd: /* @__PURE__ */ unary(
+    '/etcdts.v1.Tenant/TenantAdd',
+    newTenantLimitsRequest,
+    encodeTenantLimitsRequest,
+    decodeTenantResponse,
+    ONCE,
+  ),
+  tenantUpdate: /* @__PURE__ */ unary(
+    '/etcdts.v1.Tenant/TenantUpdate',
+    newTenantLimitsRequest,
+    encodeTenantLimitsRequest,
+    decodeTenantResponse,
+    ONCE,
+  ),
+  tenantGet: /* @__PURE__ */ unary(
+    '/etcdts.v1.Tenant/TenantGet',
+    newTenantRequest,
+    encodeTenantRequest,
+    decodeTenantResponse,
+    READ,
+  ),
+  tenantList: /* @__PURE__ */ unary(
+    '/etcdts.v1.Tenant/TenantList',
+    newTenantListRequest,
+    encodeTenantListRequest,
+    decodeTenantListResponse,
+    READ,
+  ),
+  tenantDelete: /* @__PURE__ */ unary(
+    '/etcdts.v1.Tenant/TenantDelete',
+    newTenantRequest,
+    encodeTenantRequest,
+    decodeTenantResponse,
+    SLOW,
+  ),
+  tenantAddUser: /* @__PURE__ */ unary(
+    '/etcdts.v1.Tenant/TenantAddUser',
+    newTenantUserRequest,
+    encodeTenantUserRequest,
+    decodeTenantResponse,
+    ONCE,
+  ),
+  tenantRemoveUser: /* @__PURE__ */ unary(
+    '/etcdts.v1.Tenant/TenantRemoveUser',
+    newTenantUserRequest,
+    encodeTenantUserRequest,
+    decodeTenantResponse,
     ONCE,
   ),
 };

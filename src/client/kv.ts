@@ -4,6 +4,7 @@ import { Code } from '../base/errors.js';
 import { CLIENT_RETRIES_MAX } from '../base/limits.js';
 import { newRangeRequest, type PutRequest, type PutResponse } from '../wire/gen/etcdserverpb.js';
 import type { Caller, RequestOptions } from './calls.js';
+import { asDelta, increment } from './counter.js';
 import { EtcdError, hasReason } from './etcd-error.js';
 import { KeyValue, keyValueOf } from './key-value.js';
 import type { Key, Keys, KeySpace } from './keys.js';
@@ -119,6 +120,12 @@ export class Kv {
       request,
       remaining(caller, caller.withTimeout(options), startUs),
     );
+  }
+
+  /** Atomically adds `delta` (default 1) to a decimal int64 value, and returns the new value. */
+  async increment(key: Key, delta?: number | bigint, given?: RequestOptions): Promise<bigint> {
+    const request = { key: this.space.key(key), delta: asDelta(delta ?? 1) };
+    return increment(this.caller, request, checkOptions(given));
   }
 
   /** Removes keys; that there are none is no error. */

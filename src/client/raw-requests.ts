@@ -2,7 +2,7 @@
 
 import { latin1 } from '../base/bytes.js';
 import type { FieldDescription, MessageDescription } from '../wire/description.js';
-import { SERVICES } from '../wire/gen/services.js';
+import { EXTENSION_SERVICES, SERVICES } from '../wire/gen/services.js';
 import {
   arrayOf,
   asBoolean,
@@ -26,7 +26,7 @@ const asEnumNumber = numberWhere('an enum name or number', (value) => (value | 0
 export function checkedMethods<Table extends Record<string, Codecs<object, unknown>>>(
   table: Table,
 ): Table {
-  const described = SERVICES.flatMap(({ methods }) => methods);
+  const described = [...SERVICES, ...EXTENSION_SERVICES].flatMap(({ methods }) => methods);
   const entries = Object.entries(table).map(([name, method]) => {
     const type = described.find(({ path }) => path === method.path)?.request;
     if (type === undefined) return [name, method];

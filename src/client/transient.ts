@@ -20,8 +20,14 @@ export function isFromLearner(status: GrpcStatus): boolean {
   return status.message === Errors.notSupportedForLearner.message;
 }
 
+/** Rejected by the rate limit of a tenant. */
+export function isRateLimited(status: GrpcStatus): boolean {
+  return status.code === Code.resourceExhausted && status.message.includes('(max-rps)');
+}
+
 /** Whether the same request may succeed later, or on another endpoint. */
 export function isTransient(port: CallPort, status: GrpcStatus): boolean {
+  if (isRateLimited(status)) return true;
   if (isFromLearner(status)) return (port.endpointCount ?? 1) > 1;
   return isTemporary(status);
 }

@@ -5,11 +5,12 @@ import { EMPTY_BYTES } from '../base/bytes.js';
 import type { Registry } from '../base/metrics.js';
 import { authMethods, maintenanceMethods } from '../client/admin-methods.js';
 import type { CallPort } from '../client/call-port.js';
+import { tenantMethods } from '../client/extension-methods.js';
 import { electionMethods, leaseMethods, lockMethods } from '../client/methods.js';
 import type { GrpcMethods } from '../rpc/server-call.js';
 import { AnswerCache } from './answer-cache.js';
 import { CallerMetadata } from './caller-metadata.js';
-import { Namespace } from './namespace.js';
+import { Namespace } from '../api/grpc/namespace.js';
 import { type ClusterOptions, registerCluster } from './proxy-cluster.js';
 import { ProxyKv } from './proxy-kv.js';
 import { registerKeepAlive } from './proxy-lease.js';
@@ -29,7 +30,14 @@ export interface ServiceOptions {
 }
 
 /** Served as they are. */
-const PASSED_ON = [leaseMethods, maintenanceMethods, authMethods, electionMethods, lockMethods];
+const PASSED_ON = [
+  leaseMethods,
+  maintenanceMethods,
+  authMethods,
+  electionMethods,
+  lockMethods,
+  tenantMethods,
+];
 
 export function registerServices(methods: GrpcMethods, options: ServiceOptions): void {
   const { port, registry, endpointCount, ordersReads, cluster } = options;

@@ -34,7 +34,8 @@ import {
   type WatchResponse,
 } from '../wire/gen/etcdserverpb.js';
 import type { CallerMetadata, Metadata } from './caller-metadata.js';
-import type { Namespace } from './namespace.js';
+import { NOT_SHAREABLE } from '../api/tenants/sharing.js';
+import type { Namespace } from '../api/grpc/namespace.js';
 import type {
   NewestHeader,
   Refusal,
@@ -272,6 +273,7 @@ class ClientWatch implements WatchReceiver {
   next: Revision;
   place: SharedWatch | undefined = undefined;
   mayRead = false;
+  isPrivate = false;
   readonly creation: Creation = { answer: undefined, watch: this };
   private readonly stream: ClientStream;
   private readonly isFragmented: boolean;
@@ -373,6 +375,11 @@ class ClientWatch implements WatchReceiver {
   }
 
   onFailed(status: GrpcStatus): void {
+    if (status.message === NOT_SHAREABLE.message && !this.isPrivate) {
+      this.isPrivate = true;
+      this.stream.service.ports.hub.join(this);
+      return;
+    }
     this.stream.fail(status);
   }
 }

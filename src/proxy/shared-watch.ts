@@ -9,6 +9,7 @@
 // - A client that does not read is left out, and comes back when it does.
 // - A member that dies, or has lost its leader, is replaced by another; nobody notices.
 
+import { SHARED_MARK } from '../api/tenants/sharing.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import { Code, Errors } from '../base/errors.js';
 import { CLIENT_RETRY_PAUSE_MS, PROXY_PROGRESS_AGAIN_MS } from '../base/limits.js';
@@ -37,6 +38,8 @@ export interface WatchReceiver {
   readonly watched: WatchedKeys;
   /** undefined: nobody in particular. */
   readonly caller: Metadata | undefined;
+  /** The caller belongs to a tenant, and shares watches only with clients of the same token. */
+  readonly isPrivate: boolean;
   /** The server has said so; it is asked before a watch of others is shared. */
   mayRead: boolean;
   /** It asked for what happens from now on: the answer to that says what now is. */
@@ -60,6 +63,13 @@ export interface WatchReceiver {
   onRefused(refusal: Refusal): void;
   /** The last event: what its whole stream ends with. */
   onFailed(status: GrpcStatus): void;
+}
+
+export type WatchOrigin = Pick<WatchReceiver, 'watched' | 'caller' | 'isPrivate'>;
+
+/** The metadata of the calls that open or join a watch. */
+export function metadataOf({ caller = [], isPrivate }: WatchOrigin): Metadata {
+  return isPrivate ? caller : [...caller, SHARED_MARK];
 }
 
 /** Of the newest revision that any watch has told of. */
@@ -90,7 +100,9 @@ export class SharedWatch {
   private readonly ports: SharedWatchPorts;
   private readonly owner: SharedWatchOwner;
   /** Who has opened it, and whose right to read the server judges. */
-  readonly first: WatchReceiver;
+  private readonly first: WatchReceiver;
+  /** A copy, because `first` may leave and become private. */
+  readonly origin: WatchOrigin;
   private watcher: Watcher<UpstreamAnswer>;
   private readonly receivers = new Set<WatchReceiver>();
   /** Who waits for the answer about progress that is under way; undefined: there is none. */
@@ -110,6 +122,7 @@ export class SharedWatch {
     this.ports = ports;
     this.owner = owner;
     this.first = first;
+    this.origin = { watched: first.watched, caller: first.caller, isPrivate: first.isPrivate };
     this.told = first.next;
     this.isLive = first.next === 0;
     this.receivers.add(first);
@@ -170,10 +183,10 @@ export class SharedWatch {
   }
 
   private open(): Watcher<UpstreamAnswer> {
-    const { watched, caller } = this.first;
+    const { watched } = this.origin;
     const { port, prefix } = this.ports;
     const request = { ...watched, filters: [...watched.filters], startRevision: this.told };
-    const options = { metadata: [...(caller ?? []), HAS_LEADER] };
+    const options = { metadata: [...metadataOf(this.origin), HAS_LEADER] };
     return new Watcher(port, { ...request, progressNotify: true }, options, {
       decode: (message) => decodeUpstreamAnswer(message, prefix),
       onBegin: (revision, answer) => this.onBegin(revision, answer),

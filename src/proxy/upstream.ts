@@ -15,7 +15,7 @@ import type {
 } from '../rpc/grpc/grpc-channel.js';
 import type { ServerCall } from '../rpc/server-call.js';
 import type { CallerMetadata } from './caller-metadata.js';
-import type { Namespace } from './namespace.js';
+import type { Namespace } from '../api/grpc/namespace.js';
 
 export interface UpstreamPorts {
   readonly port: CallPort;

@@ -6,11 +6,13 @@
 // has seen happen before must not come. Both are in the answer to a transaction that would read the
 // keys if it failed, and does not fail: so nothing is read.
 
+import { NOT_SHAREABLE } from '../api/tenants/sharing.js';
 import { Code, codeName } from '../base/errors.js';
 import { CLIENT_RETRY_PAUSE_MS } from '../base/limits.js';
 import type { Registry } from '../base/metrics.js';
 import type { Revision } from '../base/units.js';
 import { callWith } from '../client/call-port.js';
+import { isRateLimited } from '../client/transient.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeTxnResponse,
@@ -20,9 +22,11 @@ import {
   newTxnRequest,
 } from '../wire/gen/etcdserverpb.js';
 import {
+  metadataOf,
   SharedWatch,
   type SharedWatchOwner,
   type SharedWatchPorts,
+  type WatchOrigin,
   type WatchReceiver,
 } from './shared-watch.js';
 
@@ -78,7 +82,7 @@ export class WatchHub implements SharedWatchOwner {
   }
 
   onLive(watch: SharedWatch): void {
-    for (const other of this.groups.get(groupOf(watch.first)) ?? []) {
+    for (const other of this.groups.get(groupOf(watch.origin)) ?? []) {
       if (other === watch || !other.isLive || other.told === 0) continue;
       // Who is behind tells the others nothing twice: they know what they have heard.
       if (watch.told >= other.told) watch.moveTo(other);
@@ -88,7 +92,7 @@ export class WatchHub implements SharedWatchOwner {
   }
 
   onOver(watch: SharedWatch, left: readonly WatchReceiver[]): void {
-    const name = groupOf(watch.first);
+    const name = groupOf(watch.origin);
     const others = this.groups.get(name)?.filter((one) => one !== watch) ?? [];
     if (others.length > 0) this.groups.set(name, others);
     else this.groups.delete(name);
@@ -108,12 +112,12 @@ export class WatchHub implements SharedWatchOwner {
     else this.send(name, receiver, { asked: new Set([receiver]), later: new Set() });
   }
 
-  private send(name: string, { watched, caller }: WatchReceiver, question: Question): void {
+  private send(name: string, origin: WatchOrigin, question: Question): void {
     this.questions.set(name, question);
-    const { key, rangeEnd } = watched;
+    const { key, rangeEnd } = origin.watched;
     const requestRange = newRangeRequest({ key: key === '' ? '\0' : key, rangeEnd });
     const request = newTxnRequest({ failure: [newRequestOp({ requestRange })] });
-    const options = caller === undefined ? {} : { metadata: caller };
+    const options = { metadata: metadataOf(origin) };
     const bytes = encodeTxnRequest(request);
     callWith(this.ports.port, TXN, bytes, options, decodeTxnResponse, (status, answer) => {
       this.hear(name, question, status, answer?.header?.revision);
@@ -122,7 +126,8 @@ export class WatchHub implements SharedWatchOwner {
 
   private hear(name: string, question: Question, status: GrpcStatus, now?: Revision): void {
     const { asked, later } = question;
-    const isLost = status.code === Code.unavailable;
+    // A tenant's rate limit delays a watch instead of ending it.
+    const isLost = status.code === Code.unavailable || isRateLimited(status);
     const [next] = isLost ? [...asked, ...later] : later;
     if (next === undefined) this.questions.delete(name);
     else if (isLost) {
@@ -134,6 +139,8 @@ export class WatchHub implements SharedWatchOwner {
     } else this.send(name, next, { asked: later, later: new Set() });
     if (now !== undefined) {
       for (const receiver of asked) this.admit(receiver, now);
+    } else if (status.message === NOT_SHAREABLE.message) {
+      for (const receiver of asked) receiver.onFailed(status);
     } else {
       const cancelReason = `rpc error: code = ${codeName(status.code)} desc = ${status.message}`;
       for (const receiver of asked) receiver.onRefused({ cancelReason, compactRevision: 0 });
@@ -158,9 +165,10 @@ export class WatchHub implements SharedWatchOwner {
   }
 }
 
-function groupOf({ watched }: WatchReceiver): string {
+function groupOf({ watched, caller, isPrivate }: WatchOrigin): string {
   const { key, rangeEnd, prevKv, filters } = watched;
-  return `${[prevKv, [...filters].sort(), key.length].join()} ${key}${rangeEnd}`;
+  const owner = isPrivate ? JSON.stringify(caller) : '';
+  return `${owner}${[prevKv, [...filters].sort(), key.length].join()} ${key}${rangeEnd}`;
 }
 
 function askerOf(receiver: WatchReceiver): string {

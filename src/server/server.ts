@@ -33,6 +33,7 @@ import { Housekeeping } from './maintenance/housekeeping.js';
 import { OwnRemoval } from './membership/own-removal.js';
 import { electionTicks, type MemberOptions, requestTimeoutMs } from '../config/member-options.js';
 import type { MemberMetrics } from './metrics/metrics.js';
+import { Counters } from './requests/counters.js';
 import type { Proposal } from './requests/propose.js';
 import { effectiveQuotaBytes, hasRoom, tellOfQuota } from './state/quota.js';
 import type { ReadAnswer } from './requests/read.js';
@@ -70,6 +71,7 @@ export class Server {
   readonly watch: WatchFeed;
   /** What is under way, and how long it takes. */
   readonly requests: Requests;
+  readonly counters: Counters = new Counters(this);
   /** Members, leader, version: changes of the running cluster. */
   readonly administration: Administration;
   /** What it does for its data. */
@@ -390,6 +392,7 @@ export class Server {
         // The log behind it must hold nothing that the older version cannot read.
         if (change === 'lowered') this.replication.forceSnapshot();
       },
+      txnObserver: (txn) => this.counters.observerOf(txn),
       onLeaseRevoked: (id) => this.leaseTime.onRevoked(id),
       onApplied: (index) => this.onApplied(index),
     });
@@ -506,6 +509,7 @@ export class Server {
       const nowUs = host.clock.monotonicUs();
       this.leader.onTick(nowUs);
       this.requests.expire(nowUs);
+      this.counters.expire(nowUs);
       this.leaseTime.expire(nowUs);
     });
   }

@@ -10,6 +10,7 @@ import type { MemberView } from './checkers/checkers.js';
 import { clusterOptions, nameOf, optionsOf, peerUrlsOf } from './cluster-profile.js';
 import { CLIENT_PORT, PEER_PORT } from './profile.js';
 import { SimulatedMember } from './simulated-member.js';
+import type { SimulationResult } from './simulation.js';
 import { Violation, violation } from './violation.js';
 import { NO_DISK_FAULTS } from './world/disk-faults.js';
 import { usualDiskLatency } from './world/disk-latency.js';
@@ -95,6 +96,30 @@ export class ClientCluster {
       const isDue = this.world.runUntil(() => this.hasMicrotasks, (endMs - this.nowMs) * 1000);
       if (!isDue) violation(`the run did not finish within ${limitMs} ms`);
     }
+  }
+
+  /** Like `run`, but reports a failure in the result. */
+  async simulate(
+    script: () => Promise<void>,
+  ): Promise<Omit<SimulationResult, 'seam' | 'operations' | 'faults' | 'watched'>> {
+    const { world, members } = this;
+    let failure: string | undefined;
+    try {
+      await this.run(script);
+    } catch (error) {
+      failure = error instanceof Error ? error.message : String(error);
+      if (error instanceof Error) this.trace(error.stack ?? error.message);
+    }
+    return {
+      seed: world.seed,
+      members: members.length,
+      failure,
+      events: world.eventCount,
+      virtualSeconds: this.nowMs / 1000,
+      boots: members.length,
+      revisions: members[0]?.view?.currentRevision() ?? 0,
+      traceHash: world.trace.digest(),
+    };
   }
 
   /** Runs a task beside the script. */

@@ -8,6 +8,7 @@
 //   --unrest               clusters whose leaders and members change all the time
 //   --sessions             only the client library against half-alive members, which otherwise
 //                          runs in addition for every fourth seed, unless a kind is given
+//   --tenants              only tenants and counters
 //   --seam direct|network  for members alone; otherwise each seed draws its own
 //   --leases               the simulation of leases in place of the one of keys; with --cluster
 //                          that of leases in a cluster
@@ -25,6 +26,7 @@ import { simulateCluster } from './cluster-simulation.js';
 import { simulateLeases } from './lease-simulation.js';
 import { simulateSessions } from './session-simulation.js';
 import { type SimulationResult, simulate } from './simulation.js';
+import { simulateTenants } from './tenant-simulation.js';
 import type { Seam } from './simulated-member.js';
 
 /** The first argument of a process that runs the seeds of another one. */
@@ -48,6 +50,7 @@ interface Flags {
   readonly seam: Seam | undefined;
   readonly isAboutLeases: boolean;
   readonly isAboutSessions: boolean;
+  readonly isAboutTenants: boolean;
   readonly isUnrest: boolean;
   /** undefined: the seed decides. */
   readonly isAlone: boolean | undefined;
@@ -82,6 +85,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--trace',
   '--leases',
   '--sessions',
+  '--tenants',
   '--alone',
   '--cluster',
   '--unrest',
@@ -124,6 +128,7 @@ function parseFlags(args: readonly string[]): Flags | string {
     isTraced,
     seam,
     isAboutSessions,
+    isAboutTenants: args.includes('--tenants'),
     isAboutLeases,
     isUnrest,
     isAlone,
@@ -163,6 +168,7 @@ async function runSeed(seed: number, flags: Flags): Promise<SimulationResult[]> 
     (isAlone ?? seed % ALONE_EACH === 0)
       ? simulate({ ...options, ...(seam && { seam }) })
       : simulateCluster({ ...options, ...(isUnrest && { isUnrest }) });
+  if (flags.isAboutTenants) return runChecked(seed, () => simulateTenants(options));
   const results = isAboutSessions ? [] : await runChecked(seed, run);
   const hasSessions = isAboutSessions || (isAlone === undefined && seed % ALONE_EACH === 0);
   if (!hasSessions) return results;
@@ -244,7 +250,8 @@ class Totals {
     if (result.failure === undefined) return;
     this.failures++;
     const [line] = result.failure.split('\n');
-    const other = result.seam === 'sessions' ? '--sessions' : `--seam ${result.seam}`;
+    const hasOwnFlag = result.seam === 'sessions' || result.seam === 'tenants';
+    const other = hasOwnFlag ? `--${result.seam}` : `--seam ${result.seam}`;
     const kind = isOfCluster(result.seam) ? this.clusterFlag : other;
     writeLine(`FAILED: ${line} (npm run sim -- --seed ${result.seed} ${kind} --trace)`);
   }

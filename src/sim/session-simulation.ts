@@ -34,28 +34,12 @@ class SessionSimulation {
   }
 
   async run(): Promise<SimulationResult> {
-    const cluster = this.cluster;
-    const { world, members } = cluster;
-    let failure: string | undefined;
-    try {
-      await cluster.run(() => this.script());
-    } catch (error) {
-      failure = error instanceof Error ? error.message : String(error);
-      if (error instanceof Error) cluster.trace(error.stack ?? error.message);
-    }
     return {
-      seed: world.seed,
-      members: members.length,
+      ...(await this.cluster.simulate(() => this.script())),
       seam: 'sessions',
-      failure,
-      events: world.eventCount,
-      virtualSeconds: cluster.nowMs / 1000,
       operations: this.workload?.operations ?? 0,
       faults: this.faults,
-      boots: members.length,
-      revisions: members[0]?.view?.currentRevision() ?? 0,
       watched: this.workload?.watched ?? 0,
-      traceHash: world.trace.digest(),
     };
   }
 

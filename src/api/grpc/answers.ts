@@ -46,7 +46,12 @@ export function registerUnary(
   run: UnaryMethod,
   refuses?: EarlyRefusal,
 ): void {
-  const guarded = (call: ServerCall, request: Uint8Array): void => {
+  methods.unary(path, guardUnary(run), refuses);
+}
+
+/** Fails the call if `run` cannot decode the request. */
+export function guardUnary(run: UnaryMethod): UnaryMethod {
+  return (call, request) => {
     try {
       run(call, request);
     } catch (error) {
@@ -54,7 +59,6 @@ export function registerUnary(
       call.finish(Code.internal, `grpc: error unmarshalling request: ${error.message}`);
     }
   };
-  methods.unary(path, guarded, refuses);
 }
 
 export function registerServerStream(methods: GrpcMethods, path: string, run: UnaryMethod): void {

@@ -58,7 +58,6 @@ const PLAIN: readonly (readonly [
   decode: (bytes: Uint8Array) => unknown,
 ])[] = [
   ['AuthEnable', RequestKind.authEnable, decodeAuthEnableRequest],
-  ['AuthDisable', RequestKind.authDisable, decodeAuthDisableRequest],
   ['AuthStatus', RequestKind.authStatus, decodeAuthStatusRequest],
   ['UserGet', RequestKind.authUserGet, decodeAuthUserGetRequest],
   ['UserList', RequestKind.authUserList, decodeAuthUserListRequest],
@@ -102,6 +101,17 @@ export function registerAuth(methods: GrpcMethods, server: WriteServer): void {
       call,
       authentication.login(login, (outcome) => reply(server, call, outcome)),
     );
+  });
+  registerUnary(methods, '/etcdserverpb.Auth/AuthDisable', (call, bytes) => {
+    decodeAuthDisableRequest(bytes);
+    const disable = (): void => propose(server, call, RequestKind.authDisable, bytes);
+    if (!server.state.tenants.areEnforced) return disable();
+    server.read((error) => {
+      const refusal =
+        error ?? callerRefusal(server, call, 'root') ?? server.state.tenants.validateAuthDisable();
+      if (refusal === undefined) disable();
+      else call.fail(refusal);
+    });
   });
   registerUnary(methods, '/etcdserverpb.Auth/RoleAdd', (call, bytes) => {
     const { name } = decodeAuthRoleAddRequest(bytes);

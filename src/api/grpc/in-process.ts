@@ -22,7 +22,7 @@ import {
   type LocalCallEvents,
   type LocalCallOptions,
 } from '../../rpc/grpc/local-call.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { GrpcMethods, Peer, ServerCall } from '../../rpc/server-call.js';
 import { IDENTITY_FIELDS } from './callers.js';
 
 /** In-process messages have no length of their own: the outer request was measured. */
@@ -34,6 +34,7 @@ export class InProcess {
   private readonly methods: GrpcServer;
   /** Outer calls that wait for something, with what they wait for. */
   private readonly waiting = new Map<ServerCall, { cancel(): void }>();
+  private readonly innerPeers = new WeakSet<Peer>();
 
   constructor(methods: GrpcMethods, host: Host) {
     this.host = host;
@@ -51,8 +52,15 @@ export class InProcess {
     const metadata = IDENTITY_FIELDS.flatMap((name) =>
       outer.metadataAll(name).map((value) => [name, value] as const),
     );
-    const { peer, authority, trace } = outer;
+    const { authority, trace } = outer;
+    const peer = { ...outer.peer };
+    this.innerPeers.add(peer);
     return new InProcessPort(this.host, this.methods, { peer, authority, metadata, trace });
+  }
+
+  /** Whether a call was made through `portOf`. */
+  isInner(call: ServerCall): boolean {
+    return this.innerPeers.has(call.peer);
   }
 
   /** `work` goes on until `end`, or until the outer call is gone. */

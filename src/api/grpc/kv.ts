@@ -204,6 +204,11 @@ class KvService {
 
   /** `physical` waits until the records are gone, not only until reads are refused. */
   compact(call: ServerCall, bytes: Uint8Array): void {
+    const refusal = callerRefusal(this.server, call);
+    if (refusal !== undefined) {
+      call.fail(refusal);
+      return;
+    }
     const request = decodeCompactionRequest(bytes);
     const { physical, revision } = request;
     call.trace?.begin('compact', { is_physical: physical, rev: revision });

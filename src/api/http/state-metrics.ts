@@ -12,8 +12,10 @@ import { AlarmType } from '../../wire/gen/etcdserverpb.js';
 import { alarmName } from './probes.js';
 import { declareZeros } from './zero-metrics.js';
 import type { MetricsView } from '../server-views.js';
+import { sampleTenants } from '../tenants/gauges.js';
 
 export function sampleState(registry: Registry, server: MetricsView): void {
+  sampleTenants(server);
   sampleMember(registry, server);
   sampleCluster(registry, server);
   sampleConsensus(registry, server);

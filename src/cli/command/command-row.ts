@@ -36,6 +36,8 @@ export interface CommandRow<Call> {
   readonly commands?: readonly CommandRow<Call>[];
   /** How many operands it must have; commands without it judge that themselves. */
   readonly operandCount?: number;
+  /** An argument such as `-5` is an operand, not a flag. */
+  readonly takesNegativeNumbers?: boolean;
   /** The only words that may be its operands. */
   readonly operandWords?: readonly string[];
   /** Absent: the command only groups others. */

@@ -73,7 +73,7 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
   }
   const { path } = found;
   const rows = flagsOf(path);
-  const parsed = parseFlags(rows, found.args);
+  const parsed = parseFlags(rows, found.args, path.at(-1)?.takesNegativeNumbers);
   if (typeof parsed === 'string') return refuse(outputs, parsed, `${usageText(path)}\n`);
   const { load } = commandOf(path);
   if (parsed.wantsHelp || load === undefined) {

@@ -66,9 +66,10 @@ export interface ParsedFlags {
 export function parseFlags(
   rows: readonly FlagRow[],
   args: readonly string[],
+  takesNegativeNumbers = false,
 ): ParsedFlags | string {
   const reader = new FlagReader(rows, args);
-  const complaint = reader.read();
+  const complaint = reader.read(takesNegativeNumbers);
   return complaint ?? { given: reader.given, operands: reader.operands, wantsHelp: reader.help };
 }
 
@@ -85,7 +86,7 @@ class FlagReader {
     this.args = args;
   }
 
-  read(): string | undefined {
+  read(takesNegativeNumbers: boolean): string | undefined {
     while (this.at < this.args.length) {
       const arg = this.args[this.at++] ?? '';
       if (arg === '--') {
@@ -93,7 +94,8 @@ class FlagReader {
         return undefined;
       }
       let complaint: string | undefined;
-      if (arg.length < 2 || !arg.startsWith('-')) this.operands.push(arg);
+      const isNumber = takesNegativeNumbers && /^-\d/.test(arg);
+      if (isNumber || arg.length < 2 || !arg.startsWith('-')) this.operands.push(arg);
       else complaint = arg.startsWith('--') ? this.readLong(arg) : this.readLetters(arg);
       if (complaint !== undefined) return complaint;
     }

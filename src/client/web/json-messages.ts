@@ -5,6 +5,10 @@
 import { fromLatin1, latin1 } from '../../base/bytes.js';
 import type { FieldDescription, MessageDescription } from '../../wire/description.js';
 import * as pb from '../../wire/gen/etcdserverpb.js';
+import {
+  IncrementRequestDescription,
+  IncrementResponseDescription,
+} from '../../wire/gen/etcdts.js';
 
 /** A message in the protobuf JSON mapping. */
 export type GatewayJson = Record<string, unknown>;
@@ -26,6 +30,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   ],
   Txn: ['kv/txn', pb.TxnRequestDescription, pb.TxnResponseDescription],
   Compact: ['kv/compaction', pb.CompactionRequestDescription, pb.CompactionResponseDescription],
+  Increment: ['counter/increment', IncrementRequestDescription, IncrementResponseDescription],
   Watch: ['watch', pb.WatchRequestDescription, pb.WatchResponseDescription],
   LeaseGrant: ['lease/grant', pb.LeaseGrantRequestDescription, pb.LeaseGrantResponseDescription],
   LeaseRevoke: [

@@ -3,11 +3,12 @@
 // Names, types and help texts are etcd's, oddities included, because its alert rules and dashboards
 // read them. Source: etcd server/etcdserver/metrics.go, txn/metrics.go.
 
-import { exponentialBounds, Registry } from '../../base/metrics.js';
+import { exponentialBounds, type Family, Registry, type Scalar } from '../../base/metrics.js';
 import { type LeaseMetrics, leaseMetrics } from '../../lease/metrics.js';
 import { type StoreMetrics, storeMetrics } from '../../mvcc/metrics.js';
 import { type PeerMetrics, peerMetrics } from '../../peer/metrics.js';
 import { type StorageMetrics, storageMetrics } from '../../storage/metrics.js';
+import { type TenantMetrics, tenantMetrics } from './tenant-metrics.js';
 
 export interface MemberMetrics {
   readonly registry: Registry;
@@ -16,6 +17,8 @@ export interface MemberMetrics {
   readonly leases: LeaseMetrics;
   readonly peers: PeerMetrics;
   readonly server: ServerMetrics;
+  readonly tenants: TenantMetrics;
+  readonly counterSwaps: Family<Scalar>;
 }
 
 export function newMemberMetrics(): MemberMetrics {
@@ -27,6 +30,12 @@ export function newMemberMetrics(): MemberMetrics {
     leases: leaseMetrics(registry),
     peers: peerMetrics(registry),
     server: serverMetrics(registry),
+    tenants: tenantMetrics(registry),
+    counterSwaps: registry.counters(
+      'etcd_counter_batches_total',
+      'Transactions proposed for increments. The result is success, conflict or error.',
+      ['result'],
+    ),
   };
 }
 

@@ -43,7 +43,8 @@ const SERVICES: Readonly<Record<string, Readonly<Record<string, Need>>>> = {
     Put: 'entry',
     DeleteRange: 'entry',
     Txn: 'entry',
-    Compact: 'root',
+    // Tenants may call it too, without effect.
+    Compact: 'late root',
   },
   'etcdserverpb.Watch': { Watch: 'keys' },
   'etcdserverpb.Lease': {
@@ -90,7 +91,16 @@ const SERVICES: Readonly<Record<string, Readonly<Record<string, Need>>>> = {
     RoleGrantPermission: 'entry',
     RoleRevokePermission: 'entry',
   },
-  'etcdts.v1.Counter': { Increment: 'keys' },
+  'etcdts.v1.Counter': { Increment: 'user' },
+  'etcdts.v1.Tenant': {
+    TenantAdd: 'root',
+    TenantUpdate: 'root',
+    TenantGet: 'root',
+    TenantList: 'root',
+    TenantDelete: 'root',
+    TenantAddUser: 'root',
+    TenantRemoveUser: 'root',
+  },
   'v3lockpb.Lock': { Lock: 'calls', Unlock: 'calls' },
   'v3electionpb.Election': {
     Campaign: 'calls',

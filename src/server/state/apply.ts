@@ -25,6 +25,7 @@ import {
   decodeInternalRaftRequest,
   type InternalRaftRequest,
   type LeaseRevokeRequest,
+  type TxnRequest,
 } from '../../wire/gen/etcdserverpb.js';
 import {
   type ConfChange,
@@ -87,6 +88,8 @@ export interface ApplyLoopPorts {
   readonly onMembersChanged: () => void;
   readonly onClusterVersion: (change: ReturnType<typeof applyClusterVersion>) => void;
   readonly onLeaseRevoked: (id: LeaseId) => void;
+  /** Receives the outcome of a transaction before its proposer does. */
+  readonly txnObserver: (txn: TxnRequest) => TxnObserver | undefined;
   /** Called after each group of entries with the last applied index. */
   readonly onApplied: (index: Index) => void;
 }
@@ -360,7 +363,9 @@ export class ApplyLoop {
     const { state } = this.kv;
     if (request.put !== undefined) applyPut(this.kv, request.put, done);
     else if (request.txn !== undefined) {
-      applyTxn(this.kv, request.txn, { skipRanges: !waits }, done);
+      const observer = this.ports.txnObserver(request.txn);
+      const applied = observer === undefined ? done : observed(observer, request, done);
+      applyTxn(this.kv, request.txn, { skipRanges: !waits }, applied);
     } else if (request.deleteRange !== undefined) {
       applyDeleteRange(this.kv, request.deleteRange, done);
     } else if (request.compaction !== undefined) {
@@ -407,4 +412,15 @@ export class ApplyLoop {
   private nowUs(): number {
     return this.ports.host.clock.monotonicUs();
   }
+}
+
+interface TxnObserver {
+  observe(requestId: bigint, outcome: Outcome): void;
+}
+
+function observed(observer: TxnObserver, request: InternalRaftRequest, done: ApplyDone): ApplyDone {
+  return (outcome) => {
+    observer.observe(request.header?.id ?? request.id, outcome);
+    done(outcome);
+  };
 }

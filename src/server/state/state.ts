@@ -6,6 +6,7 @@
 // is fixed: members and leases first, then the store, whose keys attach themselves to the leases.
 
 import { AuthStore } from '../../auth/auth-store.js';
+import { Tenants } from '../../auth/tenants.js';
 import type { Tokens } from '../../auth/tokens.js';
 import { LEASE_CHECKPOINT_INTERVAL_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
@@ -18,6 +19,7 @@ import type { Restore } from '../../mvcc/restore.js';
 import { Store } from '../../mvcc/store.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import { Alarms } from './alarms.js';
+import { TenantUsage } from './tenant-usage.js';
 import { leaseTtlSecondsMin, type MemberOptions } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import { isAtLeast36 } from '../../cluster/version-rules.js';
@@ -29,6 +31,8 @@ export interface State {
   readonly store: Store;
   readonly alarms: Alarms;
   readonly auth: AuthStore;
+  readonly tenants: Tenants;
+  readonly tenantUsage: TenantUsage;
 }
 
 export interface StateOptions {
@@ -97,12 +101,18 @@ export class StateBuilding {
       batchLimit: member.compactionBatchEntries,
       sleepMs: member.compactionSleepMs,
       index: records.index,
-      published,
+      published: (publication) => {
+        tenantUsage.publish(publication);
+        published(publication);
+      },
     });
+    const tenantUsage: TenantUsage = new TenantUsage(store, host.timers);
     store.restore(records);
     const auth = new AuthStore({ backend, tokens, log });
     auth.begin();
-    return { backend, membership, lessor, store, alarms: new Alarms(backend), auth };
+    const alarms = new Alarms(backend);
+    const tenants = new Tenants(auth);
+    return { backend, membership, lessor, store, alarms, auth, tenants, tenantUsage };
   }
 }
 
@@ -111,6 +121,7 @@ export class StateBuilding {
  * closed behind the last.
  */
 export function retireState(state: State, next: State): void {
+  for (const retry of state.tenantUsage.close()) retry();
   state.store.retire(next.store, () => {
     state.store.close();
     state.backend.retire();
@@ -119,5 +130,6 @@ export function retireState(state: State, next: State): void {
 
 /** Ends what the state has under way; the backend is closed by its owner. */
 export function closeState(state: State): void {
+  state.tenantUsage.close();
   state.store.close();
 }

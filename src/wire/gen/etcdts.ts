@@ -1,4 +1,4 @@
-// Made by tools/gen-proto.ts from proto/etcdts-counter.proto: change those and run `npm run gen`.
+// Made by tools/gen-proto.ts from proto/etcdts-counter.proto, proto/etcdts-tenant.proto: change those and run `npm run gen`.
 //
 // Per message M: newM, sizeM, encodeM, writeM, decodeM for everybody; mergeM and prependM for
 // the other generated modules; MDescription for code that walks over fields.
@@ -6,7 +6,8 @@
 import { type Arena } from '../../base/arena.js';
 import { type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
-import { sizeBlock, sizeIdentity } from '../varint.js';
+import { sizeText } from '../utf8.js';
+import { sizeBlock, sizeIdentity, sizeVarint } from '../varint.js';
 import { ResponseHeaderDescription, mergeResponseHeader, newResponseHeader, prependResponseHeader, sizeResponseHeader, type ResponseHeader } from './etcdserverpb.js';
 
 export interface IncrementRequest {
@@ -237,6 +238,1103 @@ export const IncrementResponseDescription: DescriptionOf<IncrementResponse> = {
       presenceBit: 0,
       oneof: undefined,
       message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TenantRequest {
+  name: string;
+}
+
+export function newTenantRequest(init?: Partial<TenantRequest>): TenantRequest {
+  if (init === undefined) {
+    return {
+      name: '',
+    };
+  }
+  return {
+    name: init.name ?? '',
+  };
+}
+
+export function sizeTenantRequest(m: TenantRequest): number {
+  let n = 0;
+  if (m.name.length !== 0) n += 1 + sizeBlock(sizeText(m.name));
+  return n;
+}
+
+export function prependTenantRequest(m: TenantRequest, w: Writer): void {
+  if (m.name.length !== 0) {
+    w.text(m.name);
+    w.byte(10);
+  }
+}
+
+export function encodeTenantRequest(m: TenantRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTenantRequest(m), arena);
+  prependTenantRequest(m, w);
+  return written(w);
+}
+
+export function writeTenantRequest(m: TenantRequest, w: Writer): void {
+  const end = w.at + sizeTenantRequest(m);
+  w.at = end;
+  prependTenantRequest(m, w);
+  w.at = end;
+}
+
+export function decodeTenantRequest(bytes: Uint8Array): TenantRequest {
+  const m = newTenantRequest();
+  mergeTenantRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTenantRequest(m: TenantRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.name = r.text();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TenantRequestDescription: DescriptionOf<TenantRequest> = {
+  name: 'etcdts.v1.TenantRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTenantRequest,
+  encode: encodeTenantRequest,
+  decode: decodeTenantRequest,
+  fields: [
+    {
+      number: 1,
+      name: 'name',
+      jsonName: 'name',
+      property: 'name',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TenantLimitsRequest {
+  name: string;
+  maxBytes: number;
+  maxKeys: number;
+  maxRps: number;
+}
+
+export function newTenantLimitsRequest(init?: Partial<TenantLimitsRequest>): TenantLimitsRequest {
+  if (init === undefined) {
+    return {
+      name: '',
+      maxBytes: 0,
+      maxKeys: 0,
+      maxRps: 0,
+    };
+  }
+  return {
+    name: init.name ?? '',
+    maxBytes: init.maxBytes ?? 0,
+    maxKeys: init.maxKeys ?? 0,
+    maxRps: init.maxRps ?? 0,
+  };
+}
+
+export function sizeTenantLimitsRequest(m: TenantLimitsRequest): number {
+  let n = 0;
+  if (m.name.length !== 0) n += 1 + sizeBlock(sizeText(m.name));
+  if (m.maxBytes !== 0) n += 1 + sizeVarint(m.maxBytes);
+  if (m.maxKeys !== 0) n += 1 + sizeVarint(m.maxKeys);
+  if (m.maxRps !== 0) n += 1 + sizeVarint(m.maxRps);
+  return n;
+}
+
+export function prependTenantLimitsRequest(m: TenantLimitsRequest, w: Writer): void {
+  if (m.maxRps !== 0) {
+    w.varint(m.maxRps);
+    w.byte(32);
+  }
+  if (m.maxKeys !== 0) {
+    w.varint(m.maxKeys);
+    w.byte(24);
+  }
+  if (m.maxBytes !== 0) {
+    w.varint(m.maxBytes);
+    w.byte(16);
+  }
+  if (m.name.length !== 0) {
+    w.text(m.name);
+    w.byte(10);
+  }
+}
+
+export function encodeTenantLimitsRequest(m: TenantLimitsRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTenantLimitsRequest(m), arena);
+  prependTenantLimitsRequest(m, w);
+  return written(w);
+}
+
+export function writeTenantLimitsRequest(m: TenantLimitsRequest, w: Writer): void {
+  const end = w.at + sizeTenantLimitsRequest(m);
+  w.at = end;
+  prependTenantLimitsRequest(m, w);
+  w.at = end;
+}
+
+export function decodeTenantLimitsRequest(bytes: Uint8Array): TenantLimitsRequest {
+  const m = newTenantLimitsRequest();
+  mergeTenantLimitsRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTenantLimitsRequest(m: TenantLimitsRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.name = r.text();
+        break;
+      }
+      case 16: {
+        m.maxBytes = r.counter();
+        break;
+      }
+      case 24: {
+        m.maxKeys = r.counter();
+        break;
+      }
+      case 32: {
+        m.maxRps = r.counter();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TenantLimitsRequestDescription: DescriptionOf<TenantLimitsRequest> = {
+  name: 'etcdts.v1.TenantLimitsRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTenantLimitsRequest,
+  encode: encodeTenantLimitsRequest,
+  decode: decodeTenantLimitsRequest,
+  fields: [
+    {
+      number: 1,
+      name: 'name',
+      jsonName: 'name',
+      property: 'name',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'max_bytes',
+      jsonName: 'maxBytes',
+      property: 'maxBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'max_keys',
+      jsonName: 'maxKeys',
+      property: 'maxKeys',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'max_rps',
+      jsonName: 'maxRps',
+      property: 'maxRps',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TenantUserRequest {
+  name: string;
+  user: string;
+}
+
+export function newTenantUserRequest(init?: Partial<TenantUserRequest>): TenantUserRequest {
+  if (init === undefined) {
+    return {
+      name: '',
+      user: '',
+    };
+  }
+  return {
+    name: init.name ?? '',
+    user: init.user ?? '',
+  };
+}
+
+export function sizeTenantUserRequest(m: TenantUserRequest): number {
+  let n = 0;
+  if (m.name.length !== 0) n += 1 + sizeBlock(sizeText(m.name));
+  if (m.user.length !== 0) n += 1 + sizeBlock(sizeText(m.user));
+  return n;
+}
+
+export function prependTenantUserRequest(m: TenantUserRequest, w: Writer): void {
+  if (m.user.length !== 0) {
+    w.text(m.user);
+    w.byte(18);
+  }
+  if (m.name.length !== 0) {
+    w.text(m.name);
+    w.byte(10);
+  }
+}
+
+export function encodeTenantUserRequest(m: TenantUserRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTenantUserRequest(m), arena);
+  prependTenantUserRequest(m, w);
+  return written(w);
+}
+
+export function writeTenantUserRequest(m: TenantUserRequest, w: Writer): void {
+  const end = w.at + sizeTenantUserRequest(m);
+  w.at = end;
+  prependTenantUserRequest(m, w);
+  w.at = end;
+}
+
+export function decodeTenantUserRequest(bytes: Uint8Array): TenantUserRequest {
+  const m = newTenantUserRequest();
+  mergeTenantUserRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTenantUserRequest(m: TenantUserRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.name = r.text();
+        break;
+      }
+      case 18: {
+        m.user = r.text();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TenantUserRequestDescription: DescriptionOf<TenantUserRequest> = {
+  name: 'etcdts.v1.TenantUserRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTenantUserRequest,
+  encode: encodeTenantUserRequest,
+  decode: decodeTenantUserRequest,
+  fields: [
+    {
+      number: 1,
+      name: 'name',
+      jsonName: 'name',
+      property: 'name',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'user',
+      jsonName: 'user',
+      property: 'user',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TenantListRequest {
+}
+
+export function newTenantListRequest(_init?: Partial<TenantListRequest>): TenantListRequest {
+  return {};
+}
+
+export function sizeTenantListRequest(_m: TenantListRequest): number {
+  return 0;
+}
+
+export function prependTenantListRequest(_m: TenantListRequest, _w: Writer): void {}
+
+export function encodeTenantListRequest(m: TenantListRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTenantListRequest(m), arena);
+  prependTenantListRequest(m, w);
+  return written(w);
+}
+
+export function writeTenantListRequest(m: TenantListRequest, w: Writer): void {
+  const end = w.at + sizeTenantListRequest(m);
+  w.at = end;
+  prependTenantListRequest(m, w);
+  w.at = end;
+}
+
+export function decodeTenantListRequest(bytes: Uint8Array): TenantListRequest {
+  const m = newTenantListRequest();
+  mergeTenantListRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTenantListRequest(_m: TenantListRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    r.skip(tag);
+  }
+}
+
+export const TenantListRequestDescription: DescriptionOf<TenantListRequest> = {
+  name: 'etcdts.v1.TenantListRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTenantListRequest,
+  encode: encodeTenantListRequest,
+  decode: decodeTenantListRequest,
+  fields: [],
+};
+
+export interface TenantUsage {
+  bytes: number;
+  keys: number;
+  leases: number;
+}
+
+export function newTenantUsage(init?: Partial<TenantUsage>): TenantUsage {
+  if (init === undefined) {
+    return {
+      bytes: 0,
+      keys: 0,
+      leases: 0,
+    };
+  }
+  return {
+    bytes: init.bytes ?? 0,
+    keys: init.keys ?? 0,
+    leases: init.leases ?? 0,
+  };
+}
+
+export function sizeTenantUsage(m: TenantUsage): number {
+  let n = 0;
+  if (m.bytes !== 0) n += 1 + sizeVarint(m.bytes);
+  if (m.keys !== 0) n += 1 + sizeVarint(m.keys);
+  if (m.leases !== 0) n += 1 + sizeVarint(m.leases);
+  return n;
+}
+
+export function prependTenantUsage(m: TenantUsage, w: Writer): void {
+  if (m.leases !== 0) {
+    w.varint(m.leases);
+    w.byte(24);
+  }
+  if (m.keys !== 0) {
+    w.varint(m.keys);
+    w.byte(16);
+  }
+  if (m.bytes !== 0) {
+    w.varint(m.bytes);
+    w.byte(8);
+  }
+}
+
+export function encodeTenantUsage(m: TenantUsage, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTenantUsage(m), arena);
+  prependTenantUsage(m, w);
+  return written(w);
+}
+
+export function writeTenantUsage(m: TenantUsage, w: Writer): void {
+  const end = w.at + sizeTenantUsage(m);
+  w.at = end;
+  prependTenantUsage(m, w);
+  w.at = end;
+}
+
+export function decodeTenantUsage(bytes: Uint8Array): TenantUsage {
+  const m = newTenantUsage();
+  mergeTenantUsage(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTenantUsage(m: TenantUsage, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8: {
+        m.bytes = r.counter();
+        break;
+      }
+      case 16: {
+        m.keys = r.counter();
+        break;
+      }
+      case 24: {
+        m.leases = r.counter();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TenantUsageDescription: DescriptionOf<TenantUsage> = {
+  name: 'etcdts.v1.TenantUsage',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTenantUsage,
+  encode: encodeTenantUsage,
+  decode: decodeTenantUsage,
+  fields: [
+    {
+      number: 1,
+      name: 'bytes',
+      jsonName: 'bytes',
+      property: 'bytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'keys',
+      jsonName: 'keys',
+      property: 'keys',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'leases',
+      jsonName: 'leases',
+      property: 'leases',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TenantInfo {
+  name: string;
+  status: string;
+  prefix: string;
+  maxBytes: number;
+  maxKeys: number;
+  maxRps: number;
+  users: string[];
+  usage: TenantUsage | undefined;
+}
+
+export function newTenantInfo(init?: Partial<TenantInfo>): TenantInfo {
+  if (init === undefined) {
+    return {
+      name: '',
+      status: '',
+      prefix: '',
+      maxBytes: 0,
+      maxKeys: 0,
+      maxRps: 0,
+      users: [],
+      usage: undefined,
+    };
+  }
+  return {
+    name: init.name ?? '',
+    status: init.status ?? '',
+    prefix: init.prefix ?? '',
+    maxBytes: init.maxBytes ?? 0,
+    maxKeys: init.maxKeys ?? 0,
+    maxRps: init.maxRps ?? 0,
+    users: init.users ?? [],
+    usage: init.usage,
+  };
+}
+
+export function sizeTenantInfo(m: TenantInfo): number {
+  let n = 0;
+  if (m.name.length !== 0) n += 1 + sizeBlock(sizeText(m.name));
+  if (m.status.length !== 0) n += 1 + sizeBlock(sizeText(m.status));
+  if (m.prefix.length !== 0) n += 1 + sizeBlock(sizeText(m.prefix));
+  if (m.maxBytes !== 0) n += 1 + sizeVarint(m.maxBytes);
+  if (m.maxKeys !== 0) n += 1 + sizeVarint(m.maxKeys);
+  if (m.maxRps !== 0) n += 1 + sizeVarint(m.maxRps);
+  for (let i = 0; i < m.users.length; i++) {
+    n += 1 + sizeBlock(sizeText((m.users[i] as string)));
+  }
+  if (m.usage !== undefined) n += 1 + sizeBlock(sizeTenantUsage(m.usage));
+  return n;
+}
+
+export function prependTenantInfo(m: TenantInfo, w: Writer): void {
+  if (m.usage !== undefined) {
+    const end = w.at;
+    prependTenantUsage(m.usage, w);
+    w.varint(end - w.at);
+    w.byte(66);
+  }
+  for (let i = m.users.length - 1; i >= 0; i--) {
+    w.text(m.users[i] as string);
+    w.byte(58);
+  }
+  if (m.maxRps !== 0) {
+    w.varint(m.maxRps);
+    w.byte(48);
+  }
+  if (m.maxKeys !== 0) {
+    w.varint(m.maxKeys);
+    w.byte(40);
+  }
+  if (m.maxBytes !== 0) {
+    w.varint(m.maxBytes);
+    w.byte(32);
+  }
+  if (m.prefix.length !== 0) {
+    w.text(m.prefix);
+    w.byte(26);
+  }
+  if (m.status.length !== 0) {
+    w.text(m.status);
+    w.byte(18);
+  }
+  if (m.name.length !== 0) {
+    w.text(m.name);
+    w.byte(10);
+  }
+}
+
+export function encodeTenantInfo(m: TenantInfo, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTenantInfo(m), arena);
+  prependTenantInfo(m, w);
+  return written(w);
+}
+
+export function writeTenantInfo(m: TenantInfo, w: Writer): void {
+  const end = w.at + sizeTenantInfo(m);
+  w.at = end;
+  prependTenantInfo(m, w);
+  w.at = end;
+}
+
+export function decodeTenantInfo(bytes: Uint8Array): TenantInfo {
+  const m = newTenantInfo();
+  mergeTenantInfo(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTenantInfo(m: TenantInfo, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.name = r.text();
+        break;
+      }
+      case 18: {
+        m.status = r.text();
+        break;
+      }
+      case 26: {
+        m.prefix = r.text();
+        break;
+      }
+      case 32: {
+        m.maxBytes = r.counter();
+        break;
+      }
+      case 40: {
+        m.maxKeys = r.counter();
+        break;
+      }
+      case 48: {
+        m.maxRps = r.counter();
+        break;
+      }
+      case 58: {
+        m.users.push(r.text());
+        break;
+      }
+      case 66: {
+        const end = r.open();
+        const value = m.usage ?? newTenantUsage();
+        m.usage = value;
+        mergeTenantUsage(value, r);
+        r.close(end);
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TenantInfoDescription: DescriptionOf<TenantInfo> = {
+  name: 'etcdts.v1.TenantInfo',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTenantInfo,
+  encode: encodeTenantInfo,
+  decode: decodeTenantInfo,
+  fields: [
+    {
+      number: 1,
+      name: 'name',
+      jsonName: 'name',
+      property: 'name',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'status',
+      jsonName: 'status',
+      property: 'status',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'prefix',
+      jsonName: 'prefix',
+      property: 'prefix',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'max_bytes',
+      jsonName: 'maxBytes',
+      property: 'maxBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 5,
+      name: 'max_keys',
+      jsonName: 'maxKeys',
+      property: 'maxKeys',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 6,
+      name: 'max_rps',
+      jsonName: 'maxRps',
+      property: 'maxRps',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 7,
+      name: 'users',
+      jsonName: 'users',
+      property: 'users',
+      type: 'string',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 8,
+      name: 'usage',
+      jsonName: 'usage',
+      property: 'usage',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TenantUsageDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TenantResponse {
+  header: ResponseHeader | undefined;
+  tenant: TenantInfo | undefined;
+}
+
+export function newTenantResponse(init?: Partial<TenantResponse>): TenantResponse {
+  if (init === undefined) {
+    return {
+      header: undefined,
+      tenant: undefined,
+    };
+  }
+  return {
+    header: init.header,
+    tenant: init.tenant,
+  };
+}
+
+export function sizeTenantResponse(m: TenantResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeBlock(sizeResponseHeader(m.header));
+  if (m.tenant !== undefined) n += 1 + sizeBlock(sizeTenantInfo(m.tenant));
+  return n;
+}
+
+export function prependTenantResponse(m: TenantResponse, w: Writer): void {
+  if (m.tenant !== undefined) {
+    const end = w.at;
+    prependTenantInfo(m.tenant, w);
+    w.varint(end - w.at);
+    w.byte(18);
+  }
+  if (m.header !== undefined) {
+    const end = w.at;
+    prependResponseHeader(m.header, w);
+    w.varint(end - w.at);
+    w.byte(10);
+  }
+}
+
+export function encodeTenantResponse(m: TenantResponse, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTenantResponse(m), arena);
+  prependTenantResponse(m, w);
+  return written(w);
+}
+
+export function writeTenantResponse(m: TenantResponse, w: Writer): void {
+  const end = w.at + sizeTenantResponse(m);
+  w.at = end;
+  prependTenantResponse(m, w);
+  w.at = end;
+}
+
+export function decodeTenantResponse(bytes: Uint8Array): TenantResponse {
+  const m = newTenantResponse();
+  mergeTenantResponse(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTenantResponse(m: TenantResponse, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const end = r.open();
+        const value = m.header ?? newResponseHeader();
+        m.header = value;
+        mergeResponseHeader(value, r);
+        r.close(end);
+        break;
+      }
+      case 18: {
+        const end = r.open();
+        const value = m.tenant ?? newTenantInfo();
+        m.tenant = value;
+        mergeTenantInfo(value, r);
+        r.close(end);
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TenantResponseDescription: DescriptionOf<TenantResponse> = {
+  name: 'etcdts.v1.TenantResponse',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTenantResponse,
+  encode: encodeTenantResponse,
+  decode: decodeTenantResponse,
+  fields: [
+    {
+      number: 1,
+      name: 'header',
+      jsonName: 'header',
+      property: 'header',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => ResponseHeaderDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'tenant',
+      jsonName: 'tenant',
+      property: 'tenant',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TenantInfoDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TenantListResponse {
+  header: ResponseHeader | undefined;
+  tenants: TenantInfo[];
+}
+
+export function newTenantListResponse(init?: Partial<TenantListResponse>): TenantListResponse {
+  if (init === undefined) {
+    return {
+      header: undefined,
+      tenants: [],
+    };
+  }
+  return {
+    header: init.header,
+    tenants: init.tenants ?? [],
+  };
+}
+
+export function sizeTenantListResponse(m: TenantListResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeBlock(sizeResponseHeader(m.header));
+  for (let i = 0; i < m.tenants.length; i++) {
+    n += 1 + sizeBlock(sizeTenantInfo((m.tenants[i] as TenantInfo)));
+  }
+  return n;
+}
+
+export function prependTenantListResponse(m: TenantListResponse, w: Writer): void {
+  for (let i = m.tenants.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependTenantInfo(m.tenants[i] as TenantInfo, w);
+    w.varint(end - w.at);
+    w.byte(18);
+  }
+  if (m.header !== undefined) {
+    const end = w.at;
+    prependResponseHeader(m.header, w);
+    w.varint(end - w.at);
+    w.byte(10);
+  }
+}
+
+export function encodeTenantListResponse(m: TenantListResponse, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTenantListResponse(m), arena);
+  prependTenantListResponse(m, w);
+  return written(w);
+}
+
+export function writeTenantListResponse(m: TenantListResponse, w: Writer): void {
+  const end = w.at + sizeTenantListResponse(m);
+  w.at = end;
+  prependTenantListResponse(m, w);
+  w.at = end;
+}
+
+export function decodeTenantListResponse(bytes: Uint8Array): TenantListResponse {
+  const m = newTenantListResponse();
+  mergeTenantListResponse(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTenantListResponse(m: TenantListResponse, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const end = r.open();
+        const value = m.header ?? newResponseHeader();
+        m.header = value;
+        mergeResponseHeader(value, r);
+        r.close(end);
+        break;
+      }
+      case 18: {
+        const value = newTenantInfo();
+        const end = r.open();
+        mergeTenantInfo(value, r);
+        r.close(end);
+        m.tenants.push(value);
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TenantListResponseDescription: DescriptionOf<TenantListResponse> = {
+  name: 'etcdts.v1.TenantListResponse',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTenantListResponse,
+  encode: encodeTenantListResponse,
+  decode: decodeTenantListResponse,
+  fields: [
+    {
+      number: 1,
+      name: 'header',
+      jsonName: 'header',
+      property: 'header',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => ResponseHeaderDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'tenants',
+      jsonName: 'tenants',
+      property: 'tenants',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TenantInfoDescription,
       enumeration: undefined,
       since: undefined,
     },

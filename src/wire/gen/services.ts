@@ -5,7 +5,7 @@
 
 import type { ServiceDescription } from '../description.js';
 import { AlarmRequestDescription, AlarmResponseDescription, AuthDisableRequestDescription, AuthDisableResponseDescription, AuthEnableRequestDescription, AuthEnableResponseDescription, AuthRoleAddRequestDescription, AuthRoleAddResponseDescription, AuthRoleDeleteRequestDescription, AuthRoleDeleteResponseDescription, AuthRoleGetRequestDescription, AuthRoleGetResponseDescription, AuthRoleGrantPermissionRequestDescription, AuthRoleGrantPermissionResponseDescription, AuthRoleListRequestDescription, AuthRoleListResponseDescription, AuthRoleRevokePermissionRequestDescription, AuthRoleRevokePermissionResponseDescription, AuthStatusRequestDescription, AuthStatusResponseDescription, AuthUserAddRequestDescription, AuthUserAddResponseDescription, AuthUserChangePasswordRequestDescription, AuthUserChangePasswordResponseDescription, AuthUserDeleteRequestDescription, AuthUserDeleteResponseDescription, AuthUserGetRequestDescription, AuthUserGetResponseDescription, AuthUserGrantRoleRequestDescription, AuthUserGrantRoleResponseDescription, AuthUserListRequestDescription, AuthUserListResponseDescription, AuthUserRevokeRoleRequestDescription, AuthUserRevokeRoleResponseDescription, AuthenticateRequestDescription, AuthenticateResponseDescription, CompactionRequestDescription, CompactionResponseDescription, DefragmentRequestDescription, DefragmentResponseDescription, DeleteRangeRequestDescription, DeleteRangeResponseDescription, DowngradeRequestDescription, DowngradeResponseDescription, HashKVRequestDescription, HashKVResponseDescription, HashRequestDescription, HashResponseDescription, LeaseGrantRequestDescription, LeaseGrantResponseDescription, LeaseKeepAliveRequestDescription, LeaseKeepAliveResponseDescription, LeaseLeasesRequestDescription, LeaseLeasesResponseDescription, LeaseRevokeRequestDescription, LeaseRevokeResponseDescription, LeaseTimeToLiveRequestDescription, LeaseTimeToLiveResponseDescription, MemberAddRequestDescription, MemberAddResponseDescription, MemberListRequestDescription, MemberListResponseDescription, MemberPromoteRequestDescription, MemberPromoteResponseDescription, MemberRemoveRequestDescription, MemberRemoveResponseDescription, MemberUpdateRequestDescription, MemberUpdateResponseDescription, MoveLeaderRequestDescription, MoveLeaderResponseDescription, PutRequestDescription, PutResponseDescription, RangeRequestDescription, RangeResponseDescription, RangeStreamResponseDescription, SnapshotRequestDescription, SnapshotResponseDescription, StatusRequestDescription, StatusResponseDescription, TxnRequestDescription, TxnResponseDescription, WatchRequestDescription, WatchResponseDescription } from './etcdserverpb.js';
-import { IncrementRequestDescription, IncrementResponseDescription } from './etcdts.js';
+import { IncrementRequestDescription, IncrementResponseDescription, TenantLimitsRequestDescription, TenantListRequestDescription, TenantListResponseDescription, TenantRequestDescription, TenantResponseDescription, TenantUserRequestDescription } from './etcdts.js';
 import { HealthCheckRequestDescription, HealthCheckResponseDescription, HealthListRequestDescription, HealthListResponseDescription } from './health.js';
 import { CampaignRequestDescription, CampaignResponseDescription, LeaderRequestDescription, LeaderResponseDescription, ProclaimRequestDescription, ProclaimResponseDescription, ResignRequestDescription, ResignResponseDescription } from './v3electionpb.js';
 import { LockRequestDescription, LockResponseDescription, UnlockRequestDescription, UnlockResponseDescription } from './v3lockpb.js';
@@ -439,6 +439,75 @@ export const CounterService: ServiceDescription = {
   ],
 };
 
+export const TenantService: ServiceDescription = {
+  name: 'etcdts.v1.Tenant',
+  methods: [
+    {
+      name: 'TenantAdd',
+      path: '/etcdts.v1.Tenant/TenantAdd',
+      request: TenantLimitsRequestDescription,
+      response: TenantResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/tenant/add'],
+    },
+    {
+      name: 'TenantUpdate',
+      path: '/etcdts.v1.Tenant/TenantUpdate',
+      request: TenantLimitsRequestDescription,
+      response: TenantResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/tenant/update'],
+    },
+    {
+      name: 'TenantGet',
+      path: '/etcdts.v1.Tenant/TenantGet',
+      request: TenantRequestDescription,
+      response: TenantResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/tenant/get'],
+    },
+    {
+      name: 'TenantList',
+      path: '/etcdts.v1.Tenant/TenantList',
+      request: TenantListRequestDescription,
+      response: TenantListResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/tenant/list'],
+    },
+    {
+      name: 'TenantDelete',
+      path: '/etcdts.v1.Tenant/TenantDelete',
+      request: TenantRequestDescription,
+      response: TenantResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/tenant/delete'],
+    },
+    {
+      name: 'TenantAddUser',
+      path: '/etcdts.v1.Tenant/TenantAddUser',
+      request: TenantUserRequestDescription,
+      response: TenantResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/tenant/user/add'],
+    },
+    {
+      name: 'TenantRemoveUser',
+      path: '/etcdts.v1.Tenant/TenantRemoveUser',
+      request: TenantUserRequestDescription,
+      response: TenantResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/tenant/user/remove'],
+    },
+  ],
+};
+
 export const HealthService: ServiceDescription = {
   name: 'grpc.health.v1.Health',
   methods: [
@@ -562,4 +631,5 @@ export const SERVICES: readonly ServiceDescription[] = [
 /** The services that Go etcd does not have. */
 export const EXTENSION_SERVICES: readonly ServiceDescription[] = [
   CounterService,
+  TenantService,
 ];

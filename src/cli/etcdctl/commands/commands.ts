@@ -9,6 +9,7 @@ import { AUTH, ROLE, USER } from './commands-access.js';
 import { COMPACTION, DEL, GET, LEASE, PUT, TXN, WATCH } from './commands-keys.js';
 import { CHECK, COMPLETION, HELP, MAKE_MIRROR, OPTIONS } from './commands-tools.js';
 import { SNAPSHOT, VERSION } from './commands-tools.js';
+import { INCR, TENANT } from './commands-tenants.js';
 import type { CommandRow } from './command-row.js';
 import { flag } from '../../command/flag-row.js';
 
@@ -114,6 +115,8 @@ export const ROOT: CommandRow = {
     AUTH,
     USER,
     ROLE,
+    TENANT,
+    INCR,
     CHECK,
     COMPLETION,
     DOWNGRADE,

@@ -2,6 +2,7 @@
 
 import type { MessageDescription } from '../../../wire/description.js';
 import * as pb from '../../../wire/gen/etcdserverpb.js';
+import * as extensions from '../../../wire/gen/etcdts.js';
 import type { Printer, PrintOptions } from './results.js';
 
 type PrintMessage = (
@@ -35,6 +36,10 @@ export function messagePrinter(print: PrintMessage): Printer {
     alarm: as(pb.AlarmResponseDescription),
     moveLeader: as(pb.MoveLeaderResponseDescription),
     downgrade: as(pb.DowngradeResponseDescription),
+    increment: as(extensions.IncrementResponseDescription),
+    tenantChange: as(extensions.TenantResponseDescription),
+    tenantGet: as(extensions.TenantResponseDescription),
+    tenantList: as(extensions.TenantListResponseDescription),
     authStatus: as(pb.AuthStatusResponseDescription),
     roleAdd: as(pb.AuthRoleAddResponseDescription),
     roleDelete: as(pb.AuthRoleDeleteResponseDescription),

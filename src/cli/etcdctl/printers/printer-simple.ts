@@ -11,6 +11,7 @@ import { OPEN_END } from '../key-range.js';
 import { hashRows, memberRows, statusRows } from './table-rows.js';
 import type { Output } from '../../command/output.js';
 import type { Printer, PrintOptions, Results } from './results.js';
+import { tenantLines } from './tenants.js';
 
 function printKeyValue(kv: KeyValue | undefined, valueOnly: boolean, options: PrintOptions): void {
   const key = fromLatin1(kv?.key ?? '');
@@ -108,6 +109,7 @@ function printRows(rows: readonly (readonly string[])[], out: Output): void {
 }
 
 const keyPrinter: Printer = {
+  increment: ({ response }, { out }) => out.line(String(response.value)),
   get: ({ response, valuesOnly }, options) => {
     for (const kv of response.kvs) printKeyValue(kv, valuesOnly, options);
   },
@@ -197,4 +199,9 @@ const accessPrinter: Printer = {
   userRevoke: ({ user, role }, { out }) => out.line(`Role ${role} is revoked from user ${user}`),
 };
 
-export const simplePrinter: Printer = { ...keyPrinter, ...clusterPrinter, ...accessPrinter };
+export const simplePrinter: Printer = {
+  ...keyPrinter,
+  ...clusterPrinter,
+  ...accessPrinter,
+  ...tenantLines,
+};

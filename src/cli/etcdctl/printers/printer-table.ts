@@ -12,8 +12,10 @@ import {
   STATUS_COLUMNS,
   statusRows,
 } from './table-rows.js';
+import { tenantTables } from './tenants.js';
 
 export const tablePrinter: Printer = {
+  ...tenantTables,
   memberList: ({ response }, { out }) =>
     printTable(MEMBER_COLUMNS, memberRows(response.members), out),
   endpointHealth: (endpoints, { out }) => printTable(HEALTH_COLUMNS, healthRows(endpoints), out),

@@ -5,6 +5,7 @@
 // calls the server, so that nothing is changed whose outcome could not be shown.
 
 import type * as pb from '../../../wire/gen/etcdserverpb.js';
+import type * as extensions from '../../../wire/gen/etcdts.js';
 import type { Output } from '../../command/output.js';
 
 interface Answer<M> {
@@ -49,6 +50,10 @@ export interface Results {
     readonly to: bigint;
   };
   readonly downgrade: Answer<pb.DowngradeResponse> & { readonly action: string };
+  readonly increment: Answer<extensions.IncrementResponse>;
+  readonly tenantChange: Answer<extensions.TenantResponse> & { readonly summary: string };
+  readonly tenantGet: Answer<extensions.TenantResponse>;
+  readonly tenantList: Answer<extensions.TenantListResponse>;
   readonly authStatus: Answer<pb.AuthStatusResponse>;
   readonly roleAdd: Answer<pb.AuthRoleAddResponse> & { readonly role: string };
   readonly roleDelete: Answer<pb.AuthRoleDeleteResponse> & { readonly role: string };

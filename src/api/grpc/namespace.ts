@@ -1,13 +1,14 @@
-// `--namespace`: clients see the keys behind a prefix as if there were no others.
+// Clients see the keys behind a prefix as if there were no others: for the proxy's `--namespace`, and
+// for tenants, whose lease IDs are translated too.
 //
 // Requests get the prefix and answers lose it, wherever keys stand in them; all other messages pass
 // unread, and all of them without a namespace. Locks, elections and rights are not within: the
 // server makes and judges their keys. Source: etcd client/v3/namespace.
 
-import { type EtcdError, Errors, isEtcdError } from '../base/errors.js';
-import { prefixEnd } from '../client/keys.js';
-import type { Codecs } from '../client/method.js';
-import { kvMethods, leaseMethods } from '../client/methods.js';
+import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { prefixEnd } from '../../client/keys.js';
+import type { Codecs } from '../../client/method.js';
+import { kvMethods, leaseMethods } from '../../client/methods.js';
 import {
   decodeDeleteRangeRequest,
   decodeLeaseTimeToLiveRequest,
@@ -20,14 +21,16 @@ import {
   encodeRangeResponse,
   encodeRangeStreamResponse,
   encodeTxnResponse,
+  type PutRequest,
   type RangeResponse,
   type RequestOp,
   type ResponseOp,
   type TxnRequest,
   type WatchCreateRequest,
-} from '../wire/gen/etcdserverpb.js';
-import type { KeyValue } from '../wire/gen/mvccpb.js';
-import type { WatchedKeys } from './shared-watch.js';
+} from '../../wire/gen/etcdserverpb.js';
+import type { KeyValue } from '../../wire/gen/mvccpb.js';
+
+type WatchedKeys = Pick<WatchCreateRequest, 'key' | 'rangeEnd' | 'prevKv' | 'filters'>;
 
 interface Keyed {
   readonly key: string;
@@ -46,8 +49,11 @@ const NO_END = '\0';
 export class Namespace {
   /** One character a byte. */
   readonly prefix: string;
+  /** Translates a lease ID in either direction. */
+  readonly lease: (id: bigint) => bigint;
 
-  constructor(prefix: string) {
+  constructor(prefix: string, lease = (id: bigint): bigint => id) {
+    this.lease = lease;
     this.prefix = prefix;
   }
 
@@ -67,8 +73,12 @@ export class Namespace {
     return { ...request, key: prefix + key, rangeEnd: end };
   }
 
+  put(request: PutRequest): PutRequest {
+    return { ...request, key: this.prefix + request.key, lease: this.lease(request.lease) };
+  }
+
   without<One extends KeyValue | undefined>(kv: One): One {
-    return kv && { ...kv, key: kv.key.slice(this.prefix.length) };
+    return kv && { ...kv, key: kv.key.slice(this.prefix.length), lease: this.lease(kv.lease) };
   }
 
   range(answer: RangeResponse): RangeResponse {
@@ -94,15 +104,18 @@ function isNameless({ compare, success, failure }: TxnRequest): boolean {
   );
 }
 
-function txnWithin(space: Namespace, { compare, success, failure }: TxnRequest): TxnRequest {
+export function txnWithin(space: Namespace, { compare, success, failure }: TxnRequest): TxnRequest {
   const operation = (one: RequestOp): RequestOp => ({
     requestRange: one.requestRange && space.within(one.requestRange),
-    requestPut: one.requestPut && { ...one.requestPut, key: space.prefix + one.requestPut.key },
+    requestPut: one.requestPut && space.put(one.requestPut),
     requestDeleteRange: one.requestDeleteRange && space.within(one.requestDeleteRange),
     requestTxn: one.requestTxn && txnWithin(space, one.requestTxn),
   });
   return {
-    compare: compare.map((one) => space.within(one)),
+    compare: compare.map((one) => ({
+      ...space.within(one),
+      lease: one.lease && space.lease(one.lease),
+    })),
     success: success.map(operation),
     failure: failure.map(operation),
   };
@@ -163,8 +176,7 @@ const TRANSLATIONS = new Map([
   translation(kvMethods.put, {
     decodeRequest: decodePutRequest,
     encodeAnswer: encodePutResponse,
-    request: (space, put) =>
-      put.key === '' ? Errors.emptyKey : { ...put, key: space.prefix + put.key },
+    request: (space, put) => (put.key === '' ? Errors.emptyKey : space.put(put)),
     answer: (space, answer) => ({ ...answer, prevKv: space.without(answer.prevKv) }),
   }),
   translation(kvMethods.deleteRange, {

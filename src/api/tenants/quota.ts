@@ -1,0 +1,165 @@
+// Admits one tenant's writes against its quota. This happens before proposing, because a committed
+// entry must have the same effect as on Go etcd.
+//
+// A write in flight reserves its full size, since the value that it replaces may be deleted first. A
+// write is admitted if its growth fits beside usage and reservations, rejected if it does not fit
+// beside usage alone, and otherwise waits for the reservations to resolve. Writes through one member
+// therefore never exceed the quota, and are never rejected while there is space.
+
+import { LIMIT_NAMES, type Tenant } from '../../auth/tenants.js';
+import { Code, type EtcdError, Errors, etcdError, type StatusCode } from '../../base/errors.js';
+import { TENANT_BACKEND_RESERVE, TENANT_WRITES_WAITING_MAX } from '../../base/limits.js';
+import { requestTimeoutMs } from '../../config/member-options.js';
+import type { TimerHandle } from '../../host/host.js';
+import type { ServerCall } from '../../rpc/server-call.js';
+import { LEASE_COST_BYTES } from '../../server/state/quota.js';
+import {
+  addUsage,
+  combineUsage,
+  NO_USAGE,
+  type Usage,
+  usageOfKey,
+} from '../../server/state/tenant-usage.js';
+import type { PutRequest, RequestOp } from '../../wire/gen/etcdserverpb.js';
+import type { ApiServer } from '../server-views.js';
+
+/** Reports how an admitted write ended. It may be called more than once. */
+export type Release = (code: StatusCode) => void;
+
+interface Write {
+  readonly tenant: Tenant;
+  readonly call: ServerCall;
+  /** With stored keys. */
+  readonly operation: RequestOp;
+  readonly run: (release: Release) => void;
+}
+
+/** After these the entry may still commit. */
+const UNKNOWN_OUTCOMES: readonly StatusCode[] = [
+  Code.canceled,
+  Code.deadlineExceeded,
+  Code.unavailable,
+];
+
+const BACKEND_FULL = etcdError(
+  Code.resourceExhausted,
+  'etcdserver: the database is too full for tenant writes; root must compact and defragment it',
+);
+
+export class Quota {
+  private readonly server: ApiServer;
+  private reserved = NO_USAGE;
+  private readonly waiting: Write[] = [];
+  private isDrainDue = false;
+
+  constructor(server: ApiServer) {
+    this.server = server;
+  }
+
+  /** Calls `run`, now or later, or fails the call. */
+  admit(write: Write): void {
+    const { tenant, call, operation, run } = write;
+    const size = costOf(operation, ({ key, value }) => usageOfKey(tenant, key, value.length));
+    const reserveBytes = this.server.quotaBytesShown * TENANT_BACKEND_RESERVE;
+    if (size.keys + size.leases === 0) run(() => undefined);
+    else if (!this.server.hasRoomFor(size.bytes + reserveBytes)) this.reject(write, BACKEND_FULL);
+    else if (tenant.maxBytes === 0 && tenant.maxKeys === 0) run(() => undefined);
+    else if (this.waiting.length >= TENANT_WRITES_WAITING_MAX) call.fail(Errors.tooManyRequests);
+    else if (this.waiting.length > 0 || !this.decide(write, false)) this.waiting.push(write);
+  }
+
+  /** False: the write must wait for the next `drain`. */
+  private decide(write: Write, isSynced: boolean): boolean {
+    const { tenantUsage, tenants } = this.server.state;
+    const latest = tenants.find(write.tenant.name);
+    const tenant = latest?.id === write.tenant.id ? latest : write.tenant;
+    const usage = tenantUsage.of(tenant, () => this.drainLater());
+    if (usage === undefined) return false;
+    const sizeOf = ({ key, value, ignoreValue }: PutRequest): Usage =>
+      ignoreValue ? NO_USAGE : usageOfKey(tenant, key, value.length);
+    const growth = costOf(write.operation, (put) =>
+      combineUsage(sizeOf(put), tenantUsage.ofKey(tenant, put.key), (a, b) => Math.max(0, a - b)),
+    );
+    const excess = excessOf(tenant, usage, growth);
+    if (excess === undefined) {
+      if (excessOf(tenant, addUsage(usage, this.reserved), growth) !== undefined) return false;
+      write.run(this.reserve(costOf(write.operation, sizeOf)));
+    } else if (isSynced) this.reject(write, excess);
+    else {
+      // The client may have freed space, or root raised the limit, through another member.
+      this.server.read((error) => {
+        if (error !== undefined) write.call.fail(error);
+        else if (!write.call.isOver() && !this.decide(write, true)) this.waiting.push(write);
+      });
+    }
+    return true;
+  }
+
+  private reserve(size: Usage): Release {
+    const { host, options } = this.server;
+    this.reserved = addUsage(this.reserved, size);
+    let isHeld = true;
+    let timer: TimerHandle | undefined;
+    const release: Release = (code) => {
+      if (!isHeld) return;
+      if (UNKNOWN_OUTCOMES.includes(code)) {
+        timer ??= host.timers.after(requestTimeoutMs(options), () => release(Code.ok));
+        return;
+      }
+      isHeld = false;
+      timer?.cancel();
+      this.reserved = addUsage(this.reserved, size, -1);
+      this.drainLater();
+    };
+    return release;
+  }
+
+  private drainLater(): void {
+    if (this.isDrainDue || this.waiting.length === 0) return;
+    this.isDrainDue = true;
+    this.server.host.timers.endOfTurn(() => this.drain());
+  }
+
+  private drain(): void {
+    this.isDrainDue = false;
+    while (this.waiting.length > 0) {
+      const [write] = this.waiting;
+      if (!this.server.isRunning()) write.call.fail(Errors.stopped);
+      if (!write.call.isOver() && !this.decide(write, false)) return;
+      this.waiting.shift();
+    }
+  }
+
+  private reject({ tenant, call }: Write, error: EtcdError): void {
+    const reason = error === BACKEND_FULL ? 'database' : 'quota';
+    this.server.metrics.tenants.rejected.of(reason, tenant.name).value += 1;
+    call.fail(error);
+  }
+}
+
+/** The cost of the puts of an operation. A transaction costs as much as its larger branch. */
+function costOf({ requestPut, requestTxn }: RequestOp, cost: (put: PutRequest) => Usage): Usage {
+  if (requestPut !== undefined) return cost(requestPut);
+  if (requestTxn === undefined) return NO_USAGE;
+  const branch = (operations: readonly RequestOp[]): Usage =>
+    operations.reduce((sum, operation) => addUsage(sum, costOf(operation, cost)), NO_USAGE);
+  return combineUsage(branch(requestTxn.success), branch(requestTxn.failure), Math.max);
+}
+
+function excessOf(tenant: Tenant, usage: Usage, growth: Usage): EtcdError | undefined {
+  const bounds = [
+    ['bytes', 'maxBytes', tenant.maxBytes],
+    ['keys', 'maxKeys', tenant.maxKeys],
+    ['leases', 'maxKeys', tenant.maxKeys],
+    ['leases', 'maxBytes', Math.ceil(tenant.maxBytes / LEASE_COST_BYTES)],
+  ] as const;
+  for (const [unit, limit, max] of bounds) {
+    if (max === 0 || growth[unit] === 0 || usage[unit] + growth[unit] <= max) continue;
+    return etcdError(
+      Code.resourceExhausted,
+      `etcdserver: tenant ${tenant.name} exceeded its quota (${LIMIT_NAMES[limit]}): ` +
+        `${usage[unit]} of ${max} ${unit} used, ${growth[unit]} more requested`,
+    );
+  }
+  return undefined;
+}

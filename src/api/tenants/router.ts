@@ -1,0 +1,157 @@
+// Routes the calls of tenants' users through the rate limit and the handlers of this folder.
+//
+// Isolation does not depend on this member's definitions being current. The translated request runs
+// under the user's own permissions, which are checked after the read barrier or at apply. A stale
+// translation, or none, names keys outside the user's prefix and is denied.
+//
+// Lock and Election need no handlers: they make in-process calls, which pass through here.
+
+import { NOBODY } from '../../auth/identity.js';
+import type { Tenant } from '../../auth/tenants.js';
+import { fail } from '../../base/assert.js';
+import { EMPTY_BYTES } from '../../base/bytes.js';
+import { Code, Errors, etcdError, isEtcdError } from '../../base/errors.js';
+import type { Scalar } from '../../base/metrics.js';
+import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import { needOf } from '../../server/state/access.js';
+import { guardUnary } from '../grpc/answers.js';
+import { identityOf } from '../grpc/callers.js';
+import type { InProcess } from '../grpc/in-process.js';
+import { Namespace } from '../grpc/namespace.js';
+import type { ApiServer } from '../server-views.js';
+import { KEY_HANDLERS } from './keys.js';
+import { LEASE_HANDLERS, translateLease } from './leases.js';
+import { Quota } from './quota.js';
+import { RateLimit } from './rate-limit.js';
+import type { Scope } from './scope.js';
+import { NOT_SHAREABLE, SHARED_MARK } from './sharing.js';
+import { TranslatedCall } from './translated-call.js';
+
+const HANDLERS = new Map(Object.entries({ ...KEY_HANDLERS, ...LEASE_HANDLERS }));
+/** Clients probe a member's health with it, so it is not rate-limited. */
+const MEMBER_LIST = '/etcdserverpb.Cluster/MemberList';
+
+/** What a member keeps per tenant across calls and definition changes. */
+interface Account extends Pick<Scope, 'tenant' | 'space' | 'quota' | 'rate'> {
+  readonly requests: Scalar;
+}
+
+/** Wraps all methods registered so far, except logins and health checks. */
+export function routeTenants(methods: GrpcMethods, server: ApiServer, inProcess: InProcess): void {
+  const router = new Router(server, inProcess);
+  methods.replaceAll((path, method) => {
+    if (needOf(path) === 'nothing') return method;
+    router.ordinary.set(path, method);
+    // HOT: bench/load put.
+    const run = (call: ServerCall, request: Uint8Array = EMPTY_BYTES): void => {
+      if (server.state.tenants.areEnforced) router.route(call, method, request);
+      else method.run(call, request);
+    };
+    return { ...method, run };
+  });
+}
+
+class Router {
+  readonly ordinary = new Map<string, GrpcMethod>();
+  private readonly server: ApiServer;
+  private readonly inProcess: InProcess;
+  /** By data prefix. */
+  private readonly accounts = new Map<string, Account>();
+
+  constructor(server: ApiServer, inProcess: InProcess) {
+    this.server = server;
+    this.inProcess = inProcess;
+  }
+
+  route(call: ServerCall, method: GrpcMethod, request: Uint8Array, isSynced = false): void {
+    const { server } = this;
+    const who = identityOf(server, call);
+    if (isEtcdError(who) || who === NOBODY) {
+      method.run(call, request);
+      return;
+    }
+    const tenant = server.state.tenants.ofUser(who.username);
+    if (isEtcdError(tenant)) call.fail(tenant);
+    else if (tenant !== undefined) {
+      if (call.metadata(SHARED_MARK[0]) !== undefined) call.fail(NOT_SHAREABLE);
+      else if (this.admit(call, method, tenant)) this.serve(call, request, tenant, who.username);
+    } else if (isSynced || method.kind === 'stream' || !this.mayHaveJoined(call, who.username)) {
+      method.run(call, request);
+    } else {
+      server.read((error) => {
+        if (error !== undefined) call.fail(error);
+        else if (!call.isOver()) this.route(call, method, request, true);
+      });
+    }
+  }
+
+  /** A user without roles that accesses data may have just been added through another member. */
+  private mayHaveJoined(call: ServerCall, username: string): boolean {
+    const roles = this.server.state.auth.rolesOf(username);
+    return (isEtcdError(roles) || roles.length === 0) && HANDLERS.has(call.path);
+  }
+
+  /** Renewals and the inner calls of locks are exempt: rejecting them would lose or strand a lock. */
+  private admit(call: ServerCall, method: GrpcMethod, tenant: Tenant): boolean {
+    if (this.inProcess.isInner(call)) return true;
+    const { requests, rate } = this.accountOf(tenant);
+    requests.value += 1;
+    if (method.kind === 'stream' || call.path === MEMBER_LIST || rate.tryTake(tenant.maxRps))
+      return true;
+    this.server.metrics.tenants.rejected.of('rate', tenant.name).value += 1;
+    const limit = `its rate limit (max-rps) of ${tenant.maxRps} requests per second`;
+    call.fail(
+      etcdError(Code.resourceExhausted, `etcdserver: tenant ${tenant.name} exceeded ${limit}`),
+    );
+    return false;
+  }
+
+  private serve(call: ServerCall, request: Uint8Array, tenant: Tenant, username: string): void {
+    const { server } = this;
+    const handler = HANDLERS.get(call.path);
+    if (handler === undefined) {
+      this.methodOf(call.path).run(call, request);
+      return;
+    }
+    const forward: Scope['forward'] = (bytes, translation, path = call.path) => {
+      const method = this.methodOf(path);
+      // etcd authorizes a watch only once. A tenant's stream ends when its user leaves the tenant.
+      const response: typeof translation.response = (message) =>
+        method.kind === 'unary' || this.isMember(username, tenant)
+          ? translation.response(message)
+          : Errors.permissionDenied;
+      method.run(new TranslatedCall(call, server.host.timers, { ...translation, response }), bytes);
+    };
+    const { space, quota, rate } = this.accountOf(tenant);
+    const scope = { server, call, tenant, space, quota, rate, forward };
+    guardUnary(() => handler(scope, request))(call, request);
+  }
+
+  private isMember(username: string, tenant: Tenant): boolean {
+    const current = this.server.state.tenants.ofUser(username);
+    return !isEtcdError(current) && current?.dataPrefix === tenant.dataPrefix;
+  }
+
+  private methodOf(path: string): GrpcMethod {
+    return this.ordinary.get(path) ?? fail(`${path} must be registered`);
+  }
+
+  private accountOf(tenant: Tenant): Account {
+    const known = this.accounts.get(tenant.dataPrefix);
+    if (known !== undefined) return known;
+    const { server, accounts } = this;
+    for (const [prefix, other] of accounts) {
+      const isDeleted = server.state.tenants.find(other.tenant.name)?.dataPrefix !== prefix;
+      if (isDeleted) accounts.delete(prefix);
+    }
+    const account = {
+      tenant,
+      space: new Namespace(tenant.keyPrefix, (id) => translateLease(tenant, id)),
+      quota: new Quota(server),
+      rate: new RateLimit(server.host.clock),
+      requests: server.metrics.tenants.requests.of(tenant.name),
+    };
+    accounts.set(tenant.dataPrefix, account);
+    return account;
+  }
+}

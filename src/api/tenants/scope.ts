@@ -1,0 +1,24 @@
+// What the handlers of this folder know about one call of a tenant's user.
+
+import type { Tenant } from '../../auth/tenants.js';
+import type { ServerCall } from '../../rpc/server-call.js';
+import type { Namespace } from '../grpc/namespace.js';
+import type { ApiServer } from '../server-views.js';
+import type { Quota } from './quota.js';
+import type { RateLimit } from './rate-limit.js';
+import type { CallTranslation } from './translated-call.js';
+
+export interface Scope {
+  readonly server: ApiServer;
+  readonly call: ServerCall;
+  /** As defined when the call arrived. */
+  readonly tenant: Tenant;
+  readonly space: Namespace;
+  readonly quota: Quota;
+  readonly rate: RateLimit;
+  /** Runs the ordinary handler of `path`, by default the call's own. Streams ignore `request`. */
+  forward(request: Uint8Array, translation: CallTranslation, path?: string): void;
+}
+
+/** Decodes the request before it does anything else, so that the caller can catch a ProtobufError. */
+export type TenantHandler = (scope: Scope, request: Uint8Array) => void;

@@ -1,0 +1,259 @@
+// Atomic increments, batched per key into compare-and-swap transactions.
+//
+// Invariants
+// - A member has at most one swap in flight per key. It reads the local value without a barrier,
+//   because the comparison rejects a stale read.
+// - A batch is proposed again only after its entry was applied without effect. Any other error may
+//   hide a commit, and goes to the callers.
+// - A batch may mix users. Each is authorized at one auth revision, and the entry carries that
+//   revision, so it has no effect if permissions change before it is applied.
+// - An increment is rejected only on state that is at least as new as the request.
+//
+// The leader learns of each commit first and would win every race. To prevent starvation, each member
+// follows the failed swaps in the log, and lets their proposers go first in that order. This affects
+// only fairness: a member that does not use its slot is skipped after a timeout.
+
+import { type Identity, NOBODY } from '../../auth/identity.js';
+import { fail } from '../../base/assert.js';
+import { addToCounter, parseCounter } from '../../base/counter-value.js';
+import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
+import { COUNTER_IDLE_MS, PROPOSALS_WAITING_MAX } from '../../base/limits.js';
+import type { MemberId, Revision } from '../../base/units.js';
+import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import type { Host, TimerHandle } from '../../host/host.js';
+import { counterSwap, swappedKey } from '../../wire/counter-swap.js';
+import { encodeTxnRequest, type TxnRequest } from '../../wire/gen/etcdserverpb.js';
+import { decodeKeyValue } from '../../wire/gen/mvccpb.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
+import type { MemberMetrics } from '../metrics/metrics.js';
+import type { Answer, Outcome } from '../state/applied.js';
+import type { State } from '../state/state.js';
+import type { Proposal } from './propose.js';
+import type { ReadAnswer } from './read.js';
+
+export interface Increment {
+  readonly delta: bigint;
+  readonly deadlineUs: number;
+  isCancelled(): boolean;
+  /** The caller, if it may read and write the key in the current state. */
+  authorize(): Identity | EtcdError;
+  done(result: { readonly value: bigint; readonly revision: Revision } | EtcdError): void;
+}
+
+interface CounterServer {
+  readonly host: Host;
+  readonly options: MemberOptions;
+  readonly metrics: MemberMetrics;
+  readonly localId: MemberId;
+  readonly state: State;
+  isRunning(): boolean;
+  read(answer: ReadAnswer): void;
+  write(request: Proposal, answer: Answer): void;
+}
+
+interface Queued {
+  readonly increment: Increment;
+  readonly expiryUs: number;
+  /** A read barrier has passed since it arrived. */
+  isSynced: boolean;
+}
+
+const NOT_APPLIED = etcdError(
+  Code.aborted,
+  'etcdserver: the increment timed out behind other writes to the key and was not applied',
+);
+/** A slot lasts this many of the member's own round trips, and at least one heartbeat. */
+const SLOT_ROUND_TRIPS = 3;
+const SLOT_HEARTBEATS_MAX = 5;
+
+export class Counters {
+  private readonly server: CounterServer;
+  private readonly queues = new Map<string, CounterQueue>();
+  private pendingCount = 0;
+
+  constructor(server: CounterServer) {
+    this.server = server;
+  }
+
+  /** `done` may run before this returns. */
+  increment(key: string, increment: Increment): void {
+    if (this.pendingCount >= PROPOSALS_WAITING_MAX) {
+      increment.done(Errors.tooManyRequests);
+      return;
+    }
+    const queue = this.queues.get(key) ?? new CounterQueue(this.server, key);
+    this.queues.set(key, queue);
+    this.pendingCount++;
+    queue.add({
+      ...increment,
+      done: (result) => {
+        this.pendingCount--;
+        increment.done(result);
+      },
+    });
+  }
+
+  /** The queue that wants the outcome of this committed transaction, whoever proposed it. */
+  observerOf(txn: TxnRequest): CounterQueue | undefined {
+    return this.queues.size === 0 ? undefined : this.queues.get(swappedKey(txn) ?? '');
+  }
+
+  /** Called by the member's ticker. */
+  expire(nowUs: number): void {
+    for (const [key, queue] of this.queues) if (queue.isIdle(nowUs)) this.queues.delete(key);
+  }
+}
+
+class CounterQueue {
+  private readonly server: CounterServer;
+  private readonly key: string;
+  private waiting: Queued[] = [];
+  /** A flush is scheduled, or a barrier or a swap is in flight. */
+  private isBusy = false;
+  /** Members whose last swap failed, in log order, by the 16 bits that request IDs have of them. */
+  private contenders: bigint[] = [];
+  private slotTimer: TimerHandle | undefined;
+  private roundTripMs = 0;
+  private usedUs = 0;
+
+  constructor(server: CounterServer, key: string) {
+    this.server = server;
+    this.key = key;
+  }
+
+  add(increment: Increment): void {
+    const { host, options } = this.server;
+    this.usedUs = host.clock.monotonicUs();
+    const expiryUs = this.usedUs + requestTimeoutMs(options) * 1000;
+    this.waiting.push({ increment, expiryUs, isSynced: false });
+    this.schedule();
+  }
+
+  isIdle(nowUs: number): boolean {
+    return (
+      !this.isBusy && this.waiting.length === 0 && nowUs > this.usedUs + COUNTER_IDLE_MS * 1000
+    );
+  }
+
+  observe(requestId: bigint, outcome: Outcome): void {
+    const member = requestId >> 48n;
+    if (outcome.kind !== 'txn' || outcome.succeeded) this.endSlot(member);
+    else if (!this.contenders.includes(member)) this.contenders.push(member);
+  }
+
+  private endSlot(member: bigint): void {
+    if (member === this.contenders[0]) {
+      this.slotTimer?.cancel();
+      this.slotTimer = undefined;
+    }
+    this.contenders = this.contenders.filter((other) => other !== member);
+    this.schedule();
+  }
+
+  private schedule(): void {
+    if (this.isBusy || this.waiting.length === 0) return;
+    this.isBusy = true;
+    this.server.host.timers.endOfTurn(() => {
+      if (!this.server.isRunning()) this.reject(this.waiting.splice(0), Errors.stopped);
+      else if (this.claimSlot()) this.flush(this.takeBatch());
+      else this.isBusy = false;
+    });
+  }
+
+  /** False: another member goes first, and `endSlot` will follow. */
+  private claimSlot(): boolean {
+    const { host, options, localId } = this.server;
+    const self = BigInt.asUintN(16, localId);
+    const [first = self] = this.contenders;
+    if (first === self) return true;
+    if (!this.contenders.includes(self)) this.contenders.push(self);
+    const wantedMs = Math.max(options.heartbeatIntervalMs, SLOT_ROUND_TRIPS * this.roundTripMs);
+    const slotMs = Math.min(wantedMs, SLOT_HEARTBEATS_MAX * options.heartbeatIntervalMs);
+    this.slotTimer ??= host.timers.after(slotMs, () => this.endSlot(first));
+    return false;
+  }
+
+  private takeBatch(): Queued[] {
+    const nowUs = this.server.host.clock.monotonicUs();
+    const batch: Queued[] = [];
+    for (const queued of this.waiting.splice(0)) {
+      const { increment, expiryUs } = queued;
+      if (increment.isCancelled() || expiryUs <= nowUs) increment.done(NOT_APPLIED);
+      else batch.push(queued);
+    }
+    return batch;
+  }
+
+  private flush(batch: readonly Queued[]): void {
+    const { store, auth } = this.server.state;
+    const record = store.readKey(this.key, 0);
+    const stored = record && decodeKeyValue(record);
+    let total = parseCounter(stored?.value);
+    let author: Identity | undefined;
+    const results: (bigint | EtcdError)[] = [];
+    for (const { increment } of batch) {
+      const who = increment.authorize();
+      const result = isEtcdError(who) ? who : addToCounter(total, increment.delta);
+      results.push(result);
+      if (isEtcdError(who) || isEtcdError(result)) continue;
+      total = result;
+      author ??= auth.isEnabled ? { username: who.username, authRevision: auth.revision } : NOBODY;
+    }
+    const respond = (revision: Revision): void => {
+      for (const [i, value] of results.entries()) {
+        batch[i].increment.done(isEtcdError(value) ? value : { value, revision });
+      }
+      this.resume([]);
+    };
+    if (author !== undefined && !isEtcdError(total)) {
+      // A successful swap also proves that the rejections in its batch were based on current state.
+      this.propose(batch, counterSwap(this.key, stored?.modRevision ?? 0, total), author, respond);
+    } else if (batch.every(({ isSynced }) => isSynced)) respond(store.currentRevision);
+    else this.sync(batch);
+  }
+
+  private sync(batch: readonly Queued[]): void {
+    this.server.read((error) => {
+      if (error !== undefined) return this.reject(batch, error);
+      for (const queued of batch) queued.isSynced = true;
+      this.flush(batch);
+    });
+  }
+
+  private propose(
+    batch: readonly Queued[],
+    swap: TxnRequest,
+    author: Identity,
+    respond: (revision: Revision) => void,
+  ): void {
+    const { host, metrics } = this.server;
+    const startUs = host.clock.monotonicUs();
+    const deadlineUs = batch.reduce((us, { increment }) => Math.max(us, increment.deadlineUs), 0);
+    const bytes = encodeTxnRequest(swap);
+    this.server.write({ kind: RequestKind.txn, bytes, author, deadlineUs }, (outcome) => {
+      this.usedUs = host.clock.monotonicUs();
+      this.roundTripMs = Math.ceil((this.usedUs - startUs) / 1000);
+      if (outcome === Errors.authOldRevision || outcome === Errors.userEmpty) this.resume(batch);
+      else if (isEtcdError(outcome)) {
+        metrics.counterSwaps.of('error').value += 1;
+        this.reject(batch, outcome);
+      } else {
+        if (outcome.kind !== 'txn') fail('a transaction must return a transaction result');
+        metrics.counterSwaps.of(outcome.succeeded ? 'success' : 'conflict').value += 1;
+        if (outcome.succeeded) respond(outcome.revision);
+        else this.resume(batch);
+      }
+    });
+  }
+
+  private reject(batch: readonly Queued[], error: EtcdError): void {
+    for (const { increment } of batch) increment.done(error);
+    this.resume([]);
+  }
+
+  private resume(retries: readonly Queued[]): void {
+    this.waiting = [...retries, ...this.waiting];
+    this.isBusy = false;
+    this.schedule();
+  }
+}

@@ -1,0 +1,229 @@
+// Tenants on a simulated cluster: limits, definition changes, lagging members and the gRPC proxy.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Code } from '../../src/base/errors.js';
+import { type Client, put } from '../../src/client/client.js';
+import { ClientCluster, ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
+import { simulateTenants } from '../../src/sim/tenant-simulation.js';
+import { proxyClient, scenario, times } from './client-scenario.js';
+
+const EXHAUSTED = { code: Code.resourceExhausted };
+const DENIED = { code: Code.permissionDenied };
+const ALL = { prefix: '' };
+
+function connect(cluster: ClientCluster, user: string, endpoints = cluster.leader().endpoint) {
+  const account = user === 'root' ? ROOT_ACCOUNT : { user, password: user };
+  return cluster.newClient(`${user} at ${endpoints}`, { account, endpoints });
+}
+
+/** The tenants a and b, each with a user of its name. `limits` are those of a. */
+async function setUp(cluster: ClientCluster, admin: Client, limits = {}) {
+  for (const name of ['a', 'b']) {
+    await admin.rpc.auth.userAdd({ name, password: name });
+    await admin.rpc.tenant.tenantAdd({ name, ...(name === 'a' && limits) });
+    await admin.rpc.tenant.tenantAddUser({ name, user: name });
+  }
+  await cluster.enableAuth(admin);
+  const [root, a, b] = ['root', 'a', 'b'].map((user) => connect(cluster, user));
+  const { tenant } = root.rpc;
+  const info = async () => (await tenant.tenantGet({ name: 'a' })).tenant ?? assert.fail();
+  return { root, a, b, tenant, info };
+}
+
+async function admitted(count: number, run: (i: number) => Promise<unknown>): Promise<number> {
+  const results = await times(count, (i) =>
+    run(i).then(
+      () => true,
+      (error) => assert.equal(error.code, Code.resourceExhausted, error.message),
+    ),
+  );
+  return results.filter(Boolean).length;
+}
+
+async function openWatch(client: Client, key: string) {
+  const stream = client.rpc.watch.watch({ createRequest: { key } as never });
+  assert.equal((await stream.next()).value?.canceled, false);
+  return async () => String(Buffer.from((await stream.next()).value?.events[0].kv?.value ?? []));
+}
+
+test('seeds of the tenant simulation pass and repeat', async () => {
+  const results = [];
+  for (const seed of [3, 1, 3]) results.push(await simulateTenants({ seed }));
+  for (const { seed, failure } of results) assert.equal(failure, undefined, `seed ${seed}`);
+  assert.equal(results.at(-1)?.traceHash, results[0].traceHash);
+});
+
+scenario(
+  'concurrent writes through one member fill the quota exactly',
+  1,
+  async (cluster, admin) => {
+    const { root, a, b, tenant, info } = await setUp(cluster, admin, { maxKeys: 10 });
+    assert.equal(await admitted(50, () => a.kv.increment('n')), 50);
+    assert.equal(await admitted(50, (i) => a.kv.put(`k${i + 10}`, 'v')), 9);
+    assert.equal(await admitted(50, () => a.grantLease(600)), 10);
+    assert.deepEqual((await info()).usage, { keys: 10, bytes: 39, leases: 10 });
+    await assert.rejects(a.kv.increment('other'), /max-keys\): 10 of 10 keys used/);
+    await assert.rejects(a.kv.txn({ else: [put('other', '')] }), EXHAUSTED);
+    await b.kv.put('other', 'v');
+
+    await tenant.tenantUpdate({ name: 'a', maxBytes: 20 });
+    await assert.rejects(a.kv.put('n', '100'), /max-bytes/);
+    await a.kv.put('n', '9');
+    await a.kv.delete(ALL);
+    await a.kv.put('k', 'x'.repeat(19));
+    await tenant.tenantUpdate({ name: 'a', maxBytes: -1 });
+    assert.equal(await admitted(50, (i) => a.kv.put(`k${i}`, 'x'.repeat(100))), 9);
+    assert.deepEqual((await root.rpc.maintenance.alarm()).alarms, []);
+  },
+);
+
+scenario('usage follows lease expiry, root and large deletions', 1, async (cluster, admin) => {
+  const { root, a, info } = await setUp(cluster, admin);
+  await times(600, (i) => a.kv.put(`k${i + 100}`, 'v'));
+  // These writes arrive during the first count.
+  await Promise.all([info(), times(100, (i) => a.kv.put(`k${i + 600}`, 'vv'))]);
+  await a.kv.put('leased', 'v', { lease: await a.grantLease(2) });
+  await root.kv.put(`${(await info()).prefix}r`, 'v');
+  assert.deepEqual((await info()).usage, { keys: 602, bytes: 3109, leases: 1 });
+  await a.kv.delete({ from: 'k200', to: 'l' });
+  await cluster.sleep(4000);
+  assert.deepEqual((await info()).usage, { keys: 101, bytes: 502, leases: 0 });
+});
+
+test('the history of a tenant does not raise NOSPACE', () => {
+  const cluster = new ClientCluster(1);
+  cluster.memberOptions = { quotaBackendBytes: 1_000_000 };
+  return cluster.run(async () => {
+    await cluster.start(1);
+    const { root, a } = await setUp(cluster, cluster.newClient('admin'));
+    await assert.rejects(async () => {
+      for (;;) await Promise.all([a.kv.put('k', 'x'.repeat(10_000)), cluster.sleep(100)]);
+    }, /too full for tenant writes/);
+    await a.kv.delete('k');
+    await root.kv.put('k', 'v');
+    assert.deepEqual((await root.rpc.maintenance.alarm()).alarms, []);
+  });
+});
+
+scenario('the rate limit spares other tenants, renewals and watches', 1, async (cluster, admin) => {
+  const { a, b, tenant } = await setUp(cluster, admin, { maxRps: 10 });
+  const session = await a.openSession({ ttlSeconds: 2 });
+  const startMs = cluster.nowMs;
+  let count = 0;
+  while (cluster.nowMs < startMs + 5000) {
+    count += await admitted(10, () => a.kv.get('k'));
+    await Promise.all([times(3, () => b.kv.get('k')), cluster.sleep(100)]);
+  }
+  assert.ok(count >= 55 && count <= 60, `${count} requests in 5 s`);
+  await times(20, () => openWatch(a, 'k'));
+  assert.ok(cluster.nowMs > startMs + 6500, 'new watchers are delayed');
+  assert.equal(session.signal.aborted, false);
+  // The library retries the steps of a lock, so that a rejection does not strand it.
+  await (await a.lock('own', { session })).unlock();
+  await tenant.tenantUpdate({ name: 'a', maxRps: 1 });
+  await cluster.sleep(1500);
+  // One request, although it makes several calls inside.
+  await a.rpc.lock.lock({ name: 'job' });
+});
+
+scenario(
+  'a lagging member follows grants, deletions and moved users',
+  3,
+  async (cluster, admin) => {
+    const { a, b, tenant } = await setUp(cluster, admin, { maxKeys: 1 });
+    const slow = connect(cluster, 'a', cluster.follower().endpoint);
+    const lagging = async <Result>(change: () => Promise<Result>): Promise<Result> => {
+      await cluster.sleep(1000);
+      cluster.inject(cluster.follower(), 'hung WAL', 500);
+      return change();
+    };
+    await slow.kv.put('first', 'a');
+    await b.kv.put('k', 'b');
+    await lagging(() => a.kv.delete('first'));
+    await slow.kv.put('k', 'a');
+    const { id } = await lagging(() => a.grantLease(60));
+    const renewals = slow.rpc.lease.leaseKeepAlive({ id });
+    renewals.send({ id: 5n });
+    await slow.kv.put('k', 'a', { lease: id });
+    for (const expected of [
+      [id, 60],
+      [5n, 0],
+    ]) {
+      const { value } = await renewals.next();
+      assert.deepEqual([value?.id, value?.ttl], expected);
+    }
+
+    await lagging(() => tenant.tenantRemoveUser({ name: 'a', user: 'a' }));
+    const stale = [slow.kv.get('k'), slow.kv.put('k', 'x'), slow.kv.increment('k')];
+    await Promise.all(stale.map((request) => assert.rejects(request, DENIED)));
+    await lagging(() => tenant.tenantAddUser({ name: 'b', user: 'a' }));
+    assert.equal((await slow.kv.get('k'))?.text, 'b');
+  },
+);
+
+scenario('a watch ends when its user leaves the tenant', 1, async (cluster, admin) => {
+  const { root, a, tenant, info } = await setUp(cluster, admin);
+  const next = await openWatch(a, 'k');
+  await tenant.tenantRemoveUser({ name: 'a', user: 'a' });
+  await root.kv.put(`${(await info()).prefix}k`, 'secret');
+  await assert.rejects(next(), DENIED);
+});
+
+scenario('a deleted tenant leaves nothing to its successor', 1, async (cluster, admin) => {
+  const { root, a, tenant } = await setUp(cluster, admin);
+  await times(300, () => a.grantLease(600));
+  const { revision } = await a.kv.put('k', 'secret');
+  const writing = assert.rejects(async () => {
+    for (let i = 0; ; i++) await a.kv.put(`k${i}`, 'v');
+  }, DENIED);
+  await Promise.all([tenant.tenantDelete({ name: 'a' }), writing]);
+  assert.equal(await root.kv.count(ALL), 0);
+  assert.deepEqual((await root.rpc.lease.leaseLeases()).leases, []);
+  await tenant.tenantAdd({ name: 'a' });
+  await tenant.tenantAddUser({ name: 'a', user: 'a' });
+  assert.equal(await a.kv.get('k', { revision }), undefined);
+});
+
+scenario('invalid and interrupted definitions fail closed', 1, async (cluster, admin) => {
+  const { root, a, tenant } = await setUp(cluster, admin);
+  for (const name of ['', 'a/b', '-a', 'a\n', 'é', 'x'.repeat(64)]) {
+    await assert.rejects(tenant.tenantAdd({ name }), /a tenant name must/);
+  }
+  await assert.rejects(tenant.tenantAdd({ name: 'a' }), { code: Code.alreadyExists });
+  await assert.rejects(tenant.tenantAdd({ name: 'c', maxKeys: -2 }), /max-keys must be/);
+  await assert.rejects(tenant.tenantGet({ name: 'c' }), { code: Code.notFound });
+  await assert.rejects(tenant.tenantAddUser({ name: 'a', user: 'root' }), /root user cannot/);
+  await assert.rejects(tenant.tenantAddUser({ name: 'a', user: 'b' }), /belongs to tenant "b"/);
+  await assert.rejects(tenant.tenantAddUser({ name: 'a', user: 'c' }), /user name not found/);
+  await assert.rejects(root.rpc.auth.authDisable(), /tenant a has users/);
+
+  await root.rpc.auth.roleAdd({ name: '__tenants/c' });
+  await assert.rejects(tenant.tenantAdd({ name: 'c' }), /status incomplete; delete it/);
+  await root.rpc.auth.userGrantRole({ user: 'a', role: '__tenants/c' });
+  await assert.rejects(a.kv.get('k'), /belongs to both/);
+  await tenant.tenantRemoveUser({ name: 'a', user: 'a' });
+  await assert.rejects(a.grantLease(5), /status incomplete/);
+  for (const name of ['b', 'c']) await tenant.tenantDelete({ name });
+  await root.rpc.auth.authDisable();
+});
+
+scenario(
+  'the gRPC proxy does not share watches or reads between tenants',
+  1,
+  async (cluster, admin) => {
+    await proxyClient(cluster);
+    await setUp(cluster, admin);
+    const [a, b, root] = ['a', 'b', 'root'].map((user) => connect(cluster, user, 'proxy:2379'));
+    // The first tenant tries to open a shared watch, and the second to join root's.
+    const nextOfA = await openWatch(a, 'k');
+    const nextOfRoot = await openWatch(root, 'k');
+    const nextOfB = await openWatch(b, 'k');
+    await root.kv.put('k', 'root');
+    await a.kv.put('k', 'a');
+    await b.kv.put('k', 'b');
+    assert.deepEqual([await nextOfA(), await nextOfB(), await nextOfRoot()], ['a', 'b', 'root']);
+    assert.equal((await a.kv.get('k', { serializable: true }))?.text, 'a');
+    assert.equal((await b.kv.get('k', { serializable: true }))?.text, 'b');
+  },
+);
