@@ -24,12 +24,12 @@ export class ClusterProcesses {
     this.folder = folder;
   }
 
-  async start(): Promise<void> {
+  async start(moreFlags: readonly string[] = []): Promise<void> {
     const ports = await Promise.all(NAMES.map((name) => this.portsOf(name)));
     const initialCluster = ports.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
     const token = ascendingToken(ports.map(({ peerUrl }) => peerUrl));
     for (const { name, clientPort, peerPort } of ports) {
-      const flags = ['--initial-cluster-token', token];
+      const flags = ['--initial-cluster-token', token, ...moreFlags];
       this.add(name, { clientPort, peerPort, initialCluster, flags });
     }
     await Promise.all(this.members.map((member) => member.start()));

@@ -12,6 +12,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type TestContext, test } from 'node:test';
 import { Client } from '../../src/client/client.js';
 import { freePort, MemberProcess } from '../e2e/member-process.js';
+import { Authority } from './authority.js';
 import { findCondaProgram } from './conda-programs.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, skipWithout } from './oracles.js';
@@ -47,8 +48,13 @@ class ApiServer {
   private readonly logPath: string;
   private readonly child: ChildProcess;
 
-  static async start(t: TestContext, folder: string, etcd: string): Promise<ApiServer> {
-    const server = new ApiServer(folder, etcd, await freePort());
+  static async start(
+    t: TestContext,
+    folder: string,
+    etcd: string,
+    moreFlags = {},
+  ): Promise<ApiServer> {
+    const server = new ApiServer(folder, etcd, await freePort(), moreFlags);
     t.after(() => server.kill());
     await server.until(
       'it is ready',
@@ -57,7 +63,7 @@ class ApiServer {
     return server;
   }
 
-  private constructor(folder: string, etcd: string, port: number) {
+  private constructor(folder: string, etcd: string, port: number, moreFlags: object) {
     const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     const write = (name: string, text: string | Buffer): string => {
       writeFileSync(join(folder, name), text);
@@ -80,6 +86,7 @@ class ApiServer {
       'cert-dir': join(folder, 'certificates'),
       'bind-address': '127.0.0.1',
       'secure-port': String(port),
+      ...moreFlags,
     };
     this.port = port;
     this.logPath = join(folder, 'apiserver.log');
@@ -245,4 +252,69 @@ test('kube-apiserver goes on from etcd to ours and back', { skip }, async (t) =>
   );
   assert.deepEqual((await api.list()).names, all.names);
   console.log(`kube-apiserver: ran 3 of 3 changes of hands, ${all.names.size} objects`);
+});
+
+test('two kube-apiservers run as two tenants of one cluster', { skip }, async (t) => {
+  const folder = temporaryFolder(t, 'kubernetes-tenants');
+  const ca = new Authority(join(folder, 'ca'));
+  const own = ca.issue('etcd', {
+    subject: '/CN=etcd',
+    extensions: ['subjectAltName=IP:127.0.0.1'],
+  });
+  const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data') });
+  t.after(() => member.kill9());
+  await member.choosePorts();
+  const url = member.clientUrl.replace('http', 'https');
+  await member.start([
+    `--listen-client-urls=${member.clientUrl},${url}`,
+    `--cert-file=${own.cert}`,
+    `--key-file=${own.key}`,
+    `--trusted-ca-file=${ca.cert}`,
+    '--client-cert-auth',
+  ]);
+  const account = { user: 'root', password: 'root' };
+  const root = new Client({ endpoints: member.clientUrl, account, timeoutMs: WAIT_MS });
+  t.after(() => root.close());
+  const { auth, tenant } = root.rpc;
+  await auth.userAdd({ name: 'root', password: 'root' });
+  await auth.userGrantRole({ user: 'root', role: 'root' });
+  await auth.authEnable();
+  const start = async (name: string): Promise<ApiServer> => {
+    await auth.userAdd({ name, options: { noPassword: true } });
+    await tenant.tenantAdd({ name, maxBytes: 64 << 20 });
+    await tenant.tenantAddUser({ name, user: name });
+    const { cert, key } = ca.issue(name, { subject: `/CN=${name}` });
+    const tls = { 'etcd-cafile': ca.cert, 'etcd-certfile': cert, 'etcd-keyfile': key };
+    const api = await ApiServer.start(t, temporaryFolder(t, name), url, tls);
+    await api.until(
+      'its namespace exists',
+      async () => (await api.call('GET', '/api/v1/namespaces/default')).status === 200,
+    );
+    return api;
+  };
+  const [red, blue] = [await start('red'), await start('blue')];
+
+  const added = new Set<string>();
+  t.after(blue.watch((await blue.list()).revision, added));
+  const ofRed = [...(await create(red, 'same', 50)), ...(await create(red, 'red', 50))];
+  const ofBlue = [...(await create(blue, 'same', 50)), ...(await create(blue, 'blue', 50))];
+  assert.deepEqual([ofRed.length, ofBlue.length], [100, 100]);
+  assert.deepEqual(new Set((await red.list()).names.keys()), new Set(ofRed));
+  await blue.until('the watch reports all', () => ofBlue.every((name) => added.has(name)));
+  assert.deepEqual(added, new Set(ofBlue));
+
+  await tenant.tenantUpdate({ name: 'red', maxKeys: 1 });
+  const rejected = await red.call('POST', CONFIG_MAPS, { metadata: { name: 'more' } });
+  assert.match(rejected.text, /tenant red exceeded its quota/);
+  assert.equal((await red.call('DELETE', CONFIG_MAPS)).status, 200);
+  assert.equal((await red.list()).names.size, 0);
+  ofBlue.push(...(await create(blue, 'more', 1)));
+  assert.deepEqual(new Set((await blue.list()).names.keys()), new Set([...ofBlue, 'more-0']));
+
+  const metrics = async () => (await fetch(`${member.clientUrl}/metrics`)).text();
+  await blue.until('a compactor has run', async () =>
+    /grpc_code="OK",grpc_method="Compact".* [1-9]/.test(await metrics()),
+  );
+  assert.equal(await root.kv.count({ prefix: '' }, { revision: 2 }), 1);
+  assert.equal(await root.kv.count({ prefix: '/registry' }), 0);
 });
