@@ -1,0 +1,123 @@
+// `npm run bench:tenants [-- --seconds 3 --rounds 5 --max-rps 500]`: the latency of one tenant while
+// another sends puts at ten times its rate limit. Quiet and noisy phases alternate on one member. The
+// noisy tenant runs in its own process, so that it does not delay the measuring event loop.
+
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { Code } from '../../src/base/errors.js';
+import { Client, type EtcdError } from '../../src/client/client.js';
+import { MemberProcess } from '../../test/e2e/member-process.js';
+import { OUR_ETCD } from '../../test/interop/oracles.js';
+import { Latencies } from './latencies.js';
+
+const VALUE = Buffer.alloc(256, 'v');
+const MEASURED_RPS = 500;
+const { values: flags } = parseArgs({
+  options: {
+    seconds: { type: 'string', default: '3' },
+    rounds: { type: 'string', default: '5' },
+    'max-rps': { type: 'string', default: '500' },
+    'noisy-at': { type: 'string' },
+  },
+});
+const seconds = Number(flags.seconds);
+const maxRps = Number(flags['max-rps']);
+
+function connect(endpoints: string, user: string): Client {
+  return new Client({ endpoints, account: { user, password: user } });
+}
+
+/** Open loop: requests are sent on schedule, whether or not earlier ones have finished. */
+async function sendAt(perSecond: number, send: (key: string) => Promise<unknown>): Promise<void> {
+  const sent: Promise<unknown>[] = [];
+  for (const startMs = performance.now(); sent.length < perSecond * seconds; await sleep(1)) {
+    const dueCount = ((performance.now() - startMs) * perSecond) / 1000;
+    while (sent.length < dueCount) sent.push(send(`key${sent.length % 1000}`));
+  }
+  await Promise.all(sent);
+}
+
+function serveNoise(url: string): void {
+  const { kv } = connect(url, 'noisy');
+  process.on('disconnect', () => process.exit());
+  process.on('message', async () => {
+    let rejectedCount = 0;
+    await sendAt(10 * maxRps, (key) =>
+      kv.put(key, VALUE).catch((error: EtcdError) => {
+        if (error.code !== Code.resourceExhausted) throw error;
+        rejectedCount++;
+      }),
+    );
+    process.send?.(rejectedCount);
+  });
+}
+
+async function setUp(url: string): Promise<void> {
+  const client = new Client({ endpoints: url });
+  const { auth, tenant } = client.rpc;
+  for (const name of ['root', 'quiet', 'noisy']) await auth.userAdd({ name, password: name });
+  for (const name of ['quiet', 'noisy']) {
+    await tenant.tenantAdd({ name, maxKeys: 10_000, maxRps: name === 'noisy' ? maxRps : 0 });
+    await tenant.tenantAddUser({ name, user: name });
+  }
+  await auth.userGrantRole({ user: 'root', role: 'root' });
+  await auth.authEnable();
+  client.close();
+}
+
+async function compare(url: string): Promise<void> {
+  const noisy = fork(fileURLToPath(import.meta.url), [
+    ...process.argv.slice(2),
+    `--noisy-at=${url}`,
+  ]);
+  const client = connect(url, 'quiet');
+  const measure = (latencies: Latencies): Promise<void> =>
+    sendAt(MEASURED_RPS, async (key) => {
+      const sentMs = performance.now();
+      await client.kv.put(key, VALUE);
+      latencies.add(performance.now() - sentMs);
+    });
+  const measureWithNoise = async (latencies: Latencies): Promise<number> => {
+    noisy.send('start');
+    const [[rejectedCount]] = await Promise.all([once(noisy, 'message'), measure(latencies)]);
+    return rejectedCount;
+  };
+  await measureWithNoise(new Latencies());
+  const [idle, busy] = [new Latencies(), new Latencies()];
+  let rejectedCount = 0;
+  for (let round = 0; round < Number(flags.rounds); round++) {
+    await measure(idle);
+    rejectedCount += await measureWithNoise(busy);
+  }
+  noisy.disconnect();
+  client.close();
+  const cells = (latencies: Latencies): string =>
+    [0.5, 0.99].map((share) => latencies.percentileMs(share).toFixed(2)).join(' | ');
+  console.log('| Other tenant | put p50 ms | put p99 ms |\n|---|---|---|');
+  console.log(`| idle | ${cells(idle)} |`);
+  console.log(`| ${10 * maxRps} puts/s, limit ${maxRps} | ${cells(busy)} |`);
+  const ratio = busy.percentileMs(0.99) / idle.percentileMs(0.99);
+  console.log(`\np99 ratio ${ratio.toFixed(2)}; ${rejectedCount} requests rejected`);
+}
+
+async function main(): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'bench-tenants-'));
+  const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data') });
+  try {
+    await member.start();
+    await setUp(member.clientUrl);
+    await compare(member.clientUrl);
+  } finally {
+    await member.kill9();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+if (flags['noisy-at'] === undefined) await main();
+else serveNoise(flags['noisy-at']);
