@@ -12,6 +12,7 @@ FROM node:22-slim
 COPY --from=build /build/bin /opt/etcd/bin
 COPY --from=build /build/dist/bin /opt/etcd/dist/bin
 COPY --from=build /build/node_modules/bcryptjs /opt/etcd/node_modules/bcryptjs
+COPY --from=build /build/node_modules/jose /opt/etcd/node_modules/jose
 COPY --from=build /build/node_modules/yaml /opt/etcd/node_modules/yaml
 COPY --from=build /build/package.json /build/LICENSE /opt/etcd/
 RUN ln -s /opt/etcd/bin/etcd /opt/etcd/bin/etcdctl /opt/etcd/bin/etcdutl /usr/local/bin/ \

@@ -68,7 +68,8 @@ const BUILTINS_WITHOUT_REQUIRE = {
 };
 
 export function licenseOf(name) {
-  return readFileSync(join(ROOT, 'node_modules', name, 'LICENSE'), 'utf8');
+  const paths = ['LICENSE', 'LICENSE.md'].map((file) => join(ROOT, 'node_modules', name, file));
+  return readFileSync(paths.find(existsSync), 'utf8');
 }
 
 /** A string literal with the password worker and bcryptjs as one script. */

@@ -199,7 +199,11 @@ function impossibleText(items: readonly Judged[]): string {
 }
 
 function ownText(): string {
-  const own = ownItems().map(({ kind, name }) => code(kind === 'flag' ? `--${name}` : name));
+  const items = ownItems();
+  // The flags of an added command are not listed separately.
+  const own = items
+    .filter(({ name }) => !items.some((other) => name.startsWith(`${other.name} --`)))
+    .map(({ kind, name }) => code(kind === 'flag' ? `--${name}` : name));
   return `\netcd-ts adds ${own.join(', ')}, and the metrics \`nodejs_*\`.\n`;
 }
 

@@ -103,13 +103,13 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
   if (values.record === true) record(bench, results);
 }
 
-function mediansOf(runs: readonly Figures[]): Figures {
+export function mediansOf(runs: readonly Figures[]): Figures {
   const medianOf = (name: string): number =>
     runs.map((run) => run[name]).sort((a, b) => a - b)[runs.length >> 1];
   return Object.fromEntries(Object.keys(runs[0]).map((name) => [name, medianOf(name)]));
 }
 
-function kindsOf({ node, peer }: SceneValues, hasProbe: boolean): ServerKind[] {
+export function kindsOf({ node, peer }: SceneValues, hasProbe: boolean): ServerKind[] {
   const nodeFlags = node?.split(' ') ?? [];
   const launcher = hasProbe
     ? ['--max-semi-space-size=16', ...nodeFlags, '--import', PROBE]

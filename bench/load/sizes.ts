@@ -3,28 +3,13 @@
 //
 //   --rounds N   runs of each scenario on each server, each on a fresh one; 3
 
-import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs, promisify } from 'node:util';
-import { built } from '../../test/interop/oracles.js';
+import { parseArgs } from 'node:util';
+import { measure, put, type Workload } from './benchmark-tool.js';
 import type { Figures, Marks } from './figures-table.js';
 import { onServer, runScenes, SCENE_OPTIONS, type Scene } from './scene-bench.js';
 import { ServerProcess } from './server-process.js';
 
-const TOOL = built('benchmark', {
-  goPackage: 'go.etcd.io/etcd/v3/tools/benchmark',
-  module: 'benchmark',
-});
-const NEW_KEYS = ['--key-size=32', '--sequential-keys', '--key-space-size=100000000'];
-
-interface Workload {
-  readonly command: readonly string[];
-  readonly connections: number;
-  readonly clients: number;
-  readonly total: number;
-}
-
-const put = (valueBytes: number): string[] => ['put', ...NEW_KEYS, `--val-size=${valueBytes}`];
 const update = (valueBytes: number): string[] => [
   'put',
   '--key-size=32',
@@ -84,34 +69,6 @@ const MARKS: Marks = {
   'txn of 64 puts: requests/s': { ratioMin: 1.4 },
   'txn of 64 puts: p99, ms': { ratio: 1 },
 };
-
-async function measure(server: ServerProcess, workload: Workload): Promise<Figures> {
-  const { command, connections, clients, total } = workload;
-  const args = [
-    ...command,
-    `--endpoints=127.0.0.1:${server.clientPort}`,
-    `--conns=${connections}`,
-    `--clients=${clients}`,
-    `--total=${total}`,
-    '--precise',
-  ];
-  server.forgetPeak();
-  const cpuMs = server.cpuMs();
-  const { stdout } = await promisify(execFile)(TOOL, args);
-  const read = (label: string): number =>
-    Number(new RegExp(`${label}\\s+([\\d.e+-]+)`).exec(stdout)?.[1]);
-  const rate = read('Requests/sec:');
-  if (!(rate > 0) || stdout.includes('Error distribution'))
-    throw new Error(`requests to ${server.name} failed:\n${stdout}`);
-  return {
-    'requests/s': rate,
-    'CPU per request, µs': ((server.cpuMs() - cpuMs) * 1000) / total,
-    // The tool prints no p99 for fewer than 100 requests.
-    ...(total >= 100 && { 'p99, ms': read('99% in') * 1000 }),
-    'slowest, ms': read('Slowest:') * 1000,
-    'peak RSS, MiB': server.peakBytes() / 2 ** 20,
-  };
-}
 
 function sceneOf(rows: Readonly<Record<string, Workload>>): Scene {
   return onServer([], async (server) => {

@@ -25,7 +25,7 @@ import type { HttpRoutes } from '../rpc/http/http-routes.js';
 import { HttpServer } from '../rpc/http/http-server.js';
 import { plainError } from '../rpc/http/plain-error.js';
 import { listenPort, type Port, type PortTls } from '../rpc/port-sharing.js';
-import { GrpcMethods } from '../rpc/server-call.js';
+import { GrpcMethods, type GrpcObserver } from '../rpc/server-call.js';
 import { TlsCredentials } from '../rpc/tls/tls-credentials.js';
 import { registerAuth } from './grpc/auth.js';
 import { guardMethods } from './grpc/callers.js';
@@ -51,6 +51,7 @@ import type { ApiServer } from './server-views.js';
 import { registerTenants } from './tenants/administration.js';
 import { routeTenants } from './tenants/router.js';
 import { descriptorBudget, type ListenerKind } from '../rpc/descriptor-budget.js';
+import { AuditedCalls } from './grpc/audited-calls.js';
 
 export interface ListenerOptions extends ListenOptions {
   readonly host: Host;
@@ -63,6 +64,8 @@ export interface ListenerOptions extends ListenOptions {
   readonly requestBytesMax: number;
   readonly metrics: Registry;
   readonly areCallsTimed: boolean;
+  /** Receives the lines of the audit log. */
+  readonly audit?: ((line: string) => void) | undefined;
   /** Calls are traced. */
   readonly startSpan?: StartSpan | undefined;
   /** Calls that take longer are told of. */
@@ -160,7 +163,7 @@ export class Listener {
       timers,
       compression,
       methods,
-      observer: options.startSpan ? new TracedCalls(this.calls, options.startSpan) : this.calls,
+      observer: this.observer(),
       slowCalls: {
         limitMs: options.slowCallMs,
         tell: (call) => logSlowRequest(options.log, call),
@@ -192,6 +195,14 @@ export class Listener {
       handle: (exchange) => this.answerPeer(exchange),
       ...PEER_TIMEOUTS,
     });
+  }
+
+  private observer(): GrpcObserver {
+    const { startSpan, audit: write, host } = this.options;
+    const observer = startSpan ? new TracedCalls(this.calls, startSpan) : this.calls;
+    return write
+      ? new AuditedCalls(observer, { clock: host.clock, server: () => this.server, write })
+      : observer;
   }
 
   /** Opens every port; on an error those that were open are closed again. */

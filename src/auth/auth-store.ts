@@ -144,6 +144,26 @@ export class AuthStore {
     return user.isRoot ? undefined : Errors.permissionDenied;
   }
 
+  identify(token: string): Identity | undefined {
+    return this.identifyIdToken(token) ?? this.tokens.identify(token, this.currentRevision);
+  }
+
+  /** Maps a verified ID token to an existing user. Checked at each use, because roles change. */
+  identifyIdToken(token: string): Identity | undefined {
+    const { idTokens } = this.tokens;
+    const username = idTokens?.usernameOf(token);
+    if (idTokens === undefined || username === undefined) return undefined;
+    const user = this.user(username);
+    if (user !== undefined && (!user.isRoot || idTokens.options.allowsRoot)) {
+      return { username, authRevision: this.currentRevision };
+    }
+    const error = user
+      ? 'the user has the root role, and --oidc-allow-root is not set'
+      : 'the user does not exist';
+    this.log.warn('rejected an OIDC token', { user: username, error });
+    return undefined;
+  }
+
   hasRole(username: string, role: string): boolean {
     return this.user(username)?.record.roles.includes(role) === true;
   }

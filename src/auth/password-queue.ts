@@ -26,6 +26,10 @@ import type { Host } from '../host/host.js';
 export interface PasswordQueueOptions {
   readonly host: Pick<Host, 'clock' | 'timers' | 'passwords'>;
   readonly bcryptCost: number;
+  /** Derives text to store after a new hash. Yields undefined if it fails. */
+  readonly suffixOf?:
+    | ((password: string, done: (suffix: string | undefined) => void) => void)
+    | undefined;
 }
 
 export interface PasswordLogin {
@@ -33,6 +37,8 @@ export interface PasswordLogin {
   readonly password: string;
   /** undefined for a name that nobody has. */
   readonly hash: string | undefined;
+  /** The result of a SASL proof, which replaces the password and is throttled like one. */
+  readonly proof?: boolean | undefined;
   /** The host that asks. */
   readonly from: string;
 }
@@ -69,23 +75,37 @@ export class PasswordQueue {
     { password, from }: Pick<PasswordLogin, 'password' | 'from'>,
     done: (hash: string | EtcdError) => void,
   ): { cancel(): void } {
-    const { host, bcryptCost } = this.options;
+    const { host, bcryptCost, suffixOf } = this.options;
     return this.enqueue(from, done, (answer) =>
-      host.passwords.hash(password, bcryptCost, (hash) => answer(hash ?? Errors.tooManyRequests)),
+      host.passwords.hash(password, bcryptCost, (hash) => {
+        if (hash === undefined || suffixOf === undefined) answer(hash ?? Errors.tooManyRequests);
+        else
+          suffixOf(password, (suffix) => answer(suffix ? hash + suffix : Errors.tooManyRequests));
+      }),
     );
   }
 
   compare(
-    { name, password, hash, from }: PasswordLogin,
+    { name, password, hash, proof, from }: PasswordLogin,
     done: (isRight: boolean | EtcdError) => void,
   ): { cancel(): void } {
     const { host } = this.options;
-    const isHash = hash?.length === HASH_CHARS;
+    // Like Go's bcrypt, ignore what follows the hash.
+    const isHash = proof === undefined && hash !== undefined && hash.length >= HASH_CHARS;
+    const check = (then: (isEqual: boolean | undefined) => void): void => {
+      if (proof === true) host.timers.endOfTurn(() => then(true));
+      else
+        host.passwords.compare(
+          password,
+          isHash ? hash.slice(0, HASH_CHARS) : this.nobodysHash(),
+          then,
+        );
+    };
     const guesser = guesserOf(from, name);
     const compare = (): { cancel(): void } =>
       this.enqueue(from, done, (answer) =>
-        host.passwords.compare(password, isHash ? hash : this.nobodysHash(), (isEqual) => {
-          const isRight = isEqual === true && isHash;
+        check((isEqual) => {
+          const isRight = proof ?? (isEqual === true && isHash);
           if (isEqual !== undefined) this.remember(guesser, isRight);
           answer(isEqual === undefined ? Errors.tooManyRequests : isRight);
         }),

@@ -8,6 +8,7 @@ import type { Host } from '../host/host.js';
 import { createJwtTokens, type JwtOptions } from './jwt-tokens.js';
 import { SimpleTokens } from './simple-tokens.js';
 import type { Tokens } from './tokens.js';
+import { IdTokens, type OidcOptions } from './id-tokens.js';
 
 /** `--auth-token`, read. */
 export type TokenOptions =
@@ -27,11 +28,24 @@ const NO_TOKENS: Tokens = {
 
 /** A text says why there can be none of this kind. */
 export function createTokens(
+  host: Pick<Host, 'clock' | 'timers' | 'crypto' | 'disk' | 'logins'>,
+  log: Logger,
+  options: TokenOptions,
+  oidc?: OidcOptions,
+): Tokens | string {
+  const tokens = ownTokens(host, log, options);
+  if (typeof tokens === 'string' || oidc === undefined) return tokens;
+  if (host.logins === undefined) return 'this host cannot verify OIDC tokens';
+  tokens.idTokens = new IdTokens(oidc, host.clock, log, host.logins.idTokenVerifier(oidc));
+  return tokens;
+}
+
+function ownTokens(
   host: Pick<Host, 'clock' | 'timers' | 'crypto' | 'disk'>,
   log: Logger,
   options: TokenOptions,
 ): Tokens | string {
-  if (options.kind === 'none') return NO_TOKENS;
+  if (options.kind === 'none') return { ...NO_TOKENS };
   if (options.kind === 'jwt') return createJwtTokens(host, log, options);
   log.warn('simple token is not cryptographically signed');
   return new SimpleTokens(host, options.ttlSeconds);

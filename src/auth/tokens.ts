@@ -4,6 +4,7 @@
 import type { EtcdError } from '../base/errors.js';
 import type { Index } from '../base/units.js';
 import type { Identity } from './identity.js';
+import type { IdTokens } from './id-tokens.js';
 
 /** A login that was applied. */
 export interface Login {
@@ -18,6 +19,8 @@ export interface Login {
 }
 
 export interface Tokens {
+  /** Tokens of an OIDC provider, which are accepted in addition. */
+  idTokens?: IdTokens;
   /** For the log; '' where it is of no use. */
   newPrefix(): string;
   issue(login: Login): string | EtcdError;

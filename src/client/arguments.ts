@@ -5,6 +5,7 @@
 
 import { utf8 } from '../base/bytes.js';
 import { warnOnce } from '../host/warnings.js';
+import { SASL_MECHANISMS } from '../wire/sasl.js';
 
 /** Returns the normalized value, or throws a TypeError that mentions `name`. */
 export type Check<Value = unknown> = (value: unknown, name: string) => Value;
@@ -156,7 +157,7 @@ export function checkOptions<Options>(
 /** The names that other etcd clients and Node's `tls` use for our options. */
 const SYNONYMS: Readonly<Record<string, RegExp>> = {
   endpoints: /^(host|url|addr|server)/,
-  account: /^(auth$|user|password|token)/,
+  account: /^(auth$|sasl|user|password|token)/,
   tls: /^(credentials|ssl)/,
   connectTimeoutMs: /^dial/,
   timeoutMs: /^deadline/,
@@ -182,8 +183,18 @@ export function warnUnknown(name: string, key: string, known: readonly string[])
 }
 
 export const asAccount: Check = (value, name) => {
-  const checks = { user: asString, password: asString, token: asString };
+  const checks = {
+    user: asString,
+    password: asString,
+    token: asString,
+    saslMechanism: oneOf(SASL_MECHANISMS),
+  };
   const account = checkOptions(value as object, checks, name);
+  if ('saslMechanism' in account) {
+    const needed = account.saslMechanism === 'OAUTHBEARER' ? ['token'] : ['user', 'password'];
+    if (needed.every((field) => field in account)) return account;
+    return rejectArgument(name, `{ ${needed.join(', ')} } for ${account.saslMechanism}`, value);
+  }
   // `{ user: process.env.USER }` without the variable works while authentication is disabled.
   if ('user' in account || 'token' in account || !('password' in account)) return account;
   return rejectArgument(name, '{ user, password } or { token }', value);

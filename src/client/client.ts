@@ -100,6 +100,7 @@ export type {
   putOf,
   putRequest,
 } from './operations.js';
+import { saslMethods } from './extension-methods.js';
 export type { ResponseStream } from './response-stream.js';
 export type { Scope } from './scope.js';
 export type { Stm, StmOptions, StmResult } from './stm.js';
@@ -201,6 +202,7 @@ export class Client extends Scope {
     readonly cluster: Calls<typeof clusterMethods>;
     readonly maintenance: Calls<typeof maintenanceMethods>;
     readonly auth: Calls<typeof authMethods>;
+    readonly sasl: Calls<typeof saslMethods>;
     readonly health: Calls<typeof healthMethods>;
     readonly counter: Calls<typeof counterMethods>;
     readonly tenant: Calls<typeof tenantMethods>;
@@ -231,6 +233,7 @@ export class Client extends Scope {
       cluster: caller.callsOf(checkedMethods(clusterMethods)),
       maintenance: caller.callsOf(checkedMethods(maintenanceMethods)),
       auth: caller.callsOf(checkedMethods(authMethods)),
+      sasl: caller.callsOf(saslMethods),
       health: caller.callsOf(checkedMethods(healthMethods)),
       counter: caller.callsOf(checkedMethods(counterMethods)),
       tenant: caller.callsOf(checkedMethods(tenantMethods)),

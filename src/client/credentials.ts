@@ -17,13 +17,15 @@ import {
   newAuthenticateRequest,
 } from '../wire/gen/etcdserverpb.js';
 import type { Balance, ChannelDone } from './balance.js';
-import type { Tried } from './call-port.js';
+import type { Tried, UnaryDone } from './call-port.js';
 import { isFromLearner } from './transient.js';
+import { type SaslAccount, SaslLogin } from './sasl-login.js';
 
 /** A user with a password, or a token that was made elsewhere (JWT) and is never renewed. */
 export type Account =
   | { readonly user: string; readonly password: string }
-  | { readonly token: string };
+  | { readonly token: string }
+  | SaslAccount;
 
 type Metadata = readonly (readonly [name: string, value: string])[];
 
@@ -36,6 +38,7 @@ const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate';
 export class Credentials {
   private readonly balance: Balance;
   private readonly login: { readonly user: string; readonly password: string } | undefined;
+  private readonly sasl: SaslAccount | undefined;
   private readonly waiting = new Set<ChannelDone>();
   private readonly hasGivenToken: boolean;
   private isLoggingIn = false;
@@ -47,16 +50,17 @@ export class Credentials {
   constructor(balance: Balance, account: Account | undefined) {
     this.balance = balance;
     this.login = account !== undefined && 'user' in account ? account : undefined;
-    this.isMissing = this.login !== undefined;
+    this.sasl = account !== undefined && 'saslMechanism' in account ? account : undefined;
+    this.isMissing = (this.login ?? this.sasl) !== undefined;
     this.metadata = VERSION;
     balance.health.metadata = VERSION;
-    this.hasGivenToken = account !== undefined && 'token' in account;
-    if (account !== undefined && 'token' in account) this.setToken(account.token);
+    this.hasGivenToken = !this.sasl && account !== undefined && 'token' in account;
+    if (!this.sasl && account !== undefined && 'token' in account) this.setToken(account.token);
   }
 
   /** Whether another token may help. */
   refuses(status: GrpcStatus): boolean {
-    if (this.login === undefined) return false;
+    if ((this.login ?? this.sasl) === undefined) return false;
     const { message } = status;
     return (
       message === Errors.invalidAuthToken.message ||
@@ -129,7 +133,7 @@ export class Credentials {
     };
     const send = (channel: GrpcChannel): void => {
       tried.add(channel.address);
-      const call = channel.unary(AUTHENTICATE, request, options, (status, message) => {
+      const done: UnaryDone = (status, message) => {
         if (!calls.delete(call)) return;
         if (status.code === Code.unavailable || isFromLearner(status)) {
           if (isFromLearner(status)) sendToNext();
@@ -143,7 +147,10 @@ export class Credentials {
           other.cancel();
         }
         this.onLogin(channel, status, message);
-      });
+      };
+      const call: ClientCall = this.sasl
+        ? new SaslLogin(channel, this.sasl, options, done)
+        : channel.unary(AUTHENTICATE, request, options, done);
       calls.add(call);
     };
     send(first);

@@ -14,6 +14,12 @@ import {
   encodeTenantListRequest,
   newTenantUserRequest,
   encodeTenantUserRequest,
+  newSaslMechanismsRequest,
+  encodeSaslMechanismsRequest,
+  decodeSaslMechanismsResponse,
+  newSaslStepRequest,
+  encodeSaslStepRequest,
+  decodeSaslStepResponse,
 } from '../wire/gen/etcdts.js';
 import { ONCE, READ, SLOW, unary } from './method.js';
 
@@ -75,6 +81,23 @@ export const tenantMethods = {
     newTenantUserRequest,
     encodeTenantUserRequest,
     decodeTenantResponse,
+    ONCE,
+  ),
+};
+
+export const saslMethods = {
+  mechanisms: /* @__PURE__ */ unary(
+    '/etcdts.v1.Sasl/Mechanisms',
+    newSaslMechanismsRequest,
+    encodeSaslMechanismsRequest,
+    decodeSaslMechanismsResponse,
+    READ,
+  ),
+  step: /* @__PURE__ */ unary(
+    '/etcdts.v1.Sasl/Step',
+    newSaslStepRequest,
+    encodeSaslStepRequest,
+    decodeSaslStepResponse,
     ONCE,
   ),
 };

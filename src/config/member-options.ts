@@ -18,6 +18,7 @@ import {
 } from '../base/limits.js';
 import type { DiscoveryOptions } from './discovery-options.js';
 import { type FeatureGates, GATES_STANDARD } from './feature-gates.js';
+import type { OidcOptions } from '../auth/id-tokens.js';
 
 /** The history that auto-compaction keeps. */
 export type Retention =
@@ -96,6 +97,8 @@ export interface MemberOptions {
   /** What users show instead of their passwords. */
   readonly tokens: TokenOptions;
   readonly bcryptCost: number;
+  readonly hasScram?: boolean;
+  readonly oidc?: OidcOptions | undefined;
   /** A client without a token is whom its certificate names. */
   readonly clientCertAuth: boolean;
 

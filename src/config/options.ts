@@ -18,12 +18,14 @@ import {
   TRACING_OPTIONS,
   UNSAFE_OPTIONS,
 } from './options-tuning.js';
+import { LOGIN_OPTIONS } from './options-logins.js';
 
 export const OPTION_GROUPS: readonly OptionGroup[] = [
   { title: 'Member', rows: MEMBER_OPTIONS },
   { title: 'Clustering', rows: CLUSTER_OPTIONS },
   { title: 'Security', rows: SECURITY_OPTIONS },
   { title: 'Auth', rows: AUTH_OPTIONS },
+  { title: 'Single sign-on and audit', rows: LOGIN_OPTIONS },
   { title: 'Profiling and Monitoring', rows: MONITORING_OPTIONS },
   { title: 'Logging', rows: LOGGING_OPTIONS },
   { title: 'Distributed tracing', rows: TRACING_OPTIONS },

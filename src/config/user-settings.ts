@@ -11,6 +11,8 @@ import type { SignatureAlgorithm } from '../host/host.js';
 import { MEMBER_DEFAULTS, type MemberOptions } from './member-options.js';
 import { parseDurationMs } from './flag-values.js';
 import type { OptionReader } from './option-reader.js';
+import type { OidcOptions } from '../auth/id-tokens.js';
+import { isTrustworthyUrl } from '../host/node/node-logins.js';
 
 const ALGORITHMS: readonly SignatureAlgorithm[] = [
   ...(['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512'] as const),
@@ -33,19 +35,47 @@ export function tokenComplaint(read: OptionReader, log: Logger): string | undefi
     });
   }
   const options = tokenOptions(read);
-  if (typeof options !== 'string') return undefined;
+  if (typeof options !== 'string') return oidcError(read);
   const type = read.text('auth-token').split(',')[0] ?? '';
   if (!TOKEN_TYPES.includes(type)) log.warn('unknown token type', { type });
   return options;
 }
 
-export function userOptions(read: OptionReader): Pick<MemberOptions, 'tokens' | 'bcryptCost'> {
+export function userOptions(
+  read: OptionReader,
+): Pick<MemberOptions, 'tokens' | 'bcryptCost' | 'hasScram' | 'oidc'> {
   const tokens = tokenOptions(read);
   const cost = read.integer('bcrypt-cost');
   return {
     tokens: typeof tokens === 'string' ? MEMBER_DEFAULTS.tokens : tokens,
     bcryptCost: isCost(cost) ? cost : MEMBER_DEFAULTS.bcryptCost,
+    hasScram: read.boolean('auth-scram'),
+    oidc: read.text('oidc-issuer') === '' ? undefined : oidcOptions(read),
   };
+}
+
+function oidcOptions(read: OptionReader): OidcOptions {
+  return {
+    issuer: read.text('oidc-issuer'),
+    audience: read.text('oidc-audience'),
+    algorithms: read.list('oidc-signing-algs').map((name) => name.trim()),
+    usernameClaim: read.text('oidc-username-claim'),
+    usernamePrefix: read.text('oidc-username-prefix'),
+    allowsRoot: read.boolean('oidc-allow-root'),
+  };
+}
+
+function oidcError(read: OptionReader): string | undefined {
+  const { issuer, audience, algorithms, usernameClaim } = oidcOptions(read);
+  if ((issuer === '') !== (audience === ''))
+    return '--oidc-issuer and --oidc-audience must be set together';
+  if (issuer === '') return undefined;
+  if (!isTrustworthyUrl(issuer))
+    return '--oidc-issuer must be an https URL, or an http URL on loopback';
+  if (usernameClaim === '') return '--oidc-username-claim must not be empty';
+  const asymmetric: string[] = ALGORITHMS.filter((name) => !name.startsWith('HS'));
+  if (algorithms.every((name) => asymmetric.includes(name))) return undefined;
+  return `--oidc-signing-algs accepts only ${asymmetric.join(', ')}`;
 }
 
 /** Another one is not taken. */

@@ -168,6 +168,23 @@ export interface FlagOptions {
   /** Time (in seconds) of the auth-token-ttl. Default: `300`. */
   readonly authTokenTtlSeconds?: number;
   /**
+   * Accept SASL SCRAM-SHA-256 logins, and store a verifier with each new password. Default:
+   * `false`.
+   */
+  readonly authScram?: boolean;
+  /** URL of the OpenID Connect provider whose ID tokens are accepted. */
+  readonly oidcIssuer?: string;
+  /** Client ID that an ID token must be issued for. */
+  readonly oidcAudience?: string;
+  /** Claim that names the etcd user. Default: `sub`. */
+  readonly oidcUsernameClaim?: string;
+  /** Prefix added to the claim to form the user name. */
+  readonly oidcUsernamePrefix?: string;
+  /** Comma-separated signature algorithms accepted for ID tokens. Default: `RS256`. */
+  readonly oidcSigningAlgs?: string | readonly string[];
+  /** Let ID tokens map to users with the root role. Default: `false`. */
+  readonly oidcAllowRoot?: boolean;
+  /**
    * Set level of detail for exported metrics, specify 'extensive' to include server side grpc
    * histogram metrics. Default: `basic`.
    */

@@ -11,6 +11,7 @@ import { Member } from './member.js';
 import { complaint } from './option-texts.js';
 import { listenAddresses } from '../config/listen-addresses.js';
 import type { Settings } from '../config/settings.js';
+import { createNodeLogins } from '../host/node/node-logins.js';
 
 const STOPPED = 'the member was stopped';
 const REMOVED = 'the member has been permanently removed from the cluster';
@@ -62,7 +63,13 @@ export class Life {
     const disk = this.options.diskOf(host);
     return new Promise((resolve, reject) => {
       const member = new Member({
-        ...{ host: { ...host, disk }, log, options, listener, peerTls },
+        ...{
+          host: { ...host, disk, logins: createNodeLogins(host.enter) },
+          log,
+          options,
+          listener,
+          peerTls,
+        },
         ready: () => resolve({ methods: member.methods, enter: host.enter }),
         failed: (message) => this.fail(complaint(message)),
         fatal: (error) => this.fail(error),

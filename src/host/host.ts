@@ -23,7 +23,31 @@ export interface Host {
   readonly compression: Compression;
   readonly passwords: Passwords;
   readonly limits: HostLimits;
+  /** Needed only for SCRAM and OIDC. */
+  readonly logins?: Logins;
 }
+
+export interface Logins {
+  /** PBKDF2 with HMAC-SHA-256, off the main thread. Yields undefined if it fails. */
+  deriveKey(
+    password: string,
+    parameters: { readonly salt: Uint8Array; readonly iterations: number },
+    done: (key: Uint8Array | undefined) => void,
+  ): void;
+  idTokenVerifier(rules: IdTokenRules): VerifyIdToken;
+}
+
+export interface IdTokenRules {
+  readonly issuer: string;
+  readonly audience: string;
+  readonly algorithms: readonly string[];
+}
+
+export type VerifyIdToken = (token: string, done: (result: IdTokenResult) => void) => void;
+
+export type IdTokenResult =
+  | { readonly kind: 'valid'; readonly claims: Readonly<Record<string, unknown>> }
+  | { readonly kind: 'invalid' | 'unavailable'; readonly reason: string };
 
 // ---------------------------------------------------------------------------------------- time
 
@@ -365,6 +389,7 @@ export interface KeyPair {
 export interface Crypto {
   sha1(bytes: Uint8Array): Uint8Array;
   sha256(): IncrementalHash;
+  hmacSha256(key: Uint8Array, bytes: Uint8Array): Uint8Array;
   equalConstantTime(a: Uint8Array, b: Uint8Array): boolean;
   secureRandom(target: Uint8Array): void;
   /** A text says what is wrong with the keys. */

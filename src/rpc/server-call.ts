@@ -39,6 +39,8 @@ export interface ServerCall {
   /** First value of a metadata field (lower-case name), as latin1; `-bin` fields are decoded. */
   metadata(name: string): string | undefined;
   metadataAll(name: string): readonly string[];
+  /** Reports the user of a login, or of a token that was verified late, to the observer. */
+  noteUser?(name: string): void;
   /** Answered, cancelled, or lost. */
   isOver(): boolean;
   /**
@@ -101,10 +103,15 @@ export interface GrpcObserver {
   started(call: ServerCall, kind: CallKind): CallObserver;
 }
 
+/** Whole, or in chunks. */
+export type SentMessage = Uint8Array | readonly Uint8Array[];
+
 export interface CallObserver {
-  readonly trace?: CallTrace;
-  received(sizeBytes: number): void;
-  sent(sizeBytes: number): void;
+  readonly trace?: CallTrace | undefined;
+  noteUser?(name: string): void;
+  /** A request that is rejected unread has no `message`. */
+  received(sizeBytes: number, message?: Uint8Array): void;
+  sent(sizeBytes: number, message?: SentMessage): void;
   /** The last event: its method has never seen it, or it has ended. */
   refused(code: StatusCode, message: string): void;
   finished(code: StatusCode, message: string): void;

@@ -17,4 +17,5 @@ findTestProgram('e2e');
 // Go compiles pprof on first use, which takes longer than the manual's example may.
 spawnSync('go', ['tool', '-n', 'pprof']);
 findPythonPackages('etcd3-python');
+findPythonPackages('scramp');
 console.log(`built: etcd, etcdctl, etcdutl, bbolt, tests of etcd, ${folders.join(', ')}`);

@@ -39,7 +39,7 @@ const commandNames: Command[] = [
   run('e', { status: 1 }),
   run('PUT', { status: 1 }),
   run('foo bar', { status: 1 }),
-  run('lst', { status: 1, differs: 'C8' }),
+  run('lst', { status: 1 }),
   run('--endpoints x:1 gett', { status: 1 }),
   run('--bogus get', { status: 1 }),
   run('--hex mem', { status: 0 }),

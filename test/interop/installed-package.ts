@@ -5,8 +5,9 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { MemberProcess } from '../e2e/member-process.js';
+import { freePort, MemberProcess } from '../e2e/member-process.js';
 import { temporaryFolder } from './folders.js';
+import { IdentityProvider } from './identity-provider.js';
 import { buildAlone, ROOT } from './oracles.js';
 
 const TIMEOUT_MS = 400_000;
@@ -52,9 +53,12 @@ export async function newMember(
   return member;
 }
 
-/** Runs the programs in `bin` with a YAML file, a password and the console. Leaves etcd running. */
+/** Runs the programs in `bin` with a YAML file, a password, OIDC and the console. Leaves etcd running. */
 export async function assertProgramsWork(t: TestContext, bin: string): Promise<MemberProcess> {
   const member = await newMember(t, join(bin, 'etcd'));
+  const provider = new IdentityProvider(await freePort());
+  t.after(() => provider.stop());
+  await provider.start();
   const config = [
     'name: from-yaml',
     `data-dir: ${member.dataDir}`,
@@ -62,6 +66,9 @@ export async function assertProgramsWork(t: TestContext, bin: string): Promise<M
     `advertise-client-urls: ${member.clientUrl}`,
     `listen-peer-urls: ${member.peerUrl}`,
     'enable-grpc-gateway: true',
+    `oidc-issuer: ${provider.issuer}`,
+    'oidc-audience: etcd',
+    'oidc-allow-root: true',
   ];
   writeFileSync(`${member.dataDir}.yaml`, config.join('\n'));
   await member.start([`--config-file=${member.dataDir}.yaml`]);
@@ -75,6 +82,16 @@ export async function assertProgramsWork(t: TestContext, bin: string): Promise<M
   assert.equal(etcdctl('put', 'a', 'b'), 'OK\n');
   assert.equal(etcdctl('get', 'a'), 'a\nb\n');
   assert.equal(etcdctl('user', 'add', 'root:secret'), 'User root created\n');
+  etcdctl('snapshot', 'save', `${member.dataDir}.db`);
+  assert.match(etcdctl('snapshot', 'status', `${member.dataDir}.db`), /^\w+, 2, /);
+  etcdctl('auth', 'enable');
+  const headers = { authorization: await provider.tokenFor('root') };
+  const disabled = await fetch(`${member.clientUrl}/v3/auth/disable`, {
+    method: 'POST',
+    headers,
+    body: '{}',
+  });
+  assert.equal(disabled.status, 200, await disabled.text());
   assert.match(await (await fetch(`${member.clientUrl}/console/`)).text(), /console\.js/);
   assert.match(run(join(bin, 'etcdutl'), ['version'], bin), /etcdutl version: 3\.7/);
   return member;

@@ -50,6 +50,7 @@ import { callerRefusal, writeFor } from './callers.js';
 import { headerOnly, withHeader } from './headers.js';
 import { writeTraced } from './traced-work.js';
 import type { WriteServer } from '../server-views.js';
+import { type LogIn, SaslService } from './sasl.js';
 
 /** Requests that go into the log as they came. */
 const PLAIN: readonly (readonly [
@@ -81,6 +82,8 @@ const PLAIN: readonly (readonly [
 
 export function registerAuth(methods: GrpcMethods, server: WriteServer): void {
   const authentication = new Authentication(server);
+  const logIn = logInWith(server, authentication);
+  new SaslService(server, logIn).register(methods);
   for (const [name, kind, decode] of PLAIN) {
     registerUnary(methods, `/etcdserverpb.Auth/${name}`, (call, bytes) => {
       decode(bytes);
@@ -93,14 +96,7 @@ export function registerAuth(methods: GrpcMethods, server: WriteServer): void {
       call.fail(Errors.authFailed);
       return;
     }
-    const write = (proposal: Proposal, done: Answer): void => {
-      writeTraced(server, call, { ...proposal, deadlineUs: call.deadlineUs }, done);
-    };
-    const login = { name, password, write, from: hostOf(call) };
-    endWithCall(
-      call,
-      authentication.login(login, (outcome) => reply(server, call, outcome)),
-    );
+    logIn(call, { name, password }, (outcome) => reply(server, call, outcome));
   });
   registerUnary(methods, '/etcdserverpb.Auth/AuthDisable', (call, bytes) => {
     decodeAuthDisableRequest(bytes);
@@ -146,6 +142,16 @@ export function registerAuth(methods: GrpcMethods, server: WriteServer): void {
     if (password === '' && hashedPassword !== '') go(hashedPassword);
     else hashFor(server, call, { authentication, password }, go);
   });
+}
+
+function logInWith(server: WriteServer, authentication: Authentication): LogIn {
+  return (call, claim, done) => {
+    const write = (proposal: Proposal, applied: Answer): void => {
+      writeTraced(server, call, { ...proposal, deadlineUs: call.deadlineUs }, applied);
+    };
+    call.noteUser?.(claim.name);
+    endWithCall(call, authentication.login({ ...claim, write, from: hostOf(call) }, done));
+  };
 }
 
 /** Strangers do not make us hash anything. */

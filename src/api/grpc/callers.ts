@@ -80,8 +80,22 @@ function admit(server: MemberView, call: ServerCall, run: () => void): void {
   const { tokens } = server.state.auth;
   const isAhead = token !== undefined && tokens.indexOf(token) > server.appliedIndex;
   // Where no leader is found, nobody can say whose the token is: it is none then.
-  if (isAhead) server.read(decide);
-  else decide();
+  if (isAhead) server.read(() => resume(server, call, decide));
+  else if (token !== undefined && tokens.idTokens?.needsVerification(token)) {
+    tokens.idTokens.verify(token, (error) => {
+      if (!server.isRunning()) call.fail(Errors.stopped);
+      else if (error === undefined) resume(server, call, decide);
+      else call.fail(error);
+    });
+  } else decide();
+}
+
+/** Continues a call whose user was not known when it arrived. */
+function resume(server: MemberView, call: ServerCall, decide: () => void): void {
+  if (call.isOver()) return;
+  const identity = identityOf(server, call);
+  if (!isEtcdError(identity)) call.noteUser?.(identity.username);
+  decide();
 }
 
 function tokenOf(call: Caller): string | undefined {
@@ -95,7 +109,7 @@ export function identityOf(server: MemberView, call: Caller): Identity | EtcdErr
   if (!auth.isEnabled) return NOBODY;
   const token = tokenOf(call);
   if (token !== undefined) {
-    return auth.tokens.identify(token, auth.revision) ?? Errors.invalidAuthToken;
+    return auth.identify(token) ?? Errors.invalidAuthToken;
   }
   const { certificate } = call.peer;
   const isOwn = server.options.clientCertAuth && call.metadata(GATEWAY_MARK) === undefined;

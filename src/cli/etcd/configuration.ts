@@ -22,6 +22,7 @@ import { help, USAGE, version } from './usage.js';
 import { ADVERTISE_MISSING, settingsComplaint, startComplaint } from '../../config/validation.js';
 import { strayWarning, withoutStrayCharacters } from '../command/stray-characters.js';
 import { OPTIONS } from '../../config/options.js';
+import { type AuditSettings, auditSettings } from '../log/audit-file.js';
 
 export interface Surroundings {
   /** The program first. */
@@ -47,6 +48,7 @@ export type Configuration =
 
 /** What the program does around its member. */
 export interface ProgramSettings {
+  readonly audit: AuditSettings | undefined;
   readonly tracing: TracingSettings | undefined;
   /** Whoever reaches the member may see profiles of the process. */
   readonly hasProfiles: boolean;
@@ -180,6 +182,7 @@ function missedDataDirectory(around: Surroundings, read: OptionReader): string |
 
 function programSettings(read: OptionReader): ProgramSettings {
   return {
+    audit: auditSettings(read),
     tracing: tracingSettings(read),
     hasProfiles: read.boolean('enable-pprof') || read.text('log-level') === 'debug',
   };

@@ -20,6 +20,8 @@ import { logReady, logStart } from './start-log.js';
 import { openServerLog, type ServerLog } from '../log/server-log.js';
 import { openTracing } from './tracing.js';
 import { tuneV8 } from './v8-tuning.js';
+import { createNodeLogins } from '../../host/node/node-logins.js';
+import { AuditFile, type AuditSettings } from '../log/audit-file.js';
 
 type Start = Extract<Configuration, { kind: 'start' }>;
 
@@ -47,8 +49,9 @@ function serve({ settings, program, log }: Start): void {
     reusesPorts: settings.reusesPorts,
   });
   const tracing = program.tracing && openTracing({ host, log }, program.tracing);
+  const audit = program.audit && openAudit(log, program.audit);
   const member: Member = new Member({
-    host,
+    host: { ...host, logins: createNodeLogins(host.enter) },
     log,
     options: settings.member,
     sampleHost: sampleServerProcess,
@@ -60,6 +63,7 @@ function serve({ settings, program, log }: Start): void {
         process: processView(program),
         consoleFiles: consoleFiles(),
       },
+      audit: audit?.write,
       startSpan: tracing?.startSpan,
     },
     ready: () => {
@@ -81,7 +85,7 @@ function serve({ settings, program, log }: Start): void {
     // Not an error: whoever restarts what has failed must let this one rest.
     removed: () => endTracing(tracing, () => process.exit(0)),
   });
-  onSignals(log, settings, { member, tracing });
+  onSignals(log, settings, { member, tracing, audit });
   member.start();
 }
 
@@ -89,7 +93,17 @@ function asError(thrown: unknown): Error {
   return thrown instanceof Error ? thrown : new Error(String(thrown));
 }
 
+function openAudit(log: ServerLog, settings: AuditSettings): AuditFile {
+  try {
+    return new AuditFile(settings);
+  } catch (error) {
+    log.fatal('cannot open --audit-log', { error: asError(error).message });
+    return process.exit(1);
+  }
+}
+
 interface Running {
+  readonly audit: AuditFile | undefined;
   readonly member: Member;
   readonly tracing: Tracing | undefined;
 }
@@ -100,7 +114,7 @@ function endTracing(tracing: Tracing | undefined, done: () => void): void {
 }
 
 /** A stop by a signal ends the process by that signal, as the real server does. */
-function onSignals(log: ServerLog, settings: Settings, { member, tracing }: Running): void {
+function onSignals(log: ServerLog, settings: Settings, { member, tracing, audit }: Running): void {
   const names = { SIGTERM: 'terminated', SIGINT: 'interrupt' } as const;
   const { name, dataDir, advertisePeerUrls, advertiseClientUrls } = settings.member;
   const closing = {
@@ -120,6 +134,7 @@ function onSignals(log: ServerLog, settings: Settings, { member, tracing }: Runn
       log.info('closing etcd server', closing);
       tellInitDaemon(log, 'STOPPING=1');
       member.stop(() => {
+        audit?.flush();
         log.info('closed etcd server', closing);
         endTracing(tracing, () => endBy(signal));
       });

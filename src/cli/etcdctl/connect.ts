@@ -5,7 +5,7 @@ import { Client } from '../../client/client.js';
 import type { Account, TlsOptions } from '../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
-import { systemWords } from '../command/go-text.js';
+import { quote, systemWords } from '../command/go-text.js';
 import type { FlagSide, CommandContext } from './command-context.js';
 import { askPassword } from './password.js';
 
@@ -22,7 +22,7 @@ export async function createClient(
     throw new Failure(ExitCode.badConnection, 'etcdclient: no available endpoints');
   }
   const tls = tlsOf(flags, side);
-  const account = await accountOf(call, side);
+  const account = withMechanism(await accountOf(call, side), flags, side);
   return new Client({
     endpoints,
     ...(tls === undefined ? {} : { tls }),
@@ -71,6 +71,26 @@ function readPem(path = ''): string {
     const { code, message } = error as NodeJS.ErrnoException;
     throw badArguments(`open ${path}: ${systemWords(code, message)}`);
   }
+}
+
+function withMechanism(
+  account: Account | undefined,
+  flags: FlagValues,
+  side: FlagSide,
+): Account | undefined {
+  const name = `${side}sasl-mechanism`;
+  const saslMechanism = flags.text(name).toUpperCase();
+  if (saslMechanism === '') return account;
+  if (saslMechanism === 'SCRAM-SHA-256' || saslMechanism === 'PLAIN') {
+    if (account !== undefined && 'user' in account) return { ...account, saslMechanism };
+    throw badArguments(`--${name} ${saslMechanism} requires --${side}user, and no token`);
+  }
+  if (saslMechanism === 'OAUTHBEARER' && side === '') {
+    if (account !== undefined && 'token' in account) return { ...account, saslMechanism };
+    throw badArguments(`--${name} ${saslMechanism} requires an ID token in --auth-jwt-token`);
+  }
+  const choices = `SCRAM-SHA-256${side === '' ? ', OAUTHBEARER' : ''} or PLAIN`;
+  throw badArguments(`unsupported --${name} ${quote(flags.text(name))}; use ${choices}`);
 }
 
 /** A token made elsewhere wins over a user; a password of its own leaves the name whole. */

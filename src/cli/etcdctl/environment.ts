@@ -68,7 +68,7 @@ function printValues(call: CommandContext, rows: readonly FlagRow[]): void {
   for (const row of [...rows].sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const text = call.flags.text(row.name);
     if (row.isExtension && text === '') continue;
-    const isSecret = row.name === 'password' && text !== '';
+    const isSecret = ['password', 'auth-jwt-token'].includes(row.name) && text !== '';
     call.warn(`${variableOf(row)}=${isSecret ? '***' : valueText(row, call.flags)}`);
   }
 }

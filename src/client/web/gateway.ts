@@ -41,6 +41,9 @@ export class Gateway {
   }
 
   setAccount(account: Account | undefined, token?: string): void {
+    if (account !== undefined && 'saslMechanism' in account) {
+      throw new TypeError('etcdclient: etcd-ts/web does not support account.saslMechanism');
+    }
     this.account = account;
     this.token = account !== undefined && 'token' in account ? account.token : token;
     this.loggingIn = undefined;

@@ -3,12 +3,14 @@
 
 import {
   createHash,
+  createHmac,
   generateKeyPairSync,
   type Hash,
+  pbkdf2,
   randomFillSync,
   timingSafeEqual,
 } from 'node:crypto';
-import type { Crypto, IncrementalHash, KeyPair } from '../host.js';
+import type { Crypto, IncrementalHash, KeyPair, Logins } from '../host.js';
 import { createSigner } from './node-signer.js';
 
 /** `secureRandom`: where secrets come from; the system's generator if not given. */
@@ -20,6 +22,7 @@ export function createNodeCrypto(
   return {
     sha1: (bytes) => viewOf(createHash('sha1').update(bytes).digest()),
     sha256: () => new NodeHash(createHash('sha256')),
+    hmacSha256: (key, bytes) => viewOf(createHmac('sha256', key).update(bytes).digest()),
     // The lengths of what is compared here are no secret.
     equalConstantTime: (a, b) => a.length === b.length && timingSafeEqual(a, b),
     secureRandom,
@@ -27,6 +30,12 @@ export function createNodeCrypto(
     newKeyPair,
   };
 }
+
+export const deriveKey: Logins['deriveKey'] = (password, { salt, iterations }, done) => {
+  pbkdf2(password, salt, iterations, 32, 'sha256', (error, key) =>
+    done(error ? undefined : viewOf(key)),
+  );
+};
 
 function newKeyPair(): KeyPair {
   const pair = generateKeyPairSync('ec', {

@@ -165,7 +165,7 @@ export class Http2ServerCall
   private isIntercepted(kind: 'unary' | 'stream'): boolean {
     const { observer, intercept } = this.session.server.options;
     const report = observer?.started(this, kind);
-    if (this.request !== undefined) report?.received(this.request.length);
+    if (this.request !== undefined) report?.received(this.request.length, this.request);
     const refusal = intercept?.(this, kind, this.request);
     if (refusal === undefined) this.report = report;
     else {
@@ -205,6 +205,10 @@ export class Http2ServerCall
   metadataAll(name: string): readonly string[] {
     const values = this.head.headers.getAll(name);
     return name.endsWith('-bin') ? values.map((value) => decodeBinary(value) ?? '') : values;
+  }
+
+  noteUser(name: string): void {
+    this.report?.noteUser?.(name);
   }
 
   isOver(): boolean {
@@ -347,7 +351,7 @@ export class Http2ServerCall
       this.stream.sendMessage(MessageFlag.plain, message);
     }
     this.answerBytes += message.length;
-    this.report?.sent(message.length);
+    this.report?.sent(message.length, message);
   }
 
   private writeChunks(chunks: readonly Uint8Array[]): boolean {
@@ -361,7 +365,7 @@ export class Http2ServerCall
     this.writeHeaders();
     this.stream.sendMessageChunks(MessageFlag.plain, chunks, length);
     this.answerBytes += length;
-    this.report?.sent(length);
+    this.report?.sent(length, chunks);
     return true;
   }
 
@@ -473,9 +477,9 @@ export class Http2ServerCall
     return true;
   }
 
-  onDelivered(messageBytes: number, wireBytes: number): void {
+  onDelivered(message: Uint8Array, wireBytes: number): void {
     this.stream.digest(wireBytes);
-    this.report?.received(messageBytes);
+    this.report?.received(message.length, message);
   }
 
   /** The message as it was before the client packed it; undefined: the call has failed. */

@@ -111,6 +111,10 @@ export class GrpcChannel implements SocketOwner, CallOwner {
     this.shared = options.shared ?? new ChannelShared(options);
   }
 
+  get isSecure(): boolean {
+    return this.options.tls !== undefined;
+  }
+
   get address(): Address {
     return this.options.address;
   }

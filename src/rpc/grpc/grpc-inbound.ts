@@ -10,7 +10,7 @@ import type { GrpcServerOptions } from './grpc-options.js';
 
 export interface DeliveryObserver {
   /** Called just before the handler receives a message. */
-  onDelivered(messageBytes: number, wireBytes: number): void;
+  onDelivered(message: Uint8Array, wireBytes: number): void;
 }
 
 interface QueuedMessage {
@@ -80,7 +80,7 @@ export class InboundMessages {
   }
 
   private deliver(events: CallEvents, message: Uint8Array, wireBytes: number): void {
-    this.observer.onDelivered(message.length, wireBytes);
+    this.observer.onDelivered(message, wireBytes);
     events.onMessage(message);
   }
 }

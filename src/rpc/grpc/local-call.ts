@@ -190,7 +190,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
   private isIntercepted(kind: CallKind): boolean {
     const { observer, intercept } = this.server.options;
     const report = observer?.started(this, kind);
-    if (this.request !== undefined) report?.received(this.request.length);
+    if (this.request !== undefined) report?.received(this.request.length, this.request);
     const refusal = intercept?.(this, kind, this.request);
     if (refusal === undefined) this.report = report;
     else {
@@ -260,7 +260,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     while (this.events !== undefined && !this.isPaused && !this.over && this.held.length > 0) {
       const message = this.held.shift();
       if (message === undefined) return;
-      this.report?.received(message.length);
+      this.report?.received(message.length, message);
       this.events.onMessage(message);
     }
     if (this.owesTaken && this.held.length === 0) this.arrangeDelivery();
@@ -340,6 +340,10 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     return this.options.metadata.filter(([each]) => each === name).map(([, value]) => value);
   }
 
+  noteUser(name: string): void {
+    this.report?.noteUser?.(name);
+  }
+
   isOver(): boolean {
     return this.over;
   }
@@ -392,7 +396,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     this.sentBytes += sizeBytes;
     this.options.gate?.count(sizeBytes);
     this.leavePlace();
-    this.report?.sent(sizeBytes);
+    this.report?.sent(sizeBytes, chunks);
     this.arrangeDelivery();
     if (this.answerBytes < STREAM_OUTPUT_HIGH_BYTES) return true;
     this.wantsDrain = true;

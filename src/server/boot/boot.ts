@@ -111,7 +111,7 @@ class Boot {
     this.options = options;
     this.done = done;
     const { dataDir, walDir, tokens } = options.member;
-    this.tokens = createTokens(options.host, options.log, tokens);
+    this.tokens = createTokens(options.host, options.log, tokens, options.member.oidc);
     this.paths = dataDirPaths({ dataDir, walDir: walDir ?? '' });
   }
 

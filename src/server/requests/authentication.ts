@@ -23,11 +23,12 @@ import type { MemberOptions } from '../../config/member-options.js';
 import type { Host } from '../../host/host.js';
 import type { State } from '../state/state.js';
 import type { ReadAnswer } from './read.js';
+import { createVerifier } from '../../auth/scram-verifier.js';
 
 export interface AuthenticationPorts {
   readonly host: Host;
   readonly log: Logger;
-  readonly options: Pick<MemberOptions, 'bcryptCost'>;
+  readonly options: Pick<MemberOptions, 'bcryptCost' | 'hasScram'>;
   readonly state: Pick<State, 'auth'>;
   read(answer: ReadAnswer): void;
 }
@@ -35,6 +36,8 @@ export interface AuthenticationPorts {
 export interface LoginRequest {
   readonly name: string;
   readonly password: string;
+  /** Replaces the password check. Receives the user's current password field. */
+  readonly isProven?: (hash: string) => boolean;
   /** Proposes the login for the call that asks. */
   readonly write: (proposal: Proposal, answer: Answer) => void;
   /** The host that asks. */
@@ -51,7 +54,14 @@ export class Authentication {
   constructor(server: AuthenticationPorts) {
     const { host, options } = server;
     this.server = server;
-    this.passwords = new PasswordQueue({ host, bcryptCost: options.bcryptCost });
+    const { bcryptCost, hasScram } = options;
+    this.passwords = new PasswordQueue({
+      host,
+      bcryptCost,
+      suffixOf: hasScram
+        ? (password, done) => createVerifier(host, password, bcryptCost, done)
+        : undefined,
+    });
     // The first hash takes several times as long as the next ones: clients wait, and need not.
     const warmUp = { password: '', from: '' };
     if (server.state.auth.isEnabled) this.passwords.hash(warmUp, () => undefined);
@@ -66,11 +76,12 @@ export class Authentication {
       const { auth } = this.server.state;
       const user = auth.login(request.name);
       const refusal = auth.isEnabled ? undefined : Errors.authNotEnabled;
-      if (refusal !== undefined || user?.hasNoPassword === true) {
+      if (refusal !== undefined || (user?.hasNoPassword === true && !request.isProven)) {
         answer(refusal ?? Errors.noPasswordUser);
         return;
       }
-      pending = this.passwords.compare({ ...request, hash: user?.hash }, (isRight) => {
+      const proof = request.isProven && user !== undefined && request.isProven(user.hash);
+      pending = this.passwords.compare({ ...request, proof, hash: user?.hash }, (isRight) => {
         if (isRight === true) {
           this.propose(request, (outcome) => {
             const isStale = this.server.state.auth.login(request.name)?.hash !== user?.hash;

@@ -101,6 +101,7 @@ const SERVICES: Readonly<Record<string, Readonly<Record<string, Need>>>> = {
     TenantAddUser: 'root',
     TenantRemoveUser: 'root',
   },
+  'etcdts.v1.Sasl': { Mechanisms: 'nothing', Step: 'nothing' },
   'v3lockpb.Lock': { Lock: 'calls', Unlock: 'calls' },
   'v3electionpb.Election': {
     Campaign: 'calls',

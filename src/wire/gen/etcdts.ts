@@ -1,9 +1,10 @@
-// Made by tools/gen-proto.ts from proto/etcdts-counter.proto, proto/etcdts-tenant.proto: change those and run `npm run gen`.
+// Made by tools/gen-proto.ts from proto/etcdts-counter.proto, proto/etcdts-sasl.proto, proto/etcdts-tenant.proto: change those and run `npm run gen`.
 //
 // Per message M: newM, sizeM, encodeM, writeM, decodeM for everybody; mergeM and prependM for
 // the other generated modules; MDescription for code that walks over fields.
 
 import { type Arena } from '../../base/arena.js';
+import { EMPTY_BYTES } from '../../base/bytes.js';
 import { type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeText } from '../utf8.js';
@@ -233,6 +234,492 @@ export const IncrementResponseDescription: DescriptionOf<IncrementResponse> = {
       property: 'value',
       type: 'int64',
       kind: 'identity',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface SaslMechanismsRequest {
+}
+
+export function newSaslMechanismsRequest(_init?: Partial<SaslMechanismsRequest>): SaslMechanismsRequest {
+  return {};
+}
+
+export function sizeSaslMechanismsRequest(_m: SaslMechanismsRequest): number {
+  return 0;
+}
+
+export function prependSaslMechanismsRequest(_m: SaslMechanismsRequest, _w: Writer): void {}
+
+export function encodeSaslMechanismsRequest(m: SaslMechanismsRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeSaslMechanismsRequest(m), arena);
+  prependSaslMechanismsRequest(m, w);
+  return written(w);
+}
+
+export function writeSaslMechanismsRequest(m: SaslMechanismsRequest, w: Writer): void {
+  const end = w.at + sizeSaslMechanismsRequest(m);
+  w.at = end;
+  prependSaslMechanismsRequest(m, w);
+  w.at = end;
+}
+
+export function decodeSaslMechanismsRequest(bytes: Uint8Array): SaslMechanismsRequest {
+  const m = newSaslMechanismsRequest();
+  mergeSaslMechanismsRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeSaslMechanismsRequest(_m: SaslMechanismsRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    r.skip(tag);
+  }
+}
+
+export const SaslMechanismsRequestDescription: DescriptionOf<SaslMechanismsRequest> = {
+  name: 'etcdts.v1.SaslMechanismsRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newSaslMechanismsRequest,
+  encode: encodeSaslMechanismsRequest,
+  decode: decodeSaslMechanismsRequest,
+  fields: [],
+};
+
+export interface SaslMechanismsResponse {
+  header: ResponseHeader | undefined;
+  mechanisms: string[];
+}
+
+export function newSaslMechanismsResponse(init?: Partial<SaslMechanismsResponse>): SaslMechanismsResponse {
+  if (init === undefined) {
+    return {
+      header: undefined,
+      mechanisms: [],
+    };
+  }
+  return {
+    header: init.header,
+    mechanisms: init.mechanisms ?? [],
+  };
+}
+
+export function sizeSaslMechanismsResponse(m: SaslMechanismsResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeBlock(sizeResponseHeader(m.header));
+  for (let i = 0; i < m.mechanisms.length; i++) {
+    n += 1 + sizeBlock(sizeText((m.mechanisms[i] as string)));
+  }
+  return n;
+}
+
+export function prependSaslMechanismsResponse(m: SaslMechanismsResponse, w: Writer): void {
+  for (let i = m.mechanisms.length - 1; i >= 0; i--) {
+    w.text(m.mechanisms[i] as string);
+    w.byte(18);
+  }
+  if (m.header !== undefined) {
+    const end = w.at;
+    prependResponseHeader(m.header, w);
+    w.varint(end - w.at);
+    w.byte(10);
+  }
+}
+
+export function encodeSaslMechanismsResponse(m: SaslMechanismsResponse, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeSaslMechanismsResponse(m), arena);
+  prependSaslMechanismsResponse(m, w);
+  return written(w);
+}
+
+export function writeSaslMechanismsResponse(m: SaslMechanismsResponse, w: Writer): void {
+  const end = w.at + sizeSaslMechanismsResponse(m);
+  w.at = end;
+  prependSaslMechanismsResponse(m, w);
+  w.at = end;
+}
+
+export function decodeSaslMechanismsResponse(bytes: Uint8Array): SaslMechanismsResponse {
+  const m = newSaslMechanismsResponse();
+  mergeSaslMechanismsResponse(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeSaslMechanismsResponse(m: SaslMechanismsResponse, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const end = r.open();
+        const value = m.header ?? newResponseHeader();
+        m.header = value;
+        mergeResponseHeader(value, r);
+        r.close(end);
+        break;
+      }
+      case 18: {
+        m.mechanisms.push(r.text());
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const SaslMechanismsResponseDescription: DescriptionOf<SaslMechanismsResponse> = {
+  name: 'etcdts.v1.SaslMechanismsResponse',
+  syntax: 'proto3',
+  since: undefined,
+  create: newSaslMechanismsResponse,
+  encode: encodeSaslMechanismsResponse,
+  decode: decodeSaslMechanismsResponse,
+  fields: [
+    {
+      number: 1,
+      name: 'header',
+      jsonName: 'header',
+      property: 'header',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => ResponseHeaderDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'mechanisms',
+      jsonName: 'mechanisms',
+      property: 'mechanisms',
+      type: 'string',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface SaslStepRequest {
+  mechanism: string;
+  data: Uint8Array;
+  session: string;
+}
+
+export function newSaslStepRequest(init?: Partial<SaslStepRequest>): SaslStepRequest {
+  if (init === undefined) {
+    return {
+      mechanism: '',
+      data: EMPTY_BYTES,
+      session: '',
+    };
+  }
+  return {
+    mechanism: init.mechanism ?? '',
+    data: init.data ?? EMPTY_BYTES,
+    session: init.session ?? '',
+  };
+}
+
+export function sizeSaslStepRequest(m: SaslStepRequest): number {
+  let n = 0;
+  if (m.mechanism.length !== 0) n += 1 + sizeBlock(sizeText(m.mechanism));
+  if (m.data.length !== 0) n += 1 + sizeBlock(m.data.length);
+  if (m.session.length !== 0) n += 1 + sizeBlock(sizeText(m.session));
+  return n;
+}
+
+export function prependSaslStepRequest(m: SaslStepRequest, w: Writer): void {
+  if (m.session.length !== 0) {
+    w.text(m.session);
+    w.byte(26);
+  }
+  if (m.data.length !== 0) {
+    w.block(m.data);
+    w.byte(18);
+  }
+  if (m.mechanism.length !== 0) {
+    w.text(m.mechanism);
+    w.byte(10);
+  }
+}
+
+export function encodeSaslStepRequest(m: SaslStepRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeSaslStepRequest(m), arena);
+  prependSaslStepRequest(m, w);
+  return written(w);
+}
+
+export function writeSaslStepRequest(m: SaslStepRequest, w: Writer): void {
+  const end = w.at + sizeSaslStepRequest(m);
+  w.at = end;
+  prependSaslStepRequest(m, w);
+  w.at = end;
+}
+
+export function decodeSaslStepRequest(bytes: Uint8Array): SaslStepRequest {
+  const m = newSaslStepRequest();
+  mergeSaslStepRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeSaslStepRequest(m: SaslStepRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.mechanism = r.text();
+        break;
+      }
+      case 18: {
+        m.data = r.view();
+        break;
+      }
+      case 26: {
+        m.session = r.text();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const SaslStepRequestDescription: DescriptionOf<SaslStepRequest> = {
+  name: 'etcdts.v1.SaslStepRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newSaslStepRequest,
+  encode: encodeSaslStepRequest,
+  decode: decodeSaslStepRequest,
+  fields: [
+    {
+      number: 1,
+      name: 'mechanism',
+      jsonName: 'mechanism',
+      property: 'mechanism',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'data',
+      jsonName: 'data',
+      property: 'data',
+      type: 'bytes',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'session',
+      jsonName: 'session',
+      property: 'session',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface SaslStepResponse {
+  header: ResponseHeader | undefined;
+  token: string;
+  data: Uint8Array;
+  session: string;
+}
+
+export function newSaslStepResponse(init?: Partial<SaslStepResponse>): SaslStepResponse {
+  if (init === undefined) {
+    return {
+      header: undefined,
+      token: '',
+      data: EMPTY_BYTES,
+      session: '',
+    };
+  }
+  return {
+    header: init.header,
+    token: init.token ?? '',
+    data: init.data ?? EMPTY_BYTES,
+    session: init.session ?? '',
+  };
+}
+
+export function sizeSaslStepResponse(m: SaslStepResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeBlock(sizeResponseHeader(m.header));
+  if (m.token.length !== 0) n += 1 + sizeBlock(sizeText(m.token));
+  if (m.data.length !== 0) n += 1 + sizeBlock(m.data.length);
+  if (m.session.length !== 0) n += 1 + sizeBlock(sizeText(m.session));
+  return n;
+}
+
+export function prependSaslStepResponse(m: SaslStepResponse, w: Writer): void {
+  if (m.session.length !== 0) {
+    w.text(m.session);
+    w.byte(34);
+  }
+  if (m.data.length !== 0) {
+    w.block(m.data);
+    w.byte(26);
+  }
+  if (m.token.length !== 0) {
+    w.text(m.token);
+    w.byte(18);
+  }
+  if (m.header !== undefined) {
+    const end = w.at;
+    prependResponseHeader(m.header, w);
+    w.varint(end - w.at);
+    w.byte(10);
+  }
+}
+
+export function encodeSaslStepResponse(m: SaslStepResponse, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeSaslStepResponse(m), arena);
+  prependSaslStepResponse(m, w);
+  return written(w);
+}
+
+export function writeSaslStepResponse(m: SaslStepResponse, w: Writer): void {
+  const end = w.at + sizeSaslStepResponse(m);
+  w.at = end;
+  prependSaslStepResponse(m, w);
+  w.at = end;
+}
+
+export function decodeSaslStepResponse(bytes: Uint8Array): SaslStepResponse {
+  const m = newSaslStepResponse();
+  mergeSaslStepResponse(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeSaslStepResponse(m: SaslStepResponse, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const end = r.open();
+        const value = m.header ?? newResponseHeader();
+        m.header = value;
+        mergeResponseHeader(value, r);
+        r.close(end);
+        break;
+      }
+      case 18: {
+        m.token = r.text();
+        break;
+      }
+      case 26: {
+        m.data = r.view();
+        break;
+      }
+      case 34: {
+        m.session = r.text();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const SaslStepResponseDescription: DescriptionOf<SaslStepResponse> = {
+  name: 'etcdts.v1.SaslStepResponse',
+  syntax: 'proto3',
+  since: undefined,
+  create: newSaslStepResponse,
+  encode: encodeSaslStepResponse,
+  decode: decodeSaslStepResponse,
+  fields: [
+    {
+      number: 1,
+      name: 'header',
+      jsonName: 'header',
+      property: 'header',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => ResponseHeaderDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'token',
+      jsonName: 'token',
+      property: 'token',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'data',
+      jsonName: 'data',
+      property: 'data',
+      type: 'bytes',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'session',
+      jsonName: 'session',
+      property: 'session',
+      type: 'string',
+      kind: 'plain',
       repeated: false,
       presence: 'implicit',
       presenceBit: 0,

@@ -5,7 +5,7 @@
 
 import type { ServiceDescription } from '../description.js';
 import { AlarmRequestDescription, AlarmResponseDescription, AuthDisableRequestDescription, AuthDisableResponseDescription, AuthEnableRequestDescription, AuthEnableResponseDescription, AuthRoleAddRequestDescription, AuthRoleAddResponseDescription, AuthRoleDeleteRequestDescription, AuthRoleDeleteResponseDescription, AuthRoleGetRequestDescription, AuthRoleGetResponseDescription, AuthRoleGrantPermissionRequestDescription, AuthRoleGrantPermissionResponseDescription, AuthRoleListRequestDescription, AuthRoleListResponseDescription, AuthRoleRevokePermissionRequestDescription, AuthRoleRevokePermissionResponseDescription, AuthStatusRequestDescription, AuthStatusResponseDescription, AuthUserAddRequestDescription, AuthUserAddResponseDescription, AuthUserChangePasswordRequestDescription, AuthUserChangePasswordResponseDescription, AuthUserDeleteRequestDescription, AuthUserDeleteResponseDescription, AuthUserGetRequestDescription, AuthUserGetResponseDescription, AuthUserGrantRoleRequestDescription, AuthUserGrantRoleResponseDescription, AuthUserListRequestDescription, AuthUserListResponseDescription, AuthUserRevokeRoleRequestDescription, AuthUserRevokeRoleResponseDescription, AuthenticateRequestDescription, AuthenticateResponseDescription, CompactionRequestDescription, CompactionResponseDescription, DefragmentRequestDescription, DefragmentResponseDescription, DeleteRangeRequestDescription, DeleteRangeResponseDescription, DowngradeRequestDescription, DowngradeResponseDescription, HashKVRequestDescription, HashKVResponseDescription, HashRequestDescription, HashResponseDescription, LeaseGrantRequestDescription, LeaseGrantResponseDescription, LeaseKeepAliveRequestDescription, LeaseKeepAliveResponseDescription, LeaseLeasesRequestDescription, LeaseLeasesResponseDescription, LeaseRevokeRequestDescription, LeaseRevokeResponseDescription, LeaseTimeToLiveRequestDescription, LeaseTimeToLiveResponseDescription, MemberAddRequestDescription, MemberAddResponseDescription, MemberListRequestDescription, MemberListResponseDescription, MemberPromoteRequestDescription, MemberPromoteResponseDescription, MemberRemoveRequestDescription, MemberRemoveResponseDescription, MemberUpdateRequestDescription, MemberUpdateResponseDescription, MoveLeaderRequestDescription, MoveLeaderResponseDescription, PutRequestDescription, PutResponseDescription, RangeRequestDescription, RangeResponseDescription, RangeStreamResponseDescription, SnapshotRequestDescription, SnapshotResponseDescription, StatusRequestDescription, StatusResponseDescription, TxnRequestDescription, TxnResponseDescription, WatchRequestDescription, WatchResponseDescription } from './etcdserverpb.js';
-import { IncrementRequestDescription, IncrementResponseDescription, TenantLimitsRequestDescription, TenantListRequestDescription, TenantListResponseDescription, TenantRequestDescription, TenantResponseDescription, TenantUserRequestDescription } from './etcdts.js';
+import { IncrementRequestDescription, IncrementResponseDescription, SaslMechanismsRequestDescription, SaslMechanismsResponseDescription, SaslStepRequestDescription, SaslStepResponseDescription, TenantLimitsRequestDescription, TenantListRequestDescription, TenantListResponseDescription, TenantRequestDescription, TenantResponseDescription, TenantUserRequestDescription } from './etcdts.js';
 import { HealthCheckRequestDescription, HealthCheckResponseDescription, HealthListRequestDescription, HealthListResponseDescription } from './health.js';
 import { CampaignRequestDescription, CampaignResponseDescription, LeaderRequestDescription, LeaderResponseDescription, ProclaimRequestDescription, ProclaimResponseDescription, ResignRequestDescription, ResignResponseDescription } from './v3electionpb.js';
 import { LockRequestDescription, LockResponseDescription, UnlockRequestDescription, UnlockResponseDescription } from './v3lockpb.js';
@@ -439,6 +439,30 @@ export const CounterService: ServiceDescription = {
   ],
 };
 
+export const SaslService: ServiceDescription = {
+  name: 'etcdts.v1.Sasl',
+  methods: [
+    {
+      name: 'Mechanisms',
+      path: '/etcdts.v1.Sasl/Mechanisms',
+      request: SaslMechanismsRequestDescription,
+      response: SaslMechanismsResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/sasl/mechanisms'],
+    },
+    {
+      name: 'Step',
+      path: '/etcdts.v1.Sasl/Step',
+      request: SaslStepRequestDescription,
+      response: SaslStepResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/sasl/step'],
+    },
+  ],
+};
+
 export const TenantService: ServiceDescription = {
   name: 'etcdts.v1.Tenant',
   methods: [
@@ -631,5 +655,6 @@ export const SERVICES: readonly ServiceDescription[] = [
 /** The services that Go etcd does not have. */
 export const EXTENSION_SERVICES: readonly ServiceDescription[] = [
   CounterService,
+  SaslService,
   TenantService,
 ];

@@ -49,6 +49,11 @@ const ROWS: readonly CommandRow[] = [
     summary: 'Replicates keys to another cluster, resuming where it stopped',
     flags: [
       ...(MAKE_MIRROR.flags ?? []).filter(({ name }) => name !== 'rev'),
+      flag(
+        'dest-sasl-mechanism',
+        'string',
+        'Log in to the destination with SCRAM-SHA-256 or PLAIN',
+      ),
       flag('once', 'bool', 'Copy, verify and exit'),
       flag(
         'delete-extra',

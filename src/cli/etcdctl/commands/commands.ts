@@ -85,6 +85,12 @@ const GLOBAL_FLAGS = [
     { short: 'd' },
   ),
   flag('discovery-srv-name', 'string', 'service name to query when using DNS discovery'),
+  flag(
+    'sasl-mechanism',
+    'string',
+    'log in with SCRAM-SHA-256 or PLAIN (--user), or OAUTHBEARER (--auth-jwt-token)',
+    { isExtension: true },
+  ),
 ];
 
 export const ROOT: CommandRow = {

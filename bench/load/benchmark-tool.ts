@@ -1,0 +1,54 @@
+// Runs etcd's own benchmark tool against a server. Needs Go.
+
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { built } from '../../test/interop/oracles.js';
+import type { Figures } from './figures-table.js';
+import type { ServerProcess } from './server-process.js';
+
+const TOOL = built('benchmark', {
+  goPackage: 'go.etcd.io/etcd/v3/tools/benchmark',
+  module: 'benchmark',
+});
+const NEW_KEYS = ['--key-size=32', '--sequential-keys', '--key-space-size=100000000'];
+
+export interface Workload {
+  readonly command: readonly string[];
+  readonly connections: number;
+  readonly clients: number;
+  readonly total: number;
+}
+
+export const put = (valueBytes: number): string[] => [
+  'put',
+  ...NEW_KEYS,
+  `--val-size=${valueBytes}`,
+];
+
+export async function measure(server: ServerProcess, workload: Workload): Promise<Figures> {
+  const { command, connections, clients, total } = workload;
+  const args = [
+    ...command,
+    `--endpoints=127.0.0.1:${server.clientPort}`,
+    `--conns=${connections}`,
+    `--clients=${clients}`,
+    `--total=${total}`,
+    '--precise',
+  ];
+  server.forgetPeak();
+  const cpuMs = server.cpuMs();
+  const { stdout } = await promisify(execFile)(TOOL, args);
+  const read = (label: string): number =>
+    Number(new RegExp(`${label}\\s+([\\d.e+-]+)`).exec(stdout)?.[1]);
+  const rate = read('Requests/sec:');
+  if (!(rate > 0) || stdout.includes('Error distribution'))
+    throw new Error(`requests to ${server.name} failed:\n${stdout}`);
+  return {
+    'requests/s': rate,
+    'CPU per request, µs': ((server.cpuMs() - cpuMs) * 1000) / total,
+    // The tool prints no p99 for fewer than 100 requests.
+    ...(total >= 100 && { 'p99, ms': read('99% in') * 1000 }),
+    'slowest, ms': read('Slowest:') * 1000,
+    'peak RSS, MiB': server.peakBytes() / 2 ** 20,
+  };
+}

@@ -1,0 +1,108 @@
+// What the audit log records of a request. Only listed fields are copied, so values, passwords and
+// tokens stay out, also those of methods that are added later.
+
+import { encodeBase64 } from '../../base/base64.js';
+import { fromLatin1, fromUtf8, latin1 } from '../../base/bytes.js';
+import type { MessageDescription } from '../../wire/description.js';
+import { isUtf8, ProtobufError, Reader } from '../../wire/protobuf.js';
+
+const RECORDED = new Set([
+  ...[
+    'key',
+    'range_end',
+    'permType',
+    'lease',
+    'ID',
+    'TTL',
+    'targetID',
+    'memberID',
+    'action',
+    'alarm',
+  ],
+  ...['name', 'user', 'role', 'mechanism', 'revision', 'start_revision'],
+]);
+/** Fields that would collide with those of the line itself. */
+const RENAMED: Readonly<Record<string, string>> = {
+  user: 'target_user',
+  revision: 'request_revision',
+};
+const TEXT_LENGTH_MAX = 1024;
+const DEPTH_MAX = 128;
+const NEEDS_ESCAPING = /[^ !#-[\]-~]/;
+const FIELD_1 = 10;
+const LEASE_OR_REVISION = 24;
+
+/** The functions here return JSON members, each with a leading comma. */
+export function textField(name: string, text: string): string {
+  const mark = text.length > TEXT_LENGTH_MAX ? `,"${name}_truncated":true` : '';
+  const json = JSON.stringify(text.slice(0, TEXT_LENGTH_MAX));
+  // Some log readers also split lines at these characters.
+  const escaped = json.replace(
+    /[\x7f-\x9f\u2028\u2029]/g,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+  return `,"${name}":${escaped}${mark}`;
+}
+
+function keyField(name: string, key: string): string {
+  if (key.length <= TEXT_LENGTH_MAX && !NEEDS_ESCAPING.test(key)) return `,"${name}":"${key}"`;
+  const bytes = fromLatin1(key);
+  return isUtf8(bytes, 0, bytes.length)
+    ? textField(name, fromUtf8(bytes))
+    : textField(`${name}_base64`, encodeBase64(bytes, 'standard'));
+}
+
+function scalarField(name: string, value: unknown, isKey: boolean): string {
+  if (value instanceof Uint8Array) return keyField(name, latin1(value));
+  if (typeof value === 'string') return isKey ? keyField(name, value) : textField(name, value);
+  return typeof value === 'bigint' ? `,"${name}":"${value.toString(16)}"` : `,"${name}":${value}`;
+}
+
+export function messageFields(description: MessageDescription, message: object, depth = 0): string {
+  if (depth > DEPTH_MAX) return ',"truncated":true';
+  let text = '';
+  for (const { name, property, kind, message: nested } of description.fields) {
+    const value: unknown = Reflect.get(message, property);
+    if (!value) continue;
+    if (nested !== undefined) {
+      const objectOf = (item: object): string =>
+        `{${messageFields(nested(), item, depth + 1).slice(1)}}`;
+      text += `,"${name}":${Array.isArray(value) ? `[${value.map(objectOf)}]` : objectOf(value)}`;
+    } else if (RECORDED.has(name))
+      text += scalarField(RENAMED[name] ?? name, value, kind === 'key');
+  }
+  return text;
+}
+
+/** HOT: bench/load/audit. The same as `messageFields` of a PutRequest, without decoding its value. */
+export function putFields(request: Uint8Array): string {
+  const reader = new Reader(request);
+  let key = '';
+  let lease = 0n;
+  while (reader.at < reader.end) {
+    const tag = reader.tag();
+    if (tag === FIELD_1) key = reader.key();
+    else if (tag === LEASE_OR_REVISION) lease = reader.int64();
+    else reader.skip(tag);
+  }
+  return lease === 0n
+    ? keyField('key', key)
+    : keyField('key', key) + scalarField('lease', lease, false);
+}
+
+/** The revision in the ResponseHeader at the start of a response, or 0. */
+export function revisionOf(start: Uint8Array): number {
+  if (start[0] !== FIELD_1) return 0;
+  try {
+    const reader = new Reader(start, 1);
+    reader.open();
+    while (reader.at < reader.end) {
+      const tag = reader.tag();
+      if (tag === LEASE_OR_REVISION) return reader.counter();
+      reader.skip(tag);
+    }
+  } catch (error) {
+    if (!(error instanceof ProtobufError)) throw error;
+  }
+  return 0;
+}

@@ -1,0 +1,59 @@
+// The file behind --audit-log. Lines are written in batches, to avoid a system call per request.
+
+import { lstatSync } from 'node:fs';
+import type { OptionReader } from '../../config/option-reader.js';
+import { LogFile } from './log-file.js';
+import { LogRotation } from './log-rotation.js';
+
+export interface AuditSettings {
+  readonly path: string;
+  readonly mebibytesMax: number;
+  readonly filesMax: number;
+}
+
+const BATCH_CHARS = 32_768;
+const BATCH_MS = 20;
+
+export function auditSettings(read: OptionReader): AuditSettings | undefined {
+  const path = read.text('audit-log');
+  const mebibytesMax = read.integerOr('audit-log-max-size', Number.POSITIVE_INFINITY);
+  return path === ''
+    ? undefined
+    : { path, mebibytesMax, filesMax: read.integer('audit-log-max-backups') };
+}
+
+export class AuditFile {
+  private readonly file: LogFile;
+  private readonly timer = setTimeout(() => this.flush(), BATCH_MS).unref();
+  private batch = '';
+
+  /** Throws if the file cannot be opened. */
+  constructor({ path, mebibytesMax, filesMax }: AuditSettings) {
+    // A pipe, or a link such as /dev/stdout, must not be renamed.
+    const isRotated = lstatSync(path, { throwIfNoEntry: false })?.isFile() !== false;
+    const settings = {
+      mebibytesMax,
+      filesMax,
+      daysMax: 0,
+      isLocalTime: false,
+      isCompressed: false,
+    };
+    this.file = new LogFile(
+      path,
+      isRotated ? new LogRotation(path, settings, Date.now) : undefined,
+    );
+    process.on('exit', () => this.flush());
+    process.on('SIGUSR1', () => this.file.reopen());
+  }
+
+  readonly write = (line: string): void => {
+    if (this.batch === '') this.timer.refresh();
+    this.batch += line;
+    if (this.batch.length >= BATCH_CHARS) this.flush();
+  };
+
+  flush(): void {
+    if (this.batch !== '') this.file.write(this.batch);
+    this.batch = '';
+  }
+}

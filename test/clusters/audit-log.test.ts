@@ -1,0 +1,109 @@
+// --audit-log on the built server.
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Client, exists, put } from '../../src/client/client.js';
+import { startServer } from '../e2e/built-server.js';
+import { temporaryFolder } from '../interop/folders.js';
+
+const SECRET = 'never-logged';
+
+function linesOf(path: string): Record<string, unknown>[] {
+  return readFileSync(path, 'utf8')
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+}
+
+test('each request has a line with its user, keys, revision and result, and no secret', async (t) => {
+  const path = join(temporaryFolder(t, 'audit'), 'audit.log');
+  const member = await startServer(t, {
+    flags: [`--audit-log=${path}`, '--auth-scram', '--bcrypt-cost=4'],
+  });
+  const [anonymous, root, guest] = [undefined, 'root', 'guest'].map((user) => {
+    const account = user && {
+      account: { user, password: SECRET, saslMechanism: 'SCRAM-SHA-256' as const },
+    };
+    const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000, ...account });
+    t.after(() => client.close());
+    return client;
+  });
+  const { auth } = anonymous.rpc;
+  for (const name of ['root', 'guest']) await auth.userAdd({ name, password: SECRET });
+  await auth.userGrantRole({ user: 'root', role: 'root' });
+  await auth.authEnable();
+  const awkward = 'é"\\\n\u2028';
+  await root.kv.put(awkward, SECRET);
+  await root.kv.put(Uint8Array.of(255), SECRET.repeat(1000));
+  await root.rpc.kv.range({ key: 'a', rangeEnd: '\0' });
+  const then = [put('t', SECRET)];
+  await root.kv.txn({ if: [exists('t')], then });
+  await root.kv.txn({ then });
+  await root.kv.delete('t');
+  await assert.rejects(guest.kv.put('denied', SECRET));
+  await assert.rejects(guest.watch('w').begun);
+  await assert.rejects(auth.authenticate({ name: 'guest', password: `${SECRET}!` }));
+  const { token } = await auth.authenticate({ name: 'root', password: SECRET });
+  const body = JSON.stringify({ key: btoa('web'), value: btoa(SECRET) });
+  await (
+    await fetch(`${member.clientUrl}/v3/kv/put`, {
+      method: 'POST',
+      headers: { authorization: token },
+      body,
+    })
+  ).text();
+  await root.rpc.auth.userChangePassword({ name: 'root', password: SECRET });
+  await member.stop();
+
+  const text = readFileSync(path, 'utf8');
+  const lines = linesOf(path);
+  for (const [method, fields] of [
+    ['UserGrantRole', { user: '', target_user: 'root', role: 'root' }],
+    ['Step', { user: 'root', mechanism: 'SCRAM-SHA-256', result: 'OK' }],
+    ['Put', { user: 'root', key: awkward, revision: 2, result: 'OK' }],
+    ['Put', { key_base64: '/w==', revision: 3 }],
+    ['Range', { key: 'a', range_end: '\0', revision: 3 }],
+    ['Txn', { compare: [{ key: 't' }], succeeded: false, revision: 3 }],
+    ['Txn', { success: [{ request_put: { key: 't' } }], succeeded: true, revision: 4 }],
+    ['DeleteRange', { key: 't', revision: 5 }],
+    ['Put', { user: 'guest', key: 'denied', result: 'PermissionDenied' }],
+    ['Watch', { user: 'guest', key: 'w', result: 'PermissionDenied' }],
+    ['Authenticate', { user: 'guest', result: 'InvalidArgument' }],
+    ['Put', { user: 'root', key: 'web', revision: 6 }],
+    ['UserChangePassword', { user: 'root', name: 'root' }],
+  ] as const) {
+    const matches = lines.filter(
+      (line) =>
+        String(line.method).endsWith(`/${method}`) &&
+        JSON.stringify({ ...line, ...fields }) === JSON.stringify(line),
+    );
+    assert.equal(matches.length, 1, `${method} ${JSON.stringify(fields)}\n${text}`);
+    assert.match(`${matches[0].time} ${matches[0].address}`, /^\d{4}-.*Z 127\.0\.0\.1:\d+$/);
+  }
+  for (const secret of [SECRET, btoa(SECRET), token, ',p=', '\u2028'])
+    assert.ok(!text.includes(secret), secret);
+  assert.equal(statSync(path).mode & 0o777, 0o600);
+});
+
+test('rotation loses no line, and an unusable path stops the start', async (t) => {
+  const folder = temporaryFolder(t, 'audit');
+  const member = await startServer(t, {
+    flags: [`--audit-log=${folder}/audit.log`, '--audit-log-max-size=1'],
+  });
+  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
+  t.after(() => client.close());
+  for (let round = 0; round < 20; round++) {
+    await Promise.all(Array.from({ length: 100 }, () => client.kv.get('k'.repeat(2000))));
+  }
+  await member.stop();
+  const files = readdirSync(folder);
+  assert.equal(files.length, 3);
+  assert.equal(
+    files.flatMap((name) => linesOf(join(folder, name))).filter((line) => line.key_truncated)
+      .length,
+    2000,
+  );
+  await assert.rejects(member.start([`--audit-log=${folder}`]), /cannot open --audit-log/);
+});
