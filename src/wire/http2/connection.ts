@@ -479,8 +479,10 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   }
 
   resetStream(stream: Http2Stream, code: number): void {
+    // RST_STREAM for a stream whose HEADERS were never sent is a connection error (RFC 9113, 6.4).
+    const isIdle = !this.isServer && stream.headersToSend !== undefined;
     this.closeStream(stream);
-    this.resetById(stream.id, code);
+    if (!isIdle) this.resetById(stream.id, code);
   }
 
   onLocalEnd(stream: Http2Stream): void {
@@ -497,8 +499,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   }
 
   onHeadersRefused(stream: Http2Stream): void {
-    this.closeStream(stream);
-    this.resetById(stream.id, ErrorCode.internalError);
+    this.resetStream(stream, ErrorCode.internalError);
     stream.events.onReset(ErrorCode.internalError);
   }
 
