@@ -156,7 +156,7 @@ export function checkOptions<Options>(
 
 /** The names that other etcd clients and Node's `tls` use for our options. */
 const SYNONYMS: Readonly<Record<string, RegExp>> = {
-  endpoints: /^(host|url|addr|server)/,
+  endpoints: /^(host|url|addr|servers?$)/,
   account: /^(auth$|sasl|user|password|token)/,
   tls: /^(credentials|ssl)/,
   connectTimeoutMs: /^dial/,

@@ -86,7 +86,7 @@ export type { ReadWriteLock, Semaphore } from './shared-locks.js';
 export type { ClientPort } from './call-port.js';
 export type { Calls, Stream, Unary } from './calls.js';
 export type { Election, Leadership } from './election.js';
-export type { TlsOptions } from './endpoint.js';
+export type { Endpoint, TlsOptions } from './endpoint.js';
 export type { Lock, LockOptions } from './lock.js';
 export type { RawField, RawRequest } from './method.js';
 export type {
@@ -254,6 +254,10 @@ export class Client extends Scope {
   /** The endpoints in use. */
   get endpoints(): string[] {
     return this.current.map(({ text }) => text);
+  }
+
+  override toJSON(): object {
+    return { endpoints: this.endpoints };
   }
 
   /** Replaces the endpoints with the client URLs that the voting members advertise. */

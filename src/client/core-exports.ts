@@ -1,14 +1,19 @@
 // The exports that `etcd-ts/client` and `etcd-ts/web` have in common.
 
 export type { StatusCode } from '../base/errors.js';
-export type { LeaseKeepAliveResponse } from '../wire/gen/etcdserverpb.js';
+export type {
+  Compare,
+  LeaseKeepAliveResponse,
+  RequestOp,
+  ResponseOp,
+} from '../wire/gen/etcdserverpb.js';
 export type { Cache } from './cache.js';
 export type { RequestOptions } from './calls.js';
 export type { CoreScope } from './core-scope.js';
 export type { Account } from './credentials.js';
 export { type ClientReason, type ClientStatus, EtcdError, type Reason } from './etcd-error.js';
 export type { KeyValue, KeyValueJson } from './key-value.js';
-export type { Key, KeySpace, Keys } from './keys.js';
+export type { Key, KeyRange, KeySpace, Keys } from './keys.js';
 export type { Kv, TtlOptions } from './kv.js';
 export type {
   DeleteOptions,

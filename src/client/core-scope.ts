@@ -21,17 +21,23 @@ import {
   type SessionOptions,
 } from './session.js';
 import { Watch, type WatchOptions } from './watch.js';
+import { Printable } from './printable.js';
 
-export class CoreScope {
+export class CoreScope extends Printable {
   protected readonly caller: Caller;
   protected readonly space: KeySpace;
   /** Keys and values. */
   readonly kv: Kv;
 
   constructor(caller: Caller, space: KeySpace) {
+    super();
     this.caller = caller;
     this.space = space;
     this.kv = new Kv(caller, space);
+  }
+
+  toJSON(): object {
+    return { prefix: keyText(this.space.prefix) };
   }
 
   /** Changes of keys, from now on or from an earlier revision, for `for await`. */

@@ -70,6 +70,8 @@ export function hasReason(error: unknown, ...reasons: readonly Reason[]): error 
 }
 
 function reasonOfCode({ code, message }: GrpcStatus): Reason | undefined {
+  // The gRPC channel ends the calls in flight with this text.
+  if (message === 'grpc: the client connection is closing') return 'closed';
   if (message.startsWith('etcdserver: ')) return undefined;
   return (Object.keys(Code) as (keyof typeof Code)[]).find((name) => Code[name] === code);
 }

@@ -2,8 +2,15 @@
 // for some. Names of locks and elections are keys, too.
 
 import { Election } from './election.js';
-import type { Key } from './keys.js';
-import { acquireLock, LOCK_CHECKS, type Lock, type LockOptions, tryLock } from './lock.js';
+import type { Key, KeySpace } from './keys.js';
+import {
+  acquireLock,
+  LOCK_CHECKS,
+  type Lock,
+  type LockOptions,
+  type LockQueue,
+  tryLock,
+} from './lock.js';
 import { runStm, type Stm, type StmOptions, type StmResult } from './stm.js';
 import { asFunction, checkOptions } from './arguments.js';
 import { CoreScope } from './core-scope.js';
@@ -27,18 +34,14 @@ export class Scope extends CoreScope {
   async lock(name: Key, options?: LockOptions): Promise<Lock> {
     return acquireLock(
       this.caller,
-      { prefix: this.prefixOf(name) },
+      mutexQueue(this.space, name),
       checkOptions(options, LOCK_CHECKS),
     );
   }
 
   /** Resolves with undefined if the lock is held. */
   async tryLock(name: Key, options?: LockOptions): Promise<Lock | undefined> {
-    return tryLock(
-      this.caller,
-      { prefix: this.prefixOf(name) },
-      checkOptions(options, LOCK_CHECKS),
-    );
+    return tryLock(this.caller, mutexQueue(this.space, name), checkOptions(options, LOCK_CHECKS));
   }
 
   /** Runs `work` under the lock. Rejects if the lock was lost before `work` finished. */
@@ -102,8 +105,8 @@ export class Scope extends CoreScope {
   override within(prefix: Key): Scope {
     return new Scope(this.caller, this.space.within(prefix));
   }
+}
 
-  private prefixOf(name: Key): string {
-    return `${this.space.key(name, 'name')}/`;
-  }
+function mutexQueue(space: KeySpace, name: Key): LockQueue {
+  return { prefix: `${space.key(name, 'name')}/` };
 }

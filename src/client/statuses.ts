@@ -11,7 +11,6 @@ export const TIMED_OUT: ClientStatus = {
 export const CLOSED: ClientStatus = {
   code: Code.canceled,
   message: 'grpc: the client connection is closing',
-  reason: 'closed',
 };
 
 /** The client took the call away from an unhealthy endpoint. */

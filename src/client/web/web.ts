@@ -120,6 +120,10 @@ export class Client extends CoreScope {
     }
   }
 
+  override toJSON(): object {
+    return { endpoints: this.gateway.urls };
+  }
+
   /** Ends every call and watch. */
   close(): void {
     this.gateway.close();
