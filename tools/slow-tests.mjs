@@ -13,6 +13,7 @@ const SLOW_TESTS = new Set([
   'test/e2e/bad-http',
   'test/e2e/bad-log',
   'test/e2e/broken-save',
+  'test/e2e/client-arguments',
   'test/e2e/command-line',
   'test/e2e/etcdctl',
   'test/e2e/failing-disk',

@@ -14,6 +14,8 @@ import { findOracles, ROOT, skipWithout } from '../interop/oracles.js';
 import { hasNamespaces } from '../proof/own-namespaces.js';
 import { blocksOf } from './blocks.js';
 import { complaintsAboutText } from './command-words.js';
+import { CoreScope } from '../../src/client/core-scope.js';
+import { Scope } from '../../src/client/scope.js';
 
 const RUN = join(dirname(fileURLToPath(import.meta.url)), 'run-page.js');
 /** They mostly wait for servers. */
@@ -66,8 +68,10 @@ test('the page of the gateway names every route', () => {
 });
 
 test('the page of the client library names everything that a program can use', () => {
-  const page = read('docs/CLIENT.md');
-  const classes = [library.Client, library.EtcdError];
+  const page = PAGES.filter((name) => name.includes('CLIENT'))
+    .map(read)
+    .join('');
+  const classes = [library.Client, Scope, CoreScope, library.EtcdError];
   const methods = classes.flatMap((each) => Object.getOwnPropertyNames(each.prototype));
   const names = [...Object.keys(library), ...methods].filter((name) => name !== 'constructor');
   const missing = names.filter((name) => !new RegExp(`\\b${name}\\b`).test(page));

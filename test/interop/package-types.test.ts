@@ -13,6 +13,14 @@ import { Client, type KeyValue, get, missing, put } from 'etcd-ts/client';
 import { type EtcdOptions, startCluster, startEtcd } from 'etcd-ts/embed';
 import { EtcdError } from 'etcd-ts';
 import { Raft } from 'etcd-ts/raft';
+import type { Cache, Leadership, Member, ResponseWatch, etcdserverpb } from 'etcd-ts';
+import { Client as WebClient } from 'etcd-ts/web';
+export type Named = [Leadership, Member, ResponseWatch, etcdserverpb.StatusResponse];
+export async function portOf(): Promise<number | undefined> {
+  await using client = new WebClient();
+  using cache: Cache = await client.cache({ prefix: '' });
+  return cache.get('server')?.json<{ port: number }>().port;
+}
 export const nameOf = (error: EtcdError): string => error.codeName;
 // @ts-expect-error: it needs options
 new Raft();

@@ -89,3 +89,26 @@ scenario('a watch resumes on a lagging member without an error', 3, async (clust
   await cluster.newClient('writer', { endpoints: leader.endpoint }).kv.put('k', 'new');
   assert.equal((await batches.next()).value?.revision, revision + 1);
 });
+
+for (const writes of [0, 3, 20]) {
+  // With `other`, the last event that the cache has seen is in the backup.
+  for (const lost of ['k', 'k2', 'other']) {
+    scenario(
+      `a cache follows a restore that loses ${lost}, and ${writes} writes`,
+      1,
+      async (cluster, client) => {
+        await client.kv.put('k', 'kept');
+        const backup = cluster.leader().drive.copy();
+        const cache = await client.cache({ prefix: 'k' });
+        await times(3, () => client.kv.put(lost, 'lost'));
+        await cache.sync();
+        const writer = await restart(cluster, backup, writes);
+        await cache.sync({ timeoutMs: 60_000 });
+        assert.deepEqual(cache.list(), (await writer.kv.list({ prefix: 'k' })).kvs);
+        await writer.kv.put('k3', 'later');
+        await cluster.sleep(500);
+        assert.equal(cache.get('k3')?.text, 'later');
+      },
+    );
+  }
+}
