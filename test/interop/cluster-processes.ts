@@ -24,7 +24,8 @@ export class ClusterProcesses {
     this.folder = folder;
   }
 
-  async start(moreFlags: readonly string[] = []): Promise<void> {
+  /** `flagsOf` gives the flags of single members, by position. */
+  async start(moreFlags: readonly string[] = [], flagsOf: readonly string[][] = []): Promise<void> {
     const ports = await Promise.all(NAMES.map((name) => this.portsOf(name)));
     const initialCluster = ports.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
     const token = ascendingToken(ports.map(({ peerUrl }) => peerUrl));
@@ -32,7 +33,7 @@ export class ClusterProcesses {
       const flags = ['--initial-cluster-token', token, ...moreFlags];
       this.add(name, { clientPort, peerPort, initialCluster, flags });
     }
-    await Promise.all(this.members.map((member) => member.start()));
+    await Promise.all(this.members.map((member, i) => member.start(flagsOf[i])));
   }
 
   /** A member that is to be added to the cluster, and started then. */

@@ -8,9 +8,11 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Code } from '../../src/base/errors.js';
 import { Client } from '../../src/client/client.js';
-import { MemberProcess } from '../e2e/member-process.js';
+import { EtcdctlProcess } from '../e2e/etcdctl-process.js';
+import { freePort, MemberProcess } from '../e2e/member-process.js';
 import { ClusterProcesses, etcdctlAt } from './cluster-processes.js';
 import { temporaryFolder } from './folders.js';
+import { IdentityProvider } from './identity-provider.js';
 import { findOracles, OUR_ETCD, skipWithout } from './oracles.js';
 
 const oracles = findOracles();
@@ -20,12 +22,18 @@ const PATIENT = ['--dial-timeout=60s', '--command-timeout=60s'];
 
 /** Authentication is enabled, and each password is the user's name. */
 interface Mixed {
+  readonly provider: IdentityProvider;
   readonly go: MemberProcess;
   readonly ours: readonly MemberProcess[];
   connect(member: MemberProcess, user?: string): Client;
 }
 
-const FEATURES: Readonly<Record<string, (mixed: Mixed) => Promise<void>>> = { counters, tenants };
+const FEATURES: Readonly<Record<string, (mixed: Mixed) => Promise<void>>> = {
+  counters,
+  tenants,
+  logins,
+  transfers,
+};
 
 async function counters({ go, ours, connect }: Mixed): Promise<void> {
   const clients = [go, ...ours].map((member) => connect(member));
@@ -66,13 +74,51 @@ async function tenants({ go, ours, connect }: Mixed): Promise<void> {
   await assert.rejects(red.rpc.auth.roleDelete({ role: '__tenants/red' }), DENIED);
 }
 
+/** Every kind of login leads into the user's tenant. */
+async function logins({ ours, provider }: Mixed): Promise<void> {
+  const token = `--auth-jwt-token=${await provider.tokenFor('red')}`;
+  for (const login of [
+    '--user=red:red --sasl-mechanism=SCRAM-SHA-256',
+    token,
+    `${token} --sasl-mechanism=OAUTHBEARER`,
+  ]) {
+    assert.match(
+      await new EtcdctlProcess(ours[1].clientUrl, `history k ${login}`).output(),
+      /^revision \d+ PUT red\n$/,
+    );
+  }
+}
+
+/** Imports through the Go member, and migrates into a tenant with a rate limit. */
+async function transfers({ go, ours, connect }: Mixed): Promise<void> {
+  const { auth, tenant } = connect(ours[0]).rpc;
+  await auth.userAdd({ name: 'copy', password: 'copy' });
+  await tenant.tenantAdd({ name: 'copy', maxRps: 4 });
+  await tenant.tenantAddUser({ name: 'copy', user: 'copy' });
+  const run = (line: string, input = '') =>
+    new EtcdctlProcess(go.clientUrl, `${line} --user=root:root`, input).output();
+  await run('import', '{"key":"app/a","value":"1"}');
+  const login = '--dest-user=copy:copy --dest-sasl-mechanism=SCRAM-SHA-256';
+  assert.match(
+    await run(`migrate ${ours[0].clientUrl} --once --prefix=app/ ${login}`),
+    /verified 1 keys/,
+  );
+}
+
 test('extensions in a cluster with a Go member', { skip }, async (t) => {
   const { etcd, etcdutl } = oracles ?? assert.fail();
   const folder = temporaryFolder(t, 'extensions');
   const cluster = new ClusterProcesses([etcd, OUR_ETCD, OUR_ETCD], folder);
   t.after(() => cluster.kill());
+  const provider = new IdentityProvider(await freePort());
+  t.after(() => provider.stop());
+  await provider.start();
+  const flags = ['--auth-scram', `--oidc-issuer=${provider.issuer}`, '--oidc-audience=etcd'];
   // A stalled machine must not cause an election.
-  await cluster.start(['--election-timeout=5000', '--bcrypt-cost=4']);
+  await cluster.start(
+    ['--election-timeout=5000', '--bcrypt-cost=4'],
+    [[], flags, [...flags, `--audit-log=${folder}/audit.log`]],
+  );
   const [go, ...ours] = cluster.members;
   const connect = ({ clientUrl: endpoints }: MemberProcess, user = 'root'): Client => {
     const client = new Client({ endpoints, account: { user, password: user }, timeoutMs: 60_000 });
@@ -83,7 +129,7 @@ test('extensions in a cluster with a Go member', { skip }, async (t) => {
   await etcdctlAt(go.clientUrl, ...PATIENT, 'auth', 'enable');
 
   for (const [name, use] of Object.entries(FEATURES))
-    await t.test(name, () => use({ go, ours, connect }));
+    await t.test(name, () => use({ provider, go, ours, connect }));
 
   const { revision } = await connect(go).kv.put('last', '');
   const stateOf = async (member: MemberProcess) => {

@@ -29,6 +29,13 @@ export function isTooLarge(error: unknown): boolean {
   return isGrpcLimit || error.reason === 'requestTooLarge';
 }
 
+function isRetryable(error: EtcdError): boolean {
+  return (
+    isTemporary(error) ||
+    (error.code === Code.resourceExhausted && error.message.includes('rate limit'))
+  );
+}
+
 export class Remote {
   readonly name: string;
   readonly client: Client;
@@ -58,7 +65,7 @@ export class Remote {
         return await attempt({ timeoutMs: timeoutMs * Math.min(failures + 1, TIMEOUT_FACTOR_MAX) });
       } catch (error) {
         this.lastError = error;
-        if (!(error instanceof EtcdError) || !isTemporary(error) || nowMs() >= endMs) throw error;
+        if (!(error instanceof EtcdError) || !isRetryable(error) || nowMs() >= endMs) throw error;
         const cause = error.cause instanceof Error ? ` (${error.cause.message})` : '';
         warn(`${this.name}: ${error.message}${cause}; retrying`);
         await sleep(backoffMs(failures));
