@@ -38,6 +38,7 @@ test('each request has a line with its user, keys, revision and result, and no s
   await root.kv.put(awkward, SECRET);
   await root.kv.put(Uint8Array.of(255), SECRET.repeat(1000));
   await root.rpc.kv.range({ key: 'a', rangeEnd: '\0' });
+  await root.kv.get('a\0b');
   const then = [put('t', SECRET)];
   await root.kv.txn({ if: [exists('t')], then });
   await root.kv.txn({ then });
@@ -67,6 +68,7 @@ test('each request has a line with its user, keys, revision and result, and no s
     ['Range', { key: 'a', range_end: '\0', revision: 3 }],
     ['Txn', { compare: [{ key: 't' }], succeeded: false, revision: 3 }],
     ['Txn', { success: [{ request_put: { key: 't' } }], succeeded: true, revision: 4 }],
+    ['Range', { key_base64: 'YQBi' }],
     ['DeleteRange', { key: 't', revision: 5 }],
     ['Put', { user: 'guest', key: 'denied', result: 'PermissionDenied' }],
     ['Watch', { user: 'guest', key: 'w', result: 'PermissionDenied' }],

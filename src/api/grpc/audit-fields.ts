@@ -1,7 +1,6 @@
 // What the audit log records of a request. Only listed fields are copied, so values, passwords and
 // tokens stay out, also those of methods that are added later.
 
-import { encodeBase64 } from '../../base/base64.js';
 import { fromLatin1, fromUtf8, latin1 } from '../../base/bytes.js';
 import type { MessageDescription } from '../../wire/description.js';
 import { isUtf8, ProtobufError, Reader } from '../../wire/protobuf.js';
@@ -29,6 +28,8 @@ const RENAMED: Readonly<Record<string, string>> = {
 const TEXT_LENGTH_MAX = 1024;
 const DEPTH_MAX = 128;
 const NEEDS_ESCAPING = /[^ !#-[\]-~]/;
+/** A final NUL is usual in the bounds of a range of text keys. */
+const BINARY = /\0./s;
 const FIELD_1 = 10;
 const LEASE_OR_REVISION = 24;
 
@@ -46,10 +47,13 @@ export function textField(name: string, text: string): string {
 
 function keyField(name: string, key: string): string {
   if (key.length <= TEXT_LENGTH_MAX && !NEEDS_ESCAPING.test(key)) return `,"${name}":"${key}"`;
-  const bytes = fromLatin1(key);
-  return isUtf8(bytes, 0, bytes.length)
-    ? textField(name, fromUtf8(bytes))
-    : textField(`${name}_base64`, encodeBase64(bytes, 'standard'));
+  const bytes = BINARY.test(key) ? undefined : fromLatin1(key);
+  if (bytes !== undefined && isUtf8(bytes, 0, bytes.length))
+    return textField(name, fromUtf8(bytes));
+  const base64 = btoa(key);
+  return base64.length > TEXT_LENGTH_MAX
+    ? textField(`${name}_base64`, base64)
+    : `,"${name}_base64":"${base64}"`;
 }
 
 function scalarField(name: string, value: unknown, isKey: boolean): string {
