@@ -4,7 +4,7 @@ import type { createLocalJWKSet, JSONWebKeySet } from 'jose';
 import type { IdTokenResult, IdTokenRules, Logins } from '../host.js';
 import { deriveKey } from './node-crypto.js';
 
-const FETCH_TIMEOUT_MS = 3000;
+const FETCH_TIMEOUT_MS = 10_000;
 const DOCUMENT_BYTES_MAX = 1_048_576;
 /** Tokens with unknown keys cause at most one fetch in this time. */
 const FETCH_PAUSE_MS = 1000;
