@@ -45,12 +45,17 @@ async function sendAt(perSecond: number, send: (key: string) => Promise<unknown>
 
 function serveNoise(url: string): void {
   const { kv } = connect(url, 'noisy');
+  // Stack traces of the rejections would take CPU from the server, which shares this machine.
+  Error.stackTraceLimit = 0;
   process.on('disconnect', () => process.exit());
   process.on('message', async () => {
+    // Requests would pile up during the login.
+    await kv.get('login');
     let rejectedCount = 0;
     await sendAt(10 * maxRps, (key) =>
       kv.put(key, VALUE).catch((error: EtcdError) => {
-        if (error.code !== Code.resourceExhausted) throw error;
+        if (error.code !== Code.resourceExhausted && error.reason !== 'tooManyRequests')
+          throw error;
         rejectedCount++;
       }),
     );
@@ -88,6 +93,11 @@ async function compare(url: string): Promise<void> {
     const [[rejectedCount]] = await Promise.all([once(noisy, 'message'), measure(latencies)]);
     return rejectedCount;
   };
+  noisy.on('exit', (code) => {
+    if (code !== 0) noisy.emit('error', new Error('the noisy client failed'));
+  });
+  await client.kv.get('login');
+  await measure(new Latencies());
   await measureWithNoise(new Latencies());
   const [idle, busy] = [new Latencies(), new Latencies()];
   let rejectedCount = 0;

@@ -36,6 +36,11 @@ export const PROPOSALS_WAITING_MAX = 20_000;
 export const COUNTER_IDLE_MS = 500;
 /** The share of the backend quota that tenants cannot use, so that they do not raise NOSPACE. */
 export const TENANT_BACKEND_RESERVE = 0.1;
+/** A tenant's burst runs at this multiple of its rate limit, so that it does not delay others. */
+export const TENANT_BURST_RATE_FACTOR = 2;
+/** The start of a burst is not paced: this many requests, plus those of this many milliseconds. */
+export const TENANT_UNPACED_REQUESTS = 16;
+export const TENANT_UNPACED_MS = 5;
 /** Writes of one tenant that wait for a quota decision. */
 export const TENANT_WRITES_WAITING_MAX = 2048;
 /** After a revision with more changes, usage is counted again instead of updated. */

@@ -17,6 +17,9 @@ const firstOf = async (iterable) => {
 };
 
 async function keys({ compare, get, missing, put, txn }, { kv }) {
+  check(String(await kv.increment('n', 2n ** 60n)), String(2n ** 60n));
+  check(String(await kv.increment('n', -(2n ** 60n))), '0');
+  await kv.delete('n');
   const bytes = Uint8Array.from({ length: 300_000 }, (_, i) => i);
   await kv.put(bytes.subarray(200, 256), bytes);
   const [stored] = (await kv.delete({ prefix: '' }, { previous: true })).previous;

@@ -96,11 +96,22 @@ scenario('each user of a batch needs read and write permission', 1, async (clust
   }
   await cluster.enableAuth(admin);
   await assert.rejects(admin.kv.increment('n'), { reason: 'userEmpty' });
-  await times(3, async (i) => {
-    const { kv } = cluster.newClient(names[i], { account: { user: names[i], password: names[i] } });
-    for (let count = 1n; count < 50n; count++) {
-      if (names[i] === 'both') assert.equal(await kv.increment('n'), count);
-      else await assert.rejects(kv.increment('n'), { reason: 'permissionDenied' });
-    }
-  });
+  const [reader, writer, both] = names.map((user) =>
+    cluster.newClient(user, { account: { user, password: user } }),
+  );
+  for (const client of [reader, writer, both]) await client.rpc.auth.authStatus();
+  // While the first increment waits for the disk, the others form one batch.
+  cluster.inject(cluster.leader(), 'hung WAL', 500);
+  const results = [];
+  for (const { kv } of [both, both, reader, writer, both]) {
+    results.push(kv.increment('n').catch(({ reason }) => reason));
+    await cluster.sleep(20);
+  }
+  assert.deepEqual(await Promise.all(results), [
+    1n,
+    2n,
+    'permissionDenied',
+    'permissionDenied',
+    3n,
+  ]);
 });

@@ -101,7 +101,7 @@ test('the history of a tenant does not raise NOSPACE', () => {
       for (;;) await Promise.all([a.kv.put('k', 'x'.repeat(10_000)), cluster.sleep(100)]);
     }, /too full for tenant writes/);
     await a.kv.delete('k');
-    await root.kv.put('k', 'v');
+    await root.kv.put('k', 'x'.repeat(50_000));
     assert.deepEqual((await root.rpc.maintenance.alarm()).alarms, []);
   });
 });
@@ -161,6 +161,15 @@ scenario(
     assert.equal((await slow.kv.get('k'))?.text, 'b');
   },
 );
+
+scenario('a burst within the rate limit is paced', 1, async (cluster, admin) => {
+  const { a } = await setUp(cluster, admin, { maxRps: 200 });
+  await a.kv.get('k');
+  const startMs = cluster.nowMs;
+  await times(198, () => a.kv.get('k'));
+  const tookMs = cluster.nowMs - startMs;
+  assert.ok(tookMs > 400 && tookMs < 550, `${tookMs} ms`);
+});
 
 scenario('a watch ends when its user leaves the tenant', 1, async (cluster, admin) => {
   const { root, a, tenant, info } = await setUp(cluster, admin);

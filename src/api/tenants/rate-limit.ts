@@ -1,16 +1,19 @@
-// A token bucket that holds one second of requests. The rate is passed with each call, so that a
-// changed limit applies at once. A rate of 0 means unlimited.
+// A token bucket. The rate is passed with each call, so that a changed limit applies at once.
+// A rate of 0 means unlimited.
 
 import type { Clock } from '../../host/host.js';
 
 export class RateLimit {
   private readonly clock: Clock;
+  private readonly capacityOf: (perSecond: number) => number;
   private tokens = Number.POSITIVE_INFINITY;
   private refilledUs = 0;
   /** The rate since `refilledUs`. */
   private perSecond = 0;
 
-  constructor(clock: Clock) {
+  /** By default the bucket holds one second of requests. */
+  constructor(clock: Clock, capacityOf = (perSecond: number): number => perSecond) {
+    this.capacityOf = capacityOf;
     this.clock = clock;
   }
 
@@ -33,7 +36,7 @@ export class RateLimit {
   private refill(perSecond: number): void {
     const nowUs = this.clock.monotonicUs();
     const earned = ((nowUs - this.refilledUs) * Math.max(this.perSecond, perSecond)) / 1e6;
-    this.tokens = Math.min(perSecond, this.tokens + earned);
+    this.tokens = Math.min(this.capacityOf(perSecond), this.tokens + earned);
     this.perSecond = perSecond;
     this.refilledUs = nowUs;
   }

@@ -11,6 +11,11 @@ import type { Tenant } from '../../auth/tenants.js';
 import { fail } from '../../base/assert.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, etcdError, isEtcdError } from '../../base/errors.js';
+import {
+  TENANT_BURST_RATE_FACTOR,
+  TENANT_UNPACED_MS,
+  TENANT_UNPACED_REQUESTS,
+} from '../../base/limits.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import { needOf } from '../../server/state/access.js';
@@ -33,7 +38,10 @@ const MEMBER_LIST = '/etcdserverpb.Cluster/MemberList';
 
 /** What a member keeps per tenant across calls and definition changes. */
 interface Account extends Pick<Scope, 'tenant' | 'space' | 'quota' | 'rate'> {
+  /** Spreads out the bursts that `rate` admits. */
+  readonly pace: RateLimit;
   readonly requests: Scalar;
+  readonly overRate: Scalar;
 }
 
 /** Wraps all methods registered so far, except logins and health checks. */
@@ -74,7 +82,7 @@ class Router {
     if (isEtcdError(tenant)) call.fail(tenant);
     else if (tenant !== undefined) {
       if (call.metadata(SHARED_MARK[0]) !== undefined) call.fail(NOT_SHAREABLE);
-      else if (this.admit(call, method, tenant)) this.serve(call, request, tenant, who.username);
+      else this.admit(call, method, tenant, () => this.serve(call, request, tenant, who.username));
     } else if (isSynced || method.kind === 'stream' || !this.mayHaveJoined(call, who.username)) {
       method.run(call, request);
     } else {
@@ -92,18 +100,29 @@ class Router {
   }
 
   /** Renewals and the inner calls of locks are exempt: rejecting them would lose or strand a lock. */
-  private admit(call: ServerCall, method: GrpcMethod, tenant: Tenant): boolean {
-    if (this.inProcess.isInner(call)) return true;
-    const { requests, rate } = this.accountOf(tenant);
-    requests.value += 1;
-    if (method.kind === 'stream' || call.path === MEMBER_LIST || rate.tryTake(tenant.maxRps))
-      return true;
-    this.server.metrics.tenants.rejected.of('rate', tenant.name).value += 1;
-    const limit = `its rate limit (max-rps) of ${tenant.maxRps} requests per second`;
-    call.fail(
-      etcdError(Code.resourceExhausted, `etcdserver: tenant ${tenant.name} exceeded ${limit}`),
-    );
-    return false;
+  private admit(call: ServerCall, method: GrpcMethod, tenant: Tenant, run: () => void): void {
+    const { requests, overRate, rate, pace } = this.accountOf(tenant);
+    const { name, maxRps } = tenant;
+    const isInner = this.inProcess.isInner(call);
+    if (!isInner) requests.value += 1;
+    if (isInner || method.kind === 'stream' || call.path === MEMBER_LIST) run();
+    else if (rate.tryTake(maxRps))
+      this.delay(call, pace.borrow(TENANT_BURST_RATE_FACTOR * maxRps), run);
+    else {
+      overRate.value += 1;
+      const limit = `its rate limit (max-rps) of ${maxRps} requests per second`;
+      call.fail(etcdError(Code.resourceExhausted, `etcdserver: tenant ${name} exceeded ${limit}`));
+    }
+  }
+
+  private delay(call: ServerCall, delayMs: number, run: () => void): void {
+    if (delayMs === 0) run();
+    else {
+      this.server.host.timers.after(delayMs, () => {
+        if (!this.server.isRunning()) call.fail(Errors.stopped);
+        else if (!call.isOver()) run();
+      });
+    }
   }
 
   private serve(call: ServerCall, request: Uint8Array, tenant: Tenant, username: string): void {
@@ -149,7 +168,12 @@ class Router {
       space: new Namespace(tenant.keyPrefix, (id) => translateLease(tenant, id)),
       quota: new Quota(server),
       rate: new RateLimit(server.host.clock),
+      pace: new RateLimit(
+        server.host.clock,
+        (perSecond) => TENANT_UNPACED_REQUESTS + (perSecond * TENANT_UNPACED_MS) / 1000,
+      ),
       requests: server.metrics.tenants.requests.of(tenant.name),
+      overRate: server.metrics.tenants.rejected.of('rate', tenant.name),
     };
     accounts.set(tenant.dataPrefix, account);
     return account;

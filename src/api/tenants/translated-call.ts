@@ -159,5 +159,7 @@ export class TranslatedCall implements ServerCall {
 
   whenRoom(run: () => void): void {
     this.call.whenRoom(run);
+    // A full queue ends the call without notifying its handler.
+    if (this.isOver()) this.translation.ended?.(Code.resourceExhausted);
   }
 }
