@@ -51,6 +51,7 @@ import type { ApiServer } from './server-views.js';
 import { registerTenants } from './tenants/administration.js';
 import { routeTenants } from './tenants/router.js';
 import { descriptorBudget, type ListenerKind } from '../rpc/descriptor-budget.js';
+import type { AuditSink } from './grpc/audit-buffer.js';
 import { AuditedCalls } from './grpc/audited-calls.js';
 
 export interface ListenerOptions extends ListenOptions {
@@ -65,7 +66,7 @@ export interface ListenerOptions extends ListenOptions {
   readonly metrics: Registry;
   readonly areCallsTimed: boolean;
   /** Receives the lines of the audit log. */
-  readonly audit?: ((line: string) => void) | undefined;
+  readonly audit?: AuditSink | undefined;
   /** Calls are traced. */
   readonly startSpan?: StartSpan | undefined;
   /** Calls that take longer are told of. */
@@ -198,10 +199,10 @@ export class Listener {
   }
 
   private observer(): GrpcObserver {
-    const { startSpan, audit: write, host } = this.options;
+    const { startSpan, audit: sink, host } = this.options;
     const observer = startSpan ? new TracedCalls(this.calls, startSpan) : this.calls;
-    return write
-      ? new AuditedCalls(observer, { clock: host.clock, server: () => this.server, write })
+    return sink
+      ? new AuditedCalls(observer, { clock: host.clock, server: () => this.server, sink })
       : observer;
   }
 

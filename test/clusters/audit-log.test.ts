@@ -84,6 +84,8 @@ test('each request has a line with its user, keys, revision and result, and no s
     assert.equal(matches.length, 1, `${method} ${JSON.stringify(fields)}\n${text}`);
     assert.match(`${matches[0].time} ${matches[0].address}`, /^\d{4}-.*Z 127\.0\.0\.1:\d+$/);
   }
+  const times = lines.map(({ time }) => Date.parse(String(time)));
+  assert.ok(times.every((time, i) => time >= (times[i - 1] ?? 0) && time <= Date.now()));
   for (const secret of [SECRET, btoa(SECRET), token, ',p=', '\u2028'])
     assert.ok(!text.includes(secret), secret);
   assert.equal(statSync(path).mode & 0o777, 0o600);

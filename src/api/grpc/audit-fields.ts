@@ -1,9 +1,10 @@
 // What the audit log records of a request. Only listed fields are copied, so values, passwords and
 // tokens stay out, also those of methods that are added later.
 
-import { fromLatin1, fromUtf8, latin1 } from '../../base/bytes.js';
+import { fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes.js';
 import type { MessageDescription } from '../../wire/description.js';
 import { isUtf8, ProtobufError, Reader } from '../../wire/protobuf.js';
+import type { AuditBuffer } from './audit-buffer.js';
 
 const RECORDED = new Set([
   ...[
@@ -30,6 +31,9 @@ const DEPTH_MAX = 128;
 const NEEDS_ESCAPING = /[^ !#-[\]-~]/;
 /** A final NUL is usual in the bounds of a range of text keys. */
 const BINARY = /\0./s;
+const KEY = utf8(',"key":"');
+const KEY_BASE64 = utf8(',"key_base64":"');
+const QUOTE = utf8('"');
 const FIELD_1 = 10;
 const LEASE_OR_REVISION = 24;
 
@@ -79,19 +83,40 @@ export function messageFields(description: MessageDescription, message: object, 
 }
 
 /** HOT: bench/load/audit. The same as `messageFields` of a PutRequest, without decoding its value. */
-export function putFields(request: Uint8Array): string {
+export function addPutFields(buffer: AuditBuffer, request: Uint8Array): void {
   const reader = new Reader(request);
-  let key = '';
+  let key: Uint8Array | undefined;
   let lease = 0n;
-  while (reader.at < reader.end) {
-    const tag = reader.tag();
-    if (tag === FIELD_1) key = reader.key();
-    else if (tag === LEASE_OR_REVISION) lease = reader.int64();
-    else reader.skip(tag);
+  try {
+    while (reader.at < reader.end) {
+      const tag = reader.tag();
+      if (tag === FIELD_1) key = reader.view();
+      else if (tag === LEASE_OR_REVISION) lease = reader.int64();
+      else reader.skip(tag);
+    }
+  } catch (error) {
+    if (!(error instanceof ProtobufError)) throw error;
   }
-  return lease === 0n
-    ? keyField('key', key)
-    : keyField('key', key) + scalarField('lease', lease, false);
+  if (key !== undefined) addKey(buffer, key);
+  if (lease !== 0n) buffer.add(utf8(scalarField('lease', lease, false)));
+}
+
+function addKey(buffer: AuditBuffer, key: Uint8Array): void {
+  let isPlain = true;
+  let isBinary = false;
+  for (let i = 0; i < key.length && !isBinary; i++) {
+    const byte = key[i];
+    isPlain &&= byte >= 0x20 && byte < 0x7f && byte !== 0x22 && byte !== 0x5c;
+    isBinary = byte === 0 && i < key.length - 1;
+  }
+  if (key.length > TEXT_LENGTH_MAX / 2 || !(isPlain || isBinary)) {
+    buffer.add(utf8(keyField('key', latin1(key))));
+    return;
+  }
+  buffer.add(isPlain ? KEY : KEY_BASE64);
+  if (isPlain) buffer.add(key);
+  else buffer.addBase64(key);
+  buffer.add(QUOTE);
 }
 
 /** The revision in the ResponseHeader at the start of a response, or 0. */

@@ -1,7 +1,7 @@
 // The audit log: one JSON line when a call ends, and one for each watch that a stream creates.
 // It observes calls at the transport, so it sees the gateway and calls rejected before their handler.
 
-import { concatBytes } from '../../base/bytes.js';
+import { concatBytes, EMPTY_BYTES, utf8 } from '../../base/bytes.js';
 import { Code, codeName, isEtcdError, type StatusCode } from '../../base/errors.js';
 import type { Clock } from '../../host/host.js';
 import type { CallTrace } from '../../rpc/call-trace.js';
@@ -25,14 +25,23 @@ import {
 import { EXTENSION_SERVICES, SERVICES } from '../../wire/gen/services.js';
 import { ProtobufError } from '../../wire/protobuf.js';
 import type { MemberView } from '../server-views.js';
-import { messageFields, putFields, revisionOf, textField } from './audit-fields.js';
+import type { AuditSink } from './audit-buffer.js';
+import { addPutFields, messageFields, revisionOf, textField } from './audit-fields.js';
 import { identityOf } from './callers.js';
 
 interface AuditPorts {
   readonly clock: Clock;
   /** undefined while the member starts. */
   server(): MemberView | undefined;
-  write(line: string): void;
+  readonly sink: AuditSink;
+}
+
+interface Line {
+  readonly user: string;
+  /** An encoded PutRequest, whose fields are written without intermediate strings. */
+  readonly put: Uint8Array | undefined;
+  readonly fields: string;
+  readonly revision: number;
 }
 
 /** Enough of a response for its header and the flag after it. */
@@ -40,16 +49,17 @@ const HEAD_BYTES = 64;
 /** The response to a watch creation is never larger. */
 const WATCH_CREATED_BYTES_MAX = 1024;
 const SUCCEEDED_TAG = 16;
-const OK = ',"result":"OK"}\n';
+const OK = utf8(',"result":"OK"}\n');
+const REVISION = utf8(',"revision":');
 
 export class AuditedCalls implements GrpcObserver {
   private readonly observer: GrpcObserver;
   private readonly ports: AuditPorts;
   private readonly methods = new Map<string, MethodDescription>();
   /** The fields that a connection's calls usually share. */
-  private readonly callers = new WeakMap<Peer, { user: string; path: string; text: string }>();
-  private timeMs = 0;
-  private timeText = '';
+  private readonly callers = new WeakMap<Peer, { user: string; path: string; text: Uint8Array }>();
+  private second = -1;
+  private timeText: Uint8Array = EMPTY_BYTES;
 
   constructor(observer: GrpcObserver, ports: AuditPorts) {
     this.observer = observer;
@@ -74,12 +84,12 @@ export class AuditedCalls implements GrpcObserver {
   }
 
   /** HOT: bench/load/audit. */
-  write({ peer, path }: ServerCall, user: string, rest: string): void {
-    const timeMs = Math.floor(this.ports.clock.wallUs() / 1000);
-    if (timeMs !== this.timeMs) {
-      this.timeMs = timeMs;
-      this.timeText = `{"time":"${new Date(timeMs).toISOString()}"`;
-    }
+  write(
+    { peer, path }: ServerCall,
+    { user, put, fields, revision }: Line,
+    result: Uint8Array,
+  ): void {
+    this.updateTime();
     let caller = this.callers.get(peer);
     if (caller?.user !== user || caller.path !== path) {
       const text = [
@@ -87,10 +97,33 @@ export class AuditedCalls implements GrpcObserver {
         textField('address', addressOf(peer)),
         `,"method":"${path}"`,
       ].join('');
-      caller = { user, path, text };
+      caller = { user, path, text: utf8(text) };
       this.callers.set(peer, caller);
     }
-    this.ports.write(this.timeText + caller.text + rest);
+    const { sink } = this.ports;
+    const { buffer } = sink;
+    buffer.add(this.timeText);
+    buffer.add(caller.text);
+    if (put === undefined) buffer.add(utf8(fields));
+    else addPutFields(buffer, put);
+    buffer.add(REVISION);
+    buffer.addInteger(Math.max(0, revision));
+    buffer.add(result);
+    sink.endLine();
+  }
+
+  /** Formatting a date is slow, so only the millisecond digits change within a second. */
+  private updateTime(): void {
+    const nowMs = Math.floor(this.ports.clock.wallUs() / 1000);
+    const second = Math.floor(nowMs / 1000);
+    if (second !== this.second) {
+      this.second = second;
+      this.timeText = utf8(`{"time":"${new Date(nowMs).toISOString()}"`);
+    }
+    const end = this.timeText.length - 'Z"'.length;
+    for (let i = 1, rest = nowMs - second * 1000; i <= 3; i++, rest = Math.floor(rest / 10)) {
+      this.timeText[end - i] = 0x30 + (rest % 10);
+    }
   }
 }
 
@@ -99,8 +132,8 @@ function addressOf({ address }: Peer): string {
   return `${address.host.includes(':') ? `[${address.host}]` : address.host}:${address.port}`;
 }
 
-function resultOf(name: string, error: string): string {
-  return `,"result":"${name}"${error === '' ? '' : textField('error', error)}}\n`;
+function resultOf(name: string, error: string): Uint8Array {
+  return utf8(`,"result":"${name}"${error === '' ? '' : textField('error', error)}}\n`);
 }
 
 function headOf(message: SentMessage): Uint8Array {
@@ -109,15 +142,16 @@ function headOf(message: SentMessage): Uint8Array {
   return concatBytes(message.slice(0, 4).map((chunk) => chunk.subarray(0, HEAD_BYTES)));
 }
 
-class AuditedCall implements CallObserver {
+class AuditedCall implements CallObserver, Line {
   readonly trace: CallTrace | undefined;
   private readonly log: AuditedCalls;
   private readonly observer: CallObserver;
   private readonly call: ServerCall;
   private readonly method: MethodDescription;
-  private user: string;
-  private fields = '';
-  private revision = 0;
+  user: string;
+  put: Uint8Array | undefined = undefined;
+  fields = '';
+  revision = 0;
   /** The fields of watch creations that await their responses, which come in order. */
   private watches: string[] | undefined = undefined;
 
@@ -145,7 +179,7 @@ class AuditedCall implements CallObserver {
     if (message === undefined) return;
     const { request, clientStreaming } = this.method;
     try {
-      if (request === PutRequestDescription) this.fields = putFields(message);
+      if (request === PutRequestDescription) this.put = message;
       else if (!clientStreaming) this.fields = messageFields(request, request.decode(message));
       else if (request === WatchRequestDescription) {
         const { createRequest } = decodeWatchRequest(message);
@@ -176,8 +210,13 @@ class AuditedCall implements CallObserver {
         : OK;
       this.log.write(
         this.call,
-        this.user,
-        `${this.watches.shift()},"revision":${header?.revision ?? 0}${result}`,
+        {
+          user: this.user,
+          put: undefined,
+          fields: this.watches.shift() ?? '',
+          revision: header?.revision ?? 0,
+        },
+        result,
       );
     }
   }
@@ -194,6 +233,6 @@ class AuditedCall implements CallObserver {
 
   private end(code: StatusCode, message: string): void {
     const result = code === Code.ok ? OK : resultOf(codeName(code), message);
-    this.log.write(this.call, this.user, `${this.fields},"revision":${this.revision}${result}`);
+    this.log.write(this.call, this, result);
   }
 }

@@ -63,7 +63,7 @@ function serve({ settings, program, log }: Start): void {
         process: processView(program),
         consoleFiles: consoleFiles(),
       },
-      audit: audit?.write,
+      audit,
       startSpan: tracing?.startSpan,
     },
     ready: () => {

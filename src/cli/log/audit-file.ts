@@ -1,6 +1,7 @@
 // The file behind --audit-log. Lines are written in batches, to avoid a system call per request.
 
 import { lstatSync } from 'node:fs';
+import { AuditBuffer, type AuditSink } from '../../api/grpc/audit-buffer.js';
 import type { OptionReader } from '../../config/option-reader.js';
 import { LogFile } from './log-file.js';
 import { LogRotation } from './log-rotation.js';
@@ -11,7 +12,7 @@ export interface AuditSettings {
   readonly filesMax: number;
 }
 
-const BATCH_CHARS = 32_768;
+const BATCH_BYTES = 60_000;
 const BATCH_MS = 20;
 
 export function auditSettings(read: OptionReader): AuditSettings | undefined {
@@ -22,10 +23,11 @@ export function auditSettings(read: OptionReader): AuditSettings | undefined {
     : { path, mebibytesMax, filesMax: read.integer('audit-log-max-backups') };
 }
 
-export class AuditFile {
+export class AuditFile implements AuditSink {
+  readonly buffer = new AuditBuffer();
   private readonly file: LogFile;
   private readonly timer = setTimeout(() => this.flush(), BATCH_MS).unref();
-  private batch = '';
+  private isScheduled = false;
 
   /** Throws if the file cannot be opened. */
   constructor({ path, mebibytesMax, filesMax }: AuditSettings) {
@@ -46,14 +48,14 @@ export class AuditFile {
     process.on('SIGUSR1', () => this.file.reopen());
   }
 
-  readonly write = (line: string): void => {
-    if (this.batch === '') this.timer.refresh();
-    this.batch += line;
-    if (this.batch.length >= BATCH_CHARS) this.flush();
-  };
+  endLine(): void {
+    if (!this.isScheduled) this.timer.refresh();
+    this.isScheduled = true;
+    if (this.buffer.length >= BATCH_BYTES) this.flush();
+  }
 
   flush(): void {
-    if (this.batch !== '') this.file.write(this.batch);
-    this.batch = '';
+    this.isScheduled = false;
+    if (this.buffer.length > 0) this.file.write(this.buffer.take());
   }
 }

@@ -28,9 +28,9 @@ export class LogFile implements LogOutput {
     this.sizeBytes = fstatSync(this.descriptor).size;
   }
 
-  write(line: string): void {
+  write(line: string | Uint8Array): void {
     try {
-      this.append(Buffer.from(line));
+      this.append(typeof line === 'string' ? Buffer.from(line) : line);
       this.hasFailed = false;
     } catch (error) {
       if (!this.hasFailed) this.complain(error);

@@ -1,0 +1,34 @@
+// The audit log's fast path for puts writes the same text as the general one.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { fromUtf8, latin1 } from '../../base/bytes.js';
+import {
+  encodePutRequest,
+  newPutRequest,
+  PutRequestDescription,
+} from '../../wire/gen/etcdserverpb.js';
+import { AuditBuffer } from './audit-buffer.js';
+import { addPutFields, messageFields } from './audit-fields.js';
+
+test('puts and revisions are written as their JSON text', () => {
+  const unit = fc.constantFrom('a', '\0', '\xff');
+  const keys = fc.oneof(
+    fc.string(),
+    fc.uint8Array().map((bytes) => latin1(bytes)),
+    fc.string({ unit }),
+    fc.string({ unit, maxLength: 1500, size: 'max' }),
+  );
+  const buffer = new AuditBuffer();
+  let expected = '';
+  const cases = fc.tuple(keys, fc.constantFrom(0n, 255n), fc.oneof(fc.nat(11), fc.maxSafeNat()));
+  for (const [key, lease, revision] of fc.sample(cases, { seed: 1, numRuns: 500 })) {
+    const put = newPutRequest({ key, lease, value: Uint8Array.of(1) });
+    addPutFields(buffer, encodePutRequest(put));
+    addPutFields(buffer, Uint8Array.of(10, 9));
+    buffer.addInteger(revision);
+    expected += messageFields(PutRequestDescription, put) + revision;
+  }
+  assert.equal(fromUtf8(buffer.take()), expected);
+});
