@@ -119,6 +119,8 @@ async function compare(url: string): Promise<void> {
 async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'bench-tenants-'));
   const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data') });
+  // An unhandled rejection skips the finally block.
+  process.on('exit', () => void member.kill9());
   try {
     await member.start();
     await setUp(member.clientUrl);
