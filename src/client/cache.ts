@@ -83,7 +83,8 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   }
 
   /** In key order. */
-  list(): KeyValue[] {
+  list(keys?: never): KeyValue[] {
+    if (keys !== undefined) rejectArgument('keys', 'omitted: list() returns the whole cache', keys);
     this.signal.throwIfAborted();
     return [...this.entries].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, kv]) => kv);
   }

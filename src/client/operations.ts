@@ -213,16 +213,22 @@ export interface Operation<Result> {
   resultOf(response: Partial<ResponseOp>, space: KeySpace): Result;
 }
 
-export function get(key: Key, given?: ViewOptions): Operation<KeyValue | undefined> {
-  const options = checkOptions(given, VIEW_CHECKS);
+export function get(key: Key, given?: ViewOptions): Operation<KeyValue | undefined>;
+export function get(
+  key: Key,
+  given?: ViewOptions,
+  mapped?: unknown,
+): Operation<KeyValue | undefined> {
+  const options = checkOptions(unlessIndex(given, mapped), VIEW_CHECKS);
   return {
     requestOf: (space) => newRequestOp({ requestRange: getRequest(space, key, options) }),
     resultOf: (response, space) => keyValueOf(response.responseRange?.kvs[0], space.prefix),
   };
 }
 
-export function list(keys: Keys, given?: ListOptions): Operation<List> {
-  const options = checkOptions(given, LIST_CHECKS);
+export function list(keys: Keys, given?: ListOptions): Operation<List>;
+export function list(keys: Keys, given?: ListOptions, mapped?: unknown): Operation<List> {
+  const options = checkOptions(unlessIndex(given, mapped), LIST_CHECKS);
   return {
     requestOf: (space) => newRequestOp({ requestRange: listRequest(space, keys, options) }),
     resultOf: ({ responseRange }, space) => listOf(responseRange ?? newRangeResponse(), space),
@@ -237,11 +243,17 @@ export function put(key: Key, value: Value, given?: PutOptions): Operation<Put> 
   };
 }
 
-export function del(keys: Keys, given?: DeleteOptions): Operation<Deletion> {
-  const options = checkOptions(given, DELETE_CHECKS);
+export function del(keys: Keys, given?: DeleteOptions): Operation<Deletion>;
+export function del(keys: Keys, given?: DeleteOptions, mapped?: unknown): Operation<Deletion> {
+  const options = checkOptions(unlessIndex(given, mapped), DELETE_CHECKS);
   return {
     requestOf: (space) => newRequestOp({ requestDeleteRange: deleteRequest(space, keys, options) }),
     resultOf: ({ responseDeleteRange }, space) =>
       deletionOf(responseDeleteRange ?? newDeleteRangeResponse(), space),
   };
+}
+
+/** `keys.map(get)` passes an index and the array in place of options. */
+function unlessIndex<Options>(given: Options, mapped: unknown): Options | undefined {
+  return typeof given === 'number' && Array.isArray(mapped) ? undefined : given;
 }

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
-import { Client, compare, del, exists, put, txn } from '../../src/client/client.js';
+import { Client, compare, del, exists, get, list, put, txn } from '../../src/client/client.js';
 import { startEtcd } from '../../src/embed/etcd.js';
 import { SERVICES } from '../../src/wire/gen/services.js';
 
@@ -351,4 +351,19 @@ test('results are readable in JSON and in the console', async (t) => {
   for (const each of others) assert.match(JSON.stringify(each), /^\[?{"(id|key)":"/);
   using secret = new Client({ account: { user: 'u', password: 'hidden' } });
   assert.doesNotMatch(inspect(secret, { depth: null }) + JSON.stringify(secret), /hidden/);
+});
+
+test('get, list and del work as callbacks of map', async (t) => {
+  const { kv } = await newClient(t);
+  await kv.put('b', '2');
+  const operations = [get, list, del].flatMap((operation) => ['a', 'b'].map(operation));
+  const { results } = await kv.txn(steps([], operations));
+  assert.deepEqual([results[1].text, results[3].count, results[5].deleted], ['2', 1, 1]);
+  assert.throws(() => get('a', 5), /options must be/);
+});
+
+test('cache.list rejects a range instead of ignoring it', async (t) => {
+  const client = await newClient(t);
+  using cache = await client.cache({ prefix: '' });
+  assert.throws(() => cache.list({ prefix: 'a' }), /TypeError: etcdclient: keys must be omitted/);
 });
