@@ -345,7 +345,7 @@ function connectionOf(options: ClientOptions, endpoints: readonly Endpoint[]): C
 /** `etcdctl --dial-timeout=0s` means, as in Go, no limit of its own. */
 function connectTimeoutOf(givenMs: number | undefined): number {
   if (givenMs === undefined) return CLIENT_CONNECT_TIMEOUT_MS;
-  return givenMs > 0 ? givenMs : GRPC_CONNECT_TIMEOUT_MS;
+  return givenMs > 0 ? Math.min(givenMs, 2 ** 31 - 1) : GRPC_CONNECT_TIMEOUT_MS;
 }
 
 function endpointsOf(texts: string | readonly string[], tls: TlsOptions | undefined): Endpoint[] {

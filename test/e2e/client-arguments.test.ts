@@ -367,3 +367,13 @@ test('cache.list rejects a range instead of ignoring it', async (t) => {
   using cache = await client.cache({ prefix: '' });
   assert.throws(() => cache.list({ prefix: 'a' }), /TypeError: etcdclient: keys must be omitted/);
 });
+
+test('an infinite connectTimeoutMs does not overflow the timer', async (t) => {
+  const etcd = await startEtcd();
+  t.after(() => etcd.stop());
+  const { mock } = t.mock.method(process, 'emitWarning', () => undefined);
+  const { endpoints } = etcd;
+  using client = new Client({ endpoints, connectTimeoutMs: Infinity, timeoutMs: 60_000 });
+  assert.equal(await client.kv.count('a'), 0);
+  assert.ok(mock.calls.every((call) => call.arguments[1] !== 'TimeoutOverflowWarning'));
+});
