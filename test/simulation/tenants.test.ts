@@ -162,6 +162,14 @@ scenario(
   },
 );
 
+scenario('a client that retries rejections at once is slowed down', 1, async (cluster, admin) => {
+  const { a } = await setUp(cluster, admin, { maxRps: 1 });
+  await a.kv.get('k');
+  const startMs = cluster.nowMs;
+  for (let i = 0; i < 20; i++) await assert.rejects(a.kv.put('k', 'v'), /max-rps/);
+  assert.ok(cluster.nowMs - startMs >= 200, `${cluster.nowMs - startMs} ms`);
+});
+
 scenario('a burst within the rate limit is paced', 1, async (cluster, admin) => {
   const { a } = await setUp(cluster, admin, { maxRps: 200 });
   await a.kv.get('k');

@@ -13,6 +13,7 @@ import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import {
   TENANT_BURST_RATE_FACTOR,
+  TENANT_REJECTION_MS,
   TENANT_UNPACED_MS,
   TENANT_UNPACED_REQUESTS,
 } from '../../base/limits.js';
@@ -42,6 +43,8 @@ interface Account extends Pick<Scope, 'tenant' | 'space' | 'quota' | 'rate'> {
   readonly pace: RateLimit;
   readonly requests: Scalar;
   readonly overRate: Scalar;
+  /** Calls over the rate limit that await their error. */
+  readonly rejected: ServerCall[];
 }
 
 /** Wraps all methods registered so far, except logins and health checks. */
@@ -101,8 +104,8 @@ class Router {
 
   /** Renewals and the inner calls of locks are exempt: rejecting them would lose or strand a lock. */
   private admit(call: ServerCall, method: GrpcMethod, tenant: Tenant, run: () => void): void {
-    const { requests, overRate, rate, pace } = this.accountOf(tenant);
-    const { name, maxRps } = tenant;
+    const { requests, overRate, rate, pace, rejected } = this.accountOf(tenant);
+    const { maxRps } = tenant;
     const isInner = this.inProcess.isInner(call);
     if (!isInner) requests.value += 1;
     if (isInner || method.kind === 'stream' || call.path === MEMBER_LIST) run();
@@ -110,9 +113,16 @@ class Router {
       this.delay(call, pace.borrow(TENANT_BURST_RATE_FACTOR * maxRps), run);
     else {
       overRate.value += 1;
-      const limit = `its rate limit (max-rps) of ${maxRps} requests per second`;
-      call.fail(etcdError(Code.resourceExhausted, `etcdserver: tenant ${name} exceeded ${limit}`));
+      if (rejected.push(call) === 1) this.rejectSoon(tenant, rejected);
     }
+  }
+
+  private rejectSoon({ name, maxRps }: Tenant, calls: ServerCall[]): void {
+    const limit = `its rate limit (max-rps) of ${maxRps} requests per second`;
+    const error = etcdError(Code.resourceExhausted, `etcdserver: tenant ${name} exceeded ${limit}`);
+    this.server.host.timers.after(TENANT_REJECTION_MS, () => {
+      for (const call of calls.splice(0)) if (!call.isOver()) call.fail(error);
+    });
   }
 
   private delay(call: ServerCall, delayMs: number, run: () => void): void {
@@ -173,6 +183,7 @@ class Router {
         (perSecond) => TENANT_UNPACED_REQUESTS + (perSecond * TENANT_UNPACED_MS) / 1000,
       ),
       requests: server.metrics.tenants.requests.of(tenant.name),
+      rejected: [],
       overRate: server.metrics.tenants.rejected.of('rate', tenant.name),
     };
     accounts.set(tenant.dataPrefix, account);
