@@ -201,10 +201,16 @@ function impossibleText(items: readonly Judged[]): string {
 function ownText(): string {
   const items = ownItems();
   // The flags of an added command are not listed separately.
-  const own = items
-    .filter(({ name }) => !items.some((other) => name.startsWith(`${other.name} --`)))
-    .map(({ kind, name }) => code(kind === 'flag' ? `--${name}` : name));
-  return `\netcd-ts adds ${own.join(', ')}, and the metrics \`nodejs_*\`.\n`;
+  const own = items.filter(
+    ({ name }) => !items.some((other) => name.startsWith(`${other.name} --`)),
+  );
+  const rows = CHAPTERS.flatMap(({ title, kinds }) => {
+    const names = own
+      .filter(({ kind }) => kinds.includes(kind))
+      .map(({ kind, name }) => code(kind === 'flag' ? `--${name}` : name));
+    return names.length === 0 ? [] : [`| ${title} | ${names.join(', ')} |\n`];
+  });
+  return `\netcd-ts adds [metrics](METRICS.md) and the following:\n\n| Area | Additions |\n|---|---|\n${rows.join('')}`;
 }
 
 export function compatibilityPage(): string {
