@@ -29,3 +29,19 @@ test('an extension command matches by its full name only', () => {
 test('help lists extension commands in a separate section', () => {
   assert.match(usageText([ROOT]), /:\n +txn +standard\n\netcd-ts commands\n +tenant +added\n\n/);
 });
+
+test('an unknown subcommand of an extension is an error that lists the subcommands', () => {
+  const commands = [
+    { name: 'add', summary: '' },
+    { name: 'list', summary: '' },
+  ];
+  const group = { name: 'tenant', summary: '', isExtension: true, commands } as const;
+  const leaf = { name: 'incr', summary: '', isExtension: true } as const;
+  const root: AnyRow = { ...ROOT, commands: [group, leaf] };
+  assert.equal(
+    findCommand(root, ['tenant', 'create', 'shop']),
+    'unknown command "create" for "ctl tenant"; use one of: add, list',
+  );
+  assert.deepEqual(findCommand(root, ['tenant']), { path: [root, group], args: [] });
+  assert.deepEqual(findCommand(root, ['incr', 'key']), { path: [root, leaf], args: ['key'] });
+});

@@ -24,7 +24,7 @@ export function commandOf<Row extends AnyRow>(path: readonly Row[]): Row {
   return command;
 }
 
-/** A text is a complaint: the root knows no such command. */
+/** Returns an error message if the root or an extension group has no such command. */
 export function findCommand<Call>(
   root: CommandRow<Call>,
   args: readonly string[],
@@ -36,6 +36,13 @@ export function findCommand<Call>(
     if (name === undefined) return { path, args: left };
     const next = commandNamed(commandOf(path), name);
     if (next === undefined) {
+      // Go etcd's command groups print their help and succeed, which hides a typo from a script.
+      const { isExtension, commands } = commandOf(path);
+      if (isExtension && commands !== undefined) {
+        const group = path.map((row) => row.name).join(' ');
+        const names = commands.map((row) => row.name).join(', ');
+        return `unknown command ${quote(name)} for ${quote(group)}; use one of: ${names}`;
+      }
       return path.length === 1 ? unknownCommand(root, name) : { path, args: left };
     }
     left = without(path, left, name);
