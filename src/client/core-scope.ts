@@ -7,7 +7,7 @@ import type { Caller, RequestOptions } from './calls.js';
 import { type Key, type Keys, type KeySpace, keyText } from './keys.js';
 import { Kv } from './kv.js';
 import { leaseMethods } from './methods.js';
-import type { LeaseRef } from './operations.js';
+import { type LeaseRef, unlessIndex } from './operations.js';
 import {
   grantLease,
   keepAliveResponses,
@@ -61,13 +61,21 @@ export class CoreScope extends Printable {
   }
 
   /** Revokes a lease and deletes its keys. */
-  async revokeLease(lease: LeaseRef, options?: RequestOptions): Promise<void> {
-    return revokeLease(this.caller, asReference(lease, 'lease'), checkOptions(options));
+  async revokeLease(lease: LeaseRef, options?: RequestOptions, mapped?: never): Promise<void> {
+    return revokeLease(
+      this.caller,
+      asReference(lease, 'lease'),
+      checkOptions(unlessIndex(options, mapped)),
+    );
   }
 
   /** The remaining and the granted TTL. */
-  async lookUpLease(lease: LeaseRef, options?: RequestOptions): Promise<LeaseLife> {
-    return lookUpLease(this.caller, asReference(lease, 'lease'), checkOptions(options));
+  async lookUpLease(lease: LeaseRef, options?: RequestOptions, mapped?: never): Promise<LeaseLife> {
+    return lookUpLease(
+      this.caller,
+      asReference(lease, 'lease'),
+      checkOptions(unlessIndex(options, mapped)),
+    );
   }
 
   /** The IDs of all leases of the cluster. */

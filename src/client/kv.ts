@@ -12,23 +12,24 @@ import { kvMethods } from './methods.js';
 import {
   checkPutOptions,
   DELETE_CHECKS,
-  LIST_CHECKS,
-  PUT_CHECKS,
-  VIEW_CHECKS,
   type DeleteOptions,
-  type Deletion,
   deleteRequest,
+  type Deletion,
   deletionOf,
   getRequest,
   type List,
-  type ListOptions,
+  LIST_CHECKS,
   listOf,
+  type ListOptions,
   listRequest,
   type Put,
-  type PutOptions,
+  PUT_CHECKS,
   putOf,
+  type PutOptions,
   putRequest,
+  unlessIndex,
   type Value,
+  VIEW_CHECKS,
   type ViewOptions,
 } from './operations.js';
 import { type Operations, runTxn, type TxnResult, type TxnSteps } from './txn.js';
@@ -67,23 +68,27 @@ export class Kv {
   }
 
   /** One key; undefined if it does not exist. */
-  async get(key: Key, given?: ViewOptions & RequestOptions): Promise<KeyValue | undefined> {
-    const options = checkOptions(given, VIEW);
+  async get(
+    key: Key,
+    given?: ViewOptions & RequestOptions,
+    mapped?: never,
+  ): Promise<KeyValue | undefined> {
+    const options = checkOptions(unlessIndex(given, mapped), VIEW);
     const request = getRequest(this.space, key, options);
     const { kvs } = await read(this.caller, request, options);
     return keyValueOf(kvs[0], this.space.prefix);
   }
 
   /** Several keys in one answer; for very many take `scan`. */
-  async list(keys: Keys, given?: ListOptions & RequestOptions): Promise<List> {
-    const options = checkOptions(given, LIST);
+  async list(keys: Keys, given?: ListOptions & RequestOptions, mapped?: never): Promise<List> {
+    const options = checkOptions(unlessIndex(given, mapped), LIST);
     const request = listRequest(this.space, keys, options);
     return listOf(await read(this.caller, request, options), this.space);
   }
 
   /** How many keys there are. */
-  async count(keys: Keys, given?: ViewOptions & RequestOptions): Promise<number> {
-    const options = checkOptions(given, VIEW);
+  async count(keys: Keys, given?: ViewOptions & RequestOptions, mapped?: never): Promise<number> {
+    const options = checkOptions(unlessIndex(given, mapped), VIEW);
     const request = { ...listRequest(this.space, keys, options), countOnly: true };
     return (await read(this.caller, request, options)).count;
   }
@@ -129,8 +134,12 @@ export class Kv {
   }
 
   /** Removes keys; that there are none is no error. */
-  async delete(keys: Keys, given?: DeleteOptions & RequestOptions): Promise<Deletion> {
-    const options = checkOptions(given, DELETE);
+  async delete(
+    keys: Keys,
+    given?: DeleteOptions & RequestOptions,
+    mapped?: never,
+  ): Promise<Deletion> {
+    const options = checkOptions(unlessIndex(given, mapped), DELETE);
     const request = deleteRequest(this.space, keys, options);
     return deletionOf(await this.caller.unary(kvMethods.deleteRange, request, options), this.space);
   }

@@ -254,6 +254,6 @@ export function del(keys: Keys, given?: DeleteOptions, mapped?: unknown): Operat
 }
 
 /** `keys.map(get)` passes an index and the array in place of options. */
-function unlessIndex<Options>(given: Options, mapped: unknown): Options | undefined {
+export function unlessIndex<Options>(given: Options, mapped: unknown): Options | undefined {
   return typeof given === 'number' && Array.isArray(mapped) ? undefined : given;
 }

@@ -356,6 +356,7 @@ test('results are readable in JSON and in the console', async (t) => {
 test('get, list and del work as callbacks of map', async (t) => {
   const { kv } = await newClient(t);
   await kv.put('b', '2');
+  assert.deepEqual(await Promise.all(['a', 'b'].map(kv.count, kv)), [0, 1]);
   const operations = [get, list, del].flatMap((operation) => ['a', 'b'].map(operation));
   const { results } = await kv.txn(steps([], operations));
   assert.deepEqual([results[1].text, results[3].count, results[5].deleted], ['2', 1, 1]);

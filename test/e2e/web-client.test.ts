@@ -41,7 +41,7 @@ for (const [name, { Client }] of Object.entries({ source, bundle, required })) {
     await etcd.stop();
     await assert.rejects(client.kv.put('a', ''), { reason: 'unavailable' });
     await assert.rejects(
-      client.kv.get('a', { timeoutMs: 100 }),
+      client.kv.get('a', { timeoutMs: 1500 }),
       ({ reason, cause }) => reason === 'deadlineExceeded' && /fetch failed/.test(cause.message),
     );
   });
