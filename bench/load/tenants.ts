@@ -18,6 +18,7 @@ import { Latencies } from './latencies.js';
 
 const VALUE = Buffer.alloc(256, 'v');
 const MEASURED_RPS = 500;
+const WARM_UP_ROUNDS = 3;
 const { values: flags } = parseArgs({
   options: {
     seconds: { type: 'string', default: '3' },
@@ -77,10 +78,15 @@ async function setUp(url: string): Promise<void> {
 }
 
 async function compare(url: string): Promise<void> {
-  const noisy = fork(fileURLToPath(import.meta.url), [
-    ...process.argv.slice(2),
-    `--noisy-at=${url}`,
-  ]);
+  const noisy = fork(
+    fileURLToPath(import.meta.url),
+    [...process.argv.slice(2), `--noisy-at=${url}`],
+    {
+      // It stands for another machine, so it must not take the CPU from the member.
+      execPath: 'nice',
+      execArgv: ['-n', '19', process.execPath],
+    },
+  );
   const client = connect(url, 'quiet');
   const measure = (latencies: Latencies): Promise<void> =>
     sendAt(MEASURED_RPS, async (key) => {
@@ -98,7 +104,7 @@ async function compare(url: string): Promise<void> {
   });
   await client.kv.get('login');
   await measure(new Latencies());
-  await measureWithNoise(new Latencies());
+  for (let round = 0; round < WARM_UP_ROUNDS; round++) await measureWithNoise(new Latencies());
   const [idle, busy] = [new Latencies(), new Latencies()];
   let rejectedCount = 0;
   for (let round = 0; round < Number(flags.rounds); round++) {

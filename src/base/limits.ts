@@ -41,8 +41,8 @@ export const TENANT_BURST_RATE_FACTOR = 2;
 /** The start of a burst is not paced: this many requests, plus those of this many milliseconds. */
 export const TENANT_UNPACED_REQUESTS = 16;
 export const TENANT_UNPACED_MS = 5;
-/** Rejections are sent together after this time, which also slows clients that retry at once. */
-export const TENANT_REJECTION_MS = 10;
+/** Rejected and paced calls are batched over this time, which slows clients that retry at once. */
+export const TENANT_BATCH_MS = 10;
 /** Writes of one tenant that wait for a quota decision. */
 export const TENANT_WRITES_WAITING_MAX = 2048;
 /** After a revision with more changes, usage is counted again instead of updated. */

@@ -13,7 +13,7 @@ import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import {
   TENANT_BURST_RATE_FACTOR,
-  TENANT_REJECTION_MS,
+  TENANT_BATCH_MS,
   TENANT_UNPACED_MS,
   TENANT_UNPACED_REQUESTS,
 } from '../../base/limits.js';
@@ -120,7 +120,7 @@ class Router {
   private rejectSoon({ name, maxRps }: Tenant, calls: ServerCall[]): void {
     const limit = `its rate limit (max-rps) of ${maxRps} requests per second`;
     const error = etcdError(Code.resourceExhausted, `etcdserver: tenant ${name} exceeded ${limit}`);
-    this.server.host.timers.after(TENANT_REJECTION_MS, () => {
+    this.server.host.timers.after(TENANT_BATCH_MS, () => {
       for (const call of calls.splice(0)) if (!call.isOver()) call.fail(error);
     });
   }
@@ -128,7 +128,10 @@ class Router {
   private delay(call: ServerCall, delayMs: number, run: () => void): void {
     if (delayMs === 0) run();
     else {
-      this.server.host.timers.after(delayMs, () => {
+      // Calls that are due in the same interval share one WAL write and one socket write.
+      const nowMs = this.server.host.clock.monotonicUs() / 1000;
+      const dueMs = Math.ceil((nowMs + delayMs) / TENANT_BATCH_MS) * TENANT_BATCH_MS;
+      this.server.host.timers.after(Math.ceil(dueMs - nowMs), () => {
         if (!this.server.isRunning()) call.fail(Errors.stopped);
         else if (!call.isOver()) run();
       });
