@@ -12,6 +12,8 @@ const CHECK_INTERVAL_MS = 1000;
 export function tuneV8(): void {
   const { v8, bun, deno } = process.versions;
   if (bun || deno || !TESTED_V8_MAJORS.includes(Number.parseInt(v8, 10))) return;
+  // Node 20 has no mid-tier compiler. Optimizing sooner moves warm-up work off the main thread.
+  if (v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=25000');
   keepHeapHeadroom();
 }
 
