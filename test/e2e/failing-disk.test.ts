@@ -177,7 +177,7 @@ test('a read of the database that fails', async (t) => {
 const MIB = 1_048_576;
 /** Refused when it is applied: the log keeps it, the database does not. */
 const ONLY_LOGGED = encodePutRequest(
-  newPutRequest({ key: 'k', value: Buffer.alloc(200_000, 0x61), lease: 77n }),
+  newPutRequest({ key: 'k', value: Buffer.alloc(100_000, 0x61), lease: 77n }),
 );
 /** Between two of them: the next segment is laid out while the log grows at a usual pace. */
 const PACE_MS = 10;
@@ -212,7 +212,7 @@ test('a full disk: the log goes on in the place of its next segment, then stops'
     await setTimeout(PACE_MS);
   }
   await assertServes(server, 'no room for the next segment');
-  for (let count = 0; count < 10; count++) assert.equal(await log(), LEASE_NOT_FOUND);
+  for (let count = 0; count < 20; count++) assert.equal(await log(), LEASE_NOT_FOUND);
   while ((await log()) === LEASE_NOT_FOUND);
   connection.close();
   await assertStopped(server, /^write .*: ENOSPC$/);

@@ -1,6 +1,6 @@
 // Ports for servers that a test starts later, or restarts. Until then nothing listens on them, so
-// each test process reserves blocks of ports by listening on their first one, and hands out every
-// other port of a block once.
+// each test process reserves blocks of ports by listening on their first one, and hands out each
+// even port once. The odd port after it is the caller's too, as `npm run cluster` needs.
 
 import net from 'node:net';
 
@@ -24,7 +24,7 @@ async function reserveBlock(): Promise<void> {
   const reservation = await listen(first);
   if (reservation === undefined) return;
   reservation.unref();
-  for (let port = first + 1; port < first + BLOCK_PORTS; port++) unused.push(port);
+  for (let port = first + 2; port < first + BLOCK_PORTS; port += 2) unused.push(port);
 }
 
 export async function freePort(): Promise<number> {
