@@ -201,6 +201,17 @@ export class MemberProcess {
     }
   }
 
+  /** A new member serves before it has written its storage version, which its status reports. */
+  async untilStorageVersion(): Promise<void> {
+    const deadlineMs = Date.now() + START_TIMEOUT_MS;
+    while (Date.now() < deadlineMs) {
+      const version = await (await fetch(`${this.peerUrl}/version`)).text();
+      if (version.includes('"storage":"3.7.0"')) return;
+      await pause(PROBE_PAUSE_MS);
+    }
+    throw new Error(`${this.name} never set its storage version\n${this.tail()}`);
+  }
+
   /** Whether it answers a linearizable read at this moment. */
   isServing(): Promise<boolean> {
     return answersRead(this.clientUrl);

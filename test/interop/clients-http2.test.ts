@@ -103,6 +103,7 @@ async function answersOf(
   const member = new MemberProcess({ binary: options.binary, dataDir, clientPort, peerPort });
   t.after(() => member.kill9());
   await member.start();
+  await member.untilStorageVersion();
   const answers = new Map<string, string>();
   for (const { name, path, flags, body } of EXCHANGES) {
     const bodyPath = join(folder, 'body');

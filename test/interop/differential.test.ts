@@ -45,6 +45,7 @@ async function startPair(
   });
   t.after(() => Promise.all([theirs.kill9(), ours.kill9()]));
   await Promise.all([theirs.start(), ours.start()]);
+  for (const member of [theirs, ours]) await member.untilStorageVersion();
   return { theirs, ours };
 }
 

@@ -33,6 +33,7 @@ async function compare(t: TestContext, commands: readonly Command[]): Promise<vo
   const ours = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'ours') });
   t.after(() => Promise.all([theirs.kill9(), ours.kill9()]));
   await Promise.all([theirs.start(), ours.start()]);
+  for (const member of [theirs, ours]) await member.untilStorageVersion();
   let ran = 0;
   const wrong: string[] = [];
   for (const command of commands) {

@@ -103,6 +103,7 @@ async function start(t: TestContext, binary: string, name: string): Promise<Side
   const member = new MemberProcess({ binary, dataDir, flags: ['--bcrypt-cost', '4'] });
   t.after(() => member.kill9());
   await member.start();
+  await member.untilStorageVersion();
   const { clientUrl: url, peerUrl } = member;
   const { body } = await ask(url, { path: 'cluster/member/list', body: '' });
   const { header } = JSON.parse(body) as { header: { cluster_id: string; member_id: string } };

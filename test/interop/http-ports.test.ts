@@ -19,7 +19,6 @@ import {
 } from './http-requests.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
 import { askPlainly, type Place } from './plain-http.js';
-import { setTimeout as pause } from 'node:timers/promises';
 
 const oracles = findOracles();
 const options = { skip: skipWithout(oracles) };
@@ -35,16 +34,6 @@ async function start(t: TestContext, binary: string, flags: Flags = {}): Promise
   t.after(() => member.kill9());
   await member.choosePorts();
   return member;
-}
-
-/** A new member serves before it has written its storage version, which /version reports. */
-async function untilStorageVersion(member: MemberProcess): Promise<void> {
-  for (let i = 0; i < 300; i++) {
-    const version = await (await fetch(`${member.peerUrl}/version`)).text();
-    if (version.includes('"storage":"3.7.0"')) return;
-    await pause(100);
-  }
-  assert.fail('the storage version was never set');
 }
 
 function placesOf(member: MemberProcess): Places {
@@ -86,7 +75,7 @@ test('a member with one port for clients', options, async (t) => {
   const places = BINARIES.map(async (binary) => {
     const member = await start(t, binary);
     await member.start();
-    await untilStorageVersion(member);
+    await member.untilStorageVersion();
     return placesOf(member);
   });
   await compare(await Promise.all(places), [
@@ -109,7 +98,7 @@ test('a member with a port for each purpose', options, async (t) => {
     ];
     const member = await start(t, binary, { flags });
     await member.start();
-    await untilStorageVersion(member);
+    await member.untilStorageVersion();
     return { ...placesOf(member), http, socket, metrics };
   });
   await compare(await Promise.all(places), MANY_PORTS);

@@ -101,6 +101,7 @@ async function startTwo(t: TestContext, binary: string): Promise<Endpoints> {
   );
   t.after(() => Promise.all(members.map((member) => member.kill9())));
   await Promise.all(members.map((member) => member.start()));
+  for (const member of members) await member.untilStorageVersion();
   const [real, ours] = members.map((member) => member.clientUrl);
   return { binary, real, ours };
 }

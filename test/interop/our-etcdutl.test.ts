@@ -59,6 +59,7 @@ async function makeFiles(t: TestContext, folder: string): Promise<void> {
   });
   t.after(() => member.kill9());
   await member.start();
+  await member.untilStorageVersion();
   const etcdctl = (...args: string[]): Promise<string> => etcdctlAt(member.clientUrl, ...args);
   for (let i = 0; i < 8; i++) await etcdctl('put', `key${i % 5}`, `value ${i}`);
   await etcdctl('del', 'key1');

@@ -103,6 +103,7 @@ async function printAll(
   const member = new MemberProcess({ binary: server, dataDir });
   t.after(() => member.kill9());
   await member.start();
+  await member.untilStorageVersion();
   const endpoints = [member.clientUrl];
   const flags = ['--namespace=team/'];
   const proxy = await startProxy(t, binary, { kind: 'grpc-proxy', endpoints, flags });
