@@ -89,7 +89,11 @@ async function catchUpSeconds(server: ServerProcess, client: Client): Promise<nu
   learner.spawn();
   try {
     while (!(await hasLastKey())) {
-      assert.ok(learner.isRunning && performance.now() < startMs + TIMEOUT_MS, learner.logText);
+      if (!learner.isRunning || performance.now() > startMs + TIMEOUT_MS) {
+        assert.fail(learner.logText);
+      }
+      // A Go member can stay unready after a snapshot until it applies another entry.
+      await client.kv.put('last', '');
       await sleep(50);
     }
     return (performance.now() - startMs) / 1000;
