@@ -28,6 +28,7 @@ const TYPES: Readonly<Record<Exclude<OptionType, 'choice' | 'choices'>, string>>
   uint32: 'number',
   uint64: 'number',
   int64: 'number',
+  ratio: 'number',
   duration: 'number',
   urls: SEVERAL,
   origins: SEVERAL,

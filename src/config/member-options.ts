@@ -86,6 +86,9 @@ export interface MemberOptions {
   readonly compactHashCheckMs: number;
   /** A start defragments the database if that frees so much; 0: never. */
   readonly bootstrapDefragMebibytes: number;
+  /** Defragment online when this share of the file, and this many bytes, are free; 0: never. */
+  readonly autoDefragRatio: number;
+  readonly autoDefragMinBytes: number;
   readonly compactionBatchEntries: number;
   readonly compactionSleepMs: number;
   readonly watchProgressIntervalMs: number;
@@ -149,6 +152,8 @@ export const MEMBER_DEFAULTS = {
   corruptCheckMs: 0,
   compactHashCheckMs: 60_000,
   bootstrapDefragMebibytes: 0,
+  autoDefragRatio: 0,
+  autoDefragMinBytes: 67_108_864,
   compactionBatchEntries: 1000,
   compactionSleepMs: 10,
   watchProgressIntervalMs: WATCH_PROGRESS_INTERVAL_MS,

@@ -13,6 +13,7 @@ export type OptionType =
   | 'uint32'
   | 'uint64'
   | 'int64'
+  | 'ratio'
   | 'duration'
   | 'urls'
   | 'origins'

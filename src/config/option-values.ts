@@ -27,6 +27,8 @@ export function valueComplaint(
       return isSigned(text) ? 'parse error' : integerComplaint(text, 0n, UINT64_END);
     case 'uint32':
       return uint32Complaint(text);
+    case 'ratio':
+      return /^(0|0?\.\d+)$/.test(text) ? undefined : 'must be at least 0 and below 1, such as 0.5';
     case 'duration':
       return parseDurationMs(text) === undefined ? 'parse error' : undefined;
     case 'urls':

@@ -103,6 +103,20 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
     help: 'Raise alarms when backend size exceeds the given quota (0 means 2 GiB).',
   },
   {
+    name: 'auto-defrag-ratio',
+    type: 'ratio',
+    standard: '0',
+    served: true,
+    help: 'Defragment online when this share of the database file is free, such as 0.5 (0 disables it).',
+  },
+  {
+    name: 'auto-defrag-min-bytes',
+    type: 'uint64',
+    standard: '67108864',
+    served: true,
+    help: 'Minimum number of free bytes for an automatic defragmentation.',
+  },
+  {
     name: 'value-cache-bytes',
     type: 'int64',
     standard: '0',

@@ -103,6 +103,8 @@ function memberOptions(read: OptionReader): MemberOptions {
     corruptCheckMs: read.durationMs('corrupt-check-time'),
     compactHashCheckMs: read.durationMs('compact-hash-check-time'),
     bootstrapDefragMebibytes: read.integer('bootstrap-defrag-threshold-megabytes'),
+    autoDefragRatio: Number(read.text('auto-defrag-ratio')),
+    autoDefragMinBytes: read.integer('auto-defrag-min-bytes'),
     compactionBatchEntries: read.integerOr(
       'compaction-batch-limit',
       MEMBER_DEFAULTS.compactionBatchEntries,

@@ -25,6 +25,13 @@ export interface FlagOptions {
   /** Raise alarms when backend size exceeds the given quota (0 means 2 GiB). Default: `0`. */
   readonly quotaBackendBytes?: number;
   /**
+   * Defragment online when this share of the database file is free, such as 0.5 (0 disables it).
+   * Default: `0`.
+   */
+  readonly autoDefragRatio?: number;
+  /** Minimum number of free bytes for an automatic defragmentation. Default: `67108864`. */
+  readonly autoDefragMinBytes?: number;
+  /**
    * Cache size for large values (0 means 1/8 of the memory limit, at most 1 GiB; negative disables
    * it). Default: `0`.
    */

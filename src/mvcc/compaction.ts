@@ -224,6 +224,10 @@ export class Compactions {
     this.pins = pins;
   }
 
+  get isBusy(): boolean {
+    return this.current !== undefined;
+  }
+
   /** `whenFinished` runs in a later event, when the passes are done and durable. */
   add(task: CompactionTask, whenFinished: (() => void) | undefined): void {
     const last = this.queue[this.queue.length - 1];

@@ -49,6 +49,7 @@ import { isReadOnlyTxn, TxnWork } from './transaction.js';
 import { type Pending, runAsJob, tryNow, type Work } from './work.js';
 import { Writer } from './writer.js';
 import type { LeasedKeys } from './index/leased-keys.js';
+import { SizeScan, type SizeVisitor } from './size-scan.js';
 
 export interface StoreOptions extends CompactionHost {
   readonly backend: Backend;
@@ -131,6 +132,11 @@ export class Store {
   /** A write that takes several turns is under way: the next one must wait for its `done`. */
   get isWriting(): boolean {
     return this.writer !== undefined;
+  }
+
+  /** A compaction has yet to free its pages. */
+  get isCompacting(): boolean {
+    return this.compactions.isBusy;
   }
 
   /** Memory of the key index. */
@@ -273,6 +279,12 @@ export class Store {
       metrics.hashRevision.observeUs(clock.monotonicUs() - startUs);
       done({ hash: work.digest(), compactRevision, hashRevision, currentRevision });
     });
+  }
+
+  /** Visits all stored versions of the keys under `prefix`, up to the current revision. */
+  scanSizes(prefix: string, visit: SizeVisitor, done: () => void): Pending | undefined {
+    const revision = this.currentRevision;
+    return this.read(new SizeScan(this.source, revision, prefix, visit), revision, done);
   }
 
   /** Hashes of the last compactions, ascending by revision. */

@@ -109,6 +109,7 @@ function explanationOf({ option, yaml }: Row, ours: Answer, theirs: Answer): str
   // A panic, with the same words.
   const cause = ours.words.replace(/^unexpected error setting up cors: /, '');
   if (theirs.code === 2 && ours.code === 1 && theirs.words.endsWith(cause)) return 'O3';
+  if (option.name.startsWith('auto-defrag-')) return 'O2';
   if (yaml === undefined) return undefined;
   if (option.type === 'duration' && / cannot unmarshal string /.test(theirs.words)) return 'O4';
   if (option.name.endsWith('-crl-file') && theirs === STARTS) return 'O5';

@@ -32,6 +32,7 @@ const GO_TYPES: Readonly<Partial<Record<OptionType, string>>> = {
   uint32: 'uint32',
   uint64: 'uint64',
   int64: 'int64',
+  ratio: 'ratio (at least 0 and below 1)',
   duration: 'time.Duration',
   list: '[]string',
   // The one option of this type.
@@ -182,6 +183,9 @@ function textOf(value: unknown, goType: string): string | undefined {
   if (goType === 'bool') return typeof value === 'boolean' ? String(value) : undefined;
   if (goType === '[]string') {
     return Array.isArray(value) && firstForeign(value) === undefined ? value.join(',') : undefined;
+  }
+  if (goType === GO_TYPES.ratio) {
+    return isNumber(value) && value >= 0 && value < 1 ? String(value) : undefined;
   }
   if (goType === 'time.Duration') {
     if (typeof value === 'string') return parseDurationMs(value) === undefined ? undefined : value;

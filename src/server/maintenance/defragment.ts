@@ -79,7 +79,7 @@ export function defragmentIfWorth(
 
 export class Defragmentations {
   private readonly ports: DefragmentPorts & { readonly backend: () => Backend };
-  private isRunning = false;
+  isRunning = false;
   private waiting: Done[] = [];
 
   constructor(ports: DefragmentPorts & { readonly backend: () => Backend }) {

@@ -17,6 +17,7 @@ import { type MemberOptions, requestTimeoutMs } from '../../config/member-option
 import type { MemberMetrics } from '../metrics/metrics.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { State } from '../state/state.js';
+import { AutoDefrag } from './auto-defrag.js';
 
 /** The server, as far as this needs it. */
 export interface KeptMember {
@@ -37,6 +38,7 @@ export class Housekeeping {
   readonly corruption: CorruptionChecks;
   private readonly member: KeptMember;
   private readonly compaction: AutoCompaction | undefined;
+  private readonly autoDefrag: AutoDefrag | undefined;
 
   constructor(
     member: KeptMember,
@@ -53,6 +55,9 @@ export class Housekeeping {
       dbPath,
       backend,
     });
+    if (options.autoDefragRatio > 0) {
+      this.autoDefrag = new AutoDefrag(member, this.defragmentations, dbPath);
+    }
     const isLeader = (): boolean => member.isLeader();
     const gates = options.featureGates;
     this.corruption = new CorruptionChecks({
@@ -76,11 +81,13 @@ export class Housekeeping {
   start(): void {
     this.corruption.start();
     this.compaction?.start();
+    this.autoDefrag?.start();
   }
 
   stop(): void {
     this.corruption.stop();
     this.compaction?.stop();
+    this.autoDefrag?.stop();
   }
 
   private compact(revision: Revision, done: (refusal: EtcdError | undefined) => void): void {
