@@ -7,7 +7,6 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Code } from '../../src/base/errors.js';
@@ -15,6 +14,7 @@ import { Client, type EtcdError } from '../../src/client/client.js';
 import { MemberProcess } from '../../test/e2e/member-process.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
 import { Latencies } from './latencies.js';
+import { sendAt } from './paced-requests.js';
 
 const VALUE = Buffer.alloc(256, 'v');
 const MEASURED_RPS = 500;
@@ -29,19 +29,10 @@ const { values: flags } = parseArgs({
 });
 const seconds = Number(flags.seconds);
 const maxRps = Number(flags['max-rps']);
+const isOver = (elapsedMs: number): boolean => elapsedMs >= seconds * 1000;
 
 function connect(endpoints: string, user: string): Client {
   return new Client({ endpoints, account: { user, password: user } });
-}
-
-/** Open loop: requests are sent on schedule, whether or not earlier ones have finished. */
-async function sendAt(perSecond: number, send: (key: string) => Promise<unknown>): Promise<void> {
-  const sent: Promise<unknown>[] = [];
-  for (const startMs = performance.now(); sent.length < perSecond * seconds; await sleep(1)) {
-    const dueCount = ((performance.now() - startMs) * perSecond) / 1000;
-    while (sent.length < dueCount) sent.push(send(`key${sent.length % 1000}`));
-  }
-  await Promise.all(sent);
 }
 
 function serveNoise(url: string): void {
@@ -53,7 +44,7 @@ function serveNoise(url: string): void {
     // Requests would pile up during the login.
     await kv.get('login');
     let rejectedCount = 0;
-    await sendAt(10 * maxRps, (key) =>
+    await sendAt(10 * maxRps, isOver, (key) =>
       kv.put(key, VALUE).catch((error: EtcdError) => {
         if (error.code !== Code.resourceExhausted && error.reason !== 'tooManyRequests')
           throw error;
@@ -89,7 +80,7 @@ async function compare(url: string): Promise<void> {
   );
   const client = connect(url, 'quiet');
   const measure = (latencies: Latencies): Promise<void> =>
-    sendAt(MEASURED_RPS, async (key) => {
+    sendAt(MEASURED_RPS, isOver, async (key) => {
       const sentMs = performance.now();
       await client.kv.put(key, VALUE);
       latencies.add(performance.now() - sentMs);

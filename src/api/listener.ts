@@ -31,6 +31,7 @@ import { registerAuth } from './grpc/auth.js';
 import { guardMethods } from './grpc/callers.js';
 import { registerCluster } from './grpc/cluster.js';
 import { registerCounter } from './grpc/counter.js';
+import { registerUsage } from './grpc/usage.js';
 import { registerElection } from './grpc/election.js';
 import { HealthService } from './grpc/health.js';
 import { FrontDoor, type HttpOptions } from './http/front-door.js';
@@ -116,6 +117,7 @@ export function registerMethods(methods: GrpcMethods, server: ApiServer): Servic
   registerElection(methods, inProcess);
   registerAuth(methods, server);
   registerCounter(methods, server);
+  registerUsage(methods, server);
   registerTenants(methods, server);
   routeTenants(methods, server, inProcess);
   guardMethods(methods, server);

@@ -135,6 +135,15 @@ export class AuthStore {
     return user.rights[right].coversEach(keys) ? undefined : Errors.permissionDenied;
   }
 
+  /** A test for the keys that a user may read now. Later changes of permissions do not affect it. */
+  readableBy(who: Identity): ((key: string) => boolean) | EtcdError {
+    const refusal = this.keyRefusal(who, 'read', '\0', '\0');
+    if (refusal === undefined) return () => true;
+    const ranges = this.user(who.username)?.rights.read;
+    if (ranges === undefined || refusal !== Errors.permissionDenied) return refusal;
+    return (key) => ranges.covers(key, '');
+  }
+
   /** Why somebody is not root. Unlike rights on keys this does not grow old. */
   rootRefusal(who: Identity): Refusal {
     if (!this.isEnabled) return undefined;

@@ -34,6 +34,12 @@ export const CALLS_OPEN_FEW = 16;
 export const PROPOSALS_WAITING_MAX = 20_000;
 /** A counter remembers the members that contend for it for this long after its last use. */
 export const COUNTER_IDLE_MS = 500;
+/** The largest values of the fields of a KeyUsage request. */
+export const USAGE_REQUEST_MAX = { depth: 16, limit: 10_000, top: 100 } as const;
+/** Memory for the directories of one KeyUsage call: about 50,000 of them. */
+export const USAGE_DIRECTORY_BYTES_MAX = 8 * 1_048_576;
+/** KeyUsage calls that one user may have running on a member. Each scans the whole database. */
+export const USAGE_SCANS_MAX = 4;
 /** The share of the backend quota that tenants cannot use, so that they do not raise NOSPACE. */
 export const TENANT_BACKEND_RESERVE = 0.1;
 /** A tenant's burst runs at this multiple of its rate limit, so that it does not delay others. */

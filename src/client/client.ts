@@ -22,7 +22,7 @@ import { Connection } from './connection.js';
 import type { Account } from './credentials.js';
 import { type Endpoint, parseEndpoint, type TlsOptions } from './endpoint.js';
 import { invalidArgument } from './etcd-error.js';
-import { counterMethods, tenantMethods } from './extension-methods.js';
+import { counterMethods, tenantMethods, usageMethods } from './extension-methods.js';
 import { KeySpace } from './keys.js';
 import {
   electionMethods,
@@ -205,6 +205,7 @@ export class Client extends Scope {
     readonly sasl: Calls<typeof saslMethods>;
     readonly health: Calls<typeof healthMethods>;
     readonly counter: Calls<typeof counterMethods>;
+    readonly usage: Calls<typeof usageMethods>;
     readonly tenant: Calls<typeof tenantMethods>;
     readonly lock: Calls<typeof lockMethods>;
     readonly election: Calls<typeof electionMethods>;
@@ -236,6 +237,7 @@ export class Client extends Scope {
       sasl: caller.callsOf(saslMethods),
       health: caller.callsOf(checkedMethods(healthMethods)),
       counter: caller.callsOf(checkedMethods(counterMethods)),
+      usage: caller.callsOf(checkedMethods(usageMethods)),
       tenant: caller.callsOf(checkedMethods(tenantMethods)),
       lock: caller.callsOf(checkedMethods(lockMethods)),
       election: caller.callsOf(checkedMethods(electionMethods)),

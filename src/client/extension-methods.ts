@@ -20,8 +20,11 @@ import {
   newSaslStepRequest,
   encodeSaslStepRequest,
   decodeSaslStepResponse,
+  newKeyUsageRequest,
+  encodeKeyUsageRequest,
+  decodeKeyUsageResponse,
 } from '../wire/gen/etcdts.js';
-import { ONCE, READ, SLOW, unary } from './method.js';
+import { ONCE, READ, SLOW, SLOW_READ, unary } from './method.js';
 
 export const counterMethods = {
   increment: unary(
@@ -99,5 +102,15 @@ export const saslMethods = {
     encodeSaslStepRequest,
     decodeSaslStepResponse,
     ONCE,
+  ),
+};
+
+export const usageMethods = {
+  keyUsage: /* @__PURE__ */ unary(
+    '/etcdts.v1.Usage/KeyUsage',
+    newKeyUsageRequest,
+    encodeKeyUsageRequest,
+    decodeKeyUsageResponse,
+    SLOW_READ,
   ),
 };

@@ -110,6 +110,7 @@ class Workload {
     for (let i = 0; i < 3; i++) await this.compare('Txn', this.txn(2));
     await this.compare('Increment', { key: this.key(), delta: random.below(9) });
     for (const name of ['Range', 'RangeStream']) await this.compare(name, this.read());
+    await this.compare('KeyUsage', { prefix: flip() ? '' : this.key(), depth: 2, top: 3 });
     await this.compare('DeleteRange', { ...this.range(), prevKv: true });
     await this.compare('LeaseTimeToLive', { id: pick(this.leases), keys: flip() });
     await this.compare('LeaseKeepAlive', { id: pick(this.leases) });

@@ -10,6 +10,7 @@ const RECORDED = new Set([
   ...[
     'key',
     'range_end',
+    'prefix',
     'permType',
     'lease',
     'ID',

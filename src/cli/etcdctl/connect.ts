@@ -11,6 +11,8 @@ import { askPassword } from './password.js';
 
 /** As etcd's client: a little more than the server takes by default. */
 const SEND_BYTES_MAX = 2_097_152;
+/** A command that connects to several members prompts once. */
+const TYPED_PASSWORDS = new WeakMap<CommandContext, Promise<string>>();
 
 export async function createClient(
   call: CommandContext,
@@ -40,7 +42,7 @@ export async function createClient(
 }
 
 /** undefined: TLS only where an endpoint says `https://`. */
-function tlsOf(flags: FlagValues, side: FlagSide): TlsOptions | undefined {
+export function tlsOf(flags: FlagValues, side: FlagSide): TlsOptions | undefined {
   for (const name of ['cert', 'key', 'cacert']) {
     if (flags.isGiven(side + name) && flags.text(side + name) === '') {
       throw badArguments(`empty string is passed to --${side}${name} option`);
@@ -104,8 +106,8 @@ async function accountOf(call: CommandContext, side: FlagSide): Promise<Account 
   if (password !== '') return { user, password };
   const colon = user.indexOf(':');
   if (colon >= 0) return { user: user.slice(0, colon), password: user.slice(colon + 1) };
-  return {
-    user,
-    password: await askPassword(call, side === '' ? 'Password: ' : 'Destination Password: '),
-  };
+  if (side !== '') return { user, password: await askPassword(call, 'Destination Password: ') };
+  const typed = TYPED_PASSWORDS.get(call) ?? askPassword(call, 'Password: ');
+  TYPED_PASSWORDS.set(call, typed);
+  return { user, password: await typed };
 }

@@ -92,6 +92,7 @@ const SERVICES: Readonly<Record<string, Readonly<Record<string, Need>>>> = {
     RoleRevokePermission: 'entry',
   },
   'etcdts.v1.Counter': { Increment: 'user' },
+  'etcdts.v1.Usage': { KeyUsage: 'user' },
   'etcdts.v1.Tenant': {
     TenantAdd: 'root',
     TenantUpdate: 'root',

@@ -1,4 +1,4 @@
-// Made by tools/gen-proto.ts from proto/etcdts-counter.proto, proto/etcdts-sasl.proto, proto/etcdts-tenant.proto: change those and run `npm run gen`.
+// Made by tools/gen-proto.ts from proto/etcdts-counter.proto, proto/etcdts-sasl.proto, proto/etcdts-tenant.proto, proto/etcdts-usage.proto: change those and run `npm run gen`.
 //
 // Per message M: newM, sizeM, encodeM, writeM, decodeM for everybody; mergeM and prependM for
 // the other generated modules; MDescription for code that walks over fields.
@@ -1822,6 +1822,706 @@ export const TenantListResponseDescription: DescriptionOf<TenantListResponse> = 
       presenceBit: 0,
       oneof: undefined,
       message: () => TenantInfoDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface KeyUsageRequest {
+  prefix: string;
+  depth: number;
+  limit: number;
+  top: number;
+}
+
+export function newKeyUsageRequest(init?: Partial<KeyUsageRequest>): KeyUsageRequest {
+  if (init === undefined) {
+    return {
+      prefix: '',
+      depth: 0,
+      limit: 0,
+      top: 0,
+    };
+  }
+  return {
+    prefix: init.prefix ?? '',
+    depth: init.depth ?? 0,
+    limit: init.limit ?? 0,
+    top: init.top ?? 0,
+  };
+}
+
+export function sizeKeyUsageRequest(m: KeyUsageRequest): number {
+  let n = 0;
+  if (m.prefix.length !== 0) n += 1 + sizeBlock(m.prefix.length);
+  if (m.depth !== 0) n += 1 + sizeVarint(m.depth);
+  if (m.limit !== 0) n += 1 + sizeVarint(m.limit);
+  if (m.top !== 0) n += 1 + sizeVarint(m.top);
+  return n;
+}
+
+export function prependKeyUsageRequest(m: KeyUsageRequest, w: Writer): void {
+  if (m.top !== 0) {
+    w.varint(m.top);
+    w.byte(32);
+  }
+  if (m.limit !== 0) {
+    w.varint(m.limit);
+    w.byte(24);
+  }
+  if (m.depth !== 0) {
+    w.varint(m.depth);
+    w.byte(16);
+  }
+  if (m.prefix.length !== 0) {
+    w.key(m.prefix);
+    w.byte(10);
+  }
+}
+
+export function encodeKeyUsageRequest(m: KeyUsageRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeKeyUsageRequest(m), arena);
+  prependKeyUsageRequest(m, w);
+  return written(w);
+}
+
+export function writeKeyUsageRequest(m: KeyUsageRequest, w: Writer): void {
+  const end = w.at + sizeKeyUsageRequest(m);
+  w.at = end;
+  prependKeyUsageRequest(m, w);
+  w.at = end;
+}
+
+export function decodeKeyUsageRequest(bytes: Uint8Array): KeyUsageRequest {
+  const m = newKeyUsageRequest();
+  mergeKeyUsageRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeKeyUsageRequest(m: KeyUsageRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.prefix = r.key();
+        break;
+      }
+      case 16: {
+        m.depth = r.uint32();
+        break;
+      }
+      case 24: {
+        m.limit = r.uint32();
+        break;
+      }
+      case 32: {
+        m.top = r.uint32();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const KeyUsageRequestDescription: DescriptionOf<KeyUsageRequest> = {
+  name: 'etcdts.v1.KeyUsageRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newKeyUsageRequest,
+  encode: encodeKeyUsageRequest,
+  decode: decodeKeyUsageRequest,
+  fields: [
+    {
+      number: 1,
+      name: 'prefix',
+      jsonName: 'prefix',
+      property: 'prefix',
+      type: 'bytes',
+      kind: 'key',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'depth',
+      jsonName: 'depth',
+      property: 'depth',
+      type: 'uint32',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'limit',
+      jsonName: 'limit',
+      property: 'limit',
+      type: 'uint32',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'top',
+      jsonName: 'top',
+      property: 'top',
+      type: 'uint32',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface PrefixUsage {
+  prefix: string;
+  keys: number;
+  liveBytes: number;
+  historyBytes: number;
+}
+
+export function newPrefixUsage(init?: Partial<PrefixUsage>): PrefixUsage {
+  if (init === undefined) {
+    return {
+      prefix: '',
+      keys: 0,
+      liveBytes: 0,
+      historyBytes: 0,
+    };
+  }
+  return {
+    prefix: init.prefix ?? '',
+    keys: init.keys ?? 0,
+    liveBytes: init.liveBytes ?? 0,
+    historyBytes: init.historyBytes ?? 0,
+  };
+}
+
+export function sizePrefixUsage(m: PrefixUsage): number {
+  let n = 0;
+  if (m.prefix.length !== 0) n += 1 + sizeBlock(m.prefix.length);
+  if (m.keys !== 0) n += 1 + sizeVarint(m.keys);
+  if (m.liveBytes !== 0) n += 1 + sizeVarint(m.liveBytes);
+  if (m.historyBytes !== 0) n += 1 + sizeVarint(m.historyBytes);
+  return n;
+}
+
+export function prependPrefixUsage(m: PrefixUsage, w: Writer): void {
+  if (m.historyBytes !== 0) {
+    w.varint(m.historyBytes);
+    w.byte(32);
+  }
+  if (m.liveBytes !== 0) {
+    w.varint(m.liveBytes);
+    w.byte(24);
+  }
+  if (m.keys !== 0) {
+    w.varint(m.keys);
+    w.byte(16);
+  }
+  if (m.prefix.length !== 0) {
+    w.key(m.prefix);
+    w.byte(10);
+  }
+}
+
+export function encodePrefixUsage(m: PrefixUsage, arena?: Arena): Uint8Array {
+  const w = writerOf(sizePrefixUsage(m), arena);
+  prependPrefixUsage(m, w);
+  return written(w);
+}
+
+export function writePrefixUsage(m: PrefixUsage, w: Writer): void {
+  const end = w.at + sizePrefixUsage(m);
+  w.at = end;
+  prependPrefixUsage(m, w);
+  w.at = end;
+}
+
+export function decodePrefixUsage(bytes: Uint8Array): PrefixUsage {
+  const m = newPrefixUsage();
+  mergePrefixUsage(m, new Reader(bytes));
+  return m;
+}
+
+export function mergePrefixUsage(m: PrefixUsage, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.prefix = r.key();
+        break;
+      }
+      case 16: {
+        m.keys = r.counter();
+        break;
+      }
+      case 24: {
+        m.liveBytes = r.counter();
+        break;
+      }
+      case 32: {
+        m.historyBytes = r.counter();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const PrefixUsageDescription: DescriptionOf<PrefixUsage> = {
+  name: 'etcdts.v1.PrefixUsage',
+  syntax: 'proto3',
+  since: undefined,
+  create: newPrefixUsage,
+  encode: encodePrefixUsage,
+  decode: decodePrefixUsage,
+  fields: [
+    {
+      number: 1,
+      name: 'prefix',
+      jsonName: 'prefix',
+      property: 'prefix',
+      type: 'bytes',
+      kind: 'key',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'keys',
+      jsonName: 'keys',
+      property: 'keys',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'live_bytes',
+      jsonName: 'liveBytes',
+      property: 'liveBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'history_bytes',
+      jsonName: 'historyBytes',
+      property: 'historyBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface KeySize {
+  key: string;
+  liveBytes: number;
+}
+
+export function newKeySize(init?: Partial<KeySize>): KeySize {
+  if (init === undefined) {
+    return {
+      key: '',
+      liveBytes: 0,
+    };
+  }
+  return {
+    key: init.key ?? '',
+    liveBytes: init.liveBytes ?? 0,
+  };
+}
+
+export function sizeKeySize(m: KeySize): number {
+  let n = 0;
+  if (m.key.length !== 0) n += 1 + sizeBlock(m.key.length);
+  if (m.liveBytes !== 0) n += 1 + sizeVarint(m.liveBytes);
+  return n;
+}
+
+export function prependKeySize(m: KeySize, w: Writer): void {
+  if (m.liveBytes !== 0) {
+    w.varint(m.liveBytes);
+    w.byte(16);
+  }
+  if (m.key.length !== 0) {
+    w.key(m.key);
+    w.byte(10);
+  }
+}
+
+export function encodeKeySize(m: KeySize, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeKeySize(m), arena);
+  prependKeySize(m, w);
+  return written(w);
+}
+
+export function writeKeySize(m: KeySize, w: Writer): void {
+  const end = w.at + sizeKeySize(m);
+  w.at = end;
+  prependKeySize(m, w);
+  w.at = end;
+}
+
+export function decodeKeySize(bytes: Uint8Array): KeySize {
+  const m = newKeySize();
+  mergeKeySize(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeKeySize(m: KeySize, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.key = r.key();
+        break;
+      }
+      case 16: {
+        m.liveBytes = r.counter();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const KeySizeDescription: DescriptionOf<KeySize> = {
+  name: 'etcdts.v1.KeySize',
+  syntax: 'proto3',
+  since: undefined,
+  create: newKeySize,
+  encode: encodeKeySize,
+  decode: decodeKeySize,
+  fields: [
+    {
+      number: 1,
+      name: 'key',
+      jsonName: 'key',
+      property: 'key',
+      type: 'bytes',
+      kind: 'key',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'live_bytes',
+      jsonName: 'liveBytes',
+      property: 'liveBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface KeyUsageResponse {
+  header: ResponseHeader | undefined;
+  total: PrefixUsage | undefined;
+  prefixes: PrefixUsage[];
+  largestKeys: KeySize[];
+  more: boolean;
+  incomplete: boolean;
+}
+
+export function newKeyUsageResponse(init?: Partial<KeyUsageResponse>): KeyUsageResponse {
+  if (init === undefined) {
+    return {
+      header: undefined,
+      total: undefined,
+      prefixes: [],
+      largestKeys: [],
+      more: false,
+      incomplete: false,
+    };
+  }
+  return {
+    header: init.header,
+    total: init.total,
+    prefixes: init.prefixes ?? [],
+    largestKeys: init.largestKeys ?? [],
+    more: init.more ?? false,
+    incomplete: init.incomplete ?? false,
+  };
+}
+
+export function sizeKeyUsageResponse(m: KeyUsageResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeBlock(sizeResponseHeader(m.header));
+  if (m.total !== undefined) n += 1 + sizeBlock(sizePrefixUsage(m.total));
+  for (let i = 0; i < m.prefixes.length; i++) {
+    n += 1 + sizeBlock(sizePrefixUsage((m.prefixes[i] as PrefixUsage)));
+  }
+  for (let i = 0; i < m.largestKeys.length; i++) {
+    n += 1 + sizeBlock(sizeKeySize((m.largestKeys[i] as KeySize)));
+  }
+  if (m.more) n += 1 + 1;
+  if (m.incomplete) n += 1 + 1;
+  return n;
+}
+
+export function prependKeyUsageResponse(m: KeyUsageResponse, w: Writer): void {
+  if (m.incomplete) {
+    w.byte(m.incomplete ? 1 : 0);
+    w.byte(48);
+  }
+  if (m.more) {
+    w.byte(m.more ? 1 : 0);
+    w.byte(40);
+  }
+  for (let i = m.largestKeys.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependKeySize(m.largestKeys[i] as KeySize, w);
+    w.varint(end - w.at);
+    w.byte(34);
+  }
+  for (let i = m.prefixes.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependPrefixUsage(m.prefixes[i] as PrefixUsage, w);
+    w.varint(end - w.at);
+    w.byte(26);
+  }
+  if (m.total !== undefined) {
+    const end = w.at;
+    prependPrefixUsage(m.total, w);
+    w.varint(end - w.at);
+    w.byte(18);
+  }
+  if (m.header !== undefined) {
+    const end = w.at;
+    prependResponseHeader(m.header, w);
+    w.varint(end - w.at);
+    w.byte(10);
+  }
+}
+
+export function encodeKeyUsageResponse(m: KeyUsageResponse, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeKeyUsageResponse(m), arena);
+  prependKeyUsageResponse(m, w);
+  return written(w);
+}
+
+export function writeKeyUsageResponse(m: KeyUsageResponse, w: Writer): void {
+  const end = w.at + sizeKeyUsageResponse(m);
+  w.at = end;
+  prependKeyUsageResponse(m, w);
+  w.at = end;
+}
+
+export function decodeKeyUsageResponse(bytes: Uint8Array): KeyUsageResponse {
+  const m = newKeyUsageResponse();
+  mergeKeyUsageResponse(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeKeyUsageResponse(m: KeyUsageResponse, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const end = r.open();
+        const value = m.header ?? newResponseHeader();
+        m.header = value;
+        mergeResponseHeader(value, r);
+        r.close(end);
+        break;
+      }
+      case 18: {
+        const end = r.open();
+        const value = m.total ?? newPrefixUsage();
+        m.total = value;
+        mergePrefixUsage(value, r);
+        r.close(end);
+        break;
+      }
+      case 26: {
+        const value = newPrefixUsage();
+        const end = r.open();
+        mergePrefixUsage(value, r);
+        r.close(end);
+        m.prefixes.push(value);
+        break;
+      }
+      case 34: {
+        const value = newKeySize();
+        const end = r.open();
+        mergeKeySize(value, r);
+        r.close(end);
+        m.largestKeys.push(value);
+        break;
+      }
+      case 40: {
+        m.more = r.bool();
+        break;
+      }
+      case 48: {
+        m.incomplete = r.bool();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const KeyUsageResponseDescription: DescriptionOf<KeyUsageResponse> = {
+  name: 'etcdts.v1.KeyUsageResponse',
+  syntax: 'proto3',
+  since: undefined,
+  create: newKeyUsageResponse,
+  encode: encodeKeyUsageResponse,
+  decode: decodeKeyUsageResponse,
+  fields: [
+    {
+      number: 1,
+      name: 'header',
+      jsonName: 'header',
+      property: 'header',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => ResponseHeaderDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'total',
+      jsonName: 'total',
+      property: 'total',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => PrefixUsageDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'prefixes',
+      jsonName: 'prefixes',
+      property: 'prefixes',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => PrefixUsageDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'largest_keys',
+      jsonName: 'largestKeys',
+      property: 'largestKeys',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => KeySizeDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 5,
+      name: 'more',
+      jsonName: 'more',
+      property: 'more',
+      type: 'bool',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 6,
+      name: 'incomplete',
+      jsonName: 'incomplete',
+      property: 'incomplete',
+      type: 'bool',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
       enumeration: undefined,
       since: undefined,
     },

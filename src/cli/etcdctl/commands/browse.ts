@@ -4,38 +4,22 @@ import { fromLatin1 } from '../../../base/bytes.js';
 import type { Client } from '../../../client/client.js';
 import { prefixEnd } from '../../../client/keys.js';
 import type { KeyValue } from '../../../wire/gen/mvccpb.js';
-import { badArguments, ExitCode, Failure } from '../../command/failure.js';
-import { quoteBytes } from '../../command/go-text.js';
+import { badArguments } from '../../command/failure.js';
 import type { Invocation } from '../invocation.js';
 import { prefixRange } from '../key-range.js';
 import { bytesField } from '../transfer/export-format.js';
+import { requireTextOrJson, textOf } from './text-output.js';
 
 const PAGE_KEYS_MIN = 16;
 const PAGE_KEYS_MAX = 8192;
 const PROGRESS_EACH_MS = 100;
 
-async function connect(call: Invocation): Promise<Client> {
-  const client = await call.connect(undefined);
-  if (call.format === 'simple' || call.format === 'json') return client;
-  throw new Failure(
-    ExitCode.badFeature,
-    `${call.format} not supported as output format; use simple or json`,
-  );
-}
-
-/** One line of text: bytes that are not plain text are quoted as in Go. */
-function textOf(call: Invocation, bytes: Uint8Array): string {
-  const buffer = Buffer.from(bytes);
-  if (call.flags.boolean('hex')) return buffer.toString('hex').replace(/../g, '\\x$&');
-  const text = buffer.toString();
-  return /^"|[\p{Cc}\ufffd]/u.test(text) ? quoteBytes(bytes) : text;
-}
-
 export async function ls(call: Invocation): Promise<void> {
   const [prefix = '', ...more] = call.byteOperands;
   if (more.length > 0)
     throw badArguments('ls takes at most one argument, a directory or key prefix');
-  const client = await connect(call);
+  await requireTextOrJson(call);
+  const client = await call.connect(undefined);
   const mayBeDirectory = prefix !== '' && !prefix.endsWith('/');
   if (mayBeDirectory && (await list(call, client, `${prefix}/`))) return;
   await list(call, client, prefix);
@@ -80,7 +64,8 @@ async function list(call: Invocation, client: Client, prefix: string): Promise<b
 export async function history(call: Invocation): Promise<void> {
   const [key, ...more] = call.byteOperands;
   if (key === undefined || more.length > 0) throw badArguments('history takes one argument, a key');
-  const client = await connect(call);
+  await requireTextOrJson(call);
+  const client = await call.connect(undefined);
   const { header, kvs } = await client.rpc.kv.range({ key, keysOnly: true }, call.limit);
   const end = kvs[0]?.modRevision ?? header?.revision ?? 0;
   let printed = 0;

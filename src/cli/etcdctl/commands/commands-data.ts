@@ -18,6 +18,22 @@ const ROWS: readonly CommandRow[] = [
     load: async () => (await import('./browse.js')).ls,
   },
   {
+    name: 'du',
+    operands: '[prefix]',
+    summary: 'Shows the space that keys and their history use, by directory',
+    flags: [
+      flag('depth', 'uint', 'Directory levels to show below the prefix', { standard: '1' }),
+      flag('limit', 'uint', 'Number of directories to show', { standard: '100' }),
+      flag('top', 'uint', 'Number of largest keys to show', { standard: '10' }),
+    ],
+    load: async () => (await import('./du.js')).du,
+  },
+  {
+    name: 'doctor',
+    summary: 'Checks the cluster for problems and prints how to fix them',
+    load: async () => (await import('./doctor.js')).doctor,
+  },
+  {
     name: 'history',
     operands: '<key>',
     summary: 'Prints the stored versions and deletions of a key, oldest first',

@@ -1,0 +1,56 @@
+// etcdts.v1.Usage: what fills this member's database, among the keys that the caller may read. Like a
+// serializable read, it needs no quorum. A tenant's user sees the tenant's key space.
+
+import { Code, etcdError, isEtcdError } from '../../base/errors.js';
+import { USAGE_SCANS_MAX } from '../../base/limits.js';
+import { type UsageQuery, usageQueryError, UsageTally } from '../../base/usage-tally.js';
+import type { SizeVisitor } from '../../mvcc/size-scan.js';
+import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import { decodeKeyUsageRequest, encodeKeyUsageResponse } from '../../wire/gen/etcdts.js';
+import type { Identity } from '../../auth/identity.js';
+import type { MemberView } from '../server-views.js';
+import { answer, endWithCall, registerUnary } from './answers.js';
+import { identityOf } from './callers.js';
+import { withHeader } from './headers.js';
+
+const TOO_MANY_SCANS = etcdError(
+  Code.resourceExhausted,
+  `etcdserver: this user already has ${USAGE_SCANS_MAX} usage scans running`,
+);
+
+export function registerUsage(methods: GrpcMethods, server: MemberView): void {
+  let running: { readonly call: ServerCall; readonly user: string }[] = [];
+  registerUnary(methods, '/etcdts.v1.Usage/KeyUsage', (call, bytes) => {
+    const query = decodeKeyUsageRequest(bytes);
+    const invalid = usageQueryError(query);
+    if (invalid) return call.fail(etcdError(Code.invalidArgument, `etcdserver: ${invalid}`));
+    const who = identityOf(server, call);
+    if (isEtcdError(who)) return call.fail(who);
+    running = running.filter((other) => !other.call.isOver());
+    const own = running.filter(({ user }) => user === who.username);
+    if (own.length >= USAGE_SCANS_MAX) return call.fail(TOO_MANY_SCANS);
+    running.push({ call, user: who.username });
+    scan(server, call, who, query);
+  });
+}
+
+function scan(server: MemberView, call: ServerCall, who: Identity, query: UsageQuery): void {
+  const { auth, store, tenants } = server.state;
+  const mayRead = auth.readableBy(who);
+  const tenant = tenants.areEnforced ? tenants.ofUser(who.username) : undefined;
+  if (typeof mayRead !== 'function') call.fail(mayRead);
+  else if (isEtcdError(tenant)) call.fail(tenant);
+  else {
+    const root = tenant?.keyPrefix ?? '';
+    const revision = store.currentRevision;
+    const tally = new UsageTally(query);
+    const visit: SizeVisitor = (key, valueBytes, isLive) => {
+      if (mayRead(key)) tally.add(key.slice(root.length), valueBytes, isLive);
+    };
+    const respond = (): void => {
+      const body = encodeKeyUsageResponse({ header: undefined, ...tally.summary() });
+      answer(call, withHeader(server.header(revision), body));
+    };
+    endWithCall(call, store.scanSizes(root + query.prefix, visit, respond));
+  }
+}

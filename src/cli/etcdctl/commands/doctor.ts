@@ -1,0 +1,37 @@
+// `doctor`: prints the findings about a cluster, and fails if one of them is a problem.
+
+import { utf8 } from '../../../base/bytes.js';
+import { diagnose, isProblem } from '../../../client/doctor/diagnose.js';
+import type { Finding } from '../../../client/doctor/facts.js';
+import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import { Progress } from '../../command/progress.js';
+import { survey } from '../doctor/survey.js';
+import type { Invocation } from '../invocation.js';
+import { requireTextOrJson, textOf } from './text-output.js';
+
+export async function doctor(call: Invocation): Promise<void> {
+  if (call.operands.length > 0) throw badArguments('doctor takes no arguments; use --endpoints');
+  await requireTextOrJson(call);
+  // A password prompt must come before the progress line.
+  (await call.connect(undefined)).close();
+  const progress = new Progress('checking members');
+  progress.tick();
+  const facts = await survey(call).finally(() => progress.end());
+  const findings = [...facts.findings, ...diagnose(facts)];
+  const { length: problems } = findings.filter(isProblem);
+  if (call.format === 'json') call.say(JSON.stringify({ healthy: problems === 0, findings }));
+  else for (const finding of findings) print(call, finding);
+  if (problems > 0) {
+    throw new Failure(
+      ExitCode.error,
+      `found ${problems} ${problems === 1 ? 'problem' : 'problems'}`,
+    );
+  }
+}
+
+function print(call: Invocation, { severity, check, message, fix, commands = [] }: Finding): void {
+  const head = `${severity.toUpperCase().padEnd(10)}${check.padEnd(14)}`;
+  const details = [...(fix ? [fix] : []), ...commands.map((command) => `  ${command}`)];
+  call.say(head + textOf(call, utf8(message)));
+  for (const line of details) call.say(' '.repeat(head.length) + textOf(call, utf8(line)));
+}

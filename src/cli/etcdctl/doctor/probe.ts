@@ -1,0 +1,112 @@
+// Asks one endpoint for its status, member list and metrics. None of the three needs a quorum, and
+// each may fail alone.
+
+import { fromUtf8 } from '../../../base/bytes.js';
+import { hex } from '../../../base/units.js';
+import { type Client, EtcdError } from '../../../client/client.js';
+import { type MemberStatus, statusFromMetrics } from '../../../client/doctor/facts.js';
+import { Metrics } from '../../../client/doctor/metrics-text.js';
+import { parseEndpoint } from '../../../client/endpoint.js';
+import { createNodeHost } from '../../../host/node/node-host.js';
+import { HttpClient } from '../../../rpc/http/http-client.js';
+import type { Member, StatusResponse } from '../../../wire/gen/etcdserverpb.js';
+import { tlsOf } from '../connect.js';
+import { explain } from '../explain.js';
+import type { Invocation } from '../invocation.js';
+
+export interface Probe {
+  readonly endpoint: string;
+  readonly id: string | undefined;
+  readonly clusterId: bigint | undefined;
+  readonly status: MemberStatus | undefined;
+  readonly members: readonly Member[] | undefined;
+  readonly metrics: Metrics | undefined;
+  /** The first failure. */
+  readonly error: string | undefined;
+  /** Undefined if gRPC failed, so that a second probe does not wait for it again. */
+  readonly client: Client | undefined;
+}
+
+const METRICS_BYTES_MAX = 32 * 1_048_576;
+const ALARM = /(?:memberID:(\d+)\s+)?alarm:(\w+)/g;
+
+export async function probe(
+  call: Invocation,
+  endpoint: string,
+  client: Client | undefined,
+): Promise<Probe> {
+  let rpcError: string | undefined;
+  const note = (error: unknown): undefined => {
+    if (!(error instanceof EtcdError)) throw error;
+    rpcError ??= error.cause instanceof Error ? error.cause.message : explain(error);
+  };
+  const [response, list, page] = await Promise.all([
+    client?.rpc.maintenance.status({}, call.limit).catch(note),
+    client?.rpc.cluster.memberList({}, call.limit).catch(note),
+    fetchMetrics(call, endpoint),
+  ]);
+  const parsed = new Metrics(page instanceof Error ? '' : page);
+  const metricsId = parsed.active('etcd_server_id')[0]?.server_id;
+  const id = response?.header ? hex(response.header.memberId) : metricsId;
+  // Behind a load balancer they may be another member's.
+  const metrics = id !== undefined && id === metricsId ? parsed : undefined;
+  const fallback = metrics && statusFromMetrics(metrics);
+  return {
+    endpoint,
+    id,
+    clusterId: response?.header?.clusterId,
+    status: response ? statusOf(response, fallback) : fallback,
+    members: list?.members,
+    metrics,
+    error: rpcError ?? (page instanceof Error ? page.message : undefined),
+    client: response && client,
+  };
+}
+
+function statusOf(response: StatusResponse, fallback: MemberStatus | undefined): MemberStatus {
+  return {
+    version: response.version,
+    hasLeader: response.leader !== 0n,
+    committedIndex: response.raftIndex,
+    appliedIndex: response.raftAppliedIndex,
+    revision: response.header?.revision ?? 0,
+    dbBytes: response.dbSize,
+    dbInUseBytes: response.dbSizeInUse,
+    // etcd 3.5 reports its quota only as a metric.
+    quotaBytes: response.dbSizeQuota || (fallback?.quotaBytes ?? 0),
+    alarms: Array.from(response.errors.join().matchAll(ALARM), ([, id = '0', type]) => ({
+      memberId: hex(BigInt(id)),
+      type,
+    })),
+  };
+}
+
+/** Uses the host's TLS and not Node's, which rejects some certificates that etcd accepts. */
+function fetchMetrics(call: Invocation, url: string): Promise<string | Error> {
+  const endpoint = parseEndpoint(url, tlsOf(call.flags, ''));
+  if (endpoint === undefined) return Promise.resolve(new Error('invalid URL'));
+  const { address, authority, tls } = endpoint;
+  return new Promise((resolve, reject) => {
+    const host = createNodeHost({ onFatal: reject });
+    const http = new HttpClient({
+      ...host,
+      connectTimeoutMs: call.flags.durationMs('dial-timeout'),
+      tls: tls && (() => ({ ...tls, alpn: ['http/1.1'] })),
+      idleConnectionsMax: 0,
+    });
+    http.request(
+      {
+        address,
+        ...(tls && { serverName: authority }),
+        method: 'GET',
+        target: '/metrics',
+        headers: [['Host', authority]],
+      },
+      { ...call.limit, bodyBytesMax: METRICS_BYTES_MAX },
+      (error, response) => {
+        host.close();
+        resolve(error ?? (response ? fromUtf8(response.body) : ''));
+      },
+    );
+  });
+}

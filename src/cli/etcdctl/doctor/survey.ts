@@ -1,0 +1,126 @@
+// Collects the facts for `diagnose`: probes the given endpoints, then the other members that they
+// name, and a second later all that responded again, which shows lag and current disk latency.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { hex } from '../../../base/units.js';
+import type { ClusterFacts, Finding, MemberFacts } from '../../../client/doctor/facts.js';
+import { shellWord } from '../../../client/doctor/wording.js';
+import { parseEndpoint } from '../../../client/endpoint.js';
+import { type Member, newMember } from '../../../wire/gen/etcdserverpb.js';
+import type { Invocation } from '../invocation.js';
+import { inspectCertificates } from './certificates.js';
+import { type Probe, probe } from './probe.js';
+
+export interface Survey extends ClusterFacts {
+  /** About the endpoints themselves. */
+  readonly findings: readonly Finding[];
+}
+
+const SAMPLE_INTERVAL_MS = 1000;
+
+export async function survey(call: Invocation): Promise<Survey> {
+  const visit = (urls: readonly string[]): Promise<Probe[]> =>
+    Promise.all(urls.map(async (url) => probe(call, url, await call.connect(undefined, [url]))));
+  const given = await visit(await call.endpoints());
+  const clusterId = given.find((one) => one.clusterId !== undefined)?.clusterId;
+  const isOfCluster = (one: Probe): boolean => (one.clusterId ?? clusterId) === clusterId;
+  const members = membersOf(given.filter(isOfCluster));
+  const otherUrls = members
+    .filter((member) => !given.some(({ id }) => id === hex(member.id)))
+    .flatMap(({ clientUrls }) => clientUrls)
+    .filter((url) => parseEndpoint(url, undefined) && !given.some((one) => isAt(one, url)));
+  const first = [...given, ...(await visit(otherUrls))].filter(isOfCluster);
+  const [certificates] = await Promise.all([
+    inspectCertificates(
+      call,
+      first.map(({ endpoint }) => endpoint),
+      members.flatMap(({ peerUrls }) => peerUrls),
+    ),
+    sleep(SAMPLE_INTERVAL_MS),
+  ]);
+  const second = await Promise.all(
+    first.map((one) => (one.status ? probe(call, one.endpoint, one.client) : one)),
+  );
+  return {
+    nowMs: Date.now(),
+    members: members.map((member) => factsOf(member, first, second)),
+    certificates,
+    findings: given.flatMap((one) =>
+      isOfCluster(one)
+        ? endpointFindings(one, members, given)
+        : aboutEndpoint(one, 'critical', 'belongs to another cluster'),
+    ),
+  };
+}
+
+function isAt({ endpoint }: Probe, url: string): boolean {
+  return parseEndpoint(endpoint, undefined)?.authority === parseEndpoint(url, undefined)?.authority;
+}
+
+/** As the most recent member knows them. Without a login, metrics still give the IDs. */
+function membersOf(probes: readonly Probe[]): readonly Member[] {
+  const indexOf = ({ status }: Probe): number => status?.appliedIndex ?? 0;
+  const listed = [...probes].sort((a, b) => indexOf(b) - indexOf(a)).find((one) => one.members);
+  if (listed?.members !== undefined) return listed.members;
+  const ids = probes.flatMap(({ id, metrics }) => [
+    ...(id === undefined ? [] : [id]),
+    ...(metrics?.active('etcd_network_known_peers').map(({ Remote }) => Remote) ?? []),
+  ]);
+  const isLearner = (id: string): boolean =>
+    probes.some((one) => one.id === id && one.metrics?.value('etcd_server_is_learner') === 1);
+  return [...new Set(ids)]
+    .filter((id) => /^[0-9a-f]+$/.test(id))
+    .map((id) => newMember({ id: BigInt(`0x${id}`), isLearner: isLearner(id) }));
+}
+
+function factsOf(member: Member, first: readonly Probe[], second: readonly Probe[]): MemberFacts {
+  const { name, isLearner, clientUrls } = member;
+  const id = hex(member.id);
+  const own = second.find((one) => one.id === id);
+  if (own?.status === undefined) {
+    const peers = second.flatMap(
+      ({ metrics }) => metrics?.active('etcd_network_active_peers') ?? [],
+    );
+    const tried = second.find((one) => clientUrls.some((url) => isAt(one, url)));
+    const cause = tried?.error ?? 'another member responded';
+    const error = clientUrls.length === 0 ? undefined : `${clientUrls[0]}: ${cause}`;
+    return { id, name, isLearner, isUp: peers.some(({ Remote }) => Remote === id), error };
+  }
+  const { endpoint, status, metrics } = own;
+  const committedIndex = Math.max(...first.map((one) => one.status?.committedIndex ?? 0));
+  const lagEntries = Math.max(0, committedIndex - status.appliedIndex);
+  const earlierMetrics = first.find((one) => one.id === id)?.metrics;
+  return { id, name, isLearner, isUp: true, endpoint, status, lagEntries, metrics, earlierMetrics };
+}
+
+function endpointFindings(
+  one: Probe,
+  members: readonly Member[],
+  given: readonly Probe[],
+): Finding[] {
+  if (one.status !== undefined) {
+    if (given.some((other) => other.members !== undefined)) return [];
+    const text = `did not list the members, so only the given endpoints were checked: ${one.error}`;
+    return aboutEndpoint(one, 'warning', text);
+  }
+  // The quorum check reports members.
+  if (members.some(({ clientUrls }) => clientUrls.some((url) => isAt(one, url)))) return [];
+  const severity = members.length === 0 ? 'critical' : 'warning';
+  return aboutEndpoint(one, severity, `is unreachable: ${one.error}`);
+}
+
+function aboutEndpoint(
+  { endpoint }: Probe,
+  severity: Finding['severity'],
+  text: string,
+): Finding[] {
+  return [
+    {
+      check: 'endpoints',
+      severity,
+      message: `${endpoint} ${text}.`,
+      fix: 'Check that the member runs, and check --endpoints, --user and the TLS flags:',
+      commands: [`etcdctl member list --endpoints ${shellWord(endpoint)}`],
+    },
+  ];
+}

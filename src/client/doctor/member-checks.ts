@@ -1,0 +1,139 @@
+// The checks of `diagnose` that concern the members: quorum, lag, versions and certificates.
+
+import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
+import { labelOf, notChecked, orPassed } from './wording.js';
+import { jsonTime } from '../../wire/http-text.js';
+
+const LAG_ENTRIES = 100;
+const DAY_MS = 86_400_000;
+const EXPIRY_WARNING_DAYS = 30;
+const EXPIRY_CRITICAL_DAYS = 7;
+const STATUS = 'etcdctl endpoint status --cluster -w table';
+
+export function quorum({ members }: ClusterFacts): Observation[] {
+  const hasLeader = members.some(({ status }) => status?.hasLeader);
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  return [margin(voters, hasLeader), ...members.flatMap((one) => contact(one, hasLeader))];
+}
+
+function margin(voters: readonly MemberFacts[], hasLeader: boolean): Observation {
+  const up = voters.filter(
+    ({ isUp, status }) => isUp && !(hasLeader && status?.hasLeader === false),
+  );
+  const needed = Math.floor(voters.length / 2) + 1;
+  const spare = up.length - needed;
+  const count = `${up.length} of ${voters.length} voters up, ${needed} needed`;
+  if (!hasLeader && spare < 0) {
+    return {
+      severity: 'critical',
+      message: `No quorum: ${count}.`,
+      fix: 'Start or reconnect the missing members. Only if a majority is lost for good, start the most recent survivor once with its usual flags and:',
+      commands: ['etcd --force-new-cluster'],
+    };
+  }
+  if (!hasLeader || spare < 0) {
+    return {
+      severity: 'critical',
+      message: `${hasLeader ? 'The quorum cannot be confirmed' : 'No leader'}: ${count}.`,
+      fix: 'An election may be in progress. If this persists, check the peer network and the disks:',
+      commands: ['etcdctl doctor'],
+    };
+  }
+  if (spare > 0) return { severity: 'ok', message: `${count}; ${spare} more may fail.` };
+  const message = `${count}; the next failure stops the cluster.`;
+  if (up.length < voters.length) {
+    return {
+      severity: 'critical',
+      message,
+      fix: 'Bring back the missing members, then confirm:',
+      commands: [STATUS],
+    };
+  }
+  return {
+    severity: voters.length === 1 ? 'info' : 'warning',
+    message,
+    fix: 'For fault tolerance, run three voters. Start each new one with its own name and URLs and:',
+    commands: ['etcd --join ENDPOINTS'],
+  };
+}
+
+function contact(facts: MemberFacts, hasLeader: boolean): Observation[] {
+  const { id: member, isUp, error, status } = facts;
+  const warn = (text: string, fix: string, command: string): Observation[] => [
+    {
+      severity: 'warning',
+      member,
+      message: `${labelOf(facts)} ${text}.`,
+      fix,
+      commands: [command],
+    },
+  ];
+  if (!isUp) {
+    const text = `is unreachable${error ? `: ${error}` : ''}`;
+    // A removal needs a quorum.
+    return hasLeader
+      ? warn(text, 'Start it. If it is lost for good:', `etcdctl member remove ${member}`)
+      : warn(text, 'Start it on its host, for example:', 'systemctl start etcd');
+  }
+  if (error !== undefined) {
+    const fix = 'Check its --advertise-client-urls, or add a reachable URL to --endpoints:';
+    return warn(
+      `is connected to its peers but did not respond: ${error}`,
+      fix,
+      'etcdctl member list',
+    );
+  }
+  if (!hasLeader || status?.hasLeader !== false) return [];
+  return warn(
+    'is cut off from the leader',
+    'Check the network between these peer URLs:',
+    'etcdctl member list',
+  );
+}
+
+export function lag({ members }: ClusterFacts): Observation[] {
+  if (members.every(({ lagEntries }) => lagEntries === undefined)) {
+    return notChecked("the members' progress is unknown");
+  }
+  const behind = members.filter(({ lagEntries = 0 }) => lagEntries >= LAG_ENTRIES);
+  const problems = behind.map(
+    (one): Observation => ({
+      severity: 'warning',
+      member: one.id,
+      message: `${labelOf(one)} is ${one.lagEntries} entries behind.`,
+      fix: 'If its applied index does not catch up, check its disk, CPU and network:',
+      commands: [STATUS],
+    }),
+  );
+  return orPassed(problems, 'The reachable members are up to date.');
+}
+
+export function versions({ members }: ClusterFacts): Observation[] {
+  const all = members.flatMap(({ status, version }) => status?.version || version || []);
+  const distinct = [...new Set(all)].sort();
+  const message = `Members run ${distinct.join(', ')}.`;
+  if (distinct.length === 1) return [{ severity: 'ok', message }];
+  const minors = new Set(all.map((version) => version.split('.', 2).join('.')));
+  const fix = 'Finish the upgrade, one member at a time. To find the older members:';
+  return [{ severity: minors.size > 1 ? 'warning' : 'info', message, fix, commands: [STATUS] }];
+}
+
+export function certificates({ certificates: all, nowMs }: ClusterFacts): Observation[] {
+  if (all === undefined) return notChecked('run etcdctl doctor to inspect certificates');
+  if (all.length === 0) return notChecked('no URL uses TLS');
+  const problems = all.flatMap(({ source, flag, expiresMs }): Observation[] => {
+    if (expiresMs === undefined) return notChecked(`cannot read the certificate of ${source}`);
+    const days = (expiresMs - nowMs) / DAY_MS;
+    if (days > EXPIRY_WARNING_DAYS) return [];
+    const when = `${days < 0 ? 'expired' : 'expires'} at ${jsonTime(expiresMs * 1000)}`;
+    return [
+      {
+        severity: days > EXPIRY_CRITICAL_DAYS ? 'warning' : 'critical',
+        message: `The certificate of ${source} ${when}.`,
+        fix: `Issue a new certificate and replace the file that ${flag} names:`,
+        commands: ['cp NEW_CERTIFICATE FILE'],
+      },
+    ];
+  });
+  return orPassed(problems, `No certificate expires within ${EXPIRY_WARNING_DAYS} days.`);
+}

@@ -1,0 +1,23 @@
+// Parts of the messages and commands of findings.
+
+import type { MemberFacts, Observation } from './facts.js';
+
+export function labelOf({ id, name }: Pick<MemberFacts, 'id' | 'name'>): string {
+  return name === '' ? `Member ${id}` : `Member ${name} (${id})`;
+}
+
+/** Members choose their own URLs, so a command must not paste one unquoted. */
+export function shellWord(text: string): string {
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+}
+
+/** The problems, or else that the check passed. */
+export function orPassed(problems: Observation[], message: string): Observation[] {
+  return problems.length > 0 ? problems : [{ severity: 'ok', message }];
+}
+
+export function notChecked(reason: string): Observation[] {
+  return [{ severity: 'info', message: `Not checked: ${reason}.` }];
+}
+
+export const NO_METRICS = 'no member served /metrics on its client URL';
