@@ -37,6 +37,7 @@ export function declaredMember(): DeclaredMember {
   const server = {
     ...{ metrics, host, log: silentLogger, localId: 1n },
     options: { featureGates: GATES_STANDARD },
+    replica: { lagMs: 0 },
     state: { auth: { isEnabled: false } },
   } as unknown as Server;
   const methods = new GrpcMethods();

@@ -7,7 +7,7 @@
 // other, and need not wait. Opening all ports succeeds or fails as a whole.
 // Source: etcd server/embed/{etcd,serve}.go.
 
-import { Errors } from '../base/errors.js';
+import { Errors, STALE_REPLICA } from '../base/errors.js';
 import {
   CONNECTIONS_RESERVED,
   GRPC_OVERHEAD_BYTES,
@@ -278,6 +278,13 @@ export class Listener {
     const { grpc } = this;
     this.server = server;
     this.interceptor = new Interceptor(server);
+    if (server.replica !== undefined) {
+      server.replica.onStale = () => {
+        // Behind a load balancer, only a new connection reaches another member.
+        grpc.drainConnections();
+        this.interceptor?.endStreams(STALE_REPLICA);
+      };
+    }
     this.services = registerMethods(this.methods, server);
     const isStopping = (): boolean => this.isStopping;
     const options = this.options.http ?? {};

@@ -13,6 +13,7 @@ import type { MemberMetrics } from '../server/metrics/metrics.js';
 import type { Counters } from '../server/requests/counters.js';
 import type { Proposal } from '../server/requests/propose.js';
 import type { ReadAnswer } from '../server/requests/read.js';
+import type { ReadReplica } from '../server/requests/read-replica.js';
 import type { Requests } from '../server/requests/requests.js';
 import type { Answer } from '../server/state/applied.js';
 import type { State } from '../server/state/state.js';
@@ -29,6 +30,7 @@ export interface MemberView {
   /** 0n while no leader is known. */
   readonly lead: MemberId;
   readonly appliedIndex: Index;
+  readonly replica: Pick<ReadReplica, 'isServing' | 'lagMs' | 'onStale'> | undefined;
   isRunning(): boolean;
   /** Calls back once `state` includes everything that was committed before this call. */
   read(answer: ReadAnswer): void;

@@ -49,6 +49,12 @@ export function isEtcdError(value: unknown): value is EtcdError {
   return typeof value === 'object' && value !== null && (value as EtcdError).kind === 'etcd-error';
 }
 
+/** Not in `Errors`, which lists Go etcd's. Clients resume their streams after Unavailable. */
+export const STALE_REPLICA: EtcdError = etcdError(
+  Code.unavailable,
+  'etcdserver: read replica is cut off or too far behind',
+);
+
 export const Errors = {
   emptyKey: etcdError(Code.invalidArgument, 'etcdserver: key is not provided'),
   keyNotFound: etcdError(Code.invalidArgument, 'etcdserver: key not found'),

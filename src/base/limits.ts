@@ -483,6 +483,14 @@ export const HOST_LOOKUP_PAUSE_MS = 1000;
 export const FOUNDER_QUESTION_MS = 1000;
 /** A new member asks whom it joins (etcd: GetClusterFromRemotePeers). */
 export const JOINER_QUESTION_MS = 10_000;
+/** The shortest pause before --join repeats a step. */
+export const JOIN_RETRY_MS = 250;
+/** Up to this --max-learners, the heartbeats of a ReadIndex also go to learners, as in Go etcd. */
+export const FEW_LEARNERS_MAX = 3;
+/** How often a read replica measures its lag within --read-replica-max-lag. */
+export const REPLICA_PROBES_PER_LAG = 10;
+/** ReadIndex rounds that an idle read replica may start without delay. */
+export const REPLICA_ROUNDS_BURST = 20;
 /** Members that start together look for each other so often and so long (etcd: the same). */
 export const FIRST_ELECTION_LOOK_MS = 50;
 export const FIRST_ELECTION_MS = 5000;

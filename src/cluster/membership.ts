@@ -85,6 +85,10 @@ export class Membership {
     return this.isLearner;
   }
 
+  isLocalVoter(): boolean {
+    return this.byId.get(this.localId)?.isLearner === false;
+  }
+
   /** Ids of voters and learners, ascending: the configuration that raft starts with. */
   configuration(): { readonly voters: MemberId[]; readonly learners: MemberId[] } {
     return split([...this.byId.values()]);

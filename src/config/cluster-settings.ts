@@ -50,6 +50,7 @@ export function clusterOptions(
 
 /** As a text: its default is there only if nothing says where the founders are found. */
 function initialClusterOf(read: OptionReader): string {
+  if (read.text('join') !== '') return '';
   const given = read.text('initial-cluster');
   const isStandard = given === STANDARD_CLUSTER;
   // A flag says what it says; in a file the default is as good as nothing.
@@ -80,7 +81,7 @@ function discoveryOf(read: OptionReader): DiscoveryOptions | undefined {
     requestTimeoutMs: read.durationMs('discovery-request-timeout'),
     keepalive: intervalMs > 0 && timeoutMs > 0 ? { intervalMs, timeoutMs } : undefined,
     tls: tlsOf(read),
-    account: accountOf(read),
+    account: accountOf(read, 'discovery'),
   };
 }
 
@@ -97,9 +98,12 @@ function tlsOf(read: OptionReader): RegistryDiscovery['tls'] {
 }
 
 /** `name:password`, or both apart. */
-function accountOf(read: OptionReader): RegistryDiscovery['account'] {
-  const given = read.text('discovery-user');
-  const password = read.text('discovery-password');
+export function accountOf(
+  read: OptionReader,
+  prefix: 'discovery' | 'join',
+): RegistryDiscovery['account'] {
+  const given = read.text(`${prefix}-user`);
+  const password = read.text(`${prefix}-password`);
   if (given === '') return undefined;
   const colon = given.indexOf(':');
   if (password !== '' || colon < 0) return { user: given, password };

@@ -16,7 +16,7 @@ import {
   WATCH_PROGRESS_INTERVAL_MS,
   WAL_PURGE_INTERVAL_MS,
 } from '../base/limits.js';
-import type { DiscoveryOptions } from './discovery-options.js';
+import type { DiscoveryOptions, RegistryDiscovery } from './discovery-options.js';
 import { type FeatureGates, GATES_STANDARD } from './feature-gates.js';
 import type { OidcOptions } from '../auth/id-tokens.js';
 
@@ -24,6 +24,17 @@ import type { OidcOptions } from '../auth/id-tokens.js';
 export type Retention =
   | { readonly kind: 'periodic'; readonly periodMs: number }
   | { readonly kind: 'revision'; readonly revisions: number };
+
+export interface JoinOptions extends Pick<RegistryDiscovery, 'endpoints' | 'tls' | 'account'> {
+  readonly replaces: boolean;
+  /** 0: no limit. */
+  readonly timeoutMs: number;
+}
+
+export interface ReadReplicaOptions {
+  readonly lagMsMax: number;
+  readonly batchIntervalMs: number;
+}
 
 export interface MemberOptions {
   readonly name: string;
@@ -44,6 +55,8 @@ export interface MemberOptions {
   readonly discovery: DiscoveryOptions | undefined;
   /** The others are lost: go on without them. */
   readonly forceNewCluster: boolean;
+  readonly join?: JoinOptions;
+  readonly readReplica?: ReadReplicaOptions;
 
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;

@@ -9,6 +9,7 @@
 import type { OptionGroup, OptionRow } from './option-row.js';
 import { CLUSTER_OPTIONS } from './options-cluster.js';
 import { MEMBER_OPTIONS } from './options-member.js';
+import { SCALING_OPTIONS } from './options-scaling.js';
 import { AUTH_OPTIONS, SECURITY_OPTIONS } from './options-security.js';
 import {
   FEATURE_OPTIONS,
@@ -23,6 +24,7 @@ import { LOGIN_OPTIONS } from './options-logins.js';
 export const OPTION_GROUPS: readonly OptionGroup[] = [
   { title: 'Member', rows: MEMBER_OPTIONS },
   { title: 'Clustering', rows: CLUSTER_OPTIONS },
+  { title: 'Joining and read replicas', rows: SCALING_OPTIONS },
   { title: 'Security', rows: SECURITY_OPTIONS },
   { title: 'Auth', rows: AUTH_OPTIONS },
   { title: 'Single sign-on and audit', rows: LOGIN_OPTIONS },

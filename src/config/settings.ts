@@ -16,6 +16,7 @@ import { parseBoolean, parseDurationMs } from './flag-values.js';
 import { type ListenSettings, listenSettings } from './listen-settings.js';
 import type { OptionReader } from './option-reader.js';
 import { retentionOf } from './retention.js';
+import { scalingOptions } from './scaling-settings.js';
 import { userOptions } from './user-settings.js';
 import { type Directories, walDirComplaint } from './wal-directory.js';
 import { memoryLimitBytes } from '../host/node/node-limits.js';
@@ -68,6 +69,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     name: read.text('name'),
     ...directories(read),
     ...clusterOptions(read),
+    ...scalingOptions(read),
     advertisePeerUrls: read.urls('initial-advertise-peer-urls'),
     advertiseClientUrls: read.urls('advertise-client-urls'),
     heartbeatIntervalMs: read.integer('heartbeat-interval'),

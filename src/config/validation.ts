@@ -17,6 +17,7 @@ import { splitComplaint } from './listen-settings.js';
 import type { OptionReader } from './option-reader.js';
 import { peerTlsComplaint } from './peer-tls-settings.js';
 import { modeComplaint, retentionComplaint } from './retention.js';
+import { scalingError } from './scaling-settings.js';
 import { certificateComplaint, clientTlsComplaint, tlsComplaint } from './tls-settings.js';
 import { tokenComplaint } from './user-settings.js';
 
@@ -39,6 +40,7 @@ export function settingsComplaint(read: OptionReader, log: Logger): string | und
     clusterStateComplaint(read) ??
     discoveryComplaint(read) ??
     timingComplaint(read) ??
+    scalingError(read) ??
     advertiseComplaint(read, log) ??
     modeComplaint(read) ??
     tracingComplaint(read) ??

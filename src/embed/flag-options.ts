@@ -118,6 +118,34 @@ export interface FlagOptions {
   readonly autoCompactionRetention?: string;
   /** Interpret 'auto-compaction-retention' one of: periodic|revision. Default: `periodic`. */
   readonly autoCompactionMode?: string;
+  /** Comma-separated client URLs of a running cluster that this member adds itself to. */
+  readonly join?: string;
+  /**
+   * If this member has no data, first remove the dead member that has its name or peer URL.
+   * Default: `false`.
+   */
+  readonly joinReplace?: boolean;
+  /** Time to keep trying to add this member (0 means no limit). Default: `10m`. */
+  readonly joinTimeoutMs?: number;
+  /** User with the root role for --join, as name or name:password. */
+  readonly joinUser?: string;
+  /** Password of --join-user. */
+  readonly joinPassword?: string;
+  /** CA bundle that verifies the --join endpoints. */
+  readonly joinCacert?: string;
+  /** Client certificate file for --join. */
+  readonly joinCert?: string;
+  /** Client key file for --join. */
+  readonly joinKey?: string;
+  /** Stay a learner, and serve all client requests. Default: `false`. */
+  readonly readReplica?: boolean;
+  /** Lag at which a read replica stops serving (0 means five election timeouts). Default: `0s`. */
+  readonly readReplicaMaxLagMs?: number;
+  /**
+   * Time between the ReadIndex requests of a busy read replica (0 disables the delay). Default:
+   * `5ms`.
+   */
+  readonly readReplicaBatchIntervalMs?: number;
   /** Path to the client server TLS cert file. */
   readonly certFile?: string;
   /** Path to the client server TLS key file. */

@@ -105,7 +105,7 @@ export class ToldOptions {
 
   /** Who is told of no founders founds a cluster of itself. */
   found(founders: ReadonlyMap<string, readonly string[]> = this.itself()): void {
-    const isTold = ['initial-cluster', 'discovery-srv', 'discovery-endpoints'];
+    const isTold = ['initial-cluster', 'discovery-srv', 'discovery-endpoints', 'join'];
     if (isTold.some((name) => this.texts.has(name))) return;
     this.texts.set('initial-cluster', initialClusterText(founders));
   }

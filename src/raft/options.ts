@@ -44,6 +44,8 @@ export interface RaftOptions {
   readonly leaseReads?: boolean;
   /** Answer reads at once where there is one voter, as Go's leader does (scenarios); read-index.ts. */
   readonly trustsOneVoter?: boolean;
+  /** Send the heartbeats that confirm a read only to voters. Go's leader also sends them to learners. */
+  readonly readsSkipLearners?: boolean;
   readonly disableProposalForwarding?: boolean;
   readonly disableConfChangeValidation?: boolean;
   /** A leader that removes or demotes itself becomes a follower at once. */
@@ -62,6 +64,7 @@ export interface Settings {
   readonly preVote: boolean;
   readonly leaseReads: boolean;
   readonly trustsOneVoter: boolean;
+  readonly readsSkipLearners: boolean;
   readonly disableProposalForwarding: boolean;
   readonly disableConfChangeValidation: boolean;
   readonly stepDownOnRemoval: boolean;
@@ -79,6 +82,7 @@ export function settingsOf(options: RaftOptions): Settings {
     preVote: options.preVote,
     leaseReads: options.leaseReads ?? false,
     trustsOneVoter: options.trustsOneVoter ?? false,
+    readsSkipLearners: options.readsSkipLearners ?? false,
     disableProposalForwarding: options.disableProposalForwarding ?? false,
     disableConfChangeValidation: options.disableConfChangeValidation ?? false,
     stepDownOnRemoval: options.stepDownOnRemoval ?? false,

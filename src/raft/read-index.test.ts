@@ -136,3 +136,16 @@ test('a heartbeat answer echoes what came, whatever it is', () => {
     assert.deepEqual(at(turn(follower), 0).context, context);
   }
 });
+
+test('with readsSkipLearners, a learner receives only the regular heartbeats', () => {
+  for (const readsSkipLearners of [false, true]) {
+    const leader = at(openCluster(2, { readsSkipLearners }), 0);
+    leader.raft.applyConfChange(newConfChange({ type: ConfChangeType.addLearnerNode, nodeId: 3n }));
+    turn(leader);
+    const recipients = (): bigint[] => turn(leader).map(({ to }) => to);
+    leader.raft.readIndex(bytes('r'));
+    assert.deepEqual(recipients(), readsSkipLearners ? [2n] : [2n, 3n]);
+    leader.raft.tick();
+    assert.deepEqual(recipients(), [2n, 3n]);
+  }
+});

@@ -59,7 +59,7 @@ function startRead(core: Core, request: Message): void {
   if (core.reads.count() >= RAFT_READS_WAITING_MAX) return;
   core.reads.add(request, core.log.committed);
   core.reads.acknowledgeOwn(core.id);
-  broadcastHeartbeat(core);
+  broadcastHeartbeat(core, core.settings.readsSkipLearners);
 }
 
 /** To whom it came from; our own become read states. */

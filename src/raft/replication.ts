@@ -50,9 +50,10 @@ export function broadcastAppend(core: Core): void {
 }
 
 /** Regular or for a read: with the count of reads, as long as any are waiting. */
-export function broadcastHeartbeat(core: Core): void {
+export function broadcastHeartbeat(core: Core, skipsLearners = false): void {
   const context = core.reads.context();
   for (const progress of core.tracker.members) {
+    if (skipsLearners && progress.isLearner) continue;
     if (progress.id !== core.id) sendHeartbeat(core, progress, context);
   }
 }

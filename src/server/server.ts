@@ -37,6 +37,7 @@ import { Counters } from './requests/counters.js';
 import type { Proposal } from './requests/propose.js';
 import { effectiveQuotaBytes, hasRoom, tellOfQuota } from './state/quota.js';
 import type { ReadAnswer } from './requests/read.js';
+import { ReadReplica } from './requests/read-replica.js';
 import { Requests } from './requests/requests.js';
 import { ResponseHeaders } from './requests/response-header.js';
 import { SpaceAlarm } from './requests/space-alarm.js';
@@ -72,6 +73,8 @@ export class Server {
   /** What is under way, and how long it takes. */
   readonly requests: Requests;
   readonly counters: Counters = new Counters(this);
+  /** Undefined without --read-replica. */
+  readonly replica: ReadReplica | undefined;
   /** Members, leader, version: changes of the running cluster. */
   readonly administration: Administration;
   /** What it does for its data. */
@@ -107,6 +110,7 @@ export class Server {
     this.currentState = this.buildState(booted).finish();
     this.watch = new WatchFeed(host, this.state.store);
     this.requests = this.makeRequests();
+    this.replica = this.makeReadReplica();
     this.apply = this.makeApply();
     this.replication = this.makeReplicatedLog();
     this.administration = this.makeAdministration();
@@ -156,10 +160,17 @@ export class Server {
     this.leaseTime.start();
     this.housekeeping.start();
     this.versions.start(() => {
-      if (this.phase === 'running') ready();
+      if (this.phase === 'running') this.completeStart(ready);
     });
     this.tickLater();
     this.replication.start();
+  }
+
+  private completeStart(ready: () => void): void {
+    this.administration.completeJoin(() => {
+      this.replica?.start();
+      ready();
+    });
   }
 
   /**
@@ -324,10 +335,23 @@ export class Server {
       localId: this.localId,
       propose: (entries) => this.replication.propose(entries),
       readIndex: (context) => this.replication.readIndex(context),
+      admitRound: () => this.replica?.admitRound() ?? true,
       committedIndex: () => this.replication.committedIndex,
       takesProposals: () => this.replication.takesProposals(),
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),
       appliedIndex: () => this.apply.appliedIndex,
+      scheduleTurn: () => this.replication.scheduleTurn(),
+    });
+  }
+
+  private makeReadReplica(): ReadReplica | undefined {
+    const { readReplica } = this.options;
+    if (readReplica === undefined) return undefined;
+    return new ReadReplica({
+      ...this.ports,
+      options: readReplica,
+      isVoter: () => this.state.membership.isLocalVoter(),
+      read: (answer) => this.read(answer),
       scheduleTurn: () => this.replication.scheduleTurn(),
     });
   }
@@ -509,6 +533,7 @@ export class Server {
       const nowUs = host.clock.monotonicUs();
       this.leader.onTick(nowUs);
       this.requests.expire(nowUs);
+      this.replica?.tick(nowUs);
       this.counters.expire(nowUs);
       this.leaseTime.expire(nowUs);
     });
@@ -522,6 +547,7 @@ export class Server {
     this.apply.stop();
     this.housekeeping.stop();
     this.versions.stop();
+    this.administration.cancelJoin();
     this.leaseTime.stop();
     this.booted.tokens.stop();
   }

@@ -5,7 +5,9 @@
 // its promise callbacks run before virtual time advances. Their order is deterministic.
 
 import { Client, type ClientOptions } from '../client/client.js';
-import type { MemberOptions } from '../config/member-options.js';
+import type { JoinOptions, MemberOptions } from '../config/member-options.js';
+import type { Publication } from '../mvcc/answers.js';
+import type { LogFields } from '../base/log.js';
 import type { MemberView } from './checkers/checkers.js';
 import { clusterOptions, nameOf, optionsOf, peerUrlsOf } from './cluster-profile.js';
 import { CLIENT_PORT, PEER_PORT } from './profile.js';
@@ -41,6 +43,8 @@ export interface ClusterMember {
   readonly drive: SimDrive;
   readonly running: SimulatedMember;
   view: MemberView | undefined;
+  /** Called if the member refuses to start or stops itself. By default the run fails. */
+  onExit: (message: string) => void;
   /** Added to each write and sync of a file. */
   diskDelayUs: (path: string) => number;
 }
@@ -60,6 +64,8 @@ export class ClientCluster {
   readonly members: ClusterMember[] = [];
   /** Applied to the members that start from now on. */
   memberOptions: Partial<MemberOptions> = {};
+  onPublished: (publication: Publication) => void = () => undefined;
+  onLog: (message: string, fields: LogFields) => void = () => undefined;
   private readonly print: ((line: string) => void) | undefined;
   private hosts = 0;
   private hasMicrotasks = false;
@@ -158,6 +164,40 @@ export class ClientCluster {
     await this.untilServing();
   }
 
+  /** Starts a member with --join on an empty drive. */
+  join(
+    name: string,
+    flags: Partial<JoinOptions> = {},
+    options: Partial<MemberOptions> = {},
+  ): ClusterMember {
+    const endpoints = this.members.map(({ endpoint }) => endpoint);
+    const join = {
+      endpoints,
+      replaces: false,
+      timeoutMs: 0,
+      tls: undefined,
+      account: undefined,
+      ...flags,
+    };
+    const shared = this.memberOptions;
+    this.memberOptions = { ...shared, join, ...options };
+    this.boot(name, clusterOptions([]));
+    this.memberOptions = shared;
+    return this.members[this.members.length - 1];
+  }
+
+  /** The machine and its disk are lost. The cluster still lists the member. */
+  async destroy(member: ClusterMember): Promise<void> {
+    this.trace(`fault: ${member.name} is destroyed`);
+    member.running.crash();
+    this.members.splice(this.members.indexOf(member), 1);
+    await this.sleep(1);
+  }
+
+  async until(isDone: () => boolean): Promise<void> {
+    while (!isDone()) await this.sleep(50);
+  }
+
   async enableAuth({ rpc: { auth } }: Client): Promise<void> {
     await auth.userAdd({ name: ROOT_ACCOUNT.user, password: ROOT_ACCOUNT.password });
     await auth.userGrantRole({ user: ROOT_ACCOUNT.user, role: 'root' });
@@ -249,16 +289,19 @@ export class ClientCluster {
         (kind === 'write' || kind === 'sync' ? member.diskDelayUs(path) : 0),
       sabotage: {},
       events: {
-        log: (level, message) => this.trace(`${name} ${level} ${message}`),
+        log: (level, message, fields) => {
+          this.trace(`${name} ${level} ${message} ${fields.reason ?? ''}`);
+          this.onLog(message, fields);
+        },
         restored: (view) => {
           member.view = view;
         },
-        published: () => undefined,
+        published: (publication) => this.onPublished(publication),
         ready: () => undefined,
         answered: () => undefined,
         gone: (gone) => {
           if (gone.kind === 'failed') this.fail(gone.error);
-          else if ('message' in gone) this.fail(new Violation(`${name} exited: ${gone.message}`));
+          else if ('message' in gone) member.onExit(gone.message);
         },
       },
     });
@@ -268,6 +311,7 @@ export class ClientCluster {
       drive,
       running,
       view: undefined,
+      onExit: (message) => this.fail(new Violation(`${name} exited: ${message}`)),
       diskDelayUs: () => 0,
     };
     this.members.push(member);

@@ -9,6 +9,7 @@
 //   --sessions             only the client library against half-alive members, which otherwise
 //                          runs in addition for every fourth seed, unless a kind is given
 //   --tenants              only tenants and counters
+//   --scaling              only joins, replacements and read replicas
 //   --seam direct|network  for members alone; otherwise each seed draws its own
 //   --leases               the simulation of leases in place of the one of keys; with --cluster
 //                          that of leases in a cluster
@@ -24,6 +25,7 @@ import { nodeClock } from '../host/node/node-clock.js';
 import { simulateClusterLeases } from './cluster-leases.js';
 import { simulateCluster } from './cluster-simulation.js';
 import { simulateLeases } from './lease-simulation.js';
+import { simulateScaling } from './scaling-simulation.js';
 import { simulateSessions } from './session-simulation.js';
 import { type SimulationResult, simulate } from './simulation.js';
 import { simulateTenants } from './tenant-simulation.js';
@@ -49,6 +51,7 @@ interface Flags {
   readonly isTraced: boolean;
   readonly seam: Seam | undefined;
   readonly isAboutLeases: boolean;
+  readonly isAboutScaling: boolean;
   readonly isAboutSessions: boolean;
   readonly isAboutTenants: boolean;
   readonly isUnrest: boolean;
@@ -84,6 +87,7 @@ async function main(): Promise<void> {
 const SWITCHES: ReadonlySet<string> = new Set([
   '--trace',
   '--leases',
+  '--scaling',
   '--sessions',
   '--tenants',
   '--alone',
@@ -127,6 +131,7 @@ function parseFlags(args: readonly string[]): Flags | string {
     secondsMax,
     isTraced,
     seam,
+    isAboutScaling: args.includes('--scaling'),
     isAboutSessions,
     isAboutTenants: args.includes('--tenants'),
     isAboutLeases,
@@ -168,6 +173,7 @@ async function runSeed(seed: number, flags: Flags): Promise<SimulationResult[]> 
     (isAlone ?? seed % ALONE_EACH === 0)
       ? simulate({ ...options, ...(seam && { seam }) })
       : simulateCluster({ ...options, ...(isUnrest && { isUnrest }) });
+  if (flags.isAboutScaling) return runChecked(seed, () => simulateScaling(options));
   if (flags.isAboutTenants) return runChecked(seed, () => simulateTenants(options));
   const results = isAboutSessions ? [] : await runChecked(seed, run);
   const hasSessions = isAboutSessions || (isAlone === undefined && seed % ALONE_EACH === 0);
@@ -250,7 +256,7 @@ class Totals {
     if (result.failure === undefined) return;
     this.failures++;
     const [line] = result.failure.split('\n');
-    const hasOwnFlag = result.seam === 'sessions' || result.seam === 'tenants';
+    const hasOwnFlag = SWITCHES.has(`--${result.seam}`);
     const other = hasOwnFlag ? `--${result.seam}` : `--seam ${result.seam}`;
     const kind = isOfCluster(result.seam) ? this.clusterFlag : other;
     writeLine(`FAILED: ${line} (npm run sim -- --seed ${result.seed} ${kind} --trace)`);

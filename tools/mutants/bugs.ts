@@ -119,7 +119,7 @@ const MEMBER_BUGS: readonly Bug[] = [
       },
       {
         file: 'src/server/server.ts',
-        find: "this.versions.start(() => {\n      if (this.phase === 'running') ready();\n    });",
+        find: "this.versions.start(() => {\n      if (this.phase === 'running') this.completeStart(ready);\n    });",
         replace: 'this.versions.start(() => undefined);\n    ready();',
       },
     ],

@@ -2,7 +2,7 @@
 // their clients open them again elsewhere, from where they are. Those that end by themselves may
 // finish.
 
-import { Errors } from '../../base/errors.js';
+import { type EtcdError, Errors } from '../../base/errors.js';
 import type { RunningCall } from '../../rpc/server-call.js';
 
 const FINITE = new Set(['/etcdserverpb.Maintenance/Snapshot', '/etcdserverpb.KV/RangeStream']);
@@ -23,8 +23,8 @@ export class EndlessStreams {
     this.calls.add(call);
   }
 
-  abort(): void {
-    for (const call of this.calls) call.abort(Errors.stopped);
+  abort(error: EtcdError = Errors.stopped): void {
+    for (const call of this.calls) call.abort(error);
     this.calls.clear();
   }
 }

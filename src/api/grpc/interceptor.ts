@@ -1,5 +1,5 @@
 // What holds for every call before its method: a learner serves next to nothing, and a client may
-// ask for a leader (metadata `hasleader`).
+// ask for a leader (metadata `hasleader`). A read replica serves everything unless it is stale.
 //
 // When the member stops, streams that would go on for ever are ended at once, and no new one
 // begins: clients open them again at another member, from where they are. What ends by itself may
@@ -10,7 +10,7 @@
 // election ends none. Source: etcd server/etcdserver/api/v3rpc/{interceptor,util}.go.
 
 import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
-import { type EtcdError, Errors } from '../../base/errors.js';
+import { type EtcdError, Errors, STALE_REPLICA } from '../../base/errors.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { CallKind, RunningCall } from '../../rpc/server-call.js';
@@ -50,7 +50,10 @@ export class Interceptor {
   check(call: RunningCall, kind: CallKind, request: Uint8Array | undefined): EtcdError | undefined {
     const { server } = this;
     if (kind === 'stream' && this.isStopped) return Errors.stopped;
-    if (server.state.membership.isLocalLearner() && !isForLearners(call.path, request)) {
+    if (server.replica !== undefined) {
+      const error = server.replica.isServing ? undefined : staleReplicaError(call, kind);
+      if (error !== undefined) return error;
+    } else if (server.state.membership.isLocalLearner() && !isForLearners(call.path, request)) {
       return Errors.notSupportedForLearner;
     }
     const version = call.metadata('client-api-version');
@@ -74,6 +77,10 @@ export class Interceptor {
       this.counted[kind] = counted;
     }
     counted.calls.value += 1;
+  }
+
+  endStreams(error: EtcdError): void {
+    this.endless.abort(error);
   }
 
   stop(): void {
@@ -105,6 +112,24 @@ export class Interceptor {
     if (this.streams.size > 0) this.lookLater();
     else this.leaderlessLooks = 0;
   }
+}
+
+/** What a stale read replica still serves, for diagnosis and recovery. */
+const DIAGNOSTIC_PATHS: readonly string[] = [
+  '/etcdserverpb.Maintenance/Status',
+  '/etcdserverpb.Maintenance/Snapshot',
+  '/etcdserverpb.Cluster/MemberList',
+];
+
+/**
+ * Chooses the error that makes clientv3 try another endpoint. It retries reads and streams after
+ * Unavailable, but writes only after a learner's rejection, which in turn would cancel a watch.
+ */
+function staleReplicaError(call: RunningCall, kind: CallKind): EtcdError | undefined {
+  if (DIAGNOSTIC_PATHS.includes(call.path)) return undefined;
+  if (kind !== 'stream' && call.path !== '/etcdserverpb.KV/Range')
+    return Errors.notSupportedForLearner;
+  return call.metadata('hasleader') === 'true' ? Errors.noLeader : STALE_REPLICA;
 }
 
 /** Whether a member without a vote, which may be far behind, serves this call. */

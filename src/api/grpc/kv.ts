@@ -151,7 +151,8 @@ class KvService {
   refusesPut(call: ServerCall): EtcdError | undefined {
     const { server } = this;
     if (!server.isFullFor(call.callsOpen) || server.lead === 0n) return undefined;
-    return server.state.membership.isLocalLearner() ? undefined : Errors.tooManyRequests;
+    const isServing = server.replica?.isServing ?? !server.state.membership.isLocalLearner();
+    return isServing ? Errors.tooManyRequests : undefined;
   }
 
   /** HOT: bench/load put. */

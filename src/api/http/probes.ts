@@ -7,7 +7,7 @@
 // finishes. Bodies are Go's, byte for byte. Source: etcd server/etcdserver/api/etcdhttp/health.go.
 
 import { utf8 } from '../../base/bytes.js';
-import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { type EtcdError, Errors, isEtcdError, STALE_REPLICA } from '../../base/errors.js';
 import type { Registry } from '../../base/metrics.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
@@ -52,7 +52,7 @@ const CHECKS: Readonly<Record<'livez' | 'readyz', readonly Check[]>> = {
     {
       name: 'non_learner',
       run: ({ server }, verdict) => {
-        const isLearner = server.state.membership.isLocalLearner();
+        const isLearner = server.replica === undefined && server.state.membership.isLocalLearner();
         verdict(isLearner ? 'not supported for learner' : undefined);
       },
     },
@@ -185,6 +185,10 @@ function readWithOthers(
 ): void {
   if (isStopping()) {
     done(Errors.stopped);
+    return;
+  }
+  if (server.replica?.isServing === false) {
+    done(STALE_REPLICA);
     return;
   }
   server.read((refusal) => {

@@ -54,6 +54,15 @@ function sampleMember(registry: Registry, server: MetricsView): void {
     'Whether or not this member is a learner. 1 if is, 0 otherwise.',
     () => Number(server.state.membership.isLocalLearner()),
   );
+  const { replica } = server;
+  if (replica !== undefined) {
+    registry.sampled(
+      'gauge',
+      'etcd_server_read_replica_lag_seconds',
+      'Upper bound on the age of the data on this read replica.',
+      () => replica.lagMs / 1000,
+    );
+  }
   registry.sampled(
     'gauge',
     'etcd_server_quota_backend_bytes',

@@ -102,14 +102,16 @@ export class GrpcServer {
     if (this.sessions.size === 0) return this.close();
     for (const session of [...this.sessions]) session.announceStop();
     const { timers } = this.options;
-    const drainAll = () => {
-      for (const session of [...this.sessions]) session.drain();
-    };
     this.stopTimers.push(
-      timers.after(Math.min(graceMs, STOP_PONG_MS), drainAll),
+      timers.after(Math.min(graceMs, STOP_PONG_MS), () => this.drainConnections()),
       timers.after(graceMs, () => this.close()),
     );
     if (this.sessions.size === 0) this.close();
+  }
+
+  /** Sends GOAWAY on the open connections. Each closes when its calls have ended. */
+  drainConnections(): void {
+    for (const session of [...this.sessions]) session.drain();
   }
 
   /** Cuts everything. */

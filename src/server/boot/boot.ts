@@ -10,7 +10,7 @@ import { createTokens } from '../../auth/token-options.js';
 import type { Tokens } from '../../auth/tokens.js';
 import { assert } from '../../base/assert.js';
 import { utf8 } from '../../base/bytes.js';
-import { RAFT_LOG_BYTES_MAX, RAFT_LOG_READ_BYTES } from '../../base/limits.js';
+import { FEW_LEARNERS_MAX, RAFT_LOG_BYTES_MAX, RAFT_LOG_READ_BYTES } from '../../base/limits.js';
 import type { Logger, LogLevel } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import { type ClusterId, hex, type Index, type MemberId } from '../../base/units.js';
@@ -496,6 +496,7 @@ class Boot {
       inflightMessagesMax: 512,
       checkQuorum: true,
       preVote: member.preVote,
+      readsSkipLearners: member.learnersMax > FEW_LEARNERS_MAX,
     });
   }
 

@@ -29,6 +29,7 @@ import type { RegistryDiscovery } from '../../config/discovery-options.js';
 import { type BootstrapPorts, joinCluster } from './join.js';
 import { askCluster } from './other-members.js';
 import { openRegistry } from './registry.js';
+import { selfJoin } from './self-join.js';
 
 /** Once, later; a text says why the member does not start. */
 export type BootstrapDone = (result: Founding | string) => void;
@@ -54,7 +55,13 @@ class Bootstrap {
     if (this.done === undefined) return;
     const { member } = this.ports;
     const { discovery, name, advertisePeerUrls } = member;
-    if (discovery?.kind === 'registry') this.begin(new Map([[name, advertisePeerUrls]]));
+    if (member.join !== undefined) {
+      this.pending.push(selfJoin(this.ports, member.join, (result) => this.end(result)));
+    } else if (member.readReplica !== undefined && member.initialClusterState === 'new') {
+      this.end(
+        '--read-replica cannot bootstrap a cluster; add --join with the client URLs of a running one',
+      );
+    } else if (discovery?.kind === 'registry') this.begin(new Map([[name, advertisePeerUrls]]));
     else if (discovery?.kind === 'srv') {
       const question = { ...discovery, name, advertisePeerUrls };
       this.pending.push(

@@ -37,6 +37,10 @@ export function joinCluster(
   return joining;
 }
 
+export function replicaIsVoter(id: MemberId): string {
+  return `--read-replica requires a learner, but member ${hex(id)} is a voter; remove it first`;
+}
+
 const NO_CLUSTER = 'could not retrieve cluster information from the given URLs';
 const NO_MEMBERS = 'failed to get raft cluster member(s) from the given URLs';
 
@@ -140,6 +144,10 @@ class Joining {
         `member ${hex(local.id)} has already been bootstrapped: its data is missing, so ` +
           'remove it from the cluster and add it again',
       );
+      return;
+    }
+    if (member.readReplica !== undefined && !local.isLearner) {
+      this.end(replicaIsVoter(local.id));
       return;
     }
     const asking = { log, askPeer, timeoutMs: requestTimeoutMs(member) };

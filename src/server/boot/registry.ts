@@ -35,6 +35,16 @@ const NOTHING: RegistryListing = { revision: 0, entries: [] };
 
 /** A text says what is wrong with the options. */
 export function openRegistry(host: Host, options: RegistryDiscovery): Registry | string {
+  const connection = openConnection(host, options);
+  if (typeof connection === 'string') return connection;
+  return new EtcdRegistry(connection, options.requestTimeoutMs);
+}
+
+/** Connects to the client ports of a cluster, or returns what is wrong with the options. */
+export function openConnection(
+  host: Host,
+  options: Omit<RegistryDiscovery, 'kind' | 'token' | 'requestTimeoutMs'>,
+): Connection | string {
   const tls = tlsOf(host.disk, options.tls);
   if (typeof tls === 'string') return tls;
   const endpoints: Endpoint[] = [];
@@ -43,17 +53,20 @@ export function openRegistry(host: Host, options: RegistryDiscovery): Registry |
     if (endpoint === undefined) return `invalid endpoint: ${JSON.stringify(text)}`;
     endpoints.push(endpoint);
   }
-  return new EtcdRegistry(
-    new Connection({
-      host,
-      endpoints,
-      connectTimeoutMs: options.dialTimeoutMs,
-      receiveBytesMax: DISCOVERY_ANSWER_BYTES_MAX,
-      keepalive: options.keepalive,
-      account: options.account,
-    }),
-    options.requestTimeoutMs,
-  );
+  return new Connection({
+    host,
+    endpoints,
+    connectTimeoutMs: options.dialTimeoutMs,
+    receiveBytesMax: DISCOVERY_ANSWER_BYTES_MAX,
+    keepalive: options.keepalive,
+    account: options.account,
+  });
+}
+
+/** Includes the connection error if no endpoint was reachable. */
+export function failureText(connection: Connection, status: GrpcStatus): string {
+  const { message, cause } = connection.errorOf(status);
+  return cause instanceof Error ? `${message} (${cause.message})` : message;
 }
 
 class EtcdRegistry implements Registry {
@@ -138,8 +151,7 @@ class EtcdRegistry implements Registry {
   /** With why no endpoint could be reached, where that was it. */
   private failureOf(status: GrpcStatus): string | undefined {
     if (status.code === Code.ok) return undefined;
-    const { message, cause } = this.connection.errorOf(status);
-    return cause instanceof Error ? `${message} (${cause.message})` : message;
+    return failureText(this.connection, status);
   }
 }
 

@@ -9,6 +9,7 @@ import type { PeerTransport } from '../../peer/ports.js';
 import type { Answer, Outcome } from '../state/applied.js';
 import type { AskLeader } from '../consensus/ask-leader.js';
 import { Downgrades } from './downgrades.js';
+import { JoinCompletion } from './join-completion.js';
 import { Leadership, type LeadershipPorts } from '../consensus/leadership.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { ServerMetrics } from '../metrics/metrics.js';
@@ -46,6 +47,7 @@ export class Administration {
   readonly downgrades: Downgrades;
   private readonly ports: AdministrationPorts;
   private readonly timeoutMs: number;
+  private join: JoinCompletion | undefined;
 
   constructor(ports: AdministrationPorts) {
     const { host, options } = ports;
@@ -75,6 +77,19 @@ export class Administration {
     const promotion = new Promotion(ports, { id, token }, answer);
     promotion.start();
     return promotion;
+  }
+
+  /** Calls `done` when a member with --join has its final role, and at once for other members. */
+  completeJoin(done: () => void): void {
+    if (this.ports.options.join === undefined) done();
+    else {
+      this.join = new JoinCompletion({ ...this.ports, reconfiguration: this.members }, done);
+      this.join.step();
+    }
+  }
+
+  cancelJoin(): void {
+    this.join?.stop();
   }
 
   /** End of turn. */

@@ -34,6 +34,8 @@ export interface LinearizableReadsPorts {
   readonly appliedIndex: () => Index;
   readonly metrics: Pick<ServerMetrics, 'readIndexesFailed' | 'readIndexesSlow'>;
   readonly scheduleTurn: () => void;
+  /** If it returns false, reads keep waiting until a later `flush`. */
+  readonly admitRound?: () => boolean;
 }
 
 export class LinearizableReads {
@@ -57,6 +59,7 @@ export class LinearizableReads {
   /** End of turn: starts a round if reads wait and none is being asked. */
   flush(): void {
     if (this.asking !== undefined || this.waiting.length === 0) return;
+    if (this.ports.admitRound?.() === false) return;
     const nowUs = this.ports.nowUs();
     this.asking = {
       contexts: new Set(),

@@ -21,6 +21,7 @@ export interface RequestsPorts {
   readonly localId: MemberId;
   readonly propose: Raft['proposeBatch'];
   readonly readIndex: (context: Uint8Array) => void;
+  readonly admitRound: () => boolean;
   readonly committedIndex: () => Index;
   readonly takesProposals: () => boolean;
   readonly timeoutError: (sinceUs: number) => EtcdError;
@@ -62,6 +63,7 @@ export class Requests {
       ...{ nowUs, timeoutMs, metrics, appliedIndex, scheduleTurn },
       nextContext: () => ids.whole(ids.next()),
       readIndex: ports.readIndex,
+      admitRound: ports.admitRound,
     });
   }
 

@@ -211,7 +211,7 @@ const TELL_NOTHING: readonly number[] = [
   Code.resourceExhausted,
 ];
 
-function outcomeOf(request: Request, { code, message, bytes }: DirectAnswer): Outcome {
+export function outcomeOf(request: Request, { code, message, bytes }: DirectAnswer): Outcome {
   if (code === Code.ok) return { kind: 'answer', response: decodeResponse(request.kind, bytes) };
   const tellsNothing = TELL_NOTHING.includes(code) && message !== Errors.tooManyRequests.message;
   return tellsNothing ? { kind: 'unknown', reason: message } : { kind: 'refused', code, message };

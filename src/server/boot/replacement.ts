@@ -1,0 +1,52 @@
+// Decides whether --join-replace may remove a member: it must not respond, and a quorum must respond
+// without it. The second rule keeps the cluster available even if the old member is only unreachable
+// from this machine.
+
+import { hex } from '../../base/units.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+import { requestTimeoutMs } from '../../config/member-options.js';
+import type { Question } from '../consensus/ask-member.js';
+import type { BootstrapPorts } from './join.js';
+
+/** Calls `done` once, later, with the reason if `old` must not be removed. */
+export function checkReplacement(
+  { askPeer, member: options }: BootstrapPorts,
+  members: readonly MemberRecord[],
+  old: MemberRecord,
+  done: (error: string | undefined) => void,
+): Question {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const probed = old.isLearner ? [old] : voters;
+  const targets = probed.flatMap((member) => member.peerUrls.map((url) => ({ member, url })));
+  const alive = new Set<MemberRecord>();
+  const timeoutMs = requestTimeoutMs(options);
+  let pending = targets.length;
+  const requests = targets.map(({ member, url }) =>
+    askPeer({ url, method: 'GET', path: '/version', timeoutMs }, (response) => {
+      // A starting member responds with 503. At our own URL, that member is this process.
+      const isElsewhere = member === old && !options.advertisePeerUrls.includes(url);
+      if (response?.status === 200 || (response?.status === 503 && isElsewhere)) alive.add(member);
+      if (--pending === 0) done(replacementError(old, voters, alive));
+    }),
+  );
+  return {
+    cancel: () => {
+      for (const request of requests) request.cancel();
+    },
+  };
+}
+
+function replacementError(
+  old: MemberRecord,
+  voters: readonly MemberRecord[],
+  alive: ReadonlySet<MemberRecord>,
+): string | undefined {
+  const prefix = `refusing to replace ${describeMember(old)}`;
+  if (alive.has(old)) return `${prefix}: it is still running; stop it first`;
+  if (old.isLearner || alive.size > voters.length / 2) return undefined;
+  return `${prefix}: only ${alive.size} of ${voters.length} voters respond, which is not a quorum; restore the others first`;
+}
+
+export function describeMember({ id, name, peerUrls }: MemberRecord): string {
+  return `member ${hex(id)} (${name === '' ? 'unstarted' : JSON.stringify(name)}, ${peerUrls.join()})`;
+}

@@ -1,0 +1,285 @@
+// The first half of --join: a member without data adds itself to a running cluster as a learner.
+// membership/join-completion.ts is the second half.
+//
+// Every step starts from a linearizable member list and makes at most one change. No progress is
+// stored locally, so a crash, a lost response or a concurrent join only leads to another step. A
+// repeated MemberAdd has no effect, because peer URLs are unique.
+//
+// An ID that has started is never reused without its WAL: the cluster relies on its votes and
+// acknowledgements.
+
+import { Errors } from '../../base/errors.js';
+import { JOIN_RETRY_MS, JOINER_QUESTION_MS } from '../../base/limits.js';
+import { hex } from '../../base/units.js';
+import { clusterMethods } from '../../client/admin-methods.js';
+import { callWith } from '../../client/call-port.js';
+import type { Connection } from '../../client/connection.js';
+import type { UnaryMethod } from '../../client/method.js';
+import type { Founding } from '../../cluster/founding.js';
+import type { RunningCluster } from '../../cluster/joining.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+import { areAlike } from '../../cluster/url-match.js';
+import { type JoinOptions, requestTimeoutMs } from '../../config/member-options.js';
+import { membershipText } from '../membership/join-completion.js';
+import { type BootstrapPorts, replicaIsVoter } from './join.js';
+import { askWhetherFit } from './other-members.js';
+import { failureText, openConnection } from './registry.js';
+import { checkReplacement, describeMember } from './replacement.js';
+
+type Done = (result: Founding | string) => void;
+
+const CREDENTIAL_ERRORS: readonly string[] = [
+  Errors.authFailed.message,
+  Errors.userEmpty.message,
+  Errors.userNotFound.message,
+  Errors.permissionDenied.message,
+];
+const SAME_LIMIT = 'set the same --max-learners on all members';
+
+/** Calls `done` once, later, with the member's identity or the reason why it cannot join. */
+export function selfJoin(
+  ports: BootstrapPorts,
+  options: JoinOptions,
+  done: Done,
+): { cancel(): void } {
+  const access = { ...options, dialTimeoutMs: JOINER_QUESTION_MS, keepalive: undefined };
+  const connection = openConnection(ports.host, access);
+  const finish: Done = (result) =>
+    done(typeof result === 'string' ? `cannot join the cluster: ${result}` : result);
+  if (typeof connection === 'string') return ports.host.timers.after(0, () => finish(connection));
+  const join = new SelfJoin(ports, options, connection, finish);
+  join.step();
+  return join;
+}
+
+class SelfJoin {
+  private readonly ports: BootstrapPorts;
+  private readonly options: JoinOptions;
+  private readonly connection: Connection;
+  private readonly startUs: number;
+  private done: Done | undefined;
+  private pending: { cancel(): void } | undefined;
+  private hasRequestedAdd = false;
+  /** The membership to which the cluster last refused to add a learner. */
+  private fullMembership: string | undefined;
+  private lastReason = '';
+
+  constructor(ports: BootstrapPorts, options: JoinOptions, connection: Connection, done: Done) {
+    this.ports = ports;
+    this.options = options;
+    this.connection = connection;
+    this.startUs = ports.host.clock.monotonicUs();
+    this.done = done;
+  }
+
+  step(): void {
+    this.call(
+      clusterMethods.memberList,
+      { linearizable: true },
+      ({ header, members }) => this.decide({ clusterId: header?.clusterId ?? 0n, members }),
+      (error) =>
+        this.diagnose(`cannot list the members at ${this.options.endpoints.join()}: ${error}`),
+    );
+  }
+
+  cancel(): void {
+    if (this.done === undefined) return;
+    this.done = undefined;
+    this.pending?.cancel();
+    this.connection.close();
+  }
+
+  /** Distinguishes a lost quorum from unreachable endpoints. A stale list never causes a change. */
+  private diagnose(reason: string): void {
+    this.call(
+      clusterMethods.memberList,
+      { linearizable: false },
+      ({ members }) => {
+        const wait = (): void => this.retry(`${reason}; the cluster may have lost its quorum`);
+        const old = members.find((member) => this.conflictsWith(member));
+        if (old === undefined || !this.options.replaces) wait();
+        else this.ifReplaceable(members, old, wait);
+      },
+      () => this.retry(reason),
+    );
+  }
+
+  private decide(cluster: RunningCluster): void {
+    const { members } = cluster;
+    const { member: local, startedAs } = this.ports;
+    const own = members.find((member) => this.isOwn(member));
+    const conflicts = members.filter((member) => this.conflictsWith(member));
+    const learners = members.filter(({ isLearner }) => isLearner).length;
+    if (learners > local.learnersMax) {
+      this.end(
+        `it has ${learners} learners, but --max-learners is ${local.learnersMax}; ${SAME_LIMIT}`,
+      );
+    } else if (own !== undefined) this.adopt(cluster, own);
+    else if (startedAs !== undefined) {
+      this.end(
+        `${local.dataDir} belongs to member ${hex(startedAs)}, which is not in this cluster; check --join, or delete the directory`,
+      );
+    } else if (conflicts.length > 1) {
+      this.end(
+        `the name and peer URLs match several members: ${conflicts.map(describeMember).join(', ')}`,
+      );
+    } else if (conflicts.length === 0) this.ifAdmissible(members, () => this.add(members));
+    else this.replace(members, conflicts[0]);
+  }
+
+  private isOwn({ id, name, peerUrls, clientUrls }: MemberRecord): boolean {
+    const { member, startedAs } = this.ports;
+    if (startedAs !== undefined) return id === startedAs;
+    // The lost disk may have acknowledged entries before its member published a name.
+    if (this.options.replaces && !this.hasRequestedAdd) return false;
+    return name === '' && clientUrls.length === 0 && areAlike(peerUrls, member.advertisePeerUrls);
+  }
+
+  private conflictsWith({ name, peerUrls }: MemberRecord): boolean {
+    const { member } = this.ports;
+    return name === member.name || peerUrls.some((url) => member.advertisePeerUrls.includes(url));
+  }
+
+  private adopt(cluster: RunningCluster, own: MemberRecord): void {
+    if (this.ports.member.readReplica !== undefined && !own.isLearner) {
+      this.end(replicaIsVoter(own.id));
+      return;
+    }
+    const start = (): void => this.end({ ...cluster, localId: own.id, isJoining: true });
+    if (this.hasRequestedAdd) start();
+    else
+      this.ifCompatible(
+        cluster.members.filter((member) => member !== own),
+        start,
+      );
+  }
+
+  private add(members: readonly MemberRecord[]): void {
+    const { log, member } = this.ports;
+    if (membershipText(members) === this.fullMembership) {
+      this.end(
+        `it accepts fewer learners than --max-learners=${member.learnersMax}; ${SAME_LIMIT}`,
+      );
+      return;
+    }
+    const peerUrls = [...member.advertisePeerUrls];
+    this.hasRequestedAdd = true;
+    this.call(
+      clusterMethods.memberAdd,
+      { peerUrls, isLearner: true },
+      () => {
+        log.info('added this member to the cluster as a learner', { 'peer-urls': peerUrls });
+        this.step();
+      },
+      (error) => {
+        if (error === Errors.tooManyLearners.message) this.fullMembership = membershipText(members);
+        this.retry(`cannot add this member: ${error}`);
+      },
+    );
+  }
+
+  private replace(members: readonly MemberRecord[], old: MemberRecord): void {
+    if (!this.options.replaces) {
+      this.end(
+        `${describeMember(old)} has this name or peer URL, but ${this.ports.member.dataDir} has no data; ` +
+          'check --data-dir, choose another name and URL, or pass --join-replace if its disk is lost',
+      );
+      return;
+    }
+    // The old member stays until its successor can be added.
+    const others = members.filter((member) => member !== old);
+    this.ifReplaceable(members, old, () => this.ifAdmissible(others, () => this.remove(old)));
+  }
+
+  private remove(old: MemberRecord): void {
+    this.call(
+      clusterMethods.memberRemove,
+      { id: old.id },
+      () => {
+        this.ports.log.warn('removed the member that this one replaces', {
+          'removed-member-id': hex(old.id),
+        });
+        this.step();
+      },
+      (error) => this.retry(`cannot remove ${describeMember(old)}: ${error}`),
+    );
+  }
+
+  private ifReplaceable(
+    members: readonly MemberRecord[],
+    old: MemberRecord,
+    next: () => void,
+  ): void {
+    this.pending = checkReplacement(this.ports, members, old, (error) => {
+      if (error === undefined) next();
+      else this.end(error);
+    });
+  }
+
+  private ifAdmissible(others: readonly MemberRecord[], next: () => void): void {
+    const { learnersMax } = this.ports.member;
+    const learners = others.filter(({ isLearner }) => isLearner);
+    if (learners.length < learnersMax) this.ifCompatible(others, next);
+    else {
+      this.retry(
+        `--max-learners=${learnersMax} is reached by [${learners.map(describeMember).join(', ')}]; ` +
+          'unless a learner is about to be promoted, raise it on all members',
+      );
+    }
+  }
+
+  /** Also shows that peer connections work, before a learner is added that could never start. */
+  private ifCompatible(members: readonly MemberRecord[], next: () => void): void {
+    const asking = { ...this.ports, timeoutMs: requestTimeoutMs(this.ports.member) };
+    const others = members.filter(({ isLearner }) => !isLearner);
+    this.pending = askWhetherFit(asking, { others, isLearner: true }, (error) => {
+      if (error === undefined) next();
+      else this.retry(`${error}; check the versions, the peer ports and the peer TLS flags`);
+    });
+  }
+
+  private call<Request, Response>(
+    method: UnaryMethod<Request, Response>,
+    request: Request,
+    succeeded: (response: Response) => void,
+    failed: (error: string) => void,
+  ): void {
+    const { connection } = this;
+    const options = { timeoutMs: requestTimeoutMs(this.ports.member) };
+    callWith(
+      connection,
+      method,
+      method.encode(request),
+      options,
+      method.decode,
+      (status, response) => {
+        if (this.done === undefined) return;
+        if (response !== undefined) succeeded(response);
+        else if (CREDENTIAL_ERRORS.includes(status.message)) {
+          this.end(
+            `${status.message}; --join-user or --join-cert must identify a user with the root role`,
+          );
+        } else failed(failureText(connection, status));
+      },
+    );
+  }
+
+  private retry(reason: string): void {
+    const { host, log } = this.ports;
+    const { timeoutMs } = this.options;
+    if (timeoutMs > 0 && host.clock.monotonicUs() - this.startUs >= timeoutMs * 1000) {
+      this.end(`--join-timeout has passed: ${reason}`);
+      return;
+    }
+    if (reason !== this.lastReason) log.warn('waiting to join the cluster', { reason });
+    this.lastReason = reason;
+    const delayMs = JOIN_RETRY_MS + host.random.below(JOIN_RETRY_MS);
+    this.pending = host.timers.after(delayMs, () => this.step());
+  }
+
+  private end(result: Founding | string): void {
+    const { done } = this;
+    this.cancel();
+    done?.(result);
+  }
+}
