@@ -25,6 +25,7 @@ const BUNDLES = {
   'embed.cjs': 'src/embed/etcd.ts',
   'password-worker.js': 'src/host/node/password-worker.ts',
   'yaml-text.cjs': 'src/cli/etcd/yaml-text.ts',
+  's3-driver.cjs': 'src/host/node/backup/s3-driver.ts',
   'raft.cjs': 'src/raft/raft.ts',
 };
 
@@ -69,7 +70,23 @@ const BUILTINS_WITHOUT_REQUIRE = {
 
 export function licenseOf(name) {
   const paths = ['LICENSE', 'LICENSE.md'].map((file) => join(ROOT, 'node_modules', name, file));
-  return readFileSync(paths.find(existsSync), 'utf8');
+  const path = paths.find(existsSync);
+  if (path !== undefined) return readFileSync(path, 'utf8');
+  const manifest = readFileSync(join(ROOT, 'node_modules', name, 'package.json'), 'utf8');
+  return `SPDX-License-Identifier: ${JSON.parse(manifest).license}\n`;
+}
+
+/** The licenses of the packages in a bundle, each text once. */
+function bundledLicenses({ inputs }) {
+  const names = Object.keys(inputs).flatMap(
+    (path) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? [],
+  );
+  const byText = new Map();
+  for (const name of new Set(names)) {
+    const text = licenseOf(name);
+    byText.set(text, [...(byText.get(text) ?? []), name]);
+  }
+  return [...byText].map(([text, packages]) => `# ${packages.join(', ')}\n\n${text}`).join('\n');
 }
 
 /** A string literal with the password worker and bcryptjs as one script. */
@@ -136,6 +153,17 @@ async function settingsOf(name) {
         inject: ['tools/web-buffer.mjs'],
         plugins: [WEB_MESSAGES],
       };
+    case 's3-driver.cjs':
+      // Only the SDK's ES modules can be tree-shaken.
+      return {
+        packages: 'bundle',
+        mainFields: ['module', 'main'],
+        minify: true,
+        keepNames: true,
+        sourcemap: false,
+        metafile: true,
+        plugins: [BUILTINS_WITHOUT_REQUIRE],
+      };
     case 'client.cjs':
     case 'raft.cjs':
       return { plugins: [BUILTINS_WITHOUT_REQUIRE] };
@@ -162,7 +190,8 @@ export async function buildBundles({ onlyMissing }) {
   for (const [name, entry] of Object.entries(BUNDLES)) {
     const outfile = join(OUTPUT, name);
     if (onlyMissing && existsSync(outfile)) continue;
-    await build({
+    const { plugins = [], ...settings } = await settingsOf(name);
+    const { metafile } = await build({
       ...BUNDLE_SETTINGS,
       entryPoints: [entry],
       outfile,
@@ -171,8 +200,10 @@ export async function buildBundles({ onlyMissing }) {
       sourcemap: 'linked',
       // Cached code cannot use import().
       supported: { 'dynamic-import': !(name in CACHED) },
-      ...(await settingsOf(name)),
+      ...settings,
+      plugins: [...plugins, separateBundle(/\/s3-driver\.js$/, './s3-driver.cjs')],
     });
+    if (metafile) writeFileSync(`${outfile}.LICENSES.txt`, bundledLicenses(metafile));
     if (name in CACHED) writeCodeCache(name);
   }
 }

@@ -93,6 +93,7 @@ function licenses() {
   return [
     `# etcd-ts\n\n${readFileSync(join(ROOT, 'LICENSE'), 'utf8')}`,
     ...Object.keys(MANIFEST.dependencies).map((name) => `# ${name}\n\n${licenseOf(name)}`),
+    readFileSync(join(ROOT, 'dist', 'bin', 's3-driver.cjs.LICENSES.txt'), 'utf8'),
     `# Node.js\n\n${nodeText}`,
   ].join('\n');
 }

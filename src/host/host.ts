@@ -12,6 +12,8 @@
 // - Calls that answer at once throw DiskError; calls that answer later pass it to their callback.
 // - After `Host.close` (or a simulated crash) no callback of that host runs any more.
 
+import type { Backups } from './object-store.js';
+
 export interface Host {
   readonly clock: Clock;
   readonly timers: Timers;
@@ -25,6 +27,8 @@ export interface Host {
   readonly limits: HostLimits;
   /** Needed only for SCRAM and OIDC. */
   readonly logins?: Logins;
+  /** Needed only for continuous backup. */
+  readonly backups?: Backups;
 }
 
 export interface Logins {

@@ -1,0 +1,65 @@
+// Adapts a promise-based storage driver to the callbacks of ObjectStore, and loads it on first use.
+
+import {
+  BackupError,
+  type ObjectPage,
+  type ObjectStore,
+  type StoreDone,
+} from '../../object-store.js';
+
+export interface DriverUpload {
+  write(chunks: readonly Uint8Array[], isLast: boolean): Promise<undefined>;
+  abort(): Promise<void>;
+}
+
+export interface StoreDriver {
+  list(prefix: string, after: string): Promise<ObjectPage>;
+  read(name: string, offset: number, length: number): Promise<Uint8Array>;
+  create(name: string, expectedBytes: number): DriverUpload;
+  remove(names: readonly string[]): Promise<undefined>;
+  close?(): void;
+}
+
+export type Enter = (run: () => void) => void;
+
+export function storeOf(url: string, load: () => Promise<StoreDriver>, enter: Enter): ObjectStore {
+  let loading: Promise<StoreDriver> | undefined;
+
+  async function call<Result>(
+    action: string,
+    done: StoreDone<Result>,
+    work: (driver: StoreDriver) => Promise<Result>,
+  ): Promise<void> {
+    loading ??= load();
+    const result = await loading.then(work).catch(({ message, code }: NodeJS.ErrnoException) => {
+      return new BackupError(`cannot ${action} at ${url}: ${message || code}`);
+    });
+    enter(() => done(result));
+  }
+
+  return {
+    list: (prefix, after, done) =>
+      call(`list ${prefix}`, done, (driver) => driver.list(prefix, after)),
+    read: (name, offset, length, done) =>
+      call(`read ${name}`, done, (driver) => driver.read(name, offset, length)),
+    remove: (names, done) => call('delete expired objects', done, (driver) => driver.remove(names)),
+    create(name, expectedBytes) {
+      let upload: DriverUpload | undefined;
+      let writing = Promise.resolve();
+      const discard = async (): Promise<void> => upload?.abort().catch(() => undefined);
+      return {
+        write(chunks, isLast, done) {
+          writing = call(`write ${name}`, done, (driver) => {
+            upload ??= driver.create(name, expectedBytes);
+            return upload.write(chunks, isLast).catch(async (error: unknown) => {
+              await discard();
+              throw error;
+            });
+          });
+        },
+        abort: () => void writing.then(discard),
+      };
+    },
+    close: () => void loading?.then((driver) => driver.close?.()).catch(() => undefined),
+  };
+}

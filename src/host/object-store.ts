@@ -1,0 +1,48 @@
+// What continuous backup needs from the host: a store of immutable objects, and a cipher.
+
+/** A problem with a backup target, archive or key. The message is written for the operator. */
+export class BackupError extends Error {}
+
+export interface StoredObject {
+  readonly name: string;
+  readonly sizeBytes: number;
+}
+
+export interface ObjectPage {
+  readonly objects: readonly StoredObject[];
+  readonly hasMore: boolean;
+}
+
+export type StoreDone<Result = undefined> = (result: Result | BackupError) => void;
+
+/** The object appears, complete and durable, with the last write. A failed write ends the upload. */
+export interface Upload {
+  /** One write at a time. The chunks must not change until `done`. */
+  write(chunks: readonly Uint8Array[], isLast: boolean, done: StoreDone): void;
+  abort(): void;
+}
+
+export interface ObjectStore {
+  /** The next objects in name order. `prefix` ends with a slash. */
+  list(prefix: string, after: string, done: StoreDone<ObjectPage>): void;
+  read(name: string, offset: number, length: number, done: StoreDone<Uint8Array>): void;
+  create(name: string, expectedBytes: number): Upload;
+  /** Missing objects are ignored. */
+  remove(names: readonly string[], done: StoreDone): void;
+  close(): void;
+}
+
+/** AES-256-GCM. The 16-byte tag follows the ciphertext. */
+export interface Cipher {
+  encrypt(key: Uint8Array, nonce: Uint8Array, plain: Uint8Array): Uint8Array[];
+  /** Returns undefined if authentication fails. */
+  decrypt(key: Uint8Array, nonce: Uint8Array, sealed: Uint8Array): Uint8Array | undefined;
+}
+
+/** Both methods throw BackupError. */
+export interface Backups {
+  readonly cipher: Cipher;
+  /** Validates the URL without contacting the target. */
+  openStore(url: string): ObjectStore;
+  readKeys(path: string): Uint8Array[];
+}
