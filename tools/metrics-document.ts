@@ -71,6 +71,7 @@ export const GROUPS: readonly (readonly [title: string, prefix: RegExp, words?: 
   ['gRPC calls', /^(grpc_server|etcd_network_client|etcd_network_server)_/],
   ['Keys and database', /^etcd_mvcc_/],
   ['Tenants and counters', /^etcd_(tenant|counter)_/, 'Go etcd does not have these.'],
+  ['Continuous backup', /^etcd_backup_/, 'Present only with `--backup-url`.'],
   ['Disk', /^etcd_(disk|snap)_/],
   ['Peer network', /^etcd_network_/],
   ['Process', /^(process|os|nodejs|promhttp)_/],

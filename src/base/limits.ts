@@ -660,3 +660,19 @@ assert(HTTP2_COPIED_BYTES_MAX < OUTPUT_SLAB_BYTES / 2, 'copied payloads fit into
 
 /** A profile of the processor: its samples are kept in memory until it ends. */
 export const PROFILE_SECONDS_MAX = 300;
+
+// ---------------------------------------------------------------------------- continuous backup
+
+/** Applied entries kept in memory. An outage that outlasts them starts a new timeline. */
+export const BACKUP_BUFFER_BYTES = 64 * 1_048_576;
+/** A backlog is uploaded in segments of about this size. Half of it triggers an early upload. */
+export const BACKUP_SEGMENT_BYTES = 8 * 1_048_576;
+/** Time between segments. With the duration of one upload, this is the loss window. */
+export const BACKUP_FLUSH_MS = 1000;
+/** Time between two listings of the archive by one member. */
+export const BACKUP_SURVEY_MS = 5000;
+/** Delay after a failure. For base snapshots it doubles up to the maximum. */
+export const BACKUP_RETRY_MS = 1000;
+export const BACKUP_RETRY_MS_MAX = 300_000;
+/** How long a graceful stop waits for the last upload. */
+export const BACKUP_STOP_MS = 5000;

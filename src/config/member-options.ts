@@ -36,6 +36,16 @@ export interface ReadReplicaOptions {
   readonly batchIntervalMs: number;
 }
 
+export interface BackupOptions {
+  readonly url: string;
+  /** Empty: no encryption. */
+  readonly keyFile: string;
+  readonly snapshotIntervalMs: number;
+  /** 0 keeps everything. */
+  readonly retentionMs: number;
+  readonly bufferBytes: number;
+}
+
 export interface MemberOptions {
   readonly name: string;
   readonly dataDir: string;
@@ -92,6 +102,7 @@ export interface MemberOptions {
   readonly backendBatchOperationsMax: number;
   readonly pageCacheBytes: number;
   readonly valueCacheBytes: number;
+  readonly backup?: BackupOptions | undefined;
   /** History that is kept without anybody asking; undefined: all of it. */
   readonly retention: Retention | undefined;
   /** How often the leader compares all members, by everything (0: never) and by compactions. */

@@ -7,6 +7,7 @@
 // server/etcdmain/help.go.
 
 import type { OptionGroup, OptionRow } from './option-row.js';
+import { BACKUP_OPTIONS } from './options-backup.js';
 import { CLUSTER_OPTIONS } from './options-cluster.js';
 import { MEMBER_OPTIONS } from './options-member.js';
 import { SCALING_OPTIONS } from './options-scaling.js';
@@ -28,6 +29,7 @@ export const OPTION_GROUPS: readonly OptionGroup[] = [
   { title: 'Security', rows: SECURITY_OPTIONS },
   { title: 'Auth', rows: AUTH_OPTIONS },
   { title: 'Single sign-on and audit', rows: LOGIN_OPTIONS },
+  { title: 'Continuous backup', rows: BACKUP_OPTIONS },
   { title: 'Profiling and Monitoring', rows: MONITORING_OPTIONS },
   { title: 'Logging', rows: LOGGING_OPTIONS },
   { title: 'Distributed tracing', rows: TRACING_OPTIONS },

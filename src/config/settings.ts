@@ -11,6 +11,7 @@ import { withoutTrailingSeparators } from '../host/node/node-paths.js';
 import type { OptionRow } from './option-row.js';
 import { OPTIONS } from './options.js';
 import { MEMBER_DEFAULTS, type MemberOptions } from './member-options.js';
+import { backupFlagsError, backupOptions } from './backup-settings.js';
 import { clusterOptions } from './cluster-settings.js';
 import { parseBoolean, parseDurationMs } from './flag-values.js';
 import { type ListenSettings, listenSettings } from './listen-settings.js';
@@ -28,7 +29,8 @@ export interface Settings extends ListenSettings {
 
 /** A text says what this version cannot do. */
 export function settle(read: OptionReader): Settings | string {
-  const complaint = unservedComplaint(read) ?? walDirComplaint(directories(read));
+  const complaint =
+    unservedComplaint(read) ?? walDirComplaint(directories(read)) ?? backupFlagsError(read);
   if (complaint !== undefined) return complaint;
   return {
     member: memberOptions(read),
@@ -123,6 +125,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     warningCallMs:
       read.durationMs('warning-unary-request-duration') || MEMBER_DEFAULTS.warningCallMs,
     ...userOptions(read),
+    backup: backupOptions(read),
     clientCertAuth: read.boolean('client-cert-auth'),
     featureGates: read.gates(),
     unsafeNoFsync: read.boolean('unsafe-no-fsync'),

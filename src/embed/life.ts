@@ -11,6 +11,7 @@ import { Member } from './member.js';
 import { complaint } from './option-texts.js';
 import { listenAddresses } from '../config/listen-addresses.js';
 import type { Settings } from '../config/settings.js';
+import { createNodeBackups } from '../host/node/backup/node-backups.js';
 import { createNodeLogins } from '../host/node/node-logins.js';
 
 const STOPPED = 'the member was stopped';
@@ -64,7 +65,12 @@ export class Life {
     return new Promise((resolve, reject) => {
       const member = new Member({
         ...{
-          host: { ...host, disk, logins: createNodeLogins(host.enter) },
+          host: {
+            ...host,
+            disk,
+            logins: createNodeLogins(host.enter),
+            backups: createNodeBackups(host.enter),
+          },
           log,
           options,
           listener,

@@ -21,6 +21,10 @@ import { localHostOf } from '../peer/peer-url.js';
 import { RaftHttp } from '../peer/raft-http.js';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import { Server } from '../server/server.js';
+import { BackupError } from '../host/object-store.js';
+import { Backup } from '../server/backup/backup.js';
+import { BackupTarget, wallMs } from '../server/backup/target.js';
+import { backupMetrics } from '../server/metrics/backup-metrics.js';
 import { PeerTls } from './peer-tls.js';
 import type { PeerTlsOptions } from '../config/listen-options.js';
 
@@ -66,6 +70,8 @@ export class Member {
   private readonly listener: Listener;
   private booting: { cancel(): void } | undefined;
   private startedServer: Server | undefined;
+  private backupTarget: BackupTarget | undefined;
+  private backup: Backup | undefined;
   private stopping = false;
   /** Who waits for the end; undefined: nobody has asked for it. */
   private whenStopped: (() => void)[] | undefined;
@@ -112,7 +118,7 @@ export class Member {
       );
       return;
     }
-    const complaint = this.peerTls?.complaint();
+    const complaint = this.peerTls?.complaint() ?? this.openBackupTarget();
     if (complaint !== undefined) {
       this.fail(complaint);
       return;
@@ -149,8 +155,10 @@ export class Member {
       this.listener.stopPeers(done);
     };
     this.listener.stop(requestTimeoutMs(this.ports.options), () => {
-      if (this.startedServer === undefined) end();
-      else this.startedServer.stop(end);
+      const server = this.startedServer;
+      if (server === undefined) end();
+      else if (this.backup === undefined) server.stop(end);
+      else this.backup.stop(() => server.stop(end));
     });
   }
 
@@ -178,6 +186,18 @@ export class Member {
     return this.listener.peerAddresses();
   }
 
+  /** Returns the error message for an invalid URL or key file. */
+  private openBackupTarget(): string | undefined {
+    const { host, options } = this.ports;
+    try {
+      this.backupTarget = options.backup && new BackupTarget(host, options.backup);
+      return undefined;
+    } catch (error) {
+      if (error instanceof BackupError) return error.message;
+      throw error;
+    }
+  }
+
   private boot(): void {
     const { host, log, options } = this.ports;
     this.booting = boot(
@@ -202,7 +222,8 @@ export class Member {
     const { host, log, options, published } = this.ports;
     this.listener.keepCertificates();
     this.peerTls?.opened(booted);
-    const server = new Server(
+    const target = this.backupTarget;
+    const server: Server = new Server(
       {
         host,
         log,
@@ -210,6 +231,8 @@ export class Member {
         connectPeers: (peerHost) => this.raftHttp.connect(peerHost),
         askPeer: this.raftHttp.ask,
         published: published ?? ignore,
+        onEntry:
+          target && ((entry, revision) => target.buffer.append(entry, revision, wallMs(server))),
         onFatal: (error) => {
           this.cut();
           this.ports.fatal(error);
@@ -221,6 +244,7 @@ export class Member {
       booted,
     );
     this.startedServer = server;
+    this.backup = target && new Backup(server, target, backupMetrics(this.metrics.registry));
     sampleState(this.metrics.registry, server);
     // A member that has just been founded has nothing to compare.
     const isChecked = options.featureGates.InitialCorruptCheck && booted.hasRunBefore;
@@ -238,12 +262,14 @@ export class Member {
     this.listener.serve(server);
     server.start(() => {
       if (this.stopping) return;
+      this.backup?.start();
       this.listener.release();
       this.ports.ready();
     });
   }
 
   private cut(): void {
+    this.backup?.close();
     this.raftHttp.close();
     this.peerTls?.close();
     this.listener.cut();

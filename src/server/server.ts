@@ -22,7 +22,7 @@ import type { AskPeer, PeerHost, PeerTransport } from '../peer/ports.js';
 import { storageVersion } from '../storage/schema.js';
 import { Administration } from './membership/administration.js';
 import type { Answer } from './state/applied.js';
-import { ApplyLoop } from './state/apply.js';
+import { ApplyLoop, type ApplyLoopPorts } from './state/apply.js';
 import { logMembers } from './state/apply-cluster.js';
 import type { Booted } from './boot/boot.js';
 import { type AskLeader, askLeaderWith } from './consensus/ask-leader.js';
@@ -58,6 +58,7 @@ export interface ServerPorts {
   readonly askPeer: AskPeer;
   /** Each revision's changes, when they are visible. */
   readonly published: (publication: Publication) => void;
+  readonly onEntry?: ApplyLoopPorts['onEntry'];
   /** The member has stopped itself; the process or the embedder ends it. */
   readonly onFatal: (error: Error) => void;
   /** The cluster has removed this member: it is to be stopped, and its data is of no use any more. */
@@ -418,6 +419,7 @@ export class Server {
       },
       txnObserver: (txn) => this.counters.observerOf(txn),
       onLeaseRevoked: (id) => this.leaseTime.onRevoked(id),
+      onEntry: this.ports.onEntry,
       onApplied: (index) => this.onApplied(index),
     });
   }

@@ -14,6 +14,7 @@ import { certificateComplaint, tell } from '../doubles/told-server.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
 import { type Answer, STARTS, surroundings, type Telling, tellProgram } from './told-etcd.js';
 import { SCALING_OPTIONS } from '../../src/config/options-scaling.js';
+import { BACKUP_OPTIONS } from '../../src/config/options-backup.js';
 import { LOGIN_OPTIONS } from '../../src/config/options-logins.js';
 
 const oracles = findOracles();
@@ -138,7 +139,7 @@ function describe({ text }: Row, ours: Answer, theirs: Answer): string {
 test('mistakes are told as the real etcd tells them', options, async () => {
   // Go etcd has none of these flags (O2); logins.test.ts covers them.
   const shared = OPTIONS.filter(
-    (option) => ![...LOGIN_OPTIONS, ...SCALING_OPTIONS].includes(option),
+    (option) => ![...LOGIN_OPTIONS, ...SCALING_OPTIONS, ...BACKUP_OPTIONS].includes(option),
   );
   const rows = [...togetherRows(), ...shared.flatMap(rowsOf)];
   const wrong: string[] = [];

@@ -20,6 +20,7 @@ import { logReady, logStart } from './start-log.js';
 import { openServerLog, type ServerLog } from '../log/server-log.js';
 import { openTracing } from './tracing.js';
 import { tuneV8 } from './v8-tuning.js';
+import { createNodeBackups } from '../../host/node/backup/node-backups.js';
 import { createNodeLogins } from '../../host/node/node-logins.js';
 import { AuditFile, type AuditSettings } from '../log/audit-file.js';
 
@@ -51,7 +52,7 @@ function serve({ settings, program, log }: Start): void {
   const tracing = program.tracing && openTracing({ host, log }, program.tracing);
   const audit = program.audit && openAudit(log, program.audit);
   const member: Member = new Member({
-    host: { ...host, logins: createNodeLogins(host.enter) },
+    host: { ...host, logins: createNodeLogins(host.enter), backups: createNodeBackups(host.enter) },
     log,
     options: settings.member,
     sampleHost: sampleServerProcess,

@@ -63,6 +63,8 @@ export interface RestorationPorts {
   readonly host: Host;
   readonly log: Logger;
   readonly copied: SnapshotCopy['copied'];
+  /** Creates `snap/db` in the staged member directory, in place of a copy of the snapshot. */
+  readonly build?: ((memberDir: string, done: RestorationDone) => void) | undefined;
 }
 
 /** Once, later; a text says why nothing was restored, and nothing is left of it. */
@@ -112,7 +114,9 @@ class Restoration {
         return;
       }
       this.ports.log.info('restoring snapshot', this.places());
-      this.copy((opened) => this.renew(opened, () => this.writeLog()));
+      const renew = (opened: Opened): void => this.renew(opened, () => this.writeLog());
+      if (this.ports.build === undefined) this.copy(renew);
+      else this.ports.build(this.stage(), (failure) => this.openBuilt(failure, renew));
     });
   }
 
@@ -142,17 +146,32 @@ class Restoration {
 
   // ------------------------------------------------------------------------------- the database
 
-  private copy(then: (opened: Opened) => void): void {
-    const { host, log, copied } = this.ports;
-    const { disk, crypto, random } = host;
-    const { snapshotPath, skipHashCheck, dataDir } = this.options;
-    const from = disk.open(snapshotPath, { mode: 'read' });
-    this.ensureDirectory(dataDir);
+  private stage(): string {
+    const { disk } = this.ports.host;
+    this.ensureDirectory(this.options.dataDir);
     this.made.unshift(this.stagedMember);
     disk.removeTreeNow(this.stagedMember);
-    const snapDir = `${this.stagedMember}/snap`;
-    disk.makeDirectory(snapDir);
-    const file = disk.open(`${snapDir}/db`, { mode: 'create-new' });
+    disk.makeDirectory(`${this.stagedMember}/snap`);
+    return this.stagedMember;
+  }
+
+  private openBuilt(failure: string | undefined, then: (opened: Opened) => void): void {
+    const { disk } = this.ports.host;
+    if (failure !== undefined) this.end(failure);
+    this.guarded(() => {
+      const file = disk.open(`${this.stagedMember}/snap/db`, { mode: 'read-write' });
+      file.syncNow();
+      disk.syncDirectoryNow(this.stagedMember);
+      this.open(file, then);
+    });
+  }
+
+  private copy(then: (opened: Opened) => void): void {
+    const { host, copied } = this.ports;
+    const { disk, crypto } = host;
+    const { snapshotPath, skipHashCheck } = this.options;
+    const from = disk.open(snapshotPath, { mode: 'read' });
+    const file = disk.open(`${this.stage()}/snap/db`, { mode: 'create-new' });
     const complaint = copySnapshot({ from, to: file, crypto, skipHashCheck, copied });
     from.close();
     if (complaint !== undefined) {
@@ -160,13 +179,18 @@ class Restoration {
       this.end(complaint);
       return;
     }
+    this.open(file, then);
+  }
+
+  private open(file: DiskFile, then: (opened: Opened) => void): void {
+    const { host, log } = this.ports;
     const options = {
       // What is wrong with it is wrong with the snapshot.
-      path: snapshotPath,
-      file: file as DiskFile,
+      path: this.options.snapshotPath,
+      file,
       logger: log,
       cacheBytes: RESTORATION_CACHE_BYTES,
-      hashSeed: random.u32(),
+      hashSeed: host.random.u32(),
       onFatal: (error: Error) => this.end(error.message),
     };
     openDatabase(host, options, (refusal, opened) => {

@@ -90,6 +90,8 @@ export interface ApplyLoopPorts {
   readonly onLeaseRevoked: (id: LeaseId) => void;
   /** Receives the outcome of a transaction before its proposer does. */
   readonly txnObserver: (txn: TxnRequest) => TxnObserver | undefined;
+  /** Receives every committed entry, with the revision after it: 0 if an earlier run applied it. */
+  readonly onEntry?: ((entry: Entry, revision: number) => void) | undefined;
   /** Called after each group of entries with the last applied index. */
   readonly onApplied: (index: Index) => void;
 }
@@ -157,7 +159,7 @@ export class ApplyLoop {
     this.replayed = replayed;
   }
 
-  push(work: StorageApply, done: () => void): void {
+  push(work: Pick<StorageApply, 'entries'>, done: () => void): void {
     this.queue.push({ entries: work.entries, done, next: 0 });
     this.run();
   }
@@ -274,11 +276,13 @@ export class ApplyLoop {
     const v2 = decodeV2Request(entry);
     if (v2 !== undefined) this.noteV2Request(entry.index, v2);
     if (entry.index <= backend.consistentIndex()) {
+      this.ports.onEntry?.(entry, 0);
       next();
       return;
     }
     const finish = (): void => {
       backend.setConsistentIndex(entry.index, entry.term);
+      this.ports.onEntry?.(entry, this.kv.state.store.currentRevision);
       next();
     };
     if (entry.type === EntryType.confChange) {

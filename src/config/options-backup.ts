@@ -1,0 +1,34 @@
+// The flags of continuous backup. Go etcd has none of them.
+
+import type { OptionRow } from './option-row.js';
+
+export const BACKUP_OPTIONS: readonly OptionRow[] = [
+  {
+    name: 'backup-url',
+    type: 'string',
+    standard: '',
+    served: true,
+    help: 'Back up continuously to file:///dir or s3://bucket/prefix.',
+  },
+  {
+    name: 'backup-key-file',
+    type: 'string',
+    standard: '',
+    served: true,
+    help: 'File with one 256-bit key per line. The first key encrypts the backup.',
+  },
+  {
+    name: 'backup-snapshot-interval',
+    type: 'duration',
+    standard: '6h0m0s',
+    served: true,
+    help: 'Time between base snapshots in the backup.',
+  },
+  {
+    name: 'backup-retention',
+    type: 'duration',
+    standard: '72h0m0s',
+    served: true,
+    help: 'How far back the backup can be restored (0 keeps everything).',
+  },
+];

@@ -1,0 +1,126 @@
+// Streams a pinned database root to the archive, in the format of `etcdctl snapshot save`.
+
+import type { IncrementalHash } from '../../host/host.js';
+import { BackupError, type StoreDone, type Upload } from '../../host/object-store.js';
+import { Envelope, FRAME_BYTES } from '../../storage/archive/envelope.js';
+import { type Point, timelineObjectName } from '../../storage/archive/names.js';
+import type { RootPin } from '../../storage/backend/backend.js';
+import { effectiveQuotaBytes } from '../state/quota.js';
+import { type BackedUpMember, type BackupTarget, catchUp, wallMs } from './target.js';
+
+const SHA256_BYTES = 32;
+const QUOTA_SHARE_USED_MAX = 0.9;
+const QUOTA_SHARE_PINNED_MAX = 0.02;
+
+interface Stream {
+  readonly pin: RootPin;
+  readonly point: Point;
+  readonly upload: Upload;
+  readonly envelope: Envelope | undefined;
+  readonly sum: IncrementalHash;
+  readonly piece: Uint8Array;
+}
+
+export class BaseUpload {
+  private readonly member: BackedUpMember;
+  private readonly target: BackupTarget;
+  private readonly done: StoreDone<Point>;
+  private pin: RootPin | undefined;
+  private upload: Upload | undefined;
+  private canceled: BackupError | undefined;
+
+  constructor(member: BackedUpMember, target: BackupTarget, done: StoreDone<Point>) {
+    this.member = member;
+    this.target = target;
+    this.done = done;
+  }
+
+  /** Catches up first, so that a partitioned member does not date an old state as new. */
+  start(timelineId: string): void {
+    const { member, target } = this;
+    catchUp(member, (error) => {
+      const failure = error ?? this.canceled;
+      if (failure !== undefined) return this.end(failure);
+      const { backend } = member.state;
+      let point: Point | undefined;
+      const sealed = (): void => {
+        const newest = target.buffer.newestPoint();
+        if (backend.consistentIndex() !== target.buffer.lastIndex) return;
+        point = newest && { ...newest, timeMs: wallMs(member) };
+      };
+      backend.pinRoot((pin) => {
+        this.pin = pin;
+        if (point === undefined)
+          this.end(new BackupError('a received snapshot replaced the database'));
+        else this.send(this.open(timelineId, pin, point), 0);
+      }, sealed);
+    });
+  }
+
+  /** Releases the pin at once. `done` follows when the call in flight has returned. */
+  cancel(reason: string): void {
+    this.canceled ??= new BackupError(`base snapshot canceled: ${reason}`);
+    this.pin?.release();
+    this.upload?.abort();
+    this.upload = undefined;
+  }
+
+  /** Pinned pages cannot be reused, so a slow target could otherwise cause a NOSPACE alarm. */
+  protectQuota(): void {
+    const { backend } = this.member.state;
+    const quotaBytes = effectiveQuotaBytes(this.member.options.quotaBackendBytes);
+    if (this.pin === undefined || quotaBytes === undefined) return;
+    const pinnedBytes = backend.pendingPages() * this.pin.pageSizeBytes;
+    const isNearQuota = backend.sizeInUseBytes() > QUOTA_SHARE_USED_MAX * quotaBytes;
+    if (isNearQuota && pinnedBytes > QUOTA_SHARE_PINNED_MAX * quotaBytes) {
+      this.cancel('its pinned pages would exhaust --quota-backend-bytes');
+    }
+  }
+
+  private open(timelineId: string, pin: RootPin, point: Point): Stream {
+    const { store, sealing } = this.target;
+    const name = timelineObjectName(
+      timelineId,
+      point,
+      this.target.nonce(),
+      sealing.key ? 'db.enc' : 'db',
+    );
+    this.upload = store.create(name, pin.sizeBytes);
+    return {
+      pin,
+      point,
+      upload: this.upload,
+      envelope: sealing.key && new Envelope(sealing, name),
+      sum: sealing.crypto.sha256(),
+      piece: new Uint8Array(Math.min(pin.sizeBytes, FRAME_BYTES) + SHA256_BYTES),
+    };
+  }
+
+  private send(stream: Stream, offset: number): void {
+    const { pin, point, upload, envelope, sum, piece } = stream;
+    if (this.endIfCanceled()) return;
+    pin.read(piece.subarray(0, -SHA256_BYTES), offset, (bytes) => {
+      if (this.endIfCanceled()) return;
+      const isLast = offset + bytes.length === pin.sizeBytes;
+      sum.update(bytes);
+      if (isLast) piece.set(sum.digest(), bytes.length);
+      const payload = isLast ? piece.subarray(0, bytes.length + SHA256_BYTES) : bytes;
+      upload.write(envelope?.seal(payload, isLast) ?? [payload], isLast, (error) => {
+        if (error !== undefined || isLast) this.end(error ?? point);
+        else this.send(stream, offset + bytes.length);
+      });
+    });
+  }
+
+  private endIfCanceled(): boolean {
+    if (this.canceled === undefined) return false;
+    this.end(this.canceled);
+    return true;
+  }
+
+  private end(result: Point | BackupError): void {
+    this.pin?.release();
+    this.upload = undefined;
+    this.done(result);
+  }
+}
