@@ -31,6 +31,7 @@ const RANKS: Readonly<Record<string, number>> = {
   api: 8,
   embed: 9,
   proxy: 9,
+  restore: 9,
   cli: 10,
   sim: 10,
   console: 10,

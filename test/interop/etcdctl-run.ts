@@ -35,7 +35,7 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [/"key":"(bDE|bDI|ZTE|ZTI)v[^"]*"/g, '"key":<key>'],
 ];
 
-const EXTENSION_HELP = /\n\netcd-ts (commands|flags)(\n {2}.*)+/g;
+export const EXTENSION_HELP = /\n\netcd-ts (commands|flags)(\n {2}.*)+/g;
 
 /** In place of an exit code: ended by a signal. */
 export const SIGNALED = -1;

@@ -5,7 +5,7 @@
 
 import { execFile } from 'node:child_process';
 import type { Command } from './etcdctl-commands.js';
-import type { Printed } from './etcdctl-run.js';
+import { EXTENSION_HELP, type Printed } from './etcdctl-run.js';
 
 const TIMEOUT_MS = 30_000;
 
@@ -19,7 +19,7 @@ export function runEtcdutl(run: {
   return new Promise((resolve) => {
     execFile(etcdutl, command.args, { cwd, env, timeout: TIMEOUT_MS }, (error, stdout, stderr) => {
       const status = error === null ? 0 : Number(error.code);
-      resolve({ status, stdout, stderr: comparable(stderr) });
+      resolve({ status, stdout: stdout.replace(EXTENSION_HELP, ''), stderr: comparable(stderr) });
     });
   });
 }
@@ -29,6 +29,7 @@ const TRACE = /^(\t\/|(go\.etcd\.io|github\.com|main|runtime)[\w./()*-]*)/;
 
 function comparable(stderr: string): string {
   const lines = stderr
+    .replace(EXTENSION_HELP, '')
     .split('\n')
     .filter((line) => !DOINGS.test(line) && !TRACE.test(line))
     .map((line) => line.replace(/^\d{4}-[^\t]*\t(\w+)\t[^\t]*\t/, '<time>\t$1\t'))

@@ -2,6 +2,7 @@
 
 import type { CommandRow } from '../command/command-row.js';
 import { flag } from '../command/flag-row.js';
+import { BACKUP_LIST, BACKUP_RESTORE, BACKUP_VERIFY } from './backup-rows.js';
 import type { Call } from './call.js';
 import { LOCK_TIMEOUT, RESTORE, STATUS } from './snapshot-rows.js';
 
@@ -25,6 +26,17 @@ const SNAPSHOT: CommandRow<Call> = {
       ...STATUS,
       load: async () => (await import('./snapshot-status.js')).status,
     },
+  ],
+};
+
+const BACKUP: CommandRow<Call> = {
+  name: 'backup',
+  isExtension: true,
+  summary: 'Lists, verifies and restores continuous backups',
+  commands: [
+    { ...BACKUP_LIST, load: async () => (await import('./backup.js')).list },
+    { ...BACKUP_RESTORE, load: async () => (await import('./backup.js')).restore },
+    { ...BACKUP_VERIFY, load: async () => (await import('./backup.js')).verify },
   ],
 };
 
@@ -95,6 +107,7 @@ export const ROOT: CommandRow<Call> = {
     },
     COMPLETION,
     MIGRATE,
+    BACKUP,
     {
       name: 'help',
       operands: '[command]',

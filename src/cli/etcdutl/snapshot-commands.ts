@@ -2,16 +2,27 @@
 // so that other etcdctl commands do not load the storage engine.
 
 import { ExitCode, Failure } from '../command/failure.js';
+import { type BackupKeys, type KeysRequest, readBackupKeys } from './backup-keys.js';
 import type { Call } from './call.js';
 import { fileWords } from './database-file.js';
 import { restore } from './snapshot-restore.js';
 import { status } from './snapshot-status.js';
 
-/** Returns a failure instead of throwing it, because each bundle has its own Failure class. */
-export async function runSnapshotCommand(call: Call): Promise<Failure | undefined> {
-  try {
+export function runSnapshotCommand(call: Call): Promise<Failure | undefined> {
+  return orFailure(async () => {
     await (call.command.name === 'restore' ? restore : status)(call);
     return undefined;
+  });
+}
+
+export function runBackupRead(call: Call, request: KeysRequest): Promise<Failure | BackupKeys> {
+  return orFailure(() => readBackupKeys(call, request));
+}
+
+/** Returns a failure instead of throwing it, because each bundle has its own Failure class. */
+async function orFailure<Result>(run: () => Promise<Result>): Promise<Failure | Result> {
+  try {
+    return await run();
   } catch (error) {
     if (error instanceof Failure) return error;
     const message = fileWords(error);

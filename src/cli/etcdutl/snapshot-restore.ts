@@ -20,6 +20,7 @@ import type { Host } from '../../host/host.js';
 import { namesBelow } from '../../host/node/node-paths.js';
 import {
   type RestorationOptions,
+  type RestorationPorts,
   restoreSnapshot,
 } from '../../server/snapshots/snapshot-restoration.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
@@ -30,11 +31,23 @@ import { diskWords, loggerOf, newHost } from './database-file.js';
 import { isVerificationWanted, verifyMember } from './verification.js';
 
 export async function restore(call: Call): Promise<void> {
-  const { operands, flags } = call;
-  const [snapshotPath, ...more] = operands;
+  const [snapshotPath, ...more] = call.operands;
   if (snapshotPath === undefined || more.length > 0) {
     throw badArguments('snapshot restore requires exactly one argument');
   }
+  await restoreFrom(call, snapshotPath);
+}
+
+/** Creates `snap/db` in the given directory. */
+type BuildDatabase = (host: Host, memberDir: string) => Promise<void>;
+
+/** With `build`, `snapshotPath` only names the source in messages. */
+export async function restoreFrom(
+  call: Call,
+  snapshotPath: string,
+  build?: BuildDatabase,
+): Promise<void> {
+  const { flags } = call;
   const bumpRevision = flags.integer('bump-revision');
   if (bumpRevision > 0 !== flags.boolean('mark-compacted')) {
     throw badArguments('--mark-compacted required if --revision-bump > 0');
@@ -46,11 +59,11 @@ export async function restore(call: Call): Promise<void> {
     snapshotPath,
     ...placesOf(flags),
     founding,
-    skipHashCheck: flags.boolean('skip-hash-check'),
+    skipHashCheck: build === undefined && flags.boolean('skip-hash-check'),
     bumpRevision,
     walSegmentBytes: WAL_SEGMENT_BYTES,
   };
-  await restored(host, log, options);
+  await restored(host, log, options, build);
   if (isVerificationWanted(process.env)) await verifyMember(call, host, log, options);
 }
 
@@ -112,14 +125,26 @@ function duplicateComplaint(cluster: InitialCluster): string | undefined {
   return `initial cluster ${initialClusterText(cluster)} has duplicate url`;
 }
 
-async function restored(host: Host, log: Logger, options: RestorationOptions): Promise<void> {
+async function restored(
+  host: Host,
+  log: Logger,
+  options: RestorationOptions,
+  buildDatabase: BuildDatabase | undefined,
+): Promise<void> {
   const progress = new Progress(`copying ${options.snapshotPath}`);
   const copied = (doneBytes: number, ofBytes: number): void => {
     progress.report(doneBytes, ofBytes);
     if (doneBytes === ofBytes) progress.end();
   };
+  const build: RestorationPorts['build'] =
+    buildDatabase &&
+    ((memberDir, done) =>
+      buildDatabase(host, memberDir).then(
+        () => done(undefined),
+        (error: Error) => done(error.message),
+      ));
   const complaint = await new Promise<string | undefined>((tell) =>
-    restoreSnapshot({ host, log, copied }, options, tell),
+    restoreSnapshot({ host, log, copied, build }, options, tell),
   );
   progress.end();
   if (complaint !== undefined) throw failed(diskWords(complaint));

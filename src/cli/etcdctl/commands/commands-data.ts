@@ -1,6 +1,7 @@
 // Rows of the etcd-ts commands that browse and move data, and hints for commands that do not exist.
 
 import { flag } from '../../command/flag-row.js';
+import { POINT_FLAGS } from '../../etcdutl/backup-rows.js';
 import type { CommandRow } from './command-row.js';
 import { MAKE_MIRROR } from './commands-tools.js';
 
@@ -38,6 +39,22 @@ const ROWS: readonly CommandRow[] = [
     operands: '<key>',
     summary: 'Prints the stored versions and deletions of a key, oldest first',
     load: async () => (await import('./browse.js')).history,
+  },
+  {
+    name: 'rollback',
+    operands: '<prefix>',
+    operandCount: 1,
+    summary: 'Puts the keys under a prefix back to an earlier revision',
+    flags: [
+      ...POINT_FLAGS,
+      flag(
+        'from-backup',
+        'string',
+        "Read the old keys from this backup URL, not from the cluster's history",
+      ),
+      flag('yes', 'bool', 'Write the changes instead of only showing them'),
+    ],
+    load: async () => (await import('./rollback.js')).rollback,
   },
   {
     name: 'unlock',

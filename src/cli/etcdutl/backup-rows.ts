@@ -1,0 +1,41 @@
+// The help and flags of `etcdutl backup`. `etcdctl rollback` shares those that select a point.
+
+import type { CommandRow } from '../command/command-row.js';
+import { type FlagRow, flag } from '../command/flag-row.js';
+import type { Call } from './call.js';
+import { RESTORE } from './snapshot-rows.js';
+
+const TIMELINE = flag('timeline', 'string', 'Use only the timeline with this number or ID');
+const KEY_FILE = flag('backup-key-file', 'string', 'File with the keys of an encrypted backup');
+
+export const POINT_FLAGS: readonly FlagRow[] = [
+  flag('revision', 'uint', 'The revision to return to'),
+  flag('time', 'string', 'The time in the backup to return to, such as 2026-01-31T14:05:00Z'),
+  TIMELINE,
+  KEY_FILE,
+];
+
+export const BACKUP_LIST: CommandRow<Call> = {
+  name: 'list',
+  operands: '<url>',
+  operandCount: 1,
+  summary: 'Lists the ranges of revisions and times that can be restored',
+  flags: [TIMELINE, KEY_FILE],
+};
+
+export const BACKUP_VERIFY: CommandRow<Call> = {
+  ...BACKUP_LIST,
+  name: 'verify',
+  summary: 'Downloads a backup and checks that no object is missing or damaged',
+};
+
+export const BACKUP_RESTORE: CommandRow<Call> = {
+  name: 'restore',
+  operands: '<url> --data-dir {output dir} [options]',
+  operandCount: 1,
+  summary: 'Restores a revision, a time or the latest state to an etcd directory',
+  flags: [
+    ...POINT_FLAGS,
+    ...(RESTORE.flags ?? []).filter(({ name }) => name !== 'skip-hash-check'),
+  ],
+};

@@ -1,0 +1,91 @@
+// Derives the restorable ranges of a timeline from its object names.
+//
+// Each segment names its parent, so the segments form a tree. The history is the path back from the
+// highest one. That skips the duplicates of a deposed leader, and cannot mix two branches.
+
+import {
+  type ArchiveObject,
+  type Link,
+  type Segment,
+  segmentsFrom,
+  type Timeline,
+} from '../storage/archive/names.js';
+
+export interface Moment {
+  readonly revision: number;
+  readonly timeMs: number;
+}
+
+export interface Range {
+  readonly timeline: Timeline;
+  /** Oldest first, and never empty. */
+  readonly bases: readonly ArchiveObject[];
+  readonly segments: readonly Segment[];
+  readonly first: Moment;
+  readonly last: Moment;
+}
+
+export interface History {
+  readonly timeline: Timeline;
+  /** Oldest first. */
+  readonly ranges: readonly Range[];
+  /** One message for each missing object. */
+  readonly missing: readonly string[];
+  /** Whether the last archived change can be restored. */
+  readonly reachesTip: boolean;
+}
+
+/** `segments` are in the order of their names. */
+export function historyOf(timeline: Timeline, segments: readonly Segment[]): History {
+  const { id, bases } = timeline;
+  const chains = chainsOf(segments);
+  const groups = new Map<readonly Segment[], ArchiveObject[]>();
+  for (const base of bases) {
+    const chain = chains.find((each) => covers(each, base)) ?? [];
+    groups.set(chain, [...(groups.get(chain) ?? []), base]);
+  }
+  const ranges = [...groups].map(([chain, group]) => rangeOf(timeline, group, chain));
+  if (bases.length === 0) {
+    const missing = [`the base snapshot of timeline ${id} is missing or still being uploaded`];
+    return { timeline, ranges, missing, reachesTip: false };
+  }
+  const missing = chains
+    .map(([{ parent }]) => parent)
+    .filter(({ index }) => index > bases[0].index)
+    .map(({ index, mark }) => `${segmentsFrom(id, index)}-${mark}-*.seg is missing`);
+  const reachesTip = bases[bases.length - 1].index >= (chains.at(-1)?.[0].parent.index ?? 0);
+  return { timeline, ranges, missing, reachesTip };
+}
+
+function chainsOf(segments: readonly Segment[]): Segment[][] {
+  const chains: Segment[][] = [];
+  let wanted: Link | undefined;
+  for (const segment of segments.toReversed()) {
+    if (wanted === undefined || segment.index < wanted.index) chains.unshift([segment]);
+    else if (segment.index === wanted.index && segment.mark === wanted.mark)
+      chains[0].push(segment);
+    else continue;
+    wanted = segment.parent;
+  }
+  return chains.map((chain) => chain.reverse());
+}
+
+function covers(chain: readonly Segment[], { index }: Link): boolean {
+  return chain[0].parent.index <= index && index <= chain[chain.length - 1].index;
+}
+
+function rangeOf(
+  timeline: Timeline,
+  bases: readonly ArchiveObject[],
+  chain: readonly Segment[],
+): Range {
+  const newestBase = bases[bases.length - 1];
+  const { revision, timeMs } = chain.at(-1) ?? newestBase;
+  return {
+    timeline,
+    bases,
+    segments: chain.filter(({ index }) => index > bases[0].index),
+    first: bases[0],
+    last: { revision, timeMs: Math.max(timeMs, newestBase.timeMs) },
+  };
+}

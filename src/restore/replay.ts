@@ -1,0 +1,127 @@
+// Rebuilds the database of a point in time: downloads a base snapshot and replays the changes.
+
+import type { DiskFile, Host } from '../host/host.js';
+import { BackupError } from '../host/object-store.js';
+import { damaged, markOf, type Sealing } from '../storage/archive/envelope.js';
+import type { ArchiveObject, Segment } from '../storage/archive/names.js';
+import type { ChangeRecord } from '../storage/archive/records.js';
+import { newEntry } from '../wire/gen/raftpb.js';
+import { type Archive, asProblem, readBase, readSegments, readStart } from './archive-reader.js';
+import type { Moment, Range } from './history.js';
+import { OfflineState } from './offline-state.js';
+import { type Goal, momentText } from './selection.js';
+
+export interface Replay {
+  readonly host: Host;
+  readonly archive: Archive;
+  readonly range: Range;
+  readonly goal: Goal;
+}
+
+export interface Rebuilt {
+  /** Still open. */
+  readonly database: OfflineState;
+  readonly reached: Moment;
+}
+
+/** Creates the file at `path`. The caller removes it after a failure. */
+export async function rebuild(replay: Replay, path: string): Promise<Rebuilt> {
+  const { host, archive, range } = replay;
+  const { settings, sealing } = await readStart(archive, range.timeline);
+  const file = host.disk.open(path, { mode: 'create-new' });
+  const base = await downloadBase(replay, file).catch((error: unknown) => {
+    file.close();
+    throw error;
+  });
+  archive.progress('indexing the base snapshot');
+  const database = await OfflineState.open(host, file, settings);
+  try {
+    if (database.revision !== base.revision) throw damaged(base.name);
+    return { database, reached: await replayChanges(replay, database, base, sealing) };
+  } catch (error) {
+    database.abandon();
+    throw error;
+  }
+}
+
+/** Takes the newest intact base before the goal. */
+async function downloadBase(
+  { archive, range, goal }: Replay,
+  file: DiskFile,
+): Promise<ArchiveObject> {
+  const { revision = Number.POSITIVE_INFINITY, timeMs = Number.POSITIVE_INFINITY } = goal;
+  const earlier = range.bases.filter((base) => base.revision < revision && base.timeMs <= timeMs);
+  // A base at the goal's revision comes last: it may include later changes to users and leases.
+  const candidates = [
+    ...earlier.reverse(),
+    ...range.bases.filter((base) => base.revision === revision),
+  ];
+  let message = '';
+  for (const base of candidates) {
+    if (message !== '') archive.warn(`${message}; trying another base snapshot`);
+    const problem = await readBase(archive, base, (bytes, offset) =>
+      file.writeNow(bytes, offset),
+    ).catch(asProblem);
+    if (!(problem instanceof BackupError)) return base;
+    message = problem.message;
+    file.truncateNow(0);
+  }
+  const later = range.bases.find((base) => !candidates.includes(base));
+  throw later
+    ? withNearest(message, later)
+    : new BackupError(`${message}; no other base snapshot leads to this point`);
+}
+
+async function replayChanges(
+  { archive, range, goal }: Replay,
+  database: OfflineState,
+  base: ArchiveObject,
+  sealing: Sealing,
+): Promise<Moment> {
+  const { revision = Number.POSITIVE_INFINITY, timeMs = Number.POSITIVE_INFINITY } = goal;
+  const segments = range.segments.filter(({ index }) => index > base.index);
+  let reached: Moment = base;
+  if (base.revision === revision) return reached;
+  for await (const [segment, records] of readSegments(archive, segments)) {
+    if (records instanceof BackupError) throw withNearest(records.message, reached);
+    let at = Math.max(0, base.index - segment.parent.index);
+    if (segment === segments[0] && markBefore(sealing, segment, records, at) !== base.mark) {
+      throw withNearest(`${segment.name} does not continue ${base.name}`, reached);
+    }
+    const late = records.findIndex((record, i) => i >= at && record.timeMs > timeMs);
+    const end = late < 0 ? records.length : late;
+    while (at < end && database.revision < revision) {
+      // An entry adds at most one revision, so this batch cannot pass the goal.
+      const batch = records.slice(at, Math.min(end, at + revision - database.revision));
+      const firstIndex = segment.parent.index + 1 + at;
+      await database.apply(
+        batch.map(({ term, data }, i) => newEntry({ index: firstIndex + i, term, data })),
+      );
+      at += batch.length;
+      const last = records[at - 1];
+      if (last.revision !== 0 && last.revision !== database.revision) {
+        throw withNearest(
+          `replaying ${segment.name} gave revision ${database.revision} instead of ${last.revision}`,
+          reached,
+        );
+      }
+      reached = { revision: database.revision, timeMs: last.timeMs };
+    }
+    archive.progress(`replayed to ${momentText(reached)}`);
+    if (late >= 0 || database.revision === revision) break;
+  }
+  return reached;
+}
+
+function markBefore(
+  sealing: Sealing,
+  segment: Segment,
+  records: readonly ChangeRecord[],
+  at: number,
+): string {
+  return at === 0 ? segment.parent.mark : markOf(sealing, records[at - 1]);
+}
+
+function withNearest(problem: string, nearest: Moment): BackupError {
+  return new BackupError(`${problem}; the nearest restorable point is ${momentText(nearest)}`);
+}
