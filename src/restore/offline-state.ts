@@ -5,7 +5,6 @@ import type { Tokens } from '../auth/tokens.js';
 import { assert, fail } from '../base/assert.js';
 import { concatBytes } from '../base/bytes.js';
 import { type EtcdError, isEtcdError } from '../base/errors.js';
-import { RESTORATION_CACHE_BYTES } from '../base/limits.js';
 import { silentLogger as log } from '../base/log.js';
 import { MEMBER_DEFAULTS, type MemberOptions } from '../config/member-options.js';
 import type { DiskFile, Host } from '../host/host.js';
@@ -20,6 +19,8 @@ import type { TimelineSettings } from '../storage/archive/names.js';
 import { decodeRangeResponse, newRangeRequest } from '../wire/gen/etcdserverpb.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
 import type { Entry } from '../wire/gen/raftpb.js';
+
+const CACHE_BYTES = 16 * 1_048_576;
 
 /** Runs an operation of the backend, and rejects if the disk fails before it completes. */
 type Guard = <Result = void>(run: (done: (result: Result) => void) => void) => Promise<Result>;
@@ -49,7 +50,7 @@ export class OfflineState {
       file,
       logger: log,
       hashSeed: host.random.u32(),
-      cacheBytes: RESTORATION_CACHE_BYTES,
+      cacheBytes: CACHE_BYTES,
       unsafeNoSync: true,
       onFatal,
     };

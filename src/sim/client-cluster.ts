@@ -8,6 +8,7 @@ import { Client, type ClientOptions } from '../client/client.js';
 import type { JoinOptions, MemberOptions } from '../config/member-options.js';
 import type { Publication } from '../mvcc/answers.js';
 import type { LogFields } from '../base/log.js';
+import type { Host } from '../host/host.js';
 import type { MemberView } from './checkers/checkers.js';
 import { clusterOptions, nameOf, optionsOf, peerUrlsOf } from './cluster-profile.js';
 import { CLIENT_PORT, PEER_PORT } from './profile.js';
@@ -66,6 +67,7 @@ export class ClientCluster {
   memberOptions: Partial<MemberOptions> = {};
   onPublished: (publication: Publication) => void = () => undefined;
   onLog: (message: string, fields: LogFields) => void = () => undefined;
+  extendHost: (host: Host, name: string) => Host = (host) => host;
   private readonly print: ((line: string) => void) | undefined;
   private hosts = 0;
   private hasMicrotasks = false;
@@ -287,7 +289,7 @@ export class ClientCluster {
       diskLatency: (kind, sizeBytes, prng, path) =>
         usualDiskLatency(kind, sizeBytes, prng) +
         (kind === 'write' || kind === 'sync' ? member.diskDelayUs(path) : 0),
-      sabotage: {},
+      sabotage: { host: (host) => this.extendHost(host, name) },
       events: {
         log: (level, message, fields) => {
           this.trace(`${name} ${level} ${message} ${fields.reason ?? ''}`);

@@ -10,6 +10,7 @@
 //                          runs in addition for every fourth seed, unless a kind is given
 //   --tenants              only tenants and counters
 //   --scaling              only joins, replacements and read replicas
+//   --backup               only continuous backup and restore
 //   --seam direct|network  for members alone; otherwise each seed draws its own
 //   --leases               the simulation of leases in place of the one of keys; with --cluster
 //                          that of leases in a cluster
@@ -26,6 +27,7 @@ import { simulateClusterLeases } from './cluster-leases.js';
 import { simulateCluster } from './cluster-simulation.js';
 import { simulateLeases } from './lease-simulation.js';
 import { simulateScaling } from './scaling-simulation.js';
+import { simulateBackup } from './backup-simulation.js';
 import { simulateSessions } from './session-simulation.js';
 import { type SimulationResult, simulate } from './simulation.js';
 import { simulateTenants } from './tenant-simulation.js';
@@ -50,6 +52,7 @@ interface Flags {
   readonly secondsMax: number;
   readonly isTraced: boolean;
   readonly seam: Seam | undefined;
+  readonly isAboutBackup: boolean;
   readonly isAboutLeases: boolean;
   readonly isAboutScaling: boolean;
   readonly isAboutSessions: boolean;
@@ -86,6 +89,7 @@ async function main(): Promise<void> {
 /** Flags without a value. */
 const SWITCHES: ReadonlySet<string> = new Set([
   '--trace',
+  '--backup',
   '--leases',
   '--scaling',
   '--sessions',
@@ -134,6 +138,7 @@ function parseFlags(args: readonly string[]): Flags | string {
     isAboutScaling: args.includes('--scaling'),
     isAboutSessions,
     isAboutTenants: args.includes('--tenants'),
+    isAboutBackup: args.includes('--backup'),
     isAboutLeases,
     isUnrest,
     isAlone,
@@ -174,6 +179,7 @@ async function runSeed(seed: number, flags: Flags): Promise<SimulationResult[]> 
       ? simulate({ ...options, ...(seam && { seam }) })
       : simulateCluster({ ...options, ...(isUnrest && { isUnrest }) });
   if (flags.isAboutScaling) return runChecked(seed, () => simulateScaling(options));
+  if (flags.isAboutBackup) return runChecked(seed, () => simulateBackup(options));
   if (flags.isAboutTenants) return runChecked(seed, () => simulateTenants(options));
   const results = isAboutSessions ? [] : await runChecked(seed, run);
   const hasSessions = isAboutSessions || (isAlone === undefined && seed % ALONE_EACH === 0);

@@ -438,6 +438,7 @@ class Life {
       currentRevision: () => server.state.store.currentRevision,
       authRevision: () => server.state.auth.revision,
       backend: () => server.state.backend,
+      metricsPage: () => server.metrics.registry.page(),
       isLeader: () => server.isLeader(),
     };
   }

@@ -47,7 +47,7 @@ export interface SimulationResult {
   readonly seed: number;
   readonly members: number;
   /** 'messages', 'bytes': what the members of a cluster exchange. */
-  readonly seam: Seam | 'messages' | 'bytes' | 'sessions' | 'tenants' | 'scaling';
+  readonly seam: Seam | 'messages' | 'bytes' | 'sessions' | 'tenants' | 'scaling' | 'backup';
   /** undefined: every promise was kept. */
   readonly failure: string | undefined;
   readonly events: number;

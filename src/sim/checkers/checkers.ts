@@ -37,6 +37,7 @@ export interface MemberView {
   authRevision(): number;
   /** The database of this moment: a received snapshot replaces it. */
   backend(): Backend;
+  metricsPage?(): string;
   isLeader(): boolean;
 }
 

@@ -1,0 +1,323 @@
+// Continuous backup on a simulated cluster: failover, timelines, retention and damaged archives.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { fromUtf8 } from '../../src/base/bytes.js';
+import type { BackupOptions } from '../../src/config/member-options.js';
+import { readHistories } from '../../src/restore/archive-reader.js';
+import type { Range } from '../../src/restore/history.js';
+import type { Goal } from '../../src/restore/selection.js';
+import { verifyHistory } from '../../src/restore/verify.js';
+import { BackupCluster } from '../../src/sim/backup-cluster.js';
+import { simulateBackup } from '../../src/sim/backup-simulation.js';
+import type { ClusterMember } from '../../src/sim/client-cluster.js';
+import type { SimDrive } from '../../src/sim/world/sim-drive.js';
+
+class Scenario extends BackupCluster {
+  private clients = 0;
+
+  async begin(voters: number, options: Partial<BackupOptions> = {}, drives: SimDrive[] = []) {
+    this.backUp(options);
+    await this.start(voters, drives);
+    await this.sleep(1000);
+  }
+
+  /** Overwrites one key, and returns the last revision. */
+  async write(value: string, count = 1, pauseMs = 1500): Promise<number> {
+    const client = this.newClient(`client${this.clients++}`, { endpoints: this.leader().endpoint });
+    let revision = 0;
+    for (let i = 0; i < count; i++) {
+      ({ revision } = await client.kv.put('k', value, { timeoutMs: 1000 }));
+      await this.sleep(pauseMs);
+    }
+    client.close();
+    return revision;
+  }
+
+  async valueAt(goal: Goal, range?: Range): Promise<string> {
+    return fromUtf8((await this.restore(goal, range)).kvs[0].value);
+  }
+
+  async spans(): Promise<string[]> {
+    return (await this.ranges()).map(
+      ({ timeline, first, last }) => `${timeline.number}: ${first.revision}-${last.revision}`,
+    );
+  }
+
+  async problems(): Promise<string> {
+    const [history] = await readHistories(this.archive);
+    return (await verifyHistory(this.archive, history)).join('\n');
+  }
+
+  removeOnlyMember(): SimDrive {
+    const [{ running, drive }] = this.members.splice(0);
+    running.crash();
+    drive.kill(this.world.streams.disk);
+    return drive;
+  }
+
+  uploaders(): string[] {
+    return this.members.filter((member) => metric(member, 'active') === 1).map(({ name }) => name);
+  }
+}
+
+function metric({ view }: ClusterMember, name: string): number {
+  return Number(
+    new RegExp(`^etcd_backup_${name} (.*)`, 'm').exec(view?.metricsPage?.() ?? '')?.[1],
+  );
+}
+
+function scenario(name: string, script: (cluster: Scenario) => Promise<void>): void {
+  test(name, () => {
+    const cluster = new Scenario(1);
+    return cluster.run(() => script(cluster));
+  });
+}
+
+test('restores equal the recorded state under leader and target faults', async () => {
+  const first = Number(process.env.SEED ?? 1);
+  for (let seed = first; seed < first + 3; seed++) {
+    assert.equal((await simulateBackup({ seed })).failure, undefined, `seed ${seed}`);
+  }
+});
+
+scenario(
+  'a new leader closes the gap, and a late upload of the old one is harmless',
+  async (cluster) => {
+    await cluster.begin(3);
+    const old = cluster.leader();
+    cluster.bucket.faultOf = (name) => (name === old.name ? 'slow' : undefined);
+    await cluster.write('old', 5, 100);
+    cluster.inject(old, 'cut off', 8000);
+    await cluster.sleep(3500);
+    await cluster.write('new', 8);
+    assert.deepEqual(await cluster.spans(), ['1: 1-14']);
+    const stored = [...cluster.bucket.objects.keys()].filter((name) => name.endsWith('.seg'));
+    assert.ok(
+      stored.length > (await cluster.ranges())[0].segments.length,
+      'a duplicate was stored',
+    );
+    assert.deepEqual(
+      [await cluster.valueAt({ revision: 6 }), await cluster.valueAt({ revision: 7 })],
+      ['old', 'new'],
+    );
+    assert.deepEqual(cluster.uploaders(), [cluster.leader().name]);
+  },
+);
+
+scenario(
+  'a single member continues its timeline after a crash, and flushes on a stop',
+  async (cluster) => {
+    await cluster.begin(1);
+    cluster.bucket.faultOf = () => 'unreachable';
+    await cluster.write('before', 3);
+    await cluster.crashFor(cluster.leader(), 100);
+    cluster.bucket.faultOf = () => undefined;
+    await cluster.sleep(3000);
+    await cluster.write('after', 3, 100);
+    cluster.leader().running.stop();
+    await cluster.sleep(1000);
+    assert.deepEqual(await cluster.spans(), ['1: 1-7']);
+    assert.equal((await cluster.restore({ revision: 3 })).kvs[0].version, 2);
+  },
+);
+
+scenario('one of two learners uploads when the leader does not', async (cluster) => {
+  cluster.memberOptions = { learnersMax: 2 };
+  await cluster.start(1);
+  cluster.backUp();
+  for (const name of ['a', 'b'])
+    await cluster.addLearner(cluster.newClient(name, { endpoints: cluster.leader().endpoint }));
+  await cluster.write('first', 15);
+  assert.equal(metric(cluster.leader(), 'active'), Number.NaN);
+  const [active, ...others] = cluster.uploaders();
+  assert.deepEqual(others, []);
+  cluster.members.find(({ name }) => name === active)?.running.crash();
+  await cluster.write('second', 20);
+  assert.match((await cluster.spans()).join(), /^1: \d-36$/);
+});
+
+scenario('a member that caught up by snapshot takes a new base', async (cluster) => {
+  cluster.memberOptions = { snapshotCount: 1, snapshotCatchupEntries: 1 };
+  await cluster.start(1);
+  cluster.backUp();
+  await cluster.addLearner(cluster.newClient('admin'));
+  await cluster.sleep(10_000);
+  cluster.inject(cluster.follower(), 'cut off', 20_000);
+  await cluster.sleep(10_000);
+  await cluster.write('missed', 30, 200);
+  await cluster.sleep(25_000);
+  assert.deepEqual(await cluster.spans(), ['1: 1-1', '2: 31-31']);
+  await assert.rejects(
+    cluster.restore({ revision: 25 }),
+    /25 is outside the archive; the nearest restorable point is revision 31 /,
+  );
+});
+
+for (const fault of ['unreachable', 'full', 'slow'] as const) {
+  scenario(
+    `a target that is ${fault} blocks no write, and the backup catches up`,
+    async (cluster) => {
+      await cluster.begin(1, { bufferBytes: 16_384 });
+      for (const [valueBytes, timelines] of [
+        [10, 1],
+        [4000, 2],
+      ]) {
+        cluster.bucket.faultOf = () => fault;
+        const revision = await cluster.write('x'.repeat(valueBytes), 35, 100);
+        const lastSuccess = metric(cluster.leader(), 'last_success_timestamp_seconds');
+        assert.ok(metric(cluster.leader(), 'lag_seconds') > 3);
+        cluster.bucket.faultOf = () => undefined;
+        await cluster.sleep(8000);
+        assert.equal(metric(cluster.leader(), 'lag_seconds'), 0);
+        assert.ok(metric(cluster.leader(), 'last_success_timestamp_seconds') > lastSuccess);
+        assert.equal((await cluster.restore({})).revision, revision);
+        // The large values exceed the buffer, which drops them instead of growing.
+        assert.equal((await cluster.ranges()).length, timelines);
+      }
+    },
+  );
+}
+
+scenario('a slow base upload does not exhaust the space quota', async (cluster) => {
+  cluster.memberOptions = { quotaBackendBytes: 3_500_000 };
+  await cluster.begin(1, { snapshotIntervalMs: 1000, bufferBytes: 16_000_000 });
+  const client = cluster.newClient('writer');
+  for (let i = 0; i < 250; i++) {
+    if (i === 100) cluster.bucket.faultOf = () => 'slow';
+    await client.kv.compact((await client.kv.put(`k${i % 70}`, 'x'.repeat(28_000))).revision);
+    await cluster.sleep(100);
+  }
+  assert.ok(metric(cluster.leader(), 'failures_total') > 0);
+});
+
+for (const writes of [1, 3, 6]) {
+  scenario(
+    `an old copy with the same IDs and ${writes} other writes begins a new timeline`,
+    async (cluster) => {
+      await cluster.begin(1);
+      const copy = cluster.leader().drive.copy();
+      // Both histories restart once, so that they have the same terms and indexes.
+      await cluster.begin(1, {}, [cluster.removeOnlyMember()]);
+      await cluster.write('old', 3);
+      cluster.removeOnlyMember();
+      copy.kill(cluster.world.streams.disk);
+      cluster.bucket.faultOf = () => 'unreachable';
+      await cluster.begin(1, {}, [copy]);
+      await cluster.write('new', writes);
+      cluster.bucket.faultOf = () => undefined;
+      await cluster.sleep(3000);
+      assert.deepEqual(await cluster.spans(), ['1: 1-4', `2: ${writes + 1}-${writes + 1}`]);
+      assert.equal(await cluster.valueAt({}), 'new');
+      assert.equal(await cluster.valueAt({}, (await cluster.ranges())[0]), 'old');
+      if (writes <= 3)
+        await assert.rejects(
+          cluster.restore({ revision: writes + 1 }),
+          /in several timelines; choose one with --timeline/,
+        );
+    },
+  );
+}
+
+scenario(
+  'retention keeps every point of its period, and ended timelines as long',
+  async (cluster) => {
+    const options = { snapshotIntervalMs: 5000, retentionMs: 20_000 };
+    await cluster.begin(1, options);
+    const revision = await cluster.write('old', 40, 1000);
+    const [{ first, segments }] = await cluster.ranges();
+    assert.ok(
+      first.revision <= revision - 20 && first.revision > revision - 32,
+      `${first.revision}`,
+    );
+    assert.ok(cluster.bucket.objects.size < segments.length + 10);
+    assert.equal((await cluster.restore({ revision: revision - 20 })).revision, revision - 20);
+    await cluster.sleep(40_000);
+    assert.deepEqual(await cluster.spans(), ['1: 41-41']);
+    // An empty replacement must not delete the only good backup, however old that is.
+    cluster.removeOnlyMember();
+    await cluster.sleep(60_000);
+    await cluster.begin(1, options);
+    await cluster.sleep(15_000);
+    assert.equal(await cluster.valueAt({ revision }), 'old');
+    await cluster.sleep(15_000);
+    assert.deepEqual(
+      [...cluster.bucket.objects.keys()].filter((name) => !name.includes('/v1-2-')),
+      [],
+    );
+  },
+);
+
+scenario('a restore by time includes exactly the earlier changes', async (cluster) => {
+  await cluster.begin(1);
+  await cluster.write('good', 3, 200);
+  await cluster.write('bad');
+  const [{ first, last }] = await cluster.ranges();
+  assert.equal(await cluster.valueAt({ timeMs: last.timeMs }), 'bad');
+  assert.equal((await cluster.restore({ timeMs: last.timeMs - 1 })).revision, 4);
+  await assert.rejects(
+    cluster.restore({ timeMs: first.timeMs - 1 }),
+    /outside the archive.* revision 1 /,
+  );
+  await assert.rejects(
+    cluster.restore({ timeMs: last.timeMs + 1 }),
+    /outside the archive.* revision 5 /,
+  );
+});
+
+scenario(
+  'a new key begins a timeline, and the older key restores the older one',
+  async (cluster) => {
+    await cluster.begin(1, { keyFile: 'old key' });
+    await cluster.write('old secret', 2);
+    await cluster.begin(1, { keyFile: 'new key' }, [cluster.removeOnlyMember()]);
+    await cluster.write('new secret');
+    for (const bytes of cluster.bucket.objects.values())
+      assert.ok(!Buffer.from(bytes).includes('secret'));
+    assert.equal(await cluster.valueAt({ revision: 2 }), 'old secret');
+    cluster.restoreKeys = ['new key'];
+    assert.equal(await cluster.valueAt({}), 'new secret');
+    await assert.rejects(cluster.restore({ revision: 2 }), /the key file does not have that key/);
+  },
+);
+
+for (const keyFile of ['', 'key']) {
+  scenario(
+    `damage to any object is reported, ${keyFile ? 'encrypted' : 'plain'}`,
+    async (cluster) => {
+      await cluster.begin(1, { keyFile });
+      await cluster.write('v', 3);
+      const { objects } = cluster.bucket;
+      const random = cluster.world.streams.config;
+      const all = [...objects];
+      for (const [i, [name, bytes]] of all.entries()) {
+        const flip = (at: number): Uint8Array => bytes.with(at, bytes[at] ^ (1 << random.below(8)));
+        const places = [0, 7, 8, 20, 32, bytes.length - 1, random.below(bytes.length)];
+        const other = all[(i + 1) % all.length][1];
+        for (const changed of [
+          other,
+          ...places.flatMap((at) => [flip(at), bytes.subarray(0, at)]),
+        ]) {
+          objects.set(name, changed);
+          await assert.rejects(cluster.restore({}), ({ message }) => message.includes(name));
+          assert.ok((await cluster.problems()).includes(name));
+        }
+        objects.delete(name);
+        if (i < all.length - 1) {
+          await assert.rejects(cluster.restore({}), /is missing/);
+          assert.match(await cluster.problems(), /is missing/);
+        }
+        objects.set(name, bytes);
+      }
+      assert.equal(await cluster.problems(), '');
+    },
+  );
+}
+
+scenario('a restore falls back from a damaged base to an older one', async (cluster) => {
+  await cluster.begin(1, { snapshotIntervalMs: 10_000 });
+  await cluster.write('v', 8);
+  const [{ bases }] = await cluster.ranges();
+  cluster.bucket.objects.get(bases[1].name)?.fill(1);
+  assert.equal((await cluster.restore({})).revision, 9);
+});
