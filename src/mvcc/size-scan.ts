@@ -16,7 +16,7 @@ export class SizeScan implements Work {
   private readonly revision: Revision;
   private readonly prefix: string;
   private readonly visit: SizeVisitor;
-  private readonly from = { main: 0, sub: 0 };
+  private from = { main: 0, sub: 0 };
 
   constructor(source: RecordSource, revision: Revision, prefix: string, visit: SizeVisitor) {
     this.source = source;
@@ -26,23 +26,21 @@ export class SizeScan implements Work {
   }
 
   run(slice: Slice): Progress {
-    const { source, revision, from } = this;
-    const { fields } = source;
+    const { fields, backend } = this.source;
     let isOver = false;
     const next = (main: Revision, sub: number, isDelete: boolean, record: Uint8Array): boolean => {
       fields.parse(record);
       const key = latin1(record, fields.keyAt, fields.keyAt + fields.keyLength);
       // A restore with --bump-revision leaves a record without a key.
       if (key !== '' && key.startsWith(this.prefix)) {
-        const isLive = !isDelete && isNamed(source, record, revision, { main, sub });
+        const isLive = !isDelete && isNamed(this.source, record, this.revision, { main, sub });
         this.visit(key, fields.valueLength, isLive);
       }
-      from.main = main;
-      from.sub = sub + 1;
+      this.from = { main, sub: sub + 1 };
       isOver = slice.isOverWith(VISITS_PER_VALUE, record.length);
       return !isOver;
     };
-    source.backend.scanRevisions({ ...from }, { main: revision + 1, sub: 0 }, next, true);
+    backend.scanRevisions(this.from, { main: this.revision + 1, sub: 0 }, next, true);
     return isOver ? 'again' : 'done';
   }
 

@@ -64,7 +64,8 @@ class View {
     return JSON.parse(text, (key, value) => {
       if (key === 'header') return undefined;
       if (key === 'TTL') return Math.sign(value);
-      if (key === 'leases' || key === 'keys') return value.map(JSON.stringify).sort();
+      if (key === 'leases' || (key === 'keys' && Array.isArray(value)))
+        return value.map(JSON.stringify).sort();
       return REVISION_FIELD.test(key) ? this.revisions.findIndex((one) => one >= value) : value;
     });
   }

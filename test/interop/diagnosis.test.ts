@@ -19,7 +19,7 @@ const du = async (member, line) => JSON.parse(await run(member, `du -w json ${li
 
 /** Repeats `doctor` until its findings match: members notice failures only after a while. */
 async function doctorFinds(endpoints, flags, ...patterns) {
-  let report;
+  let report = {};
   let text = '';
   await until(async () => {
     const line = `doctor -w json --command-timeout=2s ${flags}`.trim();
