@@ -66,7 +66,7 @@ export class UsageTally {
   }
 
   summary(): UsageSummary {
-    const { total, directories, incomplete } = this;
+    const { total, directories } = this;
     const limit = this.query.limit || DEFAULT_LIMIT;
     const largest = new Largest(limit);
     for (const { prefix, liveBytes, historyBytes } of directories.values()) {
@@ -79,7 +79,7 @@ export class UsageTally {
         .sorted()
         .map(({ name, bytes }) => ({ key: name, liveBytes: bytes })),
       more: directories.size > limit,
-      incomplete,
+      incomplete: this.incomplete,
     };
   }
 
