@@ -219,6 +219,14 @@ export interface FlagOptions {
   readonly oidcSigningAlgs?: string | readonly string[];
   /** Let ID tokens map to users with the root role. Default: `false`. */
   readonly oidcAllowRoot?: boolean;
+  /** Back up continuously to file:///dir or s3://bucket/prefix. */
+  readonly backupUrl?: string;
+  /** File with one 256-bit key per line. The first key encrypts the backup. */
+  readonly backupKeyFile?: string;
+  /** Time between base snapshots in the backup. Default: `6h0m0s`. */
+  readonly backupSnapshotIntervalMs?: number;
+  /** How far back the backup can be restored (0 keeps everything). Default: `72h0m0s`. */
+  readonly backupRetentionMs?: number;
   /**
    * Set level of detail for exported metrics, specify 'extensive' to include server side grpc
    * histogram metrics. Default: `basic`.

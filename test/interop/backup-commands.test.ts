@@ -62,7 +62,7 @@ test('Go etcd serves the keys, history, leases and users of a restored point', {
   for (const value of ['a', 'b', 'c']) await client.kv.put('k', value);
   await client.kv.compact(3, { physical: true });
   await client.kv.put('leased', 'v', { lease });
-  const { hash } = await client.rpc.maintenance.hashKV({});
+  const { hash } = await client.rpc.maintenance.hashKv({});
   await client.rpc.auth.userDelete({ name: 'alice' });
   await client.revokeLease(lease);
   await client.kv.compact(6);
@@ -80,7 +80,7 @@ test('Go etcd serves the keys, history, leases and users of a restored point', {
   const go = newMember(t, oracles?.etcd);
   await etcdutlBackup('restore', url, '--revision=5', `--data-dir=${go.dataDir}`);
   const restored = await start(t, go);
-  assert.equal((await restored.rpc.maintenance.hashKV({})).hash, hash);
+  assert.equal((await restored.rpc.maintenance.hashKv({})).hash, hash);
   assert.equal((await restored.kv.get('k', { revision: 3 }))?.text, 'b');
   await assert.rejects(restored.kv.get('k', { revision: 2 }), { reason: 'compacted' });
   assert.deepEqual(await restored.leaseKeys(lease), ['leased']);

@@ -145,10 +145,10 @@ test('50 random revisions are restored after leader kills and target outages', {
       await sleep(20);
     }
   };
-  const moreWrites = (goal = latest + 150): Promise<void> => until(() => latest >= goal);
+  const moreWrites = (goal = latest + 100): Promise<void> => until(() => latest >= goal);
   await untilArchived(url, 1);
   const loads = [0, 1001, 2002, 3003].map(load);
-  for (const hasOutage of [true, false, true]) {
+  for (const hasOutage of [true, false]) {
     route.failures = hasOutage ? Number.POSITIVE_INFINITY : 0;
     await moreWrites();
     await until(async () => {

@@ -94,5 +94,12 @@ export async function assertProgramsWork(t: TestContext, bin: string): Promise<M
   assert.equal(disabled.status, 200, await disabled.text());
   assert.match(await (await fetch(`${member.clientUrl}/console/`)).text(), /console\.js/);
   assert.match(run(join(bin, 'etcdutl'), ['version'], bin), /etcdutl version: 3\.7/);
+  // The member is not an S3 server, but its response shows that the S3 driver has loaded.
+  const list = ['backup', 'list', `s3://bucket?endpoint=${member.clientUrl}`];
+  const aws = ['AWS_ACCESS_KEY_ID=a', 'AWS_SECRET_ACCESS_KEY=b', 'AWS_EC2_METADATA_DISABLED=true'];
+  assert.throws(
+    () => run('env', ['-u', 'AWS_PROFILE', ...aws, join(bin, 'etcdutl'), ...list], bin),
+    /cannot list .*\(HTTP 404\)/,
+  );
   return member;
 }

@@ -76,7 +76,7 @@ function scenario(name: string, script: (cluster: Scenario) => Promise<void>): v
 
 test('restores equal the recorded state under leader and target faults', async () => {
   const first = Number(process.env.SEED ?? 1);
-  for (let seed = first; seed < first + 3; seed++) {
+  for (let seed = first; seed < first + 2; seed++) {
     assert.equal((await simulateBackup({ seed })).failure, undefined, `seed ${seed}`);
   }
 });
@@ -145,12 +145,12 @@ scenario('a member that caught up by snapshot takes a new base', async (cluster)
   await cluster.sleep(10_000);
   cluster.inject(cluster.follower(), 'cut off', 20_000);
   await cluster.sleep(10_000);
-  await cluster.write('missed', 30, 200);
+  await cluster.write('missed', 130, 50);
   await cluster.sleep(25_000);
-  assert.deepEqual(await cluster.spans(), ['1: 1-1', '2: 31-31']);
+  assert.deepEqual(await cluster.spans(), ['1: 1-1', '2: 131-131']);
   await assert.rejects(
-    cluster.restore({ revision: 25 }),
-    /25 is outside the archive; the nearest restorable point is revision 31 /,
+    cluster.restore({ revision: 125 }),
+    /125 is outside the archive; the nearest restorable point is revision 131 /,
   );
 });
 

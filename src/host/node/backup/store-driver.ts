@@ -22,6 +22,16 @@ export interface StoreDriver {
 
 export type Enter = (run: () => void) => void;
 
+interface DriverError extends NodeJS.ErrnoException {
+  /** Set by the AWS SDK. */
+  readonly $metadata?: { readonly httpStatusCode?: number };
+}
+
+function causeOf({ message, code, $metadata }: DriverError): string {
+  const status = $metadata?.httpStatusCode;
+  return `${message.split('\n')[0] || code}${status === undefined ? '' : ` (HTTP ${status})`}`;
+}
+
 export function storeOf(url: string, load: () => Promise<StoreDriver>, enter: Enter): ObjectStore {
   let loading: Promise<StoreDriver> | undefined;
 
@@ -31,8 +41,8 @@ export function storeOf(url: string, load: () => Promise<StoreDriver>, enter: En
     work: (driver: StoreDriver) => Promise<Result>,
   ): Promise<void> {
     loading ??= load();
-    const result = await loading.then(work).catch(({ message, code }: NodeJS.ErrnoException) => {
-      return new BackupError(`cannot ${action} at ${url}: ${message || code}`);
+    const result = await loading.then(work).catch((error: DriverError) => {
+      return new BackupError(`cannot ${action} at ${url}: ${causeOf(error)}`);
     });
     enter(() => done(result));
   }
