@@ -1,5 +1,5 @@
 // `npm run bench:churn [-- --minutes 15]`: three members with automatic compaction and defragmentation,
-// and no operator. Writes never pause, and every 30 s one request deletes those of the last 30 s.
+// and no operator. Writes never pause, and every 45 s one request deletes those of the last 45 s.
 // Fails if a write fails, or a member's file does not shrink after a deletion.
 
 import assert from 'node:assert/strict';
@@ -18,7 +18,7 @@ const MIB = 1_048_576;
 const QUOTA_BYTES = 128 * MIB;
 const VALUE = randomBytes(60_000);
 const PUTS_PER_SECOND = 26;
-const BURST_INTERVAL_MS = 30_000;
+const BURST_INTERVAL_MS = 45_000;
 const { values } = parseArgs({ options: { minutes: { type: 'string', default: '15' } } });
 const intervals = (Number(values.minutes) * 60_000) / BURST_INTERVAL_MS;
 

@@ -17,7 +17,7 @@ import type { Defragmentations } from './defragment.js';
 const CHECK_MS = 1000;
 const RETRY_MS = 60_000;
 /** The pause after a run, in multiples of its duration. It bounds the share of disk time. */
-const REST_FACTOR = 10;
+const REST_FACTOR = 4;
 const REST_MS_MIN = 10_000;
 /** A running compaction will free more, but back-to-back ones must not postpone a run for ever. */
 const COMPACTION_WAIT_CHECKS = 60;
