@@ -1,6 +1,7 @@
 // Whether another member is to be reached: since when, and what the log says when that changes.
 // Source: etcd rafthttp/peer_status.go.
 
+import { PEER_STREAM_SILENCE_MS } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import { hex, type MemberId } from '../base/units.js';
 import type { Clock } from '../host/host.js';
@@ -19,6 +20,7 @@ export class PeerStatus {
   private readonly log: Logger;
   private readonly figures: PeerFigures;
   private activeSince: number | undefined = undefined;
+  private failedAtUs = 0;
 
   constructor(
     id: MemberId,
@@ -43,7 +45,16 @@ export class PeerStatus {
     this.log.info('peer became active', { 'peer-id': hex(this.id) });
   }
 
+  /**
+   * A stream has delivered data. A POST can fail while the streams stay open, and no reconnection would
+   * then mark the peer active again. The delay keeps a peer with continuing failures inactive.
+   */
+  received(nowUs: number): void {
+    if (nowUs - this.failedAtUs > PEER_STREAM_SILENCE_MS * 1000) this.succeeded();
+  }
+
   failed({ action, way, reason }: Failure): void {
+    this.failedAtUs = this.clock.monotonicUs();
     const peer = hex(this.id);
     const fields = { 'peer-id': peer, error: `failed to ${action} ${peer} on ${way} (${reason})` };
     if (this.activeSince === undefined) {

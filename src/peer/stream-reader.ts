@@ -135,6 +135,7 @@ class Dialled implements HttpStreamEvents {
       return;
     }
     this.heardAtUs = this.local.clock.monotonicUs();
+    this.remote.status.received(this.heardAtUs);
     this.remote.figures.receivedBytes.value += bytes.length;
     for (const message of this.frames.receive(bytes)) {
       const complaint = this.local.host.receive(message);
