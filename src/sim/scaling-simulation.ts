@@ -13,7 +13,8 @@ import { violation } from './violation.js';
 import { RecordedClients } from './workloads/recorded-clients.js';
 
 const REPLICA = 'replica';
-const LAG_MS_MAX = 3000;
+/** Below the minimum of the flag, so that short faults make the replica stale. */
+const LAG_MS_MAX = 1500;
 const PAUSE_MS_MAX = 400;
 
 export function simulateScaling(options: SessionSimulationOptions): Promise<SimulationResult> {
@@ -48,11 +49,11 @@ class ScalingSimulation {
 
   private async script(): Promise<void> {
     const { cluster, clients, prng } = this;
-    const voters = prng.chance(1, 2) ? 1 : 3;
+    const voters = prng.chance(3, 4) ? 1 : 3;
     cluster.memberOptions = {
       heartbeatIntervalMs: 200,
       learnersMax: prng.chance(1, 2) ? 2 : 8,
-      strictReconfigCheck: prng.chance(1, 8),
+      strictReconfigCheck: prng.chance(1, 16),
       ...(prng.chance(1, 2) && { snapshotCount: 8, snapshotCatchupEntries: 2 }),
     };
     await cluster.start(voters);
@@ -64,7 +65,7 @@ class ScalingSimulation {
     const [replica] = await Promise.all([
       this.join(REPLICA, false),
       this.join(nameOf(voters + 1), false),
-      voters === 1 && this.join(nameOf(3), false),
+      voters === 1 && prng.chance(1, 2) && this.join(nameOf(3), false),
       prng.chance(1, 3) && this.disturb(leader, 2500),
     ]);
     clients.work([replica.endpoint], PAUSE_MS_MAX);
@@ -74,7 +75,8 @@ class ScalingSimulation {
     await cluster.sleep(prng.below(1000));
 
     const victim = cluster.members[prng.below(cluster.members.length)];
-    if (prng.chance(1, 3)) await this.replace(victim);
+    const hasSpareVoter = cluster.members.length > 3;
+    if ((victim === replica || hasSpareVoter) && prng.chance(1, 3)) await this.replace(victim);
     else await this.disturb(prng.chance(2, 3) ? replica : victim, 2 * LAG_MS_MAX);
     const before = clients.succeeded(replica.endpoint);
     await cluster.until(() => clients.succeeded(replica.endpoint) >= before + 3);
