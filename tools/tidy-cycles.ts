@@ -16,6 +16,7 @@ const SERVER_FOLDERS = [
   'boot',
   'snapshots',
   'replication',
+  'backup',
 ].map((name) => `src/server/${name}/`);
 
 export function importOrderViolations(files: Graph): string[] {

@@ -14,7 +14,7 @@ import { Client } from '../../src/client/client.js';
 import { etcdutlBackup, untilArchived } from '../../test/e2e/backup-archive.js';
 import type { Figures } from './figures-table.js';
 import { Load } from './generator.js';
-import { FILL_ROWS, PUT_RANDOM, putMany } from './requests.js';
+import { FILL_ROWS, PUT_RANDOM } from './requests.js';
 import { kindsOf, mediansOf } from './scene-bench.js';
 import { ServerProcess } from './server-process.js';
 
@@ -102,7 +102,8 @@ async function putAndRestore(
   const seconds = (performance.now() - startMs) / 1000;
   if (!output.endsWith('timeline 1\n')) throw new Error(`the backup did not keep up: ${output}`);
   const revision = Number(/revision (\d+)/.exec(output)?.[1]);
-  const [, lastKeptMs = 0] = [...acknowledgedMs].findLast(([each]) => each <= revision) ?? [];
+  const [, lastKeptMs = endMs - durationMs - WARM_UP_MS] =
+    [...acknowledgedMs].findLast(([each]) => each <= revision) ?? [];
   return { puts, replay: revision / seconds, loss: (endMs - lastKeptMs) / 1000 };
 }
 
@@ -147,15 +148,14 @@ async function measureSpeed(): Promise<void> {
 async function measureMemory(): Promise<void> {
   clear();
   await withServer(false, async (server) => {
-    const shape = {
-      connections: 1,
-      streams: 4,
-      request: putMany(64, 16_300),
-      requestsMax: Number(values.mebibytes),
-    };
-    const fill = new Load(server.clientPort, shape);
-    await fill.finished;
-    fill.close();
+    const client = new Client({ endpoints: `127.0.0.1:${server.clientPort}` });
+    const value = randomBytes(MIB / 16 - 100);
+    for (let i = 0; i < Number(values.mebibytes); i += 4) {
+      await Promise.all(
+        Array.from({ length: 64 }, (_, j) => client.kv.put(`fill/${i}/${j}`, value)),
+      );
+    }
+    client.close();
   });
   const off = await peakMebibytes(false);
   const on = await peakMebibytes(true);

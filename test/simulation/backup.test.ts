@@ -143,9 +143,10 @@ scenario('a member that caught up by snapshot takes a new base', async (cluster)
   cluster.backUp();
   await cluster.addLearner(cluster.newClient('admin'));
   await cluster.sleep(10_000);
-  cluster.inject(cluster.follower(), 'cut off', 20_000);
-  await cluster.sleep(10_000);
-  await cluster.write('missed', 130, 50);
+  await Promise.all([
+    cluster.crashFor(cluster.follower(), 12_000),
+    cluster.write('missed', 130, 50),
+  ]);
   await cluster.sleep(25_000);
   assert.deepEqual(await cluster.spans(), ['1: 1-1', '2: 131-131']);
   await assert.rejects(

@@ -81,9 +81,10 @@ export class Survey {
   }
 
   private examine(timeline: Timeline, start: Link, done: StoreDone<Match | undefined>): void {
-    const { member, last } = this;
+    const member = this.member;
     const { store, buffer } = this.target;
-    const fromIndex = last?.timeline.id === timeline.id ? last.tip.index : buffer.firstIndex;
+    const fromIndex =
+      this.last?.timeline.id === timeline.id ? this.last.tip.index : buffer.firstIndex;
     let tip = start;
     let hasOtherWriter = false;
     const visit = (page: readonly Segment[], next: () => void): void => {

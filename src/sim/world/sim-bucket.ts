@@ -24,7 +24,7 @@ export class SimBucket {
   }
 
   connect({ timers, random }: Host, hostName: string): ObjectStore {
-    const { objects, world } = this;
+    const { objects } = this;
     const request = <Result>(
       isWrite: boolean,
       done: StoreDone<Result>,
@@ -34,7 +34,7 @@ export class SimBucket {
       const delayMs =
         1 + random.below(LATENCY_MS_MAX) + (fault === 'slow' && isWrite ? SLOW_MS : 0);
       let result: Result | BackupError = new BackupError(`the bucket is ${fault}`);
-      world.after(delayMs * 1000, () => {
+      this.world.after(delayMs * 1000, () => {
         if (isWrite && fault === 'losing responses') effect();
         else if (fault !== 'unreachable' && !(isWrite && fault === 'full')) result = effect();
       });

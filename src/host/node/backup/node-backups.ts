@@ -50,7 +50,10 @@ function driverLoader(text: string): () => Promise<StoreDriver> {
 function fileLoader(url: URL): () => Promise<StoreDriver> {
   if (/[?#]/.test(url.href)) throw new Error('write ? in a path as %3F, and # as %23');
   const root = fileURLToPath(url);
-  return async () => new (await import('./file-driver.js')).FileDriver(root);
+  return async () => {
+    const { FileDriver } = await import('./file-driver.js');
+    return new FileDriver(root);
+  };
 }
 
 function s3Loader(url: URL): () => Promise<StoreDriver> {
@@ -68,5 +71,8 @@ function s3Loader(url: URL): () => Promise<StoreDriver> {
   const folders = decodeURIComponent(url.pathname).split('/').filter(Boolean);
   const prefix = folders.map((folder) => `${folder}/`).join('');
   const location = { bucket: url.hostname, prefix, endpoint, region };
-  return async () => new (await import('./s3-driver.js')).S3Driver(location);
+  return async () => {
+    const { S3Driver } = await import('./s3-driver.js');
+    return new S3Driver(location);
+  };
 }
