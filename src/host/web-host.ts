@@ -22,6 +22,6 @@ export const webHost: Pick<Host, 'clock' | 'timers' | 'random'> = {
   random: {
     u32,
     below: (limit) => Math.floor((u32() / 2 ** 32) * limit),
-    fill: (target) => crypto.getRandomValues(target),
+    fill: (target) => crypto.getRandomValues(target as Uint8Array<ArrayBuffer>),
   },
 };
