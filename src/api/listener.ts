@@ -290,7 +290,7 @@ export class Listener {
     const options = this.options.http ?? {};
     this.routes = {
       ...clientRoutes({ server, grpc, isStopping, options }),
-      peer: peerRoutes(server),
+      peer: peerRoutes(server, { server, grpc, isStopping, options }),
     };
     // Those of locks and elections (as in etcd) and of extensions are listed with their first call.
     this.calls.list((path) => !path.startsWith('/v3') && !path.startsWith('/etcdts.'));

@@ -6,6 +6,7 @@ import type { ClusterId, Index, LeaseId, MemberId, Revision, Term } from '../bas
 import type { MemberOptions } from '../config/member-options.js';
 import type { Host } from '../host/host.js';
 import type { WatchFeed } from '../mvcc/watch/watch.js';
+import type { AskPeer } from '../peer/ports.js';
 import type { LeaseRequests } from '../server/leases/lease-requests.js';
 import type { Housekeeping } from '../server/maintenance/housekeeping.js';
 import type { Administration } from '../server/membership/administration.js';
@@ -84,7 +85,12 @@ export interface MetricsView extends StatusView, WatchServer {
   readonly requests: Pick<Requests, 'proposals'>;
 }
 
+export interface ConsoleServer extends StatusView {
+  readonly askPeer: AskPeer;
+  isConnectedTo(id: MemberId): boolean;
+}
+
 export type PeerServer = ClusterServer & LeaseServer & StatusView;
 
 /** Everything that the listener hands to its services. */
-export type ApiServer = KvServer & LeaseServer & WatchServer & MaintenanceServer;
+export type ApiServer = KvServer & LeaseServer & WatchServer & MaintenanceServer & ConsoleServer;

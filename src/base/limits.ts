@@ -637,6 +637,18 @@ export const COLLECTOR_ANSWER_BYTES_MAX = 65_536;
 
 /** Revisions whose time is remembered: 16 bytes each, and thinned out to a quarter when full. */
 export const REVISION_TIMES_MAX = 4096;
+/** The console's charts: one hour of samples. */
+export const CONSOLE_SAMPLE_MS = 5000;
+export const CONSOLE_SAMPLES_MAX = 720;
+/** The console reports a peer that takes longer to respond as unreachable. */
+export const CONSOLE_PEER_TIMEOUT_MS = 2000;
+/** Bounds how often open consoles make a member query its peers. */
+export const CONSOLE_REPORT_CACHE_MS = 250;
+/** How long a member waits for a defragmentation that it has relayed. */
+export const CONSOLE_RELAY_TIMEOUT_MS = 3_600_000;
+/** A catch-up watch checks its progress this often, and ends after 10 s at the latest. */
+export const WATCH_CATCH_UP_POLL_MS = 50;
+export const WATCH_CATCH_UP_POLLS_MAX = 200;
 
 /** Work slice on the main thread; heartbeats must not wait longer. */
 export const SLICE_MS = 4;

@@ -256,12 +256,13 @@ export class Registry {
     return this.sorted;
   }
 
-  /** The whole page; families without a series are left out. */
-  page(): string {
+  /** The whole page, or the families that match `names`; those without a series are left out. */
+  page(names?: RegExp): string {
     this.families();
     this.pagesCount += 1;
     let text = '';
     for (const { name, type, help, lines } of this.sorted ?? []) {
+      if (names?.test(name) === false) continue;
       const series = linesOrNothing(lines);
       if (series === '') continue;
       text += `# HELP ${name} ${escapeHelp(help)}\n# TYPE ${name} ${type}\n${series}`;

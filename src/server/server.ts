@@ -272,6 +272,14 @@ export class Server {
     return this.booted.metrics;
   }
 
+  get askPeer(): AskPeer {
+    return this.ports.askPeer;
+  }
+
+  isConnectedTo(id: MemberId): boolean {
+    return this.replication.transport.activeSinceUs(id) !== undefined;
+  }
+
   get host(): Host {
     return this.ports.host;
   }

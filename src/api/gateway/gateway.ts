@@ -16,6 +16,7 @@ import type { MethodDescription } from '../../wire/description.js';
 import { EXTENSION_SERVICES, SERVICES } from '../../wire/gen/services.js';
 import { BodyBudget } from './body-budget.js';
 import { GatewayCall } from './call.js';
+import { CatchUpClient } from './catch-up-client.js';
 import type { GatewayClient } from './client.js';
 import { parseCallHead } from './metadata.js';
 import { PlainClient } from './plain-client.js';
@@ -68,7 +69,10 @@ class Gateway {
     const plainPath = path.startsWith(OLD_PREFIX) ? path.replace('beta', '') : path;
     const method = GATEWAY_METHODS.get(plainPath);
     if (this.isMisled(exchange)) plainError(exchange, 400, `${CERTIFICATE_WORDS}\n`);
-    else if (wantsWebSocket(exchange)) {
+    else if (plainPath === '/v3/watch/catchup' && exchange.method === 'POST') {
+      const client = new CatchUpClient(exchange, this.server.host.timers);
+      this.begin(exchange, GATEWAY_METHODS.get('/v3/watch'), client);
+    } else if (wantsWebSocket(exchange)) {
       const client = new SocketClient();
       const isOpen = client.accept(exchange, this.server.host);
       if (isOpen) this.begin(exchange, method, client, socketToken(exchange));

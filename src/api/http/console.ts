@@ -11,6 +11,7 @@ import { crc32c } from '../../base/crc32c.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { NO_SNIFF, plainError } from '../../rpc/http/plain-error.js';
+import { takesGzip } from './metrics-page.js';
 import { RevisionTimes } from './revision-times.js';
 import type { MemberView } from '../server-views.js';
 
@@ -22,6 +23,7 @@ const FILE_TYPES: Readonly<Record<string, string>> = {
   'console.js': 'text/javascript; charset=utf-8',
   'console.css': 'text/css; charset=utf-8',
   'icon.svg': 'image/svg+xml',
+  'licenses.txt': 'text/plain; charset=utf-8',
 };
 const TYPES: Readonly<Record<string, string>> = { ...FILE_TYPES, [TIMES]: 'application/json' };
 /** Of a member; what else it might say goes into no header. */
@@ -33,11 +35,17 @@ type ConsoleFiles = Readonly<Record<string, string>>;
 export function addConsole(routes: HttpRoutes, server: MemberView, files: ConsoleFiles): void {
   const page = new ConsolePage(server, files);
   routes.below(PATH, (exchange) => page.answer(exchange));
+  // Relative, because a proxy may serve the member under a path.
+  routes.any('/console', (exchange) =>
+    exchange.respond(307, [['Location', 'console/']], EMPTY_BYTES),
+  );
 }
 
 class ConsolePage {
   private readonly server: MemberView;
-  private readonly files: ReadonlyMap<string, Uint8Array>;
+  private readonly files: ReadonlyMap<string, string>;
+  /** Files are encoded on first use, to keep start-up fast. */
+  private readonly encoded = new Map<string, Uint8Array>();
   private readonly times: RevisionTimes;
 
   constructor(server: MemberView, files: ConsoleFiles) {
@@ -45,20 +53,31 @@ class ConsolePage {
     const newest = (): number | undefined =>
       server.isRunning() ? server.state.store.currentRevision : undefined;
     this.server = server;
-    this.files = new Map(Object.entries(files).map(([name, text]) => [name, utf8(text)]));
+    this.files = new Map(Object.entries(files));
     this.times = new RevisionTimes({ clock, timers, newest });
   }
 
   answer(exchange: HttpExchange): void {
     const name = exchange.path.slice(PATH.length) || PAGE;
     const { method } = exchange;
-    const bytes = this.files.get(name);
-    if (!Object.hasOwn(TYPES, name)) plainError(exchange, 404, '404 page not found\n');
+    const text = this.files.get(name);
+    if (text === undefined && !Object.hasOwn(TYPES, name))
+      plainError(exchange, 404, '404 page not found\n');
     else if (method !== 'GET' && method !== 'HEAD') {
       plainError(exchange, 405, 'Method Not Allowed\n', [['Allow', 'GET, HEAD']]);
     } else if (name === TIMES) this.sendTimes(exchange);
-    else if (bytes !== undefined) this.send(exchange, name, bytes);
+    else if (text !== undefined) this.sendFile(exchange, name, text);
     else plainError(exchange, 404, 'the web console files are not installed\n');
+  }
+
+  private sendFile(exchange: HttpExchange, name: string, text: string): void {
+    const isGzip = takesGzip(exchange.header('accept-encoding') ?? '');
+    const key = isGzip ? `${name}.gz` : name;
+    const bytes =
+      this.encoded.get(key) ??
+      (isGzip ? this.server.host.compression.gzip(utf8(text)) : utf8(text));
+    this.encoded.set(key, bytes);
+    this.send(exchange, name, bytes, isGzip);
   }
 
   private sendTimes(exchange: HttpExchange): void {
@@ -66,10 +85,12 @@ class ConsolePage {
     this.send(exchange, TIMES, utf8(`{"oldest":${oldest},${this.times.fields()}}\n`));
   }
 
-  private send(exchange: HttpExchange, name: string, bytes: Uint8Array): void {
+  private send(exchange: HttpExchange, name: string, bytes: Uint8Array, isGzip = false): void {
     const tag = `"${crc32c(0, bytes).toString(16)}-${bytes.length}"`;
     const headers: HttpHeader[] = [
-      ['Content-Type', TYPES[name] ?? ''],
+      // All other files are chunks of the script.
+      ['Content-Type', TYPES[name] ?? TYPES['console.js']],
+      ['Vary', 'Accept-Encoding'],
       ['ETag', tag],
       // Asked for again each time, and sent only if it has changed: with the next version.
       ['Cache-Control', 'no-cache'],
@@ -80,6 +101,7 @@ class ConsolePage {
       ['X-Frame-Options', 'DENY'],
       NO_SNIFF,
     ];
+    if (isGzip) headers.push(['Content-Encoding', 'gzip']);
     const isKnown = exchange.header('if-none-match') === tag;
     exchange.respond(isKnown ? 304 : 200, headers, isKnown ? EMPTY_BYTES : bytes);
   }

@@ -8,6 +8,7 @@ import { SERVER_VERSION, versionText } from '../../base/version.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import { HttpRoutes } from '../../rpc/http/http-routes.js';
+import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
 import { addConsole } from './console.js';
 import { addDebugPages } from './debug-pages.js';
 import type { HttpOptions } from './front-door.js';
@@ -17,13 +18,13 @@ import { answerLeaseQuestion } from './peer-leases.js';
 import { MetricsPage } from './metrics-page.js';
 import { answerPromotion, clusterHeader, membersJson } from './peer-members.js';
 import { type ProbePorts, Probes } from './probes.js';
-import type { PeerServer, StatusView } from '../server-views.js';
+import type { ConsoleServer, PeerServer, StatusView } from '../server-views.js';
 
 const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 
 /** What plain HTTP stands on. */
 export interface HttpPorts extends ProbePorts {
-  readonly server: StatusView;
+  readonly server: ConsoleServer;
   /** Every gRPC method, as clients call it. */
   readonly grpc: GrpcServer;
   readonly options: HttpOptions;
@@ -54,12 +55,16 @@ function addPages(routes: HttpRoutes, ports: HttpPorts): void {
   const { hasGateway = true, consoleFiles } = ports.options;
   if (!hasGateway) return;
   addGateway(routes, ports);
-  if (consoleFiles !== undefined) addConsole(routes, ports.server, consoleFiles);
+  if (consoleFiles === undefined) return;
+  addConsole(routes, ports.server, consoleFiles);
+  addConsoleRoutes(routes, ports);
 }
 
 /** What the other members may ask. */
-export function peerRoutes(server: PeerServer): HttpRoutes {
+export function peerRoutes(server: PeerServer, ports?: HttpPorts): HttpRoutes {
   const routes = new HttpRoutes();
+  if (ports?.options.consoleFiles && ports.options.hasGateway !== false)
+    addConsolePeerRoutes(routes, ports);
   routes.get('/version', (exchange) => version(server, exchange));
   routes.get('/members', (exchange) => members(server, exchange));
   routes.get('/members/hashkv', (exchange) => answerHash(server, exchange));

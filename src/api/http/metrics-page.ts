@@ -47,7 +47,7 @@ export class MetricsPage {
   }
 }
 
-function takesGzip(accepted: string): boolean {
+export function takesGzip(accepted: string): boolean {
   const gzip = accepted.split(',').find((one) => /^\s*gzip\s*(;|$)/i.test(one));
   return gzip !== undefined && !/;\s*q=0(\.0*)?\s*$/i.test(gzip);
 }

@@ -1,0 +1,52 @@
+// The metric history reports each interval on its own, and keeps one hour.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { newMemberMetrics } from '../../server/metrics/metrics.js';
+import type { MemberView } from '../server-views.js';
+import { MetricHistory } from './metric-history.js';
+
+test('samples cover their own interval, and only an hour is kept', () => {
+  const time = new VirtualTime();
+  const metrics = newMemberMetrics();
+  const history = new MetricHistory({
+    host: { clock: time, timers: time },
+    metrics,
+    isRunning: () => true,
+    state: { backend: { sizeBytes: () => 8192, sizeInUseBytes: () => 4096 } },
+  } as unknown as MemberView);
+  const { requestSeconds, leaderChanges } = metrics.server;
+  requestSeconds.of('true', 'Range').observe(0.0005, 25);
+  requestSeconds.of('true', 'Put').observe(0.003, 50);
+  requestSeconds.of('false', 'Put').observe(60, 25);
+  requestSeconds.of('true', 'ClusterMemberAttrSet').observe(4);
+  metrics.storage.walSync.observe(0.0015, 10);
+  leaderChanges.value = 2;
+  time.advance(5000);
+  const probedUs = time.monotonicUs();
+  metrics.peers.roundTrip.of('ab').observe(0.001);
+  metrics.peers.roundTrip.of('cd');
+  time.advance(5000);
+  const [busy, idle] = history.samples;
+  assert.deepEqual(busy, {
+    timeMs: idle.timeMs - 5000,
+    readsPerSecond: 5,
+    writesPerSecond: 15,
+    failuresPerSecond: 5,
+    latencyP50Ms: 3,
+    latencyP99Ms: 8192,
+    fsyncP50Ms: 1.5,
+    fsyncP99Ms: 1.99,
+    dbSize: 8192,
+    dbSizeInUse: 4096,
+    leaderChanges: 2,
+  });
+  assert.deepEqual([idle.writesPerSecond, idle.latencyP99Ms, idle.leaderChanges], [0, null, 0]);
+
+  time.advance(7_200_000);
+  assert.equal(history.samples.length, 720);
+  assert.equal(history.samples.at(-1)?.timeMs, idle.timeMs + 7_200_000);
+  assert.equal(history.lastContactUs('ab'), probedUs);
+  assert.equal(history.lastContactUs('cd'), undefined);
+});

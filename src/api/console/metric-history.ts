@@ -1,0 +1,110 @@
+// The last hour of a few metrics, for the console's charts.
+//
+// It reads counters that the member keeps anyway, so requests pay nothing for it.
+
+import { CONSOLE_SAMPLE_MS, CONSOLE_SAMPLES_MAX } from '../../base/limits.js';
+import type { Histogram } from '../../base/metrics.js';
+import type { MetricSample } from '../../wire/console-messages.js';
+import type { MemberView } from '../server-views.js';
+
+const READ_TYPES = new Set(['Range', 'ReadonlyTxn']);
+
+export class MetricHistory {
+  /** Oldest first. */
+  readonly samples: MetricSample[] = [];
+  private readonly server: MemberView;
+  private readonly previous = new Map<Histogram, Float64Array>();
+  private readonly contacts = new Map<string, { readonly total: number; readonly atUs: number }>();
+  private leaderChanges = 0;
+  private sampledUs: number;
+
+  constructor(server: MemberView) {
+    this.server = server;
+    this.sampledUs = server.host.clock.monotonicUs();
+    this.schedule();
+  }
+
+  /** When the peer last responded to a probe, rounded down to a sample. */
+  lastContactUs(hexId: string): number | undefined {
+    return this.contacts.get(hexId)?.atUs;
+  }
+
+  private schedule(): void {
+    this.server.host.timers.after(CONSOLE_SAMPLE_MS, () => {
+      if (this.server.isRunning()) {
+        this.recordContacts();
+        if (this.samples.push(this.sample()) > CONSOLE_SAMPLES_MAX) this.samples.shift();
+      }
+      this.schedule();
+    });
+  }
+
+  private recordContacts(): void {
+    for (const { values, value } of this.server.metrics.peers.roundTrip.series()) {
+      if (value.sum === (this.contacts.get(values[0])?.total ?? 0)) continue;
+      this.contacts.set(values[0], { total: value.sum, atUs: this.sampledUs });
+    }
+  }
+
+  private sample(): MetricSample {
+    const { host, metrics, state } = this.server;
+    const nowUs = host.clock.monotonicUs();
+    const seconds = (nowUs - this.sampledUs) / 1e6;
+    this.sampledUs = nowUs;
+    const requests = { reads: 0, writes: 0, failures: 0 };
+    let latencies: number[] = [];
+    let bounds: readonly number[] = [];
+    for (const { values, value } of metrics.server.requestSeconds.series()) {
+      const [success, type] = values;
+      // The member's own start-up requests wait for the first election.
+      if (type.startsWith('Cluster')) continue;
+      const added = this.increase(value);
+      requests[READ_TYPES.has(type) ? 'reads' : 'writes'] += sum(added);
+      if (success === 'false') requests.failures += sum(added);
+      latencies = added.map((count, i) => count + (latencies[i] ?? 0));
+      bounds = value.bounds;
+    }
+    const { walSync } = metrics.storage;
+    const syncs = this.increase(walSync);
+    const leaderChanges = metrics.server.leaderChanges.value - this.leaderChanges;
+    this.leaderChanges += leaderChanges;
+    return {
+      timeMs: Math.floor(host.clock.wallUs() / 1000),
+      readsPerSecond: round(requests.reads / seconds),
+      writesPerSecond: round(requests.writes / seconds),
+      failuresPerSecond: round(requests.failures / seconds),
+      latencyP50Ms: percentileMs(bounds, latencies, 0.5),
+      latencyP99Ms: percentileMs(bounds, latencies, 0.99),
+      fsyncP50Ms: percentileMs(walSync.bounds, syncs, 0.5),
+      fsyncP99Ms: percentileMs(walSync.bounds, syncs, 0.99),
+      dbSize: state.backend.sizeBytes(),
+      dbSizeInUse: state.backend.sizeInUseBytes(),
+      leaderChanges,
+    };
+  }
+
+  /** Observations per bucket since the previous sample. */
+  private increase(histogram: Histogram): number[] {
+    const before = this.previous.get(histogram);
+    this.previous.set(histogram, histogram.counts.slice());
+    return Array.from(histogram.counts, (count, i) => count - (before?.[i] ?? 0));
+  }
+}
+
+/** Interpolates within a bucket, like Prometheus's histogram_quantile. */
+function percentileMs(bounds: readonly number[], counts: number[], share: number): number | null {
+  let rank = sum(counts) * share;
+  if (rank === 0) return null;
+  let i = 0;
+  while (i < bounds.length && rank > counts[i]) rank -= counts[i++];
+  const low = bounds[i - 1] ?? 0;
+  return round(1000 * (i === bounds.length ? low : low + ((bounds[i] - low) * rank) / counts[i]));
+}
+
+function sum(counts: readonly number[]): number {
+  return counts.reduce((total, count) => total + count, 0);
+}
+
+function round(value: number): number {
+  return Math.round(value * 100) / 100;
+}
