@@ -1,40 +1,58 @@
 // The files of the web console, in dist/bin/console/. The server's bundles inline them.
-// One script and one style sheet for all browsers since 2022, small enough to be there at once.
+// One script and one style sheet for all browsers since 2023, and chunks that load on demand.
 
-import { cpSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 
 const COPIED = ['index.html', 'icon.svg'];
+const LIBRARIES = ['d3-hierarchy', 'diff', 'preact', 'prismjs', 'uplot', 'yaml'];
 
 /** Every file that it is made of. */
 export function consoleSources(root) {
-  const folder = join(root, 'src', 'console');
-  return readdirSync(folder, { recursive: true }).map((name) => join(folder, name));
+  return ['console', 'client', 'base', 'wire'].flatMap((module) => {
+    const folder = join(root, 'src', module);
+    return readdirSync(folder, { recursive: true }).map((name) => join(folder, name));
+  });
 }
 
-export async function buildConsole(root, build) {
+export async function buildConsole(root, build, isAnew) {
   const from = join(root, 'src', 'console');
   const to = join(root, 'dist', 'bin', 'console');
   const builtMs = statSync(join(to, 'console.js'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  if (consoleSources(root).every((path) => statSync(path).mtimeMs < builtMs)) return;
+  if (!isAnew && consoleSources(root).every((path) => statSync(path).mtimeMs < builtMs)) return;
+  // It imports esbuild, which a fresh clone has only now.
+  const { WEB_MESSAGES } = await import('./web-messages.mjs');
+  rmSync(to, { recursive: true, force: true });
   mkdirSync(to, { recursive: true });
   for (const name of COPIED) cpSync(join(from, name), join(to, name));
+  const licenses = LIBRARIES.map(
+    (name) => `# ${name}\n\n${readFileSync(join(root, 'node_modules', name, 'LICENSE'), 'utf8')}`,
+  );
+  writeFileSync(join(to, 'licenses.txt'), licenses.join('\n'));
   await build({
-    entryPoints: { console: join(from, 'main.ts') },
+    entryPoints: ['main.tsx', 'console.css'].map((name) => ({
+      in: join(from, name),
+      out: 'console',
+    })),
     outdir: to,
     bundle: true,
+    splitting: true,
     format: 'esm',
-    target: ['chrome100', 'firefox100', 'safari15.4'],
+    jsx: 'automatic',
+    jsxImportSource: 'preact',
+    target: ['chrome111', 'firefox115', 'safari16.4'],
+    inject: [join(root, 'tools', 'web-buffer.mjs')],
+    plugins: [WEB_MESSAGES],
     minify: true,
-    charset: 'utf8',
     legalComments: 'none',
-    logLevel: 'error',
-  });
-  await build({
-    entryPoints: [join(from, 'console.css')],
-    outdir: to,
-    target: ['chrome100', 'firefox100', 'safari15.4'],
-    minify: true,
     logLevel: 'error',
   });
 }

@@ -92,6 +92,7 @@ function licenses() {
     : `https://github.com/nodejs/node/blob/${process.version}/LICENSE\n`;
   return [
     `# etcd-ts\n\n${readFileSync(join(ROOT, 'LICENSE'), 'utf8')}`,
+    readFileSync(join(ROOT, 'dist', 'bin', 'console', 'licenses.txt'), 'utf8'),
     ...Object.keys(MANIFEST.dependencies).map((name) => `# ${name}\n\n${licenseOf(name)}`),
     readFileSync(join(ROOT, 'dist', 'bin', 's3-driver.cjs.LICENSES.txt'), 'utf8'),
     `# Node.js\n\n${nodeText}`,

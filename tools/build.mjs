@@ -18,6 +18,7 @@ const STAMP = join(ROOT, 'dist', '.built');
 /** What decides about every file; the lockfile stands for esbuild itself. */
 const RECIPE = [
   'tools/build.mjs',
+  'tools/build-console.mjs',
   'tools/web-buffer.mjs',
   'tools/web-messages.mjs',
   'tools/build-bundles.mjs',
@@ -93,7 +94,7 @@ if (whole) {
   const { buildBundles } = await import('./build-bundles.mjs');
   const inputs = [...sourceFiles(join(ROOT, 'src')), ...consoleSources(ROOT)];
   const hasChanges = isAnew || inputs.some((path) => changedMs(path) >= changedMs(STAMP));
-  await buildConsole(ROOT, build);
+  await buildConsole(ROOT, build, isAnew);
   await buildBundles({ onlyMissing: !hasChanges });
   removeOrphans();
 }

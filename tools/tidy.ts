@@ -39,6 +39,9 @@ const RANKS: Readonly<Record<string, number>> = {
 
 /** A page in a browser: clocks and promises are its own, and the server is far away. */
 const BROWSER_ROOM = 'console';
+/** The web client, the client code that etcdctl shares, and the types of the console's routes. */
+const BROWSER_MAY_IMPORT =
+  /^src\/(client\/(web\/web|doctor\/.*|rollback|export-lines|etcd-error)|wire\/console-messages)\.ts$/;
 
 /** Rooms that may use promises and Node at their edge. */
 const EDGE_ROOMS = new Set(['cli', 'embed', 'client']);
@@ -93,7 +96,7 @@ function sourceFiles(root: string): string[] {
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true })
         .map((name) => join(folder, String(name)))
-        .filter((name) => name.endsWith('.ts')),
+        .filter((name) => /\.tsx?$/.test(name)),
     )
     .sort();
 }
@@ -127,7 +130,8 @@ function reportOf(path: string, text: string): FileReport {
   visit(source);
   const lines = text.split('\n');
   return {
-    path,
+    // An import does not show whether its target has JSX.
+    path: path.replace(/\.tsx$/, '.ts'),
     lines: lines.length - 1,
     commentLines: lines.filter((line) => /^\s*(\/\/|\/\*|\*)/.test(line)).length,
     functions,
@@ -180,7 +184,7 @@ function roomComplaints(report: FileReport, text: string): string[] {
     if (target.startsWith('node:') && !mayUseNode) complaints.push(`imports ${target}`);
     const targetRoom = roomOf(target);
     if (targetRoom === undefined || targetRoom === room) continue;
-    if (room === BROWSER_ROOM) {
+    if (room === BROWSER_ROOM && !BROWSER_MAY_IMPORT.test(target)) {
       complaints.push(`imports ${target}: a page knows the server over HTTP only`);
     }
     const targetRank = RANKS[targetRoom] ?? 99;

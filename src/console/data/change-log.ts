@@ -6,13 +6,9 @@
 // are not kept; a version's value can be asked for at its revision.
 
 import type { Gateway } from './gateway.js';
+import type { KeyRange } from './key-set.js';
 import { type Moment, Moments } from './moments.js';
 import { type Change, watch } from './watch-socket.js';
-
-export interface KeyRange {
-  readonly from: string;
-  readonly end?: string | undefined;
-}
 
 const WINDOW_REVISIONS = 1000;
 const WINDOW_GROWTH = 4;

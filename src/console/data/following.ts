@@ -30,7 +30,7 @@ export function follow(
           startRevision = (changes.at(-1)?.revision ?? 0) + 1;
           events.onChanges(changes);
         },
-        onLevel: () => events.onState?.(''),
+        onOpen: () => events.onState?.(''),
         onCompacted: (revision) => {
           startRevision = revision;
           begin();

@@ -43,6 +43,8 @@ export type TreeRow = FolderRow | KeyRow | MoreRow;
 
 /** All folders are open where there are no more keys than these. */
 const KEYS_AT_START = 50;
+/** How far a folder is listed in order to show a linked key. */
+const REVEALED_ENTRIES_MAX = 2000;
 
 export class KeyTree {
   readonly prefix: string;
@@ -56,6 +58,9 @@ export class KeyTree {
   private open = new Map<string, Level>();
   /** Folders that the user has opened (true) or closed. */
   private readonly chosen = new Map<string, boolean>();
+
+  /** The folders above this key are open, and it is listed. */
+  private revealed = '';
 
   constructor(source: Store, prefix: string, at: number | undefined) {
     this.source = source;
@@ -82,7 +87,7 @@ export class KeyTree {
         if (entry.kind === 'key') continue;
         const { prefix: id } = entry;
         // A small store is seen at a glance.
-        if (!(this.chosen.get(id) ?? isSmall)) continue;
+        if (!(this.chosen.get(id) ?? (isSmall || this.revealed.startsWith(id)))) continue;
         const inside = await this.read(id, signal, source);
         open.set(id, inside);
         levels.push(inside);
@@ -91,6 +96,12 @@ export class KeyTree {
     this.revision = first.revision;
     this.root = root;
     this.open = open;
+  }
+
+  /** Takes effect with the next `load`. */
+  reveal(key: string): void {
+    this.revealed = key;
+    for (const id of this.chosen.keys()) if (key.startsWith(id)) this.chosen.delete(id);
   }
 
   async openFolder(id: string, signal: AbortSignal): Promise<void> {
@@ -110,6 +121,11 @@ export class KeyTree {
   ): Promise<Level> {
     const level = new Level(source, prefix, this.at);
     await level.load(signal);
+    const shown = [this.root, ...this.open.values()].find((old) => old?.prefix === prefix);
+    const isShort = (): boolean =>
+      level.entries.length < (shown?.entries.length ?? 0) ||
+      (level.entries.length < REVEALED_ENTRIES_MAX && level.endsBefore(this.revealed));
+    while (level.hasMore && isShort()) await level.load(signal);
     const [only, another] = level.entries;
     const isChain = only?.kind === 'folder' && another === undefined && !level.hasMore;
     return isChain ? this.read(only.prefix, signal, source) : level;

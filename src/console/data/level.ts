@@ -69,6 +69,11 @@ export class Level {
     return this.spans.length > 0;
   }
 
+  /** Whether the key belongs here, after the entries loaded so far. */
+  endsBefore(key: string): boolean {
+    return this.hasMore && key.startsWith(this.prefix) && this.spans[0].from <= key;
+  }
+
   /** In order, without a gap. */
   get entries(): readonly Entry[] {
     const [next] = this.spans;

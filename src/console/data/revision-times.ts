@@ -59,13 +59,13 @@ export class RevisionTimes {
     const now = performance.now();
     if (!this.isThere || now - this.askedMs < PAUSE_MS) return;
     this.askedMs = now;
-    void this.read().catch(() => {
-      this.isThere = false;
-    });
+    // After a failure, the next use tries again.
+    void this.read().catch(() => undefined);
   }
 
   private async read(): Promise<void> {
     const response = await fetch('times');
+    this.isThere = response.status !== 404;
     const answer = (await response.json()) as TimesMessage;
     this.shiftMs = Date.now() - answer.now;
     this.oldest = answer.oldest;

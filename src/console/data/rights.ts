@@ -1,13 +1,8 @@
 // What users and roles may do, as the server tells it.
 
+import type { PermissionMessage } from '../../wire/console-messages.js';
 import { endOfPrefix, keyText } from '../format/bytes.js';
 import type { Gateway } from './gateway.js';
-
-interface PermissionMessage {
-  readonly permType?: 'READ' | 'WRITE' | 'READWRITE';
-  readonly key?: string;
-  readonly range_end?: string;
-}
 
 export interface Right {
   readonly mayRead: boolean;
@@ -26,14 +21,26 @@ export async function rightsOfRole(
     { role },
     signal,
   );
-  return perm.map(({ permType = 'READ', key = '', range_end: end = '' }) => {
-    return {
-      mayRead: permType !== 'WRITE',
-      mayWrite: permType !== 'READ',
-      key: atob(key),
-      end: atob(end),
-    };
-  });
+  return perm.map(parseRight);
+}
+
+export function parseRight({
+  permType = 'READ',
+  key = '',
+  range_end: end = '',
+}: PermissionMessage): Right {
+  return {
+    mayRead: permType !== 'WRITE',
+    mayWrite: permType !== 'READ',
+    key: atob(key),
+    end: atob(end),
+  };
+}
+
+/** `read keys with prefix /app/` */
+export function rightText(right: Right): string {
+  const verbs = [right.mayRead && 'read', right.mayWrite && 'write'].filter(Boolean);
+  return `${verbs.join(' and ')} ${rangeText(right)}`;
 }
 
 export async function rolesOfUser(

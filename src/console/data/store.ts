@@ -2,6 +2,13 @@
 
 import { endOfPrefix, fromBase64, toBase64 } from '../format/bytes.js';
 import type { Gateway } from './gateway.js';
+import { KeySet } from './key-set.js';
+
+/** The default of --max-txn-ops. */
+const TXN_OPS_MAX = 128;
+const SCAN_KEYS_FIRST = 32;
+const SCAN_KEYS_MAX = 8192;
+const SCAN_PAGE_BYTES = 2_097_152;
 
 export interface KeyValue {
   readonly key: string;
@@ -60,6 +67,8 @@ export interface Write {
   readonly value: Uint8Array | undefined;
   /** What was seen last; undefined: there was no such key. */
   readonly seen: KeyValue | undefined;
+  /** Replaces the key's lease. */
+  readonly lease?: string;
 }
 
 /** 'conflict': somebody was faster, and nothing was written; what is there now. */
@@ -100,8 +109,10 @@ export function rangeOfPrefix(prefix: string): { readonly from: string; readonly
 function rangeRequest(
   { from, end, limit, keysOnly }: RangeOptions,
   at: number | undefined,
+  serializable: boolean,
 ): object {
   return {
+    serializable,
     key: btoa(from),
     range_end: btoa(end ?? ''),
     limit: limit ?? 0,
@@ -120,35 +131,79 @@ function parseRange({ kvs = [], count, header }: RangeMessage): RangeAnswer {
 
 export class Store implements KeySource {
   readonly gateway: Gateway;
+  /** Without a leader, reads come from the serving member's own copy. */
+  isStale = false;
+  /** Ranges are narrowed to these keys, so that a limited user can list any prefix. */
+  readable = new KeySet([rangeOfPrefix('')]);
 
   constructor(gateway: Gateway) {
     this.gateway = gateway;
   }
 
   async range({ at, signal, ...range }: ReadOptions): Promise<RangeAnswer> {
-    const request = rangeRequest(range, at);
+    if (range.end !== undefined && !this.readable.covers(range)) {
+      return (await this.ranges([range], { at, signal }))[0];
+    }
+    const request = rangeRequest(range, at, this.isStale);
     return parseRange(await this.gateway.call<RangeMessage>('kv/range', request, signal));
   }
 
   async ranges(
     ranges: readonly RangeOptions[],
-    { at, signal }: { readonly at: number | undefined; readonly signal: AbortSignal },
+    { at, signal }: { readonly at: number | undefined; readonly signal?: AbortSignal },
   ): Promise<readonly RangeAnswer[]> {
-    const success = ranges.map((range) => ({ request_range: rangeRequest(range, at) }));
-    const answer = await this.gateway.call<TxnMessage>('kv/txn', { success }, signal);
-    return (answer.responses ?? []).map(({ response_range: range }) => {
+    const parts = ranges.map((range) =>
+      this.readable.clip(range).map(({ from, end }) => ({ ...range, from, end })),
+    );
+    const pending = parts.flat();
+    const found: RangeAnswer[] = [];
+    while (pending.length > 0) {
+      const success = pending.splice(0, TXN_OPS_MAX).map((part) => ({
+        request_range: rangeRequest(part, at ?? found[0]?.revision, this.isStale),
+      }));
+      const { responses = [], header } = await this.gateway.call<TxnMessage>(
+        'kv/txn',
+        { success },
+        signal,
+      );
       // Only the transaction itself says where the store stands.
-      return parseRange({ ...range, header: answer.header });
+      found.push(...responses.map((one) => parseRange({ ...one.response_range, header })));
+    }
+    const revision = found[0]?.revision ?? 0;
+    return ranges.map(({ limit }, i) => {
+      const own = found.splice(0, parts[i].length);
+      const keyValues = own.flatMap((part) => part.keyValues).slice(0, limit);
+      return { keyValues, count: own.reduce((sum, { count }) => sum + count, 0), revision };
     });
   }
 
+  /** Reads a range at one revision, in pages. A page's count includes all later pages. */
+  async *scan(options: ReadOptions): AsyncGenerator<RangeAnswer> {
+    const next = { ...options, limit: SCAN_KEYS_FIRST };
+    for (;;) {
+      const page = await this.range(next);
+      const { keyValues, count, revision } = page;
+      yield page;
+      if (keyValues.length >= count) return;
+      const bytes = keyValues.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+      next.from = `${keyValues.at(-1)?.key}\0`;
+      next.at ??= revision;
+      next.limit = Math.min(
+        SCAN_KEYS_MAX,
+        2 * next.limit,
+        Math.ceil((next.limit * SCAN_PAGE_BYTES) / bytes),
+      );
+    }
+  }
+
   /** Only if nobody has changed the key since it was seen. Its lease stays. */
-  async write({ key, value, seen }: Write): Promise<WriteResult> {
+  async write({ key, value, seen, lease }: Write): Promise<WriteResult> {
     const at = { key: btoa(key) };
     const put = {
       ...at,
       value: toBase64(value ?? new Uint8Array()),
-      ignore_lease: seen !== undefined,
+      lease,
+      ignore_lease: seen !== undefined && lease === undefined,
     };
     const request = {
       compare: [{ ...at, target: 'MOD', mod_revision: seen?.modRevision ?? 0 }],

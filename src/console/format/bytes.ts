@@ -9,13 +9,13 @@ const utf8 = new TextEncoder();
 /** What a font has no sign for, or a sign that lies about what follows. */
 const UNSEEN = /[\p{Cc}\p{Cf}\p{Co}\p{Cn}\p{Zl}\p{Zp}\u00a0]/gu;
 
-function bytesOf(latin1: string): Uint8Array<ArrayBuffer> {
+export function bytesOf(latin1: string): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(latin1.length);
   for (let i = 0; i < bytes.length; i++) bytes[i] = latin1.charCodeAt(i);
   return bytes;
 }
 
-function latin1Of(bytes: Uint8Array): string {
+export function latin1Of(bytes: Uint8Array): string {
   let text = '';
   // An argument list may not be of any length.
   for (let i = 0; i < bytes.length; i += 32_768) {

@@ -67,7 +67,14 @@ function jsonTree(value: unknown): Tree {
 function objectOf(tree: Names): KubernetesObject | undefined {
   const [apiVersion, kind] = [tree.get('apiVersion'), tree.get('kind')];
   if (typeof apiVersion !== 'string' || typeof kind !== 'string') return undefined;
-  return { kind, writer: takeWriter(tree), text: yamlText(tree) };
+  return {
+    kind,
+    writer: takeWriter(tree),
+    // Lists need only the kind and the writer.
+    get text() {
+      return yamlText(tree);
+    },
+  };
 }
 
 function readProtobuf(value: Uint8Array): KubernetesObject | undefined {
@@ -94,7 +101,9 @@ function readProtobuf(value: Uint8Array): KubernetesObject | undefined {
 function takeWriter(object: Names): Writer | undefined {
   const metadata = object.get('metadata');
   if (!(metadata instanceof Map)) return undefined;
-  const managers = (metadata.get('managedFields') ?? []) as readonly Names[];
+  const managers: Names[] = [metadata.get('managedFields')]
+    .flat()
+    .filter((one) => one instanceof Map);
   metadata.delete('managedFields');
   const writers = managers.map((manager): Writer => {
     const textOf = (name: string): string => {

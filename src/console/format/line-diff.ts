@@ -1,8 +1,7 @@
-// Which lines of a text went and which came: the shortest such list, after Myers ("An O(ND)
-// Difference Algorithm and Its Variations", 1986).
-//
-// Work and memory grow with the square of the differences, so beyond a bound the middle parts are
-// told as wholly replaced: nobody reads a thousand scattered changes.
+// Which lines of a text were removed and added. The work grows with the square of the differences,
+// so beyond a bound the part between the common start and end is reported as replaced.
+
+import { diffArrays } from 'diff';
 
 export interface DiffLine {
   readonly kind: 'same' | 'gone' | 'new';
@@ -14,16 +13,24 @@ const DIFFERENCES_MAX = 1000;
 export function diffLines(before: string, after: string): DiffLine[] {
   const a = linesOf(before);
   const b = linesOf(after);
+  const parts = diffArrays(a, b, { maxEditLength: DIFFERENCES_MAX });
+  if (parts === undefined) return replaced(a, b);
+  return parts.flatMap(({ value, added, removed }) =>
+    marked(value, added ? 'new' : removed ? 'gone' : 'same'),
+  );
+}
+
+function replaced(a: readonly string[], b: readonly string[]): DiffLine[] {
+  const shortest = Math.min(a.length, b.length);
   let head = 0;
-  while (head < a.length && head < b.length && a[head] === b[head]) head++;
+  while (head < shortest && a[head] === b[head]) head++;
   let tail = 0;
-  const restMax = Math.min(a.length, b.length) - head;
-  while (tail < restMax && a[a.length - 1 - tail] === b[b.length - 1 - tail]) tail++;
-  const same = (lines: readonly string[]): DiffLine[] => marked(lines, 'same');
+  while (tail < shortest - head && a.at(-1 - tail) === b.at(-1 - tail)) tail++;
   return [
-    ...same(a.slice(0, head)),
-    ...diffMiddle(a.slice(head, a.length - tail), b.slice(head, b.length - tail)),
-    ...same(a.slice(a.length - tail)),
+    ...marked(a.slice(0, head), 'same'),
+    ...marked(a.slice(head, a.length - tail), 'gone'),
+    ...marked(b.slice(head, b.length - tail), 'new'),
+    ...marked(a.slice(a.length - tail), 'same'),
   ];
 }
 
@@ -34,57 +41,4 @@ function linesOf(text: string): string[] {
 
 function marked(lines: readonly string[], kind: DiffLine['kind']): DiffLine[] {
   return lines.map((text) => ({ kind, text }));
-}
-
-function diffMiddle(a: readonly string[], b: readonly string[]): DiffLine[] {
-  const trail = a.length > 0 && b.length > 0 ? search(a, b) : undefined;
-  return trail === undefined ? [...marked(a, 'gone'), ...marked(b, 'new')] : follow(a, b, trail);
-}
-
-/**
- * For each count of differences how far into `a` one comes on each diagonal (place in `a` minus
- * place in `b`); undefined: too many.
- */
-function search(a: readonly string[], b: readonly string[]): Int32Array[] | undefined {
-  const differencesMax = Math.min(a.length + b.length, DIFFERENCES_MAX);
-  const trail: Int32Array[] = [];
-  let reached = new Int32Array(3);
-  for (let count = 0; count <= differencesMax; count++) {
-    // Diagonal k stands at k + count + 1, with room for a neighbour on both sides.
-    const next = new Int32Array(2 * count + 3);
-    for (let k = -count; k <= count; k += 2) {
-      let x = count === 0 ? 0 : stepFrom(reached, k, count).x;
-      while (x < a.length && x - k < b.length && a[x] === b[x - k]) x++;
-      next[k + count + 1] = x;
-      if (x >= a.length && x - k >= b.length) return [...trail, next];
-    }
-    trail.push(next);
-    reached = next;
-  }
-  return undefined;
-}
-
-/** The better way onto diagonal `k`: a line that came (from k + 1), or one that went (from k - 1). */
-function stepFrom(reached: Int32Array, k: number, count: number): { x: number; isNew: boolean } {
-  const above = reached[k + 1 + count] ?? 0;
-  const left = reached[k - 1 + count] ?? 0;
-  const isNew = k === -count || (k !== count && left < above);
-  return isNew ? { x: above, isNew } : { x: left + 1, isNew };
-}
-
-/** The way back, from the end of both texts to their beginning. */
-function follow(a: readonly string[], b: readonly string[], trail: Int32Array[]): DiffLine[] {
-  const lines: DiffLine[] = [];
-  let x = a.length;
-  let y = b.length;
-  for (let count = trail.length - 1; count > 0; count--) {
-    const diagonal = x - y;
-    const { x: start, isNew } = stepFrom(trail[count - 1] ?? new Int32Array(), diagonal, count);
-    while (x > start) lines.push({ kind: 'same', text: a[--x] ?? '' });
-    y = start - diagonal;
-    if (isNew) lines.push({ kind: 'new', text: b[--y] ?? '' });
-    else lines.push({ kind: 'gone', text: a[--x] ?? '' });
-  }
-  while (x > 0) lines.push({ kind: 'same', text: a[--x] ?? '' });
-  return lines.reverse();
 }

@@ -1,6 +1,6 @@
 // Numbers, sizes and times as people read them.
 
-const SIZE_UNITS = ['B', 'KB', 'MB', 'GB', 'TB'];
+const SIZE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 const UNIT = 1024;
 
 /** `1,204` */
@@ -13,7 +13,7 @@ export function countOf(count: number, one: string, many = `${one}s`): string {
   return `${countText(count)} ${count === 1 ? one : many}`;
 }
 
-/** `312 B`, `1.2 KB` */
+/** `312 B`, `1.2 KiB` */
 export function sizeText(sizeBytes: number): string {
   let size = sizeBytes;
   let unit = 0;

@@ -1,0 +1,102 @@
+// Polls the session and the cluster report for all pages.
+//
+// A hidden tab keeps polling its session, slowly. That renews a simple token, which matters because
+// a new login is impossible once the quorum is lost.
+
+import { type Cluster, readCluster } from './cluster.js';
+import { explain, needsLogin } from './gateway.js';
+import { readSession, type Session } from './session.js';
+import type { Store } from './store.js';
+
+const POLL_MS = 2000;
+const HIDDEN_POLL_MS = 30_000;
+const TIMEOUT_MS = 10_000;
+
+export class Monitor {
+  /** Kept while the user logs in again, so that an open editor survives. */
+  session: Session | undefined;
+  cluster: Cluster | undefined;
+  /** The report before `cluster`, at least a second older. */
+  earlierCluster: Cluster | undefined;
+  /** Why the last poll failed, or ''. */
+  error = '';
+  isLoginRequired = false;
+  /** Increases when pages must load their data again. */
+  epoch = 0;
+  private readonly store: Store;
+  private readonly onChange: () => void;
+  private round: AbortController | undefined;
+  private timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(store: Store, onChange: () => void) {
+    this.store = store;
+    this.onChange = onChange;
+    document.addEventListener('visibilitychange', () => this.poll());
+    void this.poll();
+  }
+
+  /** Call it after changing something in the cluster. */
+  refresh(): void {
+    this.epoch++;
+    this.onChange();
+    void this.poll();
+  }
+
+  logOut(): void {
+    this.session = undefined;
+    this.requireLogin();
+    void this.poll();
+  }
+
+  /** Returns the text for a failed request, and shows the login form if that would help. */
+  handle(error: unknown): string {
+    if (needsLogin(error) && !this.isLoginRequired) this.requireLogin();
+    return explain(error);
+  }
+
+  async poll(): Promise<void> {
+    const round = new AbortController();
+    this.round?.abort();
+    this.round = round;
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => round.abort(), TIMEOUT_MS);
+    try {
+      await this.read(round.signal);
+    } catch (error) {
+      if (this.round !== round) return;
+      const message = this.handle(error);
+      this.error = needsLogin(error) ? '' : message;
+    }
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => this.poll(), document.hidden ? HIDDEN_POLL_MS : POLL_MS);
+    this.onChange();
+  }
+
+  private async read(signal: AbortSignal): Promise<void> {
+    const { store } = this;
+    const session = await readSession(store.gateway, signal);
+    signal.throwIfAborted();
+    if (!session.authEnabled && store.gateway.login) store.gateway.setLogin(undefined);
+    const isChanged = JSON.stringify(session) !== JSON.stringify(this.session);
+    if (isChanged || this.isLoginRequired || this.error !== '') {
+      store.isStale = !session.hasLeader;
+      store.readable = session.readable;
+      this.session = session;
+      this.isLoginRequired = false;
+      this.error = '';
+      this.epoch++;
+      this.onChange();
+    }
+    const cluster = await readCluster(store.gateway, signal);
+    signal.throwIfAborted();
+    if (cluster.nowMs - (this.cluster?.nowMs ?? 0) >= 1000) this.earlierCluster = this.cluster;
+    this.cluster = cluster;
+  }
+
+  private requireLogin(): void {
+    this.store.gateway.setLogin(undefined);
+    this.isLoginRequired = true;
+    this.cluster = undefined;
+    this.onChange();
+  }
+}

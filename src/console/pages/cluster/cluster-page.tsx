@@ -1,0 +1,152 @@
+// The Cluster page: every member's role, progress and size, with maintenance and membership actions.
+
+import type { VNode } from 'preact';
+import { type Cluster, hexOf, type Member } from '../../data/cluster.js';
+import { lagOf } from '../../data/findings.js';
+import { countOf, countText, sizeText } from '../../format/quantities.js';
+import { useApp } from '../../ui/context.js';
+import { Action, Badge, Bar, Card, Page, Table } from '../../ui/controls.js';
+import {
+  addMember,
+  compact,
+  defragment,
+  moveLeader,
+  promote,
+  removeMember,
+  saveSnapshot,
+} from './actions.js';
+import { contactText, Incidents } from './incidents.js';
+
+interface MemberProps {
+  readonly cluster: Cluster;
+  readonly member: Member;
+}
+
+export function ClusterPage(): VNode {
+  const { monitor, session, gateway } = useApp();
+  const { cluster } = monitor;
+  if (cluster === undefined) return <Page title="Contacting the members…" />;
+  const actions = session.isRoot && (
+    <>
+      <Action dialog={() => saveSnapshot(gateway, cluster)}>Download snapshot</Action>
+      {cluster.leader && <Action dialog={() => compact(gateway, cluster)}>Compact</Action>}
+      {cluster.leader && (
+        <Action class="main" dialog={() => addMember(gateway)}>
+          Add member
+        </Action>
+      )}
+    </>
+  );
+  return (
+    <Page title={headline(cluster)} actions={actions}>
+      <Incidents cluster={cluster} />
+      <Card title="Members">
+        <Table
+          columns={[
+            'Member',
+            'Role',
+            'URLs',
+            'Database',
+            'Raft index',
+            session.isRoot && 'Actions',
+          ]}
+          numeric={['Raft index']}
+        >
+          {cluster.members.map((member) => (
+            <MemberRow key={member.id} cluster={cluster} member={member} />
+          ))}
+        </Table>
+      </Card>
+    </Page>
+  );
+}
+
+export function headline({ members, leader }: Cluster): string {
+  const reachable = members.filter(({ isReachable }) => isReachable).length;
+  const start = leader ? `Member ${leader.label} is the leader` : 'There is no leader';
+  if (members.length === 1) return `${start} of a single-member cluster`;
+  return `${start}, ${reachable === members.length ? 'all' : `${reachable} of`} ${members.length} members reachable`;
+}
+
+export function Role({ cluster, member }: MemberProps): VNode {
+  if (!member.isReachable)
+    return <Badge tone="bad">{member.name ? 'Unreachable' : 'Not started'}</Badge>;
+  if (member === cluster.leader) return <Badge tone="good">Leader</Badge>;
+  if (member.status?.leader === '0') return <Badge tone="warn">No leader</Badge>;
+  return <Badge>{member.isLearner ? 'Learner' : 'Follower'}</Badge>;
+}
+
+function MemberRow({ cluster, member }: MemberProps): VNode {
+  const { gateway, session, monitor } = useApp();
+  const { status, isReachable, isLearner } = member;
+  const { leader } = cluster;
+  const lag = lagOf(member, monitor.earlierCluster);
+  return (
+    <tr>
+      <th scope="row">
+        {member.label}
+        {member === cluster.local && <span class="quiet"> · serves this page</span>}
+        <small>
+          <code>{hexOf(member.id)}</code>
+        </small>
+      </th>
+      <td>
+        <Role cluster={cluster} member={member} />
+        {status && <small>Version {status.version}</small>}
+      </td>
+      <td>
+        <small>
+          Client <code>{member.clientUrls.join(' ') || '–'}</code>
+        </small>
+        <small>
+          Peer <code>{member.peerUrls.join(' ')}</code>
+        </small>
+      </td>
+      {status ? (
+        <>
+          <td>
+            {sizeText(status.dbSize)}
+            {status.dbSizeQuota > 0 && (
+              <>
+                {' '}
+                of {sizeText(status.dbSizeQuota)}
+                <Bar share={status.dbSize / status.dbSizeQuota} isLimit />
+              </>
+            )}
+            <small>{sizeText(status.dbSize - status.dbSizeInUse)} reclaimable</small>
+          </td>
+          <td class="number">
+            {countText(status.appliedIndex)}
+            <small>
+              Term {status.term}
+              {lag !== undefined &&
+                ` · ${lag ? `${countOf(lag, 'entry', 'entries')} behind` : 'no lag'}`}
+            </small>
+          </td>
+        </>
+      ) : (
+        <td colSpan={2} class="quiet">
+          {isReachable
+            ? 'Connected. Its details need a client URL that this browser can reach.'
+            : contactText(member)}
+        </td>
+      )}
+      {session.isRoot && (
+        <td class="row-actions">
+          {leader && isReachable && isLearner && (
+            <Action dialog={() => promote(gateway, cluster, member)}>Promote</Action>
+          )}
+          {leader && isReachable && !isLearner && member !== leader && (
+            <Action dialog={() => moveLeader(gateway, cluster, member)}>Move leader</Action>
+          )}
+          {status && (
+            <Action dialog={() => defragment(gateway, cluster, [member])}>Defragment</Action>
+          )}
+          {leader && (isLearner || cluster.voters > 1) && (
+            <Action dialog={() => removeMember(gateway, cluster, member)}>Remove</Action>
+          )}
+        </td>
+      )}
+    </tr>
+  );
+}

@@ -1,0 +1,253 @@
+// The Overview page: incidents first, then key numbers, the doctor's findings and the last hour.
+
+import type { VNode } from 'preact';
+import { useMemo, useRef } from 'preact/hooks';
+import { isProblem } from '../../../client/doctor/diagnose.js';
+import type { Finding } from '../../../client/doctor/facts.js';
+import type { MetricSample } from '../../../wire/console-messages.js';
+import { type Cluster, healthOf, hexOf } from '../../data/cluster.js';
+import { findingsOf, metricsOf } from '../../data/findings.js';
+import { isUnsupported } from '../../data/gateway.js';
+import { countOf, countText, durationText, sizeText } from '../../format/quantities.js';
+import { Chart, type ChartSpec } from '../../ui/chart.js';
+import { useApp } from '../../ui/context.js';
+import { Badge, Bar, Card, Empty, Page, Pending, Table, Tile } from '../../ui/controls.js';
+import { Command } from '../../ui/copy.js';
+import { useLoad } from '../../ui/hooks.js';
+import { headline, Role } from './cluster-page.js';
+import { contactText, Incidents } from './incidents.js';
+
+const HISTORY_MS = 3_600_000;
+const HISTORY_POLL_MS = 5000;
+const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
+const millisecondsText = (ms: number): string =>
+  ms < 1000 ? `${COMPACT.format(ms)} ms` : `${COMPACT.format(ms / 1000)} s`;
+
+const CHARTS: readonly ChartSpec[] = [
+  {
+    title: 'Requests per second',
+    series: [
+      ['Reads', 'readsPerSecond'],
+      ['Writes', 'writesPerSecond'],
+      ['Failed', 'failuresPerSecond'],
+    ],
+    format: COMPACT.format,
+  },
+  {
+    title: 'Request latency',
+    series: [
+      ['p50', 'latencyP50Ms'],
+      ['p99', 'latencyP99Ms'],
+    ],
+    format: millisecondsText,
+  },
+  {
+    title: 'WAL fsync time',
+    series: [
+      ['p50', 'fsyncP50Ms'],
+      ['p99', 'fsyncP99Ms'],
+    ],
+    format: millisecondsText,
+  },
+  {
+    title: 'Database size',
+    series: [
+      ['File', 'dbSize'],
+      ['In use', 'dbSizeInUse'],
+    ],
+    format: sizeText,
+    isBinary: true,
+  },
+  {
+    title: 'Leader changes',
+    series: [['Changes', 'leaderChanges']],
+    format: countText,
+    isBinary: true,
+    isEvents: true,
+  },
+];
+
+const SEVERITIES = {
+  critical: { label: 'Critical', tone: 'bad', rank: 0 },
+  warning: { label: 'Warning', tone: 'warn', rank: 1 },
+  info: { label: 'Note', tone: undefined, rank: 2 },
+  ok: { label: 'Passed', tone: 'good', rank: 3 },
+} as const;
+
+export function OverviewPage(): VNode {
+  const { cluster } = useApp().monitor;
+  if (cluster === undefined) return <Page title="Contacting the members…" />;
+  return (
+    <Page title={headline(cluster)}>
+      <Incidents cluster={cluster} />
+      <Summary cluster={cluster} />
+      <div class="columns">
+        <Card title="Members" actions={<a href="#cluster">Details</a>}>
+          <Table columns={['Member', 'ID', 'Role']}>
+            {cluster.members.map((member) => (
+              <tr key={member.id}>
+                <th scope="row">{member.label}</th>
+                <td>
+                  <code>{hexOf(member.id)}</code>
+                </td>
+                <td>
+                  <Role cluster={cluster} member={member} />
+                  {!member.isReachable && <small>{contactText(member)}</small>}
+                </td>
+              </tr>
+            ))}
+          </Table>
+        </Card>
+        <Findings cluster={cluster} />
+      </div>
+      <h3>Last hour on member {cluster.local?.label}</h3>
+      <Charts key={cluster.localId} />
+    </Page>
+  );
+}
+
+function Summary({ cluster }: { cluster: Cluster }): VNode {
+  const { monitor } = useApp();
+  const { label, tone } = monitor.error ? { label: 'Unknown', tone: 'bad' } : healthOf(cluster);
+  const [largest] = cluster.members
+    .flatMap(({ status }) => status ?? [])
+    .sort((a, b) => b.dbSize - a.dbSize);
+  const keys = metricsOf(cluster.local)?.value('etcd_debugging_mvcc_keys_total');
+  return (
+    <dl class="tiles">
+      <Tile label="Health" value={<span class={tone}>{label}</span>}>
+        {cluster.reachableVoters} of {countOf(cluster.voters, 'voter')} up, {cluster.quorum} needed
+      </Tile>
+      <Tile label="Keys" value={keys === undefined ? '–' : countText(keys)}>
+        Revision {countText(cluster.revision)}
+      </Tile>
+      <Tile label="Largest database" value={sizeText(largest?.dbSize ?? 0)}>
+        {largest?.dbSizeQuota > 0 && (
+          <>
+            Quota {sizeText(largest.dbSizeQuota)}
+            <Bar share={largest.dbSize / largest.dbSizeQuota} isLimit />
+          </>
+        )}
+      </Tile>
+      <Backup cluster={cluster} />
+    </dl>
+  );
+}
+
+function Backup({ cluster }: { cluster: Cluster }): VNode {
+  const read = cluster.members.map((member) => ({ member, metrics: metricsOf(member) }));
+  const uploader = read.find(({ metrics }) => metrics?.value('etcd_backup_active') === 1);
+  if (uploader === undefined) {
+    const isConfigured = read.some(({ metrics }) => metrics?.value('etcd_backup_active') === 0);
+    return isConfigured ? (
+      <Tile label="Backup lag" value={<span class="bad">Stopped</span>}>
+        No reachable member is uploading
+      </Tile>
+    ) : (
+      <Tile
+        label="Backup lag"
+        value={read.every(({ member }) => member.isReachable) ? 'No backup' : 'Unknown'}
+      >
+        No member reports a --backup-url
+      </Tile>
+    );
+  }
+  const msOf = (name: string): number =>
+    1000 * (uploader.metrics?.value(`etcd_backup_${name}_seconds`) ?? 0);
+  const successMs = msOf('last_success_timestamp');
+  return (
+    <Tile label="Backup lag" value={durationText(msOf('lag'))}>
+      {successMs ? `Last success ${durationText(cluster.nowMs - successMs)} ago` : 'No upload yet'},
+      on member {uploader.member.label}
+    </Tile>
+  );
+}
+
+function Findings({ cluster }: { cluster: Cluster }): VNode {
+  const { earlierCluster } = useApp().monitor;
+  const findings = useMemo(
+    () =>
+      findingsOf(cluster, earlierCluster).sort(
+        (a, b) => SEVERITIES[a.severity].rank - SEVERITIES[b.severity].rank,
+      ),
+    [cluster],
+  );
+  const problems = findings.filter(isProblem);
+  const others = findings.filter((finding) => !isProblem(finding));
+  const passed = others.filter(({ severity }) => severity === 'ok');
+  return (
+    <Card title="Doctor">
+      {problems.length === 0 && (
+        <>
+          <p>No problems found.</p>
+          <div class="actions">
+            {passed.map(({ check, message }) => (
+              <Badge key={check} tone="good" title={message}>
+                {check}
+              </Badge>
+            ))}
+          </div>
+        </>
+      )}
+      {problems.map(findingView)}
+      <details>
+        <summary>
+          {countOf(passed.length, 'check')} passed, {countOf(others.length - passed.length, 'note')}
+        </summary>
+        {others.map(findingView)}
+      </details>
+    </Card>
+  );
+}
+
+function findingView({ check, member, severity, message, fix, commands }: Finding): VNode {
+  const { label, tone } = SEVERITIES[severity];
+  return (
+    <div key={`${check} ${member}`} class="finding">
+      <Badge tone={tone}>{label}</Badge>
+      {fix ? (
+        <details>
+          <summary>{message}</summary>
+          <p class="quiet">{fix}</p>
+          {commands && <Command text={commands.join('\n')} />}
+        </details>
+      ) : (
+        <p>
+          <b>{check}:</b> {message}
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Charts(): VNode {
+  const { gateway } = useApp();
+  const known = useRef<readonly MetricSample[]>([]);
+  const load = async (signal: AbortSignal): Promise<readonly MetricSample[]> => {
+    const route = `history?after=${known.current.at(-1)?.timeMs ?? 0}`;
+    const { samples } = await gateway
+      .fetch<{ samples: MetricSample[] }>(route, signal)
+      .catch((error) => {
+        throw isUnsupported(error) ? new Error('Charts need an etcd-ts member.') : error;
+      });
+    const oldestMs = (samples.at(-1)?.timeMs ?? 0) - HISTORY_MS;
+    known.current = [...known.current, ...samples].filter(({ timeMs }) => timeMs > oldestMs);
+    return known.current;
+  };
+  const history = useLoad(load, [], HISTORY_POLL_MS);
+  const samples = history.value;
+  if (samples === undefined) return <Pending of={history} />;
+  if (samples.length === 0)
+    return (
+      <Empty title="No samples yet">
+        The member has just started. It takes a sample every five seconds.
+      </Empty>
+    );
+  return (
+    <div class="charts">
+      {CHARTS.map((spec) => (
+        <Chart key={spec.title} spec={spec} samples={samples} />
+      ))}
+    </div>
+  );
+}

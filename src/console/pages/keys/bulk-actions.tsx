@@ -1,0 +1,343 @@
+// The dialogs that act on many keys. Each one that writes shows a preview first.
+
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import {
+  applyRollback,
+  planRollback,
+  type RollbackChange,
+  type RollbackPlan,
+} from '../../../client/rollback.js';
+import { explain } from '../../data/gateway.js';
+import { type Header, type RangeAnswer, rangeOfPrefix } from '../../data/store.js';
+import {
+  exportKeys,
+  importKeys,
+  parseExportFile,
+  type PlannedChange,
+  planImport,
+} from '../../data/transfer.js';
+import { bytesOf, keyText, latin1Of } from '../../format/bytes.js';
+import { countOf, countText } from '../../format/quantities.js';
+import { Diff } from '../../ui/code.js';
+import type { App, Dialog } from '../../ui/context.js';
+import { Badge, Button, Field, Table } from '../../ui/controls.js';
+import { download } from '../../ui/copy.js';
+import { typedKey } from './key-editor.js';
+
+interface DeletionMessage extends Header {
+  readonly succeeded?: boolean;
+  readonly responses: readonly { readonly response_delete_range: { readonly deleted?: string } }[];
+}
+
+const PREVIEW_KEYS = 100;
+const TONES = { create: 'good', update: 'warn', delete: 'bad' } as const;
+
+function Preview({
+  changes,
+  total = changes.length,
+}: {
+  changes: readonly PlannedChange[];
+  total?: number;
+}): VNode {
+  const [expanded, expand] = useState('');
+  return (
+    <div class="preview">
+      <Table columns={['Change', 'Key']}>
+        {changes.slice(0, PREVIEW_KEYS).map(({ action, key, before, after }) => (
+          <tr key={key}>
+            <td>
+              <Badge tone={TONES[action]}>{action}</Badge>
+            </td>
+            <td class="mono">
+              {before || after ? (
+                <Button
+                  class="folder"
+                  aria-expanded={expanded === key}
+                  onClick={() => expand(expanded === key ? '' : key)}
+                >
+                  {keyText(key)}
+                </Button>
+              ) : (
+                keyText(key)
+              )}
+              {expanded === key && <Diff before={before} after={after} />}
+            </td>
+          </tr>
+        ))}
+      </Table>
+      {total > PREVIEW_KEYS && <p class="quiet">and {countOf(total - PREVIEW_KEYS, 'more key')}</p>}
+    </div>
+  );
+}
+
+function totalsText(changes: readonly Pick<PlannedChange, 'action'>[], unchanged: number): string {
+  const counts = Object.keys(TONES).flatMap((name) => {
+    const count = changes.filter(({ action }) => action === name).length;
+    return count > 0 ? `${countText(count)} to ${name}` : [];
+  });
+  return `${[...counts, `${countText(unchanged)} unchanged`].join(', ')}.`;
+}
+
+function prefixField(prefix: string): VNode {
+  return (
+    <Field
+      label="Prefix"
+      name="prefix"
+      class="mono"
+      placeholder="All keys"
+      defaultValue={keyText(prefix)}
+    />
+  );
+}
+
+function scopeText(prefix: string): string {
+  return prefix === '' ? 'in the whole keyspace' : `under ${keyText(prefix)}`;
+}
+
+function requirePermission({ session }: App, prefix: string): void {
+  const range = rangeOfPrefix(prefix);
+  if (session.readable.covers(range) && session.writable.covers(range)) return;
+  throw new Error(`You need read and write permission for all keys ${scopeText(prefix)}.`);
+}
+
+export function exportPrefix({ store, place }: App, initial: string): Dialog {
+  return {
+    title: place.at ? `Export keys at revision ${countText(place.at)}` : 'Export keys',
+    body: (
+      <>
+        <p>
+          Downloads the keys that you may read, with their values and TTLs, as JSON Lines. The
+          console and <code>etcdctl import</code> read this file.
+        </p>
+        {prefixField(initial)}
+      </>
+    ),
+    verb: 'Export',
+    kind: 'read',
+    run: async (form, task) => {
+      const { file, count, revision } = await exportKeys(
+        store,
+        typedKey(form.text('prefix'), initial),
+        place.at,
+        task,
+      );
+      download(file, `etcd-export-${revision}.jsonl`);
+      return `Exported ${countOf(count, 'key')} at revision ${countText(revision)}.`;
+    },
+  };
+}
+
+export function importFile({ store, gateway, session }: App): Dialog {
+  return {
+    title: 'Import keys',
+    body: (
+      <Field
+        label="File"
+        name="file"
+        type="file"
+        hint="JSON Lines, as written by Export or etcdctl export."
+        required
+      />
+    ),
+    verb: 'Preview',
+    kind: 'read',
+    run: async (form, task) => {
+      const records = await parseExportFile(form.file('file'), task);
+      const denied = records.find(
+        ({ key: from }) => !session.writable.covers({ from }) || !session.readable.covers({ from }),
+      );
+      if (denied)
+        throw new Error(
+          `You need read and write permission for ${keyText(denied.key)}. Nothing was imported.`,
+        );
+      const changes = await planImport(store, records, task);
+      const totals = totalsText(changes, records.length - changes.length);
+      if (changes.length === 0) return { title: 'Nothing to import', body: totals };
+      return {
+        title: `Import ${countOf(changes.length, 'key')}`,
+        body: (
+          <>
+            <p>{totals} Existing values are overwritten.</p>
+            <Preview changes={changes} />
+          </>
+        ),
+        verb: 'Import',
+        kind: 'destructive',
+        isWide: true,
+        run: async (_form, writing) => {
+          await importKeys(gateway, changes, writing);
+          return `Imported ${countOf(changes.length, 'key')}.`;
+        },
+      };
+    },
+  };
+}
+
+export function deletePrefix(app: App, initial: string): Dialog {
+  return {
+    title: 'Delete keys by prefix',
+    body: prefixField(initial),
+    verb: 'Preview',
+    kind: 'read',
+    run: async (form, { signal }) => {
+      const prefix = typedKey(form.text('prefix'), initial);
+      requirePermission(app, prefix);
+      const found = await app.store.range({
+        ...rangeOfPrefix(prefix),
+        keysOnly: true,
+        limit: PREVIEW_KEYS,
+        signal,
+      });
+      if (found.count === 0) throw new Error(`There are no keys ${scopeText(prefix)}.`);
+      return confirmDeletion(app, prefix, found);
+    },
+  };
+}
+
+function confirmDeletion(
+  app: App,
+  prefix: string,
+  { keyValues, count, revision }: RangeAnswer,
+): Dialog {
+  const { from, end } = rangeOfPrefix(prefix);
+  const range = { key: btoa(from), range_end: btoa(end) };
+  const isUnchanged = { ...range, target: 'MOD', result: 'LESS', mod_revision: revision + 1 };
+  return {
+    title: `Delete ${countOf(count, 'key')} ${scopeText(prefix)}`,
+    body: (
+      <>
+        <Preview changes={keyValues.map(({ key }) => ({ action: 'delete', key }))} total={count} />
+        <Field
+          label="Also delete keys that are written after this preview"
+          name="force"
+          type="checkbox"
+        />
+      </>
+    ),
+    confirmation: keyText(prefix) || 'all keys',
+    verb: 'Delete keys',
+    kind: 'destructive',
+    isWide: true,
+    run: async (form, { signal }) => {
+      const request = {
+        compare: form.text('force') ? [] : [isUnchanged],
+        success: [{ request_delete_range: range }],
+      };
+      const { succeeded, responses, header } = await app.gateway.call<DeletionMessage>(
+        'kv/txn',
+        request,
+        signal,
+      );
+      if (!succeeded)
+        throw new Error(
+          'Keys were written under this prefix after the preview. Nothing was deleted.',
+        );
+      const deleted = Number(responses[0].response_delete_range.deleted ?? 0);
+      if (deleted === 0) return 'The keys were already deleted.';
+      return {
+        title: `Deleted ${countOf(deleted, 'key')}`,
+        body: `To undo this before the next compaction, roll the prefix back to revision ${Number(header.revision) - 1}.`,
+      };
+    },
+  };
+}
+
+export function rollBack(app: App, initial: string): Dialog {
+  return {
+    title: 'Roll back a prefix',
+    body: (
+      <>
+        <p>
+          Puts the keys back to their state at an earlier revision, and deletes the keys created
+          since.
+        </p>
+        {prefixField(initial)}
+        <Field
+          label="Revision"
+          name="revision"
+          type="number"
+          min={1}
+          defaultValue={app.place.at}
+          hint="The last good revision. The Changes page helps to find it."
+          required
+        />
+      </>
+    ),
+    verb: 'Preview',
+    kind: 'read',
+    run: async (form, { signal, report }) => {
+      const prefix = typedKey(form.text('prefix'), initial);
+      const revision = Number(form.text('revision'));
+      requirePermission(app, prefix);
+      const onProgress = (keys: number): void => {
+        if (keys % 1000 === 0) report(`Compared ${countOf(keys, 'key')}`);
+      };
+      const plan = await planRollback(app.gateway.client, bytesOf(prefix), revision, {
+        signal,
+        onProgress,
+      }).catch((error) => {
+        if (error.reason !== 'compacted') throw error;
+        throw new Error(
+          `${explain(error)} With a continuous backup, use etcdctl rollback --from-backup.`,
+        );
+      });
+      return confirmRollback(app, plan, `${scopeText(prefix)} to revision ${countText(revision)}`);
+    },
+  };
+}
+
+function rollbackPreview(changes: readonly RollbackChange[]): VNode {
+  const shown = changes.slice(0, PREVIEW_KEYS).map(({ action, keyBytes, current, target }) => ({
+    action,
+    key: latin1Of(keyBytes),
+    before: current?.value,
+    after: target?.value,
+  }));
+  return <Preview changes={shown} total={changes.length} />;
+}
+
+function confirmRollback({ gateway, go }: App, plan: RollbackPlan, scope: string): Dialog {
+  const { changes, expired, unchanged } = plan;
+  const skipped =
+    expired.length > 0 ? ` Skipping ${countOf(expired.length, 'key')} whose lease has ended.` : '';
+  const totals = totalsText(changes, unchanged) + skipped;
+  if (changes.length === 0) return { title: 'Nothing to roll back', body: totals };
+  return {
+    title: `Roll back ${countOf(changes.length, 'key')} ${scope}`,
+    body: (
+      <>
+        <p>{totals}</p>
+        {rollbackPreview(changes)}
+      </>
+    ),
+    verb: 'Roll back',
+    kind: 'destructive',
+    isWide: true,
+    run: async (_form, { signal, report }) => {
+      const onProgress = (keys: number): void =>
+        report(`Wrote ${countText(keys)} of ${countOf(changes.length, 'key')}`);
+      const { applied, conflicts } = await applyRollback(gateway.client, plan, {
+        signal,
+        onProgress,
+      }).catch((error) => {
+        throw new Error(`The rollback may be incomplete; it is safe to repeat. ${explain(error)}`);
+      });
+      go({ at: undefined });
+      const title = `Rolled back ${countOf(applied, 'key')}`;
+      if (conflicts.length === 0) return `${title}.`;
+      return {
+        title,
+        isWide: true,
+        body: (
+          <>
+            <p class="warning">
+              Skipped {countOf(conflicts.length, 'key')} that changed after the preview.
+            </p>
+            {rollbackPreview(conflicts)}
+          </>
+        ),
+      };
+    },
+  };
+}

@@ -1,0 +1,154 @@
+// Edits or creates a key. It shows the diff while typing, and never overwrites an unseen change.
+
+import type { VNode } from 'preact';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { grantLease } from '../../data/leases.js';
+import type { KeyValue } from '../../data/store.js';
+import { encodeText, keyOfText, keyText } from '../../format/bytes.js';
+import { indentJson } from '../../format/json-text.js';
+import { plainText, valueTexts } from '../../format/value-text.js';
+import { CodeEditor, Diff } from '../../ui/code.js';
+import { useApp } from '../../ui/context.js';
+import { Button, ErrorText, Field } from '../../ui/controls.js';
+import { useTask } from '../../ui/hooks.js';
+
+export interface Draft {
+  readonly key: string;
+  readonly text: string;
+  /** The version that the edit starts from. */
+  readonly seen?: KeyValue;
+}
+
+interface EditorProps {
+  readonly draft: Draft;
+  /** The key's name and TTL can be edited too. */
+  readonly isNew?: boolean;
+  /** Receives the key if it was written. */
+  readonly onEnd: (key?: string) => void;
+}
+
+const DIFF_BYTES_MAX = 262_144;
+
+/** Why a value cannot be edited as text, or ''. */
+export function whyNotEditable(value: Uint8Array): string {
+  const text = plainText(value);
+  // A textarea normalizes line endings.
+  if (text !== undefined)
+    return text.includes('\r')
+      ? 'Editing this value here would drop its carriage returns (\\r).'
+      : '';
+  const { kind } = valueTexts(value);
+  return kind ? `Use kubectl to edit this ${kind}.` : 'Binary values cannot be edited here.';
+}
+
+/** The bytes of a typed key. A part that was prefilled with escapes keeps its original bytes. */
+export function typedKey(text: string, prefilled: string): string {
+  const shown = keyText(prefilled);
+  return text.startsWith(shown) ? prefilled + keyOfText(text.slice(shown.length)) : keyOfText(text);
+}
+
+function conflictText(isNew: boolean, current: KeyValue | undefined): string {
+  if (current === undefined) return 'Another client deleted this key. Nothing was written.';
+  const cause = isNew ? 'This key already exists' : 'Another client modified this key';
+  return `${cause}. Nothing was written; the diff below is against its current value.`;
+}
+
+export function KeyEditor({ draft, isNew = false, onEnd }: EditorProps): VNode {
+  const { store, gateway, session, monitor, isDirty, guard } = useApp();
+  const form = useRef<HTMLFormElement>(null);
+  const task = useTask<void>();
+  const [name, setName] = useState(keyText(draft.key));
+  const [text, setText] = useState(draft.text);
+  const [conflict, setConflict] = useState<{ key: string; current?: KeyValue } | undefined>(
+    undefined,
+  );
+  const key = typedKey(name, draft.key);
+  const isConflict = conflict?.key === key;
+  const seen = isConflict ? conflict.current : draft.seen;
+  const value = useMemo(() => encodeText(text), [text]);
+  const json = useMemo(() => indentJson(text), [text]);
+  const wasJson = useMemo(() => indentJson(draft.text) !== undefined, [draft]);
+  const isSame = seen !== undefined && plainText(seen.value) === text;
+  const isDisabled = task.isBusy || (isSame && !isNew) || !session.hasLeader;
+
+  useLayoutEffect(() => form.current?.querySelector<HTMLElement>('input, textarea')?.focus(), []);
+  useLayoutEffect(() => {
+    isDirty.current = text !== draft.text || key !== draft.key;
+    return () => {
+      isDirty.current = false;
+    };
+  }, [text, key]);
+
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    if (isDisabled) return;
+    const ttl = Number(new FormData(event.currentTarget as HTMLFormElement).get('ttl'));
+    task.start(async (signal) => {
+      if (!session.writable.covers({ from: key }))
+        throw new Error('You have no write permission for this key.');
+      const lease = ttl > 0 ? await grantLease(gateway, ttl) : undefined;
+      const result = await store.write({ key, value, seen, lease });
+      if (result.kind === 'conflict') {
+        if (lease !== undefined) await gateway.call('lease/revoke', { ID: lease });
+        setConflict({ key, current: result.current });
+      } else if (!signal.aborted) {
+        isDirty.current = false;
+        onEnd(key);
+        monitor.refresh();
+      }
+    });
+  };
+  const submitOnShortcut = (event: KeyboardEvent): void => {
+    if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
+    event.preventDefault();
+    form.current?.requestSubmit();
+  };
+  return (
+    <form ref={form} class="editor" onSubmit={submit} onKeyDown={submitOnShortcut}>
+      {isNew && (
+        <div class="row">
+          <Field
+            label="Key"
+            name="key"
+            class="mono"
+            value={name}
+            onInput={(event) => setName(event.currentTarget.value)}
+            required
+          />
+          <Field
+            label="TTL in seconds"
+            name="ttl"
+            type="number"
+            min={1}
+            max={9_000_000_000}
+            placeholder="No expiry"
+          />
+        </div>
+      )}
+      {isConflict && (
+        <p class="warning" role="alert">
+          {conflictText(isNew, seen)}
+        </p>
+      )}
+      <CodeEditor text={text} onInput={setText} />
+      {seen && !isSame && seen.value.length <= DIFF_BYTES_MAX && (
+        <Diff before={seen.value} after={value} />
+      )}
+      <div class="actions">
+        <button type="submit" class="main" title="Ctrl+Enter" disabled={isDisabled}>
+          {isConflict ? 'Put and overwrite' : isNew ? 'Put new key' : 'Put'}
+        </button>
+        <Button data-close onClick={() => guard(() => onEnd())}>
+          Cancel
+        </Button>
+        {json !== undefined && json !== text && (
+          <Button onClick={() => setText(json)}>Format JSON</Button>
+        )}
+        <ErrorText>{task.error}</ErrorText>
+        <ErrorText>
+          {wasJson && json === undefined && 'The value is no longer valid JSON.'}
+        </ErrorText>
+      </div>
+    </form>
+  );
+}

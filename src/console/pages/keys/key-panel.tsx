@@ -1,0 +1,201 @@
+// One key: its metadata, its value and its history, kept current by a watch.
+
+import type { ComponentChildren, VNode } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+import { hexOf } from '../../data/cluster.js';
+import { leaseText, readLease } from '../../data/leases.js';
+import { agoText, clockText } from '../../data/revision-times.js';
+import type { KeyValue } from '../../data/store.js';
+import { inOrder, keyText } from '../../format/bytes.js';
+import { countText, sizeText } from '../../format/quantities.js';
+import { FORMAT_NAMES, type Format, plainText, valueTexts } from '../../format/value-text.js';
+import { startLog, useChangeLog } from '../../ui/change-log.js';
+import { Coloured, Diff } from '../../ui/code.js';
+import { type Dialog, mayEdit, useApp } from '../../ui/context.js';
+import { Action, Button, LiveBadge, Pending, Pre } from '../../ui/controls.js';
+import { CopyButton } from '../../ui/copy.js';
+import { useInterval, useLoad, useVersion } from '../../ui/hooks.js';
+import { type Draft, KeyEditor, whyNotEditable } from './key-editor.js';
+import { KeyHistory } from './key-history.js';
+
+/** More is shown on request, because browsers lay out every line. */
+const FIRST_CHARACTERS = 200_000;
+const LEASE_POLL_MS = 5000;
+
+export function KeyPanel({
+  name,
+  onDuplicate,
+}: {
+  name: string;
+  onDuplicate?: (draft: Draft) => void;
+}): VNode {
+  const app = useApp();
+  const { store, gateway, place, link } = app;
+  const range = { from: name };
+  const [current, setCurrent] = useState<KeyValue | undefined>(undefined);
+  const [draft, setDraft] = useState<Draft | undefined>(undefined);
+  const start = useLoad(async (signal) => {
+    const { keyValues, revision } = await store.range({ ...range, at: place.at, signal });
+    setCurrent(keyValues[0]);
+    return startLog(gateway, range, revision);
+  }, []);
+  const changes = useChangeLog(range, start.value, {
+    onChanges: (all) => setCurrent(all.at(-1)?.current),
+  });
+  const obstacle = useMemo(() => (current ? whyNotEditable(current.value) : ''), [current]);
+  const isViewing = start.value !== undefined && draft === undefined;
+  const isEditable = isViewing && mayEdit(app, range);
+  const text = (): string => (current && plainText(current.value)) ?? '';
+
+  const write = async (value: Uint8Array | undefined): Promise<string> => {
+    const { kind } = await store.write({ key: name, value, seen: current });
+    if (kind === 'conflict')
+      throw new Error(
+        'Another client modified this key. Nothing was written; cancel and review it.',
+      );
+    return `${value ? 'Restored' : 'Deleted'} ${keyText(name)}.`;
+  };
+  const remove = (): Dialog => ({
+    title: `Delete ${keyText(name)}`,
+    body: 'Watchers are notified immediately. Previous values remain in the history until compaction.',
+    verb: 'Delete key',
+    kind: 'destructive',
+    run: () => write(undefined),
+  });
+  const restore = (value: Uint8Array): Dialog => ({
+    title: `Restore ${keyText(name)}`,
+    body: <Diff before={current?.value} after={value} />,
+    verb: 'Restore',
+    isWide: true,
+    run: () => write(value),
+  });
+
+  return (
+    <section class="panel" aria-label="Key">
+      <header class="panel-head">
+        <h2 class="mono">{keyText(name)}</h2>
+        {start.value && place.at === undefined && <LiveBadge state={changes.state} />}
+        <a class="button" href={link({ key: undefined, change: undefined })} title="Esc" data-close>
+          Close
+        </a>
+      </header>
+      <Pending of={start} />
+      {isViewing && (
+        <div class="actions key-actions">
+          {isEditable && !obstacle && (
+            <Button onClick={() => setDraft({ key: name, text: text(), seen: current })}>
+              {current ? 'Edit' : 'Create'}
+            </Button>
+          )}
+          <CopyButton label="Copy key" text={keyText(name)} />
+          {current && onDuplicate && !obstacle && (
+            <Button onClick={() => onDuplicate({ key: `${name}-copy`, text: text() })}>
+              Duplicate
+            </Button>
+          )}
+          {current && isEditable && <Action dialog={remove}>Delete</Action>}
+          {isEditable && <span class="quiet">{obstacle}</span>}
+        </div>
+      )}
+      {draft && <KeyEditor draft={draft} onEnd={() => setDraft(undefined)} />}
+      {isViewing && current && <Value current={current} />}
+      {isViewing && !current && (
+        <p class="quiet">
+          {place.at === undefined ? 'Key not found.' : 'The key did not exist at this revision.'}
+        </p>
+      )}
+      {start.value && (
+        <KeyHistory name={name} changes={changes} restore={isEditable ? restore : undefined} />
+      )}
+    </section>
+  );
+}
+
+function Fact({
+  label,
+  title,
+  children,
+}: {
+  label: string;
+  title?: string;
+  children: ComponentChildren;
+}): VNode {
+  return (
+    <div title={title}>
+      <dt>{label}</dt>
+      <dd>{children}</dd>
+    </div>
+  );
+}
+
+function Value({ current }: { current: KeyValue }): VNode {
+  const { times, place, session } = useApp();
+  const { value, modRevision, createRevision, version, lease } = current;
+  const [chosen, choose] = useState<Format | undefined>(undefined);
+  const [isWhole, setWhole] = useState(false);
+  const { formats, textAs, writer } = useMemo(() => valueTexts(value), [value]);
+  const format = formats.find((one) => one === chosen) ?? formats[0];
+  const text = useMemo(() => textAs(format), [value, format]);
+  const shown = useMemo(
+    () => inOrder(isWhole ? text : text.slice(0, FIRST_CHARACTERS)),
+    [text, isWhole],
+  );
+  const [changed, created] = [times.of(modRevision), times.of(createRevision)];
+  return (
+    <>
+      <dl class="facts">
+        {changed && (
+          <Fact label="Changed" title={clockText(changed)}>
+            {agoText(changed)}
+          </Fact>
+        )}
+        {writer && (
+          <Fact label="By" title={writer.time}>
+            {writer.name}
+          </Fact>
+        )}
+        {created && (
+          <Fact label="Created" title={clockText(created)}>
+            {agoText(created)}
+          </Fact>
+        )}
+        <Fact label="Revision">{countText(modRevision)}</Fact>
+        <Fact label="Version">{countText(version)}</Fact>
+        <Fact label="Size">{sizeText(value.length)}</Fact>
+        {lease && (
+          <Fact label="Lease">
+            {hexOf(lease)}
+            {place.at === undefined && session.hasLeader && <TimeToLive key={lease} id={lease} />}
+          </Fact>
+        )}
+      </dl>
+      {value.length === 0 ? (
+        <p class="quiet">The value is empty.</p>
+      ) : (
+        <div class="value-view">
+          <div class="row">
+            {formats.map((one) => (
+              <Button key={one} aria-pressed={one === format} onClick={() => choose(one)}>
+                {FORMAT_NAMES[one]}
+              </Button>
+            ))}
+            <CopyButton label="Copy value" text={text} />
+          </div>
+          <Pre class={format}>
+            <Coloured text={shown} />
+          </Pre>
+        </div>
+      )}
+      {!isWhole && text.length > FIRST_CHARACTERS && (
+        <Button onClick={() => setWhole(true)}>Show full value: {sizeText(value.length)}</Button>
+      )}
+    </>
+  );
+}
+
+function TimeToLive({ id }: { id: string }): ComponentChildren {
+  const { gateway } = useApp();
+  const { value } = useLoad((signal) => readLease(gateway, id, signal), [], LEASE_POLL_MS);
+  useInterval(useVersion()[1], 1000);
+  return value && `, ${leaseText(value)}`;
+}

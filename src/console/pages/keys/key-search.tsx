@@ -1,0 +1,141 @@
+// Substring search. etcd has no index for it, so the browser scans the prefix at one revision.
+
+import type { VNode } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { type KeyValue, rangeOfPrefix } from '../../data/store.js';
+import { keyText, visible } from '../../format/bytes.js';
+import { countOf, countText } from '../../format/quantities.js';
+import { useApp } from '../../ui/context.js';
+import { Button, ErrorText, Field } from '../../ui/controls.js';
+import { useTask } from '../../ui/hooks.js';
+import { moveFocus } from './key-list.js';
+
+type Excerpt = readonly [before: string, match: string, after: string];
+
+interface Match {
+  readonly key: string;
+  readonly inKey: Excerpt | undefined;
+  readonly inValue: Excerpt | undefined;
+}
+
+interface Progress {
+  readonly matches: readonly Match[];
+  readonly scanned: number;
+  readonly total: number;
+}
+
+const MATCHES_MAX = 500;
+const CONTEXT_CHARACTERS = 30;
+const UTF8 = new TextDecoder();
+
+function excerptOf(text: string, pattern: RegExp, context: number): Excerpt | undefined {
+  const found = pattern.exec(text);
+  if (found === null) return undefined;
+  const end = found.index + found[0].length;
+  return [
+    text.slice(Math.max(0, found.index - context), found.index),
+    found[0],
+    text.slice(end, end + context),
+  ];
+}
+
+function matchOf({ key, value }: KeyValue, pattern: RegExp): Match[] {
+  const inKey = excerptOf(keyText(key), pattern, Infinity);
+  const inValue =
+    value.length > 0 ? excerptOf(UTF8.decode(value), pattern, CONTEXT_CHARACTERS) : undefined;
+  return inKey || inValue ? [{ key, inKey, inValue }] : [];
+}
+
+function marked(excerpt: Excerpt): VNode {
+  const [before, match, after] = excerpt.map((text) => visible(text.replace(/\s+/g, ' ')));
+  return (
+    <>
+      {before}
+      <mark>{match}</mark>
+      {after}
+    </>
+  );
+}
+
+function statusText({ matches, scanned, total }: Progress, isBusy: boolean): string {
+  if (matches.length > MATCHES_MAX)
+    return `Showing the first ${MATCHES_MAX} matches. Narrow the prefix or the text.`;
+  const found = countOf(matches.length, 'match', 'matches');
+  if (!isBusy && scanned === total) return `${found} in ${countOf(total, 'key')}`;
+  return `${isBusy ? 'Searching' : 'Stopped'}: ${found} in ${countText(scanned)} of ${countOf(total, 'key')}`;
+}
+
+export function KeySearch(): VNode {
+  const { store, place, link } = useApp();
+  const form = useRef<HTMLFormElement>(null);
+  const task = useTask<void>();
+  const [progress, setProgress] = useState<Progress | undefined>(undefined);
+  useLayoutEffect(() => {
+    if (!document.activeElement?.matches('input')) form.current?.querySelector('input')?.focus();
+  }, []);
+
+  const search = (event: SubmitEvent): void => {
+    event.preventDefault();
+    const data = new FormData(event.currentTarget as HTMLFormElement);
+    const pattern = new RegExp(
+      String(data.get('text')).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'),
+      'i',
+    );
+    const range = { ...rangeOfPrefix(place.prefix), at: place.at, keysOnly: !data.has('values') };
+    setProgress(undefined);
+    task.start(async (signal) => {
+      const matches: Match[] = [];
+      let scanned = 0;
+      for await (const { keyValues, count } of store.scan({ ...range, signal })) {
+        signal.throwIfAborted();
+        const total = scanned + count;
+        scanned += keyValues.length;
+        matches.push(...keyValues.flatMap((keyValue) => matchOf(keyValue, pattern)));
+        setProgress({ matches, scanned, total });
+        if (matches.length > MATCHES_MAX) return;
+      }
+    });
+  };
+  return (
+    <>
+      <form ref={form} class="row finder" onSubmit={search}>
+        <input
+          name="text"
+          type="search"
+          aria-label="Text to find"
+          placeholder="Text in any part of a key"
+          required
+        />
+        <Field label="Values too" name="values" type="checkbox" />
+        <button type="submit">Find</button>
+      </form>
+      <div class="summary">
+        {task.isBusy && <Button onClick={task.cancel}>Cancel</Button>}
+        {task.isBusy && (
+          <progress
+            aria-label="Keys searched"
+            value={progress?.scanned ?? 0}
+            max={progress?.total || 1}
+          />
+        )}
+        <output>{progress && statusText(progress, task.isBusy)}</output>
+        {!task.isBusy && <ErrorText>{task.error}</ErrorText>}
+      </div>
+      <ul class="matches" onKeyDown={moveFocus}>
+        {progress?.matches.slice(0, MATCHES_MAX).map(({ key, inKey, inValue }) => (
+          <li key={key}>
+            <a
+              class="mono"
+              data-row
+              href={link({ key, change: undefined })}
+              aria-current={key === place.key || undefined}
+            >
+              {inKey ? marked(inKey) : keyText(key)}
+              {inValue && <small>{marked(inValue)}</small>}
+            </a>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}

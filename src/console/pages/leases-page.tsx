@@ -1,0 +1,150 @@
+// The Leases page: each lease's remaining time and attached keys, ordered by ID.
+
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { hexOf } from '../data/cluster.js';
+import { isDenied } from '../data/gateway.js';
+import { type Lease, leaseText, readLease, secondsLeft } from '../data/leases.js';
+import { keyText } from '../format/bytes.js';
+import { countOf } from '../format/quantities.js';
+import { type Dialog, useApp } from '../ui/context.js';
+import { Action, Bar, Button, Empty, Page, Pending, Table } from '../ui/controls.js';
+import { useInterval, useLoad, useVersion } from '../ui/hooks.js';
+import { placeHash } from '../ui/place.js';
+
+/** Each lease takes a request. */
+const PAGE_LEASES = 50;
+const KEYS_SHOWN = 5;
+const POLL_MS = 5000;
+
+export function LeasesPage(): VNode {
+  if (useApp().session.hasLeader) return <Leases />;
+  return (
+    <Page title="Leases">
+      <Empty title="Leases are unavailable without a leader">
+        Only the leader tracks their time, and none expires until there is one.{' '}
+        <a href="#overview">Recovery steps</a>
+      </Empty>
+    </Page>
+  );
+}
+
+function Leases(): VNode {
+  const { gateway } = useApp();
+  const [limit, setLimit] = useState(PAGE_LEASES);
+  const [filter, setFilter] = useState('');
+  const load = async (signal: AbortSignal): Promise<{ count: number; leases: Lease[] }> => {
+    const list = await gateway.call<{ leases?: { ID: string }[] }>('lease/leases', {}, signal);
+    const ids = (list.leases ?? [])
+      .map(({ ID }) => ID)
+      .filter((id) => hexOf(id).padStart(16, '0').includes(filter.trim().toLowerCase()))
+      .sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
+    const leases = await Promise.all(
+      ids.slice(0, limit).map((id) => readLease(gateway, id, signal, true)),
+    );
+    return { count: ids.length, leases: leases.filter((lease) => lease !== undefined) };
+  };
+  const loaded = useLoad(
+    (signal) => load(signal).catch((error) => (isDenied(error) ? null : Promise.reject(error))),
+    [limit, filter],
+    POLL_MS,
+  );
+  useInterval(useVersion()[1], 1000);
+  const { count = 0, leases = [] } = loaded.value ?? {};
+  const search = (count > 0 || filter) && (
+    <input
+      class="search"
+      type="search"
+      aria-label="Filter by lease ID"
+      placeholder="Filter by lease ID"
+      onInput={(event) => setFilter(event.currentTarget.value)}
+    />
+  );
+  return (
+    <Page title={count > 0 ? countOf(count, 'lease') : 'Leases'} actions={search}>
+      <Pending of={loaded} />
+      {loaded.value === null && (
+        <Empty title="You may not list the leases">
+          Listing needs read permission for the keys of all leases. A key's own lease is shown with
+          the key.
+        </Empty>
+      )}
+      {loaded.value && count === 0 && (
+        <Empty title={filter ? 'No lease matches' : 'There are no leases'}>
+          A lease deletes its keys when it expires. Locks, elections and keys with a TTL use one.
+        </Empty>
+      )}
+      {count > 0 && (
+        <div class="card leases">
+          <Table columns={['ID', 'Time to live', 'Attached keys', 'Actions']}>
+            {leases.map((lease) => (
+              <LeaseRow key={lease.id} lease={lease} />
+            ))}
+          </Table>
+          {count > limit && (
+            <Button onClick={() => setLimit(limit + PAGE_LEASES)}>
+              Show {Math.min(count - limit, PAGE_LEASES)} more
+            </Button>
+          )}
+        </div>
+      )}
+    </Page>
+  );
+}
+
+function LeaseRow({ lease }: { lease: Lease }): VNode {
+  const { gateway, session } = useApp();
+  const { id, keys, grantedSeconds } = lease;
+  const revoke = (): Dialog => ({
+    title: `Revoke lease ${hexOf(id)}`,
+    body: (
+      <>
+        <p>
+          This deletes its {countOf(keys.length, 'attached key')}. The owner loses any lock or
+          election that depends on it.
+        </p>
+        <KeyLinks keys={keys} />
+      </>
+    ),
+    verb: 'Revoke lease',
+    kind: 'destructive',
+    run: async (_form, { signal }) => {
+      await gateway.call('lease/revoke', { ID: id }, signal);
+      return `Revoked lease ${hexOf(id)}.`;
+    },
+  });
+  return (
+    <tr>
+      <td>
+        <code>{hexOf(id)}</code>
+      </td>
+      <td>
+        {leaseText(lease)}
+        <Bar share={secondsLeft(lease) / grantedSeconds} />
+      </td>
+      <td>{keys.length > 0 ? <KeyLinks keys={keys} /> : <span class="quiet">None</span>}</td>
+      <td class="row-actions">
+        {keys.every((from) => session.writable.covers({ from })) && (
+          <Action dialog={revoke}>Revoke</Action>
+        )}
+      </td>
+    </tr>
+  );
+}
+
+function KeyLinks({ keys }: { keys: readonly string[] }): VNode {
+  return (
+    <ul>
+      {keys.slice(0, KEYS_SHOWN).map((key) => (
+        <li key={key}>
+          <a class="mono" href={placeHash({ page: 'keys', prefix: '', key })}>
+            {keyText(key)}
+          </a>
+        </li>
+      ))}
+      {keys.length > KEYS_SHOWN && (
+        <li class="quiet">and {countOf(keys.length - KEYS_SHOWN, 'more key')}</li>
+      )}
+    </ul>
+  );
+}

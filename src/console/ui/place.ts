@@ -1,0 +1,74 @@
+// Where the user is, as the part of the address behind `#`, which browsers keep to themselves: each
+// view can be sent to a colleague, and the back button works.
+//
+//   #keys?in=/registry/pods/&key=/registry/pods/default/web-0&at=4711
+//
+// Keys are bytes: what is not plain stands there as `%ff`.
+
+import { keyOfText } from '../format/bytes.js';
+
+export const PAGES = [
+  'overview',
+  'keys',
+  'changes',
+  'space',
+  'leases',
+  'cluster',
+  'access',
+] as const;
+export type Page = (typeof PAGES)[number];
+
+export interface Place {
+  readonly page: Page;
+  /** The keys that begin so. */
+  readonly prefix: string;
+  readonly key?: string | undefined;
+  /** The change of this key that is looked at. */
+  readonly change?: number | undefined;
+  /** The store as it was at this revision; undefined: as it is. */
+  readonly at?: number | undefined;
+}
+
+export function parsePlace(hash: string): Place {
+  const [name = '', query = ''] = hash.replace(/^#/, '').split('?', 2);
+  const fields = new Map(query.split('&').map((part) => splitOnce(part)));
+  const key = fields.get('key');
+  return {
+    page: PAGES.find((page) => page === name) ?? 'keys',
+    prefix: decodeKey(fields.get('in') ?? ''),
+    key: key === undefined ? undefined : decodeKey(key),
+    change: revisionOf(fields.get('change')),
+    at: revisionOf(fields.get('at')),
+  };
+}
+
+export function placeHash({ page, prefix, key, change, at }: Place): string {
+  const parts = [
+    prefix !== '' && `in=${encodeKey(prefix)}`,
+    key !== undefined && `key=${encodeKey(key)}`,
+    change !== undefined && `change=${change}`,
+    at !== undefined && `at=${at}`,
+  ].filter((part) => part !== false);
+  return `#${page}${parts.length > 0 ? '?' : ''}${parts.join('&')}`;
+}
+
+function splitOnce(part: string): [string, string] {
+  const end = part.indexOf('=');
+  return end < 0 ? [part, ''] : [part.slice(0, end), part.slice(end + 1)];
+}
+
+function revisionOf(text: string | undefined): number | undefined {
+  return text !== undefined && /^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined;
+}
+
+function encodeKey(key: string): string {
+  return key.replace(/[^\w/.:~@-]/g, (character) => {
+    return `%${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
+  });
+}
+
+function decodeKey(text: string): string {
+  return keyOfText(text).replace(/%([\da-f]{2})/gi, (_, digits: string) =>
+    String.fromCharCode(parseInt(digits, 16)),
+  );
+}
