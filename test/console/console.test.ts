@@ -18,10 +18,10 @@ const COMPACTED = 'History before revision';
 async function browsing(t: TestContext, browser: Browser): Promise<void> {
   const { clientUrl } = await startServer(t);
   await fillStore(clientUrl);
-  const page = await ConsolePage.open(browser, `${clientUrl}/console/`);
+  const page = await ConsolePage.open(browser, `${clientUrl}/console/#keys`);
   await page.read('.tree a', 'web-config');
   await page.type('.search', '/registry/dep');
-  await page.read('.list-head', '1 key under /registry/deployments/shop/');
+  await page.read('.summary', '1 key under /registry/deployments/shop/');
   await page.click('.tree a', 'web');
   const value = await page.read('pre', 'kind: Deployment');
   assert.match(value, /^spec:\n {2}replicas: 3\n/m);
@@ -52,7 +52,11 @@ async function browsing(t: TestContext, browser: Browser): Promise<void> {
   await page.click('.inside a', 'Browse keys at this revision');
   await page.read('.past', 'Viewing the keyspace at revision 41');
   await page.read('.panel', 'The key did not exist at this revision.');
-  assert.deepEqual(await page.readAll('.panel-head button'), [], 'the past cannot be changed');
+  assert.deepEqual(
+    await page.readAll('.key-actions button'),
+    ['Copy key'],
+    'the past cannot be changed',
+  );
   await page.click('.past button', '‹');
   await page.read('pre', 'pg-0');
   await page.click('.past a', 'Back to latest');
@@ -63,6 +67,12 @@ async function browsing(t: TestContext, browser: Browser): Promise<void> {
   await page.read('.event', 'max_connections: 200 → 300');
   await put(clientUrl, '/service/pg-main/failover', '{"leader":"pg-2"}');
   await page.read('.event.created', '/service/pg-main/failover');
+  await page.click('button', 'Pause');
+  await page.read('.badge', 'Not live');
+  await put(clientUrl, '/service/pg-main/failover', 'none');
+  await page.click('button', 'Resume');
+  await page.click('button', 'By key');
+  await page.read('.event', '/service/pg-main/failover × 2');
   await page.close();
 }
 
@@ -90,15 +100,18 @@ async function changing(t: TestContext, browser: Browser): Promise<void> {
   await page.read('.timeline', '0% → 100%');
   assert.equal(await valueNow(), '100%');
 
-  await page.click('button', 'Delete');
+  await page.click('.panel button', 'Delete');
   await page.click('dialog button', 'Delete key');
   await page.read('.panel', 'Key not found.');
   assert.equal(await valueNow(), 'no key');
   await page.click('.timeline a', 'was 100%');
   await page.click('.inside button', 'Restore deleted value');
-  await page.read('.panel pre', '100%');
+  await page.submit('Restore');
+  await page.gone('dialog');
+  await page.read('.value-view pre', '100%');
   await page.click('.timeline a', 'off → 10%');
   await page.click('.inside button', 'Restore this value');
+  await page.submit('Restore');
   await page.read('.timeline', '100% → 10%');
   assert.equal(await valueNow(), '10%');
 
@@ -121,9 +134,9 @@ async function compaction(t: TestContext, browser: Browser): Promise<void> {
   await ask(clientUrl, 'kv/compaction', { revision: 7, physical: true });
   const page = await ConsolePage.open(browser, `${clientUrl}/console/#keys?key=kept`);
   await page.read('.history', `${COMPACTED} 7 has been compacted.`);
-  const [oldest] = await page.readAll('.timeline li');
+  const oldest = await page.read('.timeline li');
   assert.match(
-    oldest ?? '',
+    oldest,
     /version 4; the previous value is compacted. Compaction removed 3 older versions/,
   );
   await page.go('#keys?key=gone');
@@ -132,7 +145,7 @@ async function compaction(t: TestContext, browser: Browser): Promise<void> {
   // Revision 7 was the deletion: that it happened is still known, not of what.
   assert.deepEqual(await page.readAll('.timeline .gist'), ['y', 'deleted']);
   await page.go('#keys?at=3');
-  await page.read('.list-head', 'This revision has been compacted');
+  await page.read('.summary', 'This revision has been compacted');
   await page.close(REFUSED);
 }
 
@@ -149,7 +162,7 @@ const HOSTILE: readonly (readonly [key: string | Uint8Array, shown: string])[] =
 async function hostility(t: TestContext, browser: Browser): Promise<void> {
   const { clientUrl } = await startServer(t);
   for (const [key] of HOSTILE) await put(clientUrl, key, key);
-  const page = await ConsolePage.open(browser, `${clientUrl}/console/`);
+  const page = await ConsolePage.open(browser, `${clientUrl}/console/#keys`);
   for (const [key, shown] of HOSTILE) {
     await page.click('.tree a', shown.slice(shown.indexOf('/') + 1));
     assert.equal(await page.read('.panel h2', shown), shown);
@@ -165,7 +178,7 @@ async function hostility(t: TestContext, browser: Browser): Promise<void> {
   await page.go('#keys?key=empty');
   await page.read('.panel', 'The value is empty.');
   await page.go('#keys?key=large');
-  await page.click('.panel button', 'Show full value: 1016 KB');
+  await page.click('.panel button', 'Show full value: 1016 KiB');
   assert.equal(await page.evaluate(`document.querySelector('pre').textContent.length`), 1_040_000);
   await page.close();
 }
@@ -181,8 +194,8 @@ async function size(t: TestContext, browser: Browser): Promise<void> {
     });
     await ask(clientUrl, 'kv/txn', { success });
   }
-  const page = await ConsolePage.open(browser, `${clientUrl}/console/`);
-  await page.read('.list-head', '100,000 keys under /registry/');
+  const page = await ConsolePage.open(browser, `${clientUrl}/console/#keys`);
+  await page.read('.summary', '100,000 keys under /registry/');
   assert.equal((await page.readAll('.folder')).length, 40);
   assert.equal((await page.readAll('.folder'))[7], 'kind-15/2,500');
   await page.click('.folder', 'kind-15/');
@@ -194,90 +207,12 @@ async function size(t: TestContext, browser: Browser): Promise<void> {
   await page.close();
 }
 
-async function login(t: TestContext, browser: Browser): Promise<void> {
-  const { clientUrl } = await startServer(t);
-  await put(clientUrl, '/app/color', 'blue');
-  await put(clientUrl, '/secret', 'x');
-  const users = { root: 'secret', web: 'known', guest: 'known' };
-  for (const [name, password] of Object.entries(users)) {
-    await ask(clientUrl, 'auth/user/add', { name, password });
-  }
-  await ask(clientUrl, 'auth/role/add', { name: 'root' });
-  await ask(clientUrl, 'auth/role/add', { name: 'app' });
-  const perm = { permType: 'READ', key: base64('/app/'), range_end: base64('/app0') };
-  await ask(clientUrl, 'auth/role/grant', { name: 'app', perm });
-  await ask(clientUrl, 'auth/user/grant', { user: 'web', role: 'app' });
-  await ask(clientUrl, 'auth/user/grant', { user: 'root', role: 'root' });
-  await ask(clientUrl, 'auth/enable', {});
-
-  const page = await ConsolePage.open(browser, `${clientUrl}/console/`);
-  const logIn = async (user: string, password: string): Promise<void> => {
-    await page.read('.login');
-    await page.type('.login input[type=text]', user);
-    await page.type('.login input[type=password]', password);
-    await page.click('.login button', 'Log in');
-  };
-  await logIn('web', 'guess');
-  await page.read('.login .complaint', 'Invalid user name or password.');
-  await logIn('web', 'known');
-  await page.read('.list-head', 'Permission denied.');
-  await page.click('.starts a', 'keys with prefix /app/');
-  await page.click('.tree a', 'color');
-  await page.read('.panel pre', 'blue');
-  await page.read('.history', 'There are no earlier changes');
-  await page.click('.panel button', 'Edit');
-  await page.type('textarea', 'red');
-  await page.click('button', 'Put');
-  await page.read('.editor .complaint', 'Permission denied.');
-  await page.go('#keys?key=/secret');
-  await page.read('.panel .complaint', 'Permission denied.');
-  await page.go('#access');
-  await page.read('.names', 'read keys with prefix /app/');
-  await page.click('.top button', 'web');
-  await logIn('guest', 'known');
-  await page.go('#keys');
-  await page.read('.starts', 'Your roles have no read permission.');
-  await page.go('#access');
-  await page.click('.top button', 'guest');
-  await logIn('root', 'secret');
-  await page.read('.names', 'full access');
-  assert.equal(await page.evaluate('localStorage.length + sessionStorage.length'), 0);
-  await page.close(REFUSED);
-}
-
-async function upkeep(t: TestContext, browser: Browser): Promise<void> {
-  const { clientUrl } = await startServer(t);
-  const { ID } = await ask(clientUrl, 'lease/grant', { TTL: '500', ID: '255' });
-  await put(clientUrl, 'worker', 'up', String(ID));
-  const { header } = await ask(clientUrl, 'maintenance/status', {});
-  const { member_id: memberID } = header as { readonly member_id: string };
-  await ask(clientUrl, 'maintenance/alarm', { action: 'ACTIVATE', alarm: 'NOSPACE', memberID });
-  const page = await ConsolePage.open(browser, `${clientUrl}/console/#leases`);
-  assert.match(await page.read('.leases li', 'worker'), /^ff\s+8 min left of 8 min/);
-  await page.go('#cluster');
-  await page.read('.page h2', 'm1 is the leader of a single-member cluster');
-  await page.read('.top .pulse', 'Database full');
-  await page.read('.alarm', 'The database of m1 is full');
-  await page.click('.alarm button', 'Compact the history');
-  await page.click('dialog button', 'Compact');
-  await page.read('.page', 'Compacted revision 2.');
-  await page.click('.alarm button', 'Defragment the members');
-  await page.click('dialog button', 'Defragment');
-  await page.read('.page', 'Defragmented: m1.');
-  await page.click('.alarm button', 'Disarm the alarm');
-  await page.click('dialog button', 'Disarm');
-  await page.read('.top .pulse', 'Healthy');
-  await page.close();
-}
-
 const SCENES: Readonly<Record<string, Scene>> = {
   'what is in a key, what was there before, and everything then': browsing,
   'a change never goes over another one unseen': changing,
   'what has been compacted is said to be': compaction,
   'keys and values are only ever text': hostility,
   'a hundred thousand keys are not read': size,
-  'who may not see everything sees what he may': login,
-  'alarms in plain words, and the way out of them': upkeep,
 };
 
 test('the console', { skip }, async (t) => {

@@ -7,14 +7,22 @@ import { startServer } from '../e2e/built-server.js';
 import { put } from './demo-store.js';
 
 const FILES = ['', 'console.js', 'console.css', 'icon.svg'];
-const BYTES_MAX = 100_000;
+/** As transferred, with gzip. */
+const BYTES_MAX = 150_000;
 
 test('the files of the console', async (t) => {
   const { clientUrl } = await startServer(t);
   let sizeBytes = 0;
-  for (const name of FILES) {
+  const script = await (await fetch(`${clientUrl}/console/console.js`)).text();
+  const chunks = Array.from(script.matchAll(/"\.\/([\w-]+\.js)"/g), ([, name]) => name);
+  assert.ok(chunks.some((name) => name.startsWith('syntax')));
+  for (const name of new Set([...FILES, ...chunks])) {
     const answer = await fetch(`${clientUrl}/console/${name}`);
-    sizeBytes += (await answer.arrayBuffer()).byteLength;
+    assert.equal(answer.headers.get('content-encoding'), 'gzip');
+    sizeBytes += Number(answer.headers.get('content-length') ?? Number.NaN);
+    const plain = await fetch(answer.url, { headers: { 'accept-encoding': 'identity' } });
+    assert.equal(plain.headers.get('content-encoding'), null);
+    assert.equal(await answer.text(), await plain.text());
     assert.equal(answer.status, 200);
     const policy = answer.headers.get('content-security-policy') ?? '';
     assert.match(policy, /^default-src 'none'; script-src 'self'; style-src 'self'; /);
@@ -26,6 +34,7 @@ test('the files of the console', async (t) => {
     const again = await fetch(`${clientUrl}/console/${name}`, { headers });
     assert.deepEqual([again.status, await again.text()], [304, '']);
   }
+  t.diagnostic(`${sizeBytes} bytes`);
   assert.ok(sizeBytes < BYTES_MAX, `${sizeBytes} bytes`);
 
   const statusOf = async (path: string, method = 'GET'): Promise<number> =>
@@ -63,7 +72,7 @@ test('times of revisions', async (t) => {
 
 test('no console without the gateway', async (t) => {
   const { clientUrl } = await startServer(t, { flags: ['--enable-grpc-gateway=false'] });
-  for (const name of [...FILES, 'times']) {
+  for (const name of [...FILES, 'times', 'session', 'cluster', 'history']) {
     assert.equal((await fetch(`${clientUrl}/console/${name}`)).status, 404);
   }
 });

@@ -8,11 +8,13 @@ import http from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { startCluster } from '../e2e/cluster-processes.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { temporaryFolder } from '../interop/folders.js';
-import { findOracles, ROOT, skipWithout } from '../interop/oracles.js';
+import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../interop/oracles.js';
 import { ConsolePage, openBrowser, skip } from './console-page.js';
 import { fillStore, put } from './demo-store.js';
+import { PATIENT_ELECTIONS } from './stage.js';
 
 const TYPES: Readonly<Record<string, string>> = {
   html: 'text/html',
@@ -26,7 +28,7 @@ const oracles = findOracles();
 async function serveBefore(t: TestContext, port: number): Promise<string> {
   const server = http.createServer((request, response) => {
     const { url = '', method, headers } = request;
-    const [, name] = /^\/console\/([\w.]*)$/.exec(url) ?? [];
+    const [, name] = /^\/console\/([\w.-]*)$/.exec(url) ?? [];
     const type = TYPES[name === '' ? 'html' : (name?.split('.')[1] ?? '')];
     if (name !== undefined && type !== undefined) {
       const file = join(ROOT, 'dist', 'bin', 'console', name === '' ? 'index.html' : name);
@@ -53,7 +55,7 @@ async function serveBefore(t: TestContext, port: number): Promise<string> {
     server.closeAllConnections();
     server.close();
   });
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/console/`;
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/console/#keys`;
 }
 
 test('the console on the real etcd', { skip: skip || skipWithout(oracles) }, async (t) => {
@@ -76,6 +78,36 @@ test('the console on the real etcd', { skip: skip || skipWithout(oracles) }, asy
   await page.read('.event.created', '/service/new');
   await page.go('#cluster');
   await page.read('.page h2', 'm1 is the leader of a single-member cluster');
-  // It has no page that tells times.
-  await page.close(/\/console\/times/);
+  await page.click('button', 'Defragment');
+  await page.submit('Defragment');
+  await page.read('.notice', 'Defragmented: m1.');
+  // It has none of the console's own routes.
+  await page.close(/\/console\/(times|session|cluster|defragment)/);
+});
+
+test('a Go etcd peer is reported and administered', {
+  skip: skip || skipWithout(oracles),
+}, async (t) => {
+  const cluster = await startCluster(t, {
+    binaries: [OUR_ETCD, oracles?.etcd ?? ''],
+    flags: PATIENT_ELECTIONS,
+  });
+  const page = await ConsolePage.open(
+    openBrowser(t),
+    `${cluster.member(0).clientUrl}/console/#cluster`,
+  );
+  await page.read('.pulse', 'Healthy');
+  await page.clickInRow('', cluster.member(1).peerUrl, 'Defragment');
+  await page.submit('Defragment');
+  await page.read('.notice', 'Defragmented: b.');
+  await cluster.member(1).untilLogged(/finished defragment/, 30_000);
+  for (let move = 0; move < 2; move++) {
+    const next = (await page.read('.page h2', 'is the leader')).startsWith('Member a') ? 'b' : 'a';
+    await page.gone('td[colspan]');
+    await page.click('button', 'Move leader');
+    await page.submit('Move leader');
+    await page.read('.notice', `Moved the leadership to ${next}.`);
+    await page.read('.page h2', `${next} is the leader`);
+  }
+  await page.close(/status of 501/);
 });

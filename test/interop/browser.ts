@@ -40,7 +40,7 @@ export interface View {
 export class BrowserPage {
   /** What the browser complains of: errors of scripts, and what the page's policy forbade. */
   readonly complaints: string[] = [];
-  private readonly ask: Ask;
+  readonly ask: Ask;
   private readonly targetId: string;
 
   constructor(ask: Ask, targetId: string) {
@@ -60,7 +60,7 @@ export class BrowserPage {
     const options = { expression, awaitPromise: true, returnByValue: true };
     const { result, exceptionDetails } = await this.ask('Runtime.evaluate', options);
     const { exception } = (exceptionDetails ?? {}) as { exception?: { description?: string } };
-    assert.equal(exception?.description, undefined);
+    assert.equal(exception?.description, undefined, exception?.description);
     return (result as { value?: unknown }).value;
   }
 
@@ -108,7 +108,7 @@ export class Browser {
       detached: true,
     });
     this.input = this.child.stdio[3] as Writable;
-    (this.child.stdio[4] as Readable).on('data', (bytes: Buffer) => this.take(bytes.toString()));
+    (this.child.stdio[4] as Readable).setEncoding('utf8').on('data', (text) => this.take(text));
     this.input.on('error', () => undefined);
   }
 

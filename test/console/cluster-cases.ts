@@ -1,0 +1,194 @@
+// Test cases for the Overview and Cluster pages. The last one stops members.
+
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { until } from '../e2e/etcdctl-process.js';
+import { MemberProcess } from '../e2e/member-process.js';
+import { OUR_ETCD } from '../interop/oracles.js';
+import { ConsolePage } from './console-page.js';
+import {
+  type Cases,
+  hexOf,
+  NETWORK_ERRORS,
+  PATIENT_ELECTIONS,
+  type Stage,
+  VIEWS,
+} from './stage.js';
+
+async function moveLeaderTo({ page, cluster, ids, client }: Stage, index: number): Promise<void> {
+  const { name } = cluster.member(index);
+  await page.go('#cluster');
+  if ((await client.call('maintenance/status')).leader !== ids[index]) {
+    await page.clickInRow('', hexOf(ids[index]), 'Move leader');
+    await page.submit('Move leader');
+    await page.read('.notice', `Moved the leadership to ${name}.`);
+  }
+  await page.read('.page h2', `${name} is the leader`);
+}
+
+async function downloadSnapshot({ page, folder }: Stage): Promise<void> {
+  await page.click('button', 'Download snapshot');
+  await page.submit('Download');
+  const path = join(
+    folder,
+    /etcd-\S+\.db/.exec(await page.read('.notice', 'Downloaded'))?.[0] ?? '',
+  );
+  await until(() => existsSync(path) && readFileSync(path).length > 0);
+  const file = readFileSync(path);
+  assert.deepEqual(createHash('sha256').update(file.subarray(0, -32)).digest(), file.subarray(-32));
+  assert.ok(file.includes('/locks/deploy'));
+}
+
+export const CLUSTER_CASES: Cases = {
+  async 'Overview is the first page, with health, findings, backup lag and charts'({
+    page,
+    hasAuth,
+  }) {
+    await page.go('');
+    await page.read('.pulse', 'Healthy');
+    await page.read('.page h2', 'all 3 members reachable');
+    assert.deepEqual(await page.readAll('tbody th'), ['a', 'b', 'c']);
+    await page.click('summary', 'passed');
+    await page.read('.finding', '3 of 3 voters up');
+    await page.read('.tile', hasAuth ? ' ago' : 'No backup');
+    await page.evaluate(`until(() => document.querySelectorAll('.chart canvas').length === 5)`);
+    assert.match(await page.read('.chart', 'Database size'), /File [\d.]+ [KM]iB/);
+    assert.match(await page.read('.chart', 'Leader changes'), /Changes [1-9]/);
+  },
+
+  async 'every page is accessible, in one theme per run'({ page, hasAuth }) {
+    if (hasAuth) {
+      await page.click('.theme');
+      await page.reload();
+    }
+    await page.read(`[data-theme=${hasAuth ? 'dark' : 'light'}]`);
+    for (const [place, selector] of Object.entries(VIEWS)) {
+      await page.go(`#${place}`);
+      await page.read(selector);
+      await page.assertAccessible();
+    }
+  },
+
+  async 'a full database is compacted, defragmented on all members and disarmed'(stage) {
+    const { page, client, ids, cluster } = stage;
+    for (const memberID of ids.slice(1))
+      await client.call('maintenance/alarm', { action: 'ACTIVATE', alarm: 'NOSPACE', memberID });
+    await page.go('#cluster');
+    await page.read('.pulse', 'Database full');
+    await page.read('.alarm', 'The database of b, c is full');
+    await page.click('.alarm button', 'Compact');
+    await page.submit('Compact');
+    await page.read('.notice', 'Compacted revision');
+    await assert.rejects(client.kv.get('a', { revision: 2 }), { reason: 'compacted' });
+    await page.evaluate(
+      `until(() => seen('h2', 'all 3')).then(() => seen('.alarm button', 'Defragment').click())`,
+    );
+    await page.submit('Defragment');
+    await page.read('.notice', 'Defragmented');
+    for (const member of cluster.members) await member.untilLogged(/finished defragment/, 30_000);
+    await page.click('.alarm button', 'Disarm alarm');
+    await page.submit('Disarm alarm');
+    await page.read('.pulse', 'Healthy');
+    await page.gone('dialog');
+    await downloadSnapshot(stage);
+  },
+
+  async 'the leadership moves, also between two other members'(stage) {
+    for (const index of [1, 2, 0]) await moveLeaderTo(stage, index);
+  },
+
+  async 'a member is added, promoted and removed'({ page, folder }, t) {
+    const name = '<i>d';
+    const member = new MemberProcess({
+      binary: OUR_ETCD,
+      name,
+      dataDir: join(folder, 'd'),
+      discovery: [],
+      flags: PATIENT_ELECTIONS,
+    });
+    t.after(() => member.kill9());
+    await member.choosePorts();
+    await page.go('#cluster');
+    await page.click('button', 'Add member');
+    await page.submit('Add member', { name, urls: 'no URL' });
+    await page.read('dialog .complaint', 'URLs are invalid');
+    await page.submit('Add member', { urls: member.peerUrl });
+    const command = await page.read('dialog code', `--name '${name}'`);
+    await page.click('dialog button', 'Close');
+    await page.read('tr', 'Not started');
+    member.spawn([
+      `--initial-cluster=${/--initial-cluster '(.*)'/.exec(command)?.[1]}`,
+      '--initial-cluster-state=existing',
+    ]);
+    await member.untilLogged(/ready to serve client requests/, 60_000);
+    await page.clickInRow('', name, 'Promote');
+    await page.submit('Promote');
+    await page.read('.notice', `Promoted ${name}.`);
+    await page.gone('tr', 'Learner');
+    await page.clickInRow('', name, 'Remove');
+    await page.submit('Remove member', { confirmation: name });
+    await page.read('.page h2', 'all 3 members reachable');
+    await member.ended(60_000);
+  },
+
+  async 'one member down is Degraded, two are No quorum, and it recovers'(stage) {
+    const { page, cluster, ids, hasAuth, browser, url } = stage;
+    await moveLeaderTo(stage, 0);
+    await page.go('#overview');
+    await cluster.member(2).kill9();
+    await page.read('.pulse', 'Degraded');
+    const incident = await page.read('.incident', 'Member c is unreachable');
+    assert.match(
+      incident,
+      new RegExp(`ID ${hexOf(ids[2])} · Last contact \\d+ s ago.*Next step`, 's'),
+    );
+    await page.read('.finding', `etcdctl member remove ${hexOf(ids[2])}`);
+    await page.assertAccessible();
+
+    // A frozen member accepts connections and never responds.
+    const pid = cluster.member(1).pid ?? assert.fail();
+    process.kill(pid, 'SIGSTOP');
+    await page.read('.pulse', 'No quorum');
+    await page.reload();
+    assert.match(
+      await page.read('.incident', 'reaches 1 of 3 voters'),
+      /Restart the members.*--force-new-cluster/s,
+    );
+    assert.deepEqual(await page.readAll('tbody code'), ids.map(hexOf));
+    await page.read('.chart canvas');
+    await page.assertAccessible();
+    await downloadSnapshot(stage);
+    await page.go('#keys?key=/app/color');
+    await page.read('.banner', 'Stale data');
+    await page.read('.value-view', 'blue');
+    await page.read('.tree [aria-current]', 'blue');
+    assert.deepEqual(await page.readAll('.list-head button, .key-actions button'), [
+      'Search',
+      'Export',
+      'Copy key',
+    ]);
+    if (hasAuth) {
+      await page.click('button', 'Log out');
+      await page.read('dialog', 'You cannot log in again');
+      await page.click('dialog button', 'Cancel');
+      const loggedOut = await ConsolePage.open(browser, `${url}/console/`);
+      assert.match(
+        await loggedOut.read('.incident', `${hexOf(ids[2])}: unreachable`),
+        /^No quorum.*Restart the members/s,
+      );
+      await loggedOut.close(NETWORK_ERRORS);
+    }
+
+    process.kill(pid, 'SIGCONT');
+    await page.read('.panel button', 'Edit');
+    await page.gone('.banner');
+    await page.read('.pulse', 'Degraded');
+    if (!hasAuth) return;
+    await page.go('#access');
+    await page.click('button', 'Disable authentication');
+    await page.submit('Disable', { confirmation: 'disable' });
+    await page.read('h2', 'Authentication is disabled');
+  },
+};
