@@ -121,14 +121,22 @@ const DIAGNOSTIC_PATHS: readonly string[] = [
   '/etcdserverpb.Cluster/MemberList',
 ];
 
+/** clientv3 logs in each time it reopens a stream, and gives the stream the login's error. */
+const RETRIED_PATHS: readonly string[] = [
+  '/etcdserverpb.KV/Range',
+  '/etcdserverpb.Auth/Authenticate',
+  '/etcdserverpb.Lease/LeaseTimeToLive',
+];
+
 /**
  * Chooses the error that makes clientv3 try another endpoint. It retries reads and streams after
  * Unavailable, but writes only after a learner's rejection, which in turn would cancel a watch.
  */
 function staleReplicaError(call: RunningCall, kind: CallKind): EtcdError | undefined {
   if (DIAGNOSTIC_PATHS.includes(call.path)) return undefined;
-  if (kind !== 'stream' && call.path !== '/etcdserverpb.KV/Range')
+  if (kind !== 'stream' && !RETRIED_PATHS.includes(call.path)) {
     return Errors.notSupportedForLearner;
+  }
   return call.metadata('hasleader') === 'true' ? Errors.noLeader : STALE_REPLICA;
 }
 

@@ -82,7 +82,8 @@ export class ReadReplica {
       this.nextRoundUs = Math.max(this.nextRoundUs, earliestUs) + intervalUs;
       return true;
     }
-    this.roundTimer ??= host.timers.after(Math.ceil((this.nextRoundUs - nowUs) / 1000), () => {
+    if (this.roundTimer !== undefined) return false;
+    this.roundTimer = host.timers.after(Math.ceil((this.nextRoundUs - nowUs) / 1000), () => {
       this.roundTimer = undefined;
       scheduleTurn();
     });
