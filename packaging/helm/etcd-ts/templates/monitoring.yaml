@@ -1,0 +1,73 @@
+{{- if .Values.monitoring.enabled }}
+{{- $job := printf "{job=\"%s/%s\"}" .Release.Namespace .Release.Name }}
+{{- $labels := merge (include "etcd-ts.labels" . | fromYaml) .Values.monitoring.labels }}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec:
+  selector:
+    matchLabels: {{- include "etcd-ts.selector" . | nindent 6 }}
+  podMetricsEndpoints:
+    - port: metrics
+      relabelings:
+        - targetLabel: job
+          replacement: {{ .Release.Namespace }}/{{ .Release.Name }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec:
+  groups:
+    - name: etcd-ts
+      rules:
+        - alert: EtcdVoterDown
+          expr: (count(etcd_server_is_learner{{ $job }} == 0) or vector(0)) < {{ .Values.voters.count }}
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: A voter of {{ .Release.Namespace }}/{{ .Release.Name }} is down. Run etcdctl doctor.
+        - alert: EtcdNoLeader
+          expr: etcd_server_has_leader{{ $job }} == 0
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: The member has no leader, so its writes and linearizable reads fail.
+        - alert: EtcdFrequentElections
+          expr: increase(etcd_server_leader_changes_seen_total{{ $job }}[15m]) >= 4
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: The leader changes often. Check disk and network latency.
+        - alert: EtcdSlowDisk
+          expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{{ $job }}[5m])) > 0.5
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: WAL syncs are slow, and every write waits for them.
+        - alert: EtcdNearQuota
+          expr: etcd_mvcc_db_total_size_in_bytes{{ $job }} / etcd_server_quota_backend_bytes{{ $job }} > 0.85
+          for: 10m
+          labels: {severity: critical}
+          annotations:
+            summary: The database is near its quota. Run etcdctl du, then compact or raise quotaMiB.
+        {{- if .Values.replicas.count }}
+        - alert: EtcdReplicaUnavailable
+          expr: (count(etcd_server_read_replica_lag_seconds{{ $job }} < 5) or vector(0)) < {{ .Values.replicas.count }}
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A read replica of {{ .Release.Namespace }}/{{ .Release.Name }} is down or lagging.
+        {{- end }}
+        {{- if .Values.backup.url }}
+        - alert: EtcdBackupBehind
+          expr: max(etcd_backup_lag_seconds{{ $job }}) > 60 or max(etcd_backup_active{{ $job }}) == 0
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: The backup of {{ .Release.Namespace }}/{{ .Release.Name }} lacks recent writes. Check the log of the leader.
+        {{- end }}
+{{- end }}

@@ -1,0 +1,31 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-members
+  labels: {{- include "etcd-ts.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  # Members must resolve each other before any of them is ready.
+  publishNotReadyAddresses: true
+  selector: {{- include "etcd-ts.selector" . | nindent 4 }}
+  ports:
+    - name: client
+      port: {{ .Values.ports.client }}
+    - name: peer
+      port: {{ .Values.ports.peer }}
+{{- range $role, $group := dict "voter" .Values.voters "replica" .Values.replicas }}
+{{- if $group.count }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $.Release.Name }}{{ if eq $role "replica" }}-replica{{ end }}
+  labels: {{- include "etcd-ts.labels" $ | nindent 4 }}
+spec:
+  selector: {{- include "etcd-ts.selector" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ $role }}
+  ports:
+    - name: client
+      port: {{ $.Values.ports.client }}
+{{- end }}
+{{- end }}

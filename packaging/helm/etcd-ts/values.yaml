@@ -1,0 +1,79 @@
+# docs/KUBERNETES.md explains installation, scaling and recovery.
+
+image:
+  # Required. Build it with packaging/Dockerfile and push it to your registry.
+  repository: ''
+  # Defaults to the chart's appVersion.
+  tag: ''
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+voters:
+  count: 3
+  # How many voters bootstrap the cluster; the others join it. After installation, change it only to 0.
+  initial: 3
+  # Ordinals of voters that lost their volume and may replace their old member.
+  replace: []
+  cpu: 500m
+  # Request and limit. The heap and the value cache are sized from it.
+  memoryMiB: 2048
+  # Defragmentation and received snapshots need space for a second copy of the database.
+  storage: 8Gi
+  storageClass: ''
+  # required: one pod per node. preferred: pods may share a node.
+  antiAffinity: required
+  nodeSelector: {}
+  tolerations: []
+
+replicas:
+  count: 0
+  cpu: 500m
+  memoryMiB: 2048
+  storage: 8Gi
+  storageClass: ''
+  antiAffinity: preferred
+  nodeSelector: {}
+  tolerations: []
+
+# Must exceed replicas.count, because a joining voter is a learner at first.
+maxLearners: 64
+quotaMiB: 2048
+# History to keep, such as 1h. Empty leaves compaction to the application.
+autoCompactionRetention: ''
+# 0 disables automatic defragmentation.
+autoDefragRatio: 0.5
+
+# Names of secrets with tls.crt, tls.key and ca.crt. Each one enables mutual TLS.
+tls:
+  serverSecret: ''
+  peerSecret: ''
+
+auth:
+  # A secret with the username and password of a root user, which new members need once auth is enabled.
+  joinSecret: ''
+
+backup:
+  # s3://bucket/prefix, or file:///backup with claimName.
+  url: ''
+  # A ReadWriteMany claim, mounted at /backup.
+  claimName: ''
+  # A secret whose entries become environment variables, such as AWS_ACCESS_KEY_ID.
+  envSecret: ''
+  # A secret whose entry "key" encrypts the archive.
+  keySecret: ''
+
+# A PodMonitor and a PrometheusRule. Requires the Prometheus Operator.
+monitoring:
+  enabled: false
+  labels: {}
+
+ports:
+  client: 2379
+  peer: 2380
+  metrics: 2381
+
+clusterDomain: cluster.local
+serviceAccountName: ''
+priorityClassName: ''
+podAnnotations: {}
+extraArgs: []
