@@ -8,9 +8,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { foundingMemberId } from '../../src/cluster/identity.js';
 import { MemberProcess } from '../e2e/member-process.js';
-import { findOracles } from './oracles.js';
+import { findOracles, OUR_ETCD } from './oracles.js';
 
 const NAMES = ['a', 'b', 'c'];
+const JOIN_TIMEOUT_MS = 120_000;
 const LOG_SHOWN_CHARACTERS = 2000;
 
 export class ClusterProcesses {
@@ -43,6 +44,18 @@ export class ClusterProcesses {
     const initialCluster = [...others, `${name}=${peerUrl}`].join();
     const flags = ['--initial-cluster-state', 'existing'];
     return this.add(name, { clientPort, peerPort, initialCluster, flags });
+  }
+
+  /** Starts an etcd-ts member with --join, and waits until it serves. */
+  async join(name: string, flags: readonly string[]): Promise<MemberProcess> {
+    const discovery = [`--join=${this.endpoints}`];
+    const dataDir = join(this.folder, name);
+    const member = new MemberProcess({ binary: OUR_ETCD, name, dataDir, discovery, flags });
+    this.members.push(member);
+    await member.choosePorts();
+    member.spawn();
+    await member.untilServing(JOIN_TIMEOUT_MS);
+    return member;
   }
 
   /** Client URLs of those that run, as etcdctl takes them. */

@@ -1,0 +1,153 @@
+// `npm run bench:replicas -- [--seconds 8] [--reads 10000] [--writes 50] [--batch 5ms]`: the CPU of the
+// leader of three voters while it serves 10,000 watchers and linearizable reads itself, and while 1, 2
+// and 4 read replicas serve them. Requests arrive at fixed rates, and the writes always go to the leader.
+
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { Client } from '../../src/client/client.js';
+import { createNodeHost } from '../../src/host/node/node-host.js';
+import { statusOf } from '../../test/e2e/cluster-processes.js';
+import type { MemberProcess } from '../../test/e2e/member-process.js';
+import { ClusterProcesses } from '../../test/interop/cluster-processes.js';
+import { eventually } from '../../test/interop/eventually.js';
+import { OUR_ETCD } from '../../test/interop/oracles.js';
+import { Latencies } from './latencies.js';
+import { OpenLoad } from './open-load.js';
+import { processCpuMs } from './process-figures.js';
+import { RANGE_ONE } from './requests.js';
+import { WatchClients } from './watch-client.js';
+
+/** Each client has a connection and watches all keys, so a put causes 1,000 events. */
+const WATCH_CLIENTS = 1000;
+const KEYS = Array.from({ length: 10 }, (_, i) => `watched/${i}`);
+const READ_CONNECTIONS = 40;
+const VALUE = 'v'.repeat(256);
+const FLAGS = ['--max-learners=4'];
+
+const { values: flags } = parseArgs({
+  options: {
+    seconds: { type: 'string', default: '8' },
+    reads: { type: 'string', default: '10000' },
+    writes: { type: 'string', default: '50' },
+    batch: { type: 'string', default: '5ms' },
+  },
+});
+const durationMs = Number(flags.seconds) * 1000;
+const host = createNodeHost({ onFatal: assert.ifError });
+
+/** Returns the percentage of one core that the member uses during the next interval. */
+async function cpuPercent({ pid = 0 }: MemberProcess): Promise<number> {
+  const [cpuMs, startMs] = [processCpuMs(pid), performance.now()];
+  await pause(durationMs);
+  return (100 * (processCpuMs(pid) - cpuMs)) / (performance.now() - startMs);
+}
+
+/** Spreads the watchers and reads over `servers`. */
+async function measure(leader: MemberProcess, servers: readonly MemberProcess[]) {
+  const watchers = new WatchClients(host);
+  for (let i = 0; i < WATCH_CLIENTS; i++) {
+    const socket = await watchers.connect(servers[i % servers.length].clientPort);
+    watchers.watch(
+      socket,
+      KEYS.map((key) => ({ key })),
+    );
+  }
+  await eventually(() => assert.equal(watchers.created, WATCH_CLIENTS * KEYS.length));
+  const latencies = new Latencies();
+  const answered = (code: number, tookMs: number): void => {
+    assert.equal(code, 0, 'a read failed');
+    latencies.add(tookMs);
+  };
+  const loads = servers.map(
+    ({ clientPort }) =>
+      new OpenLoad(clientPort, {
+        connections: READ_CONNECTIONS / servers.length,
+        perSecond: Number(flags.reads) / servers.length,
+        request: RANGE_ONE,
+        tally: { answered, lost: assert.fail },
+      }),
+  );
+  await pause(durationMs / 2);
+  latencies.reset();
+  watchers.events = 0;
+  const cpu = await cpuPercent(leader);
+  const rates = [latencies.count, watchers.events].map((count) =>
+    Math.round((1000 * count) / durationMs),
+  );
+  const percentiles = [0.5, 0.99].map((share) => latencies.percentileMs(share).toFixed(1));
+  for (const each of [...loads, watchers]) each.close();
+  return { cpu, cells: [...rates, ...percentiles] };
+}
+
+/** Returns a function that stops the writes. */
+function startWrites(client: Client): () => Promise<unknown> {
+  const startMs = performance.now();
+  const puts: Promise<unknown>[] = [];
+  const timer = setInterval(() => {
+    const due = ((performance.now() - startMs) * Number(flags.writes)) / 1000;
+    while (puts.length < due) puts.push(client.kv.put(KEYS[puts.length % KEYS.length], VALUE));
+  }, 2);
+  return () => {
+    clearInterval(timer);
+    return Promise.all(puts);
+  };
+}
+
+async function run(cluster: ClusterProcesses): Promise<void> {
+  await cluster.start(FLAGS);
+  await cluster.lead('a');
+  const [leader] = cluster.members;
+  const { raftTerm } = await statusOf(leader);
+  const client = new Client({ endpoints: leader.clientUrl, timeoutMs: 60_000 });
+  // Also lets V8 optimize the write path before the first row.
+  for (let i = 0; i < 2000; i++) await client.kv.put('a', VALUE);
+  const stopWrites = startWrites(client);
+  console.log(
+    '| Replicas | Leader CPU, writes only | With watchers and reads | Cut | reads/s | events/s | Read p50 ms | p99 ms |',
+  );
+  console.log('|---|---|---|---|---|---|---|---|');
+  const replicas: MemberProcess[] = [];
+  const rows: { readonly writesOnly: number; readonly cpu: number }[] = [];
+  for (const count of [0, 1, 2, 4]) {
+    while (replicas.length < count) {
+      const replica = ['--read-replica', `--read-replica-batch-interval=${flags.batch}`];
+      replicas.push(await cluster.join(`r${replicas.length}`, [...FLAGS, ...replica]));
+    }
+    const writesOnly = await cpuPercent(leader);
+    const { cpu, cells } = await measure(leader, count === 0 ? [leader] : replicas);
+    rows.push({ writesOnly, cpu });
+    const shares = [writesOnly, cpu, 100 * (1 - cpu / rows[0].cpu)].map(
+      (share) => `${share.toFixed(1)}%`,
+    );
+    console.log(`| ${[count, ...shares, ...cells].join(' | ')} |`);
+  }
+  await stopWrites();
+  client.close();
+  assert.equal((await statusOf(leader)).raftTerm, raftTerm, 'the leader changed');
+  // An average that includes the first replica, which is the most expensive.
+  const [none, , , four] = rows;
+  for (const [name, cpu] of [
+    ['idle', four.writesOnly],
+    ['busy', four.cpu],
+  ] as const) {
+    const each = (cpu - none.writesOnly) / 4;
+    console.log(
+      `Leader CPU per ${name} replica: ${each.toFixed(2)}%; linear estimate for 50: ${(none.writesOnly + 50 * each).toFixed(0)}%`,
+    );
+  }
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'bench-replicas-'));
+const cluster = new ClusterProcesses(OUR_ETCD, folder);
+// A failed check in a socket callback ends the process without unwinding.
+process.on('exit', () => {
+  void cluster.kill();
+  rmSync(folder, { recursive: true, maxRetries: 10 });
+});
+await run(cluster);
+await cluster.kill();
+host.close();
