@@ -2,8 +2,11 @@
 // what he changes then, and what others have put there to harm him.
 
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { startServer } from '../e2e/built-server.js';
+import { OUR_ETCD, startServer } from '../e2e/built-server.js';
+import { MemberProcess } from '../e2e/member-process.js';
+import { temporaryFolder } from '../interop/folders.js';
 import type { Browser } from '../interop/browser.js';
 import { ConsolePage, openBrowser, skip } from './console-page.js';
 import { ask, base64, fillStore, put, remove } from './demo-store.js';
@@ -207,12 +210,39 @@ async function size(t: TestContext, browser: Browser): Promise<void> {
   await page.close();
 }
 
+async function learner(t: TestContext, browser: Browser): Promise<void> {
+  const voter = await startServer(t);
+  const member = new MemberProcess({
+    binary: OUR_ETCD,
+    name: 'm2',
+    dataDir: join(temporaryFolder(t, 'learner'), 'data'),
+    discovery: [],
+  });
+  await member.choosePorts();
+  await ask(voter.clientUrl, 'cluster/member/add', { peerURLs: [member.peerUrl], isLearner: true });
+  member.spawn([
+    `--initial-cluster=m1=${voter.peerUrl},m2=${member.peerUrl}`,
+    '--initial-cluster-state=existing',
+  ]);
+  try {
+    await member.untilLogged(/ready to serve client requests/, 60_000);
+    const page = await ConsolePage.open(browser, `${member.clientUrl}/console/`);
+    await page.read('tr', 'Learner');
+    await voter.kill9();
+    await page.read('.pulse', 'No quorum');
+    await page.close();
+  } finally {
+    await member.kill9();
+  }
+}
+
 const SCENES: Readonly<Record<string, Scene>> = {
   'what is in a key, what was there before, and everything then': browsing,
   'a change never goes over another one unseen': changing,
   'what has been compacted is said to be': compaction,
   'keys and values are only ever text': hostility,
   'a hundred thousand keys are not read': size,
+  'a learner reports that the voters are gone': learner,
 };
 
 test('the console', { skip }, async (t) => {

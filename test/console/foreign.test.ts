@@ -39,6 +39,8 @@ async function serveBefore(t: TestContext, port: number): Promise<string> {
       response.writeHead(answer.statusCode ?? 500, answer.headers);
       answer.pipe(response);
     });
+    // The member is killed with the page's last poll in flight.
+    behind.on('error', () => response.destroy());
     request.pipe(behind);
   });
   server.on('upgrade', (request, socket, head) => {

@@ -55,15 +55,18 @@ export async function readCluster(gateway: Gateway, signal: AbortSignal): Promis
   const local = members.find(({ id }) => id === report.localId);
   const voters = members.filter(({ isLearner }) => !isLearner);
   const reachableVoters = voters.filter(({ isReachable }) => isReachable).length;
+  const quorum = Math.floor(voters.length / 2) + 1;
+  // A learner never campaigns, so it can remember a leader that is gone.
+  const isCutOff = local?.isLearner && reachableVoters < quorum;
   return {
     ...report,
     members,
     local,
-    leader: members.find(({ id }) => id === local?.status?.leader),
+    leader: isCutOff ? undefined : members.find(({ id }) => id === local?.status?.leader),
     revision: local?.status?.revision ?? 0,
     voters: voters.length,
     reachableVoters,
-    quorum: Math.floor(voters.length / 2) + 1,
+    quorum,
   };
 }
 
