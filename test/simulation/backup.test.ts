@@ -142,7 +142,8 @@ scenario('a member that caught up by snapshot takes a new base', async (cluster)
   await cluster.start(1);
   cluster.backUp();
   await cluster.addLearner(cluster.newClient('admin'));
-  await cluster.sleep(10_000);
+  // The leader keeps its log for 30 s after the learner's first snapshot.
+  await cluster.sleep(35_000);
   await Promise.all([
     cluster.crashFor(cluster.follower(), 12_000),
     cluster.write('missed', 130, 50),
