@@ -32,7 +32,7 @@ const mistakes: Command[] = [
   run('nope', { status: 1 }),
   run('h', { status: 1 }),
   run('options', { status: 1 }),
-  run('backup --data-dir x', { status: 1 }),
+  run('backup --data-dir x', { status: 1, differs: 'U6' }),
   run('--version', { status: 1 }),
   run('--timeout 5 version', { status: 1 }),
   run('hashkv', { status: 1 }),
