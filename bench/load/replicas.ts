@@ -1,4 +1,4 @@
-// `npm run bench:replicas -- [--seconds 8] [--reads 10000] [--writes 50] [--batch 5ms]`: the CPU of the
+// `npm run bench:replicas -- [--seconds 7] [--reads 10000] [--writes 20] [--batch 20ms]`: the CPU of the
 // leader of three voters while it serves 10,000 watchers and linearizable reads itself, and while 1, 2
 // and 4 read replicas serve them. Requests arrive at fixed rates, and the writes always go to the leader.
 
@@ -21,19 +21,21 @@ import { processCpuMs } from './process-figures.js';
 import { RANGE_ONE } from './requests.js';
 import { WatchClients } from './watch-client.js';
 
-/** Each client has a connection and watches all keys, so a put causes 1,000 events. */
+/** Each client has a connection and ten watch streams over two keys, so a put causes 5,000 events. */
 const WATCH_CLIENTS = 1000;
-const KEYS = Array.from({ length: 10 }, (_, i) => `watched/${i}`);
+const KEYS = Array.from({ length: 10 }, (_, i) => `watched/${i % 2}`);
+/** Fits the listen backlog. */
+const CONNECTS_AT_ONCE = 125;
 const READ_CONNECTIONS = 40;
 const VALUE = 'v'.repeat(256);
-const FLAGS = ['--max-learners=4'];
+const FLAGS = ['--max-learners=4', '--election-timeout=5000'];
 
 const { values: flags } = parseArgs({
   options: {
-    seconds: { type: 'string', default: '8' },
+    seconds: { type: 'string', default: '7' },
     reads: { type: 'string', default: '10000' },
-    writes: { type: 'string', default: '50' },
-    batch: { type: 'string', default: '5ms' },
+    writes: { type: 'string', default: '20' },
+    batch: { type: 'string', default: '20ms' },
   },
 });
 const durationMs = Number(flags.seconds) * 1000;
@@ -49,14 +51,13 @@ async function cpuPercent({ pid = 0 }: MemberProcess): Promise<number> {
 /** Spreads the watchers and reads over `servers`. */
 async function measure(leader: MemberProcess, servers: readonly MemberProcess[]) {
   const watchers = new WatchClients(host);
-  for (let i = 0; i < WATCH_CLIENTS; i++) {
-    const socket = await watchers.connect(servers[i % servers.length].clientPort);
-    watchers.watch(
-      socket,
-      KEYS.map((key) => ({ key })),
-    );
+  for (let batch = 1; batch <= WATCH_CLIENTS / CONNECTS_AT_ONCE; batch++) {
+    const { clientPort } = servers[batch % servers.length];
+    for (const socket of await watchers.connectAll(clientPort, CONNECTS_AT_ONCE)) {
+      for (const key of KEYS) watchers.watch(socket, [{ key }]);
+    }
+    await eventually(() => assert.equal(watchers.created, batch * CONNECTS_AT_ONCE * KEYS.length));
   }
-  await eventually(() => assert.equal(watchers.created, WATCH_CLIENTS * KEYS.length));
   const latencies = new Latencies();
   const answered = (code: number, tookMs: number): void => {
     assert.equal(code, 0, 'a read failed');
@@ -104,7 +105,8 @@ async function run(cluster: ClusterProcesses): Promise<void> {
   const { raftTerm } = await statusOf(leader);
   const client = new Client({ endpoints: leader.clientUrl, timeoutMs: 60_000 });
   // Also lets V8 optimize the write path before the first row.
-  for (let i = 0; i < 2000; i++) await client.kv.put('a', VALUE);
+  const warmAtMs = performance.now() + durationMs;
+  while (performance.now() < warmAtMs) await client.kv.put('a', VALUE);
   const stopWrites = startWrites(client);
   console.log(
     '| Replicas | Leader CPU, writes only | With watchers and reads | Cut | reads/s | events/s | Read p50 ms | p99 ms |',

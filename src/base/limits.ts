@@ -489,8 +489,10 @@ export const JOIN_RETRY_MS = 250;
 export const FEW_LEARNERS_MAX = 3;
 /** How often a read replica measures its lag within --read-replica-max-lag. */
 export const REPLICA_PROBES_PER_LAG = 10;
-/** ReadIndex rounds that an idle read replica may start without delay. */
-export const REPLICA_ROUNDS_BURST = 20;
+/** Reads that make a replica's ReadIndex round full, so that it uses up a whole batch interval. */
+export const REPLICA_ROUND_READS = 10;
+/** Full rounds that an idle read replica may start without delay. */
+export const REPLICA_ROUNDS_BURST = 5;
 /** Members that start together look for each other so often and so long (etcd: the same). */
 export const FIRST_ELECTION_LOOK_MS = 50;
 export const FIRST_ELECTION_MS = 5000;

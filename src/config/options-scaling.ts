@@ -37,7 +37,7 @@ const ROWS: readonly (readonly [name: string, type: OptionType, standard: string
     [
       'read-replica-batch-interval',
       'duration',
-      '5ms',
+      '20ms',
       'Time between the ReadIndex requests of a busy read replica (0 disables the delay).',
     ],
   ];

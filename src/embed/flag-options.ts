@@ -143,7 +143,7 @@ export interface FlagOptions {
   readonly readReplicaMaxLagMs?: number;
   /**
    * Time between the ReadIndex requests of a busy read replica (0 disables the delay). Default:
-   * `5ms`.
+   * `20ms`.
    */
   readonly readReplicaBatchIntervalMs?: number;
   /** Path to the client server TLS cert file. */

@@ -344,7 +344,7 @@ export class Server {
       localId: this.localId,
       propose: (entries) => this.replication.propose(entries),
       readIndex: (context) => this.replication.readIndex(context),
-      admitRound: () => this.replica?.admitRound() ?? true,
+      admitRound: (reads) => this.replica?.admitRound(reads) ?? true,
       committedIndex: () => this.replication.committedIndex,
       takesProposals: () => this.replication.takesProposals(),
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),

@@ -98,9 +98,9 @@ scenario('a replica delays ReadIndex rounds only under load', 1, async (cluster)
     for (let i = 0; i < reads; i++) await client.kv.get('key');
     return (cluster.nowMs - startMs) / reads;
   };
-  assert.ok((await meanMs(10)) < BATCH_MS / 2);
-  await meanMs(30);
-  for (const ms of await times(10, () => meanMs(20)))
+  assert.ok((await meanMs(200)) < BATCH_MS / 5);
+  await times(40, () => meanMs(10));
+  for (const ms of await times(40, () => meanMs(20)))
     assert.ok(Math.abs(ms - BATCH_MS) < 10, `${ms} ms`);
 });
 

@@ -5,7 +5,11 @@
 // committed before the read began, and the lag is the time since then. This one measure covers
 // partitions, a lost quorum, a slow link and a stalled disk. Linearizable reads do not depend on it.
 
-import { REPLICA_PROBES_PER_LAG, REPLICA_ROUNDS_BURST } from '../../base/limits.js';
+import {
+  REPLICA_PROBES_PER_LAG,
+  REPLICA_ROUND_READS,
+  REPLICA_ROUNDS_BURST,
+} from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import type { ReadReplicaOptions } from '../../config/member-options.js';
@@ -71,15 +75,17 @@ export class ReadReplica {
   /**
    * Whether a ReadIndex round may start now; if not, a flush is scheduled for when it may. A round
    * costs the leader a heartbeat exchange however few reads share it, so a token bucket limits them.
+   * A small round takes part of a token: delaying a sequential client would gather no more reads.
    */
-  admitRound(): boolean {
+  admitRound(reads: number): boolean {
     if (this.phase === 'promoted') return true;
     const { host, options, scheduleTurn } = this.ports;
     const nowUs = this.nowUs();
     if (nowUs >= this.nextRoundUs) {
       const intervalUs = options.batchIntervalMs * 1000;
       const earliestUs = nowUs - REPLICA_ROUNDS_BURST * intervalUs;
-      this.nextRoundUs = Math.max(this.nextRoundUs, earliestUs) + intervalUs;
+      const share = Math.min(1, reads / REPLICA_ROUND_READS);
+      this.nextRoundUs = Math.max(this.nextRoundUs, earliestUs) + share * intervalUs;
       return true;
     }
     if (this.roundTimer !== undefined) return false;

@@ -35,7 +35,7 @@ export interface LinearizableReadsPorts {
   readonly metrics: Pick<ServerMetrics, 'readIndexesFailed' | 'readIndexesSlow'>;
   readonly scheduleTurn: () => void;
   /** If it returns false, reads keep waiting until a later `flush`. */
-  readonly admitRound?: () => boolean;
+  readonly admitRound?: (reads: number) => boolean;
 }
 
 export class LinearizableReads {
@@ -59,7 +59,7 @@ export class LinearizableReads {
   /** End of turn: starts a round if reads wait and none is being asked. */
   flush(): void {
     if (this.asking !== undefined || this.waiting.length === 0) return;
-    if (this.ports.admitRound?.() === false) return;
+    if (this.ports.admitRound?.(this.waiting.length) === false) return;
     const nowUs = this.ports.nowUs();
     this.asking = {
       contexts: new Set(),

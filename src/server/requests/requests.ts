@@ -21,7 +21,7 @@ export interface RequestsPorts {
   readonly localId: MemberId;
   readonly propose: Raft['proposeBatch'];
   readonly readIndex: (context: Uint8Array) => void;
-  readonly admitRound: () => boolean;
+  readonly admitRound: (reads: number) => boolean;
   readonly committedIndex: () => Index;
   readonly takesProposals: () => boolean;
   readonly timeoutError: (sinceUs: number) => EtcdError;
