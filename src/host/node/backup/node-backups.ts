@@ -3,7 +3,9 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { BackupError, type Backups, type Cipher } from '../../object-store.js';
+import type { FileDriver } from './file-driver.js';
 import { readKeyFile } from './key-file.js';
+import type { S3Driver } from './s3-driver.js';
 import { type Enter, type StoreDriver, storeOf } from './store-driver.js';
 
 const TAG_BYTES = 16;
@@ -47,7 +49,7 @@ function driverLoader(text: string): () => Promise<StoreDriver> {
   }
 }
 
-function fileLoader(url: URL): () => Promise<StoreDriver> {
+function fileLoader(url: URL): () => Promise<FileDriver> {
   if (/[?#]/.test(url.href)) throw new Error('write ? in a path as %3F, and # as %23');
   const root = fileURLToPath(url);
   return async () => {
@@ -56,7 +58,7 @@ function fileLoader(url: URL): () => Promise<StoreDriver> {
   };
 }
 
-function s3Loader(url: URL): () => Promise<StoreDriver> {
+function s3Loader(url: URL): () => Promise<S3Driver> {
   const { endpoint, region, ...others } = Object.fromEntries(url.searchParams);
   const [unknown] = Object.keys(others);
   if (url.username !== '' || url.password !== '') {
