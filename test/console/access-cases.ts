@@ -71,6 +71,7 @@ export const ACCESS_CASES: Cases = {
       await tab.type('[name=key]', 'cart');
       await tab.click('button', 'Put new key');
       await tab.read('.tree a', 'cart');
+      await tab.gone('.editor');
       await tab.close(NETWORK_ERRORS);
     }
     await page.clickInRow(TENANTS, 'shop', 'Limits');
@@ -129,6 +130,7 @@ export const LOGIN_CASES: Cases = {
     await page.logIn('web', 'new');
     await page.click('button', 'Put');
     await page.read('.timeline', 'blue → red');
+    await page.gone('.editor');
 
     await page.click('button', 'Log out');
     assert.equal(await page.evaluate('sessionStorage.length'), 0);

@@ -106,6 +106,7 @@ async function changing(t: TestContext, browser: Browser): Promise<void> {
   await page.click('.panel button', 'Delete');
   await page.click('dialog button', 'Delete key');
   await page.read('.panel', 'Key not found.');
+  await page.gone('dialog');
   assert.equal(await valueNow(), 'no key');
   await page.click('.timeline a', 'was 100%');
   await page.click('.inside button', 'Restore deleted value');
@@ -116,6 +117,7 @@ async function changing(t: TestContext, browser: Browser): Promise<void> {
   await page.click('.inside button', 'Restore this value');
   await page.submit('Restore');
   await page.read('.timeline', '100% → 10%');
+  await page.gone('dialog');
   assert.equal(await valueNow(), '10%');
 
   await page.go('#keys?in=flags/');

@@ -73,7 +73,7 @@ test('the console on the real etcd', { skip: skip || skipWithout(oracles) }, asy
   await page.click('.panel button', 'Edit');
   await page.type('textarea', 'none');
   await page.click('button', 'Put');
-  await page.read('.panel pre', 'none');
+  await page.read('.value-view pre', 'none');
   await page.go('#changes?in=/service/');
   await page.read('.event', 'max_connections: 200 → 300');
   await put(member.clientUrl, '/service/new', 'x');
