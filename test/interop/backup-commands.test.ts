@@ -104,6 +104,15 @@ test('a restored cluster begins a timeline, and an unrelated cluster is refused'
     /^update "k"\n/,
   );
   assert.equal((await otherClient.kv.get('k'))?.text, 'still writable');
+  const { auth, tenant } = otherClient.rpc;
+  for (const name of ['root', 'red']) await auth.userAdd({ name, password: name });
+  await auth.userGrantRole({ user: 'root', role: 'root' });
+  await tenant.tenantAdd({ name: 'red' });
+  await tenant.tenantAddUser({ name: 'red', user: 'red' });
+  await auth.authEnable();
+  await rollback(`--revision=3 --from-backup=${url} --timeline=1 --user=red:red --yes`).fails(
+    /requires a user with the root role/,
+  );
   await other.stop();
   assert.equal(await etcdutlBackup('list', url), before);
 

@@ -63,7 +63,11 @@ function checkFlags({ flags }: Invocation): void {
 
 async function readBackup(call: Invocation, client: Client): Promise<Source> {
   const range = prefixRange(call.byteOperands[0]);
-  const { header } = await client.rpc.kv.range({ ...range, countOnly: true }, call.limit);
+  // An archive has the keys as root sees them. Compared with a tenant's view, all would differ.
+  const { header } = await client.rpc.auth.userList({}, call.limit).catch((error: unknown) => {
+    if (!hasReason(error, 'permissionDenied')) throw error;
+    throw new Failure(ExitCode.error, '--from-backup requires a user with the root role');
+  });
   const { runBackupRead } = await import('../../etcdutl/snapshot-commands.js');
   const result = await runBackupRead(call, { ...range, clusterId: hex(header?.clusterId ?? 0n) });
   if ('exitCode' in result) throw new Failure(result.exitCode, result.message);
