@@ -1,4 +1,4 @@
-// `npm run bench:replicas -- [--seconds 7] [--reads 10000] [--writes 20] [--batch 20ms]`: the CPU of the
+// `npm run bench:replicas -- [--seconds 6] [--reads 10000] [--writes 20] [--batch 20ms]`: the CPU of the
 // leader of three voters while it serves 10,000 watchers and linearizable reads itself, and while 1, 2
 // and 4 read replicas serve them. Requests arrive at fixed rates, and the writes always go to the leader.
 
@@ -32,7 +32,7 @@ const FLAGS = ['--max-learners=4', '--election-timeout=5000'];
 
 const { values: flags } = parseArgs({
   options: {
-    seconds: { type: 'string', default: '7' },
+    seconds: { type: 'string', default: '6' },
     reads: { type: 'string', default: '10000' },
     writes: { type: 'string', default: '20' },
     batch: { type: 'string', default: '20ms' },
@@ -127,18 +127,25 @@ async function run(cluster: ClusterProcesses): Promise<void> {
     );
     console.log(`| ${[count, ...shares, ...cells].join(' | ')} |`);
   }
+  // The first row includes V8's compilation, so the cost per replica needs a baseline of its own.
+  for (const member of await client.members.list()) {
+    if (member.isLearner) await client.members.remove(member);
+  }
+  await Promise.all(replicas.map((replica) => replica.kill9()));
+  const baseline = await cpuPercent(leader);
+  console.log(`Leader CPU, writes only, after removing the replicas: ${baseline.toFixed(1)}%`);
   await stopWrites();
   client.close();
   assert.equal((await statusOf(leader)).raftTerm, raftTerm, 'the leader changed');
   // An average that includes the first replica, which is the most expensive.
-  const [none, , , four] = rows;
+  const four = rows[3];
   for (const [name, cpu] of [
     ['idle', four.writesOnly],
     ['busy', four.cpu],
   ] as const) {
-    const each = (cpu - none.writesOnly) / 4;
+    const each = (cpu - baseline) / 4;
     console.log(
-      `Leader CPU per ${name} replica: ${each.toFixed(2)}%; linear estimate for 50: ${(none.writesOnly + 50 * each).toFixed(0)}%`,
+      `Leader CPU per ${name} replica: ${each.toFixed(2)}%; linear estimate for 50: ${(baseline + 50 * each).toFixed(0)}%`,
     );
   }
 }
