@@ -82,6 +82,18 @@ const CASES = {
   ],
   'a current backup': [[metrics('backup', { active: 1, lag_seconds: 1 })], ''],
   'an old backup': [[metrics('backup', { active: 1, lag_seconds: 60 })], 'critical backup'],
+  'a backup that has only failed': [
+    [metrics('backup', { active: 1, failures_total: 1, last_success_timestamp_seconds: 0 })],
+    'warning backup',
+  ],
+  'a first upload in flight': [
+    [metrics('backup', { active: 1, failures_total: 0, last_success_timestamp_seconds: 0 })],
+    '',
+  ],
+  'a backup that has recovered': [
+    [metrics('backup', { active: 1, failures_total: 1, last_success_timestamp_seconds: 9 })],
+    '',
+  ],
   'no uploader': [[metrics('backup', { active: 0 })], 'warning backup'],
 };
 

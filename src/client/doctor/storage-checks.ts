@@ -145,9 +145,15 @@ export function backup({ members }: ClusterFacts): Observation[] {
   if (uploader !== undefined) {
     const lagSeconds = read(uploader, 'lag_seconds') ?? 0;
     const message = `The backup is ${secondsText(lagSeconds)} behind.`;
-    if (lagSeconds < BACKUP_LAG_SECONDS) return [{ severity: 'ok', message }];
     const fix = `${labelOf(uploader)} logs why its uploads fail. Until that is fixed, take snapshots:`;
-    return [{ severity: 'critical', member: uploader.id, message, fix, commands }];
+    const advice = { member: uploader.id, fix, commands };
+    if (lagSeconds >= BACKUP_LAG_SECONDS) return [{ severity: 'critical', message, ...advice }];
+    // The lag restarts with the member, so a low one does not prove that a backup exists.
+    if (read(uploader, 'failures_total') && !read(uploader, 'last_success_timestamp_seconds')) {
+      const failure = `${labelOf(uploader)} has failed to back up since it started.`;
+      return [{ severity: 'warning', message: failure, ...advice }];
+    }
+    return [{ severity: 'ok', message }];
   }
   if (members.some(({ isUp, metrics }) => isUp && metrics === undefined)) {
     return notChecked(
