@@ -283,6 +283,21 @@ scenario(
   },
 );
 
+scenario('a member without the key adds nothing to an encrypted archive', async (cluster) => {
+  await cluster.begin(1);
+  await cluster.begin(1, { keyFile: 'key' }, [cluster.removeOnlyMember()]);
+  await cluster.write('first secret');
+  const names = [...cluster.bucket.objects.keys()];
+  await cluster.begin(1, {}, [cluster.removeOnlyMember()]);
+  await cluster.write('second secret');
+  assert.deepEqual([...cluster.bucket.objects.keys()], names);
+  assert.ok(metric(cluster.leader(), 'failures_total') > 0);
+  await cluster.begin(1, { keyFile: 'key' }, [cluster.removeOnlyMember()]);
+  await cluster.sleep(3000);
+  assert.deepEqual(await cluster.spans(), ['1: 1-1', '2: 1-3']);
+  assert.equal(await cluster.valueAt({}), 'second secret');
+});
+
 for (const keyFile of ['', 'key']) {
   scenario(
     `damage to any object is reported, ${keyFile ? 'encrypted' : 'plain'}`,

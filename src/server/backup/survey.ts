@@ -57,6 +57,13 @@ export class Survey {
           ),
         );
       }
+      if (this.target.sealing.key === undefined && timelines.some(isEncrypted)) {
+        return done(
+          new BackupError(
+            `the archive at ${this.target.options.url} is encrypted; set --backup-key-file, or use another --backup-url`,
+          ),
+        );
+      }
       const candidates = timelines.filter(
         ({ id, clusterId }) => clusterId === ownId && !this.diverged.has(id),
       );
@@ -105,6 +112,11 @@ export class Survey {
       done(error ?? (buffer.contains(tip) ? { timeline, tip, hasOtherWriter } : undefined)),
     );
   }
+}
+
+/** Uses only names, because members need no permission to read objects. */
+function isEncrypted({ bases }: Timeline): boolean {
+  return bases.some(({ name }) => name.endsWith('.db.enc'));
 }
 
 /** The ID of the cluster from whose archive this member was restored, if any. */
