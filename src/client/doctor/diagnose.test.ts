@@ -94,6 +94,7 @@ const CASES = {
     [metrics('backup', { active: 1, failures_total: 1, last_success_timestamp_seconds: 9 })],
     '',
   ],
+  'a substitute': [[600, 1].map((lag) => metrics('backup', { active: 1, lag_seconds: lag })), ''],
   'no uploader': [[metrics('backup', { active: 0 })], 'warning backup'],
 };
 

@@ -136,12 +136,21 @@ export function disk({ members }: ClusterFacts): Observation[] {
   return orPassed(problems, 'No slow fsync or commit times.');
 }
 
+/** A leader that cannot reach the target stays active while another member uploads in its place. */
+export function uploaderOf<Member extends Pick<MemberFacts, 'metrics'>>(
+  members: readonly Member[],
+): Member | undefined {
+  const lagOf = ({ metrics }: Member): number => metrics?.value('etcd_backup_lag_seconds') ?? 0;
+  const active = members.filter(({ metrics }) => metrics?.value('etcd_backup_active') === 1);
+  return active.sort((a, b) => lagOf(a) - lagOf(b))[0];
+}
+
 export function backup({ members }: ClusterFacts): Observation[] {
   if (!members.some(({ metrics }) => metrics)) return notChecked(NO_METRICS);
   const read = ({ metrics }: MemberFacts, name: string): number | undefined =>
     metrics?.value(`etcd_backup_${name}`);
   const commands = ['etcdctl snapshot save backup.db'];
-  const uploader = members.find((one) => read(one, 'active') === 1);
+  const uploader = uploaderOf(members);
   if (uploader !== undefined) {
     const lagSeconds = read(uploader, 'lag_seconds') ?? 0;
     const message = `The backup is ${secondsText(lagSeconds)} behind.`;

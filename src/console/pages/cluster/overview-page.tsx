@@ -16,6 +16,7 @@ import { Command } from '../../ui/copy.js';
 import { useLoad } from '../../ui/hooks.js';
 import { headline, Role } from './cluster-page.js';
 import { contactText, Incidents } from './incidents.js';
+import { uploaderOf } from '../../../client/doctor/storage-checks.js';
 
 const HISTORY_MS = 3_600_000;
 const HISTORY_POLL_MS = 5000;
@@ -136,7 +137,7 @@ function Summary({ cluster }: { cluster: Cluster }): VNode {
 
 function Backup({ cluster }: { cluster: Cluster }): VNode {
   const read = cluster.members.map((member) => ({ member, metrics: metricsOf(member) }));
-  const uploader = read.find(({ metrics }) => metrics?.value('etcd_backup_active') === 1);
+  const uploader = uploaderOf(read);
   if (uploader === undefined) {
     const isConfigured = read.some(({ metrics }) => metrics?.value('etcd_backup_active') === 0);
     return isConfigured ? (
