@@ -54,7 +54,8 @@ export function RecoverySteps(): VNode {
       <li>
         <b>Only if a majority is lost for good:</b> stop all members and copy their data
         directories. Start the survivor with the highest Raft index once with its usual flags and
-        the one below, then add new members. Recent writes can be lost.
+        the one below, but without <code>--read-replica</code> or any <code>--join</code> flag. Then
+        add new members. Recent writes can be lost.
         <Command text="--force-new-cluster" />
       </li>
     </ol>

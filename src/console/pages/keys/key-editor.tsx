@@ -146,7 +146,7 @@ export function KeyEditor({ draft, isNew = false, onEnd }: EditorProps): VNode {
         )}
         <ErrorText>{task.error}</ErrorText>
         <ErrorText>
-          {wasJson && json === undefined && 'The value is no longer valid JSON.'}
+          {wasJson && json === undefined && 'The value is no longer a valid JSON object or array.'}
         </ErrorText>
       </div>
     </form>
