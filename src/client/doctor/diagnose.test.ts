@@ -122,6 +122,11 @@ test('a forced new cluster is not suggested while any member has a leader', () =
   assert.doesNotMatch(JSON.stringify(problemsOf([DOWN, DOWN])), /force-new-cluster/);
 });
 
+test("a learner's memory of the leader does not hide a lost quorum", () => {
+  const [{ message }] = problemsOf([DOWN, DOWN, status({ hasLeader: false })]);
+  assert.match(message, /^No quorum: 1 of 3/);
+});
+
 test('a URL is quoted in a command', () => {
   const [{ commands }] = problemsOf([{ ...status({ dbBytes: 2e8 }), endpoint: "unix://a';$(b)" }]);
   assert.ok(commands[0].includes(String.raw` 'unix://a'\'';$(b)' `), commands[0]);

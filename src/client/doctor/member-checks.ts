@@ -11,8 +11,10 @@ const EXPIRY_CRITICAL_DAYS = 7;
 const STATUS = 'etcdctl endpoint status --cluster -w table';
 
 export function quorum({ members }: ClusterFacts): Observation[] {
-  const hasLeader = members.some(({ status }) => status?.hasLeader);
   const voters = members.filter(({ isLearner }) => !isLearner);
+  // A learner never campaigns, so it keeps reporting a leader that is gone.
+  const witnesses = voters.some(({ status }) => status) ? voters : members;
+  const hasLeader = witnesses.some(({ status }) => status?.hasLeader);
   return [margin(voters, hasLeader), ...members.flatMap((one) => contact(one, hasLeader))];
 }
 
@@ -27,7 +29,7 @@ function margin(voters: readonly MemberFacts[], hasLeader: boolean): Observation
     return {
       severity: 'critical',
       message: `No quorum: ${count}.`,
-      fix: 'Start or reconnect the missing members. Only if a majority is lost for good, start the most recent survivor once with its usual flags and:',
+      fix: 'Start or reconnect the missing members. Only if a majority is lost for good, start the most recent survivor once with its usual flags, except --join and --read-replica, and:',
       commands: ['etcd --force-new-cluster'],
     };
   }
