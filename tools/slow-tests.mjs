@@ -2,9 +2,12 @@
 // `npm run test:slow` runs them.
 
 const SLOW_TESTS = new Set([
+  'src/auth/key-ranges',
   'src/console/data/level',
   'src/host/node/node-host',
+  'src/lease/lessor',
   'src/mvcc/index/key-index',
+  'src/storage/wal/wal-replay',
   'src/wire/http2/hostile',
   'test/e2e/abuse',
   'test/e2e/backup',
@@ -19,6 +22,7 @@ const SLOW_TESTS = new Set([
   'test/e2e/failing-disk',
   'test/e2e/foreign-directory',
   'test/e2e/leases',
+  'test/e2e/maintenance',
   'test/e2e/packaging',
   'test/e2e/peer-port',
   'test/e2e/progress',
@@ -31,8 +35,12 @@ const SLOW_TESTS = new Set([
   'test/scenarios/auth-under-traffic',
   'test/scenarios/cluster-over-bytes',
   'test/scenarios/cluster-snapshot',
+  'test/scenarios/corruption',
   'test/scenarios/defragment',
+  'test/scenarios/lease-flood',
+  'test/scenarios/proxy',
   'test/scenarios/proxy-watch',
+  'test/scenarios/raft-safety',
   'test/scenarios/stm',
 ]);
 
