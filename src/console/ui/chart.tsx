@@ -70,7 +70,7 @@ function optionsOf(
         ...axis,
         size: 30,
         gap: 9,
-        space: 75,
+        space: 58,
         grid: { show: false },
         values: (_plot, ticks) => ticks.map((tick) => clock(tick, ticks[1] - ticks[0] < 60)),
       },
