@@ -27,6 +27,8 @@ import { HpackDecoder } from '../../src/wire/http2/hpack.js';
 export interface RequestShape {
   readonly path: string;
   readonly message: Uint8Array;
+  /** A simple authentication token. */
+  readonly token?: string;
   /** Writes this request's key into the message, which starts at `at`; undefined: all are equal. */
   readonly vary?: (target: Uint8Array, at: number) => void;
 }
@@ -229,11 +231,13 @@ export interface RequestFrames {
 export function firstRequest(shape: RequestShape): RequestFrames {
   const block = [0x83, 0x86, 0x44, ...field(shape.path), 0x41, ...field('bench')];
   block.push(0x5f, ...field('application/grpc'), 0x40, ...field('te'), ...field('trailers'));
+  if (shape.token !== undefined) block.push(0x40, ...field('token'), ...field(shape.token));
   return requestFrames(block, shape.message);
 }
 
 export function laterRequest(shape: RequestShape): RequestFrames {
-  return requestFrames([0x83, 0x86, 0xc1, 0xc0, 0xbf, 0xbe], shape.message);
+  const fifth = shape.token === undefined ? [] : [0xc2];
+  return requestFrames([0x83, 0x86, ...fifth, 0xc1, 0xc0, 0xbf, 0xbe], shape.message);
 }
 
 /** A short string of HPACK, without Huffman coding. */

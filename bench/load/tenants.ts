@@ -2,19 +2,23 @@
 // another sends puts at ten times its rate limit. Quiet and noisy phases alternate on one member. The
 // noisy tenant runs in its own process, so that it does not delay the measuring event loop.
 
+import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Code } from '../../src/base/errors.js';
-import { Client, type EtcdError } from '../../src/client/client.js';
+import { Client } from '../../src/client/client.js';
 import { MemberProcess } from '../../test/e2e/member-process.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
 import { Latencies } from './latencies.js';
 import { sendAt } from './paced-requests.js';
+import { OpenLoad } from './open-load.js';
+import { FILL_ROWS } from './requests.js';
 
 const VALUE = Buffer.alloc(256, 'v');
 const MEASURED_RPS = 500;
@@ -35,22 +39,31 @@ function connect(endpoints: string, user: string): Client {
   return new Client({ endpoints, account: { user, password: user } });
 }
 
+/** Writes raw frames: a client library would take most of a core from the member. */
 function serveNoise(url: string): void {
-  const { kv } = connect(url, 'noisy');
-  // Stack traces of the rejections would take CPU from the server, which shares this machine.
-  Error.stackTraceLimit = 0;
+  const { auth } = new Client({ endpoints: url }).rpc;
+  let rejectedCount = 0;
+  const answered = (code: number): void => {
+    if (code === Code.resourceExhausted) rejectedCount++;
+    else assert.equal(code, Code.ok);
+  };
+  const connected = auth.authenticate({ name: 'noisy', password: 'noisy' }).then(
+    ({ token }) =>
+      new OpenLoad(Number(new URL(url).port), {
+        connections: 1,
+        perSecond: 0,
+        request: { ...FILL_ROWS(), token },
+        tally: { answered, lost: assert.fail },
+      }),
+  );
   process.on('disconnect', () => process.exit());
   process.on('message', async () => {
-    // Requests would pile up during the login.
-    await kv.get('login');
-    let rejectedCount = 0;
-    await sendAt(10 * maxRps, isOver, (key) =>
-      kv.put(key, VALUE).catch((error: EtcdError) => {
-        if (error.code !== Code.resourceExhausted && error.reason !== 'tooManyRequests')
-          throw error;
-        rejectedCount++;
-      }),
-    );
+    const load = await connected;
+    rejectedCount = 0;
+    load.perSecond = 10 * maxRps;
+    await sleep(seconds * 1000);
+    load.perSecond = 0;
+    while (load.open > 0) await sleep(10);
     process.send?.(rejectedCount);
   });
 }
@@ -60,7 +73,7 @@ async function setUp(url: string): Promise<void> {
   const { auth, tenant } = client.rpc;
   for (const name of ['root', 'quiet', 'noisy']) await auth.userAdd({ name, password: name });
   for (const name of ['quiet', 'noisy']) {
-    await tenant.tenantAdd({ name, maxKeys: 10_000, maxRps: name === 'noisy' ? maxRps : 0 });
+    await tenant.tenantAdd({ name, maxKeys: 20_000, maxRps: name === 'noisy' ? maxRps : 0 });
     await tenant.tenantAddUser({ name, user: name });
   }
   await auth.userGrantRole({ user: 'root', role: 'root' });
@@ -69,15 +82,10 @@ async function setUp(url: string): Promise<void> {
 }
 
 async function compare(url: string): Promise<void> {
-  const noisy = fork(
-    fileURLToPath(import.meta.url),
-    [...process.argv.slice(2), `--noisy-at=${url}`],
-    {
-      // It stands for another machine, so it must not take the CPU from the member.
-      execPath: 'nice',
-      execArgv: ['-n', '19', process.execPath],
-    },
-  );
+  const noisy = fork(fileURLToPath(import.meta.url), [
+    ...process.argv.slice(2),
+    `--noisy-at=${url}`,
+  ]);
   const client = connect(url, 'quiet');
   const measure = (latencies: Latencies): Promise<void> =>
     sendAt(MEASURED_RPS, isOver, async (key) => {
@@ -103,6 +111,7 @@ async function compare(url: string): Promise<void> {
     rejectedCount += await measureWithNoise(busy);
   }
   noisy.disconnect();
+  await once(noisy, 'exit');
   client.close();
   const cells = (latencies: Latencies): string =>
     [0.5, 0.99].map((share) => latencies.percentileMs(share).toFixed(2)).join(' | ');

@@ -19,7 +19,6 @@ import {
   quoteGo,
   responseHeaders,
   statusTrailers,
-  trailersOnly,
 } from '../../wire/grpc.js';
 import {
   type MessageGrants,
@@ -47,11 +46,10 @@ import type {
   ServerCall,
 } from '../server-call.js';
 import { decompress, type DeliveryObserver, InboundMessages } from './grpc-inbound.js';
+import type { RejectionTrailers } from './rejection-trailers.js';
 
 const SEND_BYTES_MAX = 2_147_483_647;
 const OK_TRAILERS = statusTrailers({ code: Code.ok, message: '' }, true);
-/** A member that has too much to do says it often: this must cost next to nothing. */
-const TOO_MANY_REQUESTS = trailersOnly(200, '', Errors.tooManyRequests, true);
 const PLAIN_HEADERS = responseHeaders('', '', true);
 const GZIP_HEADERS = responseHeaders('', 'gzip', true);
 
@@ -59,6 +57,7 @@ const GZIP_HEADERS = responseHeaders('', 'gzip', true);
 export interface CallSession {
   readonly peer: Peer;
   readonly grants: MessageGrants;
+  readonly rejections: RejectionTrailers;
   /** Of unary calls, and of streams. */
   readonly answers: AnswerGate;
   readonly streams: AnswerGate;
@@ -374,9 +373,7 @@ export class Http2ServerCall
       this.stream.end(status.code === Code.ok ? OK_TRAILERS : statusTrailers(status, false));
       return;
     }
-    const { subtype } = this.head;
-    const isFrequent = subtype === '' && status.message === Errors.tooManyRequests.message;
-    this.stream.sendHeaders(isFrequent ? TOO_MANY_REQUESTS : trailersOnly(200, subtype, status));
+    this.stream.sendHeaders(this.session.rejections.of(this.head.subtype, status));
     this.stream.end(undefined);
   }
 

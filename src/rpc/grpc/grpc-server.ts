@@ -41,6 +41,7 @@ import { SlowCalls } from './slow-calls.js';
 import { WebRequests } from '../http/web-requests.js';
 
 export type { GrpcServerOptions } from './grpc-options.js';
+import { RejectionTrailers } from './rejection-trailers.js';
 
 const CALL_TICK_MS = 10;
 const KEEPALIVE_TICK_MS = 1000;
@@ -173,6 +174,7 @@ class GrpcSession implements SocketOwner, CallSession {
   readonly grants = new MessageGrants();
   readonly answers: AnswerGate;
   readonly streams: AnswerGate;
+  readonly rejections = new RejectionTrailers();
   callsOpen = 0;
   requestsBytes = 0;
   private readonly web: HttpServer | undefined;
