@@ -20,16 +20,14 @@ function installed(name: string, spec: string): string | undefined {
   const program = join(folder, 'bin', name);
   if (existsSync(program)) return program;
   mkdirSync(join(ROOT, 'interop', 'bin'), { recursive: true });
-  const fresh = `${folder}.new`;
-  for (const old of [fresh, folder]) rmSync(old, { recursive: true, force: true });
+  // Two test files may install the same program at the same time.
+  const fresh = `${folder}.${process.pid}`;
   const args = ['create', '-y', '-q', '-p', fresh, '-c', 'conda-forge', spec];
   const options = { encoding: 'utf8', timeout: INSTALL_TIMEOUT_MS } as const;
   const { status, error, stderr } = spawnSync('micromamba', args, options);
-  if (status === 0) {
-    renameSync(fresh, folder);
-    return program;
-  }
+  if (status === 0 && !existsSync(program)) renameSync(fresh, folder);
   rmSync(fresh, { recursive: true, force: true });
+  if (existsSync(program)) return program;
   const why = (error?.message ?? stderr).trim().split('\n').at(-1);
   console.log(`skipped: ${name} is neither installed nor to be had from conda-forge (${why})`);
   return undefined;
