@@ -98,7 +98,7 @@ export async function assertProgramsWork(t: TestContext, bin: string): Promise<M
   const list = ['backup', 'list', `s3://bucket?endpoint=${member.clientUrl}`];
   const aws = ['AWS_ACCESS_KEY_ID=a', 'AWS_SECRET_ACCESS_KEY=b', 'AWS_EC2_METADATA_DISABLED=true'];
   assert.throws(
-    () => run('env', ['-u', 'AWS_PROFILE', ...aws, join(bin, 'etcdutl'), ...list], bin),
+    () => run('/usr/bin/env', ['-u', 'AWS_PROFILE', ...aws, join(bin, 'etcdutl'), ...list], bin),
     /cannot list .*\(HTTP 404\)/,
   );
   return member;

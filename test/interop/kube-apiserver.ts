@@ -14,7 +14,7 @@ import { findCondaProgram } from './conda-programs.js';
 export const TOKEN = 'token-of-the-test';
 export const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const PAGE = 70;
-const WAIT_MS = 60_000;
+export const WAIT_MS = 60_000;
 
 export function findApiServer(): string | undefined {
   return findCondaProgram('kube-apiserver', 'kubernetes-server=1.34.3');

@@ -10,7 +10,7 @@ import { Client } from '../../src/client/client.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { Authority } from './authority.js';
 import { temporaryFolder } from './folders.js';
-import { ApiServer, CONFIG_MAPS, findApiServer } from './kube-apiserver.js';
+import { ApiServer, CONFIG_MAPS, findApiServer, WAIT_MS } from './kube-apiserver.js';
 import { findOracles, OUR_ETCD, skipWithout } from './oracles.js';
 
 const oracles = findOracles();
