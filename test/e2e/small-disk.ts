@@ -46,9 +46,15 @@ export class SmallDisk {
   /** Takes all that is free but this, with a file of its own. */
   fillBut(leftBytes: number): void {
     const file = openSync(join(this.path, 'ballast'), 'a');
-    while (this.freeBytes >= leftBytes + CHUNK.length) writeSync(file, CHUNK);
-    while (this.freeBytes >= leftBytes + PAGE.length) writeSync(file, PAGE);
-    closeSync(file);
+    try {
+      while (this.freeBytes >= leftBytes + CHUNK.length) writeSync(file, CHUNK);
+      while (this.freeBytes >= leftBytes + PAGE.length) writeSync(file, PAGE);
+    } catch (error) {
+      // A running member can take the last pages between the check and the write.
+      if (leftBytes > 0 || (error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+    } finally {
+      closeSync(file);
+    }
   }
 
   grow(sizeBytes: number): void {
