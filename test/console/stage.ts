@@ -52,14 +52,10 @@ export async function startStage(
   browser: Browser,
   hasAuth: boolean,
 ): Promise<Stage> {
-  const clusters: ClusterProcesses[] = [];
-  // The members must stop before their backup folder is removed.
-  t.after(() => clusters[0]?.kill9());
   const folder = temporaryFolder(t, 'console');
   const backup = hasAuth ? [`--backup-url=${pathToFileURL(join(folder, 'backup'))}`] : [];
   const flags = [...PATIENT_ELECTIONS, ...backup, '--bcrypt-cost=4', '--auth-token-ttl=3600'];
   const cluster = await startCluster(t, { binaries: [OUR_ETCD, OUR_ETCD, OUR_ETCD], flags });
-  clusters.push(cluster);
   const url = cluster.member(0).clientUrl;
   const client = new Client({ endpoints: url, timeoutMs: 60_000 });
   t.after(() => client.close());

@@ -8,11 +8,13 @@ import type { TestContext } from 'node:test';
 /** A fresh folder that lives as long as the test. KEEP_FOLDERS leaves it for a look inside. */
 export function temporaryFolder(t: TestContext, name: string): string {
   const folder = mkdtempSync(join(tmpdir(), `etcd-interop-${name}-`));
-  t.after(() => {
+  const remove = (): void => {
     // Processes of a program that was killed may still write for a moment.
     const options = { recursive: true, force: true, maxRetries: 10 };
     if (process.env.KEEP_FOLDERS === undefined) rmSync(folder, options);
     else console.log(`kept ${folder}`);
-  });
+  };
+  // A hook that another hook adds runs last, after those that stop the servers in the folder.
+  t.after(() => t.after(remove));
   return folder;
 }

@@ -165,7 +165,6 @@ test('kube-apiserver accepts the release, its upgrade and its pods', { skip }, a
 });
 
 test('the rendered commands bootstrap, scale up, replace and restart', { skip }, async (t) => {
-  // Hooks run in order, and the pods must stop before their folder is removed.
   t.after(() => pods.stop('SIGKILL'));
   const folder = temporaryFolder(t, 'helm-pods');
   const pods: LocalPods = new LocalPods(folder);
