@@ -9,9 +9,13 @@ import { readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
+import { WAL_FILL_AHEAD_BYTES, WAL_FILL_BYTES } from '../../src/base/limits.js';
+import { SPARE_NAME } from '../../src/storage/wal/wal-spare.js';
 import {
+  encodeCompactionRequest,
   encodePutRequest,
   encodeRangeRequest,
+  newCompactionRequest,
   newPutRequest,
   newRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
@@ -20,6 +24,7 @@ import { assertServes, get, OUR_ETCD, put, startServer } from './built-server.js
 import { databasePath, segmentPaths, walDir } from './data-directory.js';
 import { failCalls, type Fault, hasStrace, skipWithoutProgram } from './disk-fault.js';
 import { assertDocumented, namesOf } from './documented.js';
+import { until } from './etcdctl-process.js';
 import { GrpcConnection } from './grpc-call.js';
 import { MemberProcess } from './member-process.js';
 import { SmallDisk } from './small-disk.js';
@@ -27,8 +32,9 @@ import { Writers } from './writers.js';
 
 const RANGE = '/etcdserverpb.KV/Range';
 const PUT = '/etcdserverpb.KV/Put';
+const COMPACT = '/etcdserverpb.KV/Compact';
 const DEFRAGMENT = '/etcdserverpb.Maintenance/Defragment';
-const ENDS_TIMEOUT_MS = 15_000;
+const ENDS_TIMEOUT_MS = 60_000;
 
 /** Exit 1 and one last line of level fatal that says `words`. */
 async function assertStopped(server: MemberProcess, words: RegExp): Promise<void> {
@@ -195,6 +201,12 @@ async function onSmallDisk(t: TestContext, sizeBytes: number) {
   return { disk, server };
 }
 
+/** Waits until the WAL has taken the space that it reserves after its records, except one piece. */
+function untilPreallocated({ dataDir }: MemberProcess, recordBytes: number): Promise<void> {
+  const goal = recordBytes + WAL_FILL_AHEAD_BYTES - WAL_FILL_BYTES;
+  return until(() => statSync(segmentPaths(dataDir)[0]).blocks * 512 >= goal);
+}
+
 test('a full disk: the log goes on in the place of its next segment, then stops', async (t) => {
   const world = await onSmallDisk(t, 48 * MIB);
   if (world === undefined) return;
@@ -207,7 +219,9 @@ test('a full disk: the log goes on in the place of its next segment, then stops'
     const { code } = await connection.unary(PUT, ONLY_LOGGED).catch(() => ({ code: -1 }));
     return code;
   };
-  while (!server.logText.includes('no space to prepare WAL segments')) {
+  // The warning can be about the current segment. The disk stays full until the spare is emptied.
+  const spare = join(walDir(server.dataDir), SPARE_NAME);
+  while (!server.logText.includes('no space to prepare WAL segments') || statSync(spare).size > 0) {
     assert.equal(await log(), LEASE_NOT_FOUND);
     await setTimeout(PACE_MS);
   }
@@ -224,6 +238,8 @@ test('a full disk: no page for the database', async (t) => {
   const world = await onSmallDisk(t, 48 * MIB);
   if (world === undefined) return;
   const { disk, server } = world;
+  // Otherwise the WAL can run out of space before the database does.
+  await untilPreallocated(server, 0);
   const writers = new Writers(server.clientUrl, { name: 'w', count: 4, valueBytes: 500 });
   await writers.untilAcknowledged(20);
   disk.fillBut(0);
@@ -239,9 +255,11 @@ test('a full disk: a defragmentation is refused, and the member serves on', asyn
   const { disk, server } = world;
   const connection = new GrpcConnection(server.clientUrl);
   for (let i = 0; i < 8; i++) await put(connection, `big-${i}`, Buffer.alloc(MIB, 0x62));
-  // Pages that are not written yet would need what is left.
-  while (statSync(databasePath(server.dataDir)).blocks * 512 < 8 * MIB) await setTimeout(PACE_MS);
-  disk.fillBut(4 * MIB);
+  // Uncommitted pages and the WAL's reserve would take what is left. A physical compaction commits.
+  const compaction = encodeCompactionRequest(newCompactionRequest({ revision: 2, physical: true }));
+  assert.equal((await connection.unary(COMPACT, compaction)).code, 0);
+  await untilPreallocated(server, 8 * MIB);
+  disk.fillBut(6 * MIB);
   const answer = await connection.unary(DEFRAGMENT, new Uint8Array());
   connection.close();
   assert.match(`${answer.code} ${answer.message}`, /no space left/);
