@@ -2,9 +2,9 @@
 // installed once under interop/bin, beside the other binaries, and nowhere else on the machine.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from './oracles.js';
+import { buildAlone, ROOT } from './oracles.js';
 
 const INSTALL_TIMEOUT_MS = 300_000;
 
@@ -18,15 +18,18 @@ export function findPythonPackages(folder: string): string | undefined {
   // Compiled packages fit one version of Python, which pip names.
   const key = `${readFileSync(requirements, 'utf8')}${version.stdout}`;
   const keyPath = `${packages}.key`;
-  if (existsSync(keyPath) && readFileSync(keyPath, 'utf8') === key) return packages;
+  const isCurrent = (): boolean => existsSync(keyPath) && readFileSync(keyPath, 'utf8') === key;
+  if (isCurrent()) return packages;
 
-  mkdirSync(join(ROOT, 'interop', 'bin'), { recursive: true });
-  const fresh = `${packages}.new`;
-  for (const old of [fresh, packages]) rmSync(old, { recursive: true, force: true });
-  const args = [...pip, 'install', '--quiet', '--target', fresh, '--requirement', requirements];
-  const result = spawnSync('python3', args, { encoding: 'utf8', timeout: INSTALL_TIMEOUT_MS });
-  if (result.status !== 0) throw new Error(`pip install: ${result.error ?? ''}${result.stderr}`);
-  renameSync(fresh, packages);
-  writeFileSync(keyPath, key);
+  buildAlone(() => {
+    if (isCurrent()) return;
+    const fresh = `${packages}.new`;
+    for (const old of [fresh, packages]) rmSync(old, { recursive: true, force: true });
+    const args = [...pip, 'install', '--quiet', '--target', fresh, '--requirement', requirements];
+    const result = spawnSync('python3', args, { encoding: 'utf8', timeout: INSTALL_TIMEOUT_MS });
+    if (result.status !== 0) throw new Error(`pip install: ${result.error ?? ''}${result.stderr}`);
+    renameSync(fresh, packages);
+    writeFileSync(keyPath, key);
+  });
   return packages;
 }
