@@ -1,7 +1,11 @@
 // A reporter for node:test that prints what failed, with its error, and one closing line of counts:
 // `N passed, N failed`. What passes stays silent, but for lines of "ran N of N" and, with
 // TEST_FIGURES=true, all that it prints. TEST_TIMES=true lists the tests that take over 300 ms.
+// Files that take over 15 s are always listed.
 
+import { relative, resolve } from 'node:path';
+
+const LISTED_FILE_MS = 15_000;
 const TOLD = process.env.TEST_FIGURES === 'true' ? /./ : /ran \d+ of \d+|skipped:/;
 const LISTED_MS = process.env.TEST_TIMES === 'true' ? 300 : Number.POSITIVE_INFINITY;
 
@@ -15,6 +19,12 @@ export default async function* summary(source) {
     }
     if (event.type === 'test:stdout' && TOLD.test(event.data.message)) {
       yield event.data.message;
+    }
+    if (event.type === 'test:complete' && resolve(event.data.name) === event.data.file) {
+      const fileMs = event.data.details.duration_ms;
+      if (fileMs > LISTED_FILE_MS) {
+        yield `slow file: ${Math.round(fileMs / 1000)} s ${relative('dist', event.data.file)}\n`;
+      }
     }
     const durationMs = event.type === 'test:pass' ? event.data.details.duration_ms : 0;
     if (durationMs > LISTED_MS && event.data.nesting === 0) {

@@ -113,19 +113,24 @@ function quickSuites() {
   };
 }
 
+/** CI runs a fixed block, so that its result does not depend on how far the machine gets. */
+const SLOW_SEEDS =
+  process.env.CI === 'true' ? { count: 66, seconds: 3600 } : { count: 900, seconds: 300 };
+
 function slowSuites() {
+  const mutants = join('dist', 'tools', 'mutants', 'main.js');
   const fuzz = testFiles('test/fuzz').filter((file) => file !== FUZZ_OF_SERVER);
   return {
     computing: [
       program('build of Go etcd', join('dist', 'test', 'interop', 'build-oracles.js')),
       // While servers run that mostly wait: what they leave of the processor is enough for it.
-      onNewestNode(seeds({ count: 900, from: 1001, seconds: 300 })),
+      onNewestNode(seeds({ from: 1001, ...SLOW_SEEDS })),
       onNewestNode(tests('sweep', testFiles('test/sweep'), { figures: true })),
       tests('unit and scenarios, slow', slowUnitTests()),
-      tests('fuzz', fuzz),
+      onNewestNode(tests('fuzz', fuzz)),
       onNewestNode(tests('simulation of broken members', testFiles('test/simulation'))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
-      onNewestNode(program('mutants', join('dist', 'tools', 'mutants', 'main.js'), '--known')),
+      onNewestNode(program('mutants', '--single-threaded-gc', mutants, '--known')),
     ],
     waiting: [
       tests('compatibility', testFiles('test/compatibility'), { env: IN_MEMORY }),

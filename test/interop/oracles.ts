@@ -133,7 +133,9 @@ function build(
   { goPackage, module = '', command = ['build'] }: GoSource,
   key: string,
 ) {
-  const result = spawnSync('go', [...command, '-p', '2', '-o', `${path}.new`, goPackage], {
+  // Without debug information, linking is faster.
+  const flags = ['-p', '2', '-ldflags=-w'];
+  const result = spawnSync('go', [...command, ...flags, '-o', `${path}.new`, goPackage], {
     cwd: join(INTEROP, module),
     encoding: 'utf8',
     timeout: BUILD_TIMEOUT_MS,

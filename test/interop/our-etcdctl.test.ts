@@ -97,7 +97,8 @@ function differencesOf(line: string, expected: Printed, got: Printed): string[] 
 async function startTwo(t: TestContext, binary: string): Promise<Endpoints> {
   const folder = temporaryFolder(t, 'our-etcdctl');
   const members = ['real', 'ours'].map(
-    (name) => new MemberProcess({ binary, dataDir: join(folder, name) }),
+    (name) =>
+      new MemberProcess({ binary, dataDir: join(folder, name), flags: ['--bcrypt-cost=4'] }),
   );
   t.after(() => Promise.all(members.map((member) => member.kill9())));
   await Promise.all(members.map((member) => member.start()));

@@ -58,7 +58,7 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^u\d logs in at entry/,
-    seed: 33,
+    seed: 49,
   },
   {
     name: 'a defragmentation loses what came meanwhile',
@@ -115,6 +115,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(entry \d+ changes keys, and there is no space|the alarms behind|the users or alarms)/,
-    seed: 16,
+    seed: 24,
   },
 ];

@@ -69,7 +69,7 @@ const MEMBER_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: progress .* without/,
-    seed: 2,
+    seed: 5,
   },
   {
     name: 'leases expire by the wall clock',
@@ -159,7 +159,7 @@ const MEMBER_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(rule 3: entry \d+ is applied|rule 6: the member goes on)/,
-    seed: 3,
+    seed: 5,
   },
 ];
 

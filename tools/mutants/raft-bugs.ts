@@ -54,7 +54,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^entry \d+ is committed, and durable on m\d only/,
-    seed: 4,
+    seed: 5,
   },
   {
     name: 'a candidate asks for votes before its own is durable',
@@ -91,7 +91,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^leader completeness/,
-    seed: 9,
+    seed: 11,
   },
   {
     name: 'entries of an earlier term commit by counting',
@@ -105,7 +105,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ leads .* by counting$/,
-    seed: 35,
+    seed: 41,
   },
   {
     name: 'a heartbeat commits what does not match',
@@ -124,7 +124,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^committed entry .* is another one/,
-    seed: 4,
+    seed: 5,
   },
   {
     name: 'a change of the members takes effect when it is proposed',
@@ -223,7 +223,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(committed entry .* is another one|log matching)/,
-    seed: 24,
+    seed: 27,
   },
   {
     name: 'an old append cuts off newer entries',
@@ -253,7 +253,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^entry \d+ is committed, and durable on .* only/,
-    seed: 28,
+    seed: 31,
   },
   {
     name: 'two changes of the members at once',
@@ -272,7 +272,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ proposes a change of the members .* is not applied/,
-    seed: 14,
+    seed: 24,
   },
   {
     name: 'a new leader answers reads before its first commit',
@@ -302,6 +302,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^a member sends what none may send: sender is the local member/,
-    seed: 4,
+    seed: 5,
   },
 ];

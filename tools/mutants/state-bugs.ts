@@ -86,7 +86,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: behind .* came/,
-    seed: 46,
+    seed: 50,
   },
   {
     name: 'a start trusts a log in the page cache',
@@ -101,7 +101,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 3/,
-    seed: 18,
+    seed: 21,
   },
   {
     name: 'a new log whose names are not durable',
@@ -131,7 +131,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: behind .* came/,
-    seed: 15,
+    seed: 19,
   },
   {
     name: 'a slow reader loses events',
@@ -227,7 +227,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 4: the database is at index/,
-    seed: 1,
+    seed: 2,
   },
   {
     name: 'names of requests begin anew with each start',
@@ -302,7 +302,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(request .* is in the log at|nobody can have written)/,
-    seed: 5,
+    seed: 7,
   },
   {
     name: 'an answer for the request of another member',
@@ -331,7 +331,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 6/,
-    seed: 11,
+    seed: 16,
   },
   {
     name: 'watchers are told again what they had before a snapshot',
@@ -350,7 +350,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: behind .* came/,
-    seed: 24,
+    seed: 25,
   },
   {
     name: 'a removed member is back after a restart',
@@ -450,7 +450,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 5: snapshot \d+ is recorded behind/,
-    seed: 14,
+    seed: 17,
   },
   {
     name: 'a new member that died early is refused for ever',
@@ -471,6 +471,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^it does not start: member [0-9a-f]+ has already been bootstrapped/,
-    seed: 34,
+    seed: 41,
   },
 ];

@@ -39,7 +39,7 @@ export function findTestProgram(name: TestPackage): TestProgram | undefined {
   const path = built(`etcd-tests-${name}`, {
     module: 'etcd-tests',
     goPackage: `${MODULE}/${name}`,
-    command: ['test', '-c', '-tags', 'e2e', modFile],
+    command: ['test', '-c', '-vet=off', '-tags', 'e2e', modFile],
   });
   return { path, fixtures: join(ROOT, 'interop', 'bin', copy, 'fixtures') };
 }
