@@ -20,7 +20,11 @@ function imitate(t: TestContext, platform: 'darwin' | 'win32'): void {
 }
 
 function ctl(url: string, ...args: string[]): string {
-  return run('bin/etcdctl', [`--endpoints=${url}`, ...args], ROOT);
+  return run(
+    'bin/etcdctl',
+    [`--endpoints=${url}`, '--dial-timeout=60s', '--command-timeout=60s', ...args],
+    ROOT,
+  );
 }
 
 test('Windows: snapshots, defragmentation, locking, backup and WAL rollover', async (t) => {

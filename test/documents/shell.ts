@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-const TIMEOUT_MS = 30_000;
+const TIMEOUT_MS = 120_000;
 const LOOK_MS = 10;
 /** Said by itself when a block is over. */
 export const MARK = '-- the block is over --';

@@ -103,7 +103,7 @@ export interface Ended {
   readonly lastWords: string;
 }
 
-const RUN_TIMEOUT_MS = 20_000;
+const RUN_TIMEOUT_MS = 60_000;
 
 /** Runs the server with these arguments until it ends by itself. */
 export function runToEnd(

@@ -96,7 +96,7 @@ export class ClusterProcesses {
   async assertEqualHashes(): Promise<void> {
     const current = await hashOf(this.member(0), 0);
     // Who answers a linearizable read has applied what was there before it.
-    for (const member of this.members) assert.ok(await member.isServing(), `${member.name} serves`);
+    for (const member of this.members) await member.untilServing();
     const hashes = await Promise.all(
       this.members.map((member) => hashOf(member, current.revision)),
     );

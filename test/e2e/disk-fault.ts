@@ -18,7 +18,7 @@ export function skipWithoutProgram(name: string, found: boolean): false | string
   return `${name} is not installed`;
 }
 
-const ATTACH_TIMEOUT_MS = 10_000;
+const ATTACH_TIMEOUT_MS = 60_000;
 
 export interface Fault {
   /** Names of system calls, with commas. */

@@ -4,8 +4,11 @@
 
 import net from 'node:net';
 
-/** Below the ephemeral range, whose ports any outgoing connection may take. */
-const PORT_MIN = 10_000;
+/**
+ * Above 10080, which fetch and browsers refuse to connect to, and below the ephemeral range, whose
+ * ports any outgoing connection may take.
+ */
+const PORT_MIN = 10_100;
 const BLOCK_PORTS = 50;
 const BLOCKS = 440;
 

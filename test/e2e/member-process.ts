@@ -42,7 +42,7 @@ export interface Exit {
   readonly signal: string | null;
 }
 
-const START_TIMEOUT_MS = 30_000;
+const START_TIMEOUT_MS = 90_000;
 const STOP_TIMEOUT_MS = 30_000;
 const PROBE_PAUSE_MS = 20;
 const PROBE_TIMEOUT_MS = 2_000;

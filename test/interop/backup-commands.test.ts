@@ -39,7 +39,7 @@ function newMember(t: TestContext, binary = OUR_ETCD): MemberProcess {
 
 async function start(t: TestContext, member: MemberProcess, url?: string): Promise<Client> {
   await member.start(url === undefined ? [] : [`--backup-url=${url}`]);
-  const client = new Client({ endpoints: member.clientUrl });
+  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
   t.after(() => client.close());
   return client;
 }

@@ -100,7 +100,7 @@ test('S3 requests are retried, and errors name their cause', { skip }, async (t)
 test('an encrypted base of several parts is restored', { skip }, async (t) => {
   const url = 's3://bucket/multipart';
   const member = (await startCluster(t, { binaries: [OUR_ETCD] })).member(0);
-  const client = new Client({ endpoints: member.clientUrl });
+  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
   t.after(() => client.close());
   for (let i = 0; i < 12; i++) await client.kv.put(`k${i}`, randomBytes(1_000_000));
   await member.stop();

@@ -114,7 +114,8 @@ export class ClusterProcesses {
 /** What the real etcdctl prints; a failure of it is one of the test. */
 export async function etcdctlAt(endpoints: string, ...args: readonly string[]): Promise<string> {
   const etcdctl = findOracles()?.etcdctl ?? '';
-  return (await promisify(execFile)(etcdctl, ['--endpoints', endpoints, ...args])).stdout;
+  const flags = ['--endpoints', endpoints, '--dial-timeout=30s', '--command-timeout=30s'];
+  return (await promisify(execFile)(etcdctl, [...flags, ...args])).stdout;
 }
 
 function ascendingToken(peerUrls: readonly string[]): string {

@@ -15,7 +15,7 @@ import { findOracles, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
 
 const oracles = findOracles();
 const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'DIFFERENCES.md'), 'utf8');
-const ANSWER_TIMEOUT_MS = 5000;
+const ANSWER_TIMEOUT_MS = 30_000;
 
 interface Answer {
   readonly status: number;

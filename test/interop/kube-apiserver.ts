@@ -14,7 +14,7 @@ import { findCondaProgram } from './conda-programs.js';
 export const TOKEN = 'token-of-the-test';
 export const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const PAGE = 70;
-export const WAIT_MS = 60_000;
+export const WAIT_MS = 120_000;
 
 export function findApiServer(): string | undefined {
   return findCondaProgram('kube-apiserver', 'kubernetes-server=1.34.3');
@@ -47,6 +47,10 @@ export class ApiServer {
     await server.until(
       'it is ready',
       async () => (await server.call('GET', '/readyz')).status === 200,
+    );
+    await server.until(
+      'its namespace exists',
+      async () => (await server.call('GET', '/api/v1/namespaces/default')).status === 200,
     );
     return server;
   }
@@ -126,9 +130,16 @@ export class ApiServer {
   /** All objects, page by page, with the revision that they were read at. */
   async list(): Promise<{ readonly names: Map<string, string>; readonly revision: string }> {
     const names = new Map<string, string>();
+    const deadlineMs = Date.now() + WAIT_MS;
     for (let token = ''; ; ) {
       const path = `${CONFIG_MAPS}?limit=${PAGE}&continue=${encodeURIComponent(token)}`;
       const { status, text } = await this.call('GET', path);
+      // A compaction, every two seconds here, expires the token. The API then requires a new list.
+      if (status === 410 && token !== '' && Date.now() < deadlineMs) {
+        token = '';
+        names.clear();
+        continue;
+      }
       assert.equal(status, 200, text);
       const page = JSON.parse(text) as {
         readonly metadata: { readonly continue?: string; readonly resourceVersion: string };

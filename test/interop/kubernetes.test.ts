@@ -128,12 +128,7 @@ test('two kube-apiservers run as two tenants of one cluster', { skip }, async (t
     await tenant.tenantAddUser({ name, user: name });
     const { cert, key } = ca.issue(name, { subject: `/CN=${name}` });
     const tls = { 'etcd-cafile': ca.cert, 'etcd-certfile': cert, 'etcd-keyfile': key };
-    const api = await ApiServer.start(t, temporaryFolder(t, name), url, tls);
-    await api.until(
-      'its namespace exists',
-      async () => (await api.call('GET', '/api/v1/namespaces/default')).status === 200,
-    );
-    return api;
+    return ApiServer.start(t, temporaryFolder(t, name), url, tls);
   };
   const [red, blue] = [await start('red'), await start('blue')];
 
