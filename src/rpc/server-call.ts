@@ -41,6 +41,8 @@ export interface ServerCall {
   metadataAll(name: string): readonly string[];
   /** Reports the user of a login, or of a token that was verified late, to the observer. */
   noteUser?(name: string): void;
+  /** The call was delayed on purpose: its time so far does not count toward a slow-call warning. */
+  noteThrottled?(): void;
   /** Answered, cancelled, or lost. */
   isOver(): boolean;
   /**

@@ -173,10 +173,13 @@ scenario('a client that retries rejections at once is slowed down', 1, async (cl
 scenario('a burst within the rate limit is paced', 1, async (cluster, admin) => {
   const { a } = await setUp(cluster, admin, { maxRps: 200 });
   await a.kv.get('k');
+  const logged = new Set();
+  cluster.onLog = (message) => logged.add(message);
   const startMs = cluster.nowMs;
   await times(198, () => a.kv.get('k'));
   const tookMs = cluster.nowMs - startMs;
   assert.ok(tookMs > 400 && tookMs < 550, `${tookMs} ms`);
+  assert.ok(!logged.has('request stats'), 'paced calls were logged as slow');
 });
 
 scenario('a watch ends when its user leaves the tenant', 1, async (cluster, admin) => {

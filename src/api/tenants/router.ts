@@ -132,6 +132,7 @@ class Router {
       const nowMs = this.server.host.clock.monotonicUs() / 1000;
       const dueMs = Math.ceil((nowMs + delayMs) / TENANT_BATCH_MS) * TENANT_BATCH_MS;
       this.server.host.timers.after(Math.ceil(dueMs - nowMs), () => {
+        call.noteThrottled?.();
         if (!this.server.isRunning()) call.fail(Errors.stopped);
         else if (!call.isOver()) run();
       });

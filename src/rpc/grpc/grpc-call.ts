@@ -206,6 +206,10 @@ export class Http2ServerCall
     return name.endsWith('-bin') ? values.map((value) => decodeBinary(value) ?? '') : values;
   }
 
+  noteThrottled(): void {
+    this.startedUs &&= this.session.server.slowCalls?.nowUs() ?? 0;
+  }
+
   noteUser(name: string): void {
     this.report?.noteUser?.(name);
   }

@@ -340,6 +340,10 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     return this.options.metadata.filter(([each]) => each === name).map(([, value]) => value);
   }
 
+  noteThrottled(): void {
+    this.startedUs &&= this.server.slowCalls?.nowUs() ?? 0;
+  }
+
   noteUser(name: string): void {
     this.report?.noteUser?.(name);
   }
