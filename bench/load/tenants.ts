@@ -1,6 +1,9 @@
-// `npm run bench:tenants [-- --seconds 3 --rounds 5 --max-rps 500]`: the latency of one tenant while
+// `npm run bench:tenants [-- --seconds 3 --rounds 15 --max-rps 500]`: the latency of one tenant while
 // another sends puts at ten times its rate limit. Quiet and noisy phases alternate on one member. The
 // noisy tenant runs in its own process, so that it does not delay the measuring event loop.
+//
+// One disk stall of 200 ms can decide the p99 of a whole run, whichever phase it hits. The result is
+// therefore the median of the rounds' ratios, with the ratio over all requests beside it.
 
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
@@ -26,7 +29,7 @@ const WARM_UP_ROUNDS = 3;
 const { values: flags } = parseArgs({
   options: {
     seconds: { type: 'string', default: '3' },
-    rounds: { type: 'string', default: '5' },
+    rounds: { type: 'string', default: '15' },
     'max-rps': { type: 'string', default: '500' },
     'noisy-at': { type: 'string' },
   },
@@ -87,28 +90,31 @@ async function compare(url: string): Promise<void> {
     `--noisy-at=${url}`,
   ]);
   const client = connect(url, 'quiet');
-  const measure = (latencies: Latencies): Promise<void> =>
+  const measure = (...histograms: Latencies[]): Promise<void> =>
     sendAt(MEASURED_RPS, isOver, async (key) => {
       const sentMs = performance.now();
       await client.kv.put(key, VALUE);
-      latencies.add(performance.now() - sentMs);
+      for (const latencies of histograms) latencies.add(performance.now() - sentMs);
     });
-  const measureWithNoise = async (latencies: Latencies): Promise<number> => {
+  const measureWithNoise = async (...histograms: Latencies[]): Promise<number> => {
     noisy.send('start');
-    const [[rejectedCount]] = await Promise.all([once(noisy, 'message'), measure(latencies)]);
+    const [[rejectedCount]] = await Promise.all([once(noisy, 'message'), measure(...histograms)]);
     return rejectedCount;
   };
   noisy.on('exit', (code) => {
     if (code !== 0) noisy.emit('error', new Error('the noisy client failed'));
   });
   await client.kv.get('login');
-  await measure(new Latencies());
-  for (let round = 0; round < WARM_UP_ROUNDS; round++) await measureWithNoise(new Latencies());
+  await measure();
+  for (let round = 0; round < WARM_UP_ROUNDS; round++) await measureWithNoise();
   const [idle, busy] = [new Latencies(), new Latencies()];
   let rejectedCount = 0;
+  const ratios: number[] = [];
   for (let round = 0; round < Number(flags.rounds); round++) {
-    await measure(idle);
-    rejectedCount += await measureWithNoise(busy);
+    const [before, during] = [new Latencies(), new Latencies()];
+    await measure(idle, before);
+    rejectedCount += await measureWithNoise(busy, during);
+    ratios.push(during.percentileMs(0.99) / before.percentileMs(0.99));
   }
   noisy.disconnect();
   await once(noisy, 'exit');
@@ -119,7 +125,9 @@ async function compare(url: string): Promise<void> {
   console.log(`| idle | ${cells(idle)} |`);
   console.log(`| ${10 * maxRps} puts/s, limit ${maxRps} | ${cells(busy)} |`);
   const ratio = busy.percentileMs(0.99) / idle.percentileMs(0.99);
-  console.log(`\np99 ratio ${ratio.toFixed(2)}; ${rejectedCount} requests rejected`);
+  console.log(`\np99 ratio over all requests ${ratio.toFixed(2)}; ${rejectedCount} rejected`);
+  const sorted = ratios.sort((a, b) => a - b).map((one) => one.toFixed(2));
+  console.log(`median p99 ratio ${sorted[sorted.length >> 1]}; by round: ${sorted.join(' ')}`);
 }
 
 async function main(): Promise<void> {
