@@ -379,7 +379,7 @@ export const REQUESTS_HELD_BYTES_MAX = 512 * 1_048_576;
 export const REQUESTS_WAITING_BYTES_MAX = 128 * 1_048_576;
 export const REQUESTS_RESUMED_PER_TURN = 256;
 /** Written to a socket in one turn, so that other sockets have theirs. */
-export const HTTP2_WRITE_BYTES_PER_TURN = 262_144;
+export const HTTP2_WRITE_BYTES_PER_TURN = 1_048_576;
 /** Payloads up to here are copied beside their frame header: cheaper than one more buffer. */
 export const HTTP2_COPIED_BYTES_MAX = 4096;
 /** Output buffers that all connections of a server fill in turn. */
