@@ -15,6 +15,7 @@ import type {
 } from './method.js';
 import { ResponseStream } from './response-stream.js';
 import { checkOptions } from './arguments.js';
+import { unlessIndex } from './operations.js';
 
 /** What each call may be told. */
 export interface RequestOptions {
@@ -112,14 +113,16 @@ export class Caller {
     return Object.fromEntries(calls) as Calls<Table>;
   }
 
-  private callOf(method: AnyMethod): (request?: object, options?: RequestOptions) => unknown {
+  private callOf(
+    method: AnyMethod,
+  ): (request?: object, options?: RequestOptions, mapped?: never) => unknown {
     if (method.kind === 'unary') {
-      return async (request, options) =>
-        this.unary(method, method.create(request), checkOptions(options));
+      return async (request, options, mapped) =>
+        this.unary(method, method.create(request), checkOptions(unlessIndex(options, mapped)));
     }
-    return (request, options) => {
+    return (request, options, mapped) => {
       const first = method.create(request ?? {});
-      const stream = this.open(method, checkOptions(options));
+      const stream = this.open(method, checkOptions(unlessIndex(options, mapped)));
       if (method.kind === 'server-stream' || request !== undefined) {
         stream.send(first);
       }

@@ -51,6 +51,7 @@ import {
   objectWith,
   rejectArgument,
 } from './arguments.js';
+import { unlessIndex } from './operations.js';
 import { checkedMethods, checkMessage } from './raw-requests.js';
 import { connectionChannel } from '../host/node/diagnostics.js';
 import { Auth, Roles, Users } from './auth-admin.js';
@@ -297,9 +298,10 @@ export class Client extends Scope {
   watchResponses(
     request: Partial<WatchCreateRequest>,
     options: RequestOptions = {},
+    mapped?: never,
   ): ResponseWatch {
     const checked = checkMessage(WatchCreateRequestDescription, request, 'request');
-    return new ResponseWatch(this.caller, checked, checkOptions(options));
+    return new ResponseWatch(this.caller, checked, checkOptions(unlessIndex(options, mapped)));
   }
 
   /** From now on these; connections to endpoints that stay are kept. */

@@ -41,8 +41,8 @@ export class CoreScope extends Printable {
   }
 
   /** Changes of keys, from now on or from an earlier revision, for `for await`. */
-  watch(keys: Keys, options: WatchOptions = {}): Watch {
-    return new Watch(this.caller, this.space, keys, options);
+  watch(keys: Keys, options: WatchOptions = {}, mapped?: never): Watch {
+    return new Watch(this.caller, this.space, keys, unlessIndex(options, mapped) ?? {});
   }
 
   /** A live local copy of the keys. Resolves once it is loaded; the options apply to that load. */
@@ -56,8 +56,12 @@ export class CoreScope extends Printable {
   }
 
   /** A lease that expires after `ttlSeconds` unless it is renewed. */
-  async grantLease(ttlSeconds: number, options?: RequestOptions): Promise<Lease> {
-    return grantLease(this.caller, asSeconds(ttlSeconds, 'ttlSeconds'), checkOptions(options));
+  async grantLease(ttlSeconds: number, options?: RequestOptions, mapped?: never): Promise<Lease> {
+    return grantLease(
+      this.caller,
+      asSeconds(ttlSeconds, 'ttlSeconds'),
+      checkOptions(unlessIndex(options, mapped)),
+    );
   }
 
   /** Revokes a lease and deletes its keys. */

@@ -18,7 +18,7 @@ import { LeaderWatch } from './leader-watch.js';
 import { headRequest, type Place } from './line.js';
 import { changePlace, isStanding } from './lock.js';
 import { kvMethods } from './methods.js';
-import { bytesOf, type Value } from './operations.js';
+import { bytesOf, unlessIndex, type Value } from './operations.js';
 import { asSession, type Session } from './session.js';
 import type { Condition } from './txn.js';
 import { checkOptions } from './arguments.js';
@@ -130,10 +130,15 @@ export class Leadership extends Printable {
   }
 
   /** Another value for the others to see; fails with `election: not leader` when it was lost. */
-  async proclaim(value: Value, options: RequestOptions = {}): Promise<void> {
+  async proclaim(value: Value, options: RequestOptions = {}, mapped?: never): Promise<void> {
     const put = { key: this.place.key, value: bytesOf(value), lease: this.session.id };
     const operation = newRequestOp({ requestPut: newPutRequest(put) });
-    const isLeader = await changePlace(this.caller, this.place, operation, checkOptions(options));
+    const isLeader = await changePlace(
+      this.caller,
+      this.place,
+      operation,
+      checkOptions(unlessIndex(options, mapped)),
+    );
     if (!isLeader) throw this.caller.connection.errorOf(NOT_LEADER);
   }
 

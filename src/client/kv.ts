@@ -148,8 +148,9 @@ export class Kv {
   txn<const Then extends Operations = [], const Else extends Operations = []>(
     steps: TxnSteps<Then, Else>,
     options?: RequestOptions,
+    mapped?: never,
   ): Promise<TxnResult<Then, Else>> {
-    return runTxn(this.caller, this.space, steps, options);
+    return runTxn(this.caller, this.space, steps, unlessIndex(options, mapped));
   }
 
   /**
@@ -160,8 +161,9 @@ export class Kv {
   async *scan(
     keys: Keys,
     given?: ViewOptions & RequestOptions & { readonly keysOnly?: boolean },
+    mapped?: never,
   ): AsyncGenerator<readonly KeyValue[], void, undefined> {
-    const options = checkOptions(given, SCAN);
+    const options = checkOptions(unlessIndex(given, mapped), SCAN);
     const request = listRequest(this.space, keys, options);
     if (request.revision === 0) request.revision = await this.revision(request.key, options);
     let failures = 0;

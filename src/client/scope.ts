@@ -16,6 +16,7 @@ import { asFunction, checkOptions } from './arguments.js';
 import { CoreScope } from './core-scope.js';
 import { Barrier, DoubleBarrier } from './barriers.js';
 import { hasReason } from './etcd-error.js';
+import { unlessIndex } from './operations.js';
 import { PriorityQueue, Queue } from './queues.js';
 import { Service } from './services.js';
 import { ReadWriteLock, Semaphore } from './shared-locks.js';
@@ -25,17 +26,18 @@ export class Scope extends CoreScope {
   stm<Result>(
     work: (stm: Stm) => Result | Promise<Result>,
     options: StmOptions = {},
+    mapped?: never,
   ): Promise<StmResult<Result>> {
     const { caller, kv, space } = this;
-    return runStm({ caller, kv, space }, work, options);
+    return runStm({ caller, kv, space }, work, unlessIndex(options, mapped) ?? {});
   }
 
   /** Resolves when nobody else holds the lock. */
-  async lock(name: Key, options?: LockOptions): Promise<Lock> {
+  async lock(name: Key, options?: LockOptions, mapped?: never): Promise<Lock> {
     return acquireLock(
       this.caller,
       mutexQueue(this.space, name),
-      checkOptions(options, LOCK_CHECKS),
+      checkOptions(unlessIndex(options, mapped), LOCK_CHECKS),
     );
   }
 
