@@ -33,6 +33,8 @@ export interface OptionRow {
   /** Has an effect in this version. */
   readonly served: boolean;
   readonly help: string;
+  /** Go etcd lacks the flag, so its errors need not match Go's. */
+  readonly isExtension?: boolean;
   /** For 'choice' and 'choices'. */
   readonly choices?: readonly string[];
 }

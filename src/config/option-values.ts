@@ -12,10 +12,26 @@ const INT64_END = 2n ** 63n;
 const UINT64_END = 2n ** 64n;
 const UINT32_END = 2n ** 32n;
 
-export function valueComplaint(
-  row: Pick<OptionRow, 'type' | 'choices'>,
-  text: string,
-): string | undefined {
+type ValueRow = Pick<OptionRow, 'type'> & Partial<OptionRow>;
+
+export function valueComplaint(row: ValueRow, text: string): string | undefined {
+  const error = typeError(row, text);
+  return error === 'parse error' ? (expectedSyntax(row) ?? error) : error;
+}
+
+/** What to type for a flag that Go etcd lacks. */
+export function expectedSyntax({ isExtension, name = '', type }: ValueRow): string | undefined {
+  if (!isExtension) return undefined;
+  if (type === 'bool') return 'expected true or false';
+  if (type === 'duration')
+    return 'expected a duration in ms, s, m or h, such as 30s, or 168h for 7 days';
+  if (name.endsWith('-bytes'))
+    return 'expected a number of bytes without a unit, such as 1073741824 for 1 GiB';
+  if (name.endsWith('-size')) return 'expected a number of MiB without a unit, such as 100';
+  return type === 'uint' ? 'expected a non-negative integer' : undefined;
+}
+
+function typeError(row: Pick<OptionRow, 'type' | 'choices'>, text: string): string | undefined {
   switch (row.type) {
     case 'bool':
       return isBoolean(text) ? undefined : 'parse error';

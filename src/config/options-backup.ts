@@ -5,6 +5,7 @@ import type { OptionRow } from './option-row.js';
 export const BACKUP_OPTIONS: readonly OptionRow[] = [
   {
     name: 'backup-url',
+    isExtension: true,
     type: 'string',
     standard: '',
     served: true,
@@ -12,6 +13,7 @@ export const BACKUP_OPTIONS: readonly OptionRow[] = [
   },
   {
     name: 'backup-key-file',
+    isExtension: true,
     type: 'string',
     standard: '',
     served: true,
@@ -19,6 +21,7 @@ export const BACKUP_OPTIONS: readonly OptionRow[] = [
   },
   {
     name: 'backup-snapshot-interval',
+    isExtension: true,
     type: 'duration',
     standard: '6h0m0s',
     served: true,
@@ -26,6 +29,7 @@ export const BACKUP_OPTIONS: readonly OptionRow[] = [
   },
   {
     name: 'backup-retention',
+    isExtension: true,
     type: 'duration',
     standard: '72h0m0s',
     served: true,

@@ -3,7 +3,7 @@
 import type { OptionRow, OptionType } from './option-row.js';
 
 function row(name: string, type: OptionType, standard: string, help: string): OptionRow {
-  return { name, type, standard, served: true, help };
+  return { name, type, standard, served: true, isExtension: true, help };
 }
 
 export const LOGIN_OPTIONS: readonly OptionRow[] = [

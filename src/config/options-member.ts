@@ -104,6 +104,7 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
   },
   {
     name: 'auto-defrag-ratio',
+    isExtension: true,
     type: 'ratio',
     standard: '0',
     served: true,
@@ -111,6 +112,7 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
   },
   {
     name: 'auto-defrag-min-bytes',
+    isExtension: true,
     type: 'uint64',
     standard: '67108864',
     served: true,
@@ -118,6 +120,7 @@ export const MEMBER_OPTIONS: readonly OptionRow[] = [
   },
   {
     name: 'value-cache-bytes',
+    isExtension: true,
     type: 'int64',
     standard: '0',
     served: true,

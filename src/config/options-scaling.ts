@@ -47,5 +47,6 @@ export const SCALING_OPTIONS: readonly OptionRow[] = ROWS.map(([name, type, stan
   type,
   standard,
   served: true,
+  isExtension: true,
   help,
 }));

@@ -11,7 +11,7 @@ import { withoutTrailingSeparators } from '../host/node/node-paths.js';
 import type { OptionRow } from './option-row.js';
 import { OPTIONS } from './options.js';
 import { MEMBER_DEFAULTS, type MemberOptions } from './member-options.js';
-import { backupFlagsError, backupOptions } from './backup-settings.js';
+import { backupOptions } from './backup-settings.js';
 import { clusterOptions } from './cluster-settings.js';
 import { parseBoolean, parseDurationMs } from './flag-values.js';
 import { type ListenSettings, listenSettings } from './listen-settings.js';
@@ -29,8 +29,7 @@ export interface Settings extends ListenSettings {
 
 /** A text says what this version cannot do. */
 export function settle(read: OptionReader): Settings | string {
-  const complaint =
-    unservedComplaint(read) ?? walDirComplaint(directories(read)) ?? backupFlagsError(read);
+  const complaint = unservedComplaint(read) ?? walDirComplaint(directories(read));
   if (complaint !== undefined) return complaint;
   return {
     member: memberOptions(read),

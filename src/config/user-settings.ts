@@ -35,7 +35,7 @@ export function tokenComplaint(read: OptionReader, log: Logger): string | undefi
     });
   }
   const options = tokenOptions(read);
-  if (typeof options !== 'string') return oidcError(read);
+  if (typeof options !== 'string') return undefined;
   const type = read.text('auth-token').split(',')[0] ?? '';
   if (!TOKEN_TYPES.includes(type)) log.warn('unknown token type', { type });
   return options;
@@ -65,7 +65,7 @@ function oidcOptions(read: OptionReader): OidcOptions {
   };
 }
 
-function oidcError(read: OptionReader): string | undefined {
+export function oidcError(read: OptionReader): string | undefined {
   const { issuer, audience, algorithms, usernameClaim } = oidcOptions(read);
   if ((issuer === '') !== (audience === ''))
     return '--oidc-issuer and --oidc-audience must be set together';

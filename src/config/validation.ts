@@ -7,6 +7,7 @@
 
 import { WATCH_PROGRESS_INTERVAL_MS_MIN } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
+import { backupFlagsError } from './backup-settings.js';
 import { discoveryComplaint } from './cluster-settings.js';
 import { durationText, sizeText } from '../base/quantities.js';
 import { canReusePorts } from '../host/node/node-network.js';
@@ -19,7 +20,7 @@ import { peerTlsComplaint } from './peer-tls-settings.js';
 import { modeComplaint, retentionComplaint } from './retention.js';
 import { scalingError } from './scaling-settings.js';
 import { certificateComplaint, clientTlsComplaint, tlsComplaint } from './tls-settings.js';
-import { tokenComplaint } from './user-settings.js';
+import { oidcError, tokenComplaint } from './user-settings.js';
 
 const ELECTION_TIMEOUT_MS_MAX = 50_000;
 const REQUEST_BYTES_USUAL_MAX = 10 * 1024 ** 2;
@@ -41,6 +42,8 @@ export function settingsComplaint(read: OptionReader, log: Logger): string | und
     discoveryComplaint(read) ??
     timingComplaint(read) ??
     scalingError(read) ??
+    backupFlagsError(read) ??
+    oidcError(read) ??
     advertiseComplaint(read, log) ??
     modeComplaint(read) ??
     tracingComplaint(read) ??

@@ -50,7 +50,7 @@ export interface MemberPorts {
   /** The member serves clients. */
   readonly ready: () => void;
   /** It did not start; one line says why. Its ports are closed. */
-  readonly failed: (message: string) => void;
+  readonly failed: (message: string, isFlagError?: boolean) => void;
   /** It stopped itself: a disk failed, or a bug was found. Nothing is answered any more. */
   readonly fatal: (error: Error) => void;
   /** The cluster has removed it, and it has stopped. */
@@ -118,9 +118,14 @@ export class Member {
       );
       return;
     }
-    const complaint = this.peerTls?.complaint() ?? this.openBackupTarget();
+    const complaint = this.peerTls?.complaint();
     if (complaint !== undefined) {
       this.fail(complaint);
+      return;
+    }
+    const backupError = this.openBackupTarget();
+    if (backupError !== undefined) {
+      this.fail(backupError, true);
       return;
     }
     this.listener.open((error) => {
@@ -275,10 +280,10 @@ export class Member {
     this.listener.cut();
   }
 
-  private fail(message: string): void {
+  private fail(message: string, isFlagError = false): void {
     this.stopping = true;
     this.cut();
-    this.ports.failed(message);
+    this.ports.failed(message, isFlagError);
   }
 }
 

@@ -10,7 +10,7 @@ import { readFileSync } from 'node:fs';
 import type { OptionRow, OptionType } from '../../config/option-row.js';
 import { OPTIONS } from '../../config/options.js';
 import { parseDurationMs } from '../../config/flag-values.js';
-import { valueComplaint } from '../../config/option-values.js';
+import { expectedSyntax, valueComplaint } from '../../config/option-values.js';
 import type { YamlResult } from './yaml-text.js';
 
 export type ConfigFileResult =
@@ -99,6 +99,7 @@ export function readConfig(parsed: YamlResult): ConfigFileResult {
   else if (value !== undefined && value !== null) {
     reading.refuse(`${kindOf(value)} into Go value of type embed.configYAML`);
   }
+  if (reading.extensionError !== undefined) return complain(reading.extensionError);
   if (reading.complaint !== undefined) {
     return complain(
       `error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${reading.complaint}`,
@@ -132,6 +133,8 @@ class Reading {
   readonly unknown: string[] = [];
   /** The first: `string into Go struct field … of type uint`. */
   complaint: string | undefined;
+  /** The first invalid value of an option that Go etcd lacks. */
+  extensionError: string | undefined;
 
   refuse(complaint: string): void {
     this.complaint ??= complaint;
@@ -158,7 +161,9 @@ class Reading {
     const text = textOf(value, goType);
     if (text === undefined) {
       const item = Array.isArray(value) && goType === '[]string' ? firstForeign(value) : undefined;
-      if (item === undefined) this.mismatch(place, value, goType);
+      const expected = expectedSyntax(row);
+      if (expected !== undefined) this.extensionError ??= `invalid value for ${place}: ${expected}`;
+      else if (item === undefined) this.mismatch(place, value, goType);
       else this.mismatch(place, item, STRING);
     } else if (text !== '' || !DEFAULT_IF_EMPTY.has(row.name)) this.values.set(row.name, text);
   }

@@ -71,9 +71,9 @@ function serve({ settings, program, log }: Start): void {
       logReady(log, settings, member.server?.localId ?? 0n);
       tellInitDaemon(log, 'READY=1');
     },
-    failed: (message) => {
+    failed: (message, isFlagError) => {
       // etcd's words for whatever keeps a member from starting, from where it calls startEtcd.
-      log.fatal('discovery failed', { error: message });
+      log.fatal(isFlagError ? 'failed to verify flags' : 'discovery failed', { error: message });
       process.exit(1);
     },
     fatal: (error) => {
