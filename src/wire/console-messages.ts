@@ -29,6 +29,8 @@ export interface MemberStatus {
   readonly dbSize: number;
   readonly dbSizeInUse: number;
   readonly dbSizeQuota: number;
+  /** A learner that runs with --read-replica. Only the member itself knows this. */
+  readonly isReadReplica?: boolean;
   /** The lines of /metrics that diagnosis reads. */
   readonly metrics: string;
 }

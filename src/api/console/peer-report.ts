@@ -21,7 +21,7 @@ const DIAGNOSED_METRICS =
 type Probe = Pick<MemberReport, 'isReachable' | 'error' | 'status'>;
 
 export function localStatus(server: ConsoleServer): MemberStatus {
-  const { backend, store } = server.state;
+  const { backend, membership, store } = server.state;
   return {
     id: String(server.localId),
     version: versionText(SERVER_VERSION),
@@ -33,6 +33,7 @@ export function localStatus(server: ConsoleServer): MemberStatus {
     dbSize: backend.sizeBytes(),
     dbSizeInUse: backend.sizeInUseBytes(),
     dbSizeQuota: server.quotaBytesShown,
+    isReadReplica: server.replica !== undefined && membership.isLocalLearner(),
     metrics: server.metrics.registry.page(DIAGNOSED_METRICS).replace(/^#.*\n/gm, ''),
   };
 }

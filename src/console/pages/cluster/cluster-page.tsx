@@ -73,6 +73,7 @@ export function Role({ cluster, member }: MemberProps): VNode {
     return <Badge tone="bad">{member.name ? 'Unreachable' : 'Not started'}</Badge>;
   if (member === cluster.leader) return <Badge tone="good">Leader</Badge>;
   if (member.status?.leader === '0') return <Badge tone="warn">No leader</Badge>;
+  if (member.status?.isReadReplica) return <Badge>Read replica</Badge>;
   return <Badge>{member.isLearner ? 'Learner' : 'Follower'}</Badge>;
 }
 
@@ -133,7 +134,7 @@ function MemberRow({ cluster, member }: MemberProps): VNode {
       )}
       {session.isRoot && (
         <td class="row-actions">
-          {leader && isReachable && isLearner && (
+          {leader && isReachable && isLearner && !status?.isReadReplica && (
             <Action dialog={() => promote(gateway, cluster, member)}>Promote</Action>
           )}
           {leader && isReachable && !isLearner && member !== leader && (
