@@ -34,6 +34,17 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{- if and (eq $initial 1) (gt (add $count .Values.replicas.count) 1) }}
   {{- fail "set voters.initial=0 to grow a running single-member cluster: otherwise its first voter would bootstrap a second cluster after losing its volume" }}
 {{- end }}
+{{- range .Values.voters.replace }}
+  {{- if ge (int .) $count }}
+    {{- fail (printf "voters.replace has %d, but the voters' ordinals are 0 to %d" (int .) (sub $count 1)) }}
+  {{- end }}
+{{- end }}
+{{- if and (eq $count 1) .Values.voters.replace }}
+  {{- fail "voters.replace needs other voters to copy the data from: restore a single voter from a backup" }}
+{{- end }}
+{{- if lt (values .Values.ports | toStrings | uniq | len) 3 }}
+  {{- fail "ports.client, ports.peer and ports.metrics must differ" }}
+{{- end }}
 {{- if ge (int .Values.replicas.count) (int .Values.maxLearners) }}
   {{- fail "maxLearners must exceed replicas.count, so that a voter can still join" }}
 {{- end }}
