@@ -186,6 +186,13 @@ class SelfJoin {
       );
       return;
     }
+    if (this.ports.member.readReplica !== undefined && !old.isLearner) {
+      this.end(
+        `refusing to replace ${describeMember(old)}: it is a voter, and a read replica does not vote; ` +
+          'choose another name and URL, or remove it with etcdctl member remove',
+      );
+      return;
+    }
     // The old member stays until its successor can be added.
     const others = members.filter((member) => member !== old);
     this.ifReplaceable(members, old, () => this.ifAdmissible(others, () => this.remove(old)));

@@ -54,8 +54,15 @@ export class JoinCompletion {
   }
 
   step(): void {
-    const { host, options, membership, read } = this.ports;
+    const { host, log, options, membership, read } = this.ports;
     if (membership().isLocalVoter()) {
+      // A first start without --join leaves such a directory.
+      if (membership().members().length === 1) {
+        log.warn(
+          'ignoring --join because the data directory holds a single-member cluster; to join another cluster, use an empty --data-dir',
+          { 'data-dir': options.dataDir },
+        );
+      }
       this.finish();
       return;
     }
