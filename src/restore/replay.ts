@@ -85,9 +85,8 @@ async function replayChanges(
   for await (const [segment, records] of readSegments(archive, segments)) {
     if (records instanceof BackupError) throw withNearest(records.message, reached);
     let at = Math.max(0, base.index - segment.parent.index);
-    if (segment === segments[0] && markBefore(sealing, segment, records, at) !== base.mark) {
-      throw withNearest(`${segment.name} does not continue ${base.name}`, reached);
-    }
+    const fork = continuityError(sealing, base, segment, records);
+    if (fork !== undefined) throw withNearest(fork, reached);
     const late = records.findIndex((record, i) => i >= at && record.timeMs > timeMs);
     const end = late < 0 ? records.length : late;
     while (at < end && database.revision < revision) {
@@ -113,13 +112,17 @@ async function replayChanges(
   return reached;
 }
 
-function markBefore(
+/** Returns an error if the segment has the first change after `base`, but from another history. */
+export function continuityError(
   sealing: Sealing,
+  base: ArchiveObject,
   segment: Segment,
   records: readonly ChangeRecord[],
-  at: number,
-): string {
-  return at === 0 ? segment.parent.mark : markOf(sealing, records[at - 1]);
+): string | undefined {
+  const at = base.index - segment.parent.index;
+  if (at < 0 || at >= records.length) return undefined;
+  const mark = at === 0 ? segment.parent.mark : markOf(sealing, records[at - 1]);
+  return mark === base.mark ? undefined : `${segment.name} does not continue ${base.name}`;
 }
 
 function withNearest(problem: string, nearest: Moment): BackupError {

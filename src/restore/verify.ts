@@ -3,6 +3,7 @@
 import { BackupError } from '../host/object-store.js';
 import { type Archive, asProblem, readBase, readSegments, readStart } from './archive-reader.js';
 import type { History } from './history.js';
+import { continuityError } from './replay.js';
 
 /** Returns one message for each problem. */
 export async function verifyHistory(archive: Archive, history: History): Promise<string[]> {
@@ -18,6 +19,11 @@ export async function verifyHistory(archive: Archive, history: History): Promise
     for await (const [segment, result] of readSegments(archive, segments)) {
       archive.progress(`checked revision ${segment.revision} of ${last.revision}`);
       if (result instanceof BackupError) problems.push(result.message);
+      else {
+        problems.push(
+          ...bases.flatMap((base) => continuityError(start.sealing, base, segment, result) ?? []),
+        );
+      }
     }
   }
   return problems;

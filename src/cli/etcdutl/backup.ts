@@ -4,7 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sizeText } from '../../base/quantities.js';
 import { timeText } from '../../host/calendar.js';
-import type { Range } from '../../restore/history.js';
+import type { Archive } from '../../restore/archive-reader.js';
+import type { History, Range } from '../../restore/history.js';
 import { rebuild } from '../../restore/replay.js';
 import { momentText, selectRange } from '../../restore/selection.js';
 import { verifyHistory } from '../../restore/verify.js';
@@ -70,6 +71,7 @@ export async function restore(call: Call): Promise<void> {
   await restoreFrom(call, url, (host, memberDir) =>
     withArchive(call, url, async (archive, histories) => {
       const range = selectRange(histories, goal);
+      if (Object.keys(goal).length === 0) warnOfHigherRevisions(archive, histories, range);
       const { database, reached } = await rebuild(
         { host, archive, range, goal },
         join(memberDir, 'snap', 'db'),
@@ -80,6 +82,22 @@ export async function restore(call: Call): Promise<void> {
     }),
   );
   call.out.line(summary);
+}
+
+/** A cluster that lost all its disks can restart empty, and then writes the newest timeline. */
+function warnOfHigherRevisions(
+  archive: Archive,
+  histories: readonly History[],
+  latest: Range,
+): void {
+  const higher = histories
+    .flatMap(({ ranges }) => ranges)
+    .findLast(({ last }) => last.revision > latest.last.revision);
+  if (higher === undefined) return;
+  archive.warn(
+    `the newest timeline ends at revision ${latest.last.revision}, but an older one reaches ${momentText(higher.last)}; ` +
+      `if the cluster restarted without its data, restore with --timeline ${higher.timeline.id}`,
+  );
 }
 
 function rangeText({ timeline, first, last }: Range): string {

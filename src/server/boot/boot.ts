@@ -155,6 +155,9 @@ class Boot {
         ? 'invalid datadir; both member and proxy directories exist'
         : 'v2 http proxy has already been deprecated in 3.6';
     }
+    if (facts.kind === 'fresh' && facts.foreignNames.includes('member.tmp')) {
+      return `${dataDir}/member.tmp is an unfinished restore; wait for it or run it again, or delete that directory to start without data`;
+    }
     for (const filename of facts.foreignNames) {
       log.warn('found invalid file under data directory', { filename, 'data-dir': dataDir });
     }
