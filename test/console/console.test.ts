@@ -238,6 +238,21 @@ async function learner(t: TestContext, browser: Browser): Promise<void> {
   }
 }
 
+async function readReplica(t: TestContext, browser: Browser): Promise<void> {
+  const voter = await startServer(t);
+  const dataDir = join(temporaryFolder(t, 'replica'), 'data');
+  const replica = new MemberProcess({ binary: OUR_ETCD, name: 'm2', dataDir, discovery: [] });
+  try {
+    await replica.start([`--join=${voter.clientUrl}`, '--read-replica']);
+    const page = await ConsolePage.open(browser, `${voter.clientUrl}/console/#cluster`);
+    await page.read('tr', 'Read replica');
+    assert.doesNotMatch(await page.read('tr', 'Remove'), /Promote|Learner/);
+    await page.close();
+  } finally {
+    await replica.kill9();
+  }
+}
+
 const SCENES: Readonly<Record<string, Scene>> = {
   'what is in a key, what was there before, and everything then': browsing,
   'a change never goes over another one unseen': changing,
@@ -245,6 +260,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   'keys and values are only ever text': hostility,
   'a hundred thousand keys are not read': size,
   'a learner reports that the voters are gone': learner,
+  'a read replica is labeled, and has no Promote button': readReplica,
 };
 
 test('the console', { skip }, async (t) => {

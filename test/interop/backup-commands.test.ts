@@ -191,6 +191,7 @@ test('invalid backup flags prevent the start', async (t) => {
     member.spawn(flags.replace('URL', pathToFileURL(`${member.dataDir}.archive`).href).split(' '));
     assert.equal((await member.ended(LOG_WAIT_MS)).code, 1);
     assert.match(member.logText, message);
+    assert.match(member.logText, /failed to verify flags/);
     assert.equal(member.hasData, false);
   }
 });

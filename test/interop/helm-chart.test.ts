@@ -86,6 +86,9 @@ test('the chart passes helm lint and rejects unsafe values', { skip }, () => {
     ['voters.initial=1', /would bootstrap a second cluster/],
     ['replicas.count=64', /maxLearners must exceed/],
     ['backup.url=file:///backup', /requires backup.claimName/],
+    ['voters.replace={0,3}', /voters.replace has 3, .* 0 to 2/],
+    ['voters.count=1,voters.initial=1,voters.replace={0}', /needs other voters/],
+    ['ports.metrics=2379', /must differ/],
     ['voters.memoryMiB=64', /memoryMiB/],
     ['voters.cuont=5', /cuont/],
   ] as const) {

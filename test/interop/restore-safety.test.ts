@@ -34,13 +34,6 @@ test('a member does not start empty on an interrupted restore', async (t) => {
   assert.match(await etcdutlBackup('restore', url, `--data-dir=${member.dataDir}`), /revision 5/);
 });
 
-test('an invalid backup URL is logged as a flag error', async (t) => {
-  const { member } = await setUp(t);
-  member.spawn(['--backup-url=backups']);
-  assert.equal((await member.ended(WAIT_MS)).code, 1);
-  assert.match(member.logText, /failed to verify flags.*invalid backup URL/);
-});
-
 test('verify rejects a base snapshot that the changes do not continue', async (t) => {
   const { member, archive, url } = await setUp(t);
   const [{ timeline }] = await readHistories(archiveAt(url));

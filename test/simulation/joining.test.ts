@@ -155,3 +155,29 @@ scenario('a read replica neither bootstraps nor starts as a voter', 3, async (cl
   assert.match(await outcome(cluster, cluster.join('a', {}, REPLICA)), /requires a learner/);
   assert.equal(await outcome(cluster, cluster.join('a')), 'serving');
 });
+
+scenario('a read replica does not replace a voter', 3, async (cluster, client) => {
+  await cluster.destroy(cluster.members[2]);
+  const member = cluster.join('m3', { replaces: true }, { ...REPLICA, name: 'replica' });
+  assert.match(await outcome(cluster, member), /refusing to replace .*"m3".*: it is a voter/);
+  assert.equal(await roles(client), 'm1 m2 m3');
+});
+
+scenario('--join warns on the data of a single-member cluster', 1, async (cluster, client) => {
+  let warnings = 0;
+  cluster.onLog = (message) => {
+    if (message.startsWith('ignoring --join')) warnings++;
+  };
+  const [original] = await client.members.list();
+  const { running, endpoint } = cluster.join('a');
+  await cluster.until(() => running.isServing);
+  await cluster.sleep(6000);
+  cluster.members[0].onExit = () => undefined;
+  await cluster.newClient('admin', { endpoints: endpoint }).members.remove(original);
+  assert.equal(warnings, 0);
+  running.stop();
+  await cluster.until(() => !running.isRunning);
+  running.start();
+  await cluster.until(() => running.isServing);
+  assert.equal(warnings, 1);
+});
