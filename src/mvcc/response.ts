@@ -102,28 +102,32 @@ export function encodeRangeStreamResponse(
 
 // ---------------------------------------------------------------------------------------- sizes
 
-function headerSize(header: Uint8Array | undefined): number {
-  return header === undefined ? 0 : 1 + sizeBlock(header.length);
+/** An encoded ResponseHeader or, inside a transaction, the revision that is its only field. */
+type Header = Uint8Array | number;
+
+function headerSize(header: Header | undefined): number {
+  if (header === undefined) return 0;
+  return 1 + sizeBlock(typeof header === 'number' ? 1 + sizeVarint(header) : header.length);
 }
 
-function rangeSize(result: RangeResult, header: Uint8Array | undefined): number {
+function rangeSize(result: RangeResult, header: Header | undefined): number {
   const more = result.more ? 2 : 0;
   const count = result.count === 0 ? 0 : 1 + sizeVarint(result.count);
   return headerSize(header) + result.kvsBytes + more + count;
 }
 
-function putSize(result: PutResult, header: Uint8Array): number {
+function putSize(result: PutResult, header: Header): number {
   const { prevKv } = result;
   const size = headerSize(header);
   return prevKv === undefined ? size : size + 1 + sizeBlock(prevKv.length);
 }
 
-function deleteSize(result: DeleteResult, header: Uint8Array): number {
+function deleteSize(result: DeleteResult, header: Header): number {
   const deleted = result.deleted === 0 ? 0 : 1 + sizeVarint(result.deleted);
   return headerSize(header) + deleted + result.prevKvsBytes;
 }
 
-function txnSize(result: TxnResult, header: Uint8Array): number {
+function txnSize(result: TxnResult, header: Header): number {
   let size = headerSize(header) + (result.succeeded ? 2 : 0);
   for (const response of result.responses) {
     const op = opSize(response);
@@ -148,39 +152,35 @@ function innerSize(result: Exclude<OpResult, { kind: 'empty' }>): number {
 }
 
 /** A header inside a transaction. */
-function innerHeader(result: Exclude<OpResult, { kind: 'empty' }>): Uint8Array {
-  if (result.kind === 'txn') return NO_HEADER;
-  const header = new Uint8Array(1 + sizeVarint(result.revision));
-  header[0] = TAG_HEADER_REVISION;
-  writeVarint(header, 1, result.revision);
-  return header;
+function innerHeader(result: Exclude<OpResult, { kind: 'empty' }>): Header {
+  return result.kind === 'txn' ? NO_HEADER : result.revision;
 }
 
 const NO_HEADER = new Uint8Array(0);
 
 // ---------------------------------------------------------------------------------------- writing
 
-function writeRange(result: RangeResult, header: Uint8Array | undefined, output: Output): void {
+function writeRange(result: RangeResult, header: Header | undefined, output: Output): void {
   output.header(header);
   for (const chunk of result.kvs) output.bytes(chunk);
   if (result.more) output.tagAndLength(TAG_RANGE_MORE, 1);
   if (result.count !== 0) output.tagAndLength(TAG_RANGE_COUNT, result.count);
 }
 
-function writePut(result: PutResult, header: Uint8Array, output: Output): void {
+function writePut(result: PutResult, header: Header, output: Output): void {
   output.header(header);
   if (result.prevKv === undefined) return;
   output.tagAndLength(TAG_PUT_PREV_KV, result.prevKv.length);
   output.bytes(result.prevKv);
 }
 
-function writeDelete(result: DeleteResult, header: Uint8Array, output: Output): void {
+function writeDelete(result: DeleteResult, header: Header, output: Output): void {
   output.header(header);
   if (result.deleted !== 0) output.tagAndLength(TAG_DELETED, result.deleted);
   for (const chunk of result.prevKvs) output.bytes(chunk);
 }
 
-function writeTxn(result: TxnResult, header: Uint8Array, output: Output): void {
+function writeTxn(result: TxnResult, header: Header, output: Output): void {
   output.header(header);
   if (result.succeeded) output.tagAndLength(TAG_SUCCEEDED, 1);
   for (const response of result.responses) {
@@ -211,10 +211,14 @@ class Output {
     this.chunk = this.take(sizeBytes <= CONTIGUOUS_BYTES_MAX ? sizeBytes : COPIED_BYTES_MAX);
   }
 
-  header(header: Uint8Array | undefined): void {
-    if (header === undefined) return;
-    this.tagAndLength(TAG_HEADER, header.length);
-    this.bytes(header);
+  header(header: Header | undefined): void {
+    if (typeof header === 'number') {
+      this.tagAndLength(TAG_HEADER, 1 + sizeVarint(header));
+      this.tagAndLength(TAG_HEADER_REVISION, header);
+    } else if (header !== undefined) {
+      this.tagAndLength(TAG_HEADER, header.length);
+      this.bytes(header);
+    }
   }
 
   /** A tag and a varint: the length of what follows, or a whole field. */
@@ -236,6 +240,9 @@ class Output {
   }
 
   finish(): Uint8Array[] {
+    // A small response fills its only chunk exactly, and needs no further view of it.
+    if (this.chunks.length === 0 && this.used > 0 && this.used === this.chunk.length)
+      return [this.chunk];
     this.close();
     return this.chunks;
   }

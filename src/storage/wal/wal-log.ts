@@ -176,9 +176,17 @@ export class Wal {
       this.lastAppended = entries[entries.length - 1].index;
       for (const entry of entries) dataBytes += entry.data?.length ?? 0;
     }
-    const progress = { next: 0, begun: false };
-    const state = { hardState, isCommitDue };
-    this.enqueue({ entries, ...progress, ...state, snapshot, own: false, dataBytes, durable });
+    this.enqueue({
+      entries,
+      next: 0,
+      hardState,
+      isCommitDue,
+      snapshot,
+      begun: false,
+      own: false,
+      dataBytes,
+      durable,
+    });
   }
 
   /**
@@ -188,9 +196,17 @@ export class Wal {
   saveSnapshot(snapshot: WalSnapshot, durable: () => void): void {
     assert(snapshot.index > 0 && snapshot.term > 0, 'a snapshot has a position');
     assert(snapshot.confState !== undefined, 'a snapshot carries its ConfState');
-    const progress = { next: 0, begun: false };
-    const rest = { entries: [], hardState: undefined, isCommitDue: false, own: true, dataBytes: 0 };
-    this.enqueue({ ...rest, ...progress, snapshot, durable });
+    this.enqueue({
+      entries: [],
+      next: 0,
+      hardState: undefined,
+      isCommitDue: false,
+      snapshot,
+      begun: false,
+      own: true,
+      dataBytes: 0,
+      durable,
+    });
   }
 
   /** Entry bytes handed in and not durable. */
