@@ -1,5 +1,7 @@
 // V8 settings for a process that is only a server. The embedded server leaves V8 to its application.
 
+import { opendirSync } from 'node:fs';
+import { constants, getPriority, setPriority } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /** Node 20 to 24. V8 prints an error for a flag that it does not know. */
@@ -7,6 +9,9 @@ const TESTED_V8_MAJORS = [11, 12, 13];
 const SMALL_HEAP_BYTES = 64 * 1_048_576;
 const GROWING_PERCENT = 400;
 const CHECK_INTERVAL_MS = 1000;
+/** Node's first threads are the main thread, a task scheduler and four workers for V8. */
+const V8_WORKERS = { from: 2, to: 6 };
+const V8_WORKER_NICENESS = 10;
 
 /** Call it once all modules are loaded, because changing a flag invalidates V8's code caches. */
 export function tuneV8(): void {
@@ -15,6 +20,32 @@ export function tuneV8(): void {
   // Node 20 has no mid-tier compiler. Optimizing sooner moves warm-up work off the main thread.
   if (v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=25000');
   keepHeapHeadroom();
+  if (process.platform === 'linux') deprioritizeV8Workers();
+}
+
+/**
+ * During warm-up, four compiler threads compete with the main thread for the cores. Letting the main
+ * thread go first cuts the p99 of the first seconds by a third on two cores (bench:sizes).
+ */
+function deprioritizeV8Workers(): void {
+  if (/v8.pool.size/.test(`${process.execArgv} ${process.env.NODE_OPTIONS}`)) return;
+  try {
+    const priority = Math.min(getPriority() + V8_WORKER_NICENESS, constants.priority.PRIORITY_LOW);
+    // On Linux a priority belongs to a thread.
+    for (const id of threadIds().slice(V8_WORKERS.from, V8_WORKERS.to)) setPriority(id, priority);
+  } catch {
+    // A sandbox may hide /proc or forbid the call. Only warm-up is slower.
+  }
+}
+
+/** In order of creation, which readdirSync would lose by sorting. */
+function threadIds(): number[] {
+  const folder = opendirSync('/proc/self/task');
+  const ids: number[] = [];
+  for (let entry = folder.readSync(); entry !== null; entry = folder.readSync())
+    ids.push(Number(entry.name));
+  folder.closeSync();
+  return ids;
 }
 
 /**
