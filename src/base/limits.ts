@@ -105,6 +105,8 @@ export const WAL_SLOW_SYNC_MS = 1000;
 
 /** Entries of the raft log kept in memory; older ones are read back from the WAL when wanted. */
 export const RAFT_LOG_BYTES_MAX = 64 * 1_048_576;
+/** Of these, the entries kept although they are applied and no follower lacks them. */
+export const RAFT_LOG_REPLICATED_BYTES_MAX = 4 * 1_048_576;
 /** What one bulk read of older entries should bring (one entry may be larger). */
 export const RAFT_LOG_READ_BYTES = 4 * 1_048_576;
 /** Bulk reads kept and in flight at once: one for each member that lags, and one for apply. */

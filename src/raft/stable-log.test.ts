@@ -59,6 +59,28 @@ test('a fresh log is empty at index 0', () => {
   assert.equal(log.entries(0, 1, Infinity), 'compacted');
 });
 
+test('evicted entries keep their terms and are read back', () => {
+  const { log, reads } = boundedLog(10);
+  log.append([...entriesAt(1, 3), ...entriesAt(3, 9, 2)]);
+  log.evict(3, 0);
+  assert.equal(log.residentFirstIndex(), 4, 'nothing after the index');
+  log.evict(8, 3 * HELD_BYTES);
+  assert.equal(log.residentFirstIndex(), 6, 'no more than necessary');
+  log.evict(8, 0);
+  assert.equal(log.residentFirstIndex(), 8, 'never the newest entry');
+  assert.deepEqual([log.firstIndex(), log.term(2), log.term(3), log.term(7)], [1, 1, 2, 2]);
+  assert.equal(log.entries(3, 9, Infinity), 'not-now');
+  reads[0].answer(entriesAt(3, 8, 2));
+  assert.equal(places(log.entries(3, 5, Infinity)), '2/3 2/4');
+});
+
+test('a log without readOlder evicts nothing', () => {
+  const log = new MemoryStableLog({});
+  log.append(entriesAt(1, 4));
+  log.evict(3, 0);
+  assert.equal(places(log.entries(1, 4, Infinity)), '1/1 1/2 1/3');
+});
+
 test('appends extend, replace from the first new index, and ignore what is compacted', () => {
   const log = new MemoryStableLog({});
   log.append(entriesAt(1, 6));

@@ -246,7 +246,21 @@ export class MemoryStableLog implements StableLog {
       this.residents.push(entry);
       this.residentBytes += heldBytes(entry);
     }
-    if (this.residentBytes > this.bytesMax) this.dropOldest();
+    if (this.residentBytes > this.bytesMax) this.evict(end, this.bytesMax);
+  }
+
+  /**
+   * Drops entries up to `index` from memory, oldest first, until at most `bytesMax` remain. They stay
+   * in the log and come back through `readOlder`. The newest entry always stays.
+   */
+  evict(index: number, bytesMax: number): void {
+    if (this.options.readOlder === undefined) return;
+    const last = Math.min(index, this.lastIndex() - 1);
+    while (this.residentBytes > bytesMax && this.residentFirst <= last) {
+      this.noteRun(this.residentFirst, this.residents[this.head]?.term ?? 0);
+      this.shiftResident();
+    }
+    this.cutHead();
   }
 
   /** The log begins anew behind a snapshot; reads in flight are of a history that is gone. */
@@ -285,15 +299,6 @@ export class MemoryStableLog implements StableLog {
     }
     this.windows = [];
     this.epoch += 1;
-  }
-
-  /** The newest entry stays even if it alone is over the bound. */
-  private dropOldest(): void {
-    while (this.residentBytes > this.bytesMax && this.head < this.residents.length - 1) {
-      this.noteRun(this.residentFirst, this.residents[this.head]?.term ?? 0);
-      this.shiftResident();
-    }
-    this.cutHead();
   }
 
   /** The term of an entry that leaves memory. */

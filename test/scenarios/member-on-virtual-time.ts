@@ -43,6 +43,7 @@ export class MemberOnVirtualTime {
   onBooted: (booted: Booted) => void = ignore;
   /** The oldest entry that it could send. */
   logFirstIndex: () => number = () => 0;
+  logResidentIndex = (): number => 0;
   server: Server | undefined;
   /** The way to the other members. */
   connectPeers: (host: PeerHost) => PeerTransport = connectNobody;
@@ -86,6 +87,7 @@ export class MemberOnVirtualTime {
       this.refusal = refusal?.message;
       if (booted === undefined) return;
       this.logFirstIndex = () => booted.raftLog.firstIndex();
+      this.logResidentIndex = () => booted.raftLog.residentFirstIndex();
       this.onBooted(booted);
       const { connectPeers } = this;
       const onRemoved = (): void => {
