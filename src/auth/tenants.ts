@@ -84,12 +84,29 @@ export class Tenants {
   /** Without authentication, a tenant's clients would silently switch to the shared key space. */
   validateAuthDisable(): EtcdError | undefined {
     const used = this.all().find((tenant) => this.usersOf(tenant).length > 0);
-    if (used === undefined) return undefined;
+    if (used === undefined || !this.auth.isEnabled) return undefined;
     const reason = `tenant ${used.name} has users; remove them from the tenant first`;
-    return etcdError(
-      Code.failedPrecondition,
-      `etcdserver: cannot disable authentication: ${reason}`,
-    );
+    return precondition(`cannot disable authentication: ${reason}`);
+  }
+
+  /** Deleting only the role would leave the tenant's keys and leases behind. */
+  validateRoleDelete(role: string): EtcdError | undefined {
+    const tenant = this.current().get(role);
+    if (tenant === undefined || tenant.status === 'incomplete') return undefined;
+    const { name } = tenant;
+    return precondition(`this role defines tenant ${name}; use "etcdctl tenant delete ${name}"`);
+  }
+
+  /** Another role would give access outside the tenant through a Go etcd member. */
+  validateGrantRole(user: string, role: string): EtcdError | undefined {
+    const roles = this.auth.rolesOf(user);
+    if (isEtcdError(roles) || roles.length === 0 || roles.includes(role)) return undefined;
+    const tenant = [...roles, role]
+      .map((one) => this.current().get(one))
+      .find((one) => one?.status === 'active');
+    if (tenant === undefined) return undefined;
+    const advice = `revoke the roles of user ${JSON.stringify(user)} first`;
+    return precondition(`a user of tenant ${tenant.name} cannot have another role; ${advice}`);
   }
 
   private current(): ReadonlyMap<string, Tenant> {
@@ -182,4 +199,8 @@ function statusOf(data: Permission | undefined): Tenant['status'] {
 
 function denied(reason: string): EtcdError {
   return etcdError(Code.permissionDenied, `etcdserver: permission denied: ${reason}`);
+}
+
+export function precondition(message: string): EtcdError {
+  return etcdError(Code.failedPrecondition, `etcdserver: ${message}`);
 }

@@ -162,6 +162,7 @@ export class ExportParser {
       this.records.push({ key, value });
       return;
     }
+    if (ttl === null) this.reject('"lease" requires "ttl"');
     if (typeof ttl !== 'number' || !Number.isInteger(ttl) || ttl < 1 || ttl > TTL_SECONDS_MAX) {
       this.reject(`"ttl" must be a whole number of seconds from 1 to ${TTL_SECONDS_MAX}`);
     }

@@ -112,14 +112,33 @@ for (const [name, first, second] of [
     await from.kv.delete({ prefix: 'a/' });
     await from.client.rpc.kv.compact({ revision: (await from.kv.put('b/0', 'new')).revision });
     const resumed = from.ctl(`migrate ${to.url}`);
-    await until(() => /resuming.*resynchronizing.*\(129 changes\)/s.test(resumed.stdout));
+    await until(() =>
+      /resuming.*resynchronizing.*\(1 written, 128 deleted\)/s.test(resumed.stdout),
+    );
     assert.ok(await to.kv.get('foreign'));
     assert.match(
       await from.ctl(`migrate ${to.url} --once --delete-extra`).output(),
-      /\(1 changes\)\nverified 129 keys|\(1 changes\)\nverifying/,
+      /\(0 written, 1 deleted\)\n(verified 129 keys|verifying)/,
     );
+    await from
+      .ctl(`migrate ${to.url} --once --delete-extra --prefix typo/ --dest-prefix b/`)
+      .fails(/the source has no keys under "typo\/"/);
     assert.deepEqual(await to.contents(), await from.contents());
     await to.ctl(`migrate ${to.url} --once`).fails(/cluster ID.*--resync/);
     await to.ctl(`migrate ${to.url} --dest-prefix=copy/`).fails(/same cluster/);
   });
 }
+
+test('tx takes flag values as separate words, and tenant limits have a maximum', async (t) => {
+  const { client, kv, ctl } = await start(t, OUR_ETCD);
+  const { id } = await client.rpc.lease.leaseGrant({ ttl: 600 });
+  await ctl(`tx -- put a 1 --lease ${id.toString(16)} put b 2 --prev-kv put c 3`).output();
+  assert.deepEqual(
+    (await client.rpc.kv.range({ key: 'a', rangeEnd: 'z' })).kvs.map(({ lease }) => lease),
+    [id, 0n, 0n],
+  );
+  await ctl('tx -- put d 1 --lease').fails(/flag needs an argument: --lease/);
+  assert.equal(await kv.get('d'), undefined);
+  for (const flag of ['max-keys 18446744073709551615', 'max-bytes 99999999999TiB'])
+    await ctl(`tenant add t --${flag}`).fails(/^Error: --max-\w+ must be below 2\^53\n$/);
+});

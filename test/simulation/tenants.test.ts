@@ -218,9 +218,29 @@ scenario('invalid and interrupted definitions fail closed', 1, async (cluster, a
   await assert.rejects(tenant.tenantAddUser({ name: 'a', user: 'c' }), /user name not found/);
   await assert.rejects(root.rpc.auth.authDisable(), /tenant a has users/);
 
-  await root.rpc.auth.roleAdd({ name: '__tenants/c' });
+  const { auth } = root.rpc;
+  await assert.rejects(auth.roleDelete({ role: '__tenants/a' }), /etcdctl tenant delete a/);
+  await assert.rejects(a.rpc.auth.roleDelete({ role: '__tenants/b' }), DENIED);
+  await auth.roleAdd({ name: 'plain' });
+  await auth.userAdd({ name: 'p', password: 'p' });
+  await auth.userGrantRole({ user: 'p', role: 'plain' });
+  for (const [user, role] of [
+    ['a', 'plain'],
+    ['a', 'root'],
+    ['a', '__tenants/b'],
+    ['p', '__tenants/a'],
+  ])
+    await assert.rejects(auth.userGrantRole({ user, role }), /cannot have another role/);
+  await auth.userGrantRole({ user: 'a', role: '__tenants/a' });
+  await auth.roleDelete({ role: 'plain' });
+
+  await auth.roleAdd({ name: '__tenants/c' });
   await assert.rejects(tenant.tenantAdd({ name: 'c' }), /status incomplete; delete it/);
-  await root.rpc.auth.userGrantRole({ user: 'a', role: '__tenants/c' });
+  // Concurrent grants both pass the check, as does any grant through a Go etcd member.
+  await tenant.tenantRemoveUser({ name: 'a', user: 'a' });
+  await Promise.all(
+    ['__tenants/a', '__tenants/c'].map((role) => auth.userGrantRole({ user: 'a', role })),
+  );
   await assert.rejects(a.kv.get('k'), /belongs to both/);
   await tenant.tenantRemoveUser({ name: 'a', user: 'a' });
   await assert.rejects(a.grantLease(5), /status incomplete/);

@@ -7,6 +7,7 @@
 // without one does not get into the log.
 // Source: etcd server/etcdserver/api/v3rpc/auth.go, server/etcdserver/v3_server.go.
 
+import type { Tenants } from '../../auth/tenants.js';
 import { isNameTooLong } from '../../auth/auth-store.js';
 import { fail } from '../../base/assert.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
@@ -63,11 +64,9 @@ const PLAIN: readonly (readonly [
   ['UserGet', RequestKind.authUserGet, decodeAuthUserGetRequest],
   ['UserList', RequestKind.authUserList, decodeAuthUserListRequest],
   ['UserDelete', RequestKind.authUserDelete, decodeAuthUserDeleteRequest],
-  ['UserGrantRole', RequestKind.authUserGrantRole, decodeAuthUserGrantRoleRequest],
   ['UserRevokeRole', RequestKind.authUserRevokeRole, decodeAuthUserRevokeRoleRequest],
   ['RoleGet', RequestKind.authRoleGet, decodeAuthRoleGetRequest],
   ['RoleList', RequestKind.authRoleList, decodeAuthRoleListRequest],
-  ['RoleDelete', RequestKind.authRoleDelete, decodeAuthRoleDeleteRequest],
   [
     'RoleGrantPermission',
     RequestKind.authRoleGrantPermission,
@@ -98,17 +97,38 @@ export function registerAuth(methods: GrpcMethods, server: WriteServer): void {
     }
     logIn(call, { name, password }, (outcome) => reply(server, call, outcome));
   });
-  registerUnary(methods, '/etcdserverpb.Auth/AuthDisable', (call, bytes) => {
-    decodeAuthDisableRequest(bytes);
-    const disable = (): void => propose(server, call, RequestKind.authDisable, bytes);
-    if (!server.state.tenants.areEnforced) return disable();
-    server.read((error) => {
-      const refusal =
-        error ?? callerRefusal(server, call, 'root') ?? server.state.tenants.validateAuthDisable();
-      if (refusal === undefined) disable();
-      else call.fail(refusal);
+  /** For requests that could break a tenant. They are validated against current definitions. */
+  const registerGuarded = <Request>(
+    name: string,
+    kind: number,
+    decode: (bytes: Uint8Array) => Request,
+    validate: (tenants: Tenants, request: Request) => EtcdError | undefined,
+  ): void =>
+    registerUnary(methods, `/etcdserverpb.Auth/${name}`, (call, bytes) => {
+      const request = decode(bytes);
+      if (server.state.tenants.all().length === 0) return propose(server, call, kind, bytes);
+      server.read((error) => {
+        const refusal =
+          error ?? callerRefusal(server, call, 'root') ?? validate(server.state.tenants, request);
+        if (refusal === undefined) propose(server, call, kind, bytes);
+        else call.fail(refusal);
+      });
     });
-  });
+  registerGuarded('AuthDisable', RequestKind.authDisable, decodeAuthDisableRequest, (tenants) =>
+    tenants.validateAuthDisable(),
+  );
+  registerGuarded(
+    'RoleDelete',
+    RequestKind.authRoleDelete,
+    decodeAuthRoleDeleteRequest,
+    (tenants, { role }) => tenants.validateRoleDelete(role),
+  );
+  registerGuarded(
+    'UserGrantRole',
+    RequestKind.authUserGrantRole,
+    decodeAuthUserGrantRoleRequest,
+    (tenants, { user, role }) => tenants.validateGrantRole(user, role),
+  );
   registerUnary(methods, '/etcdserverpb.Auth/RoleAdd', (call, bytes) => {
     const { name } = decodeAuthRoleAddRequest(bytes);
     if (isNameTooLong(name)) call.fail(Errors.requestTooLarge);

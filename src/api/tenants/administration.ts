@@ -12,6 +12,7 @@ import {
   LIMITS,
   limitPermission,
   limitRecords,
+  precondition,
   rangeUnder,
   TENANTS_PREFIX,
   type Tenant,
@@ -262,8 +263,4 @@ function grantEntry(role: string, perm: Permission): Entry {
 function validateActive({ name, status }: Tenant): EtcdError | undefined {
   if (status === 'active') return undefined;
   return precondition(`tenant ${name} has status ${status}; delete it, then add it again`);
-}
-
-function precondition(message: string): EtcdError {
-  return etcdError(Code.failedPrecondition, `etcdserver: ${message}`);
 }

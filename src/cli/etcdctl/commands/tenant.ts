@@ -71,8 +71,11 @@ function operandsOf(call: Invocation, ...expected: string[]): readonly string[] 
 /** In the request, 0 leaves a limit as it is and -1 removes it. */
 function limitsOf(call: Invocation): TenantLimitsRequest {
   const { flags } = call;
-  const limit = (flag: string, read = (): number => flags.integer(flag)): number =>
-    flags.isGiven(flag) ? read() || -1 : 0;
+  const limit = (flag: string, read = (): number => flags.integer(flag)): number => {
+    const value = flags.isGiven(flag) ? read() || -1 : 0;
+    if (!Number.isSafeInteger(value)) throw badArguments(`--${flag} must be below 2^53`);
+    return value;
+  };
   return {
     name: operandsOf(call, 'a tenant name')[0],
     maxBytes: limit('max-bytes', () => parseSize(flags.text('max-bytes'))),

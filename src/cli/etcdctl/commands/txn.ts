@@ -54,12 +54,24 @@ async function inlineTxn(call: Invocation): Promise<void> {
       );
     }
     const operands = words.splice(0, count);
-    const request = [verb];
-    while (words[0]?.startsWith('--')) request.push(...words.splice(0, 1));
+    const request = [verb, ...takeFlags(call.root, verb, words)];
     success.push(await operation(call)(request.join(' '), [...request, '--', ...operands]));
   }
   const client = await call.connect('txn');
   call.print('txn', { response: await client.rpc.kv.txn({ success }, call.limit) });
+}
+
+/** Removes a request's flags and their values from the start of `words`. */
+function takeFlags(root: AnyRow, verb: string, words: string[]): string[] {
+  const rows = root.commands?.find(({ name }) => name === verb)?.flags ?? [];
+  const taken: string[] = [];
+  while (words[0]?.startsWith('--')) {
+    const [word] = words;
+    const hasValue = rows.some(({ name, type }) => word === `--${name}` && type !== 'bool');
+    if (hasValue && words.length === 1) throw badArguments(`flag needs an argument: ${word}`);
+    taken.push(...words.splice(0, hasValue ? 2 : 1));
+  }
+  return taken;
 }
 
 async function section<T extends Compare | RequestOp>(

@@ -84,6 +84,7 @@ test('an invalid line is reported with its number and cause', async () => {
     ['{"key":"b","value":"\\ud800"}', 'surrogate'],
     ['{"key":"b","value":"\xe9"}', 'UTF-8'],
     ['{"key":"b","value":"","ttl":0}', 'ttl'],
+    ['{"key":"b","value":"","lease":"x"}', '"lease" requires "ttl"'],
     ['{"key":"Yg==","value":"","mod_revision":2}', 'unknown field'],
     ['{"count":2}', 'count is 2'],
   ]) {

@@ -167,15 +167,18 @@ export class Migration {
 
   private async synchronize(): Promise<void> {
     const { source, prefix, report, warn } = this.options;
-    const { writer, written } = this.mirror;
+    const { writer } = this.mirror;
     const { header, count } = await source.range({ ...prefixRange(prefix), countOnly: true });
     const revision = header?.revision ?? 0;
     this.phase = 'copying';
     this.counts.total = count;
     this.position = { ...this.position, copying: true };
     let last: Change[] = [];
+    const changes = { written: 0, deleted: 0 };
     for await (const change of this.differences(revision)) {
+      if (count === 0) this.rejectEmptySource();
       await writer.add({ changes: [change] });
+      changes[change.value === undefined ? 'deleted' : 'written']++;
       if (change.value !== undefined) last = [change];
     }
     await writer.flush();
@@ -183,7 +186,7 @@ export class Migration {
     await this.savePosition();
     const { compared, extra, leased } = this.counts;
     report(
-      `synchronized ${compared} keys at source revision ${revision} (${this.mirror.written - written} changes)`,
+      `synchronized ${compared} keys at source revision ${revision} (${changes.written} written, ${changes.deleted} deleted)`,
     );
     if (extra > 0)
       warn(
@@ -193,6 +196,16 @@ export class Migration {
       warn(
         `${leased} keys have a lease at the source; their copies expire only while migrate runs`,
       );
+  }
+
+  /** On a first copy, an empty source is more likely a mistyped prefix or endpoint. */
+  private rejectEmptySource(): void {
+    const { prefix, deletesExtra } = this.options;
+    if (!deletesExtra || this.position.revision !== 0) return;
+    throw badArguments(
+      `the source has no keys under ${quoteBytes(fromLatin1(prefix))}, so --delete-extra would ` +
+        'empty the destination prefix; check --prefix and --endpoints, or use "etcdctl del --prefix"',
+    );
   }
 
   private async verify(): Promise<void> {
