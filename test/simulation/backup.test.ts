@@ -338,3 +338,25 @@ scenario('a restore falls back from a damaged base to an older one', async (clus
   cluster.bucket.objects.get(bases[1].name)?.fill(1);
   assert.equal((await cluster.restore({})).revision, 9);
 });
+
+scenario('an uploader that is cut off from the cluster reports a growing lag', async (cluster) => {
+  await cluster.begin(3);
+  const uploader = cluster.members.find((member) => member !== cluster.leader());
+  cluster.bucket.faultOf = (name) => (name === uploader.name ? undefined : 'unreachable');
+  await cluster.write('before', 20);
+  await cluster.sleep(20_000);
+  assert.deepEqual([metric(uploader, 'active'), metric(uploader, 'lag_seconds')], [1, 0]);
+
+  cluster.inject(uploader, 'cut off', 70_000);
+  await cluster.write('missed', 1, 20_000);
+  const lastSuccess = metric(uploader, 'last_success_timestamp_seconds');
+  await cluster.sleep(45_000);
+  assert.ok(metric(uploader, 'lag_seconds') >= 65);
+  assert.ok(metric(uploader, 'failures_total') > 0);
+  assert.equal(metric(uploader, 'last_success_timestamp_seconds'), lastSuccess);
+
+  await cluster.sleep(25_000);
+  assert.equal(metric(uploader, 'lag_seconds'), 0);
+  cluster.bucket.faultOf = () => undefined;
+  assert.equal(await cluster.valueAt({}), 'missed');
+});

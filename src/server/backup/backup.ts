@@ -28,6 +28,7 @@ import { expireBefore } from '../../storage/archive/retention.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { BackupMetrics } from '../metrics/backup-metrics.js';
 import { BaseUpload } from './base-upload.js';
+import { ContactProbe } from './contact-probe.js';
 import { type Findings, Survey } from './survey.js';
 import { type BackedUpMember, type BackupTarget, catchUp, wallMs } from './target.js';
 import { UploaderRole } from './uploader-role.js';
@@ -48,6 +49,7 @@ export class Backup {
   private readonly metrics: BackupMetrics;
   private readonly survey: Survey;
   private readonly role: UploaderRole;
+  private readonly contact: ContactProbe;
   /** The earliest monotonic time for each activity. */
   private readonly dueMs = { retry: 0, survey: 0, flush: 0, base: 0, warning: 0 };
   private position: Position | undefined;
@@ -65,6 +67,9 @@ export class Backup {
     this.metrics = metrics;
     this.survey = new Survey(member, target);
     this.role = new UploaderRole(member);
+    this.contact = new ContactProbe(member, (error) => {
+      if (!this.isClosed) this.report(error);
+    });
   }
 
   start(): void {
@@ -107,6 +112,7 @@ export class Backup {
     buffer.skipTo(this.member.appliedIndex);
     if (this.role.followLeadership(this.isPending)) this.dueMs.survey = 0;
     this.base?.protectQuota();
+    this.contact.step(this.nowMs, this.role.isActive);
     this.updateMetrics();
     if (this.mayStop()) this.close();
     else if (!this.isBusy && this.nowMs >= this.dueMs.retry) this.startWork();
@@ -259,7 +265,8 @@ export class Backup {
     if (baseMs === undefined) return;
     this.behindSinceMs = undefined;
     this.metrics.lastBase.value = baseMs / 1000;
-    this.metrics.lastSuccess.value = wallMs(this.member) / 1000;
+    if (this.contact.lostMs(this.nowMs) === 0)
+      this.metrics.lastSuccess.value = wallMs(this.member) / 1000;
   }
 
   private updateMetrics(): void {
@@ -269,7 +276,8 @@ export class Backup {
     if (position?.baseMs === undefined || position.tip.index < buffer.firstIndex)
       this.behindSinceMs ??= nowMs;
     else if (this.isPending) this.behindSinceMs ??= buffer.timeAfter(position.tip.index);
-    metrics.lag.value = Math.max(0, nowMs - (this.behindSinceMs ?? nowMs)) / 1000;
+    const behindMs = nowMs - (this.behindSinceMs ?? nowMs);
+    metrics.lag.value = Math.max(behindMs, this.contact.lostMs(this.nowMs)) / 1000;
     metrics.active.value = Number(this.role.isActive);
   }
 
