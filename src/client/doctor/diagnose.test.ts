@@ -57,6 +57,11 @@ const CASES = {
   'a learner down': [[{}, {}, {}, DOWN], 'warning quorum'],
   'a voter cut off': [[status({ hasLeader: false })], 'critical quorum,warning quorum'],
   'only the client URL fails': [[{ ...DOWN, isUp: true, error: 'timeout' }], 'warning quorum'],
+  'a current replica': [[{}, {}, {}, metrics('server', { read_replica_lag_seconds: 4.9 })], ''],
+  'a replica cut off': [
+    [{}, {}, {}, metrics('server', { read_replica_lag_seconds: 5 })],
+    'warning lag',
+  ],
   'slightly behind': [[{ lagEntries: 99 }], ''],
   behind: [[{ lagEntries: 100 }], 'warning lag'],
   'patch skew': [[status({ version: '3.7.1' })], ''],
@@ -125,6 +130,9 @@ test('a forced new cluster is not suggested while any member has a leader', () =
 test("a learner's memory of the leader does not hide a lost quorum", () => {
   const [{ message }] = problemsOf([DOWN, DOWN, status({ hasLeader: false })]);
   assert.match(message, /^No quorum: 1 of 3/);
+  const alone = JSON.stringify(problemsOf([DOWN, DOWN, DOWN]));
+  assert.match(alone, /No quorum: 0 of 3/);
+  assert.doesNotMatch(alone, /member remove/);
 });
 
 test('a URL is quoted in a command', () => {

@@ -5,6 +5,8 @@ import { labelOf, notChecked, orPassed } from './wording.js';
 import { jsonTime } from '../../wire/http-text.js';
 
 const LAG_ENTRIES = 100;
+/** The default of --read-replica-max-lag. */
+const REPLICA_LAG_SECONDS = 5;
 const DAY_MS = 86_400_000;
 const EXPIRY_WARNING_DAYS = 30;
 const EXPIRY_CRITICAL_DAYS = 7;
@@ -13,7 +15,8 @@ const STATUS = 'etcdctl endpoint status --cluster -w table';
 export function quorum({ members }: ClusterFacts): Observation[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
   // A learner never campaigns, so it keeps reporting a leader that is gone.
-  const witnesses = voters.some(({ status }) => status) ? voters : members;
+  const trustsLearners = voters.some(({ isUp }) => isUp) && !voters.some(({ status }) => status);
+  const witnesses = trustsLearners ? members : voters;
   const hasLeader = witnesses.some(({ status }) => status?.hasLeader);
   return [margin(voters, hasLeader), ...members.flatMap((one) => contact(one, hasLeader))];
 }
@@ -29,7 +32,7 @@ function margin(voters: readonly MemberFacts[], hasLeader: boolean): Observation
     return {
       severity: 'critical',
       message: `No quorum: ${count}.`,
-      fix: 'Start or reconnect the missing members. Only if a majority is lost for good, start the most recent survivor once with its usual flags, except --join and --read-replica, and:',
+      fix: 'Start or reconnect the missing members. Only if a majority is permanently lost, start the most recent survivor once with its usual flags, except --join and --read-replica, and:',
       commands: ['etcd --force-new-cluster'],
     };
   }
@@ -47,7 +50,7 @@ function margin(voters: readonly MemberFacts[], hasLeader: boolean): Observation
     return {
       severity: 'critical',
       message,
-      fix: 'Bring back the missing members, then confirm:',
+      fix: 'Start or reconnect the missing members, then confirm:',
       commands: [STATUS],
     };
   }
@@ -74,7 +77,7 @@ function contact(facts: MemberFacts, hasLeader: boolean): Observation[] {
     const text = `is unreachable${error ? `: ${error}` : ''}`;
     // A removal needs a quorum.
     return hasLeader
-      ? warn(text, 'Start it. If it is lost for good:', `etcdctl member remove ${member}`)
+      ? warn(text, 'Start it. If it is permanently lost:', `etcdctl member remove ${member}`)
       : warn(text, 'Start it on its host, for example:', 'systemctl start etcd');
   }
   if (error !== undefined) {
@@ -94,20 +97,30 @@ function contact(facts: MemberFacts, hasLeader: boolean): Observation[] {
 }
 
 export function lag({ members }: ClusterFacts): Observation[] {
-  if (members.every(({ lagEntries }) => lagEntries === undefined)) {
+  const problems = members.flatMap((one): Observation[] => {
+    const text = lagText(one);
+    if (text === undefined) return [];
+    return [
+      {
+        severity: 'warning',
+        member: one.id,
+        message: `${labelOf(one)} ${text}.`,
+        fix: 'If it does not catch up, check its disk, CPU and peer network:',
+        commands: [STATUS],
+      },
+    ];
+  });
+  if (problems.length === 0 && members.every(({ lagEntries }) => lagEntries === undefined)) {
     return notChecked("the members' progress is unknown");
   }
-  const behind = members.filter(({ lagEntries = 0 }) => lagEntries >= LAG_ENTRIES);
-  const problems = behind.map(
-    (one): Observation => ({
-      severity: 'warning',
-      member: one.id,
-      message: `${labelOf(one)} is ${one.lagEntries} entries behind.`,
-      fix: 'If its applied index does not catch up, check its disk, CPU and network:',
-      commands: [STATUS],
-    }),
-  );
   return orPassed(problems, 'The reachable members are up to date.');
+}
+
+function lagText({ lagEntries = 0, metrics }: MemberFacts): string | undefined {
+  const seconds = metrics?.value('etcd_server_read_replica_lag_seconds') ?? 0;
+  if (seconds >= REPLICA_LAG_SECONDS)
+    return `is a read replica that has been cut off or behind for ${Math.floor(seconds)}s`;
+  return lagEntries >= LAG_ENTRIES ? `is ${lagEntries} entries behind` : undefined;
 }
 
 export function versions({ members }: ClusterFacts): Observation[] {

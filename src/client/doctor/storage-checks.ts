@@ -154,7 +154,7 @@ export function backup({ members }: ClusterFacts): Observation[] {
   if (uploader !== undefined) {
     const lagSeconds = read(uploader, 'lag_seconds') ?? 0;
     const message = `The backup is ${secondsText(lagSeconds)} behind.`;
-    const fix = `${labelOf(uploader)} logs why its uploads fail. Until that is fixed, take snapshots:`;
+    const fix = `${labelOf(uploader)} logs the cause as "backup failed". Until that is fixed, take snapshots:`;
     const advice = { member: uploader.id, fix, commands };
     if (lagSeconds >= BACKUP_LAG_SECONDS) return [{ severity: 'critical', message, ...advice }];
     // The lag restarts with the member, so a low one does not prove that a backup exists.
@@ -174,7 +174,9 @@ export function backup({ members }: ClusterFacts): Observation[] {
     {
       severity: isConfigured ? 'warning' : 'info',
       message: 'No member is uploading a continuous backup.',
-      fix: 'Set --backup-url on all voters or on a read replica, or take regular snapshots:',
+      fix: isConfigured
+        ? 'A member with --backup-url takes over within 35s of the next write. If none does, search its log for "backup failed", and take snapshots:'
+        : 'Set --backup-url on all voters or on a read replica, or take regular snapshots:',
       commands,
     },
   ];
