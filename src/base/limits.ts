@@ -485,6 +485,8 @@ export const HOST_LOOKUP_PAUSE_MS = 1000;
 export const FOUNDER_QUESTION_MS = 1000;
 /** A new member asks whom it joins (etcd: GetClusterFromRemotePeers). */
 export const JOINER_QUESTION_MS = 10_000;
+/** Past --join-timeout, a call still gets this long to report why it fails. */
+export const JOIN_CALL_MS_MIN = 1000;
 /** The shortest pause before --join repeats a step. */
 export const JOIN_RETRY_MS = 250;
 /** Up to this --max-learners, the heartbeats of a ReadIndex also go to learners, as in Go etcd. */

@@ -144,8 +144,10 @@ scenario(
 );
 
 scenario('unreachable endpoints are named at --join-timeout', 1, async (cluster) => {
+  const startUs = cluster.world.nowUs;
   const member = cluster.join('a', { endpoints: ['m1:1'], timeoutMs: 1000 });
   assert.match(await outcome(cluster, member), /--join-timeout has passed: .* at m1:1: .*refused/i);
+  assert.ok(cluster.world.nowUs - startUs < 4e6);
 });
 
 scenario('a read replica neither bootstraps nor starts as a voter', 3, async (cluster, client) => {

@@ -44,7 +44,7 @@ function replacementError(
   const prefix = `refusing to replace ${describeMember(old)}`;
   if (alive.has(old)) return `${prefix}: it is still running; stop it first`;
   if (old.isLearner || alive.size > voters.length / 2) return undefined;
-  return `${prefix}: only ${alive.size} of ${voters.length} voters respond, which is not a quorum; restore the others first`;
+  return `${prefix}: only ${alive.size} of ${voters.length} voters respond, which is not a quorum; start the others first`;
 }
 
 export function describeMember({ id, name, peerUrls }: MemberRecord): string {

@@ -9,7 +9,7 @@
 // acknowledgements.
 
 import { Errors } from '../../base/errors.js';
-import { JOIN_RETRY_MS, JOINER_QUESTION_MS } from '../../base/limits.js';
+import { JOIN_CALL_MS_MIN, JOIN_RETRY_MS, JOINER_QUESTION_MS } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
 import { clusterMethods } from '../../client/admin-methods.js';
 import { callWith } from '../../client/call-port.js';
@@ -252,7 +252,8 @@ class SelfJoin {
     failed: (error: string) => void,
   ): void {
     const { connection } = this;
-    const options = { timeoutMs: requestTimeoutMs(this.ports.member) };
+    const allowedMs = Math.max(this.remainingMs(), JOIN_CALL_MS_MIN);
+    const options = { timeoutMs: Math.min(requestTimeoutMs(this.ports.member), allowedMs) };
     callWith(
       connection,
       method,
@@ -271,10 +272,15 @@ class SelfJoin {
     );
   }
 
+  private remainingMs(): number {
+    const { timeoutMs } = this.options;
+    if (timeoutMs <= 0) return Number.POSITIVE_INFINITY;
+    return Math.ceil(timeoutMs - (this.ports.host.clock.monotonicUs() - this.startUs) / 1000);
+  }
+
   private retry(reason: string): void {
     const { host, log } = this.ports;
-    const { timeoutMs } = this.options;
-    if (timeoutMs > 0 && host.clock.monotonicUs() - this.startUs >= timeoutMs * 1000) {
+    if (this.remainingMs() <= 0) {
       this.end(`--join-timeout has passed: ${reason}`);
       return;
     }
