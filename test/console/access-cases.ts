@@ -37,6 +37,8 @@ export const ACCESS_CASES: Cases = {
       { permType: 'WRITE', key: base64('m'), range_end: base64('x') },
     ]);
     await page.clickInRow(USERS, user, 'Grant role');
+    await page.read('dialog', 'The root role gives full access');
+    assert.equal(await page.evaluate(`seen('dialog select').value`), '');
     await finish('Grant role', { role });
     await page.read(`${USERS} .chip`, role);
     assert.equal(await page.evaluate('document.images.length'), 1);

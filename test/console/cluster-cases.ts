@@ -146,6 +146,11 @@ export const CLUSTER_CASES: Cases = {
     );
     await page.read('.finding', `etcdctl member remove ${hexOf(ids[2])}`);
     await page.assertAccessible();
+    await page.go('#cluster');
+    await page.clickInRow('', hexOf(ids[1]), 'Remove');
+    await page.read('dialog .warning', 'would lose quorum. Restart or remove c first.');
+    await page.click('dialog button', 'Cancel');
+    await page.go('#overview');
 
     // A frozen member accepts connections and never responds.
     const pid = cluster.member(1).pid ?? assert.fail();

@@ -117,6 +117,11 @@ export const KEY_CASES: Cases = {
     await page.gone('.panel');
     await page.press('/');
     await page.read('.search:focus');
+    await page.press('ArrowDown');
+    await page.read('a:focus', 'one');
+    await stage.client.kv.put('/edit/one', 'plain');
+    await page.click('.tree a', 'one');
+    await page.read('.timeline', '{"draft":1} → plain');
   },
 
   async 'keys are created with a TTL, duplicated, deleted and restored, and a lease is revoked'(
@@ -226,6 +231,7 @@ export const KEY_CASES: Cases = {
     await client.kv.put('/undo/a', 'raced');
     await page.submit('Roll back');
     await page.read('dialog', 'Skipped 1 key that changed after the preview.');
+    await page.read('.preview .badge', 'skipped');
     await page.click('dialog button', 'Close');
     assert.deepEqual(await contents(stage, '/undo/'), { a: 'raced', late: 'old', [MARKUP]: 'old' });
   },

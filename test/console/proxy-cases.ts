@@ -68,6 +68,7 @@ export const PROXY_CASES: Cases = {
     await stop();
     await page.read('.panel .badge', 'Reconnecting');
     await page.read('.pulse', 'Unreachable');
+    assert.deepEqual((await page.readAll('.banner a')).sort(), ['b', 'c']);
     await client.kv.put('/proxied', '4');
     stop = await startNginx(stage, port);
     await page.read('.timeline', '3 → 4');

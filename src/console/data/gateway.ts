@@ -26,7 +26,10 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [/database space exceeded/, 'The database is full: writes are rejected. See the Cluster page.'],
   [/request is too large/, 'The request exceeds the size limit (--max-request-bytes).'],
   [/corrupt cluster/, 'Members have inconsistent data: writes are rejected. See the Cluster page.'],
-  [/unhealthy cluster/, 'Refused to protect quorum: a member is down or has just connected.'],
+  [
+    /unhealthy cluster/,
+    'Refused to protect quorum: a member is down or has just connected. Start all members, wait five seconds and try again.',
+  ],
   [/not supported for learner/, 'This member is a learner or a stale replica. Use a voter.'],
   [/no valid response from the gateway/, UNREACHABLE],
 ];

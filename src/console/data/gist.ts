@@ -31,7 +31,7 @@ export function gistOf({ kind, current, previous }: Change): string {
 }
 
 /** Of a new value: what it begins with. */
-function firstLine({ value }: KeyValue): string {
+function firstLine({ value }: Pick<KeyValue, 'value'>): string {
   if (value.length === 0) return 'empty';
   const text = plainText(value.subarray(0, HEAD_BYTES)) ?? plainText(value);
   return (
@@ -45,8 +45,12 @@ function differenceOf(before: Uint8Array, after: Uint8Array): string {
   if (old === undefined || now === undefined) {
     return `${sizeText(before.length)} → ${sizeText(after.length)}`;
   }
-  const lines = diffLines(old, now).filter(({ kind }) => kind !== 'same');
+  const all = diffLines(old, now);
+  const lines = all.filter(({ kind }) => kind !== 'same');
   if (lines.length === 0) return 'value unchanged';
+  // Between a document and a single line, the first difference would be an opening brace.
+  if (lines.length === all.length && old.includes('\n') !== now.includes('\n'))
+    return `${firstLine({ value: before })} → ${firstLine({ value: after })}`;
   const telling = lines.filter(({ text }) => !NOISE.test(text));
   const told = telling.length > 0 ? telling : lines;
   const [gone, come] = (['gone', 'new'] as const).map((kind) =>

@@ -2,7 +2,7 @@
 // current.
 
 import type { VNode } from 'preact';
-import { healthOf } from '../data/cluster.js';
+import { type Cluster, healthOf } from '../data/cluster.js';
 import type { Monitor } from '../data/monitor.js';
 import { agoText, clockText } from '../data/revision-times.js';
 import { visible } from '../format/bytes.js';
@@ -92,6 +92,25 @@ export function Header({ monitor, router, open, theme, toggleTheme }: HeaderProp
   );
 }
 
+function OtherConsoles({ cluster }: { cluster: Cluster | undefined }): VNode {
+  // Members choose their own URLs, so only HTTP ones become links.
+  const others = (cluster?.members ?? []).flatMap((member) => {
+    const url = member.clientUrls.find((one) => /^https?:\/\//.test(one));
+    return url === undefined || member === cluster?.local ? [] : [{ ...member, url }];
+  });
+  return (
+    <>
+      {others.length > 0 && ' Try the console of another member:'}
+      {others.map(({ id, label, url }) => (
+        <span key={id}>
+          {' '}
+          <a href={`${url}/console/`}>{label}</a>
+        </span>
+      ))}
+    </>
+  );
+}
+
 export function Banners(): VNode {
   const { monitor, session, place } = useApp();
   const hasHistory = PAGES_WITH_HISTORY.includes(place.page);
@@ -100,7 +119,7 @@ export function Banners(): VNode {
       {monitor.error && (
         <p class="banner bad" role="alert">
           <b>{monitor.error}</b> This page shows the last known state, and reconnects by itself.
-          Other members serve the console too.
+          <OtherConsoles cluster={monitor.cluster} />
         </p>
       )}
       {!monitor.error && !session.hasLeader && (hasHistory || place.page === 'space') && (

@@ -22,7 +22,7 @@ export function LeasesPage(): VNode {
   return (
     <Page title="Leases">
       <Empty title="Leases are unavailable without a leader">
-        Only the leader tracks their time, and none expires until there is one.{' '}
+        Only the leader tracks TTLs, and no lease expires until a leader is elected.{' '}
         <a href="#overview">Recovery steps</a>
       </Empty>
     </Page>

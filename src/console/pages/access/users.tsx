@@ -42,7 +42,11 @@ export function Users({ names }: { names: Names }): VNode {
       <>
         <Field label="Name" name="name" autocomplete="username" required />
         <PasswordFields />
-        <Field label="No password: it uses a certificate or OIDC" name="external" type="checkbox" />
+        <Field
+          label="No password (the user has a certificate or uses OIDC)"
+          name="external"
+          type="checkbox"
+        />
       </>
     ),
     verb: 'Add user',
@@ -74,13 +78,22 @@ function UserCells({
   const label = visible(name);
   const isProtected = session.authEnabled && name === 'root';
   const ownAccount = name === session.user ? ' This is your own account.' : '';
-  // The root role need not exist to be granted. It comes last so that it is not the default.
+  // The root role need not exist to be granted.
   const grantable = [...allRoles.filter((role) => role !== 'root'), 'root'].filter(
     (role) => !roles.includes(role),
   );
   const grant = (): Dialog => ({
     title: `Grant a role to ${label}`,
-    body: <Select label="Role" name="role" options={optionsOf(grantable)} />,
+    body: (
+      <>
+        <Select
+          label="Role"
+          name="role"
+          options={[['', 'Choose a role'], ...optionsOf(grantable)]}
+        />
+        {grantable.includes('root') && <p>The root role gives full access to the cluster.</p>}
+      </>
+    ),
     verb: 'Grant role',
     run: calling(
       gateway,

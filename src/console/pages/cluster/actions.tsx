@@ -160,17 +160,25 @@ export function promote(gateway: Gateway, cluster: Cluster, member: Member): Dia
 
 export function removeMember(gateway: Gateway, cluster: Cluster, member: Member): Dialog {
   const votes = member.isLearner ? 0 : 1;
+  const voters = cluster.voters - votes;
+  const reachable = cluster.reachableVoters - (member.isReachable ? votes : 0);
+  const down = cluster.members.filter(
+    (one) => !one.isReachable && !one.isLearner && one !== member,
+  );
   return {
     title: `Remove member ${member.label}`,
     body: (
       <>
         <p>
           Member <code>{hexOf(member.id)}</code> stops, and cannot rejoin with its data directory.{' '}
-          {quorumText(
-            cluster.voters - votes,
-            cluster.reachableVoters - (member.isReachable ? votes : 0),
-          )}
+          {quorumText(voters, reachable)}
         </p>
+        {down.length > 0 && reachable <= voters / 2 && (
+          <p class="warning">
+            The cluster would lose quorum. Restart or remove{' '}
+            {down.map(({ label }) => label).join(' and ')} first.
+          </p>
+        )}
         {member === cluster.leader && (
           <p class="warning">It is the leader. Move the leadership first to avoid an election.</p>
         )}
@@ -195,7 +203,7 @@ export function addMember(gateway: Gateway): Dialog {
     body: (
       <>
         <p>
-          The member joins as a learner, so a wrong URL cannot cost the quorum. Promote it once it
+          The member joins as a learner, so a wrong URL cannot cause quorum loss. Promote it once it
           has caught up.
         </p>
         <Field

@@ -36,9 +36,11 @@ const TONES = { create: 'good', update: 'warn', delete: 'bad' } as const;
 function Preview({
   changes,
   total = changes.length,
+  isSkipped = false,
 }: {
   changes: readonly PlannedChange[];
   total?: number;
+  isSkipped?: boolean;
 }): VNode {
   const [expanded, expand] = useState('');
   return (
@@ -47,7 +49,7 @@ function Preview({
         {changes.slice(0, PREVIEW_KEYS).map(({ action, key, before, after }) => (
           <tr key={key}>
             <td>
-              <Badge tone={TONES[action]}>{action}</Badge>
+              {isSkipped ? <Badge>skipped</Badge> : <Badge tone={TONES[action]}>{action}</Badge>}
             </td>
             <td class="mono">
               {before || after ? (
@@ -231,7 +233,7 @@ function confirmDeletion(
       );
       if (!succeeded)
         throw new Error(
-          'Keys were written under this prefix after the preview. Nothing was deleted.',
+          'Keys were written under this prefix after the preview. Nothing was deleted. Cancel and preview again.',
         );
       const deleted = Number(responses[0].response_delete_range.deleted ?? 0);
       if (deleted === 0) return 'The keys were already deleted.';
@@ -287,20 +289,22 @@ export function rollBack(app: App, initial: string): Dialog {
   };
 }
 
-function rollbackPreview(changes: readonly RollbackChange[]): VNode {
+function rollbackPreview(changes: readonly RollbackChange[], isSkipped = false): VNode {
   const shown = changes.slice(0, PREVIEW_KEYS).map(({ action, keyBytes, current, target }) => ({
     action,
     key: latin1Of(keyBytes),
     before: current?.value,
     after: target?.value,
   }));
-  return <Preview changes={shown} total={changes.length} />;
+  return <Preview changes={shown} total={changes.length} isSkipped={isSkipped} />;
 }
 
 function confirmRollback({ gateway, go }: App, plan: RollbackPlan, scope: string): Dialog {
   const { changes, expired, unchanged } = plan;
   const skipped =
-    expired.length > 0 ? ` Skipping ${countOf(expired.length, 'key')} whose lease has ended.` : '';
+    expired.length > 0
+      ? ` Skipping ${countOf(expired.length, 'key')} whose lease expired or was revoked.`
+      : '';
   const totals = totalsText(changes, unchanged) + skipped;
   if (changes.length === 0) return { title: 'Nothing to roll back', body: totals };
   return {
@@ -334,7 +338,7 @@ function confirmRollback({ gateway, go }: App, plan: RollbackPlan, scope: string
             <p class="warning">
               Skipped {countOf(conflicts.length, 'key')} that changed after the preview.
             </p>
-            {rollbackPreview(conflicts)}
+            {rollbackPreview(conflicts, true)}
           </>
         ),
       };

@@ -111,6 +111,13 @@ function KeyItem({ row, preview }: { row: KeyRow; preview: Preview | undefined }
   );
 }
 
+/** Down moves from the filter to the first row. */
+export function enterList(event: KeyboardEvent): void {
+  if (event.key !== 'ArrowDown') return;
+  document.querySelector<HTMLElement>('[data-row]')?.focus();
+  event.preventDefault();
+}
+
 /** Up, Down, Home and End move between rows. Right and Left expand and collapse a folder. */
 export function moveFocus(event: KeyboardEvent): void {
   const target = event.target as HTMLElement;

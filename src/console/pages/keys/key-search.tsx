@@ -106,7 +106,7 @@ export function KeySearch(): VNode {
           placeholder="Text in any part of a key"
           required
         />
-        <Field label="Values too" name="values" type="checkbox" />
+        <Field label="Search values" name="values" type="checkbox" />
         <button type="submit">Find</button>
       </form>
       <div class="summary">

@@ -8,7 +8,7 @@ import { isWritable, useApp } from '../../ui/context.js';
 import { Action, Button, Empty } from '../../ui/controls.js';
 import { deletePrefix, exportPrefix, importFile, rollBack } from './bulk-actions.js';
 import { type Draft, KeyEditor } from './key-editor.js';
-import { KeyList } from './key-list.js';
+import { enterList, KeyList } from './key-list.js';
 import { KeyPanel } from './key-panel.js';
 import { KeySearch } from './key-search.js';
 import { useKeyTree } from './use-key-tree.js';
@@ -58,6 +58,7 @@ export function KeysPage(): VNode {
               autocomplete="off"
               value={keyText(prefix)}
               onInput={(event) => go({ prefix: keyOfText(event.currentTarget.value) }, true)}
+              onKeyDown={enterList}
             />
             {mayWrite && (
               <Button
