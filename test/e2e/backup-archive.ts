@@ -28,9 +28,7 @@ export async function untilArchived(url: string, revision: number): Promise<void
   const archive = archiveAt(url);
   await until(async () => {
     const histories = await readHistories(archive).catch(() => []);
-    // A new base is a range of its own until the segment that leads to it has been uploaded.
-    const ranges = histories.at(-1)?.ranges.filter((one, i) => i === 0 || one.segments.length > 0);
-    return (ranges?.at(-1)?.last.revision ?? 0) >= revision;
+    return (histories.at(-1)?.ranges.at(-1)?.last.revision ?? 0) >= revision;
   });
   archive.store.close();
 }

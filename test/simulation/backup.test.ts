@@ -360,3 +360,12 @@ scenario('an uploader that is cut off from the cluster reports a growing lag', a
   cluster.bucket.faultOf = () => undefined;
   assert.equal(await cluster.valueAt({}), 'missed');
 });
+
+scenario('a base is stored only after the changes that lead to it', async (cluster) => {
+  await cluster.begin(1, { snapshotIntervalMs: 1300 });
+  for (let i = 0; i < 60; i++) {
+    await cluster.write('v', 1, 70);
+    assert.equal((await cluster.ranges()).length, 1);
+  }
+  assert.ok((await cluster.ranges())[0].bases.length > 3);
+});

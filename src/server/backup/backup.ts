@@ -112,6 +112,9 @@ export class Backup {
     buffer.skipTo(this.member.appliedIndex);
     if (this.role.followLeadership(this.isPending)) this.dueMs.survey = 0;
     this.base?.protectQuota();
+    const { position } = this;
+    const tip = position && { timelineId: position.timelineId, index: position.tip.index };
+    if (this.base?.completeAfter(tip)) this.dueMs.flush = 0;
     this.contact.step(this.nowMs, this.role.isActive);
     this.updateMetrics();
     if (this.mayStop()) this.close();

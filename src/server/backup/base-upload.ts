@@ -1,4 +1,6 @@
 // Streams a pinned database root to the archive, in the format of `etcdctl snapshot save`.
+//
+// The last piece waits for the segments that lead to the base, so that no gap appears before it.
 
 import type { IncrementalHash } from '../../host/host.js';
 import { BackupError, type StoreDone, type Upload } from '../../host/object-store.js';
@@ -13,6 +15,7 @@ const QUOTA_SHARE_USED_MAX = 0.9;
 const QUOTA_SHARE_PINNED_MAX = 0.02;
 
 interface Stream {
+  readonly timelineId: string;
   readonly pin: RootPin;
   readonly point: Point;
   readonly upload: Upload;
@@ -28,6 +31,9 @@ export class BaseUpload {
   private pin: RootPin | undefined;
   private upload: Upload | undefined;
   private canceled: BackupError | undefined;
+  private waiting:
+    | { readonly timelineId: string; readonly index: number; resume(): void }
+    | undefined;
 
   constructor(member: BackedUpMember, target: BackupTarget, done: StoreDone<Point>) {
     this.member = member;
@@ -65,6 +71,20 @@ export class BaseUpload {
     this.upload = undefined;
   }
 
+  /**
+   * Completes a waiting upload, unless `tip` is on its timeline and before it. Returns whether it still
+   * waits. An undefined tip stands for a timeline that this member cannot continue.
+   */
+  completeAfter(tip: { readonly timelineId: string; readonly index: number } | undefined): boolean {
+    const waiting = this.waiting;
+    if (waiting === undefined) return false;
+    const isAhead = tip?.timelineId === waiting.timelineId && tip.index < waiting.index;
+    if (isAhead && this.canceled === undefined) return true;
+    this.waiting = undefined;
+    waiting.resume();
+    return false;
+  }
+
   /** Pinned pages cannot be reused, so a slow target could otherwise cause a NOSPACE alarm. */
   protectQuota(): void {
     const { backend } = this.member.state;
@@ -87,6 +107,7 @@ export class BaseUpload {
     );
     this.upload = store.create(name, pin.sizeBytes);
     return {
+      timelineId,
       pin,
       point,
       upload: this.upload,
@@ -97,7 +118,7 @@ export class BaseUpload {
   }
 
   private send(stream: Stream, offset: number): void {
-    const { pin, point, upload, envelope, sum, piece } = stream;
+    const { timelineId, pin, point, upload, envelope, sum, piece } = stream;
     if (this.endIfCanceled()) return;
     pin.read(piece.subarray(0, -SHA256_BYTES), offset, (bytes) => {
       if (this.endIfCanceled()) return;
@@ -105,10 +126,15 @@ export class BaseUpload {
       sum.update(bytes);
       if (isLast) piece.set(sum.digest(), bytes.length);
       const payload = isLast ? piece.subarray(0, bytes.length + SHA256_BYTES) : bytes;
-      upload.write(envelope?.seal(payload, isLast) ?? [payload], isLast, (error) => {
-        if (error !== undefined || isLast) this.end(error ?? point);
-        else this.send(stream, offset + bytes.length);
-      });
+      const write = (): void => {
+        if (this.endIfCanceled()) return;
+        upload.write(envelope?.seal(payload, isLast) ?? [payload], isLast, (error) => {
+          if (error !== undefined || isLast) this.end(error ?? point);
+          else this.send(stream, offset + bytes.length);
+        });
+      };
+      if (isLast) this.waiting = { timelineId, index: point.index, resume: write };
+      else write();
     });
   }
 
