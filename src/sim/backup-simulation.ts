@@ -79,7 +79,12 @@ class BackupSimulation {
     for (const client of clients) client.close();
     for (const { running } of cluster.members) running.crash();
     await cluster.sleep(100);
-    const { revision } = await cluster.restore({});
+    const { revision } = await cluster.restore({}).catch(async (error: Error) => {
+      // After a gap, two timelines can overlap. The operator must then name the one that goes further.
+      if (!mayHaveGaps || !error.message.includes('written at the same time')) throw error;
+      const ranges = await cluster.ranges();
+      return cluster.restore({}, ranges.sort((a, b) => b.last.revision - a.last.revision)[0]);
+    });
     if (revision < acknowledged)
       violation(`the backup ends at revision ${revision}, before ${acknowledged}`);
     await this.checkArchive(mayHaveGaps);
