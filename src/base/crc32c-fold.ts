@@ -1,14 +1,15 @@
-// Reduces a long input to 3,344 bytes with the same CRC-32C, using only WebAssembly SIMD XORs.
+// Reduces a long input to 1,672 bytes with the same CRC-32C, using only WebAssembly SIMD XORs.
 //
 // x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of the CRC-32C polynomial. Squaring over GF(2)
-// doubles every exponent, so the same holds with 16-byte words in place of bits. Dividing the input
-// by it takes five XORs per word and does not change the remainder that the CRC is.
+// doubles every exponent, so the same holds with 8-byte words in place of bits. Dividing the input
+// by it takes five XORs per pair of words and does not change the remainder that the CRC is.
 
-const WORD_BYTES = 16;
+const WORD_BYTES = 8;
+const VECTOR_BYTES = 16;
 const DEGREE = 209;
 /** How many words ahead a quotient word takes effect. */
 const DISTANCES = [144, 54, 39, 14, 0].map((exponent) => DEGREE - exponent);
-const REMAINDER_BYTES = DEGREE * WORD_BYTES;
+export const REMAINDER_BYTES = DEGREE * WORD_BYTES;
 /** Input is processed in windows that fit the level 1 cache, after the last quotient words. */
 const WINDOW_BYTES = 24 * 1024;
 
@@ -22,8 +23,8 @@ declare const WebAssembly: {
 type XorWords = (history: number, target: number, end: number) => void;
 
 /**
- * Takes whole words, more than the result has, and the checksum before them. The result is valid
- * until the next call, and is to be checksummed from an empty register.
+ * Takes REMAINDER_BYTES plus a positive multiple of 16 bytes, and the checksum before them. The result
+ * is valid until the next call, and is to be checksummed from an empty register.
  */
 export type Fold = (crc: number, bytes: Uint8Array) => Uint8Array;
 
@@ -71,7 +72,14 @@ function moduleBytes(): Uint8Array {
     ...number(offset),
   ];
   const xor = [0xfd, 0x51];
-  const advance = (local: number): number[] => [...get(local), 0x41, WORD_BYTES, 0x6a, 0x21, local];
+  const advance = (local: number): number[] => [
+    ...get(local),
+    0x41,
+    VECTOR_BYTES,
+    0x6a,
+    0x21,
+    local,
+  ];
   const body = [
     [0], // no locals
     [0x03, 0x40], // loop

@@ -66,7 +66,7 @@ test('long inputs give the same checksum with and without WebAssembly', () => {
   assert.notEqual(createFold(), undefined);
   const random = createPrng(1);
   const bytes = Uint8Array.from({ length: 100_000 }, () => random.below(256));
-  const edges = [6144, 2 * 3344, 3344 + 24_576, 3344 + 2 * 24_576];
+  const edges = [3072, 2 * 1672, 1672 + 24_576, 1672 + 2 * 24_576];
   const lengths = edges.flatMap((edge) => [-16, -1, 0, 1, 16].map((offset) => edge + offset));
   for (const length of [...lengths, ...edges.map(() => random.below(99_000))]) {
     const start = random.below(40);

@@ -11,14 +11,14 @@
 // member. Guarded by bench/micro/wal.ts.
 // Source: RFC 3720 appendix B.4 for the check values; Go's hash/crc32 for the chaining.
 
-import { createFold, type Fold } from './crc32c-fold.js';
+import { createFold, type Fold, REMAINDER_BYTES } from './crc32c-fold.js';
 
 const POLYNOMIAL = 0x82f63b78;
 const SLICES = 16;
 /** From here on a view of words is worth its 100 ns. */
 const WORDS_BYTES_MIN = 1024;
 /** From here on folding the input first is faster. */
-const FOLDED_BYTES_MIN = 6144;
+const FOLDED_BYTES_MIN = 3072;
 /** Compiled on first use, since most programs never need it. */
 const compiled: { isTried: boolean; fold: Fold | undefined } = { isTried: false, fold: undefined };
 const HAS_LITTLE_END_FIRST = new Uint8Array(Int32Array.of(1).buffer)[0] === 1;
@@ -82,7 +82,7 @@ function crcFolded(crc: number, bytes: Uint8Array, start: number, end: number): 
   if (!compiled.isTried) compiled.fold = createFold();
   compiled.isTried = true;
   if (compiled.fold === undefined) return crcInWords(crc, bytes, start, end);
-  const wordsEnd = end - ((end - start) % 16);
+  const wordsEnd = end - ((end - start - REMAINDER_BYTES) % 16);
   const remainder = compiled.fold(crc, bytes.subarray(start, wordsEnd));
   // The checksum is the inverted register, so this one starts it at zero.
   return crc32c(crc32c(0xffffffff, remainder), bytes, wordsEnd, end);
