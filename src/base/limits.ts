@@ -76,6 +76,8 @@ export const RAFT_OUTPUTS_PER_TURN_MAX = 64;
 
 /** A WAL segment is cut after the batch that crosses this size (etcd: SegmentSizeBytes). */
 export const WAL_SEGMENT_BYTES = 64_000_000;
+/** Direct I/O needs writes of whole blocks. This size suits disks with 512-byte and 4 KiB sectors. */
+export const DISK_BLOCK_BYTES = 4096;
 /** One WAL write; larger groups are written in several. */
 export const WAL_WRITE_BYTES_MAX = 1_048_576;
 /** The buffer of WAL writes grows for large requests; up to here it stays so (1.5 MB is usual). */

@@ -25,6 +25,7 @@ import {
 import { dirname, resolve } from 'node:path';
 import { assert } from '../../base/assert.js';
 import type { Border } from './border.js';
+import { AlignedBuffers, openDirect } from './direct-writes.js';
 import { syncDirectory, syncDirectoryNow } from './directory-sync.js';
 import { DiskCalls } from './disk-calls.js';
 import { atOnce, toDiskError } from './disk-error.js';
@@ -62,6 +63,7 @@ const MODE_FLAGS: Readonly<Record<OpenOptions['mode'], number>> = {
 export class NodeDisk implements Disk {
   protected readonly border: Border;
   protected readonly calls = new DiskCalls();
+  private readonly buffers = new AlignedBuffers();
 
   constructor(border: Border) {
     this.border = border;
@@ -82,7 +84,9 @@ export class NodeDisk implements Disk {
       closeSync(fd);
       throw new DiskError('EISDIR', 'open', path);
     }
-    return new NodeFile({ border: this.border, calls: this.calls, path, fd });
+    const directFd = options.dsync === true ? openDirect(path) : undefined;
+    const direct = directFd === undefined ? undefined : { fd: directFd, buffers: this.buffers };
+    return new NodeFile({ border: this.border, calls: this.calls, path, fd, direct });
   }
 
   stat(path: string): FileStat | undefined {

@@ -25,6 +25,7 @@ import {
 import { assert } from '../../base/assert.js';
 import type { Border } from './border.js';
 import { CachedReads } from './cached-reads.js';
+import { type AlignedBuffers, isBlockAligned } from './direct-writes.js';
 import type { DiskCalls } from './disk-calls.js';
 import { atOnce, toDiskError } from './disk-error.js';
 import { type DiskDone, DiskError, type DiskFile } from '../host.js';
@@ -39,6 +40,8 @@ interface WriteInFlight {
   readonly startBytes: number;
   readonly endBytes: number;
   readonly done: DiskDone;
+  /** The aligned copy of `bytes`, while a direct write has it. */
+  aligned: Uint8Array | undefined;
   /** Bytes that the disk has taken so far. */
   written: number;
   retries: number;
@@ -62,6 +65,14 @@ interface ReadInFlight {
   retries: number;
 }
 
+export interface NodeFileOptions {
+  readonly border: Border;
+  readonly calls: DiskCalls;
+  readonly path: string;
+  readonly fd: number;
+  readonly direct?: { readonly fd: number; readonly buffers: AlignedBuffers } | undefined;
+}
+
 export class NodeFile implements DiskFile {
   readonly path: string;
   /** Changes only on Windows, while the file is idle (windows-disk.ts). */
@@ -69,6 +80,8 @@ export class NodeFile implements DiskFile {
   onClosed: (() => void) | undefined;
   private readonly border: Border;
   private readonly calls: DiskCalls;
+  private readonly direct: NodeFileOptions['direct'];
+  private isDirect = true;
   private readonly writes: WriteInFlight[] = [];
   /** Calls that need the descriptor; a close waits for them. */
   private callsInFlight = 0;
@@ -78,12 +91,14 @@ export class NodeFile implements DiskFile {
   private isTruncating = false;
   private isClosed = false;
 
-  constructor(options: { border: Border; calls: DiskCalls; path: string; fd: number }) {
+  constructor(options: NodeFileOptions) {
     this.border = options.border;
     this.calls = options.calls;
     this.path = options.path;
     this.fd = options.fd;
     this.calls.opened(this.fd);
+    this.direct = options.direct;
+    if (this.direct !== undefined) this.calls.opened(this.direct.fd);
   }
 
   sizeBytes(): number {
@@ -148,11 +163,13 @@ export class NodeFile implements DiskFile {
   writeAt(bytes: Uint8Array, positionBytes: number, done: DiskDone): void {
     this.beginCall();
     assert(!this.isTruncating, 'a write waits for the truncation before it');
+    this.isDirect &&= isBlockAligned(positionBytes, bytes.length);
     const call: WriteInFlight = {
       bytes,
       startBytes: positionBytes,
       endBytes: positionBytes + bytes.length,
       done,
+      aligned: this.isDirect ? this.direct?.buffers.copyOf(bytes) : undefined,
       written: 0,
       retries: 0,
       waiting: undefined,
@@ -307,9 +324,18 @@ export class NodeFile implements DiskFile {
   }
 
   private continueWrite(call: WriteInFlight): void {
-    const { bytes, startBytes, written } = call;
+    const { bytes, aligned, startBytes, written } = call;
     const left = bytes.length - written;
-    write(this.fd, bytes, written, left, startBytes + written, (error, count) => {
+    const fd = (aligned && this.direct?.fd) ?? this.fd;
+    write(fd, aligned ?? bytes, written, left, startBytes + written, (error, count) => {
+      // EINVAL: the device needs a larger alignment, or a short write has left an unaligned rest.
+      const needsBuffering = aligned !== undefined && error?.code === 'EINVAL';
+      if (needsBuffering) {
+        this.isDirect = false;
+        this.releaseAligned(call);
+        this.continueWrite(call);
+        return;
+      }
       if (error !== null) {
         if (isPassing(error) && ++call.retries <= RETRIES_MAX) this.continueWrite(call);
         else this.endWrite(call, toDiskError(error, 'write', this.path));
@@ -323,7 +349,13 @@ export class NodeFile implements DiskFile {
     });
   }
 
+  private releaseAligned(call: WriteInFlight): void {
+    if (call.aligned !== undefined) this.direct?.buffers.release(call.aligned);
+    call.aligned = undefined;
+  }
+
   private endWrite(call: WriteInFlight, error: DiskError | undefined): void {
+    this.releaseAligned(call);
     const at = this.writes.indexOf(call);
     // Order does not matter: writes in flight never overlap (the caller's promise).
     const last = this.writes.pop();
@@ -341,6 +373,7 @@ export class NodeFile implements DiskFile {
    * to the thread pool. Any other close is done here and now, so that a lock is free at once.
    */
   private closeDescriptor(): void {
+    if (this.direct !== undefined && this.calls.mayClose(this.direct.fd)) closeSync(this.direct.fd);
     if (!this.calls.mayClose(this.fd)) return;
     if (fstatSync(this.fd).nlink > 0) closeSync(this.fd);
     // What matters was synced before; a late error of close has nobody to tell.

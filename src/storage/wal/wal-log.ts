@@ -31,7 +31,7 @@ import { SegmentPurge } from './wal-purge.js';
 import { EntryReadback, type EntriesDone, type EntryRange } from './wal-readback.js';
 import { RecordEncoder } from './wal-record.js';
 import { releasableCount, type SegmentName, segmentName } from './wal-segments.js';
-import { SegmentSpare, SPARE_NAME } from './wal-spare.js';
+import { SegmentSpare, SPARE_NAME, writeUnitBytes } from './wal-spare.js';
 import { WalTail } from './wal-tail.js';
 
 /** What the metrics of the log are fed with. */
@@ -478,7 +478,7 @@ export class Wal {
     filledTo: number,
     proceed: (step: () => void) => (error: DiskError | undefined) => void,
   ): void {
-    const { disk, directory, durableWrites, logger } = this.options;
+    const { disk, directory, durableWrites, logger, segmentBytes } = this.options;
     const segment = segmentName(this.tail.segment.sequence + 1, this.lastEncoded + 1);
     const { encoder } = this;
     encoder.clear();
@@ -486,15 +486,15 @@ export class Wal {
     encoder.metadata(this.metadata);
     this.encodeState();
     const positionBytes = encoder.end;
-    // Whole sectors: the head is written in one piece, and what follows begins on the next.
-    const head = encoder.bytes.subarray(0, encoder.padToSector(0, 8));
+    const head = encoder.bytes.subarray(0, encoder.padToSector(0, 8, writeUnitBytes(segmentBytes)));
     const path = `${directory}/${segment.name}`;
     const begin = () => {
       const { index, metadata, state, lastEncoded } = this;
       this.segments.push(segment);
       const start = { file, positionBytes, filledTo, index, metadata, hardState: state };
       const { crc } = encoder;
-      this.tail = this.makeTail({ ...start, crc, segments: this.segments, lastIndex: lastEncoded });
+      const { segments } = this;
+      this.tail = this.makeTail({ ...start, crc, segments, lastIndex: lastEncoded }, head);
       logger.info('created a new WAL segment', { path });
       this.busy = false;
       this.pump();
@@ -509,12 +509,12 @@ export class Wal {
     file.writeAt(head, 0, written);
   }
 
-  private makeTail(start: WalStart): WalTail {
+  private makeTail(start: WalStart, head?: Uint8Array): WalTail {
     const { segmentBytes, timers } = this.options;
     const segment = start.segments[start.segments.length - 1];
     const { file, positionBytes, filledTo } = start;
     const onFillError = (error: DiskError) => this.spareFailed(error);
-    const place = { segment, file, positionBytes, filledTo };
+    const place = { segment, file, positionBytes, filledTo, head };
     const makeRoom = (done: () => void) => this.spare.giveRoom(done);
     return new WalTail({ ...place, segmentBytes, timers, onFillError, makeRoom });
   }

@@ -17,7 +17,7 @@
 
 import { assert } from '../../base/assert.js';
 import { crc32c } from '../../base/crc32c.js';
-import { WAL_BUFFER_KEPT_BYTES } from '../../base/limits.js';
+import { DISK_BLOCK_BYTES, WAL_BUFFER_KEPT_BYTES } from '../../base/limits.js';
 import { COUNTER_END } from '../../base/units.js';
 import {
   decodeEntry,
@@ -59,7 +59,7 @@ export class RecordEncoder {
   constructor(options: { crc: number; capacityBytes: number }) {
     this.crc = options.crc;
     this.capacityBytes = options.capacityBytes;
-    this.bytes = new Uint8Array(options.capacityBytes);
+    this.bytes = allocate(options.capacityBytes);
   }
 
   /**
@@ -68,7 +68,7 @@ export class RecordEncoder {
    */
   clear(): void {
     this.end = 0;
-    if (this.bytes.length > WAL_BUFFER_KEPT_BYTES) this.bytes = new Uint8Array(this.capacityBytes);
+    if (this.bytes.length > WAL_BUFFER_KEPT_BYTES) this.bytes = allocate(this.capacityBytes);
   }
 
   /** HOT: wal. */
@@ -130,12 +130,20 @@ export class RecordEncoder {
    * Appends at least `bytesMin` zeros, and as many more as bring `position` + end to a sector's
    * end.
    */
-  padToSector(position: number, bytesMin: number): number {
+  padToSector(position: number, bytesMin: number, sectorBytes = SECTOR_BYTES): number {
     const wanted = position + this.end + bytesMin;
-    const paddedEnd = Math.ceil(wanted / SECTOR_BYTES) * SECTOR_BYTES - position;
+    const paddedEnd = Math.ceil(wanted / sectorBytes) * sectorBytes - position;
     this.grow(paddedEnd);
     this.bytes.fill(0, this.end, paddedEnd);
     return paddedEnd;
+  }
+
+  /** Returns `prefix`, which is shorter than a disk block, followed by bytes [0, end). */
+  withPrefix(prefix: Uint8Array, end: number): Uint8Array {
+    const { buffer, byteOffset } = this.bytes;
+    const whole = new Uint8Array(buffer, byteOffset - prefix.length, prefix.length + end);
+    whole.set(prefix);
+    return whole;
   }
 
   private block(type: number, data: Uint8Array): void {
@@ -194,10 +202,15 @@ export class RecordEncoder {
     let grownBytes = 2 * this.bytes.length;
     // Never just enough: a state and the padding follow.
     while (grownBytes < sizeBytes) grownBytes *= 2;
-    const grown = new Uint8Array(grownBytes);
+    const grown = allocate(grownBytes);
     grown.set(this.bytes.subarray(0, this.end));
     this.bytes = grown;
   }
+}
+
+/** Leaves space in front for `withPrefix`. */
+function allocate(sizeBytes: number): Uint8Array {
+  return new Uint8Array(DISK_BLOCK_BYTES + sizeBytes).subarray(DISK_BLOCK_BYTES);
 }
 
 /** Bytes of the record whose length field stands at `at`. */

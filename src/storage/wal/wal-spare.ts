@@ -16,7 +16,12 @@
 // back what it has taken: the log needs it first.
 
 import { assert } from '../../base/assert.js';
-import { WAL_FILL_BYTES, WAL_FILL_PAUSE_MS, WAL_FILL_REST_MS } from '../../base/limits.js';
+import {
+  DISK_BLOCK_BYTES,
+  WAL_FILL_BYTES,
+  WAL_FILL_PAUSE_MS,
+  WAL_FILL_REST_MS,
+} from '../../base/limits.js';
 import {
   type Disk,
   type DiskDone,
@@ -37,6 +42,11 @@ const ZEROS = new Uint8Array(WAL_FILL_BYTES);
 export function fillPieceBytes(segmentBytes: number): number {
   const sectors = Math.floor(segmentBytes / 16 / SECTOR_BYTES);
   return Math.min(WAL_FILL_BYTES, Math.max(sectors, 1) * SECTOR_BYTES);
+}
+
+/** The unit of WAL writes. It divides the fill's pieces, which are smaller in tiny segments. */
+export function writeUnitBytes(segmentBytes: number): number {
+  return fillPieceBytes(segmentBytes) % DISK_BLOCK_BYTES === 0 ? DISK_BLOCK_BYTES : SECTOR_BYTES;
 }
 
 /**

@@ -1,10 +1,10 @@
 // The segment that is being appended to: one write in flight, zeros kept ready in front of it.
 //
-// Every write ends with at least eight zero bytes and fills its last sector, so that a frame of
-// length 0 always follows the last record, whatever lay there before; the next write begins over
-// those zeros.
+// Every write covers whole blocks, so that the host can use direct I/O. It starts by repeating the
+// bytes that its first block already has, as the page cache would. It ends with at least eight zero
+// bytes, so that a frame of length 0 always follows the last record, whatever lay there before.
 //
-//   position          position'         (sector)                fill target
+//   position          position'         (block)                 fill target
 //   | records … | zeros |  zeros from the fill  . . . . . . . . . |   holes or unknown bytes
 //
 // The fill stays far enough ahead that it seldom meets the writer. When it does, the write waits
@@ -14,13 +14,15 @@ import { FRAME_HEADER_BYTES, type RecordEncoder } from './wal-record.js';
 import { WAL_FILL_AHEAD_BYTES, WAL_LARGE_WRITE_BYTES } from '../../base/limits.js';
 import type { DiskDone, DiskError, DiskFile, Timers } from '../../host/host.js';
 import type { SegmentName } from './wal-segments.js';
-import { fillPieceBytes, fillTarget, ZeroFill } from './wal-spare.js';
+import { fillPieceBytes, fillTarget, writeUnitBytes, ZeroFill } from './wal-spare.js';
 
 export interface TailOptions {
   readonly segment: SegmentName;
   readonly file: DiskFile;
   /** Where the next record goes. */
   readonly positionBytes: number;
+  /** The segment's bytes before `positionBytes`. Without them, the last block is read from the file. */
+  readonly head?: Uint8Array | undefined;
   /** Zeros lie from there up to here, in blocks that were written. */
   readonly filledTo: number;
   readonly segmentBytes: number;
@@ -37,6 +39,8 @@ export class WalTail {
   private readonly segmentBytes: number;
   private readonly fill: ZeroFill;
   private readonly pieceBytes: number;
+  /** Starts with the bytes of the block that contains `position`, up to it. */
+  private readonly lastBlock: Uint8Array;
   private readonly makeRoom: TailOptions['makeRoom'];
   private isClosed = false;
 
@@ -48,6 +52,10 @@ export class WalTail {
     this.segmentBytes = options.segmentBytes;
     const { file, timers } = options;
     this.pieceBytes = fillPieceBytes(options.segmentBytes);
+    this.lastBlock = new Uint8Array(writeUnitBytes(options.segmentBytes));
+    const prefix = this.prefix();
+    if (options.head === undefined) file.readAt(prefix, this.position - prefix.length);
+    else prefix.set(options.head.subarray(this.position - prefix.length, this.position));
     const from = Math.max(options.filledTo, this.pieceBehind(this.position));
     const { pieceBytes } = this;
     this.fill = new ZeroFill({
@@ -69,11 +77,14 @@ export class WalTail {
 
   /** Appends what `encoder` holds; `position` moves when it is written. */
   write(encoder: RecordEncoder, done: DiskDone): void {
-    const paddedBytes = encoder.padToSector(this.position, FRAME_HEADER_BYTES);
-    const bytes = encoder.bytes.subarray(0, paddedBytes);
-    const start = this.position;
-    const recordsEnd = start + encoder.end;
-    this.fill.skipTo(this.pieceBehind(start + paddedBytes));
+    const unitBytes = this.lastBlock.length;
+    const paddedBytes = encoder.padToSector(this.position, FRAME_HEADER_BYTES, unitBytes);
+    const bytes = encoder.withPrefix(this.prefix(), paddedBytes);
+    const start = this.position - (this.position % unitBytes);
+    const recordsEnd = this.position + encoder.end;
+    const lastBlockAt = recordsEnd - (recordsEnd % unitBytes) - start;
+    this.lastBlock.set(bytes.subarray(lastBlockAt, recordsEnd - start));
+    this.fill.skipTo(this.pieceBehind(start + bytes.length));
     if (paddedBytes >= Math.min(2 * this.pieceBytes, WAL_LARGE_WRITE_BYTES)) this.fill.rest();
     const end = (error: DiskError | undefined) => {
       this.position = recordsEnd;
@@ -86,7 +97,7 @@ export class WalTail {
         if (error?.isOutOfSpace() !== true) end(error);
         else this.makeRoom(() => this.file.writeAt(bytes, start, end));
       });
-    if (this.fill.collides(start, start + paddedBytes)) this.fill.whenIdle(issue);
+    if (this.fill.collides(start, start + bytes.length)) this.fill.whenIdle(issue);
     else issue();
   }
 
@@ -120,6 +131,10 @@ export class WalTail {
       this.file.close();
       done();
     });
+  }
+
+  private prefix(): Uint8Array {
+    return this.lastBlock.subarray(0, this.position % this.lastBlock.length);
   }
 
   private advanceFill(): void {

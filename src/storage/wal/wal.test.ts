@@ -523,3 +523,33 @@ test('the log says when it has too much to write, and when there is room', () =>
   assert.ok(roomAt >= 0 && roomAt <= 64 << 20);
   assert.equal(wal.backlogBytes(), 0);
 });
+
+test('every write covers whole blocks, across segments and a restart', () => {
+  const unaligned: string[] = [];
+  let writes = 0;
+  const disk = (time: VirtualTime): Disk => {
+    const memory = new MemoryDisk(time);
+    const open = memory.open.bind(memory);
+    memory.open = (path, options) => {
+      const file = open(path, options);
+      const writeAt = file.writeAt.bind(file);
+      file.writeAt = (bytes, at, done) => {
+        writes++;
+        if (at % 4096 !== 0 || bytes.length % 4096 !== 0) unaligned.push(`${at}+${bytes.length}`);
+        writeAt(bytes, at, done);
+      };
+      return file;
+    };
+    return memory;
+  };
+  const world = new WalWorld({ segmentBytes: 65_536, disk });
+  const first = world.create();
+  fill(world, first, { from: 1, to: 150, size: 1001 });
+  first.close(() => undefined);
+  world.time.advance(1000);
+  const second = world.open();
+  fill(world, second, { from: 150, to: 300, size: 1001 });
+  assert.ok(writes >= 299 && second.segmentNames().length > 3);
+  assert.deepEqual(unaligned, []);
+  assert.deepEqual(world.replayed().entries, entries({ from: 1, to: 300, term: 1, size: 1001 }));
+});
