@@ -307,6 +307,8 @@ export const QUOTED_CHARACTERS_MAX = 1000;
 
 /** DATA and HEADERS that we accept in one frame, announced to the other side (etcd: 16384). */
 export const HTTP2_FRAME_BYTES_MAX = 16_384;
+/** How long a server's PING acknowledgement may wait for other frames to the same client. */
+export const HTTP2_PING_ACK_DELAY_MS = 5;
 /** Window of a new stream, announced (etcd: 65535); large messages are granted more one by one. */
 export const HTTP2_STREAM_WINDOW_BYTES = 65_535;
 /** Window of a connection: bytes in flight only, what has arrived is given back at once. */

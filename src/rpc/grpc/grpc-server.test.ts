@@ -334,6 +334,33 @@ test('pings: four fast ones of the client are too many', () => {
   assert.ok(raw.ended);
 });
 
+test('pings: one after a response is acknowledged with the next response, or within 5 ms', () => {
+  const world = new RpcWorld();
+  const raw = world.raw().open().call(1, ECHO, 'hello');
+  const acksAfterPing = () => {
+    world.settle();
+    raw.frame(FrameType.ping, 0, 0, '12345678');
+    world.settle();
+    return raw.of(FrameType.ping).length;
+  };
+  assert.equal(acksAfterPing(), 0);
+  raw.call(3, ECHO, 'hello');
+  assert.equal(acksAfterPing(), 1);
+  world.time.advance(5);
+  assert.equal(raw.of(FrameType.ping).length, 2);
+  assert.equal(acksAfterPing(), 3, 'a keepalive does not wait');
+});
+
+test('pings: the acknowledgement does not wait while a response needs a larger window', () => {
+  const world = new RpcWorld();
+  world.methods.unary('/test.Test/Large', (call) => call.respond(new Uint8Array(200_000)));
+  const raw = world.raw().open().call(1, '/test.Test/Large', '');
+  world.settle();
+  raw.frame(FrameType.ping, 0, 0, '12345678');
+  world.settle();
+  assert.equal(raw.of(FrameType.ping).length, 1);
+});
+
 test('requests that wait for an answer may take so much memory, of one client half as much', () => {
   const world = new RpcWorld({ grpc: { requestsBytesMax: 10_000 } });
   const waiting: ServerCall[] = [];

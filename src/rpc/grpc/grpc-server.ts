@@ -121,6 +121,7 @@ export class GrpcServer {
     this.state = 'closed';
     for (const timer of this.stopTimers) timer.cancel();
     for (const session of [...this.sessions]) session.socket.reset();
+    this.flusher.close();
     this.answerBudget.close();
     this.callWheel.close();
     this.keepaliveWheel.close();

@@ -17,7 +17,7 @@ import type { ConnectionOwner, Http2Options } from '../../wire/http2/owner.js';
 import { Output, type Slab, SlabPool } from '../../wire/http2/output.js';
 import type { Http2Stream } from '../../wire/http2/streams.js';
 import type { HeaderList } from '../../wire/headers.js';
-import { HTTP2_OUTPUT_PAUSE_BYTES, SLICE_MS } from '../../base/limits.js';
+import { HTTP2_OUTPUT_PAUSE_BYTES, HTTP2_PING_ACK_DELAY_MS, SLICE_MS } from '../../base/limits.js';
 import type {
   Clock,
   Connection,
@@ -60,6 +60,8 @@ export class Flusher {
   private dirty: Http2Socket[] = [];
   private dirtyAt = 0;
   private isArranged = false;
+  private readonly deferred: Http2Socket[] = [];
+  private deferredTimer: TimerHandle | undefined = undefined;
 
   constructor(ports: { readonly clock: Clock; readonly timers: Timers }) {
     this.clock = ports.clock;
@@ -72,6 +74,21 @@ export class Flusher {
     this.isArranged = true;
     this.timers.endOfTurn(this.run);
   }
+
+  /** Writes the socket after a short delay, unless other output has done so by then. */
+  addDeferred(socket: Http2Socket): void {
+    this.deferred.push(socket);
+    this.deferredTimer ??= this.timers.after(HTTP2_PING_ACK_DELAY_MS, this.runDeferred);
+  }
+
+  close(): void {
+    this.deferredTimer?.cancel();
+  }
+
+  private readonly runDeferred = (): void => {
+    this.deferredTimer = undefined;
+    for (const socket of this.deferred.splice(0)) if (socket.http2.hasOutput()) socket.onOutput();
+  };
 
   release(slabs: readonly Slab[]): void {
     for (let i = 0; i < slabs.length; i++) this.pool.release(slabs[i] as Slab);
@@ -195,6 +212,10 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
     if (this.isDirty || this.isFull || this.isClosed) return;
     this.isDirty = true;
     this.options.flusher.add(this);
+  }
+
+  onDeferrableOutput(): void {
+    this.options.flusher.addDeferred(this);
   }
 
   onGoAway(code: number, debug: string): void {

@@ -73,6 +73,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   private highestResetId = 0;
   private readonly kept: KeptHeaders;
   private wantsOutput = false;
+  private hasSentSincePing = false;
   private peerGoesAway = false;
   /** GOAWAY with a last stream: newer ones are not served. */
   private refusesStreams = false;
@@ -437,8 +438,14 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
     if (streamId !== 0) return this.fail(ErrorCode.protocolError, 'PING on a stream');
     if ((flags & FrameFlag.ack) !== 0) return this.owner.onPong();
     if (!this.countIdleFrame()) return;
+    // grpc-go pings after every response to estimate the bandwidth. Unless data waits for its window,
+    // the acknowledgement can share a packet with the next response.
+    const followsResponse = this.isServer && this.hasSentSincePing;
+    const mayWait = followsResponse && !this.sender.hasOutput() && this.sender.queuedBytes === 0;
+    this.hasSentSincePing = false;
     this.sender.ping(FrameFlag.ack, bytes, start);
-    this.announceOutput();
+    if (mayWait && this.owner.onDeferrableOutput !== undefined) this.owner.onDeferrableOutput();
+    else this.announceOutput();
     if (!this.conduct.mayPing(this.streams.size)) {
       this.fail(ErrorCode.enhanceYourCalm, 'too_many_pings');
     }
@@ -495,6 +502,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   }
 
   onProgress(): void {
+    this.hasSentSincePing = true;
     this.conduct.forgivePings();
   }
 

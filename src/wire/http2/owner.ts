@@ -12,6 +12,8 @@ export interface ConnectionOwner {
   /** Something waits to be written: call `produce` soon. */
   onOutput(): void;
   /** The other side opens or takes no more streams. */
+  /** There is output that may wait a few milliseconds for more. Default: `onOutput`. */
+  onDeferrableOutput?(): void;
   onGoAway(code: number, debug: string): void;
   /** Over: write what is left, then close. `code` as in GOAWAY. */
   onOver(code: number): void;
