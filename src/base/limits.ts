@@ -497,6 +497,8 @@ export const JOIN_RETRY_MS = 250;
 export const FEW_LEARNERS_MAX = 3;
 /** How often a read replica measures its lag within --read-replica-max-lag. */
 export const REPLICA_PROBES_PER_LAG = 10;
+/** The lag grows between probes, so long intervals would report a healthy replica as behind. */
+export const REPLICA_PROBE_INTERVAL_MS_MAX = 1000;
 /** Reads that make a replica's ReadIndex round full, so that it uses up a whole batch interval. */
 export const REPLICA_ROUND_READS = 10;
 /** Full rounds that an idle read replica may start without delay. */

@@ -6,6 +6,7 @@
 // partitions, a lost quorum, a slow link and a stalled disk. Linearizable reads do not depend on it.
 
 import {
+  REPLICA_PROBE_INTERVAL_MS_MAX,
   REPLICA_PROBES_PER_LAG,
   REPLICA_ROUND_READS,
   REPLICA_ROUNDS_BURST,
@@ -98,7 +99,8 @@ export class ReadReplica {
 
   private probe(startUs: number): void {
     const { log, options, read } = this.ports;
-    this.nextProbeUs = startUs + (options.lagMsMax * 1000) / REPLICA_PROBES_PER_LAG;
+    const shareMs = options.lagMsMax / REPLICA_PROBES_PER_LAG;
+    this.nextProbeUs = startUs + Math.min(shareMs, REPLICA_PROBE_INTERVAL_MS_MAX) * 1000;
     read((error) => {
       if (error !== undefined) return;
       this.currentAtUs = Math.max(this.currentAtUs, startUs);
