@@ -7,6 +7,7 @@ import type { Disk, DiskDone, DiskFile, OpenOptions } from '../../src/host/host.
 /** What is left out, and nothing else. */
 export const LIES = [
   'log writes are not synchronous',
+  'log writes zero their first byte',
   'a full segment is not synced',
   'a new segment is not synced',
   'the log directory is not synced',
@@ -155,7 +156,8 @@ class LyingFile implements DiskFile {
     else this.wrotePages = true;
     const isDatabase = this.path.endsWith('/db');
     if (isDatabase && positionBytes >= 2 * PAGE_BYTES) this.writeOverRoot();
-    this.real.writeAt(bytes, positionBytes, done);
+    const isZeroed = this.lie === 'log writes zero their first byte' && this.path.includes('/wal/');
+    this.real.writeAt(isZeroed ? bytes.with(0, 0) : bytes, positionBytes, done);
   }
 
   sync(done: DiskDone): void {

@@ -101,6 +101,7 @@ test('small segments and a restart: the same', { skip }, async (t) => {
 
 const NOTICED: Readonly<Record<Lie, Rule>> = {
   'log writes are not synchronous': 'answer before its log write was durable',
+  'log writes zero their first byte': 'stored record changed by a later write',
   'a full segment is not synced': 'segment named before the one before it was durable',
   'a new segment is not synced': 'segment named before it was durable',
   'the log directory is not synced': 'answer before its segment had a durable name',

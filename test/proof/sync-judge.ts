@@ -4,7 +4,7 @@
 //   answers    A put's answer begins only when the log write that holds its key is durable, and so
 //              are the names of that segment and of everything above it.
 //   segments   A segment gets its name only when its bytes, and the segment before, are durable;
-//              a directory when the names in it are.
+//              a directory when the names in it are. A later write repeats stored records unchanged.
 //   database   Pages → sync → meta → sync. No page of the durable root is written over, nor one of
 //              the root that is about to replace it.
 //   snapshots  The log names a snapshot only when the `.snap` file of that index is durable, name
@@ -20,11 +20,13 @@ import type { Acknowledged } from './put-load.js';
 import { TracedAnswers } from './traced-answers.js';
 import { PAGE_BYTES, TracedDatabase, type TracedRoot } from './traced-database.js';
 import { keysIn, snapshotIndexIn } from './traced-log.js';
+import { TracedSegment } from './traced-segment.js';
 
 export type Rule =
   | 'answer before its log write was durable'
   | 'answer before its segment had a durable name'
   | 'answer that was never seen, or key that was never logged'
+  | 'stored record changed by a later write'
   | 'segment named before it was durable'
   | 'segment named before the one before it was durable'
   | 'directory named before the names in it were durable'
@@ -59,8 +61,6 @@ interface LogWrite {
 }
 
 const SEGMENT = /^[0-9a-f]{16}-([0-9a-f]{16})\.wal$/;
-/** As strace writes a frame of length 0 at the begin of a write: zeros ahead of the records. */
-const ZEROS = /^[^"]*"(\\0){8}/;
 
 /** One life of the process. */
 export interface Life {
@@ -108,6 +108,10 @@ class SyncJudge {
   private readonly waiting: Map<string, string>;
   private readonly logged = new Map<string, LogWrite>();
   private readonly logWrites: LogWrite[] = [];
+  /** By segment name. */
+  private readonly contents = new Map<string, TracedSegment>();
+  /** Where the records end once a write has returned. */
+  private readonly pendingEnds = new Map<Call, { content: TracedSegment; end: number }>();
   /** Writes before this one are durable. */
   private durableWrites = 0;
   /** The newest segment that has a name. */
@@ -163,6 +167,8 @@ class SyncJudge {
       this.durableRoot = this.nextRoot;
       this.nextRoot = undefined;
     }
+    const pending = this.pendingEnds.get(call);
+    if (pending !== undefined && (call.result ?? 0) > 0) pending.content.end = pending.end;
     this.durableSnapshot = this.snapshots.get(call) ?? this.durableSnapshot;
   }
 
@@ -177,8 +183,15 @@ class SyncJudge {
 
   private beginLogWrite(call: Call, segment: TracedFile): void {
     const change = this.files.changeOf(call);
-    if (call.name !== 'pwrite64' || change === undefined || ZEROS.test(call.text)) return;
-    const bytes = bytesOf(call);
+    if (call.name !== 'pwrite64' || change === undefined) return;
+    const content = this.contents.get(segment.name) ?? new TracedSegment();
+    this.contents.set(segment.name, content);
+    const [written, position] = [bytesOf(call), positionOf(call)];
+    if (content.isChangedBy(written, position))
+      this.breach('stored record changed by a later write', segment.name, call);
+    const bytes = content.write(written, position);
+    if (bytes.length === 0) return;
+    this.pendingEnds.set(call, { content, end: content.end + bytes.length });
     this.segment = segment;
     const write = { segment, change, order: this.logWrites.length };
     this.logWrites.push(write);
