@@ -28,8 +28,12 @@ function failureOf(sabotage: Sabotage, seam: Seam = 'direct'): string {
 }
 
 /** One failure a seed, for those seeds in which the sabotage does harm. */
-function* failuresOf(sabotage: Sabotage, seam: Seam = 'direct'): Generator<string, undefined> {
-  for (let seed = 1; seed <= SEEDS_MAX; seed++) {
+function* failuresOf(
+  sabotage: Sabotage,
+  seam: Seam = 'direct',
+  from = 1,
+): Generator<string, undefined> {
+  for (let seed = from; seed < from + SEEDS_MAX; seed++) {
     const { failure } = simulate({ seed, seam, sabotage });
     if (failure !== undefined) yield failure;
   }
@@ -99,7 +103,8 @@ test('a start that trusts what a killed process left in the page cache', () => {
     withFiles(real, (file, path) => {
       if (path.endsWith('.wal')) file.syncNow = () => undefined;
     });
-  assert.match(failureOf({ host }), /^rule 3/);
+  // Few seeds do harm, because the next write repeats the log's last block and so makes it durable.
+  assert.match(failuresOf({ host }, 'direct', 47).next().value ?? 'none found', /^rule 3/);
 });
 
 test('a log that acknowledges before it has written', () => {

@@ -101,7 +101,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 3/,
-    seed: 21,
+    seed: 47,
   },
   {
     name: 'a new log whose names are not durable',
