@@ -101,7 +101,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 3/,
-    seed: 47,
+    seed: 39,
   },
   {
     name: 'a new log whose names are not durable',
