@@ -11,9 +11,9 @@ export interface ConnectionOwner {
   onStream(stream: Http2Stream, headers: HeaderList, ended: boolean): void;
   /** Something waits to be written: call `produce` soon. */
   onOutput(): void;
-  /** The other side opens or takes no more streams. */
   /** There is output that may wait a few milliseconds for more. Default: `onOutput`. */
   onDeferrableOutput?(): void;
+  /** The other side opens or takes no more streams. */
   onGoAway(code: number, debug: string): void;
   /** Over: write what is left, then close. `code` as in GOAWAY. */
   onOver(code: number): void;
