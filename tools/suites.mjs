@@ -8,6 +8,7 @@ import { dirname, join, relative } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { isQuick, isSlow } from './slow-tests.mjs';
+import { watchSuite } from './watchdog.mjs';
 
 export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..');
 
@@ -81,11 +82,14 @@ function suiteEnvironment() {
   return { npm_config_cafile: cafile, ...env };
 }
 
+/** In CI only, where nobody can look at a hang. The longest suite takes 15 minutes on two cores. */
+const SUITE_TIMEOUT_MS = process.env.CI === 'true' ? 45 * 60_000 : undefined;
+
 /**
  * Runs a suite; true if it has passed. What it prints comes in one piece at its end, since another
  * one may speak meanwhile.
  */
-export function runSuite({ name, command, args, env = {} }) {
+export function runSuite({ name, command, args, env = {}, timeoutMs = SUITE_TIMEOUT_MS }) {
   const startedMs = Date.now();
   const said = [];
   return new Promise((resolve) => {
@@ -97,16 +101,24 @@ export function runSuite({ name, command, args, env = {} }) {
     child.stdout.on('data', (part) => said.push(part));
     child.stderr.on('data', (part) => said.push(part));
     child.on('error', (error) => said.push(Buffer.from(`${error.message}\n`)));
+    let hasTimedOut = false;
+    if (timeoutMs !== undefined) {
+      watchSuite(child, timeoutMs, (report) => {
+        hasTimedOut = true;
+        said.push(Buffer.from(report));
+      });
+    }
     let cpu = '';
     child.on('exit', () => {
       cpu = cpuOfEnded();
     });
     child.on('close', (status) => {
       const seconds = ((Date.now() - startedMs) / 1000).toFixed(1);
-      const verdict = status === 0 ? 'passed' : 'FAILED';
+      const hasPassed = status === 0 && !hasTimedOut;
+      const verdict = hasPassed ? 'passed' : 'FAILED';
       said.push(Buffer.from(`suite ${name}: ${verdict} in ${seconds} s${cpu}\n`));
       process.stdout.write(Buffer.concat(said));
-      resolve(status === 0);
+      resolve(hasPassed);
     });
   });
 }
