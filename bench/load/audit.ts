@@ -3,15 +3,14 @@
 //
 //   --rounds N   3      --total N   puts in each run; 60000
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { measure, put } from './benchmark-tool.js';
+import { dataFolder, parseFlags } from './command-line.js';
 import type { Figures } from './figures-table.js';
 import { kindsOf, mediansOf, onServer } from './scene-bench.js';
 
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: {
     rounds: { type: 'string', default: '3' },
     total: { type: 'string', default: '60000' },
@@ -25,7 +24,7 @@ const workload = {
 };
 
 async function run(isAudited: boolean): Promise<Figures> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-bench-'));
+  const folder = dataFolder();
   const flags = isAudited ? [`--audit-log=${join(folder, 'audit.log')}`] : [];
   const scene = onServer(flags, async (server) => ({ puts: await measure(server, workload) }));
   try {

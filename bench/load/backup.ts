@@ -4,14 +4,13 @@
 //   --rounds N   3      --seconds N   of each load; 4      --mebibytes N   database size; 2048
 
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { parseArgs } from 'node:util';
 import { Client } from '../../src/client/client.js';
 import { etcdutlBackup, untilArchived } from '../../test/e2e/backup-archive.js';
+import { dataFolder, parseFlags } from './command-line.js';
 import type { Figures } from './figures-table.js';
 import { Load } from './generator.js';
 import { FILL_ROWS, PUT_RANDOM } from './requests.js';
@@ -21,7 +20,7 @@ import { ServerProcess } from './server-process.js';
 const MIB = 1_048_576;
 const WARM_UP_MS = 1500;
 const PEAK = { connections: 10, streams: 100 };
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: {
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '4' },
@@ -29,7 +28,7 @@ const { values } = parseArgs({
   },
 });
 const loadMs = 1000 * Number(values.seconds);
-const root = mkdtempSync(join(tmpdir(), 'etcd-bench-'));
+const root = dataFolder();
 const folder = join(root, 'run');
 const url = pathToFileURL(join(folder, 'archive')).href;
 const keyFlag = `--backup-key-file=${join(root, 'key')}`;

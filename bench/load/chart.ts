@@ -1,67 +1,107 @@
-// Draws docs/benchmarks.svg from the recorded results: one bar per row, for how many times better
-// etcd-ts is than Go etcd, on a logarithmic scale.
+// Draws docs/benchmarks.svg from the recorded results: one bar per scenario and metric, for how many
+// times better the winner is, on a logarithmic scale.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Results } from './figures-table.js';
 
-/** The metrics to draw, by benchmark. */
-const CHARTED: Readonly<Record<string, RegExp>> = {
-  kubernetes: /^updates\/s|p99/,
-  sizes: /^requests\/s|^RSS|to start/,
+interface Section {
+  readonly title: string;
+  /** The metric that each column shows, by the column's title. */
+  readonly columns: Readonly<Record<string, RegExp>>;
+}
+
+/** By benchmark. */
+const SECTIONS: Readonly<Record<string, Section>> = {
+  kubernetes: {
+    title: 'Three members',
+    columns: {
+      throughput: /\/s$/,
+      'write p50': /^write p50/,
+      'write p99': /^write p99/,
+      memory: /RSS/,
+    },
+  },
+  sizes: {
+    title: 'One member, from a cold start',
+    columns: { throughput: /\/s$/, 'CPU time': /^CPU/, p99: /^p99/, memory: /RSS/ },
+  },
+  scale: {
+    title: 'Large databases',
+    columns: {
+      restart: /^restart/,
+      'new member': /^new member/,
+      'put p99': /^put p99/,
+      memory: /RSS/,
+    },
+  },
 };
-const WIDTH = 760;
+const LABEL_WIDTH = 215;
+const COLUMN_WIDTH = 160;
+const WIDTH = LABEL_WIDTH + 4 * COLUMN_WIDTH;
 const ROW_HEIGHT = 21;
-const TOP = 58;
-const PARITY_X = 520;
-const PIXELS_PER_DOUBLING = 75;
+const PIXELS_PER_DOUBLING = 36;
+const BAR_LENGTH_MAX = 76;
+const COLORS = { ours: '#2f6fbf', etcd: '#b85c00' };
 
-type Bar = readonly [label: string, factor: number];
-
-function barsOf(path: string, metrics: RegExp): Bar[] {
-  const results: Results = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
-  return Object.entries(results).flatMap(([row, { ours = {}, etcd = {} }]) =>
-    Object.keys(ours)
-      .filter((name) => metrics.test(name) && name in etcd)
-      .map((name): Bar => {
-        const ratio = ours[name] / etcd[name];
-        return [`${row}: ${name.split(',')[0]}`, name.endsWith('/s') ? ratio : 1 / ratio];
-      }),
-  );
+function text(x: number, y: number, content: string, attributes = ''): string {
+  return `<text x="${x}" y="${y + 12}"${attributes}>${content}</text>`;
 }
 
-function text(x: number, y: number, anchor: 'start' | 'end', content: string): string {
-  return `<text x="${x}" y="${y}" text-anchor="${anchor}">${content}</text>`;
+function axisOf(column: number): number {
+  return LABEL_WIDTH + (column + 0.5) * COLUMN_WIDTH;
 }
 
-function barElements([label, factor]: Bar, index: number): string[] {
-  const y = TOP + index * ROW_HEIGHT;
+/** `factor` is above 1 where etcd-ts is better. The value is on the other side of the axis. */
+function bar(x: number, y: number, factor: number): string[] {
   const times = Math.max(factor, 1 / factor);
-  const length = Math.round(Math.min(Math.log2(times), 2.5) * PIXELS_PER_DOUBLING);
-  const [x, fill] = factor >= 1 ? [PARITY_X, '#2f6fbf'] : [PARITY_X - length, '#d9822b'];
-  const value = `${times.toFixed(2)}×`;
+  const length = Math.min(Math.round(Math.log2(times) * PIXELS_PER_DOUBLING), BAR_LENGTH_MAX);
+  const [left, fill, valueX, anchor] =
+    factor >= 1 ? [x, COLORS.ours, x - 5, 'end'] : [x - length, COLORS.etcd, x + 5, 'start'];
   return [
-    text(12, y + 12, 'start', label),
-    `<rect x="${x}" y="${y}" width="${length}" height="15" fill="${fill}"/>`,
-    factor >= 1 ? text(x + length + 5, y + 12, 'start', value) : text(x - 5, y + 12, 'end', value),
+    `<rect x="${left}" y="${y}" width="${length}" height="15" fill="${fill}"/>`,
+    text(valueX, y, `${times.toFixed(2)}×`, ` text-anchor="${anchor}" fill="${fill}"`),
   ];
 }
 
+function sectionElements({ title, columns }: Section, results: Results, top: number): string[] {
+  const rows = Object.entries(results);
+  const rowsTop = top + ROW_HEIGHT;
+  const heads = Object.keys(columns).flatMap((name, column) => [
+    text(axisOf(column), top, name, ' text-anchor="middle" font-weight="bold"'),
+    `<path d="M${axisOf(column)} ${rowsTop - 3}v${rows.length * ROW_HEIGHT}" stroke="#555"/>`,
+  ]);
+  const lines = rows.flatMap(([row, { ours = {}, etcd = {} }], index) => {
+    const y = rowsTop + index * ROW_HEIGHT;
+    const bars = Object.values(columns).flatMap((metric, column) => {
+      const name = Object.keys(ours).find((each) => metric.test(each) && each in etcd);
+      if (name === undefined) return [];
+      const ratio = ours[name] / etcd[name];
+      return bar(axisOf(column), y, name.endsWith('/s') ? ratio : 1 / ratio);
+    });
+    return [text(12, y, row), ...bars];
+  });
+  return [text(12, top, title, ' font-weight="bold"'), ...heads, ...lines];
+}
+
 export function writeChart(docs: string): void {
-  const bars = Object.entries(CHARTED).flatMap(([name, metrics]) =>
-    barsOf(join(docs, `benchmarks-${name}.json`), metrics),
-  );
-  const height = TOP + bars.length * ROW_HEIGHT + 8;
-  const title = 'etcd-ts and Go etcd 3.7 on the same machine (logarithmic scale)';
+  const elements: string[] = [];
+  let height = 2.5 * ROW_HEIGHT;
+  for (const [name, section] of Object.entries(SECTIONS)) {
+    const path = join(docs, `benchmarks-${name}.json`);
+    const results: Results = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
+    elements.push(...sectionElements(section, results, height));
+    height += (Object.keys(results).length + 1.5) * ROW_HEIGHT;
+  }
+  const title = 'How many times better etcd-ts or Go etcd 3.7 is (logarithmic scale)';
   const lines = [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" font-family="sans-serif" font-size="13">`,
     `<title>${title}</title>`,
     '<rect width="100%" height="100%" fill="#fff"/>',
-    text(12, 22, 'start', title),
-    text(PARITY_X - 8, TOP - 10, 'end', '← Go etcd is better'),
-    text(PARITY_X + 8, TOP - 10, 'start', 'etcd-ts is better →'),
-    ...bars.flatMap(barElements),
-    `<path d="M${PARITY_X} ${TOP - 22}V${height - 8}" stroke="#555"/>`,
+    text(12, 10, title),
+    text(axisOf(2.5) - 8, 10, '← Go etcd is better', ` text-anchor="end" fill="${COLORS.etcd}"`),
+    text(axisOf(2.5) + 8, 10, 'etcd-ts is better →', ` fill="${COLORS.ours}"`),
+    ...elements,
     '</svg>',
   ];
   writeFileSync(join(docs, 'benchmarks.svg'), `${lines.join('\n')}\n`);

@@ -4,14 +4,13 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { Client } from '../../src/client/client.js';
 import { ClusterProcesses } from '../../test/interop/cluster-processes.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
+import { dataFolder, parseFlags } from './command-line.js';
 import { sendAt } from './paced-requests.js';
 
 const MIB = 1_048_576;
@@ -19,10 +18,10 @@ const QUOTA_BYTES = 128 * MIB;
 const VALUE = randomBytes(60_000);
 const PUTS_PER_SECOND = 26;
 const BURST_INTERVAL_MS = 45_000;
-const { values } = parseArgs({ options: { minutes: { type: 'string', default: '15' } } });
+const { values } = parseFlags({ options: { minutes: { type: 'string', default: '15' } } });
 const intervals = (Number(values.minutes) * 60_000) / BURST_INTERVAL_MS;
 
-const folder = mkdtempSync(join(tmpdir(), 'bench-churn-'));
+const folder = dataFolder();
 const cluster = new ClusterProcesses(OUR_ETCD, folder);
 const fileMebibytes = (): number[] =>
   cluster.members.map(({ dataDir }) =>

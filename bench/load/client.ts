@@ -7,14 +7,14 @@
 // Ratios of one run count.
 
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
-import { parseArgs, promisify } from 'node:util';
+import { promisify } from 'node:util';
 import { Etcd3 } from 'etcd3';
 import { Client } from '../../src/client/client.js';
+import { dataFolder, parseFlags } from './command-line.js';
 import { pause } from './rows.js';
 import { ServerProcess } from './server-process.js';
 
@@ -102,7 +102,7 @@ async function loadInProcess(turn: Turn): Promise<Figures> {
 }
 
 async function compare(measuredMs: number, rounds: number): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-bench-'));
+  const folder = dataFolder();
   const command = [process.execPath, '--max-semi-space-size=16', join(ROOT, 'bin', 'etcd')];
   const server = new ServerProcess({ name: 'ours', command, hasProbe: false }, folder);
   try {
@@ -144,7 +144,7 @@ function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: {
     seconds: { type: 'string', default: '3' },
     rounds: { type: 'string', default: '2' },

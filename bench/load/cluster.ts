@@ -14,14 +14,14 @@
 //   --record        writes the figures of these rows into docs/: benchmarks-cluster.json, and the
 //                   table of BENCHMARKS.md
 
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { cpus, tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpus } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import { type ClusterProcesses, foundersIn } from '../../test/e2e/cluster-processes.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
 import { CLUSTER_LOADS, measureLoad } from './cluster-loads.js';
+import { dataFolder, parseFlags, selectScenarios } from './command-line.js';
 import { type Figures, type Marks, printTable, type Results, tableOf } from './figures-table.js';
 import { HEARTBEAT_FLAGS, heartbeats } from './heartbeats.js';
 import { writeTable } from './page.js';
@@ -57,7 +57,7 @@ async function onClusters<Result>(
   work: (clusters: readonly ClusterProcesses[]) => Promise<Result>,
   flags: readonly string[] = [],
 ): Promise<Result> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-bench-'));
+  const folder = dataFolder();
   const clusters: ClusterProcesses[] = [];
   try {
     for (const { name, binary } of kinds) {
@@ -91,7 +91,7 @@ function meanOf(all: readonly Figures[]): Figures {
 }
 
 const text = { type: 'string' } as const;
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: {
     peer: text,
     server: { ...text, default: OUR_ETCD },
@@ -139,13 +139,13 @@ async function runRow(row: string): Promise<void> {
   } else if (row === 'catch-up') {
     const keys = Number(values.keys);
     await inRounds(row, (cluster) => catchUp(cluster, keys));
-  } else if (row === 'heartbeats') {
+  } else {
     for (const kind of kinds) note(row, kind, await onCluster(kind, heartbeats, HEARTBEAT_FLAGS));
-  } else throw new Error(`no row ${row}; there are ${ROWS.join(', ')}`);
+  }
 }
 
 printTable(tableOf([], {}, MARKS));
-for (const row of values.rows.split(',')) {
+for (const row of selectScenarios(values.rows, ROWS)) {
   await runRow(row);
   printTable(tableOf([row], results, MARKS).slice(1));
 }

@@ -2,14 +2,14 @@
 // first view, in Chromium with an empty cache, on a single member with that many keys.
 
 import { test } from 'node:test';
-import { parseArgs } from 'node:util';
 import { ConsolePage, openBrowser } from '../../test/console/console-page.js';
 import { ask, base64 } from '../../test/console/demo-store.js';
 import { startServer } from '../../test/e2e/built-server.js';
+import { parseFlags } from './command-line.js';
 
 const BATCH_KEYS = 10_000;
 const RUNS = 5;
-const { values: flags } = parseArgs({ options: { keys: { type: 'string', default: '1000000' } } });
+const { values: flags } = parseFlags({ options: { keys: { type: 'string', default: '1000000' } } });
 const keys = Number(flags.keys);
 
 const keyOf = (i: number): string => `/registry/kind-${i % 40}/ns-${i % 97}/object-${i}`;

@@ -4,23 +4,22 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { parseArgs, promisify } from 'node:util';
+import { rmSync } from 'node:fs';
+import { promisify } from 'node:util';
 import { Client } from '../../src/client/client.js';
 import { ClusterProcesses } from '../../test/interop/cluster-processes.js';
 import { built, OUR_ETCD } from '../../test/interop/oracles.js';
+import { dataFolder, parseFlags } from './command-line.js';
 import { Latencies } from './latencies.js';
 
 const CLIENTS = 200;
-const { values: flags } = parseArgs({
+const { values: flags } = parseFlags({
   options: { peer: { type: 'string' }, seconds: { type: 'string', default: '8' } },
 });
 const seconds = Number(flags.seconds);
 
 async function onCluster(binary: string, run: (urls: string[]) => Promise<void>): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'bench-counters-'));
+  const folder = dataFolder();
   const cluster = new ClusterProcesses(binary, folder);
   try {
     await cluster.start();

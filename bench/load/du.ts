@@ -2,13 +2,13 @@
 // keys. At depth 3 there are more directories than it tracks.
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, put } from '../../src/client/client.js';
 import { MemberProcess } from '../../test/e2e/member-process.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
+import { dataFolder } from './command-line.js';
 import { Latencies } from './latencies.js';
 import { sendAt } from './paced-requests.js';
 
@@ -51,7 +51,7 @@ async function measure({ kv }: Client, name: string, work: Promise<unknown>): Pr
   console.log(`| ${name} | ${cells.map((cell) => cell.toFixed(1)).join(' | ')} |`);
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'bench-du-'));
+const folder = dataFolder();
 const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data') });
 await member.start();
 const client = new Client({ endpoints: member.clientUrl });

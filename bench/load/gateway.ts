@@ -5,13 +5,12 @@
 // Each of 50 connections asks for the next answer when it has the last one. The client shares the
 // machine with the server, so the CPU time of a call says more than the calls a second.
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import net from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
+import { dataFolder, parseFlags } from './command-line.js';
 import { type Figures, printTable, type Results, tableOf } from './figures-table.js';
 import { pause } from './rows.js';
 import { ServerProcess } from './server-process.js';
@@ -93,7 +92,7 @@ async function load(server: ServerProcess, scene: string, measuredMs: number): P
   return figures;
 }
 
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: {
     peer: { type: 'string' },
     seconds: { type: 'string', default: '4' },
@@ -108,7 +107,7 @@ const COMMANDS = {
 for (let round = 0; round < Number(values.rounds); round++) {
   const results: Results = {};
   for (const [name, command] of Object.entries(COMMANDS)) {
-    const folder = mkdtempSync(join(tmpdir(), 'etcd-bench-'));
+    const folder = dataFolder();
     const kind = name as keyof typeof COMMANDS;
     const server = new ServerProcess({ name: kind, command, hasProbe: false }, folder);
     try {

@@ -7,20 +7,19 @@
 //   --rate N      updates per second in the phase that compares latencies; 200
 //   --rounds N    3
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { Client } from '../../src/client/client.js';
 import { foundersIn } from '../../test/e2e/cluster-processes.js';
 import type { MemberProcess } from '../../test/e2e/member-process.js';
 import { Authority } from '../../test/interop/authority.js';
+import { dataFolder, parseFlags } from './command-line.js';
 import { KubernetesWorkload } from './kubernetes-workload.js';
 import { memoryBytes, processCpuMs } from './process-figures.js';
 import { runScenes, SCENE_OPTIONS, type Scene } from './scene-bench.js';
 import type { ServerKind } from './server-process.js';
 
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: {
     ...SCENE_OPTIONS,
     objects: { type: 'string', default: '100000' },
@@ -38,11 +37,10 @@ interface Cluster {
   readonly workload: KubernetesWorkload;
 }
 
-const folder = mkdtempSync(join(values.dir ?? tmpdir(), 'etcd-bench-'));
+const folder = dataFolder(values.dir);
 const clusters = new Map<string, Cluster>();
-process.on('exit', () => {
+process.prependListener('exit', () => {
   for (const { members } of clusters.values()) for (const member of members) void member.kill9();
-  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 });
 
 async function startCluster({ name, command }: ServerKind): Promise<Cluster> {

@@ -26,7 +26,8 @@ export class Latencies {
     let left = this.count * share;
     for (let bucket = 0; bucket < BUCKETS; bucket++) {
       left -= this.buckets[bucket] as number;
-      if (left <= 0) return Math.exp((bucket + 0.5) * BUCKET_GROWTH) / 1000;
+      if (left <= 0)
+        return Math.min(Math.exp((bucket + 0.5) * BUCKET_GROWTH) / 1000, this.longestMs);
     }
     return this.longestMs;
   }

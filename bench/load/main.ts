@@ -13,11 +13,11 @@
 //   --tls           the small rows come over TLS (1.3, a key on the curve P-256)
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { cpus, tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpus } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
+import { dataFolder, parseFlags, selectScenarios } from './command-line.js';
 import { writePage } from './page.js';
 import { marksOf, printMarks, printRow, printTitle, type RowResult } from './report.js';
 import {
@@ -34,6 +34,7 @@ import { type ServerKind, ServerProcess } from './server-process.js';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 const PROBE = join(ROOT, 'dist', 'bench', 'load', 'probe.js');
+const RECORD = join(ROOT, 'docs', 'benchmarks.json');
 
 interface Plan {
   readonly kinds: readonly ServerKind[];
@@ -128,17 +129,14 @@ function planOf(values: Readonly<Record<string, string | undefined>>, isSecure: 
     ...BIG_ROWS,
     ...(isSecure || values.server ? [] : ['sizes']),
   ];
-  const rows = new Set(values.rows?.split(',') ?? all);
-  for (const row of rows) {
-    if (!all.includes(row)) throw new Error(`no row ${row}; there are ${all.join(', ')}`);
-  }
+  const rows = new Set(selectScenarios(values.rows, all));
   const peer = values.peer;
   const etcd: ServerKind[] =
     peer === undefined ? [] : [{ name: 'etcd', command: [peer], hasProbe: false }];
   return {
     kinds: [ours, ...etcd],
     rows,
-    folder: mkdtempSync(join(values.dir ?? tmpdir(), 'etcd-bench-')),
+    folder: dataFolder(values.dir),
     rounds: Number(values.rounds ?? 2),
     isSecure,
     durations: {
@@ -150,8 +148,14 @@ function planOf(values: Readonly<Record<string, string | undefined>>, isSecure: 
   };
 }
 
+/** Rows that were not measured now stay as they are. */
+function withRecorded(results: readonly RowResult[]): RowResult[] {
+  const recorded: RowResult[] = JSON.parse(readFileSync(RECORD, 'utf8')).results;
+  return [...new Map([...recorded, ...results].map((result) => [result.row, result])).values()];
+}
+
 const text = { type: 'string' } as const;
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: {
     peer: text,
     rows: text,
@@ -172,19 +176,20 @@ try {
   printTitle();
   await smallRows(plan, results);
   await bigRows(plan, results);
-  const marks = marksOf(results);
-  printMarks(marks);
+  printMarks(marksOf(results));
   const machine = `${cpus().length} cores, ${process.platform} ${process.arch}`;
   const seconds = Math.round((Date.now() - startMs) / 1000);
   const facts = { when: new Date().toISOString(), node: process.version, machine, seconds };
   const isRecord = values.record === true && results.length > 0;
-  const file = isRecord ? join(ROOT, 'docs', 'benchmarks.json') : values.json;
+  const file = isRecord ? RECORD : values.json;
+  const all = isRecord ? withRecorded(results) : results;
+  const run = { marks: marksOf(all), results: all };
   writeFileSync(
     file ?? 'bench-results.json',
-    `${JSON.stringify({ ...facts, marks, results }, undefined, 2)}\n`,
+    `${JSON.stringify({ ...facts, ...run }, undefined, 2)}\n`,
   );
-  if (isRecord) writePage(join(ROOT, 'docs', 'BENCHMARKS.md'), facts, { marks, results });
-  console.log(`\n${seconds} s in all; figures in ${file ?? 'bench-results.json'}`);
+  if (isRecord) writePage(join(ROOT, 'docs', 'BENCHMARKS.md'), facts, run);
+  console.log(`\n${seconds} s in all; results in ${file ?? 'bench-results.json'}`);
 } finally {
   rmSync(plan.folder, { recursive: true, force: true });
 }

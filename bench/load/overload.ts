@@ -3,7 +3,7 @@
 //
 //   --seconds N     of the overload; 120
 
-import { parseArgs } from 'node:util';
+import { parseFlags } from './command-line.js';
 import type { Marks } from './figures-table.js';
 import { idleConnections, logins, overload } from './overload-scenes.js';
 import { onServer, runScenes, SCENE_OPTIONS } from './scene-bench.js';
@@ -20,7 +20,7 @@ const MARKS: Marks = {
   'memory per connection, KiB': { ours: 40 },
 };
 
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: { ...SCENE_OPTIONS, seconds: { type: 'string', default: '120' } },
 });
 await runScenes(

@@ -5,7 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { COLUMNS, type Mark, type RowResult, serverLabel } from './report.js';
 
 /** What comes before the figures that a script of package.json records. */
-const beginOf = (script: string): string => `<!-- figures: npm run ${script} -- --record -->\n`;
+const beginOf = (script: string): string =>
+  `<!-- figures: npm run ${script} -- --peer interop/bin/etcd --record -->\n`;
 const END = '<!-- end of figures -->';
 
 export interface RunFacts {

@@ -3,11 +3,8 @@
 // and 4 read replicas serve them. Requests arrive at fixed rates, and the writes always go to the leader.
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { Client } from '../../src/client/client.js';
 import { createNodeHost } from '../../src/host/node/node-host.js';
 import { statusOf } from '../../test/e2e/cluster-processes.js';
@@ -15,6 +12,7 @@ import type { MemberProcess } from '../../test/e2e/member-process.js';
 import { ClusterProcesses } from '../../test/interop/cluster-processes.js';
 import { eventually } from '../../test/interop/eventually.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
+import { dataFolder, parseFlags } from './command-line.js';
 import { Latencies } from './latencies.js';
 import { OpenLoad } from './open-load.js';
 import { processCpuMs } from './process-figures.js';
@@ -30,7 +28,7 @@ const READ_CONNECTIONS = 40;
 const VALUE = 'v'.repeat(256);
 const FLAGS = ['--max-learners=4', '--election-timeout=5000'];
 
-const { values: flags } = parseArgs({
+const { values: flags } = parseFlags({
   options: {
     seconds: { type: 'string', default: '6' },
     reads: { type: 'string', default: '10000' },
@@ -150,7 +148,7 @@ async function run(cluster: ClusterProcesses): Promise<void> {
   }
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'bench-replicas-'));
+const folder = dataFolder();
 const cluster = new ClusterProcesses(OUR_ETCD, folder);
 // A failed check in a socket callback ends the process without unwinding.
 process.on('exit', () => {

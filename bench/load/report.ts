@@ -135,23 +135,23 @@ export function marksOf(results: readonly RowResult[]): Mark[] {
     atMost('CPU of a prefix Range with limit 1', ratio('prefix-limit-1', 'cpuUs'), 0.2),
     atMost('Memory per key', ratio('memory', 'bytesPerKey'), 0.7),
     atMost('Restart time, 1,000,000 keys', ratio('restart', 'restartMs'), 0.7),
-    atMost('Max event-loop delay, ms (absolute)', loopDelayMs, 50),
+    atMost('Max event-loop delay, ms (absolute)', loopDelayMs, 50, ''),
   ];
 }
 
 function atLeast(name: string, value: number | undefined, wanted: number): Mark {
   return {
     name,
-    wanted: `≥ ${wanted}`,
+    wanted: `≥ ${wanted} x`,
     value,
     isMet: value === undefined ? undefined : value >= wanted,
   };
 }
 
-function atMost(name: string, value: number | undefined, wanted: number): Mark {
+function atMost(name: string, value: number | undefined, wanted: number, unit = ' x'): Mark {
   return {
     name,
-    wanted: `≤ ${wanted}`,
+    wanted: `≤ ${wanted}${unit}`,
     value,
     isMet: value === undefined ? undefined : value <= wanted,
   };

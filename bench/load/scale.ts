@@ -6,10 +6,10 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { Client, put } from '../../src/client/client.js';
 import { createPrng } from '../../src/host/prng.js';
 import { freePort, MemberProcess } from '../../test/e2e/member-process.js';
+import { parseFlags } from './command-line.js';
 import type { Figures } from './figures-table.js';
 import { Latencies } from './latencies.js';
 import { onServer, runScenes, SCENE_OPTIONS, type Scene } from './scene-bench.js';
@@ -157,5 +157,5 @@ await runScenes(
     marks: { '3M-keys: restart, s': { ratio: 0.5 } },
     isUnprobed: true,
   },
-  parseArgs({ options: SCENE_OPTIONS }).values,
+  parseFlags({ options: SCENE_OPTIONS }).values,
 );

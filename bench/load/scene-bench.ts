@@ -2,16 +2,17 @@
 // table, and what `--record` writes. Nothing there fails on time.
 //
 //   --peer PATH     the real etcd's binary; without it only our side is measured
-//   --scenes a,b    only these
+//   --rows a,b      only these scenarios; --scenes is an alias
 //   --record        writes the figures of these scenes into docs/: a file of JSON, and the table of
 //                   BENCHMARKS.md
 //   --dir FOLDER    where the data directories are made (and removed); the system's temporary one
 //   --node FLAGS    for our server's Node, such as "--cpu-prof --cpu-prof-dir=/tmp/profiles"
 
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { cpus, tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpus } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { dataFolder, selectScenarios } from './command-line.js';
 import { type Figures, type Marks, printTable, type Results, tableOf } from './figures-table.js';
 import { type SceneScript, writeTable } from './page.js';
 import { type ServerKind, ServerProcess } from './server-process.js';
@@ -24,6 +25,7 @@ const text = { type: 'string' } as const;
 /** For parseArgs. */
 export const SCENE_OPTIONS = {
   peer: text,
+  rows: text,
   scenes: text,
   dir: text,
   node: text,
@@ -32,6 +34,7 @@ export const SCENE_OPTIONS = {
 
 export interface SceneValues {
   readonly peer?: string | undefined;
+  readonly rows?: string | undefined;
   readonly scenes?: string | undefined;
   readonly dir?: string | undefined;
   readonly node?: string | undefined;
@@ -73,16 +76,14 @@ export function onServer(
 
 export async function runScenes(bench: SceneBench, values: SceneValues): Promise<void> {
   const { scenes, marks } = bench;
+  const names = selectScenarios(values.rows ?? values.scenes, Object.keys(scenes));
   const kinds = kindsOf(values, bench.isUnprobed !== true);
-  const folder = mkdtempSync(join(values.dir ?? tmpdir(), 'etcd-bench-'));
+  const folder = dataFolder(values.dir);
   const results: Results = {};
   printTable(tableOf([], {}, marks));
   try {
-    for (const name of values.scenes?.split(',') ?? Object.keys(scenes)) {
+    for (const name of names) {
       const scene = scenes[name];
-      if (scene === undefined) {
-        throw new Error(`unknown scenario ${name}; choose from ${Object.keys(scenes).join(', ')}`);
-      }
       const measured: Results = {};
       const runs = new Map<string, Figures[]>();
       for (const kind of Array.from({ length: bench.rounds ?? 1 }, () => kinds).flat()) {
@@ -129,10 +130,12 @@ function record({ script, scenes, rows, marks }: SceneBench, results: Results): 
   const known = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Results) : {};
   for (const [row, measured] of Object.entries(results))
     known[row] = { ...known[row], ...measured };
-  writeFileSync(path, `${JSON.stringify(known, undefined, 2)}\n`);
+  const order = rows ?? Object.keys(scenes);
+  const ordered = Object.fromEntries(order.map((row) => [row, known[row]]));
+  writeFileSync(path, `${JSON.stringify(ordered, undefined, 2)}\n`);
   const machine = `${cpus().length} cores, ${process.platform} ${process.arch}`;
   const facts = { when: new Date().toISOString(), node: process.version, machine };
-  const table = tableOf(rows ?? Object.keys(scenes), known, marks);
+  const table = tableOf(order, known, marks);
   writeTable(join(ROOT, 'docs', 'BENCHMARKS.md'), script, facts, table);
   writeChart(join(ROOT, 'docs'));
 }

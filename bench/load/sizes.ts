@@ -4,8 +4,8 @@
 //   --rounds N   runs of each scenario on each server, each on a fresh one; 3
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { measure, put, type Workload } from './benchmark-tool.js';
+import { parseFlags } from './command-line.js';
 import type { Figures, Marks } from './figures-table.js';
 import { onServer, runScenes, SCENE_OPTIONS, type Scene } from './scene-bench.js';
 import { ServerProcess } from './server-process.js';
@@ -91,7 +91,7 @@ const idle: Scene = async (kind, folder) => {
   }
 };
 
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: { ...SCENE_OPTIONS, rounds: { type: 'string', default: '3' } },
 });
 await runScenes(

@@ -8,16 +8,15 @@
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import { Code } from '../../src/base/errors.js';
 import { Client } from '../../src/client/client.js';
 import { MemberProcess } from '../../test/e2e/member-process.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
+import { dataFolder, parseFlags } from './command-line.js';
 import { Latencies } from './latencies.js';
 import { sendAt } from './paced-requests.js';
 import { OpenLoad } from './open-load.js';
@@ -26,7 +25,7 @@ import { FILL_ROWS } from './requests.js';
 const VALUE = Buffer.alloc(256, 'v');
 const MEASURED_RPS = 500;
 const WARM_UP_ROUNDS = 3;
-const { values: flags } = parseArgs({
+const { values: flags } = parseFlags({
   options: {
     seconds: { type: 'string', default: '3' },
     rounds: { type: 'string', default: '15' },
@@ -131,7 +130,7 @@ async function compare(url: string): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'bench-tenants-'));
+  const folder = dataFolder();
   const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data') });
   // An unhandled rejection skips the finally block.
   process.on('exit', () => void member.kill9());

@@ -88,9 +88,12 @@ async function besidePuts(
   return {
     'duration, s': tookMs / 1000,
     'failed puts': puts.failed,
-    'puts, p99, ms': puts.done.percentileMs(0.99),
-    'puts, max, ms': puts.done.longestMs,
+    ...(puts.done.count > 0 && {
+      'puts, p99, ms': puts.done.percentileMs(0.99),
+      'puts, max, ms': puts.done.longestMs,
+    }),
     'RSS growth, MiB': (server.peakBytes() - beforeBytes) / MIB,
+    'peak RSS, MiB': server.peakBytes() / MIB,
   };
 }
 

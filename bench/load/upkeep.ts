@@ -6,7 +6,7 @@
 //   --mebibytes N   of the one that is defragmented while it is written to; 2048
 //   --seconds N     for which nobody reads a snapshot; 60
 
-import { parseArgs } from 'node:util';
+import { parseFlags } from './command-line.js';
 import type { Marks } from './figures-table.js';
 import { onServer, runScenes, SCENE_OPTIONS } from './scene-bench.js';
 import { ACTS, actsOn, defragmentLarge } from './upkeep-scenes.js';
@@ -25,7 +25,7 @@ const MARKS: Marks = {
 };
 
 const text = { type: 'string' } as const;
-const { values } = parseArgs({
+const { values } = parseFlags({
   options: {
     ...SCENE_OPTIONS,
     keys: { ...text, default: '1000000' },

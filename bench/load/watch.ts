@@ -2,8 +2,8 @@
 // real etcd in turn, each scene on a server of its own. Nothing here fails on time, but a lost, a
 // doubled or a misplaced event ends the bench.
 
-import { parseArgs } from 'node:util';
 import { createNodeHost } from '../../src/host/node/node-host.js';
+import { parseFlags } from './command-line.js';
 import type { Marks } from './figures-table.js';
 import { onServer, runScenes, SCENE_OPTIONS } from './scene-bench.js';
 import { fanOut, flow, idle, leases, rangeStream, type Scene, stalled } from './watch-scenes.js';
@@ -42,7 +42,7 @@ const scenes = Object.entries(SCENES).map(([name, scene]) => [
   name,
   onServer(FLAGS, async (server) => ({ [name]: await scene(server, host) })),
 ]);
-const { values } = parseArgs({ options: SCENE_OPTIONS });
+const { values } = parseFlags({ options: SCENE_OPTIONS });
 await runScenes(
   { script: 'bench:watch', scenes: Object.fromEntries(scenes), marks: MARKS },
   values,
