@@ -38,4 +38,8 @@ test('a view list returns the same bytes, past the views that it keeps as well',
     views.findIndex((view, i) => String(view) !== String(list.at(i))),
     -1,
   );
+  assert.deepEqual(
+    views.map((_, i) => list.lengthAt(i)),
+    views.map((view) => view?.length ?? -1),
+  );
 });

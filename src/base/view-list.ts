@@ -11,30 +11,37 @@ const VIEWS_KEPT = 32_768;
 export class ViewList {
   private readonly views: (Uint8Array | undefined)[] = [];
   private readonly buffers: ArrayBufferLike[] = [];
-  /** Three numbers per entry: index of its buffer + 1 (0 for undefined), offset and length. */
+  /** Two numbers per entry: the index of its buffer, and its offset. */
   private readonly places = new Column();
+  /** The length of each entry + 1, or 0 for undefined. */
+  private sizes = new Uint32Array(16);
+
+  /** The length of an entry, or -1 for undefined. Unlike `at`, it never allocates. */
+  lengthAt(index: number): number {
+    return index < this.sizes.length ? this.sizes[index] - 1 : -1;
+  }
 
   at(index: number): Uint8Array | undefined {
     if (index < VIEWS_KEPT) return this.views[index];
     const places = this.places;
-    const buffer = places.get(3 * index);
-    if (buffer === 0) return undefined;
-    return new Uint8Array(
-      this.buffers[buffer - 1],
-      places.get(3 * index + 1),
-      places.get(3 * index + 2),
-    );
+    const length = this.lengthAt(index);
+    if (length < 0) return undefined;
+    return new Uint8Array(this.buffers[places.get(2 * index)], places.get(2 * index + 1), length);
   }
 
   set(index: number, view: Uint8Array | undefined): void {
     const { buffers, places } = this;
+    if (index >= this.sizes.length) {
+      const sizes = new Uint32Array(2 * index);
+      sizes.set(this.sizes);
+      this.sizes = sizes;
+    }
+    this.sizes[index] = view === undefined ? 0 : view.length + 1;
     if (index < VIEWS_KEPT) this.views[index] = view;
-    else if (view === undefined) places.set(3 * index, 0);
-    else {
+    else if (view !== undefined) {
       if (buffers.at(-1) !== view.buffer) buffers.push(view.buffer);
-      places.set(3 * index, buffers.length);
-      places.set(3 * index + 1, view.byteOffset);
-      places.set(3 * index + 2, view.length);
+      places.set(2 * index, buffers.length - 1);
+      places.set(2 * index + 1, view.byteOffset);
     }
   }
 }

@@ -4,6 +4,7 @@
 // deletion. Keys are strictly ascending, so the last change of a key has won before this is made.
 
 import { assert } from '../../base/assert.js';
+import { ViewList } from '../../base/view-list.js';
 import { compareKeys } from './page.js';
 
 export interface SortedBatch {
@@ -23,12 +24,17 @@ export function keyBytesOf(batch: SortedBatch, index: number): number {
   return (batch.keyAt[index + 1] as number) - (batch.keyAt[index] as number);
 }
 
+/** -1 for a deletion. */
+export function valueBytesOf({ values }: SortedBatch, index: number): number {
+  return values instanceof ViewList ? values.lengthAt(index) : (values.at(index)?.length ?? -1);
+}
+
 /** Pages that the values and keys alone take, for choosing a run. */
 export function batchSizeBytes(batch: SortedBatch): number {
   let sizeBytes = batch.keyAt[batch.count] as number;
   for (let i = 0; i < batch.count; i++) {
-    const value = batch.values.at(i);
-    if (value !== undefined) sizeBytes += value.length + 16;
+    const valueBytes = valueBytesOf(batch, i);
+    if (valueBytes >= 0) sizeBytes += valueBytes + 16;
   }
   return sizeBytes;
 }

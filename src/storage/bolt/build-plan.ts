@@ -7,7 +7,7 @@
 // end of the branch with its left ones.
 
 import { assert } from '../../base/assert.js';
-import { keyBytesOf, type SortedBatch } from './batch.js';
+import { keyBytesOf, type SortedBatch, valueBytesOf } from './batch.js';
 import { branchUse, type Children, measureLeaf, type PageRef, pageUse } from './gather.js';
 import {
   compareKeys,
@@ -165,8 +165,7 @@ class Descent {
 
 /** Only a deletion can leave a page without a change, or too empty. */
 function hasDeletion(node: Touched, batch: SortedBatch): boolean {
-  for (let op = node.opFrom; op < node.opTo; op++)
-    if (batch.values.at(op) === undefined) return true;
+  for (let op = node.opFrom; op < node.opTo; op++) if (valueBytesOf(batch, op) < 0) return true;
   return false;
 }
 

@@ -8,7 +8,7 @@
 // Typed arrays that grow and are reused: a batch of 10,000 changes makes no objects.
 
 import { assert } from '../../base/assert.js';
-import { keyBytesOf, type SortedBatch } from './batch.js';
+import { keyBytesOf, type SortedBatch, valueBytesOf } from './batch.js';
 import {
   compareKeys,
   ELEMENT_BYTES,
@@ -134,8 +134,8 @@ export class Gathering {
         assert(isBucketAt(leaf, index) === opsAreBuckets, 'a key stays a value or a bucket');
         done = index + 1;
       }
-      const value = batch.values.at(op);
-      if (value !== undefined) this.add(FROM_NEW, op, keyBytesOf(batch, op) + value.length);
+      const valueBytes = valueBytesOf(batch, op);
+      if (valueBytes >= 0) this.add(FROM_NEW, op, keyBytesOf(batch, op) + valueBytes);
     }
     if (opsAreBuckets) this.holdsBucket = true;
     if (done < count) this.addOldLeaf(leaf, done, count);
@@ -155,9 +155,8 @@ export class Gathering {
   /** Changes alone: a tree that has no page yet. */
   addOps(ops: OpRange): void {
     for (let op = ops.from; op < ops.to; op++) {
-      const value = ops.batch.values.at(op);
-      if (value === undefined) continue;
-      this.add(FROM_NEW, op, keyBytesOf(ops.batch, op) + value.length);
+      const valueBytes = valueBytesOf(ops.batch, op);
+      if (valueBytes >= 0) this.add(FROM_NEW, op, keyBytesOf(ops.batch, op) + valueBytes);
     }
   }
 
@@ -199,7 +198,7 @@ export function measureLeaf(leaf: PageRef, ops: OpRange): Measure {
   let isChanged = false;
   let from = 0;
   for (let op = ops.from; op < ops.to; op++) {
-    const value = batch.values.at(op);
+    const valueBytes = valueBytesOf(batch, op);
     const index = from < old.count ? opIndex(leaf, batch, op, from) : old.count;
     const isThere = index < old.count && isOpAt(leaf, batch, op, index);
     from = isThere ? index + 1 : index;
@@ -209,12 +208,12 @@ export function measureLeaf(leaf: PageRef, ops: OpRange): Measure {
       sizeBytes -= ELEMENT_BYTES + leaf.view.getUint32(at + 8, true);
       sizeBytes -= leaf.view.getUint32(at + 12, true);
     }
-    if (value !== undefined) {
+    if (valueBytes >= 0) {
       count++;
-      sizeBytes += ELEMENT_BYTES + keyBytesOf(batch, op) + value.length;
+      sizeBytes += ELEMENT_BYTES + keyBytesOf(batch, op) + valueBytes;
     }
     // Deleting what is not there is the only change without effect.
-    if (isThere || value !== undefined) isChanged = true;
+    if (isThere || valueBytes >= 0) isChanged = true;
   }
   return { count, sizeBytes, isChanged };
 }
