@@ -32,20 +32,23 @@ export async function restarts(
   const silencesMs: number[] = [];
   const stopsMs: number[] = [];
   clients.begin();
-  await clients.goOn(WRITES_BETWEEN);
-  const endMs = performance.now() + timeMaxMs;
-  for (let i = 0; i < count && performance.now() < endMs; i++) {
-    const member = cluster.member(i % urls.length);
-    clients.takeSilenceMs();
-    const startMs = performance.now();
-    await member.stop();
-    stopsMs.push(performance.now() - startMs);
-    member.spawn();
-    await member.untilServing();
+  try {
     await clients.goOn(WRITES_BETWEEN);
-    silencesMs.push(clients.takeSilenceMs());
+    const endMs = performance.now() + timeMaxMs;
+    for (let i = 0; i < count && performance.now() < endMs; i++) {
+      const member = cluster.member(i % urls.length);
+      clients.takeSilenceMs();
+      const startMs = performance.now();
+      await member.stop();
+      stopsMs.push(performance.now() - startMs);
+      member.spawn();
+      await member.untilServing();
+      await clients.goOn(WRITES_BETWEEN);
+      silencesMs.push(clients.takeSilenceMs());
+    }
+  } finally {
+    await clients.stop();
   }
-  await clients.stop();
   await assertKept(clients.acknowledged, urls);
   const failed = [...clients.refusals.values()].reduce((sum, times) => sum + times, 0);
   for (const [words, times] of clients.refusals) console.log(`${times} calls: ${words}`);
@@ -68,15 +71,18 @@ async function assertKept(
 ): Promise<void> {
   const client = new Client({ endpoints });
   let found = 0;
-  for await (const batch of client.kv.scan({ prefix: 'w/' }, { keysOnly: true })) {
-    for (const { key, modRevision, createRevision } of batch) {
-      const revision = acknowledged.get(key);
-      if (revision === undefined) continue;
-      found++;
-      assert.deepEqual([createRevision, modRevision], [revision, revision], key);
+  try {
+    for await (const batch of client.kv.scan({ prefix: 'w/' }, { keysOnly: true })) {
+      for (const { key, modRevision, createRevision } of batch) {
+        const revision = acknowledged.get(key);
+        if (revision === undefined) continue;
+        found++;
+        assert.deepEqual([createRevision, modRevision], [revision, revision], key);
+      }
     }
+  } finally {
+    client.close();
   }
-  client.close();
   assert.equal(found, acknowledged.size, 'acknowledged writes that are there');
 }
 

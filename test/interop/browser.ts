@@ -144,7 +144,7 @@ export class Browser {
   }
 
   private async close(): Promise<void> {
-    if (this.child.exitCode !== null) return;
+    if (this.child.exitCode !== null || this.child.signalCode !== null) return;
     const ended = once(this.child, 'close');
     process.kill(-(this.child.pid ?? 0), 'SIGKILL');
     await ended;

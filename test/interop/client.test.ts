@@ -244,7 +244,8 @@ async function churn(t: TestContext, member: MemberProcess): Promise<void> {
   const leaders = observer.election('leader').observe();
   const work = async (worker: number): Promise<void> => {
     for (let round = 0; round < 4; round++) {
-      const client = new Client({ endpoints: member.clientUrl });
+      t.signal.throwIfAborted();
+      const client = newClient(t, member);
       const session = await client.openSession({ ttlSeconds: 2 });
       const lock = await client.lock('churn', { session });
       fences.push(lock.revision);

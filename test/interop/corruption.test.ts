@@ -26,8 +26,7 @@ test('a leader of either kind finds the others equal', { skip }, async (t) => {
     const next = cluster.member(at);
     const targetId = (await statusOf(next)).header?.memberId ?? 0n;
     const ofLeader = new Client({ endpoints: [leader.clientUrl] });
-    await ofLeader.rpc.maintenance.moveLeader({ targetId });
-    ofLeader.close();
+    await ofLeader.rpc.maintenance.moveLeader({ targetId }).finally(() => ofLeader.close());
     const fromBytes = next.logBytes;
     for (let i = 0; i < 20; i++) await client.kv.put(`k${i % 5}`, `${at} ${i}`);
     await client.rpc.kv.compact({ revision: 10 + 20 * at, physical: true });

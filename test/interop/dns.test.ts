@@ -62,11 +62,9 @@ test('founders of both programs find each other in DNS, and etcdctl them', { ski
   }
   await Promise.all(members.map((member) => member.start()));
   const clients = members.map((member) => new Client({ endpoints: member.clientUrl }));
+  t.after(() => clients.map((client) => client.close()));
   await clients[0]?.kv.put('k', 'found');
-  for (const client of clients) {
-    assert.equal((await client.kv.get('k'))?.text, 'found');
-    client.close();
-  }
+  for (const client of clients) assert.equal((await client.kv.get('k'))?.text, 'found');
 
   clientTargets.push(
     ...members.map(({ name, clientPort: port }) => ({ name: `${name}.ex.test`, port })),

@@ -124,14 +124,19 @@ class Watching {
 
 async function play(member: MemberProcess, scene: Scene): Promise<string> {
   const watching = new Watching(member, scene);
-  for (const write of scene.writes ?? []) {
-    etcdctl(member, write);
-    if (scene.oneByOne === true) await watching.until(new RegExp(write.split(' ').at(-1) ?? ''));
-  }
-  await watching.until(scene.until);
-  if (scene.asksProgress === true) {
-    watching.input('progress\n');
-    await watching.until(/(progress notify: \d+\n){2}/);
+  try {
+    for (const write of scene.writes ?? []) {
+      etcdctl(member, write);
+      if (scene.oneByOne === true) await watching.until(new RegExp(write.split(' ').at(-1) ?? ''));
+    }
+    await watching.until(scene.until);
+    if (scene.asksProgress === true) {
+      watching.input('progress\n');
+      await watching.until(/(progress notify: \d+\n){2}/);
+    }
+  } catch (error) {
+    await watching.end();
+    throw error;
   }
   return watching.end();
 }

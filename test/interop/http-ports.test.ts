@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { freePort, MemberProcess, type MemberOptions } from '../e2e/member-process.js';
+import { eventually } from './eventually.js';
 import { temporaryFolder } from './folders.js';
 import {
   LEADERLESS,
@@ -119,11 +120,7 @@ test('a member without a leader', options, async (t) => {
 
 async function untilAnswered(port: number): Promise<void> {
   const lines = ['GET /livez HTTP/1.1'];
-  for (;;) {
-    const answer = await askPlainly(port, { lines }).catch(() => undefined);
-    if (answer?.status.includes('200') === true) return;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+  await eventually(async () => assert.match((await askPlainly(port, { lines })).status, /200/));
 }
 
 test('a learner', options, async (t) => {

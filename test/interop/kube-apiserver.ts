@@ -90,7 +90,7 @@ export class ApiServer {
 
   async kill(): Promise<void> {
     this.agent.destroy();
-    if (this.child.exitCode !== null) return;
+    if (this.child.exitCode !== null || this.child.signalCode !== null) return;
     const ended = new Promise((resolve) => this.child.once('exit', resolve));
     this.child.kill('SIGKILL');
     await ended;

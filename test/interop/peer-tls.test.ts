@@ -59,8 +59,11 @@ function createWorld(t: TestContext): World {
 
 async function putThrough(member: MemberProcess, count: number): Promise<void> {
   const client = new Client({ endpoints: member.clientUrl });
-  for (let i = 0; i < count; i++) await client.kv.put(`key-${i % 50}`, `${i} ${member.name}`);
-  client.close();
+  try {
+    for (let i = 0; i < count; i++) await client.kv.put(`key-${i % 50}`, `${i} ${member.name}`);
+  } finally {
+    client.close();
+  }
 }
 
 async function lead(cluster: ClusterProcesses, next: MemberProcess): Promise<void> {
@@ -68,8 +71,7 @@ async function lead(cluster: ClusterProcesses, next: MemberProcess): Promise<voi
   if (current === next) return;
   const client = new Client({ endpoints: current.clientUrl });
   const targetId = (await statusOf(next)).header?.memberId ?? 0n;
-  await client.rpc.maintenance.moveLeader({ targetId });
-  client.close();
+  await client.rpc.maintenance.moveLeader({ targetId }).finally(() => client.close());
 }
 
 /** A voter that has nothing yet, in a cluster that has more than its log tells. */
@@ -85,8 +87,7 @@ async function join4th(
   t.after(() => late.kill9());
   await late.choosePorts();
   const client = new Client({ endpoints: members[0]?.clientUrl ?? '' });
-  await client.rpc.cluster.memberAdd({ peerUrls: [late.peerUrl] });
-  client.close();
+  await client.rpc.cluster.memberAdd({ peerUrls: [late.peerUrl] }).finally(() => client.close());
   const all = [...members, late].map((member) => `${member.name}=${member.peerUrl}`);
   await late.start([`--initial-cluster=${all.join()}`]);
   return late;

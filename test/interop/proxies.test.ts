@@ -3,7 +3,7 @@
 // are killed one after the other.
 
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
@@ -14,6 +14,7 @@ import { MemberProcess } from '../e2e/member-process.js';
 import { type ProxyKind, startProxy } from '../e2e/proxy-process.js';
 import { type Command, run } from './etcdctl-commands.js';
 import { type Printed, runEtcdctl, SIGNALED } from './etcdctl-run.js';
+import { eventually } from './eventually.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
 
@@ -189,26 +190,32 @@ interface EventWatch {
   until(revision: number): Promise<readonly number[]>;
 }
 
+/** etcdctl exits if it connects to a member during an election. Only then is it started again. */
 function watchAll(t: TestContext, program: string, endpoint: string): EventWatch {
-  const args = ['--endpoints', endpoint, 'watch', '', '--prefix', '--rev=2', '-w', 'json'];
-  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'ignore'] });
-  t.after(() => child.kill('SIGKILL'));
   let output = '';
-  let heard = (): void => undefined;
-  child.stdout.on('data', (part: Buffer) => {
-    output += part.toString();
-    heard();
-  });
+  let exit: string | undefined;
   const revisions = (): number[] =>
     [...output.matchAll(/"mod_revision":(\d+)/g)].map(([, revision]) => Number(revision));
+  const start = (): ChildProcess => {
+    const from = `--rev=${(revisions().at(-1) ?? 1) + 1}`;
+    const args = ['--endpoints', endpoint, 'watch', '', '--prefix', from, '-w', 'json'];
+    const started = spawn(program, args);
+    let errors = '';
+    started.stdout.on('data', (part: Buffer) => (output += part));
+    started.stderr.on('data', (part: Buffer) => (errors += part));
+    started.on('close', () => {
+      if (!started.killed && errors.includes('etcdserver: no leader')) child = start();
+      else exit = errors;
+    });
+    return started;
+  };
+  let child = start();
+  t.after(() => child.kill('SIGKILL'));
   return {
     program,
     until: async (last) => {
-      while (revisions().at(-1) !== last) {
-        await new Promise<void>((resolve) => {
-          heard = resolve;
-        });
-      }
+      await eventually(() => assert.ok(exit !== undefined || revisions().at(-1) === last, output));
+      assert.equal(exit, undefined, `${program} exited: ${exit}`);
       return revisions();
     },
   };

@@ -74,7 +74,10 @@ export class Workload {
       this.open = Array.from({ length: this.options.workers }, () => new Map());
       this.running = Promise.all(this.open.map((_, worker) => this.work(worker)));
     }
+    let hasEnded = false;
+    void this.running.then(() => (hasEnded = true));
     while (this.acknowledged < target && this.failure === undefined) {
+      if (hasEnded) throw new Error('all workers ended because the server was unavailable');
       await new Promise((resolve) => setTimeout(resolve, 5));
     }
     if (this.failure !== undefined) throw this.failure;
