@@ -118,9 +118,12 @@ export function fanOut(streams: number, rounds: number): Scene {
     const putOnce = async (): Promise<number> => {
       const goal = clients.events + streams;
       const startMs = performance.now();
-      caller.call(PUT, request);
+      const put = caller.call(PUT, request);
       await until(() => clients.events === goal);
-      return performance.now() - startMs;
+      const tookMs = performance.now() - startMs;
+      // The events can arrive first, and closing the channel would then fail the put.
+      await put;
+      return tookMs;
     };
     for (let i = 0; i < rounds / 10; i++) await putOnce();
     await standstill(server);
