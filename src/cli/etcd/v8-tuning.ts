@@ -11,6 +11,7 @@ const GROWING_PERCENT = 400;
 const CHECK_INTERVAL_MS = 1000;
 /** Node's first threads are the main thread, a task scheduler and four workers for V8. */
 const V8_WORKERS = { from: 2, to: 6 };
+/** The main thread sometimes waits for them: at 19, write stalls on a busy machine nearly double. */
 const V8_WORKER_NICENESS = 10;
 
 /** Call it once all modules are loaded, because changing a flag invalidates V8's code caches. */
@@ -18,7 +19,8 @@ export function tuneV8(): void {
   const { v8, bun, deno } = process.versions;
   if (bun || deno || !TESTED_V8_MAJORS.includes(Number.parseInt(v8, 10))) return;
   // Node 20 has no mid-tier compiler. Optimizing sooner moves warm-up work off the main thread.
-  if (v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=25000');
+  // With a much lower budget, compilation lengthens the write stalls of a rolling restart.
+  if (v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=60000');
   keepHeapHeadroom();
   if (process.platform === 'linux') deprioritizeV8Workers();
 }
