@@ -664,6 +664,8 @@ export const WATCH_CATCH_UP_POLLS_MAX = 200;
 
 /** Work slice on the main thread; heartbeats must not wait longer. */
 export const SLICE_MS = 4;
+/** A job's slice when little else runs. Shorter ones spend too much time on switching. */
+export const SLICE_MIN_MS = 1;
 /** What sockets have received is taken in for so long in one turn; the rest waits for another. */
 export const READING_MS = 8;
 /** How long a listener's sockets stay unread while it accepts a backlog of connections. */

@@ -91,7 +91,7 @@ export interface Job {
 
 export interface Jobs {
   /**
-   * Long work in slices: `slice` works until `pastBudget()` says true (about SLICE_MS) and returns.
+   * Long work in slices: `slice` works until `pastBudget()` says true (up to SLICE_MS) and returns.
    * Runnable jobs take turns within their priority; I/O and timers run between slices.
    */
   start(priority: JobPriority, slice: (pastBudget: () => boolean) => SliceResult): Job;

@@ -4,12 +4,15 @@
 // Written over Clock and Timers alone, so that Node, unit tests and the simulator share it: a slice
 // is an `after(0)`, which on every implementation runs only after the events that are ready.
 //
+// A request needs several event-loop iterations and waits for one slice in each. A slice is
+// therefore only as long as the pause before it: short under a light load, full under a heavy one.
+//
 // Turns: the highest priority that has a runnable job goes first, within it round robin. So that a
 // busy high priority does not starve the others for good, every FAIR_EVERY-th slice starts from the
 // lowest priority instead.
 
 import { assert } from '../base/assert.js';
-import { SLICE_MS } from '../base/limits.js';
+import { SLICE_MIN_MS, SLICE_MS } from '../base/limits.js';
 import type { Clock, Job, JobPriority, Jobs, SliceResult, Timers } from './host.js';
 
 /** Every so many slices the lowest priority is asked first. */
@@ -50,6 +53,8 @@ class SlicedJobs implements Jobs {
   private isScheduled = false;
   /** End of the slice under way, on the monotonic clock. */
   private sliceEndUs = 0;
+  /** The latest clock reading. Between slices, it is when the last one ended. */
+  private lastReadUs = Number.NEGATIVE_INFINITY;
   private sliceCount = 0;
   private readonly pastBudget: () => boolean;
   private readonly runSlice: () => void;
@@ -58,7 +63,10 @@ class SlicedJobs implements Jobs {
     this.clock = clock;
     this.timers = timers;
     for (let rank = 0; rank < RANK_COUNT; rank++) this.queues.push([]);
-    this.pastBudget = () => this.clock.monotonicUs() >= this.sliceEndUs;
+    this.pastBudget = () => {
+      this.lastReadUs = this.clock.monotonicUs();
+      return this.lastReadUs >= this.sliceEndUs;
+    };
     this.runSlice = () => this.workOneSlice();
   }
 
@@ -83,7 +91,9 @@ class SlicedJobs implements Jobs {
   /** Several short jobs may share one slice; a long one fills it alone. */
   private workOneSlice(): void {
     this.isScheduled = false;
-    this.sliceEndUs = this.clock.monotonicUs() + SLICE_MS * 1000;
+    const nowUs = this.clock.monotonicUs();
+    const pauseUs = nowUs - this.lastReadUs;
+    this.sliceEndUs = nowUs + Math.min(Math.max(pauseUs, SLICE_MIN_MS * 1000), SLICE_MS * 1000);
     this.sliceCount++;
     let isLowestFirst = this.sliceCount % FAIR_EVERY === 0;
     do {
