@@ -1,4 +1,4 @@
-// IdTable and ViewList, and through them Column, against a Map and an array.
+// IdTable (and through it Column) and ViewList, against a Map and an array.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -25,9 +25,10 @@ export function writeRevision(
   writeU64BigEndian(target, at, main);
   target[at + 8] = UNDERSCORE;
   writeU64BigEndian(target, at + 9, sub);
-  if (!tombstone) return at + REVISION_BYTES;
-  target[at + REVISION_BYTES] = TOMBSTONE_MARK;
-  return at + TOMBSTONE_BYTES;
+  // One store for both cases. With a branch, V8 deoptimizes the seal of the first large delete.
+  const end = at + (tombstone ? TOMBSTONE_BYTES : REVISION_BYTES);
+  target[end - 1] = tombstone ? TOMBSTONE_MARK : sub;
+  return end;
 }
 
 /** Whether these bytes are a revision key that we can count with. */

@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Arena } from '../../base/arena.js';
 import { fromLatin1, latin1 } from '../../base/bytes.js';
 import { createPrng } from '../../host/prng.js';
 import { type Backend, BUCKETS, type BucketName, type RootPin } from './backend.js';
@@ -51,6 +52,25 @@ test('reads see the open batch over the built root, deletions included', () => {
   assert.equal(backend.get('lease', 'b'), undefined);
   world.commit(backend);
   assert.deepEqual(listed(backend, 'lease'), ['a=1', 'c=3', 'd=5']);
+});
+
+test('a batch of 40,000 revisions from shared blocks is stored unchanged', () => {
+  const world = new World();
+  const backend = world.open();
+  const arena = new Arena();
+  const expected = Array.from({ length: 40_000 }, (_, sub) => {
+    const value = arena.take(sub % 41).fill(sub);
+    backend.putRevision(2, sub, sub % 3 === 0, value);
+    return `${revisionKey(2, sub, sub % 3 === 0)}=${latin1(value)}`;
+  });
+  world.close(backend);
+  world.assertSound();
+  const stored = listed(world.open(), 'key');
+  assert.equal(stored.length, expected.length);
+  assert.equal(
+    stored.findIndex((row, i) => row !== expected[i]),
+    -1,
+  );
 });
 
 test('a scan stops when its visitor says so', () => {

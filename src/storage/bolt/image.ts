@@ -7,7 +7,8 @@
 // zero.
 
 import { assert } from '../../base/assert.js';
-import { keyBytesOf, type SortedBatch } from './batch.js';
+import { ViewList } from '../../base/view-list.js';
+import { keyBytesOf, type SortedBatch, valueBytesOf } from './batch.js';
 import type { Freelist } from './freelist.js';
 import { type Children, FROM_NEW, type Gathering } from './gather.js';
 import {
@@ -217,15 +218,17 @@ export class ImageWriter {
   private copyOp(ops: OpSource, op: number, elementAt: number, keyAt: number): number {
     const { batch } = ops;
     const keyBytes = keyBytesOf(batch, op);
-    const value = batch.values.at(op);
-    assert(value !== undefined, 'a deletion is never written');
+    const valueBytes = valueBytesOf(batch, op);
+    assert(valueBytes >= 0, 'a deletion is never written');
     this.view.setUint32(elementAt, ops.areBuckets ? ELEMENT_IS_BUCKET : 0, true);
     this.view.setUint32(elementAt + 4, keyAt - elementAt, true);
     this.view.setUint32(elementAt + 8, keyBytes, true);
-    this.view.setUint32(elementAt + 12, value.length, true);
+    this.view.setUint32(elementAt + 12, valueBytes, true);
     const valueAt = this.copy(batch.keys, batch.keyAt[op] as number, keyBytes, keyAt);
-    this.arena.set(value, valueAt);
-    return valueAt + value.length;
+    const { values } = batch;
+    if (values instanceof ViewList)
+      return this.copy(values.sourceAt(op), values.offsetAt(op), valueBytes, valueAt);
+    return this.copy(values.at(op) as Uint8Array, 0, valueBytes, valueAt);
   }
 
   private fillBranch(
@@ -293,7 +296,7 @@ export class ImageWriter {
     if (count <= LOOP_COPY_BYTES_MAX) {
       for (let i = 0; i < count; i++) arena[to + i] = source[from + i] as number;
     } else {
-      arena.set(source.subarray(from, from + count), to);
+      arena.set(count === source.length ? source : source.subarray(from, from + count), to);
     }
     return to + count;
   }
