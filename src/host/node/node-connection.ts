@@ -6,6 +6,7 @@
 // - Half-open sockets are allowed: the end of the other side is an event, not the end of ours.
 // - When a turn has read enough (reading-turns.ts), the socket is paused over one piece that waits.
 //   The end of the other side comes after it; an error or `reset` drops it, as the kernel would.
+//   An end alone waits too: cleaning up after a thousand clients takes as long as reading them.
 // - TLS takes the socket over with the bytes that were read from it: Node reads them back first.
 
 import type { Socket } from 'node:net';
@@ -56,8 +57,8 @@ export class NodeConnection implements Connection, Reader {
   /** Read, but not told yet: the turn was over. */
   private kept: Uint8Array | undefined = undefined;
   private isWaiting = false;
-  /** Node told of the end while the last piece was kept. */
-  private hasEndAfterKept = false;
+  /** The other side has ended, and `onEnd` is still to be called. */
+  private isEndPending = false;
 
   /** The listener of the last write, and its wrapper. */
   private done: (() => void) | undefined = undefined;
@@ -98,8 +99,10 @@ export class NodeConnection implements Connection, Reader {
       else this.keep(bytes);
     });
     socket.on('end', () => {
-      if (this.kept === undefined) border.run(this.tellEnd);
-      else this.hasEndAfterKept = true;
+      this.isEndPending = true;
+      if (this.kept !== undefined) return;
+      if (this.ports.turns.mayRead()) this.deliverPending();
+      else this.wait();
     });
     socket.on('drain', () => border.run(onDrain));
     socket.resume();
@@ -126,12 +129,18 @@ export class NodeConnection implements Connection, Reader {
   /** From the turns: tells what was kept, then reads on. */
   readOn(): void {
     this.isWaiting = false;
-    const { kept } = this;
-    if (kept === undefined || this.isPaused || this.socket.destroyed) return;
-    this.kept = undefined;
-    this.border.run1(this.tellData, kept);
-    if (this.hasEndAfterKept) this.border.run(this.tellEnd);
+    if ((this.kept !== undefined && this.isPaused) || this.socket.destroyed) return;
+    this.deliverPending();
     if (!this.isPaused && !this.isHandedOver) this.socket.resume();
+  }
+
+  private deliverPending(): void {
+    const { kept } = this;
+    this.kept = undefined;
+    if (kept !== undefined) this.border.run1(this.tellData, kept);
+    if (!this.isEndPending) return;
+    this.isEndPending = false;
+    this.border.run(this.tellEnd);
   }
 
   write(chunks: readonly Uint8Array[], done?: () => void): boolean {
@@ -167,6 +176,7 @@ export class NodeConnection implements Connection, Reader {
   }
 
   reset(): void {
+    this.isEndPending = false;
     this.socket.destroy();
   }
 
@@ -225,6 +235,8 @@ export class NodeConnection implements Connection, Reader {
 
   private readonly onSocketClose = (): void => {
     this.hasClosed = true;
+    // Node closes a socket once both sides have ended, even if its last piece is still waiting.
+    if (this.isEndPending && this.error === undefined) this.deliverPending();
     if (this.events !== undefined && !this.isHandedOver) this.tellClosed();
   };
 

@@ -2,6 +2,8 @@
 // and nothing is lost. The work that uses up a turn is real time, but no time is asserted.
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fromLatin1, latin1 } from '../../base/bytes.js';
@@ -93,6 +95,63 @@ test('sockets that are readable together lose nothing when a turn is too short',
   for (const [i, text] of heard.sort().entries()) {
     assert.ok(text === names[i], `client ${i}: ${text.length} bytes came`);
   }
+});
+
+/** Four accepted connections, which are not started yet, and their clients. */
+async function connectFour(network: NodeNetwork) {
+  const accepted: Connection[] = [];
+  const address = await listen(network, (connection) => accepted.push(connection));
+  assert.ok(address.kind === 'tcp');
+  const clients = Array.from({ length: 4 }, () =>
+    connect({ port: address.port, host: address.host, allowHalfOpen: true }).resume(),
+  );
+  while (accepted.length < clients.length) await nextTurn();
+  return { accepted, clients };
+}
+
+test('disconnects that arrive together are spread over turns', async () => {
+  const network = openNetwork();
+  const { accepted, clients } = await connectFour(network);
+  await Promise.all(clients.map((client) => once(client.end(), 'finish')));
+  let turn = 0;
+  const turnsOfEnds: number[] = [];
+  for (const connection of accepted) {
+    connection.start({
+      onData: () => undefined,
+      onEnd() {
+        turnsOfEnds.push(turn);
+        useUpTheTurn();
+      },
+      onDrain: () => undefined,
+      onClose: () => undefined,
+    });
+  }
+  for (; turnsOfEnds.length < 4; turn++) await nextTurn();
+  network.close();
+  assert.equal(new Set(turnsOfEnds).size, 4);
+});
+
+test('a socket that both sides have ended delivers its last piece before it closes', async () => {
+  const network = openNetwork();
+  const { accepted, clients } = await connectFour(network);
+  for (const connection of accepted) connection.end();
+  await Promise.all(clients.map((client) => once(client.end('last'), 'close')));
+  const logs = accepted.map((connection) => {
+    const log: string[] = [];
+    connection.start({
+      onData(bytes) {
+        log.push(latin1(bytes));
+        useUpTheTurn();
+      },
+      onEnd: () => log.push('end'),
+      onDrain: () => undefined,
+      onClose: () => log.push('close'),
+    });
+    return log;
+  });
+  while (!logs.every((log) => log.includes('close'))) await nextTurn();
+  network.close();
+  assert.deepEqual(logs, Array(4).fill(['last', 'end', 'close']));
 });
 
 test('who comes to another port does not wait for those of a busy one', async () => {
