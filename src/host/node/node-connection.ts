@@ -236,7 +236,7 @@ export class NodeConnection implements Connection, Reader {
   private readonly onSocketClose = (): void => {
     this.hasClosed = true;
     // Node closes a socket once both sides have ended, even if its last piece is still waiting.
-    if (this.isEndPending && this.error === undefined) this.deliverPending();
+    if (this.isEndPending && this.socket.writableFinished) this.deliverPending();
     if (this.events !== undefined && !this.isHandedOver) this.tellClosed();
   };
 
