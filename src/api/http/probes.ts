@@ -96,19 +96,22 @@ export class Probes {
   private probe(exchange: HttpExchange, type: string, checks: readonly Check[]): void {
     const lines: string[] = [];
     let hasFailed = false;
-    let open = checks.length;
-    const finish = (): void => this.answer(exchange, lines.join(''), hasFailed);
-    if (open === 0) finish();
-    for (const [at, { name, run }] of checks.entries()) {
+    // One at a time: a new member may learn that it is a learner only during the linearizable read.
+    const runFrom = (at: number): void => {
+      if (at === checks.length) {
+        this.answer(exchange, lines.join(''), hasFailed);
+        return;
+      }
+      const { name, run } = checks[at];
       run(this.ports, (complaint) => {
         this.count(type, name, complaint === undefined);
         hasFailed ||= complaint !== undefined;
         const isWell = complaint === undefined;
         lines[at] = isWell ? `[+]${name} ok\n` : `[-]${name} failed: ${complaint}\n`;
-        open -= 1;
-        if (open === 0) finish();
+        runFrom(at + 1);
       });
-    }
+    };
+    runFrom(0);
   }
 
   private answer(exchange: HttpExchange, reason: string, hasFailed: boolean): void {
