@@ -210,8 +210,10 @@ export class PasswordQueue {
     const [from, line] = first.value;
     const [work] = line;
     // The next turn is another host's.
-    this.lines.delete(from);
-    this.lines.set(from, line);
+    if (this.lines.size > 1) {
+      this.lines.delete(from);
+      this.lines.set(from, line);
+    }
     this.leaveLine(from, work);
     this.isBusy = true;
     work.run(() => {

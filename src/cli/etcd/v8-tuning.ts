@@ -21,6 +21,9 @@ export function tuneV8(): void {
   // Node 20 has no mid-tier compiler. Optimizing sooner moves warm-up work off the main thread.
   // With a much lower budget, compilation lengthens the write stalls of a rolling restart.
   if (v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=60000');
+  // After one burst of waiting requests, V8 would allocate all later ones in the old generation, where
+  // they keep their young objects alive until a full collection. Long-lived data is in typed arrays.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   keepHeapHeadroom();
   if (process.platform === 'linux') deprioritizeV8Workers();
 }

@@ -18,6 +18,7 @@ import {
   PROPOSALS_WAITING_BYTES_MAX,
   PROPOSALS_WAITING_MAX,
 } from '../../base/limits.js';
+import { OrderedTable } from '../../base/ordered-table.js';
 import { RequestKind, wrapInternalRaftRequest } from '../../wire/internal-raft-request.js';
 import { Admission } from './admission.js';
 import type { Answer, Outcome } from '../state/applied.js';
@@ -38,12 +39,12 @@ export interface Proposal {
 }
 
 interface Waiter {
-  readonly counter: number;
+  /** The ordinal of its request ID. */
+  readonly id: number;
   readonly kind: number;
   readonly sinceUs: number;
   deadlineUs: number;
-  /** undefined once it was told. */
-  answer: Answer | undefined;
+  readonly answer: Answer;
   /** Whether raft has taken it. */
   proposed: boolean;
   /** It went to a leader that leads no more. */
@@ -73,8 +74,7 @@ export interface ProposalsPorts {
 
 export class Proposals {
   private readonly ports: ProposalsPorts;
-  /** By the counter part of the request id, in order of arrival. */
-  private readonly waiters = new Map<number, Waiter>();
+  private readonly waiters = new OrderedTable<Waiter>(1);
   /** What the next flush hands to raft: entry bytes, and their waiters in the same order. */
   private queuedEntries: Uint8Array[] = [];
   private queuedWaiters: Waiter[] = [];
@@ -125,7 +125,7 @@ export class Proposals {
     const latestUs = sinceUs + ports.timeoutMs * 1000;
     const deadlineUs = Math.min(latestUs, request.deadlineUs ?? latestUs);
     const waiter: Waiter = {
-      counter,
+      id: ports.ids.ordinal(counter),
       kind: request.kind,
       sinceUs,
       deadlineUs,
@@ -133,7 +133,7 @@ export class Proposals {
       proposed: false,
       isDoubtful: false,
     };
-    this.waiters.set(counter, waiter);
+    this.waiters.add(waiter);
     this.queuedEntries.push(entry);
     this.queuedBytes += entry.length;
     this.queuedWaiters.push(waiter);
@@ -171,12 +171,12 @@ export class Proposals {
 
   /** Whether an applied request has someone waiting here for its answer. */
   isWaiting(counter: number): boolean {
-    return this.waiters.has(counter);
+    return this.waiters.get(this.ports.ids.ordinal(counter)) !== undefined;
   }
 
   /** The entry of this request was applied. */
   resolve(counter: number, outcome: Outcome): void {
-    const waiter = this.waiters.get(counter);
+    const waiter = this.waiters.get(this.ports.ids.ordinal(counter));
     if (waiter === undefined) return;
     this.ports.ended(waiter.kind, true, waiter.sinceUs);
     this.finish(waiter, outcome);
@@ -184,7 +184,7 @@ export class Proposals {
 
   /** Somebody else leads, or nobody. */
   onLeaderChanged(): void {
-    for (const waiter of this.waiters.values()) if (waiter.proposed) waiter.isDoubtful = true;
+    for (const waiter of this.waiters.all()) if (waiter.proposed) waiter.isDoubtful = true;
   }
 
   /**
@@ -193,7 +193,7 @@ export class Proposals {
    */
   onTermOpened(): void {
     const latestUs = this.ports.nowUs() + PROPOSAL_LOST_AFTER_MS * 1000;
-    for (const waiter of this.waiters.values()) {
+    for (const waiter of this.waiters.all()) {
       if (waiter.isDoubtful) waiter.deadlineUs = Math.min(waiter.deadlineUs, latestUs);
     }
   }
@@ -201,14 +201,14 @@ export class Proposals {
   /** Called by the member's ticker: answers those whose time is over. */
   expire(nowUs: number): void {
     this.admission.tick(nowUs, this.waiters.size);
-    for (const waiter of this.waiters.values()) {
+    for (const waiter of this.waiters.all()) {
       if (waiter.deadlineUs > nowUs) continue;
       const { proposed, sinceUs } = waiter;
       this.lose(waiter, proposed ? this.ports.timeoutError(sinceUs) : DEADLINE_EXCEEDED);
     }
     if (this.queuedWaiters.length === 0) return;
     // Those that ran out while no leader took them must not be proposed later.
-    const alive = this.queuedWaiters.map((waiter) => this.waiters.has(waiter.counter));
+    const alive = this.queuedWaiters.map((waiter) => this.waiters.get(waiter.id) !== undefined);
     this.queuedEntries = this.queuedEntries.filter((_, i) => alive[i]);
     this.queuedWaiters = this.queuedWaiters.filter((_, i) => alive[i]);
     this.queuedBytes = this.queuedEntries.reduce((sum, entry) => sum + entry.length, 0);
@@ -216,7 +216,9 @@ export class Proposals {
 
   /** The member stops: everyone is told. */
   stop(): void {
-    for (const waiter of this.waiters.values()) this.finish(waiter, Errors.stopped);
+    // A callback may submit another proposal.
+    while (this.waiters.size > 0)
+      for (const waiter of this.waiters.all()) this.finish(waiter, Errors.stopped);
     this.queuedEntries = [];
     this.queuedWaiters = [];
   }
@@ -227,13 +229,10 @@ export class Proposals {
   }
 
   private finish(waiter: Waiter, outcome: Outcome): void {
-    this.waiters.delete(waiter.counter);
+    // An earlier callback of the same pass may have finished it.
+    if (this.waiters.get(waiter.id) === undefined) return;
+    this.waiters.delete(waiter);
     this.admission.answered();
-    const { answer } = waiter;
-    // A Map that has lost many entries leaves its former table behind, with what was in it. So the
-    // call with its request would live until the next full collection, and with 200 callers young
-    // collections took half as long again.
-    waiter.answer = undefined;
-    answer?.(outcome);
+    waiter.answer(outcome);
   }
 }

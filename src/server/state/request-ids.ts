@@ -16,16 +16,23 @@ export class RequestIds {
   private readonly origin: number;
   /** Low 48 bits of the last id given out. */
   private counter: number;
+  private readonly start: number;
 
   constructor(memberId: MemberId, wallMs: number) {
     this.origin = Number(BigInt.asUintN(16, memberId));
     this.counter = (Math.floor(wallMs) % 2 ** 40) * 256;
+    this.start = this.counter;
   }
 
   /** The counter part of the next id. */
   next(): number {
     this.counter = (this.counter + 1) % COUNTER_END;
     return this.counter;
+  }
+
+  /** How many IDs had been issued with this one. Unlike the counter, it does not wrap around. */
+  ordinal(counter: number): number {
+    return counter - this.start + (counter < this.start ? COUNTER_END : 0);
   }
 
   /** Upper 32 bits of the id with this counter part. */

@@ -228,7 +228,8 @@ export class Freelist {
     this.tags[start] = length;
     this.tags[start + length - 1] = length;
     const starts = this.classes[classOf(length)] as number[];
-    starts.push(start);
+    // A run that grows page by page would be listed once per page.
+    if (starts.at(-1) !== start) starts.push(start);
     if (starts.length > 1024 && starts.length > 2 * this.freeCount) this.dropStale(starts);
   }
 

@@ -37,7 +37,7 @@ import type { Output } from './output.js';
 import type { ConnectionOwner, Http2Options } from './owner.js';
 import { type SenderOwner, StreamSender } from './sending.js';
 import { applySettings, moveWindows, type PeerSettings, settingsProblem } from './settings.js';
-import { StreamTable } from './stream-table.js';
+import { OrderedTable } from '../../base/ordered-table.js';
 import {
   CONNECTION_LOST,
   Http2Stream,
@@ -59,7 +59,8 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   private readonly sender: StreamSender;
   private readonly headerBlocks = new HeaderBlockReader(this);
   private readonly window = new ReceiveWindow(HTTP2_CONNECTION_WINDOW_BYTES);
-  private readonly streams = new StreamTable();
+  /** Stream IDs rise by at least two (RFC 9113 §5.1.1). */
+  private readonly streams = new OrderedTable<Http2Stream>(2);
   private readonly conduct: PeerConduct;
 
   /** The other side has spoken. */
