@@ -13,6 +13,7 @@ import type { KeyId, KeyIndex } from './index/key-index.js';
 const CHUNK_BYTES_MAX = 262_144;
 /** The first chunk's limit: its first field may not be like the others. */
 const FIRST_CHUNK_BYTES_MAX = 16_384;
+const REFERENCED_WEIGHT = 0.25;
 
 export class FieldsWriter {
   /** Fields written so far. */
@@ -35,6 +36,11 @@ export class FieldsWriter {
   constructor(tag: number, arena: Arena) {
     this.tag = tag;
     this.arena = arena;
+  }
+
+  /** An estimate of the memory that the fields hold. Referenced records are mostly cached anyway. */
+  get heldBytes(): number {
+    return this.sizeBytes - this.referencedBytes * (1 - REFERENCED_WEIGHT);
   }
 
   /** A message as it is stored. */

@@ -7,6 +7,7 @@
 //   4 sort    by a number from the index, or by value; stable
 //   5 write   the first `limit` as encoded fields: stored records copied, or synthesised from the
 //             index for keys_only
+//   6 measure only if the response passes `headBytes`: the size of the rest (range-tail.ts)
 // In the default order (by key, ascending) the walk stops one row behind the limit.
 // Where etcd sorts only the first limit+1 keys (a sort target with order NONE), all are sorted
 // here.
@@ -25,6 +26,7 @@ import {
 import type { Revision } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
 import type { RangeRequest } from '../wire/gen/etcdserverpb.js';
+import { sizeBlock } from '../wire/varint.js';
 import type { RangeResult } from './answers.js';
 import { FieldsWriter } from './fields-writer.js';
 import type { KeyId, KeyIndex } from './index/key-index.js';
@@ -71,7 +73,7 @@ export interface RangeView {
   readonly counts: boolean;
 }
 
-type Phase = 'walk' | 'count' | 'values' | 'sort' | 'write' | 'end';
+type Phase = 'walk' | 'count' | 'values' | 'sort' | 'write' | 'measure' | 'end';
 
 /** Whether the walk over the index gives the rows in the order of the answer. */
 export function isInKeyOrder(request: RangeRequest): boolean {
@@ -178,6 +180,9 @@ function rangeResult(
 }
 
 export class RangeWork implements Work {
+  /** Encoded size of the rows that did not fit in `headBytes`. Later pages return them. */
+  tailBytes = 0;
+
   private phase: Phase = 'walk';
   private readonly source: RecordSource;
   private readonly request: RangeRequest;
@@ -201,6 +206,10 @@ export class RangeWork implements Work {
   private writer: FieldsWriter;
   /** Where writing stops for this answer; Infinity: it is the only one. */
   private pageEnd = Number.POSITIVE_INFINITY;
+  private pageBytesMax = Number.POSITIVE_INFINITY;
+  /** `next` and `readBytes` at the start of the measure phase. */
+  private tailRow = 0;
+  private headReadBytes = 0;
   /** Next row to read or write, and the end of the rows whose values were fetched. */
   private next = 0;
   private fetchedEnd = 0;
@@ -211,7 +220,7 @@ export class RangeWork implements Work {
   /** Size of the record that was left to the job; 0: none was. */
   private leftBytes = 0;
 
-  constructor(source: RecordSource, request: RangeRequest, view: RangeView) {
+  constructor(source: RecordSource, request: RangeRequest, view: RangeView, headBytes?: number) {
     this.source = source;
     this.request = request;
     this.view = view;
@@ -224,6 +233,9 @@ export class RangeWork implements Work {
     this.rowsWanted = this.sortTarget === UNSORTED ? this.limit + 1 : Number.POSITIVE_INFINITY;
     this.writer = new FieldsWriter(view.tag, source.answers);
     if (request.countOnly) this.phase = 'count';
+    // Keys alone are small, and a sort by value has all records in memory anyway.
+    if (headBytes !== undefined && !request.keysOnly && this.sortTarget !== SortTarget.value)
+      this.pageBytesMax = headBytes;
   }
 
   run(slice: Slice): Progress {
@@ -250,7 +262,8 @@ export class RangeWork implements Work {
    * Goes on with the next `rowsMax` rows as an answer of their own; also before the first run.
    * Between two pages nothing is pinned: the caller sees to it that the revision is still readable.
    */
-  openPage(rowsMax: number): void {
+  openPage(rowsMax: number, bytesMax = Number.POSITIVE_INFINITY): void {
+    this.pageBytesMax = bytesMax;
     this.pageEnd = this.next + rowsMax;
     if (this.phase !== 'end') return;
     this.phase = 'write';
@@ -266,20 +279,16 @@ export class RangeWork implements Work {
   fetch(done: () => void): void {
     const { index, backend } = this.source;
     const end = Math.min(this.rowsEnd(), this.next + this.fetchCount());
-    const places: { main: Revision; sub: number }[] = [];
-    for (let row = this.next; row < end; row++) {
-      index.get(this.rows[row], this.view.revision);
-      places.push({ main: index.foundMain, sub: index.foundSub });
+    const mains = new Float64Array(end - this.next);
+    const subs = new Float64Array(mains.length);
+    for (let i = 0; i < mains.length; i++) {
+      index.get(this.rows[this.next + i], this.view.revision);
+      mains[i] = index.foundMain;
+      subs[i] = index.foundSub;
     }
-    places.sort((a, b) => a.main - b.main || a.sub - b.sub);
-    const mains = new Float64Array(places.length);
-    const subs = new Float64Array(places.length);
-    for (const [i, place] of places.entries()) {
-      mains[i] = place.main;
-      subs[i] = place.sub;
-    }
+    sortRevisions(mains, subs);
     this.fetchedEnd = end;
-    backend.prefetchRevisions(mains, subs, places.length, () => {
+    backend.prefetchRevisions(mains, subs, mains.length, () => {
       this.missesSeen = backend.pageMisses();
       done();
     });
@@ -301,7 +310,7 @@ export class RangeWork implements Work {
     if (phase === 'count') return this.count(slice);
     if (phase === 'values') return this.readValues(slice);
     if (phase === 'sort') return this.sortOn(slice);
-    return this.write(slice);
+    return phase === 'measure' ? this.measure(slice) : this.write(slice);
   }
 
   private walkOn(slice: Slice): Progress {
@@ -380,7 +389,7 @@ export class RangeWork implements Work {
     const isFromIndex = isSynthesised(this.request);
     const visits = isFromIndex ? 1 : VISITS_PER_VALUE;
     this.writer.fieldsLeft = end - this.next;
-    while (this.next < end) {
+    while (this.next < end && this.writer.heldBytes < this.pageBytesMax) {
       const sizeBefore = this.writer.sizeBytes;
       if (hasRecords) {
         writeRecord(this.source, this.request, this.values[this.next], this.writer);
@@ -394,6 +403,25 @@ export class RangeWork implements Work {
       this.readBytes += writtenBytes;
       if (slice.isOverWith(visits, writtenBytes)) return 'again';
     }
+    this.phase = this.next < end && this.tailBytes === 0 ? 'measure' : 'end';
+    this.tailRow = this.next;
+    this.headReadBytes = this.readBytes;
+    return 'done';
+  }
+
+  private measure(slice: Slice): Progress {
+    const { index } = this.source;
+    for (const end = this.rowsEnd(); this.next < end; ) {
+      if (!this.mayRead(slice)) return 'fetch';
+      index.get(this.rows[this.next++], this.view.revision);
+      const { length } = readRecord(this.source, index.foundMain, index.foundSub);
+      this.tailBytes += 1 + sizeBlock(length);
+      this.readBytes += length;
+      if (slice.isOverWith(VISITS_PER_VALUE, length)) return 'again';
+    }
+    this.next = this.tailRow;
+    this.readBytes = this.headReadBytes;
+    this.fetchedEnd = 0;
     this.phase = 'end';
     return 'done';
   }
@@ -417,7 +445,7 @@ export class RangeWork implements Work {
 
   /** Rows that are read in this phase. */
   private rowsEnd(): number {
-    if (this.phase !== 'write') return this.rowsCount;
+    if (this.phase === 'values') return this.rowsCount;
     return Math.min(this.rowsCount, this.limit, this.pageEnd);
   }
 
@@ -464,6 +492,17 @@ export class RangeWork implements Work {
     slice.valuesLeft--;
     return true;
   }
+}
+
+/** Sorts both arrays by (main, sub). Keys that were written in order need no work. */
+function sortRevisions(mains: Float64Array, subs: Float64Array): void {
+  const compare = (a: number, b: number): number => mains[a] - mains[b] || subs[a] - subs[b];
+  let sorted = 1;
+  while (sorted < mains.length && compare(sorted - 1, sorted) <= 0) sorted++;
+  if (sorted >= mains.length) return;
+  const order = Array.from(mains.keys()).sort(compare);
+  mains.set(order.map((i) => mains[i]));
+  subs.set(order.map((i) => subs[i]));
 }
 
 /** The value of each record, as a view. */

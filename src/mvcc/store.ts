@@ -14,6 +14,7 @@
 import { Arena } from '../base/arena.js';
 import { assert } from '../base/assert.js';
 import { type EtcdError, Errors } from '../base/errors.js';
+import { RANGE_TAILS_MAX } from '../base/limits.js';
 import type { LeaseId, Revision } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
 import { encodeRevision } from '../storage/revision-key.js';
@@ -43,6 +44,7 @@ import {
   readRecord,
   TAG_KVS,
 } from './range.js';
+import { RangeTail } from './range-tail.js';
 import type { Restore } from './restore.js';
 import { SortedRangeStream } from './sorted-range-stream.js';
 import { isReadOnlyTxn, TxnWork } from './transaction.js';
@@ -60,6 +62,9 @@ export interface StoreOptions extends CompactionHost {
   readonly index: KeyIndex;
 }
 
+/** With a `tail`, `kvs` and `kvsCount` cover only the first records. */
+export type RangeAnswer = RangeResult & { readonly tail?: RangeTail };
+
 export class Store {
   /** Of the newest published change; 1 when empty. */
   currentRevision: Revision = 1;
@@ -74,6 +79,7 @@ export class Store {
   private writer: Writer | undefined;
   /** Works that go on in later turns. */
   private readonly pending = new Set<Pending>();
+  private readonly tails = new Set<RangeTail>();
   private isClosed = false;
   private successor: Store | undefined;
   private whenUnused: (() => void) | undefined;
@@ -152,11 +158,14 @@ export class Store {
 
   // ------------------------------------------------------------------------------------ reads
 
+  /** With `headBytes`, records past that size may be left to the result's `tail`. */
   range(
     request: RangeRequest,
-    done: (answer: RangeResult | EtcdError) => void,
+    done: (answer: RangeAnswer | EtcdError) => void,
+    headBytes?: number,
   ): Pending | undefined {
-    return this.rangeCounted(request, true, done);
+    const mayHaveTail = this.tails.size < RANGE_TAILS_MAX;
+    return this.rangeCounted(request, true, done, mayHaveTail ? headBytes : undefined);
   }
 
   /** Messages of one streamed range, the next one whenever it is asked for. */
@@ -189,15 +198,13 @@ export class Store {
     done: (answer: TxnResult | EtcdError) => void,
   ): Pending | undefined {
     assert(isReadOnlyTxn(request), 'a transaction that may write goes through apply');
-    const view = { current: this.currentRevision, compacted: this.compactRevision };
+    const view = {
+      current: this.currentRevision,
+      compacted: this.compactRevision,
+      skipRanges: false,
+    };
     const { leases, metrics } = this.options;
-    const work = new TxnWork(
-      this.source,
-      leases,
-      request,
-      { ...view, skipRanges: false },
-      undefined,
-    );
+    const work = new TxnWork(this.source, leases, request, view, undefined);
     return this.read(work, this.pinFor(request), () => {
       countCalls(metrics, work.calls);
       done(work.refusal ?? work.result());
@@ -295,7 +302,8 @@ export class Store {
   private rangeCounted(
     request: RangeRequest,
     counts: boolean,
-    done: (answer: RangeResult | EtcdError, lastKey: string) => void,
+    done: (answer: RangeAnswer | EtcdError, lastKey: string) => void,
+    headBytes?: number,
   ): Pending | undefined {
     this.options.metrics.ranges.value += 1;
     const current = this.currentRevision;
@@ -307,8 +315,26 @@ export class Store {
       done(rangeSingle(this.source, request, view), request.key);
       return undefined;
     }
-    const work = new RangeWork(this.source, request, view);
-    return this.read(work, revision, () => done(work.result(), counts ? '' : work.lastKey()));
+    const work = new RangeWork(this.source, request, view, headBytes);
+    return this.read(work, revision, () => {
+      if (work.tailBytes > 0) done({ ...work.result(), tail: this.openTail(work, revision) }, '');
+      else done(work.result(), counts ? '' : work.lastKey());
+    });
+  }
+
+  private openTail(work: RangeWork, revision: Revision): RangeTail {
+    const pin = this.pins.hold(revision);
+    const tail = new RangeTail(work, {
+      read: (page, done) => this.read(page, revision, done),
+      isUrgent: () => revision < this.compactRevision || this.successor !== undefined,
+      release: () => {
+        this.tails.delete(tail);
+        pin.release();
+        this.endIfUnused();
+      },
+    });
+    this.tails.add(tail);
+    return tail;
   }
 
   private unreadable(revision: Revision): EtcdError | undefined {
@@ -347,8 +373,9 @@ export class Store {
     this.pending.add(pending);
     const job = runAsJob(this.options.jobs, 'normal', work, () => {
       this.pending.delete(pending);
-      pin.release();
+      // `done` may pin the revision for a tail, and no compaction must start in between.
       done();
+      pin.release();
       this.endIfUnused();
     });
     return pending;
@@ -462,6 +489,7 @@ export class Store {
     backend.put('meta', 'scheduledCompactRev', encodeRevision(revision));
     backend.commit(() => undefined);
     this.compactions.add({ revision, previous, isPreviousFinished }, whenFinished);
+    for (const tail of this.tails) tail.resume();
   }
 
   /**
@@ -473,11 +501,12 @@ export class Store {
     this.successor = successor;
     this.whenUnused = unused;
     this.compactions.moveTo(successor.compactions);
+    for (const tail of this.tails) tail.resume();
     this.endIfUnused();
   }
 
   private endIfUnused(): void {
-    if (this.pending.size > 0) return;
+    if (this.pending.size > 0 || this.tails.size > 0) return;
     const unused = this.whenUnused;
     this.whenUnused = undefined;
     unused?.();
@@ -493,7 +522,7 @@ export class Store {
   close(): void {
     this.isClosed = true;
     this.compactions.close();
-    for (const pending of [...this.pending]) pending.cancel();
+    for (const pending of [...this.pending, ...this.tails]) pending.cancel();
   }
 }
 

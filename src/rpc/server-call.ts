@@ -24,6 +24,15 @@ export interface CallEvents {
   onHalfClose(): void;
 }
 
+/** The end of a very large response, produced as the client reads. It cannot fail. */
+export interface ResponseTail {
+  readonly sizeBytes: number;
+  /** Starts paused. `write` returns false to ask for a pause until `resume`. */
+  attach(write: (chunks: readonly Uint8Array[]) => boolean): void;
+  resume(): void;
+  cancel(): void;
+}
+
 /** After the call is over (`isOver`) every method that acts is without effect. */
 export interface ServerCall {
   /** `/etcdserverpb.KV/Range` */
@@ -54,8 +63,9 @@ export interface ServerCall {
 
   /** Unary: the message, and status OK. The bytes must not change any more. */
   respond(message: Uint8Array): void;
-  /** The same, with the message in pieces. */
-  respondChunks(chunks: readonly Uint8Array[]): void;
+  /** The same, with the message in pieces. A `tail` continues them, and needs `acceptsTail`. */
+  respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void;
+  readonly acceptsTail?: boolean;
   /** Ends the call with a status. */
   finish(code: StatusCode, message: string): void;
   fail(error: EtcdError): void;

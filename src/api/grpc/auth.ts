@@ -165,12 +165,14 @@ export function registerAuth(methods: GrpcMethods, server: WriteServer): void {
 }
 
 function logInWith(server: WriteServer, authentication: Authentication): LogIn {
-  return (call, claim, done) => {
-    const write = (proposal: Proposal, applied: Answer): void => {
-      writeTraced(server, call, { ...proposal, deadlineUs: call.deadlineUs }, applied);
+  // No object spread: adding a property to a copy makes V8 11 create a hidden class on every call.
+  return (call, { name, password, isProven }, done) => {
+    const write = ({ kind, bytes }: Proposal, applied: Answer): void => {
+      writeTraced(server, call, { kind, bytes, deadlineUs: call.deadlineUs }, applied);
     };
-    call.noteUser?.(claim.name);
-    endWithCall(call, authentication.login({ ...claim, write, from: hostOf(call) }, done));
+    call.noteUser?.(name);
+    const request = { name, password, isProven, write, from: hostOf(call) };
+    endWithCall(call, authentication.login(request, done));
   };
 }
 

@@ -9,6 +9,7 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
 import { fail } from '../../base/assert.js';
 import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { RANGE_HEAD_BYTES } from '../../base/limits.js';
 import type { RangeStreamMessage } from '../../mvcc/range-stream.js';
 import {
   encodeDeleteRangeResponse,
@@ -17,6 +18,7 @@ import {
   encodeRangeStreamResponse,
   encodeTxnResponse,
 } from '../../mvcc/response.js';
+import type { RangeAnswer } from '../../mvcc/store.js';
 import { isReadOnlyTxn } from '../../mvcc/transaction.js';
 import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import { type Refusal, txnRefusal } from '../../server/state/access.js';
@@ -119,14 +121,20 @@ class KvService {
       return;
     }
     const beganUs = times.nowUs();
-    const work = store.range(request, (result) => {
+    const respond = (result: RangeAnswer | EtcdError): void => {
       times.rangeRead(!isEtcdError(result), beganUs);
       times.ended(RequestKind.range, !isEtcdError(result), sinceUs);
-      if (hasAged(this.server, who)) call.fail(Errors.authOldRevision);
-      else if (isEtcdError(result)) call.fail(result);
-      else
-        answer(call, encodeRangeResponse(result, this.server.header(result.revision), this.arena));
-    });
+      if (hasAged(this.server, who)) {
+        if (!isEtcdError(result)) result.tail?.cancel();
+        call.fail(Errors.authOldRevision);
+      } else if (isEtcdError(result)) call.fail(result);
+      else {
+        // The tail's records follow `more` and `count`: protobuf allows fields in any order.
+        const head = encodeRangeResponse(result, this.server.header(result.revision), this.arena);
+        call.respondChunks(head, result.tail);
+      }
+    };
+    const work = store.range(request, respond, call.acceptsTail ? RANGE_HEAD_BYTES : undefined);
     if (work !== undefined) {
       goOnIfRoom(call, work, () => this.readRange(request, call, times.nowUs()));
     }

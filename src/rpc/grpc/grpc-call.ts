@@ -42,11 +42,13 @@ import type {
   CancelReason,
   GrpcMethod,
   Peer,
+  ResponseTail,
   RunningCall,
   ServerCall,
 } from '../server-call.js';
 import { decompress, type DeliveryObserver, InboundMessages } from './grpc-inbound.js';
 import type { RejectionTrailers } from './rejection-trailers.js';
+import { TailSender } from './tail-sender.js';
 
 const SEND_BYTES_MAX = 2_147_483_647;
 const OK_TRAILERS = statusTrailers({ code: Code.ok, message: '' }, true);
@@ -230,9 +232,18 @@ export class Http2ServerCall
     this.end(Code.ok, '');
   }
 
-  respondChunks(chunks: readonly Uint8Array[]): void {
-    if (this.over || !this.writeChunks(chunks)) return;
-    this.stream.end(OK_TRAILERS);
+  /** The length of a compressed message is not known in advance. */
+  get acceptsTail(): boolean {
+    return this.head.encoding !== 'gzip';
+  }
+
+  respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void {
+    if (this.over || !this.writeChunks(chunks, tail?.sizeBytes)) {
+      tail?.cancel();
+      return;
+    }
+    if (tail === undefined) this.stream.end(OK_TRAILERS);
+    else new TailSender(this.stream, tail, OK_TRAILERS).start();
     this.end(Code.ok, '');
   }
 
@@ -357,8 +368,8 @@ export class Http2ServerCall
     this.report?.sent(message.length, message);
   }
 
-  private writeChunks(chunks: readonly Uint8Array[]): boolean {
-    let length = 0;
+  private writeChunks(chunks: readonly Uint8Array[], tailBytes = 0): boolean {
+    let length = tailBytes;
     for (let i = 0; i < chunks.length; i++) length += (chunks[i] as Uint8Array).length;
     if (!this.mayWrite(length)) return false;
     if (this.head.encoding === 'gzip') {
@@ -366,7 +377,8 @@ export class Http2ServerCall
       return true;
     }
     this.writeHeaders();
-    this.stream.sendMessageChunks(MessageFlag.plain, chunks, length);
+    if (tailBytes > 0) this.stream.sendMessageHead(chunks, length - tailBytes, tailBytes);
+    else this.stream.sendMessageChunks(MessageFlag.plain, chunks, length);
     this.answerBytes += length;
     this.report?.sent(length, chunks);
     return true;

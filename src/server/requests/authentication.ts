@@ -37,7 +37,7 @@ export interface LoginRequest {
   readonly name: string;
   readonly password: string;
   /** Replaces the password check. Receives the user's current password field. */
-  readonly isProven?: (hash: string) => boolean;
+  readonly isProven?: ((hash: string) => boolean) | undefined;
   /** Proposes the login for the call that asks. */
   readonly write: (proposal: Proposal, answer: Answer) => void;
   /** The host that asks. */
@@ -81,7 +81,9 @@ export class Authentication {
         return;
       }
       const proof = request.isProven && user !== undefined && request.isProven(user.hash);
-      pending = this.passwords.compare({ ...request, proof, hash: user?.hash }, (isRight) => {
+      const { name, password, from } = request;
+      const login = { name, password, from, proof, hash: user?.hash };
+      pending = this.passwords.compare(login, (isRight) => {
         if (isRight === true) {
           this.propose(request, (outcome) => {
             const isStale = this.server.state.auth.login(request.name)?.hash !== user?.hash;

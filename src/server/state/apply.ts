@@ -398,7 +398,9 @@ export class ApplyLoop {
   private changeAuth(request: InternalRaftRequest, waits: boolean, done: ApplyDone): void {
     const { bcryptCost, host } = this.ports;
     const applier = {
-      ...{ state: this.kv.state, passwords: host.passwords, bcryptCost },
+      state: this.kv.state,
+      passwords: host.passwords,
+      bcryptCost,
       isAsked: waits,
     };
     if (!applyAuth(applier, request, done)) {

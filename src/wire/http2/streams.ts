@@ -12,6 +12,7 @@
 // once. After that every call is without effect; nothing is reported any more.
 // Source: RFC 9113 §5.1.
 
+import { assert } from '../../base/assert.js';
 import {
   STREAM_OUTPUT_HIGH_BYTES,
   STREAM_PILE_BYTES,
@@ -102,6 +103,8 @@ export class Http2Stream {
   queueAt = 0;
   itemAt = 0;
   queuedBytes = 0;
+  /** Bytes of the last message that are announced but not queued yet. The account includes them. */
+  expectedBytes = 0;
   /** Where messages are piled up; gone when the queue is empty. */
   pile: Pile | undefined = undefined;
   /** Set once, before anything is sent. */
@@ -186,6 +189,26 @@ export class Http2Stream {
     this.owner.wake(this);
   }
 
+  /** The start of a plain gRPC message, whose last `tailBytes` follow through `sendExpected`. */
+  sendMessageHead(chunks: readonly Uint8Array[], headBytes: number, tailBytes: number): void {
+    if (this.isClosed) return;
+    this.enqueue(0, chunks, headBytes + tailBytes);
+    this.count(PREFIX_BYTES + headBytes);
+    this.expectedBytes = tailBytes;
+    this.account?.count(tailBytes);
+    this.owner.wake(this);
+  }
+
+  sendExpected(chunk: Uint8Array): void {
+    if (this.isClosed) return;
+    assert(chunk.length <= this.expectedBytes, 'a message is not longer than announced');
+    this.expectedBytes -= chunk.length;
+    this.queue.push(chunk);
+    this.queuedBytes += chunk.length;
+    this.owner.countQueued(chunk.length);
+    this.owner.wake(this);
+  }
+
   private enqueue(flag: number, chunks: readonly Uint8Array[], length: number): void {
     this.queue.push(flag * PREFIX_FLAG + length);
     for (let i = 0; i < chunks.length; i++) {
@@ -247,6 +270,7 @@ export class Http2Stream {
   markClosed(): void {
     this.isClosed = true;
     if (this.queuedBytes > 0) this.count(-this.queuedBytes);
+    if (this.expectedBytes > 0) this.account?.count(-this.expectedBytes);
     if (this.queue.length > 0) this.queue.length = 0;
     this.pile = undefined;
     this.queueAt = 0;

@@ -1,0 +1,136 @@
+// A range with a tail returns the same records as one without, whatever happens while it is read.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { boltBackends } from '../../test/doubles/bolt-backends.js';
+import { MvccWorld } from '../../test/doubles/mvcc-world.js';
+import { concatBytes } from '../base/bytes.js';
+import { RANGE_TAILS_MAX } from '../base/limits.js';
+import { createPrng } from '../host/prng.js';
+import { newRangeRequest } from '../wire/gen/etcdserverpb.js';
+
+const KEYS = 1500;
+const HEAD_BYTES = 200_000;
+
+/** About 12 MB, in ordinary and overflow pages, written out of key order. */
+function filledWorld() {
+  const random = createPrng(1);
+  const world = new MvccWorld(boltBackends(), { lookUs: 500 });
+  for (let i = 0; i < KEYS; i++) {
+    const size = [0, 100, 3000, 30_000][random.below(4)];
+    world.put(`k${(i * 7) % KEYS}`, ''.padEnd(size, `${i} `));
+  }
+  world.commit();
+  world.restart();
+  return world;
+}
+
+function rangeWithTail(world, more = {}, onStart = () => {}) {
+  const request = newRangeRequest({ key: 'k', rangeEnd: 'l', ...more });
+  const chunks = [];
+  const client = { isReading: false };
+  const result = world.wait((done) => {
+    const onResult = (answer) => {
+      chunks.push(...answer.kvs);
+      answer.tail?.attach((page) => {
+        chunks.push(...page);
+        return client.isReading;
+      });
+      done(answer);
+    };
+    world.store.range(request, onResult, HEAD_BYTES);
+    onStart();
+  });
+  return { result, client, received: () => Buffer.from(concatBytes(chunks)) };
+}
+
+function wholeRange(world, more = {}) {
+  const result = world.range('k', 'l', more);
+  return { ...result, bytes: Buffer.from(concatBytes(result.kvs)) };
+}
+
+function overwriteAll(world) {
+  for (let i = 0; i < KEYS; i++) world.put(`k${i}`, 'new');
+}
+
+test('head and tail have the announced size and the bytes of a buffered range', () => {
+  const world = filledWorld();
+  const requests = [{}, { limit: 400 }, { sortOrder: 2, sortTarget: 3 }, { minModRevision: 200 }];
+  for (const more of requests) {
+    const whole = wholeRange(world, more);
+    const { result, client, received } = rangeWithTail(world, more);
+    assert.ok(result.kvsBytes < 4 * HEAD_BYTES + 31_000);
+    assert.equal(result.kvsBytes + result.tail.sizeBytes, whole.kvsBytes);
+    assert.deepEqual([result.count, result.more], [whole.count, whole.more]);
+    client.isReading = true;
+    result.tail.resume();
+    world.time.settle();
+    assert.ok(received().equals(whole.bytes));
+  }
+});
+
+test('a small range, keys alone and a sort by value have no tail', () => {
+  const world = filledWorld();
+  for (const more of [{ limit: 3 }, { keysOnly: true }, { sortTarget: 4 }]) {
+    const { result, received } = rangeWithTail(world, more);
+    assert.equal(result.tail, undefined);
+    assert.ok(received().equals(wholeRange(world, more).bytes));
+  }
+});
+
+test('a paused tail reads one page per resume, at its own revision', () => {
+  const world = filledWorld();
+  const whole = wholeRange(world);
+  const { result, received } = rangeWithTail(world);
+  overwriteAll(world);
+  world.time.settle();
+  assert.equal(received().length, result.kvsBytes);
+  for (let page = 0; page < 10; page++) {
+    const before = received().length;
+    result.tail.resume();
+    world.time.settle();
+    assert.ok(received().length - before < 4_300_000);
+  }
+  assert.ok(received().equals(whole.bytes));
+});
+
+test('a client that reads nothing does not delay a compaction, and loses no record', () => {
+  for (const isEarly of [false, true]) {
+    const world = filledWorld();
+    const whole = wholeRange(world);
+    let isCompacted = false;
+    const compact = () => {
+      overwriteAll(world);
+      world.store.compact(world.store.currentRevision, () => {
+        isCompacted = true;
+      });
+    };
+    const { received } = rangeWithTail(world, {}, isEarly ? compact : undefined);
+    if (!isEarly) compact();
+    assert.ok(world.time.runUntil(() => isCompacted));
+    assert.ok(received().equals(whole.bytes));
+  }
+});
+
+test('a retired store is in use until its tails are read', () => {
+  const world = filledWorld();
+  const whole = wholeRange(world);
+  const { received } = rangeWithTail(world);
+  const successor = new MvccWorld(boltBackends()).store;
+  const bytes = world.wait((done) => world.store.retire(successor, () => done(received())));
+  assert.ok(bytes.equals(whole.bytes));
+});
+
+test('tails are limited, and a cancelled one frees its place and its revision', () => {
+  const world = filledWorld();
+  const open = Array.from({ length: RANGE_TAILS_MAX }, () => rangeWithTail(world));
+  assert.equal(rangeWithTail(world).result.tail, undefined);
+  for (const { result } of open) {
+    result.tail.resume();
+    result.tail.cancel();
+  }
+  rangeWithTail(world).result.tail.cancel();
+  overwriteAll(world);
+  world.compact(world.store.currentRevision);
+  for (const { result, received } of open) assert.equal(received().length, result.kvsBytes);
+});
