@@ -593,8 +593,8 @@ export const MVCC_VALUES_AT_ONCE = 32;
 /** Values that a job has brought into the page cache together. */
 export const MVCC_FETCH_VALUES = 256;
 export const MVCC_FETCH_BYTES = 8 * 1_048_576;
-/** A Range response may hold this much memory. The rest is read twice: to measure it and to send it. */
-export const RANGE_HEAD_BYTES = 128 * 1_048_576;
+/** A Range response may hold this much memory. The rest is read as the client consumes it. */
+export const RANGE_HEAD_BYTES = 16 * 1_048_576;
 export const RANGE_TAIL_PAGE_BYTES = 1_048_576;
 /** Each tail holds 4 bytes per key while its client reads. Later responses are buffered whole. */
 export const RANGE_TAILS_MAX = 16;

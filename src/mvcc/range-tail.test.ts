@@ -55,7 +55,13 @@ function overwriteAll(world) {
 
 test('head and tail have the announced size and the bytes of a buffered range', () => {
   const world = filledWorld();
-  const requests = [{}, { limit: 400 }, { sortOrder: 2, sortTarget: 3 }, { minModRevision: 200 }];
+  const revision = world.store.currentRevision;
+  // The index knows the sizes of the newest records only: from the restart, and from these writes.
+  for (let i = 0; i < KEYS; i += 3) world.put(`k${i}`, 'v'.repeat(i));
+  world.delete('k80', 'k82');
+  world.compact(revision);
+  const sorted = { sortOrder: 2, sortTarget: 3 };
+  const requests = [{}, { revision }, { limit: 400 }, sorted, { minModRevision: 200 }];
   for (const more of requests) {
     const whole = wholeRange(world, more);
     const { result, client, received } = rangeWithTail(world, more);

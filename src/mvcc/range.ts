@@ -412,12 +412,18 @@ export class RangeWork implements Work {
   private measure(slice: Slice): Progress {
     const { index } = this.source;
     for (const end = this.rowsEnd(); this.next < end; ) {
-      if (!this.mayRead(slice)) return 'fetch';
-      index.get(this.rows[this.next++], this.view.revision);
-      const { length } = readRecord(this.source, index.foundMain, index.foundSub);
+      const id = this.rows[this.next];
+      let length = index.storedBytes(id, this.view.revision);
+      const isKnown = length > 0;
+      if (!isKnown) {
+        if (!this.mayRead(slice)) return 'fetch';
+        index.get(id, this.view.revision);
+        length = readRecord(this.source, index.foundMain, index.foundSub).length;
+      }
+      this.next++;
       this.tailBytes += 1 + sizeBlock(length);
       this.readBytes += length;
-      if (slice.isOverWith(VISITS_PER_VALUE, length)) return 'again';
+      if (isKnown ? slice.isOver(1) : slice.isOverWith(VISITS_PER_VALUE, length)) return 'again';
     }
     this.next = this.tailRow;
     this.readBytes = this.headReadBytes;
@@ -500,7 +506,7 @@ function sortRevisions(mains: Float64Array, subs: Float64Array): void {
   let sorted = 1;
   while (sorted < mains.length && compare(sorted - 1, sorted) <= 0) sorted++;
   if (sorted >= mains.length) return;
-  const order = Array.from(mains.keys()).sort(compare);
+  const order = Array.from(mains, (_, i) => i).sort(compare);
   mains.set(order.map((i) => mains[i]));
   subs.set(order.map((i) => subs[i]));
 }

@@ -95,6 +95,7 @@ export class Restore {
       created: isTombstone ? 0 : fields.created,
       version: isTombstone ? 1 : fields.version,
     });
+    index.setStoredBytes(id, end - start);
     index.leased.set(id, isTombstone ? 0n : fields.lease);
   }
 

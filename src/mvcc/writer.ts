@@ -59,6 +59,7 @@ export class Writer implements StoreCalls {
     const numbers = { created, main, version };
     const bytes = encodeKeyValue(key, numbers, value, lease, this.source.records);
     this.source.backend.putRevision(main, sub, false, bytes);
+    index.setStoredBytes(id, bytes.length);
     if (sub < CHANGES_ON_HEAP_MAX)
       this.changes.push({ key, tombstone: false, createRevision: created, version, bytes });
     index.leased.set(id, lease);

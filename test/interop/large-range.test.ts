@@ -12,7 +12,7 @@ import { findOracles, skipWithout } from './oracles.js';
 const oracles = findOracles();
 const VALUE_BYTES = 4000;
 const BATCH = 100;
-const KEYS = Math.ceil((1.1 * RANGE_HEAD_BYTES) / VALUE_BYTES / BATCH) * BATCH;
+const KEYS = Math.ceil((2 * RANGE_HEAD_BYTES) / VALUE_BYTES / BATCH) * BATCH;
 
 const keyOf = (i) => `k${String(i).padStart(6, '0')}`;
 const contentOf = (i) => Buffer.alloc(VALUE_BYTES, `${i} `);
@@ -31,7 +31,7 @@ test('both clients receive every record of a streamed response', {
   }
 
   const args = [`--endpoints=${member.clientUrl}`, '--command-timeout=60s', 'get', '--prefix', 'k'];
-  const printed = execFileSync(oracles?.etcdctl ?? '', args, { maxBuffer: 2 * RANGE_HEAD_BYTES });
+  const printed = execFileSync(oracles?.etcdctl ?? '', args, { maxBuffer: 3 * RANGE_HEAD_BYTES });
   assert.equal(createHash('sha256').update(printed).digest('hex'), expected.digest('hex'));
 
   const limit = KEYS - 1;

@@ -2,13 +2,11 @@
 
 import { opendirSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { setFlagsFromString } from 'node:v8';
+import { paceFullCollections } from './heap-headroom.js';
 
 /** Node 20 to 24. V8 prints an error for a flag that it does not know. */
 const TESTED_V8_MAJORS = [11, 12, 13];
-const SMALL_HEAP_BYTES = 64 * 1_048_576;
-const GROWING_PERCENT = 400;
-const CHECK_INTERVAL_MS = 1000;
 /** Node's first threads are the main thread, a task scheduler and four workers for V8. */
 const V8_WORKERS = { from: 2, to: 6 };
 /** The main thread sometimes waits for them: at 19, write stalls on a busy machine nearly double. */
@@ -24,7 +22,7 @@ export function tuneV8(): void {
   // After one burst of waiting requests, V8 would allocate all later ones in the old generation, where
   // they keep their young objects alive until a full collection. Long-lived data is in typed arrays.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  keepHeapHeadroom();
+  paceFullCollections();
   if (process.platform === 'linux') deprioritizeV8Workers();
 }
 
@@ -51,20 +49,4 @@ function threadIds(): number[] {
     ids.push(Number(entry.name));
   folder.closeSync();
   return ids;
-}
-
-/**
- * V8 starts a full collection when the heap has grown by some factor, and counts new buffers as
- * growth. Our heap is small, so large values would start one every few megabytes. This raises the
- * factor while the heap is small, and otherwise leaves it to V8 (0).
- */
-function keepHeapHeadroom(): void {
-  let current = 0;
-  const adjust = (): void => {
-    const percent = getHeapStatistics().used_heap_size < SMALL_HEAP_BYTES ? GROWING_PERCENT : 0;
-    if (percent !== current) setFlagsFromString(`--heap-growing-percent=${percent}`);
-    current = percent;
-  };
-  adjust();
-  setInterval(adjust, CHECK_INTERVAL_MS).unref();
 }

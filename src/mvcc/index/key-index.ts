@@ -17,9 +17,11 @@
 // only takes away at the start. So a reader at r is undisturbed by writers, and by compactions at
 // revisions <= r.
 //
-// Cost: 56 bytes for the record, 8 and up for the key, 10 to 14 for the tree, 4 to 8 for the hash.
+// Cost: 56 bytes for the record, 8 and up for the key, 10 to 14 for the tree, 4 to 8 for the hash,
+// 4 for the size of the newest stored record.
 
 import { assert } from '../../base/assert.js';
+import { Column } from '../../base/column.js';
 import { KeyBytes } from './key-bytes.js';
 import { KeyHash } from './key-hash.js';
 import { KeyHistory } from './key-history.js';
@@ -73,6 +75,7 @@ export class KeyIndex {
   private readonly bytes: KeyBytes;
   private readonly hash: KeyHash;
   private readonly history = new KeyHistory();
+  private readonly storedSizes = new Column();
   /** What `names` found last, by record number. */
   private readonly named: { id: KeyId; revision: number; main: number; sub: number }[] = [];
   /** Where an empty record stands: see `raise`. */
@@ -164,6 +167,11 @@ export class KeyIndex {
     return isFound;
   }
 
+  /** The size of the stored record of a key that is live at `revision`; 0 if it has changed since. */
+  storedBytes(id: KeyId, revision: number): number {
+    return this.records.double(id, KEY_MAIN) <= revision ? this.storedSizes.get(id) : 0;
+  }
+
   /**
    * Whether the change that a read at `revision` comes to, tombstones included, is this one.
    * Compaction and hashes ask it of every record: with a million revisions of one key a walk each
@@ -199,6 +207,11 @@ export class KeyIndex {
     this.foundVersion = 1;
     const change = { main, sub, isTombstone: false, created: main, version: 1 };
     return this.addKey(this.bytes.hashProbe(), change);
+  }
+
+  /** Must follow each `put` and `restore`. */
+  setStoredBytes(id: KeyId, sizeBytes: number): void {
+    this.storedSizes.set(id, sizeBytes);
   }
 
   private putKnown(id: KeyId, main: number, sub: number): void {
@@ -273,6 +286,7 @@ export class KeyIndex {
   sizeBytes(): number {
     return (
       this.records.sizeBytes() +
+      this.records.end * Uint32Array.BYTES_PER_ELEMENT +
       this.bytes.sizeBytes() +
       this.hash.sizeBytes() +
       this.tree.sizeBytes() +

@@ -23,7 +23,8 @@ class Fixture {
   lostCount = 0;
   readonly batches: (readonly Uint8Array[])[] = [];
   readonly answers: (readonly [string, Outcome])[] = [];
-  readonly ids = new RequestIds(0xabcdn, 1000);
+  /** Its counter wraps around after 255 requests. */
+  readonly ids = new RequestIds(0xabcdn, 2 ** 40 - 1);
   readonly proposals: Proposals;
 
   constructor(requestBytesMax = 1000) {
@@ -182,4 +183,16 @@ test('too large, too many, dropped, stopped', () => {
   f.proposals.stop();
   assert.deepEqual(f.answers, [['stopped', Errors.stopped]]);
   assert.equal(f.lostCount, 1, 'the one that raft dropped');
+});
+
+test('requests on both sides of the counter wraparound get their responses', () => {
+  const f = new Fixture();
+  const names = Array.from({ length: 300 }, (_, i) => `k${i}`);
+  for (const name of names) f.put(name);
+  f.proposals.flush();
+  for (let i = 0; i < names.length; i++) f.proposals.resolve(f.counterOf(0, i), DONE);
+  assert.deepEqual(
+    f.answers.map(([name]) => name),
+    names,
+  );
 });

@@ -110,23 +110,23 @@ export interface PagePlace {
  */
 export function pageComplaint(place: PagePlace): string | undefined {
   const { view, base, sizeBytes, id } = place;
-  if (sizeBytes < PAGE_HEADER_BYTES) return `page ${id}: shorter than its header`;
+  if (sizeBytes < PAGE_HEADER_BYTES) return onPage(id, 'shorter than its header');
   const selfId = readU64(view, base);
-  if (selfId !== id) return `page ${id}: identifies itself as ${selfId}`;
+  if (selfId !== id) return onPage(id, `identifies itself as ${selfId}`);
   const flags = pageFlags(view, base);
   if (flags !== FLAG_BRANCH && flags !== FLAG_LEAF) {
-    return `page ${id}: invalid type: 0x${flags.toString(16)} where branch or leaf is expected`;
+    return onPage(id, `invalid type: 0x${flags.toString(16)} where branch or leaf is expected`);
   }
   const count = pageCount(view, base);
   if (PAGE_HEADER_BYTES + count * ELEMENT_BYTES > sizeBytes) {
-    return `page ${id}: ${count} elements do not fit`;
+    return onPage(id, `${count} elements do not fit`);
   }
   return flags === FLAG_BRANCH ? branchComplaint(place, count) : leafComplaint(place, count);
 }
 
 function branchComplaint(place: PagePlace, count: number): string | undefined {
   const { view, base, id, pagesEnd } = place;
-  if (count === 0) return `page ${id}: branch without children`;
+  if (count === 0) return onPage(id, 'branch without children');
   let at = base + PAGE_HEADER_BYTES;
   let contentAt = at + count * ELEMENT_BYTES;
   for (let i = 0; i < count; i++, at += ELEMENT_BYTES) {
@@ -152,7 +152,7 @@ function leafComplaint(place: PagePlace, count: number): string | undefined {
     const valueBytes = view.getUint32(at + 12, true);
     contentAt = valueAt + valueBytes;
     if (flags === 0) continue;
-    if (flags !== ELEMENT_IS_BUCKET) return `page ${id}: leaf element ${i} has an unknown type`;
+    if (flags !== ELEMENT_IS_BUCKET) return onPage(id, `leaf element ${i} has an unknown type`);
     if (contentAt > end) break;
     const complaint = bucketComplaint(place, valueAt, valueBytes);
     if (complaint !== undefined) return complaint;
@@ -165,16 +165,21 @@ function leafComplaint(place: PagePlace, count: number): string | undefined {
  * do not need that, but a damaged place, size or count shows in nothing else.
  */
 function strayElement(id: number, index: number): string {
-  return `page ${id}: element ${index} does not follow the previous element`;
+  return onPage(id, `element ${index} does not follow the previous element`);
 }
 
 /** Behind the last element a page is zero, and an inline one ends. */
 function endComplaint(place: PagePlace, contentEnd: number): string | undefined {
   const { view, base, sizeBytes, id } = place;
   const end = base + sizeBytes;
-  if (contentEnd > end) return `page ${id}: elements extend past the end of the page`;
+  if (contentEnd > end) return onPage(id, 'elements extend past the end of the page');
   const isWhole = contentEnd === end || (id !== 0 && view.getUint8(contentEnd) === 0);
-  return isWhole ? undefined : `page ${id}: unexpected data after the last element`;
+  return isWhole ? undefined : onPage(id, 'unexpected data after the last element');
+}
+
+/** With `id` in several templates, optimized code converts it to text even for a valid page. */
+function onPage(id: number, problem: string): string {
+  return `page ${id}: ${problem}`;
 }
 
 /** Buckets in inline buckets do not exist, so this goes one level down and no further. */
