@@ -208,7 +208,8 @@ export class KeyedBatch {
       assert(change !== undefined, 'a sorted key has a change');
       values.push(change === DELETED ? undefined : change);
     }
-    this.changes.clear();
+    // Clearing allocates a table in the old generation, even for an empty Map.
+    if (names.length > 0) this.changes.clear();
     this.sorted = undefined;
     return { bucket, count: names.length, keys, keyAt, values, fill: 0.5 };
   }

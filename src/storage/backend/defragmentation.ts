@@ -101,6 +101,7 @@ export class Defragmentation {
     // Four pages: one step.
     opening.advance(() => false);
     this.database = opening.finish();
+    this.database.cache.keepsWritten = false;
     this.nextRound(Number.POSITIVE_INFINITY);
   }
 
@@ -176,6 +177,7 @@ export class Defragmentation {
         return;
       }
       this.file = undefined;
+      database.cache.keepsWritten = true;
       ports.replace(file, database);
       this.end(undefined);
     };

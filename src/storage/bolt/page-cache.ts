@@ -50,6 +50,8 @@ export class PageCache {
   misses = 0;
   /** Pages that the last leaf passed to `accept` takes, with its overflow. */
   lastSpan = 1;
+  /** Whether committed pages stay cached. A bulk copy would only fill the memory with them. */
+  keepsWritten = true;
 
   private readonly file: DiskFile;
   private readonly timers: Pick<Timers, 'endOfTurn'>;
@@ -371,7 +373,7 @@ export class PageCache {
     this.table[page] = 0;
     this.window?.invalidate();
     // Pages with overflow have no frame; the next reader fetches them from the file.
-    if (count > 1) return;
+    if (count > 1 || !this.keepsWritten) return;
     const frame = this.victim();
     if (frame < 0) return;
     const at = (-slot - 1) * this.pageSizeBytes;
