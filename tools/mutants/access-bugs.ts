@@ -115,6 +115,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(entry \d+ changes keys, and there is no space|the alarms behind|the users or alarms)/,
-    seed: 24,
+    seed: 58,
   },
 ];

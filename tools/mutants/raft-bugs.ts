@@ -175,7 +175,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^an answer is older/,
-    seed: 10,
+    seed: 32,
   },
   {
     name: 'a follower reads before it has applied',

@@ -86,7 +86,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: behind .* came/,
-    seed: 50,
+    seed: 63,
   },
   {
     name: 'a start trusts a log in the page cache',
@@ -101,7 +101,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 3/,
-    seed: 39,
+    seed: 1023,
   },
   {
     name: 'a new log whose names are not durable',
