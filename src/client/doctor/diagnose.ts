@@ -1,8 +1,9 @@
 // Turns facts about a cluster into findings, for `etcdctl doctor` and the console. It does no I/O.
 
+import { backup } from './backup-checks.js';
 import type { ClusterFacts, Finding, Observation } from './facts.js';
 import { certificates, lag, quorum, versions } from './member-checks.js';
-import { alarms, backup, compaction, disk, space } from './storage-checks.js';
+import { alarms, compaction, disk, space } from './storage-checks.js';
 
 const CHECKS = { quorum, alarms, lag, disk, space, compaction, versions, certificates, backup };
 

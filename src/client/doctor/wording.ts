@@ -1,5 +1,6 @@
 // Parts of the messages and commands of findings.
 
+import { durationText } from '../../base/quantities.js';
 import type { MemberFacts, Observation } from './facts.js';
 
 export function labelOf({ id, name }: Pick<MemberFacts, 'id' | 'name'>): string {
@@ -21,3 +22,7 @@ export function notChecked(reason: string): Observation[] {
 }
 
 export const NO_METRICS = 'no member served /metrics on its client URL';
+
+export function secondsText(seconds: number): string {
+  return durationText(Math.round(seconds * 1000) * 1000);
+}

@@ -16,7 +16,7 @@ import { Command } from '../../ui/copy.js';
 import { useLoad } from '../../ui/hooks.js';
 import { headline, Role } from './cluster-page.js';
 import { contactText, Incidents } from './incidents.js';
-import { uploaderOf } from '../../../client/doctor/storage-checks.js';
+import { uploaderOf } from '../../../client/doctor/backup-checks.js';
 
 const HISTORY_MS = 3_600_000;
 const HISTORY_POLL_MS = 5000;
