@@ -1,7 +1,15 @@
 // What continuous backup needs from the host: a store of immutable objects, and a cipher.
 
 /** A problem with a backup target, archive or key. The message is written for the operator. */
-export class BackupError extends Error {}
+export class BackupError extends Error {
+  /** `denied`: the caller lacks a permission. `missing`: the object to read does not exist. */
+  readonly kind: 'denied' | 'missing' | 'damaged' | 'other';
+
+  constructor(message: string | undefined, kind: BackupError['kind'] = 'other') {
+    super(message);
+    this.kind = kind;
+  }
+}
 
 export interface StoredObject {
   readonly name: string;

@@ -81,6 +81,10 @@ for (const url of [pathToFileURL(join(folder, 'a b+é')).href, 's3://bucket/a b+
       store.read('large/object', 7, bytes.length - 7, done),
     );
     assert.ok(bytes.subarray(7).equals(read));
+    await assert.rejects(
+      resultOf((done) => store.read('large/absent', 0, 1, done)),
+      { kind: 'missing' },
+    );
   });
 }
 

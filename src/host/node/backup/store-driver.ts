@@ -32,6 +32,20 @@ function causeOf({ message, code, $metadata }: DriverError): string {
   return `${message.split('\n')[0] || code}${status === undefined ? '' : ` (HTTP ${status})`}`;
 }
 
+/** S3 also returns these with status 403, but no permission would cure them. */
+const NOT_PERMISSIONS = [
+  'InvalidAccessKeyId',
+  'InvalidObjectState',
+  'RequestTimeTooSkewed',
+  'SignatureDoesNotMatch',
+];
+
+function kindOf({ name, code, $metadata }: DriverError): BackupError['kind'] {
+  if (code === 'ENOENT' || name === 'NoSuchKey') return 'missing';
+  if (code === 'EACCES' || code === 'EPERM') return 'denied';
+  return $metadata?.httpStatusCode === 403 && !NOT_PERMISSIONS.includes(name) ? 'denied' : 'other';
+}
+
 export function storeOf(url: string, load: () => Promise<StoreDriver>, enter: Enter): ObjectStore {
   let loading: Promise<StoreDriver> | undefined;
 
@@ -42,7 +56,7 @@ export function storeOf(url: string, load: () => Promise<StoreDriver>, enter: En
   ): Promise<void> {
     loading ??= load();
     const result = await loading.then(work).catch((error: DriverError) => {
-      return new BackupError(`cannot ${action} at ${url}: ${causeOf(error)}`);
+      return new BackupError(`cannot ${action} at ${url}: ${causeOf(error)}`, kindOf(error));
     });
     enter(() => done(result));
   }
