@@ -128,11 +128,12 @@ export class MemberProcess {
   }
 
   /** Starts the process without waiting; for members that cannot serve yet, or must fail. */
-  spawn(extraFlags: readonly string[] = []): void {
+  spawn(extraFlags: readonly string[] = [], omitted?: RegExp): void {
     if (this.child !== undefined) throw new Error(`${this.name} runs already`);
     mkdirSync(this.dataDir, { recursive: true, mode: 0o700 });
     const log = openSync(this.logPath, 'a');
-    const child = spawn(this.binary, [...this.flags(), ...extraFlags], {
+    const flags = this.flags().filter((flag) => !omitted?.test(flag));
+    const child = spawn(this.binary, [...flags, ...extraFlags], {
       stdio: ['ignore', log, log],
       env: { ...process.env, ...this.options.env },
       ...(this.options.cwd === undefined ? {} : { cwd: this.options.cwd }),
