@@ -1,32 +1,53 @@
 // Lists, one name per line, everything that a user's program can depend on: library exports with
-// their members and options, commands, flags, feature gates, RPCs, HTTP routes and metrics.
+// their members and options, commands, flags, feature gates, RPCs, HTTP routes, metrics and the
+// values of the Helm chart.
 
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import ts from 'typescript-api';
-import { ROOT as PROXY_COMMANDS } from '../../src/cli/proxy/commands.js';
-import { namesBelow, servedNames } from '../../tools/compatibility/states.js';
-import { ROOT } from '../interop/oracles.js';
+import { parse } from 'yaml';
 
 const LIBRARIES = {
   'etcd-ts/client': 'src/client/client.ts',
   'etcd-ts/embed': 'src/embed/etcd.ts',
   'etcd-ts/raft': 'src/raft/raft.ts',
+  'etcd-ts/web': 'src/client/web/web.ts',
 };
 
-export async function publicSurface() {
-  const served = { ...servedNames(), proxy: namesBelow(PROXY_COMMANDS, '') };
+/** `root` is a built checkout. */
+export async function publicSurface(root) {
+  const { resolve } = createRequire(join(root, 'package.json'));
+  const load = (name) => import(pathToFileURL(resolve(name)).href);
+  const { namesBelow, servedNames } = await load('./dist/tools/compatibility/states.js');
+  const proxy = await load('./dist/src/cli/proxy/commands.js');
+  const values = readFileSync(join(root, 'packaging/helm/etcd-ts/values.yaml'), 'utf8');
+  const served = {
+    ...servedNames(),
+    proxy: namesBelow(proxy.ROOT, ''),
+    chart: pathsIn(parse(values)),
+  };
   const lines = Object.entries(served).flatMap(([kind, names]) =>
     [...names].map((name) => `${kind} ${name}`),
   );
   for (const library of Object.keys(LIBRARIES)) {
-    const names = Object.keys(await import(library)).filter((name) => name !== 'module.exports');
+    const names = Object.keys(await load(library)).filter((name) => name !== 'module.exports');
     lines.push(...names.map((name) => `export ${library} ${name}`));
   }
-  return [...new Set([...lines, ...declaredNames()])].sort();
+  return [...new Set([...lines, ...declaredNames(root)])].sort();
 }
 
-function declaredNames() {
-  const paths = Object.values(LIBRARIES).map((path) => join(ROOT, path));
+function pathsIn(value) {
+  if (value?.constructor !== Object) return [];
+  return Object.entries(value).flatMap(([name, inner]) => [
+    name,
+    ...pathsIn(inner).map((rest) => `${name}.${rest}`),
+  ]);
+}
+
+function declaredNames(root) {
+  const paths = Object.values(LIBRARIES).map((path) => join(root, path));
   const program = ts.createProgram(paths, {
     module: ts.ModuleKind.NodeNext,
     strict: true,
@@ -37,7 +58,7 @@ function declaredNames() {
     checker
       .getNonNullableType(type)
       .getProperties()
-      .filter(isPublic)
+      .filter((member) => isPublic(member, root))
       .flatMap((member) => {
         const memberType = checker.getNonNullableType(checker.getTypeOfSymbol(member));
         // A named type is listed under its own name, an inline one such as `Client.rpc` here.
@@ -54,8 +75,8 @@ function declaredNames() {
 }
 
 /** Leaves out private members, symbol keys and what is inherited from built-in types. */
-function isPublic({ name, declarations: [declaration] = [] }) {
+function isPublic({ name, declarations: [declaration] = [] }, root) {
   if (name.startsWith('__@') || declaration === undefined) return false;
-  if (!declaration.getSourceFile().fileName.startsWith(join(ROOT, 'src'))) return false;
+  if (!declaration.getSourceFile().fileName.startsWith(join(root, 'src'))) return false;
   return (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Private) === 0;
 }

@@ -1,38 +1,42 @@
-// Records what later versions must stay compatible with. Run it once, on the released commit:
+// Records what later versions must stay compatible with. Run it once for each release:
 //
-//   node dist/test/compatibility/record-release.js VERSION
+//   node dist/test/compatibility/record-release.js VERSION [CHECKOUT]
+//
+// CHECKOUT is a build of the released commit, by default this one.
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { MemberProcess } from '../e2e/member-process.js';
-import { OUR_ETCD } from '../interop/oracles.js';
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { ROOT } from '../interop/oracles.js';
 import { publicSurface } from './public-surface.js';
-import {
-  COMPACTED_REVISION,
-  contentsOf,
-  etcdctl,
-  pack,
-  READER,
-  RELEASES,
-  ROOT_USER,
-} from './stored-data.js';
+import { recordFeatures } from './record-features.js';
+import { Recording } from './recording.js';
+import { COMPACTED_REVISION, contentsOf, READER, RELEASES, ROOT_USER } from './stored-data.js';
 
-const target = join(RELEASES, process.argv[2]);
-mkdirSync(target, { recursive: true });
-// The flag `wx` keeps a recorded release from being overwritten.
-writeFileSync(join(target, 'surface.txt'), `${(await publicSurface()).join('\n')}\n`, {
-  flag: 'wx',
-});
+const [version = '', checkout = ROOT] = process.argv.slice(2);
+assert.match(version, /^\d+\.\d+\.\d+$/, 'usage: record-release.js VERSION [CHECKOUT]');
+const root = resolve(checkout);
+const target = join(RELEASES, version);
+assert.ok(!existsSync(target), `release ${version} is already recorded in ${target}`);
 
-const folder = mkdtempSync(join(tmpdir(), 'release-'));
-const flags = ['--snapshot-count=15', '--bcrypt-cost=4'];
-const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data'), flags });
-await member.start();
-try {
-  const run = (line) => etcdctl(member, ...line.split(' '));
-  const lease = run('lease grant 86400').split(' ')[1];
-  for (const line of [
+const surface = await publicSurface(root);
+const data = await Recording.of(root, recordData);
+const features = await Recording.of(root, recordFeatures);
+mkdirSync(target);
+for (const [name, content] of Object.entries({
+  'surface.txt': `${surface.join('\n')}\n`,
+  'contents.json': data.json,
+  'files.json.gz': data.files,
+  'features.json': features.json,
+  'features.json.gz': features.files,
+})) {
+  writeFileSync(join(target, name), content);
+}
+
+async function recordData(recording) {
+  const member = await recording.start('data', '--snapshot-count=15');
+  const lease = member.run('lease grant 86400').split(' ')[1];
+  member.run(
     'lease grant 3600',
     'put app/version 1',
     'put app/version 2',
@@ -49,13 +53,7 @@ try {
     'role grant-permission app read app/ --prefix',
     'user grant-role reader app',
     'auth enable',
-  ]) {
-    run(line);
-  }
-  etcdctl(member, `--user=${ROOT_USER}`, 'snapshot', 'save', join(folder, 'snapshot.db'));
-  writeFileSync(join(target, 'contents.json'), `${JSON.stringify(contentsOf(member), null, 2)}\n`);
-} finally {
-  await member.kill9();
+    `--user=${ROOT_USER} snapshot save ${recording.path('snapshot.db')}`,
+  );
+  return contentsOf(member);
 }
-pack(folder, join(target, 'files.json.gz'));
-rmSync(folder, { recursive: true });

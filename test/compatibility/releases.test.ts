@@ -1,5 +1,5 @@
 // The two compatibility promises, for every recorded release: programs written against it keep
-// working, and the data that it wrote keeps opening. 0.1.0 was recorded on commit 50a2b3c.
+// working, and the data that it wrote keeps opening. 0.1.0 is commit 50a2b3c, 0.2.0 is b0bc73e.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -30,7 +30,7 @@ for (const release of readdirSync(RELEASES)) {
   };
 
   test(`the exports, flags and routes of ${release} still exist`, async () => {
-    const current = new Set(await publicSurface());
+    const current = new Set(await publicSurface(ROOT));
     const released = recorded('surface.txt').trim().split('\n');
     assert.deepEqual(
       released.filter((name) => !current.has(name)),

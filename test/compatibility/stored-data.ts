@@ -16,10 +16,13 @@ import { ROOT } from '../interop/oracles.js';
 export const RELEASES = join(ROOT, 'test', 'compatibility', 'releases');
 export const ROOT_USER = 'root:root-password';
 export const READER = 'reader:reader-password';
+export const TENANT_USERS = ['alice:alice-password', 'bob:bob-password'];
+export const SCRAM = '--sasl-mechanism=SCRAM-SHA-256';
+export const MIGRATED_PREFIXES = ['--prefix=app/', '--dest-prefix=copy/'];
 export const COMPACTED_REVISION = 3;
 
 /** Trailing zeros are stored as a size, because WAL segments are preallocated. */
-export function pack(folder, archive) {
+export function pack(folder) {
   const files = readdirSync(folder, { recursive: true })
     .filter((name) => statSync(join(folder, name)).isFile() && !name.endsWith('.log'))
     .map((name) => {
@@ -27,7 +30,7 @@ export function pack(folder, archive) {
       const used = bytes.findLastIndex((byte) => byte !== 0) + 1;
       return { name, size: bytes.length, base64: bytes.toString('base64', 0, used) };
     });
-  writeFileSync(archive, gzipSync(JSON.stringify(files)));
+  return gzipSync(JSON.stringify(files));
 }
 
 export function unpack(archive, folder) {
@@ -39,12 +42,27 @@ export function unpack(archive, folder) {
   }
 }
 
+/** Runs the etcdctl of the checkout `member.root`, by default this one. */
 export function etcdctl(member, ...args) {
-  const flags = [`--endpoints=${member.clientUrl}`, '--command-timeout=60s'];
-  return execFileSync(join(ROOT, 'bin', 'etcdctl'), [...flags, ...args], {
+  const flags = [`--endpoints=${member.clientUrl}`, '--dial-timeout=60s', '--command-timeout=60s'];
+  return execFileSync(join(member.root ?? ROOT, 'bin', 'etcdctl'), [...flags, ...args], {
     encoding: 'utf8',
     stdio: 'pipe',
   });
+}
+
+/** Keys, values, revisions and leases. Lease IDs exceed 2^53, so the result stays JSON text. */
+export function keysOf(member, ...flags) {
+  return etcdctl(member, 'get', '--prefix', '', '-w=json', ...flags).replace(/"header":{.*?},/, '');
+}
+
+export function tenantsOf(member) {
+  const admin = (...args) => etcdctl(member, `--user=${ROOT_USER}`, ...args);
+  const names = admin('tenant', 'list').trim().split('\n');
+  return {
+    tenants: names.map((name) => admin('tenant', 'get', name)),
+    keys: TENANT_USERS.map((user) => keysOf(member, `--user=${user}`, SCRAM)),
+  };
 }
 
 /** Every retained revision, the leases, the users and the roles. */
@@ -54,11 +72,7 @@ export function contentsOf(member) {
   const [{ HashKV }] = json('endpoint', 'hashkv');
   const history = {};
   for (let revision = COMPACTED_REVISION; revision <= HashKV.header.revision; revision++) {
-    // Lease IDs exceed 2^53, so the keys stay JSON text.
-    history[revision] = text('get', '--prefix', '', `--rev=${revision}`, '-w=json').replace(
-      /"header":{.*?},/,
-      '',
-    );
+    history[revision] = keysOf(member, `--user=${ROOT_USER}`, `--rev=${revision}`);
   }
   const leaseIds = text('lease', 'list').trim().split('\n').slice(1).sort();
   return {

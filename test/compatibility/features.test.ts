@@ -1,0 +1,123 @@
+// Today's programs use the tenants, archives, export files and migrations of every recorded release.
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { etcdutlBackup } from '../e2e/backup-archive.js';
+import { startServer } from '../e2e/built-server.js';
+import { EtcdctlProcess, until } from '../e2e/etcdctl-process.js';
+import { temporaryFolder } from '../interop/folders.js';
+import {
+  etcdctl,
+  keysOf,
+  MIGRATED_PREFIXES,
+  RELEASES,
+  SCRAM,
+  TENANT_USERS,
+  tenantsOf,
+  unpack,
+} from './stored-data.js';
+
+for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) {
+  const recorded = JSON.parse(readFileSync(join(RELEASES, release, 'features.json'), 'utf8'));
+  const unpacked = (t) => {
+    const folder = temporaryFolder(t, 'release');
+    unpack(join(RELEASES, release, 'features.json.gz'), folder);
+    return (name) => join(folder, name);
+  };
+
+  test(`the tenants and SCRAM verifiers of ${release} work`, async (t) => {
+    const dataDir = unpacked(t)('tenants');
+    const member = await startServer(t, { dataDir, flags: ['--auth-scram'] });
+    const [alice, bob] = TENANT_USERS.map((user) => `--user=${user}`);
+    const { lease, contents } = recorded.tenants;
+    assert.deepEqual(tenantsOf(member), contents);
+    assert.throws(() => keysOf(member, '--user=alice:wrong', SCRAM), /authentication failed/);
+    assert.throws(() => etcdctl(member, alice, 'put', 'fourth', 'key'), /quota \(max-keys\)/);
+    assert.throws(() => etcdctl(member, bob, 'lease', 'revoke', lease), /lease not found/);
+    etcdctl(member, alice, 'lease', 'revoke', lease);
+    assert.equal(etcdctl(member, alice, 'incr', 'visits'), '42\n');
+    await member.kill9();
+  });
+
+  for (const [name, points] of Object.entries(recorded.archives)) {
+    const archiveIn = (path) => ({
+      url: pathToFileURL(path(name)).href,
+      keyFlags: name === 'encrypted' ? [`--backup-key-file=${path('backup.key')}`] : [],
+    });
+    const restoredKeys = async (t, { url, keyFlags }, ...flags) => {
+      const dataDir = join(temporaryFolder(t, 'restored'), 'data');
+      await etcdutlBackup('restore', url, `--data-dir=${dataDir}`, ...keyFlags, ...flags);
+      const member = await startServer(t, { dataDir });
+      const keys = keysOf(member);
+      await member.kill9();
+      return keys;
+    };
+
+    test(`the ${name} archive of ${release} is verified and restored`, async (t) => {
+      const archive = archiveIn(unpacked(t));
+      const verified = await etcdutlBackup('verify', archive.url, ...archive.keyFlags);
+      for (const { timeline, revision, keys } of points) {
+        assert.match(verified, new RegExp(`verified timeline ${timeline} `));
+        const flags = [`--timeline=${timeline}`, `--revision=${revision}`];
+        assert.equal(await restoredKeys(t, archive, ...flags), keys);
+      }
+      assert.equal(await restoredKeys(t, archive, `--time=${points[0].time}`), points[0].keys);
+      assert.equal(await restoredKeys(t, archive), points.at(-1).keys);
+    });
+
+    test(`an upgraded member continues the ${name} archive of ${release}`, async (t) => {
+      const path = unpacked(t);
+      const { url, keyFlags } = archiveIn(path);
+      const flags = [`--backup-url=${url}`, '--backup-retention=0', ...keyFlags];
+      const member = await startServer(t, { dataDir: path(`${name}-member`), flags });
+      const { timeline, revision } = points.at(-1);
+      etcdctl(member, 'put', 'app/last', 'upgraded');
+      const keys = keysOf(member);
+      await until(async () =>
+        (await etcdutlBackup('list', url)).includes(`to revision ${revision + 1} `),
+      );
+      await member.kill9();
+      assert.equal(await restoredKeys(t, { url, keyFlags }, `--timeline=${timeline}`), keys);
+    });
+  }
+
+  test(`an export file of ${release} is imported`, async (t) => {
+    const member = await startServer(t);
+    etcdctl(member, 'import', unpacked(t)('export.jsonl'));
+    const { kvs } = JSON.parse(keysOf(member));
+    assert.deepEqual(
+      kvs.map(({ key, value = '' }) => [key, value]),
+      recorded.exported,
+    );
+    const [count, lease] = etcdctl(member, 'lease', 'list').split('\n');
+    assert.equal(count, 'found 1 leases');
+    const leased = etcdctl(member, 'lease', 'timetolive', '--keys', lease);
+    assert.match(leased, /TTL\(86\d{3}s\).*\[leased\/. leased\/.\]/);
+    await member.kill9();
+  });
+
+  test(`a migration of ${release} resumes without a full copy`, async (t) => {
+    const path = unpacked(t);
+    const source = await startServer(t, { dataDir: path('source') });
+    const destination = await startServer(t, { dataDir: path('destination') });
+    // A full copy would overwrite this value.
+    etcdctl(destination, 'put', 'copy/a', 'edited');
+    etcdctl(source, 'del', 'app/b');
+    etcdctl(source, 'put', 'app/e', '5');
+    const line = ['migrate', destination.clientUrl, ...MIGRATED_PREFIXES].join(' ');
+    const migrate = new EtcdctlProcess(source.clientUrl, line);
+    t.after(() => migrate.child.kill('SIGKILL'));
+    const copied = () => etcdctl(destination, 'get', '--prefix', 'copy/').trim().split('\n');
+    await until(() => {
+      assert.equal(migrate.child.exitCode, null, migrate.stderr);
+      return copied().includes('copy/e') && migrate.stdout !== '';
+    });
+    assert.equal(copied().join(' '), 'copy/a edited copy/d 4 copy/e 5 copy/foreign kept');
+    const resumed = `resuming after source revision ${recorded.migration.revision}\n`;
+    assert.ok(migrate.stdout.includes(resumed), migrate.stdout);
+    await Promise.all([source.kill9(), destination.kill9()]);
+  });
+}

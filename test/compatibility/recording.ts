@@ -1,0 +1,51 @@
+// A temporary directory in which the programs of a released checkout write the files to record.
+
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { MemberProcess } from '../e2e/member-process.js';
+import { etcdctl, pack } from './stored-data.js';
+
+export class Recording {
+  folder = mkdtempSync(join(tmpdir(), 'release-'));
+  members = [];
+
+  /** `record` writes the files and returns what they store. Members still running are killed. */
+  static async of(root, record) {
+    const recording = new Recording(root);
+    const kill = () => Promise.all(recording.members.map((member) => member.kill9()));
+    try {
+      const contents = await record(recording).finally(kill);
+      return { json: `${JSON.stringify(contents, null, 2)}\n`, files: pack(recording.folder) };
+    } finally {
+      rmSync(recording.folder, { recursive: true });
+    }
+  }
+
+  constructor(root) {
+    this.root = root;
+  }
+
+  path(name) {
+    return join(this.folder, name);
+  }
+
+  /** The member's `run` takes etcdctl command lines, and returns the output of the last. */
+  async start(name, ...flags) {
+    const member = new MemberProcess({
+      binary: join(this.root, 'bin', 'etcd'),
+      dataDir: this.path(name),
+      flags: ['--bcrypt-cost=4', ...flags],
+    });
+    this.members.push(member);
+    await member.start();
+    const run = (...lines) => lines.map((line) => etcdctl(member, ...line.split(' '))).at(-1);
+    return Object.assign(member, { root: this.root, run });
+  }
+
+  etcdutl(...args) {
+    const options = { encoding: 'utf8', stdio: 'pipe' };
+    return execFileSync(join(this.root, 'bin', 'etcdutl'), args, options);
+  }
+}
