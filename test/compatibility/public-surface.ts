@@ -8,6 +8,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript-api';
 import { parse } from 'yaml';
+import { namesBelow, servedNames } from '../../tools/compatibility/states.js';
+import { ROOT } from '../interop/oracles.js';
 
 const LIBRARIES = {
   'etcd-ts/client': 'src/client/client.ts',
@@ -20,11 +22,12 @@ const LIBRARIES = {
 export async function publicSurface(root) {
   const { resolve } = createRequire(join(root, 'package.json'));
   const load = (name) => import(pathToFileURL(resolve(name)).href);
-  const { namesBelow, servedNames } = await load('./dist/tools/compatibility/states.js');
+  const states =
+    root === ROOT ? { servedNames } : await load('./dist/tools/compatibility/states.js');
   const proxy = await load('./dist/src/cli/proxy/commands.js');
   const values = readFileSync(join(root, 'packaging/helm/etcd-ts/values.yaml'), 'utf8');
   const served = {
-    ...servedNames(),
+    ...states.servedNames(),
     proxy: namesBelow(proxy.ROOT, ''),
     chart: pathsIn(parse(values)),
   };
