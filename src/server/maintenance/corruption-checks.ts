@@ -22,13 +22,11 @@ import {
   differsFromPeers,
   judgeCompaction,
   type OwnHash,
+  WHOLE_CLUSTER,
 } from './hash-verdicts.js';
 import { askHashes, type HashQuestion, type PeerAnswered } from './peer-hashes.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { State } from '../state/state.js';
-
-/** The member of an alarm that may be about any. */
-const WHOLE_CLUSTER: MemberId = 0n;
 
 export interface CorruptionPorts extends HashQuestion {
   readonly clock: Clock;

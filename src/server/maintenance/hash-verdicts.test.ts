@@ -30,10 +30,14 @@ test('a start: only a difference with one compact revision counts', () => {
 test('the leader: who is ahead of it, or differs from it, is accused; or it accuses itself', () => {
   const leader = { id: LEADER, before: own(7), after: own(7) };
   assert.equal(accusedByLeader(leader, [peer(2n, 7), SILENT]), undefined);
-  assert.equal(accusedByLeader(leader, [peer(2n, 7), peer(3n, 8), peer(4n, 9)]), 3n);
+  assert.equal(accusedByLeader(leader, [peer(2n, 7), peer(3n, 8), peer(4n, 9), peer(5n, 7)]), 3n);
   assert.equal(accusedByLeader(leader, [peer(2n, 8, 4)]), undefined, 'it has compacted less');
-  assert.equal(accusedByLeader(leader, [peer(2n, 7, 6)]), 2n, 'it has compacted more');
-  assert.equal(accusedByLeader(leader, [peer(2n, 7, 5, 10)]), 2n, 'it has written more');
+  assert.equal(accusedByLeader(leader, [peer(2n, 7, 6), peer(3n, 7)]), 2n, 'it has compacted more');
+  assert.equal(
+    accusedByLeader(leader, [peer(2n, 7, 5, 10), peer(3n, 7)]),
+    2n,
+    'it has written more',
+  );
   const empty = { ...leader, before: { ...own(7), isAnyLive: false } };
   assert.equal(accusedByLeader(empty, [peer(2n, 8)]), undefined, 'no key was left');
   const changed = { ...leader, after: own(8) };
@@ -56,4 +60,18 @@ test('a compaction: the majority is right; without one it may be anybody', () =>
   assert.deepEqual(judge(peer(2n, 8), peer(3n, 9)), different('all'));
   assert.deepEqual(judge(peer(2n, 8)), different('all'));
   assert.deepEqual(judge(peer(2n, 8), SILENT), different('some'));
+});
+
+test('the leader accuses itself if it is the minority, and no member without a majority', () => {
+  const accused = (...peers) =>
+    accusedByLeader({ id: LEADER, before: own(7), after: own(7) }, peers);
+  const learner = (id, hash) => ({ ...peer(id, hash), isLearner: true });
+  assert.equal(accused(peer(2n, 8), peer(3n, 8)), LEADER);
+  assert.equal(accused(peer(2n, 7, 5, 10), peer(3n, 7, 5, 10)), LEADER, 'it has lost writes');
+  assert.equal(accused(peer(2n, 8), peer(3n, 8), learner(4n, 7), learner(5n, 7)), LEADER);
+  assert.equal(accused(peer(2n, 7), SILENT, learner(4n, 8)), 4n);
+  assert.equal(accused(peer(2n, 8)), 0n);
+  assert.equal(accused(learner(2n, 8)), 0n);
+  assert.equal(accused(peer(2n, 8), SILENT), 0n);
+  assert.equal(accused(peer(2n, 8), peer(3n, 9)), 0n);
 });

@@ -11,6 +11,11 @@ import type { MemberId, Revision } from '../../base/units.js';
 import type { HashKvResult } from '../../mvcc/hash.js';
 import type { PeerAnswered, PeerHash } from './peer-hashes.js';
 
+/** The member ID of an alarm when no majority shows which member differs. */
+export const WHOLE_CLUSTER: MemberId = 0n;
+
+type Holder = Pick<PeerAnswered, 'id' | 'isLearner'>;
+
 /** Of this member, at its newest revision. */
 export interface OwnHash extends HashKvResult {
   /** Some key lives there. */
@@ -29,7 +34,7 @@ function isOther(own: OwnHash, peer: PeerHash): boolean {
 /**
  * The leader compares itself with what it was (`before`, `after`: hashes of the newest revision,
  * around the questions), and the others with itself. undefined: all is well. One is accused at a
- * time.
+ * time: a member that differs from the majority, which may be the leader.
  */
 export function accusedByLeader(
   leader: {
@@ -43,14 +48,30 @@ export function accusedByLeader(
   const isSamePlace =
     after.hashRevision === before.hashRevision && after.compactRevision === before.compactRevision;
   if (isSamePlace && after.hash !== before.hash) return id;
-  for (const { id: peer, answer } of peers) {
-    if (typeof answer === 'string') continue;
-    const isAhead =
-      answer.currentRevision > after.currentRevision ||
-      answer.compactRevision > after.compactRevision;
-    if (isAhead || isOther(before, answer)) return peer;
-  }
-  return undefined;
+  const isAhead = (peer: PeerHash): boolean =>
+    peer.currentRevision > after.currentRevision || peer.compactRevision > after.compactRevision;
+  const where = (test: (peer: PeerHash) => boolean): PeerAnswered[] =>
+    peers.filter(({ answer }) => typeof answer !== 'string' && test(answer));
+  const differing = where((peer) => isAhead(peer) || isOther(before, peer));
+  if (differing.length === 0) return undefined;
+  const sharing = ({ hash, compactRevision }: PeerHash | OwnHash): PeerAnswered[] =>
+    where((peer) => peer.compactRevision === compactRevision && peer.hash === hash);
+  const agreeing = sharing(before).filter((peer) => !differing.includes(peer));
+  if (isMajority([{ id }, ...agreeing], peers)) return differing[0].id;
+  const isOutvoted = differing.some(({ answer }) => {
+    const group = typeof answer === 'string' ? [] : sharing(answer);
+    return isMajority(
+      group.filter((peer) => differing.includes(peer)),
+      peers,
+    );
+  });
+  return isOutvoted ? id : WHOLE_CLUSTER;
+}
+
+/** A learner may have copied the leader's damage, so only voters count. One copy proves nothing. */
+function isMajority(group: readonly Holder[], peers: readonly PeerAnswered[]): boolean {
+  const votersOf = (all: readonly Holder[]): number => all.filter((one) => !one.isLearner).length;
+  return group.length > 1 && 2 * votersOf(group) > votersOf(peers) + 1;
 }
 
 /** What came out of comparing the hashes that one compaction has left on all members. */
@@ -75,20 +96,21 @@ export function judgeCompaction(
   },
   peers: readonly PeerAnswered[],
 ): CompactionVerdict {
-  const holders = new Map<number, MemberId[]>([[leader.hash, [leader.id]]]);
+  const holders = new Map<number, Holder[]>([[leader.hash, [leader]]]);
   let checked = 0;
-  for (const { id, answer } of peers) {
+  for (const peer of peers) {
+    const { answer } = peer;
     if (typeof answer === 'string' || answer.compactRevision !== leader.compactRevision) continue;
     checked++;
     const known = holders.get(answer.hash);
-    if (known === undefined) holders.set(answer.hash, [id]);
-    else known.push(id);
+    if (known === undefined) holders.set(answer.hash, [peer]);
+    else known.push(peer);
   }
   const among = checked === peers.length ? 'all' : 'some';
   if (holders.size === 1) return { kind: 'equal', among };
-  const quorum = Math.floor((peers.length + 1) / 2) + 1;
   const groups = [...holders.values()];
-  const majority = groups.find((ids) => ids.length >= quorum);
-  const accused = majority === undefined ? [] : groups.filter((ids) => ids !== majority).flat();
+  const majority = groups.find((group) => isMajority(group, peers));
+  const others = majority === undefined ? [] : groups.filter((group) => group !== majority).flat();
+  const accused = others.map(({ id }) => id);
   return { kind: 'different', accused, among };
 }

@@ -17,6 +17,7 @@ export interface PeerHash {
 
 export interface PeerAnswered {
   readonly id: MemberId;
+  readonly isLearner?: boolean;
   /** A text says why there is none. */
   readonly answer: PeerHash | string;
 }
@@ -44,7 +45,7 @@ export function askHashes(
     ['X-Etcd-Cluster-ID', hex(question.clusterId)],
   ] as const;
   const body = utf8(`{"revision":${revision}}`);
-  for (const { id, peerUrls: urls } of others) {
+  for (const { id, isLearner, peerUrls: urls } of others) {
     // Who refuses says why; another URL of the same member would say the same.
     let refusal = 'no response';
     const parse = (answer: PeerAnswer): PeerHash | undefined => {
@@ -59,7 +60,7 @@ export function askHashes(
           error: refusal,
         });
       }
-      peers.push({ id, answer: hash ?? refusal });
+      peers.push({ id, isLearner, answer: hash ?? refusal });
       if (peers.length === others.length) done(peers);
     });
   }

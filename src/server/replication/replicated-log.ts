@@ -12,10 +12,11 @@ import type { Host } from '../../host/host.js';
 import type { PeerHost, PeerTransport } from '../../peer/ports.js';
 import type { Raft } from '../../raft/raft.js';
 import { statusOf } from '../../raft/status.js';
-import type { ConfChange, ConfState } from '../../wire/gen/raftpb.js';
+import type { ConfChange, ConfState, Message } from '../../wire/gen/raftpb.js';
 import type { Booted } from '../boot/boot.js';
 import { Driver } from '../consensus/driver.js';
 import { FirstElection } from '../consensus/first-election.js';
+import { admitMessage } from '../consensus/foreign-history.js';
 import { Peers } from '../consensus/peers.js';
 import { StorageStall } from '../consensus/storage-stall.js';
 import type { RaftControl } from '../membership/administration.js';
@@ -213,6 +214,12 @@ export class ReplicatedLog {
     this.ports.onLeader(lead);
   }
 
+  private admits(message: Message): boolean {
+    const admission = admitMessage(this.raft, this.ports.state().membership, message);
+    if (typeof admission !== 'string') this.ports.onFatal(admission);
+    return admission === 'accept';
+  }
+
   private makeSnapshots(): Snapshots {
     const { apply } = this.ports;
     return new Snapshots({
@@ -233,8 +240,11 @@ export class ReplicatedLog {
       membership: () => state().membership,
       expectedMembers: booted.expectedMembers,
       connect: connectPeers,
-      receive: (message) => this.driver.receive(message),
-      receiveSnapshot: (message) => this.snapshots.receive(message),
+      receive: (message) => {
+        if (this.admits(message)) this.driver.receive(message);
+      },
+      receiveSnapshot: (message) =>
+        this.admits(message) ? this.snapshots.receive(message) : 'the sender is not a member',
       reportUnreachable: (id) => {
         this.raft.reportUnreachable(id);
         this.scheduleTurn();

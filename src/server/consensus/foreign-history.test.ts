@@ -1,0 +1,49 @@
+// Each rule, next to the nearest message that a healthy cluster can send.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MessageType, newMessage } from '../../wire/gen/raftpb.js';
+import { admitMessage } from './foreign-history.js';
+
+const { app, appResp, heartbeat, preVote } = MessageType;
+const ALONE = { voters: [1n], role: 'StateLeader' };
+
+/** Member 1 in term 3. Entries 3 to 10 have term 2, and 8 is committed. Member 9 was removed. */
+function admit(message, { voters = [1n, 2n, 3n], ...state } = {}) {
+  const raft = {
+    ...{ id: 1n, term: 3, role: 'StateFollower', pendingConfIndex: 0 },
+    ...{ appliedIndex: 8, committedIndex: 8, lastIndex: 10, ...state },
+    termAt: (index) => (index < 3 ? undefined : 2),
+    isVoter: (id) => voters.includes(id),
+    confState: () => ({ voters, votersOutgoing: [] }),
+  };
+  const membership = { member: () => undefined, isRemoved: (id) => id === 9n };
+  const admission = admitMessage(raft, membership, newMessage({ from: 2n, term: 3, ...message }));
+  return admission instanceof Error ? 'stop' : admission;
+}
+
+test('the only voter stops for a leader that it never added', () => {
+  assert.equal(admit({ type: heartbeat }, ALONE), 'stop');
+  assert.equal(admit({ type: heartbeat, term: 1 }, ALONE), 'stop');
+  assert.equal(admit({ type: preVote }, ALONE), 'drop');
+  assert.equal(admit({ type: heartbeat }, { ...ALONE, pendingConfIndex: 9 }), 'drop');
+  assert.equal(admit({ type: heartbeat }, { voters: [1n] }), 'drop');
+  assert.equal(admit({ type: heartbeat, from: 9n }, ALONE), 'accept');
+  assert.equal(admit({ type: heartbeat, from: 4n }), 'accept', 'it has missed an addition');
+  assert.equal(admit({ type: heartbeat }, { voters: [3n] }), 'accept', 'it is joining');
+});
+
+test('a member stops for a leader that contradicts a committed entry', () => {
+  const entries = [{ index: 8, term: 3 }];
+  assert.equal(admit({ type: app, index: 8, logTerm: 3 }), 'stop');
+  assert.equal(admit({ type: app, index: 7, logTerm: 2, entries }), 'stop');
+  assert.equal(admit({ type: app, index: 8, logTerm: 2 }), 'accept');
+  assert.equal(admit({ type: app, index: 9, logTerm: 3 }), 'accept', 'not committed');
+  assert.equal(admit({ type: app, index: 2, logTerm: 1 }), 'accept', 'compacted');
+  assert.equal(admit({ type: app, term: 1, index: 8, logTerm: 1 }), 'accept', 'a deposed leader');
+});
+
+test('a leader ignores the acknowledgement of an entry that it does not have', () => {
+  assert.equal(admit({ type: appResp, index: 11 }, { role: 'StateLeader' }), 'drop');
+  assert.equal(admit({ type: appResp, index: 10 }, { role: 'StateLeader' }), 'accept');
+});

@@ -1,0 +1,34 @@
+// The first member of a cluster that grew with --join loses its disk. With its usual flags it
+// bootstraps again, under the same member ID and cluster ID.
+
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { test } from 'node:test';
+import { World } from './advice-world.js';
+
+test('a member that bootstrapped again stops when the leader reaches it', async (t) => {
+  const world = await World.start(t, 1, ['--strict-reconfig-check=false']);
+  const [first] = world.members;
+  const peers = [await world.join('b'), await world.join('c')];
+  await world.put('before', 'the loss');
+  await first.kill9();
+  for (const { pid } of peers) process.kill(pid, 'SIGSTOP');
+  rmSync(first.dataDir, { recursive: true });
+  await first.start();
+  await world.clientOf(first).kv.put('written', 'alone');
+  for (const { pid } of peers) process.kill(pid, 'SIGCONT');
+
+  assert.equal((await first.ended(30_000)).code, 1);
+  assert.match(first.logText, /belongs to another history.*--join-replace/);
+  await world.operator.finds(/Member a .* is unreachable/);
+  first.spawn();
+  assert.equal((await first.ended(30_000)).code, 1, 'a restart changes nothing');
+
+  await world.operator.follow({
+    commands: [
+      'mv DATA_DIR DATA_DIR.old  # on member a',
+      `etcd FLAGS --join ${peers[0].clientUrl} --join-replace  # on member a`,
+    ],
+  });
+  await world.assertRecovered();
+});
