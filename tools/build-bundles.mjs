@@ -2,6 +2,7 @@
 // hundreds of modules. Dependencies stay external and are loaded from node_modules.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { builtinModules } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT } from './install.mjs';
@@ -57,7 +58,8 @@ function separateBundle(filter, path) {
 const BUILTINS_WITHOUT_REQUIRE = {
   name: 'builtins-without-require',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^node:/ }, ({ path, namespace }) =>
+    const filter = new RegExp(`^node:|^(${builtinModules.join('|')})$`);
+    onResolve({ filter }, ({ path, namespace }) =>
       namespace === 'builtin'
         ? { path, external: true }
         : { path, namespace: 'builtin', sideEffects: false },

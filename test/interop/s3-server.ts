@@ -14,13 +14,14 @@ export interface S3Server {
   stop(): Promise<unknown>;
 }
 
+export const KMS_KEY_ID = 'backup-key';
 export const MINIO = findCondaProgram('minio', 'minio-server=2025.01.20.14.49.07');
 
 export async function startS3(folder: string): Promise<S3Server> {
   const port = await freePort();
   const endpoint = `http://127.0.0.1:${port}`;
   for (const name of Object.keys(process.env))
-    if (name.startsWith('AWS_')) delete process.env[name];
+    if (/^AWS_|^(https?|no)_proxy$/i.test(name)) delete process.env[name];
   Object.assign(process.env, {
     AWS_ACCESS_KEY_ID: 'test-user',
     AWS_SECRET_ACCESS_KEY: 'test-password',
@@ -36,6 +37,9 @@ export async function startS3(folder: string): Promise<S3Server> {
     MINIO_ROOT_PASSWORD: 'test-password',
     MINIO_UPDATE: 'off',
     MINIO_BROWSER: 'off',
+    // Enables virtual-host addressing, as bucket.localhost.
+    MINIO_DOMAIN: 'localhost',
+    MINIO_KMS_SECRET_KEY: `${KMS_KEY_ID}:${Buffer.alloc(32, 1).toString('base64')}`,
   };
   const args = ['server', '--quiet', '--address', `127.0.0.1:${port}`, join(folder, 's3')];
   const child = spawn(MINIO ?? 'minio', args, { env, stdio: 'ignore' });

@@ -6,6 +6,7 @@ import { BackupError, type Backups, type Cipher } from '../../object-store.js';
 import type { FileDriver } from './file-driver.js';
 import { readKeyFile } from './key-file.js';
 import type { S3Driver } from './s3-driver.js';
+import { parseS3Url } from './s3-url.js';
 import { type Enter, type StoreDriver, storeOf } from './store-driver.js';
 
 const TAG_BYTES = 16;
@@ -59,20 +60,7 @@ function fileLoader(url: URL): () => Promise<FileDriver> {
 }
 
 function s3Loader(url: URL): () => Promise<S3Driver> {
-  const { endpoint, region, ...others } = Object.fromEntries(url.searchParams);
-  const [unknown] = Object.keys(others);
-  if (url.username !== '' || url.password !== '') {
-    throw new Error('pass credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY');
-  }
-  if (unknown !== undefined)
-    throw new Error(`unknown parameter "${unknown}"; use endpoint or region`);
-  if (url.port !== '' || (endpoint !== undefined && !/^https?:\/\/./.test(endpoint))) {
-    throw new Error('name the server as in s3://bucket/prefix?endpoint=https://host:port');
-  }
-  if (url.hash !== '') throw new Error('write # in a prefix as %23');
-  const folders = decodeURIComponent(url.pathname).split('/').filter(Boolean);
-  const prefix = folders.map((folder) => `${folder}/`).join('');
-  const location = { bucket: url.hostname, prefix, endpoint, region };
+  const location = parseS3Url(url);
   return async () => {
     const { S3Driver } = await import('./s3-driver.js');
     return new S3Driver(location);

@@ -10,47 +10,28 @@ import {
   GetObjectCommand,
   ListObjectsV2Command,
   PutObjectCommand,
-  S3Client,
+  type S3Client,
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
+import { Md5 } from '@smithy/core/checksum';
 import type { ObjectPage } from '../../object-store.js';
+import { createS3Client, IDLE_TIMEOUT_MS } from './s3-client.js';
+import type { S3Encryption, S3Location } from './s3-url.js';
 import type { DriverUpload, StoreDriver } from './store-driver.js';
 
 /** S3 accepts 10,000 parts of at least 5 MiB. The margin covers the envelope. */
 const PART_BYTES_MIN = 5 * 1_048_576;
 const PARTS_MAX = 9000;
 const PARALLEL_DELETES = 16;
-const CONNECT_TIMEOUT_MS = 10_000;
-const IDLE_TIMEOUT_MS = 30_000;
 const READ_ATTEMPTS = 3;
-
-interface S3Location {
-  readonly bucket: string;
-  /** Empty, or ends with a slash. */
-  readonly prefix: string;
-  readonly endpoint: string | undefined;
-  readonly region: string | undefined;
-}
 
 export class S3Driver implements StoreDriver {
   private readonly client: S3Client;
   private readonly location: S3Location;
 
   constructor(location: S3Location) {
-    const { env } = process;
-    const endpoint = location.endpoint || env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL;
     this.location = location;
-    // The warning is about future SDK releases, and would break the JSON log.
-    env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= 'true';
-    this.client = new S3Client({
-      ...(endpoint && { endpoint, forcePathStyle: true }),
-      region: location.region || env.AWS_REGION || env.AWS_DEFAULT_REGION || 'us-east-1',
-      followRegionRedirects: true,
-      // Objects have their own checksums, and many S3-compatible servers reject the SDK's.
-      requestChecksumCalculation: 'WHEN_REQUIRED',
-      responseChecksumValidation: 'WHEN_REQUIRED',
-      requestHandler: { connectionTimeout: CONNECT_TIMEOUT_MS, socketTimeout: IDLE_TIMEOUT_MS },
-    });
+    this.client = createS3Client(location);
   }
 
   async list(prefix: string, after: string): Promise<ObjectPage> {
@@ -66,6 +47,7 @@ export class S3Driver implements StoreDriver {
       const next = { ...range, ContinuationToken: page.NextContinuationToken };
       page = await this.client.send(new ListObjectsV2Command(next));
     }
+    requireSorted([range.StartAfter ?? '', ...(page.Contents ?? []).map(({ Key = '' }) => Key)]);
     const objects = (page.Contents ?? []).map(({ Key = '', Size = 0 }) => ({
       name: Key.slice(root.length),
       sizeBytes: Size,
@@ -89,16 +71,14 @@ export class S3Driver implements StoreDriver {
 
   create(name: string, expectedBytes: number): DriverUpload {
     const partBytes = Math.max(PART_BYTES_MIN, Math.ceil(expectedBytes / PARTS_MAX));
-    return new S3Upload(this.client, this.address(name), partBytes);
+    return new S3Upload(this.client, this.address(name), this.location.encryption, partBytes);
   }
 
-  /** DeleteObjects needs a checksum header on which S3-compatible servers disagree. */
+  /** Not DeleteObjects, which needs a checksum header on which S3-compatible servers disagree. */
   async remove(names: readonly string[]): Promise<undefined> {
     for (let i = 0; i < names.length; i += PARALLEL_DELETES) {
       const group = names.slice(i, i + PARALLEL_DELETES);
-      await Promise.all(
-        group.map((name) => this.client.send(new DeleteObjectCommand(this.address(name)))),
-      );
+      await Promise.all(group.map((name) => this.removeOne(name)));
     }
   }
 
@@ -106,9 +86,34 @@ export class S3Driver implements StoreDriver {
     this.client.destroy();
   }
 
+  private async removeOne(name: string): Promise<void> {
+    await this.client.send(new DeleteObjectCommand(this.address(name))).catch((error: Error) => {
+      // Some S3-compatible servers report a missing key, which Amazon S3 does not.
+      if (error.name === 'NoSuchKey') return;
+      error.message = `${name}: ${error.message || error.name}`;
+      throw error;
+    });
+  }
+
   private address(name: string): Address {
     return { Bucket: this.location.bucket, Key: this.location.prefix + name };
   }
+}
+
+/** The end of a timeline is found by listing after a name, so another order would hide objects. */
+function requireSorted(keys: readonly string[]): void {
+  keys.reduce((previous, key) => {
+    if (Buffer.compare(Buffer.from(previous), Buffer.from(key)) < 0) return key;
+    const order = `${JSON.stringify(key)} after ${JSON.stringify(previous)}`;
+    throw new Error(`the server listed ${order}; use a bucket that lists objects in name order`);
+  });
+}
+
+/** Object Lock requires a checksum. The SDK's MD5 also works where OpenSSL disables it (FIPS). */
+async function withChecksum(body: Buffer): Promise<{ Body: Buffer; ContentMD5: string }> {
+  const md5 = new Md5();
+  md5.update(body);
+  return { Body: body, ContentMD5: Buffer.from(await md5.digest()).toString('base64') };
 }
 
 interface Address {
@@ -120,15 +125,17 @@ interface Address {
 class S3Upload implements DriverUpload {
   private readonly client: S3Client;
   private readonly address: Address;
+  private readonly encryption: S3Encryption;
   private readonly partBytes: number;
   private readonly parts: CompletedPart[] = [];
   private buffer: Buffer | undefined;
   private filledBytes = 0;
   private uploadId: string | undefined;
 
-  constructor(client: S3Client, address: Address, partBytes: number) {
+  constructor(client: S3Client, address: Address, encryption: S3Encryption, partBytes: number) {
     this.client = client;
     this.address = address;
+    this.encryption = encryption;
     this.partBytes = partBytes;
   }
 
@@ -156,9 +163,11 @@ class S3Upload implements DriverUpload {
 
   private async sendPart(body: Buffer): Promise<void> {
     const { client, address } = this;
-    this.uploadId ??= (await client.send(new CreateMultipartUploadCommand(address))).UploadId;
-    const part = { UploadId: this.uploadId, PartNumber: this.parts.length + 1, Body: body };
-    const { ETag } = await client.send(new UploadPartCommand({ ...address, ...part }));
+    const object = { ...address, ...this.encryption };
+    this.uploadId ??= (await client.send(new CreateMultipartUploadCommand(object))).UploadId;
+    const part = { UploadId: this.uploadId, PartNumber: this.parts.length + 1 };
+    const content = await withChecksum(body);
+    const { ETag } = await client.send(new UploadPartCommand({ ...address, ...part, ...content }));
     this.parts.push({ ETag, PartNumber: part.PartNumber });
     this.filledBytes = 0;
   }
@@ -166,7 +175,8 @@ class S3Upload implements DriverUpload {
   private async finish(body: Buffer): Promise<undefined> {
     const { client, address } = this;
     if (this.uploadId === undefined) {
-      await client.send(new PutObjectCommand({ ...address, Body: body }));
+      const content = await withChecksum(body);
+      await client.send(new PutObjectCommand({ ...address, ...this.encryption, ...content }));
       return;
     }
     await this.sendPart(body);

@@ -1,0 +1,73 @@
+// An HTTP agent that sends each request through the configured proxy, or directly if NO_PROXY
+// names its host. The choice is made per request, because S3 and STS have different hosts.
+
+import { setMaxListeners } from 'node:events';
+import { type ClientRequest, Agent as HttpAgent, type RequestOptions } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
+import { HttpProxyAgent } from 'http-proxy-agent';
+import { HttpsProxyAgent } from 'https-proxy-agent';
+import { bypassesProxy, proxyOf, type Scheme } from './proxy-settings.js';
+
+/** What `http.request` and the AWS SDK use of an agent. */
+interface AgentLike {
+  readonly protocol: string;
+  readonly defaultPort: number;
+  readonly keepAlive: boolean;
+  addRequest(request: ClientRequest, options: RequestOptions & { secureEndpoint?: boolean }): void;
+  destroy(): void;
+}
+
+/** Returns undefined if the environment names no proxy for the scheme. */
+export function proxyAgent(scheme: Scheme, env: NodeJS.ProcessEnv): AgentLike | undefined {
+  const proxy = proxyOf(scheme, env);
+  if (proxy === undefined) return undefined;
+  const secureEndpoint = scheme === 'https';
+  // An agent does not own a socket until the proxy has responded to CONNECT.
+  const closing = new AbortController();
+  setMaxListeners(0, closing.signal);
+  const direct = asAgentLike(new (secureEndpoint ? HttpsAgent : HttpAgent)({ keepAlive: true }));
+  const proxied = asAgentLike(agentVia(proxy, scheme, closing.signal));
+  return {
+    protocol: `${scheme}:`,
+    defaultPort: secureEndpoint ? 443 : 80,
+    keepAlive: true,
+    addRequest(request, options) {
+      if (bypassesProxy(options.host ?? '', Number(options.port), env)) {
+        return direct.addRequest(request, options);
+      }
+      if (secureEndpoint && proxy instanceof URL) failIfRefused(request, proxy);
+      proxied.addRequest(request, { ...options, secureEndpoint });
+    },
+    destroy() {
+      direct.destroy();
+      proxied.destroy();
+      closing.abort();
+    },
+  };
+}
+
+/** An invalid proxy fails only the requests that need it: the variable may be meant for others. */
+function agentVia(proxy: URL | Error, scheme: Scheme, signal: AbortSignal): HttpAgent {
+  if (proxy instanceof Error) {
+    const createConnection = (_: unknown, done: (error: Error) => void): void => done(proxy);
+    return Object.assign(new HttpAgent(), { createConnection });
+  }
+  const settings = { keepAlive: true, signal };
+  return scheme === 'https'
+    ? new HttpsProxyAgent(proxy, settings)
+    : new HttpProxyAgent(proxy, settings);
+}
+
+/** The type declarations of Node.js omit `addRequest`. */
+function asAgentLike(agent: HttpAgent): AgentLike {
+  return agent as unknown as AgentLike;
+}
+
+/** Otherwise the proxy's response would be taken for that of S3, and a 403 for a missing permission. */
+function failIfRefused(request: ClientRequest, proxy: URL): void {
+  request.once('proxyConnect', ({ statusCode }: { statusCode: number }) => {
+    if (statusCode === 200) return;
+    const cause = `the proxy ${proxy.host} refused a tunnel to ${request.host} (HTTP ${statusCode})`;
+    request.destroy(new Error(`${cause}; check HTTPS_PROXY and NO_PROXY`));
+  });
+}
