@@ -702,6 +702,13 @@ export const BACKUP_SEGMENT_BYTES = 8 * 1_048_576;
 export const BACKUP_FLUSH_MS = 1000;
 /** Time between two listings of the archive by one member. */
 export const BACKUP_SURVEY_MS = 5000;
+/** The least time between two full checks of the archive by one member. */
+export const BACKUP_CHECK_MS = 20_000;
+/** The uploader reads its objects again at an average of 64 KiB and one object per second. */
+export const BACKUP_REREAD_BYTES_PER_MS = 65.536;
+export const BACKUP_REREAD_OBJECT_MS = 1000;
+/** A jump of the wall clock that ends sooner than this does not affect the archive's times. */
+export const BACKUP_CLOCK_HOLD_MS = 60_000;
 /** Delay after a failure. For base snapshots it doubles up to the maximum. */
 export const BACKUP_RETRY_MS = 1000;
 export const BACKUP_RETRY_MS_MAX = 300_000;

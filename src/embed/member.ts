@@ -23,7 +23,7 @@ import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import { Server } from '../server/server.js';
 import { BackupError } from '../host/object-store.js';
 import { Backup } from '../server/backup/backup.js';
-import { BackupTarget, wallMs } from '../server/backup/target.js';
+import { BackupTarget } from '../server/backup/target.js';
 import { backupMetrics } from '../server/metrics/backup-metrics.js';
 import { PeerTls } from './peer-tls.js';
 import type { PeerTlsOptions } from '../config/listen-options.js';
@@ -237,7 +237,8 @@ export class Member {
         askPeer: this.raftHttp.ask,
         published: published ?? ignore,
         onEntry:
-          target && ((entry, revision) => target.buffer.append(entry, revision, wallMs(server))),
+          target &&
+          ((entry, revision) => target.buffer.append(entry, revision, target.clock.wallMs())),
         onFatal: (error) => {
           this.cut();
           this.ports.fatal(error);

@@ -2,8 +2,11 @@
 
 /** A problem with a backup target, archive or key. The message is written for the operator. */
 export class BackupError extends Error {
-  /** `denied`: the caller lacks a permission. `missing`: the object to read does not exist. */
-  readonly kind: 'denied' | 'missing' | 'damaged' | 'other';
+  /**
+   * `denied`: the caller lacks a permission. `missing`: the object to read does not exist.
+   * `damaged`: it fails its checksum. `key`: its header names none of the caller's keys.
+   */
+  readonly kind: 'denied' | 'missing' | 'damaged' | 'key' | 'other';
 
   constructor(message: string | undefined, kind: BackupError['kind'] = 'other') {
     super(message);

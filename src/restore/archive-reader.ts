@@ -1,39 +1,34 @@
 // Lists an archive, and downloads, decrypts and checks its objects. Problems throw BackupError.
 
-import { bytesEqual, concatBytes, EMPTY_BYTES, fromUtf8 } from '../base/bytes.js';
-import type { Crypto } from '../host/host.js';
+import { concatBytes, fromUtf8 } from '../base/bytes.js';
 import {
   BackupError,
-  type Cipher,
   type ObjectStore,
   type StoreDone,
   type StoredObject,
 } from '../host/object-store.js';
-import {
-  damaged,
-  Envelope,
-  HEADER_BYTES,
-  keyFor,
-  type Sealing,
-} from '../storage/archive/envelope.js';
+import { damaged, HEADER_BYTES, keyFor, type Sealing } from '../storage/archive/envelope.js';
 import { listSegments, listTimelines } from '../storage/archive/listing.js';
 import type { Segment, Timeline, TimelineSettings } from '../storage/archive/names.js';
+import { type Keyring, ObjectDecoder } from '../storage/archive/object-decoder.js';
 import { type ChangeRecord, readRecords } from '../storage/archive/records.js';
 import { type History, historyOf } from './history.js';
 
 const READ_BYTES = 8 * 1_048_576;
 const PREFETCH_OBJECTS = 32;
-const SHA256_BYTES = 32;
 
-export interface Archive {
+export interface Archive extends Keyring {
   readonly url: string;
   readonly store: ObjectStore;
-  readonly crypto: Crypto;
-  readonly cipher: Cipher;
-  readonly keys: readonly Uint8Array[];
   /** Receives a short description of the current step. */
   progress(state: string): void;
   warn(message: string): void;
+}
+
+/** A segment's payload, and the key that its marks were made with. */
+export interface Changes {
+  readonly records: readonly ChangeRecord[];
+  readonly sealing: Sealing;
 }
 
 export function resultOf<Result>(call: (done: StoreDone<Result>) => void): Promise<Result> {
@@ -48,21 +43,26 @@ export function asProblem(error: unknown): BackupError {
   throw error;
 }
 
-/** Oldest first, and never empty. `wanted` is the number or ID of a timeline. */
+export function isNamed({ id, number }: Timeline, numberOrId: string): boolean {
+  return numberOrId === id || numberOrId === String(number);
+}
+
+/** In the order of their numbers, and never empty. `wanted` is the number or ID of a timeline. */
 export async function readHistories(archive: Archive, wanted = ''): Promise<History[]> {
   const { store, url } = archive;
   const all = await resultOf<Timeline[]>((done) => listTimelines(store, done));
   if (all.length === 0) throw new BackupError(`there is no backup at ${url}`);
   const histories: History[] = [];
   for (const timeline of all) {
-    if (!['', timeline.id, String(timeline.number)].includes(wanted)) continue;
+    if (wanted !== '' && !isNamed(timeline, wanted)) continue;
     const segments: Segment[] = [];
     const collect = (page: readonly Segment[], next: () => void): void => {
       archive.progress(`listed ${segments.push(...page)} objects of timeline ${timeline.number}`);
       next();
     };
     await resultOf<undefined>((done) => listSegments(store, timeline.id, 0, collect, done));
-    histories.push(historyOf(timeline, segments));
+    const keyProblem = await keyProblemOf(archive, timeline, segments);
+    histories.push({ ...historyOf(timeline, segments), keyProblem });
   }
   if (histories.length > 0) return histories;
   throw new BackupError(
@@ -70,15 +70,35 @@ export async function readHistories(archive: Archive, wanted = ''): Promise<Hist
   );
 }
 
+/** A header can be damaged, so one object that opens is enough. A failed read proves nothing. */
+async function keyProblemOf(
+  { store, crypto, keys }: Archive,
+  { start, bases }: Timeline,
+  segments: readonly Segment[],
+): Promise<string | undefined> {
+  const sealedBases = bases.filter(({ name }) => name.endsWith('.enc'));
+  const objects = [start, segments.at(-1), sealedBases.at(-1)].flatMap((object) => object ?? []);
+  let message: string | undefined;
+  for (const { name } of objects) {
+    const error = await resultOf<Uint8Array>((done) => store.read(name, 0, HEADER_BYTES, done))
+      .then((header) => keyFor(crypto, keys, name, header))
+      .catch(asProblem);
+    if (!(error instanceof BackupError)) return undefined;
+    if (error.kind === 'key') message ??= error.message;
+  }
+  const hasPlainBase = keys.length === 0 && sealedBases.length < bases.length;
+  return hasPlainBase ? undefined : message;
+}
+
 export async function readStart(
   archive: Archive,
   { id, start }: Timeline,
-): Promise<{ readonly settings: TimelineSettings; readonly sealing: Sealing }> {
-  if (start === undefined) throw new BackupError(`the .start object of timeline ${id} is missing`);
-  const parts: Uint8Array[] = [];
-  const sealing = await unseal(archive, start, (part) => parts.push(part));
-  const { heartbeatIntervalMs, electionTimeoutMs } = JSON.parse(fromUtf8(concatBytes(parts)));
-  return { settings: { heartbeatIntervalMs, electionTimeoutMs }, sealing };
+): Promise<TimelineSettings> {
+  if (start === undefined)
+    throw new BackupError(`the .start object of timeline ${id} is missing`, 'missing');
+  const { payload } = await readWhole(archive, start);
+  const { heartbeatIntervalMs, electionTimeoutMs } = JSON.parse(fromUtf8(payload));
+  return { heartbeatIntervalMs, electionTimeoutMs };
 }
 
 /** Passes on the database without its checksum. It is valid only if the promise resolves. */
@@ -87,29 +107,20 @@ export async function readBase(
   base: StoredObject,
   write: (bytes: Uint8Array, offset: number) => void,
 ): Promise<void> {
-  const sum = archive.crypto.sha256();
-  let tail: Uint8Array = EMPTY_BYTES;
   let offset = 0;
-  const take = (part: Uint8Array): void => {
-    const bytes = concatBytes([tail, part]);
-    const body = bytes.subarray(0, -SHA256_BYTES);
-    tail = bytes.subarray(-SHA256_BYTES);
-    sum.update(body);
-    write(body, offset);
-    offset += body.length;
+  await download(archive, base, (part) => {
+    write(part, offset);
+    offset += part.length;
     archive.progress(`read ${Math.floor((100 * offset) / base.sizeBytes)} % of the base snapshot`);
-  };
-  if (base.name.endsWith('.enc') || archive.keys.length > 0) await unseal(archive, base, take);
-  else for await (const part of download(archive, base)) take(part);
-  if (!bytesEqual(sum.digest(), tail)) throw damaged(base.name);
+  });
 }
 
-/** Yields each segment's records or problem, in order. Downloads run ahead, within a budget. */
+/** Yields each segment's changes or problem, in order. Downloads run ahead, within a budget. */
 export async function* readSegments(
   archive: Archive,
   segments: readonly Segment[],
-): AsyncGenerator<[Segment, ChangeRecord[] | BackupError]> {
-  const ahead: Promise<Uint8Array | BackupError>[] = [];
+): AsyncGenerator<[Segment, Changes | BackupError]> {
+  const ahead: Promise<WholeObject | BackupError>[] = [];
   let aheadBytes = 0;
   let next = 0;
   for (const segment of segments) {
@@ -118,62 +129,44 @@ export async function* readSegments(
       ahead.length < PREFETCH_OBJECTS &&
       aheadBytes < 4 * READ_BYTES
     ) {
-      const parts: Uint8Array[] = [];
       aheadBytes += segments[next].sizeBytes;
-      ahead.push(
-        unseal(archive, segments[next++], (part) => parts.push(part)).then(
-          () => concatBytes(parts),
-          asProblem,
-        ),
-      );
+      ahead.push(readWhole(archive, segments[next++]).catch(asProblem));
     }
-    const payload = await ahead.splice(0, 1)[0];
+    const object = await ahead.splice(0, 1)[0];
     aheadBytes -= segment.sizeBytes;
-    if (payload instanceof BackupError) yield [segment, payload];
+    if (object instanceof BackupError) yield [segment, object];
     else {
-      const records = readRecords(payload);
-      yield [
-        segment,
-        records?.length === segment.index - segment.parent.index ? records : damaged(segment.name),
-      ];
+      const records = readRecords(object.payload);
+      const isComplete = records?.length === segment.index - segment.parent.index;
+      yield [segment, isComplete ? { records, sealing: object.sealing } : damaged(segment.name)];
     }
   }
 }
 
-async function* download(
-  { store }: Archive,
+interface WholeObject {
+  readonly payload: Uint8Array;
+  readonly sealing: Sealing;
+}
+
+async function readWhole(archive: Archive, object: StoredObject): Promise<WholeObject> {
+  const parts: Uint8Array[] = [];
+  const sealing = await download(archive, object, (part) => parts.push(part));
+  return { payload: concatBytes(parts), sealing };
+}
+
+async function download(
+  archive: Archive,
   { name, sizeBytes }: StoredObject,
-): AsyncGenerator<Uint8Array> {
+  take: (part: Uint8Array) => void,
+): Promise<Sealing> {
+  const { store, crypto, cipher } = archive;
+  const decoder = new ObjectDecoder(archive, name, take);
   for (let offset = 0; offset < sizeBytes; ) {
     const length = Math.min(READ_BYTES, sizeBytes - offset);
     const bytes = await resultOf<Uint8Array>((done) => store.read(name, offset, length, done));
-    if (bytes.length === 0) throw damaged(name);
+    decoder.push(bytes);
     offset += bytes.length;
-    yield bytes;
   }
-}
-
-async function unseal(
-  archive: Archive,
-  object: StoredObject,
-  take: (part: Uint8Array) => void,
-): Promise<Sealing> {
-  const { crypto, cipher, keys } = archive;
-  let key: Uint8Array | undefined;
-  let envelope: Envelope | undefined;
-  let rest: Uint8Array = EMPTY_BYTES;
-  for await (const bytes of download(archive, object)) {
-    if (envelope === undefined) {
-      const header = bytes.subarray(0, HEADER_BYTES);
-      key = keyFor(crypto, keys, object.name, header);
-      envelope = new Envelope({ crypto, cipher, key }, object.name, header);
-      rest = bytes.subarray(HEADER_BYTES);
-    } else rest = concatBytes([rest, bytes]);
-    for (; rest.length > envelope.frameBytes; rest = rest.subarray(envelope.frameBytes)) {
-      take(envelope.open(rest.subarray(0, envelope.frameBytes), false));
-    }
-  }
-  if (envelope === undefined) throw damaged(object.name);
-  take(envelope.open(rest, true));
-  return { crypto, cipher, key };
+  decoder.end();
+  return { crypto, cipher, key: decoder.key };
 }

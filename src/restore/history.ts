@@ -3,11 +3,14 @@
 // Each segment names its parent, so the segments form a tree. The history is the path back from the
 // highest one. That skips the duplicates of a deposed leader, and cannot mix two branches.
 
+import { timeText } from '../host/calendar.js';
+import type { Extent } from '../storage/archive/lineage.js';
+import { tipOf } from '../storage/archive/listing.js';
 import {
   type ArchiveObject,
   type Link,
   type Segment,
-  segmentsFrom,
+  missingSegmentText,
   type Timeline,
 } from '../storage/archive/names.js';
 
@@ -25,36 +28,45 @@ export interface Range {
   readonly last: Moment;
 }
 
-export interface History {
-  readonly timeline: Timeline;
+export interface History extends Extent {
   /** Oldest first. */
   readonly ranges: readonly Range[];
   /** One message for each missing object. */
   readonly missing: readonly string[];
   /** Whether the last archived change can be restored. */
   readonly reachesTip: boolean;
+  /** Why the reader's keys do not open it. */
+  readonly keyProblem?: string | undefined;
+}
+
+export function momentText({ revision, timeMs }: Moment): string {
+  return `revision ${revision} (${timeText(timeMs)})`;
 }
 
 /** `segments` are in the order of their names. */
 export function historyOf(timeline: Timeline, segments: readonly Segment[]): History {
   const { id, bases } = timeline;
   const chains = chainsOf(segments);
-  const groups = new Map<readonly Segment[], ArchiveObject[]>();
+  const tip = tipOf(timeline, segments.at(-1));
+  // Bases outside every chain are grouped by their index.
+  const groups = new Map<readonly Segment[] | number, ArchiveObject[]>();
   for (const base of bases) {
-    const chain = chains.find((each) => covers(each, base)) ?? [];
+    const chain = chains.find((each) => covers(each, base)) ?? base.index;
     groups.set(chain, [...(groups.get(chain) ?? []), base]);
   }
-  const ranges = [...groups].map(([chain, group]) => rangeOf(timeline, group, chain));
+  const ranges = [...groups].map(([chain, group]) =>
+    rangeOf(timeline, group, typeof chain === 'number' ? [] : chain),
+  );
   if (bases.length === 0) {
     const missing = [`the base snapshot of timeline ${id} is missing or still being uploaded`];
-    return { timeline, ranges, missing, reachesTip: false };
+    return { timeline, tip, ranges, missing, reachesTip: false };
   }
   const missing = chains
     .map(([{ parent }]) => parent)
     .filter(({ index }) => index > bases[0].index)
-    .map(({ index, mark }) => `${segmentsFrom(id, index)}-${mark}-*.seg is missing`);
+    .map((parent) => missingSegmentText(id, parent));
   const reachesTip = bases[bases.length - 1].index >= (chains.at(-1)?.[0].parent.index ?? 0);
-  return { timeline, ranges, missing, reachesTip };
+  return { timeline, tip, ranges, missing, reachesTip };
 }
 
 function chainsOf(segments: readonly Segment[]): Segment[][] {

@@ -1,15 +1,24 @@
 // Rebuilds the database of a point in time: downloads a base snapshot and replays the changes.
 
+import { assert } from '../base/assert.js';
+import { MEMBER_DEFAULTS } from '../config/member-options.js';
 import type { DiskFile, Host } from '../host/host.js';
 import { BackupError } from '../host/object-store.js';
-import { damaged, markOf, type Sealing } from '../storage/archive/envelope.js';
-import type { ArchiveObject, Segment } from '../storage/archive/names.js';
-import type { ChangeRecord } from '../storage/archive/records.js';
+import { damaged, markOf } from '../storage/archive/envelope.js';
+import type { ArchiveObject, Segment, TimelineSettings } from '../storage/archive/names.js';
 import { newEntry } from '../wire/gen/raftpb.js';
-import { type Archive, asProblem, readBase, readSegments, readStart } from './archive-reader.js';
-import type { Moment, Range } from './history.js';
+import {
+  type Archive,
+  asProblem,
+  type Changes,
+  readBase,
+  readSegments,
+  readStart,
+} from './archive-reader.js';
+import { type Moment, momentText, type Range } from './history.js';
 import { OfflineState } from './offline-state.js';
-import { type Goal, momentText } from './selection.js';
+import type { Goal } from './selection.js';
+import { checkRecordTimes } from './time-order.js';
 
 export interface Replay {
   readonly host: Host;
@@ -26,22 +35,37 @@ export interface Rebuilt {
 
 /** Creates the file at `path`. The caller removes it after a failure. */
 export async function rebuild(replay: Replay, path: string): Promise<Rebuilt> {
-  const { host, archive, range } = replay;
-  const { settings, sealing } = await readStart(archive, range.timeline);
+  const { host, archive, goal } = replay;
   const file = host.disk.open(path, { mode: 'create-new' });
-  const base = await downloadBase(replay, file).catch((error: unknown) => {
-    file.close();
-    throw error;
-  });
+  const [base, settings] = await downloadBase(replay, file)
+    .then(async (found) => [found, await settingsOf(replay)] as const)
+    .catch((error: unknown) => {
+      file.close();
+      throw error;
+    });
   archive.progress('indexing the base snapshot');
   const database = await OfflineState.open(host, file, settings);
   try {
     if (database.revision !== base.revision) throw damaged(base.name);
-    return { database, reached: await replayChanges(replay, database, base, sealing) };
+    const reached = await replayChanges(replay, database, base);
+    assert(reached.revision === database.revision, 'a restore reports the state that it built');
+    assert(reached.revision === (goal.revision ?? reached.revision), 'a restore reaches its goal');
+    assert(reached.timeMs <= (goal.timeMs ?? reached.timeMs), 'a restore does not pass its goal');
+    return { database, reached };
   } catch (error) {
     database.abandon();
     throw error;
   }
+}
+
+/** They only affect the minimum TTL of leases, which is no reason to give up a restore. */
+async function settingsOf({ archive, range }: Replay): Promise<TimelineSettings> {
+  const settings = await readStart(archive, range.timeline).catch(asProblem);
+  if (!(settings instanceof BackupError)) return settings;
+  if (settings.kind === 'other') throw settings;
+  archive.warn(`${settings.message}; replaying lease grants with the default minimum TTL`);
+  const { heartbeatIntervalMs, electionTimeoutMs } = MEMBER_DEFAULTS;
+  return { heartbeatIntervalMs, electionTimeoutMs };
 }
 
 /** Takes the newest intact base before the goal. */
@@ -76,18 +100,19 @@ async function replayChanges(
   { archive, range, goal }: Replay,
   database: OfflineState,
   base: ArchiveObject,
-  sealing: Sealing,
 ): Promise<Moment> {
   const { revision = Number.POSITIVE_INFINITY, timeMs = Number.POSITIVE_INFINITY } = goal;
   const segments = range.segments.filter(({ index }) => index > base.index);
   let reached: Moment = base;
   if (base.revision === revision) return reached;
-  for await (const [segment, records] of readSegments(archive, segments)) {
-    if (records instanceof BackupError) throw withNearest(records.message, reached);
+  for await (const [segment, changes] of readSegments(archive, segments)) {
+    if (changes instanceof BackupError) throw withNearest(changes.message, reached);
+    const { records } = changes;
     let at = Math.max(0, base.index - segment.parent.index);
-    const fork = continuityError(sealing, base, segment, records);
+    const fork = continuityError(base, segment, changes);
     if (fork !== undefined) throw withNearest(fork, reached);
     const late = records.findIndex((record, i) => i >= at && record.timeMs > timeMs);
+    if (late >= 0) checkRecordTimes(range, segment, records.slice(late), timeMs);
     const end = late < 0 ? records.length : late;
     while (at < end && database.revision < revision) {
       // An entry adds at most one revision, so this batch cannot pass the goal.
@@ -114,10 +139,9 @@ async function replayChanges(
 
 /** Returns an error if the segment has the first change after `base`, but from another history. */
 export function continuityError(
-  sealing: Sealing,
   base: ArchiveObject,
   segment: Segment,
-  records: readonly ChangeRecord[],
+  { records, sealing }: Changes,
 ): string | undefined {
   const at = base.index - segment.parent.index;
   if (at < 0 || at >= records.length) return undefined;

@@ -2,77 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fromUtf8 } from '../../src/base/bytes.js';
-import type { BackupOptions } from '../../src/config/member-options.js';
-import { readHistories } from '../../src/restore/archive-reader.js';
-import type { Range } from '../../src/restore/history.js';
-import type { Goal } from '../../src/restore/selection.js';
-import { verifyHistory } from '../../src/restore/verify.js';
-import { BackupCluster } from '../../src/sim/backup-cluster.js';
 import { simulateBackup } from '../../src/sim/backup-simulation.js';
-import type { ClusterMember } from '../../src/sim/client-cluster.js';
-import type { SimDrive } from '../../src/sim/world/sim-drive.js';
 
-class Scenario extends BackupCluster {
-  private clients = 0;
-
-  async begin(voters: number, options: Partial<BackupOptions> = {}, drives: SimDrive[] = []) {
-    this.backUp(options);
-    await this.start(voters, drives);
-    await this.sleep(1000);
-  }
-
-  /** Overwrites one key, and returns the last revision. */
-  async write(value: string, count = 1, pauseMs = 1500): Promise<number> {
-    const client = this.newClient(`client${this.clients++}`, { endpoints: this.leader().endpoint });
-    let revision = 0;
-    for (let i = 0; i < count; i++) {
-      ({ revision } = await client.kv.put('k', value, { timeoutMs: 1000 }));
-      await this.sleep(pauseMs);
-    }
-    client.close();
-    return revision;
-  }
-
-  async valueAt(goal: Goal, range?: Range): Promise<string> {
-    return fromUtf8((await this.restore(goal, range)).kvs[0].value);
-  }
-
-  async spans(): Promise<string[]> {
-    return (await this.ranges()).map(
-      ({ timeline, first, last }) => `${timeline.number}: ${first.revision}-${last.revision}`,
-    );
-  }
-
-  async problems(): Promise<string> {
-    const [history] = await readHistories(this.archive);
-    return (await verifyHistory(this.archive, history)).join('\n');
-  }
-
-  removeOnlyMember(): SimDrive {
-    const [{ running, drive }] = this.members.splice(0);
-    running.crash();
-    drive.kill(this.world.streams.disk);
-    return drive;
-  }
-
-  uploaders(): string[] {
-    return this.members.filter((member) => metric(member, 'active') === 1).map(({ name }) => name);
-  }
-}
-
-function metric({ view }: ClusterMember, name: string): number {
-  return Number(
-    new RegExp(`^etcd_backup_${name} (.*)`, 'm').exec(view?.metricsPage?.() ?? '')?.[1],
-  );
-}
-
-function scenario(name: string, script: (cluster: Scenario) => Promise<void>): void {
-  test(name, () => {
-    const cluster = new Scenario(1);
-    return cluster.run(() => script(cluster));
-  });
-}
+import { metric, scenario } from './backup-scenario.js';
 
 test('restores equal the recorded state under leader and target faults', async () => {
   const first = Number(process.env.SEED ?? 1);
@@ -210,8 +142,9 @@ for (const writes of [1, 3, 6]) {
       cluster.bucket.faultOf = () => undefined;
       await cluster.sleep(3000);
       assert.deepEqual(await cluster.spans(), ['1: 1-4', `2: ${writes + 1}-${writes + 1}`]);
-      assert.equal(await cluster.valueAt({}), 'new');
+      await assert.rejects(cluster.restore({}), /do not continue each other; choose one/);
       assert.equal(await cluster.valueAt({}, (await cluster.ranges())[0]), 'old');
+      assert.equal(await cluster.valueAt({}, (await cluster.ranges())[1]), 'new');
       if (writes <= 3)
         await assert.rejects(
           cluster.restore({ revision: writes + 1 }),
@@ -221,34 +154,17 @@ for (const writes of [1, 3, 6]) {
   );
 }
 
-scenario(
-  'retention keeps every point of its period, and ended timelines as long',
-  async (cluster) => {
-    const options = { snapshotIntervalMs: 5000, retentionMs: 20_000 };
-    await cluster.begin(1, options);
-    const revision = await cluster.write('old', 40, 1000);
-    const [{ first, segments }] = await cluster.ranges();
-    assert.ok(
-      first.revision <= revision - 20 && first.revision > revision - 32,
-      `${first.revision}`,
-    );
-    assert.ok(cluster.bucket.objects.size < segments.length + 10);
-    assert.equal((await cluster.restore({ revision: revision - 20 })).revision, revision - 20);
-    await cluster.sleep(40_000);
-    assert.deepEqual(await cluster.spans(), ['1: 41-41']);
-    // An empty replacement must not delete the only good backup, however old that is.
-    cluster.removeOnlyMember();
-    await cluster.sleep(60_000);
-    await cluster.begin(1, options);
-    await cluster.sleep(15_000);
-    assert.equal(await cluster.valueAt({ revision }), 'old');
-    await cluster.sleep(15_000);
-    assert.deepEqual(
-      [...cluster.bucket.objects.keys()].filter((name) => !name.includes('/v1-2-')),
-      [],
-    );
-  },
-);
+scenario('retention keeps every point of its period', async (cluster) => {
+  const options = { snapshotIntervalMs: 5000, retentionMs: 20_000 };
+  await cluster.begin(1, options);
+  const revision = await cluster.write('old', 40, 1000);
+  const [{ first, segments }] = await cluster.ranges();
+  assert.ok(first.revision <= revision - 20 && first.revision > revision - 32, `${first.revision}`);
+  assert.ok(cluster.bucket.objects.size < segments.length + 10);
+  assert.equal((await cluster.restore({ revision: revision - 20 })).revision, revision - 20);
+  await cluster.sleep(40_000);
+  assert.deepEqual(await cluster.spans(), ['1: 41-41']);
+});
 
 scenario('a restore by time includes exactly the earlier changes', async (cluster) => {
   await cluster.begin(1);
@@ -304,6 +220,8 @@ for (const keyFile of ['', 'key']) {
     async (cluster) => {
       await cluster.begin(1, { keyFile });
       await cluster.write('v', 3);
+      // The member would repair the damage.
+      cluster.removeOnlyMember();
       const { objects } = cluster.bucket;
       const random = cluster.world.streams.config;
       const all = [...objects];
@@ -316,12 +234,14 @@ for (const keyFile of ['', 'key']) {
           ...places.flatMap((at) => [flip(at), bytes.subarray(0, at)]),
         ]) {
           objects.set(name, changed);
-          await assert.rejects(cluster.restore({}), ({ message }) => message.includes(name));
+          if (name.endsWith('.start')) assert.equal((await cluster.restore({})).revision, 4);
+          else await assert.rejects(cluster.restore({}), ({ message }) => message.includes(name));
           assert.ok((await cluster.problems()).includes(name));
         }
         objects.delete(name);
         if (i < all.length - 1) {
-          await assert.rejects(cluster.restore({}), /is missing/);
+          if (name.endsWith('.start')) assert.equal((await cluster.restore({})).revision, 4);
+          else await assert.rejects(cluster.restore({}), /is missing/);
           assert.match(await cluster.problems(), /is missing/);
         }
         objects.set(name, bytes);

@@ -29,6 +29,14 @@ export const BACKUP_VERIFY: CommandRow<Call> = {
   summary: 'Downloads a backup and checks that no object is missing or damaged',
 };
 
+export const BACKUP_RELEASE: CommandRow<Call> = {
+  name: 'release',
+  operands: '<url> --timeline {number or ID}',
+  operandCount: 1,
+  summary: 'Lets a timeline that the cluster does not continue expire after the retention period',
+  flags: [flag('timeline', 'string', 'Required. The number or ID of the timeline'), KEY_FILE],
+};
+
 export const BACKUP_RESTORE: CommandRow<Call> = {
   name: 'restore',
   operands: '<url> --data-dir {output dir} [options]',

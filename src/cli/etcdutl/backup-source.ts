@@ -23,6 +23,7 @@ export async function withArchive<Result>(
   { flags, errors }: Call,
   url: string,
   use: (archive: Archive, histories: readonly History[]) => Promise<Result>,
+  timeline: string = flags.text('timeline'),
 ): Promise<Result> {
   const backups = createNodeBackups();
   const progress = new Progress('backup');
@@ -42,7 +43,7 @@ export async function withArchive<Result>(
         errors.flush();
       },
     };
-    return await use(archive, await readHistories(archive, flags.text('timeline')));
+    return await use(archive, await readHistories(archive, timeline));
   } catch (error) {
     throw new Failure(ExitCode.error, asProblem(error).message);
   } finally {

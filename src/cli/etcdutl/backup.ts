@@ -1,17 +1,18 @@
-// `backup list`, `backup verify` and `backup restore`.
+// `backup list`, `backup verify`, `backup restore` and `backup release`.
 
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sizeText } from '../../base/quantities.js';
 import { timeText } from '../../host/calendar.js';
-import type { Archive } from '../../restore/archive-reader.js';
-import type { History, Range } from '../../restore/history.js';
+import { nodeClock } from '../../host/node/node-clock.js';
+import { type History, momentText, type Range } from '../../restore/history.js';
+import { recordOrigin } from '../../restore/origin.js';
+import { releaseTimeline } from '../../restore/release.js';
 import { rebuild } from '../../restore/replay.js';
-import { momentText, selectRange } from '../../restore/selection.js';
-import { verifyHistory } from '../../restore/verify.js';
-import { ORIGIN_FILE } from '../../storage/archive/names.js';
+import { selectRange } from '../../restore/selection.js';
+import { verifyArchive } from '../../restore/verify.js';
+import { Lineage, releaseOf } from '../../storage/archive/lineage.js';
 import { printTable } from '../command/box-table.js';
-import { ExitCode, Failure } from '../command/failure.js';
+import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import { goalOf, withArchive } from './backup-source.js';
 import type { Call } from './call.js';
 import { restoreFrom } from './snapshot-restore.js';
@@ -24,6 +25,7 @@ const COLUMNS = [
   'last time',
   'snapshots',
   'size',
+  'state',
 ];
 
 export async function list(call: Call): Promise<void> {
@@ -31,37 +33,48 @@ export async function list(call: Call): Promise<void> {
   if (!['simple', 'table', 'json'].includes(format)) {
     throw new Failure(ExitCode.badFeature, `${format} not supported as output format`);
   }
-  const ranges = await withArchive(call, call.operands[0], async (archive, histories) => {
+  const all = await withArchive(call, call.operands[0], async (archive, histories) => {
     for (const message of histories.flatMap(({ missing }) => missing)) archive.warn(message);
-    return histories.flatMap((history) => history.ranges);
+    return histories;
   });
-  if (format === 'json') call.out.line(JSON.stringify(ranges.map(summaryOf)));
-  else if (format === 'simple') for (const range of ranges) call.out.line(rangeText(range));
-  else {
-    const rows = ranges
-      .map(summaryOf)
-      .map(({ sizeBytes, ...rest }) => [
-        ...Object.values(rest).map(String),
-        sizeText(Number(sizeBytes)),
-      ]);
-    printTable(COLUMNS, rows, call.out);
+  const listed = all.flatMap((history) => {
+    const state = stateOf(all, history, call.flags.text('timeline') !== '');
+    return history.ranges.map((range) => ({ range, state }));
+  });
+  const summaries = listed.map(({ range, state }) => ({ ...summaryOf(range), state }));
+  if (format === 'json') call.out.line(JSON.stringify(summaries));
+  else if (format === 'simple') {
+    for (const { range, state } of listed)
+      call.out.line(`${rangeText(range)}${state && `; ${state}`}`);
+  } else {
+    const cell = ([name, value]: [string, unknown]): string =>
+      name === 'sizeBytes' ? sizeText(Number(value)) : String(value);
+    printTable(
+      COLUMNS,
+      summaries.map((summary) => Object.entries(summary).map(cell)),
+      call.out,
+    );
   }
 }
 
+/** Empty for the timeline that a restore takes by default. */
+function stateOf(histories: readonly History[], history: History, isFiltered: boolean): string {
+  const lineage = new Lineage(histories);
+  const head = lineage.headOf(history);
+  const [replacement] = lineage.replacementsOf(head);
+  if (releaseOf(head)) return 'released';
+  if (head !== history) return `continued by timeline ${head.timeline.number}`;
+  if (replacement)
+    return `replaced by timeline ${replacement.timeline.number}, kept until released`;
+  return isFiltered || lineage.candidates().length === 1 ? '' : 'competes with another timeline';
+}
+
 export async function verify(call: Call): Promise<void> {
-  const ranges = await withArchive(call, call.operands[0], async (archive, histories) => {
-    const problems: string[][] = [];
-    for (const history of histories) {
-      // A timeline can end before its first base is complete. A later one then replaces it.
-      if (history.ranges.length === 0 && history !== histories.at(-1))
-        archive.warn(history.missing[0]);
-      else problems.push(await verifyHistory(archive, history));
-    }
-    const report = problems.flat().join('\n');
-    if (report !== '') throw new Failure(ExitCode.error, `verification failed:\n${report}`);
-    return histories.flatMap((history) => history.ranges);
-  });
-  for (const range of ranges) call.out.line(`verified ${rangeText(range)}`);
+  const { verified, problems } = await withArchive(call, call.operands[0], verifyArchive);
+  if (problems.length > 0)
+    throw new Failure(ExitCode.error, `verification failed:\n${problems.join('\n')}`);
+  for (const range of verified.flatMap(({ ranges }) => ranges))
+    call.out.line(`verified ${rangeText(range)}`);
 }
 
 export async function restore(call: Call): Promise<void> {
@@ -71,33 +84,31 @@ export async function restore(call: Call): Promise<void> {
   await restoreFrom(call, url, (host, memberDir) =>
     withArchive(call, url, async (archive, histories) => {
       const range = selectRange(histories, goal);
-      if (Object.keys(goal).length === 0) warnOfHigherRevisions(archive, histories, range);
       const { database, reached } = await rebuild(
         { host, archive, range, goal },
         join(memberDir, 'snap', 'db'),
       );
       await database.close();
-      writeFileSync(join(memberDir, ORIGIN_FILE), `${range.timeline.clusterId}\n`, { flush: true });
+      recordOrigin(host.disk, memberDir, histories, range);
       summary = `restored ${momentText(reached)} of timeline ${range.timeline.number}`;
     }),
   );
   call.out.line(summary);
 }
 
-/** A cluster that lost all its disks can restart empty, and then writes the newest timeline. */
-function warnOfHigherRevisions(
-  archive: Archive,
-  histories: readonly History[],
-  latest: Range,
-): void {
-  const higher = histories
-    .flatMap(({ ranges }) => ranges)
-    .findLast(({ last }) => last.revision > latest.last.revision);
-  if (higher === undefined) return;
-  archive.warn(
-    `the newest timeline ends at revision ${latest.last.revision}, but an older one reaches ${momentText(higher.last)}; ` +
-      `if the cluster restarted without its data, restore with --timeline ${higher.timeline.id}`,
+export async function release(call: Call): Promise<void> {
+  const wanted = call.flags.text('timeline');
+  if (wanted === '') throw badArguments('backup release requires --timeline; see backup list');
+  const request = { wanted, nowMs: Math.floor(nodeClock.wallUs() / 1000) };
+  const released = await withArchive(
+    call,
+    call.operands[0],
+    (archive, histories) => releaseTimeline(archive, histories, request),
+    '',
   );
+  for (const { timeline, tip } of released)
+    call.out.line(`released timeline ${timeline.number}, which ends at ${momentText(tip)}`);
+  call.out.line('members delete released timelines after one more retention period');
 }
 
 function rangeText({ timeline, first, last }: Range): string {

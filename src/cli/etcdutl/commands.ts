@@ -2,7 +2,7 @@
 
 import type { CommandRow } from '../command/command-row.js';
 import { flag } from '../command/flag-row.js';
-import { BACKUP_LIST, BACKUP_RESTORE, BACKUP_VERIFY } from './backup-rows.js';
+import { BACKUP_LIST, BACKUP_RELEASE, BACKUP_RESTORE, BACKUP_VERIFY } from './backup-rows.js';
 import type { Call } from './call.js';
 import { LOCK_TIMEOUT, RESTORE, STATUS } from './snapshot-rows.js';
 
@@ -35,6 +35,7 @@ const BACKUP: CommandRow<Call> = {
   summary: 'Lists, verifies and restores continuous backups',
   commands: [
     { ...BACKUP_LIST, load: async () => (await import('./backup.js')).list },
+    { ...BACKUP_RELEASE, load: async () => (await import('./backup.js')).release },
     { ...BACKUP_RESTORE, load: async () => (await import('./backup.js')).restore },
     { ...BACKUP_VERIFY, load: async () => (await import('./backup.js')).verify },
   ],

@@ -1,9 +1,10 @@
-// Continuous backup of one member: schedules surveys, segments, base snapshots and retention.
+// Continuous backup of one member: schedules surveys, segments, base snapshots, checks and retention.
 //
-// Surveys and segments run one at a time. A base and the retention after it run beside them, so
-// that they do not widen the loss window. Nothing here delays the apply loop: if the change buffer
-// overflows, the timeline ends, and a new one begins with a new base.
+// Surveys and segments run one at a time. The rest runs beside them, so that it does not widen the
+// loss window. Nothing here delays the apply loop: if the change buffer overflows, the timeline ends,
+// and a new one begins with a new base.
 
+import { assert } from '../../base/assert.js';
 import { EMPTY_BYTES, utf8 } from '../../base/bytes.js';
 import {
   BACKUP_FLUSH_MS,
@@ -20,21 +21,26 @@ import {
   type Link,
   type Point,
   segmentName,
+  startName,
+  type Timeline,
   type TimelineSettings,
   timelineId,
-  timelineObjectName,
 } from '../../storage/archive/names.js';
-import { expireBefore } from '../../storage/archive/retention.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { BackupMetrics } from '../metrics/backup-metrics.js';
+import { Ancestry } from './ancestry.js';
+import { ArchiveCheck } from './archive-check.js';
+import { BackupHealth } from './backup-health.js';
 import { BaseUpload } from './base-upload.js';
 import { ContactProbe } from './contact-probe.js';
+import { Expiry } from './expiry.js';
+import { OtherTimelines } from './other-timelines.js';
+import type { ClockStep } from './steady-clock.js';
 import { type Findings, Survey } from './survey.js';
-import { type BackedUpMember, type BackupTarget, catchUp, wallMs } from './target.js';
+import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 import { UploaderRole } from './uploader-role.js';
 
 const TICK_MS = 100;
-const WARNING_INTERVAL_MS = 30_000;
 
 interface Position {
   readonly timelineId: string;
@@ -46,15 +52,26 @@ interface Position {
 export class Backup {
   private readonly member: BackedUpMember;
   private readonly target: BackupTarget;
-  private readonly metrics: BackupMetrics;
+  private readonly health: BackupHealth;
+  private readonly ancestry: Ancestry;
+  private readonly check: ArchiveCheck;
+  private readonly others: OtherTimelines;
+  private readonly expiry: Expiry;
   private readonly survey: Survey;
   private readonly role: UploaderRole;
   private readonly contact: ContactProbe;
   /** The earliest monotonic time for each activity. */
-  private readonly dueMs = { retry: 0, survey: 0, flush: 0, base: 0, warning: 0 };
+  private readonly dueMs = { retry: 0, survey: 0, flush: 0, base: 0, repair: 0 };
+  /** Steps of the clock, with the index at which they happened, that the archive does not know. */
+  private clockSteps: (ClockStep & { readonly index: number })[] = [];
   private position: Position | undefined;
   private base: BaseUpload | undefined;
   private baseFailures = 0;
+  /** Bases taken because of damage since the archive was last found intact. */
+  private repairs = 0;
+  private needsPoint = false;
+  private hasReportedKey = false;
+  /** Monotonic. */
   private behindSinceMs: number | undefined;
   private isBusy = false;
   private isClosed = false;
@@ -64,17 +81,35 @@ export class Backup {
   constructor(member: BackedUpMember, target: BackupTarget, metrics: BackupMetrics) {
     this.member = member;
     this.target = target;
-    this.metrics = metrics;
-    this.survey = new Survey(member, target);
-    this.role = new UploaderRole(member);
-    this.contact = new ContactProbe(member, (error) => {
-      if (!this.isClosed) this.report(error);
+    const onFailure = (error: BackupError): void => this.report(error);
+    this.health = new BackupHealth(member, target, metrics);
+    this.ancestry = new Ancestry(member, target.buffer);
+    this.check = new ArchiveCheck(member, target, onFailure);
+    this.others = new OtherTimelines(member, target, this.ancestry, {
+      onFailure,
+      onDeclaredEnded: () => {
+        this.needsPoint = this.role.isActive && !this.isPending;
+      },
     });
+    this.expiry = new Expiry(target, this.others);
+    this.survey = new Survey(member, target, {
+      ancestry: this.ancestry,
+      onListed: (timelines) => this.onListed(timelines),
+      isReleased: (id) => this.others.isReleased(id),
+    });
+    this.role = new UploaderRole(member);
+    this.contact = new ContactProbe(member, onFailure);
+    target.clock.onStep = (step) => {
+      member.log.warn('the clock was stepped; restore the times around it by revision', {
+        'step-seconds': step.byMs / 1000,
+      });
+      this.clockSteps.push({ ...step, index: member.appliedIndex });
+    };
   }
 
   start(): void {
-    this.ticker = this.member.host.timers.after(TICK_MS, () => this.start());
-    this.step();
+    this.ancestry.limitToRestart();
+    this.tick();
   }
 
   /** Uploads what has been applied, unless the target fails or is too slow. */
@@ -99,11 +134,16 @@ export class Backup {
   }
 
   private get nowMs(): number {
-    return this.member.host.clock.monotonicUs() / 1000;
+    return this.target.clock.monotonicMs();
   }
 
   private get isPending(): boolean {
     return this.position === undefined || this.position.tip.index < this.target.buffer.pointIndex;
+  }
+
+  private tick(): void {
+    this.ticker = this.member.host.timers.after(TICK_MS, () => this.tick());
+    this.step();
   }
 
   private step(): void {
@@ -132,12 +172,13 @@ export class Backup {
     const { position, nowMs, dueMs } = this;
     const { buffer } = this.target;
     const hasGap = position !== undefined && position.tip.index < buffer.firstIndex;
-    if (buffer.pointIndex === 0) this.proposePoint();
+    if (buffer.pointIndex === 0 || this.needsPoint) this.proposePoint();
     else if (nowMs >= dueMs.survey || (hasGap && this.role.isActive)) this.runSurvey();
     else if (position !== undefined && this.role.isActive) {
       const isLarge = buffer.bytesAfter(position.tip.index) >= BACKUP_SEGMENT_BYTES / 2;
       const isDue = isLarge || nowMs >= dueMs.flush || this.stopping !== undefined;
-      if (this.isPending && isDue) this.uploadSegment(position);
+      if (this.clockSteps.length > 0) this.uploadClockStep(position);
+      else if (this.isPending && isDue) this.uploadSegment(position);
       if (this.isBaseDue(position)) this.uploadBase(position);
     }
   }
@@ -159,8 +200,9 @@ export class Backup {
     };
   }
 
-  /** An idle member has no point after a received snapshot. Listing the alarms logs one. */
+  /** Listing the alarms logs a point. An idle member has none after a received snapshot. */
   private proposePoint(): void {
+    this.needsPoint = false;
     const done = this.task<undefined>(() => undefined);
     this.member.write({ kind: RequestKind.alarm, bytes: EMPTY_BYTES }, () => {
       this.dueMs.retry = this.nowMs + BACKUP_RETRY_MS;
@@ -168,20 +210,41 @@ export class Backup {
     });
   }
 
+  private onListed(timelines: readonly Timeline[]): void {
+    if (this.isClosed) return;
+    const ownId = this.position?.timelineId;
+    this.ancestry.keepOnly(timelines);
+    this.expiry.observe(timelines);
+    this.others.review(timelines, ownId);
+    this.check.run(
+      timelines.find(({ id }) => id === ownId),
+      this.role.isActive,
+    );
+  }
+
   private runSurvey(): void {
     const before = this.position;
-    const wasUploadingBase = this.base !== undefined;
-    const surveyed = ({ match, nextNumber }: Findings): void => {
+    const baseMsBefore = before?.baseMs;
+    const surveyed = ({ match, otherKey, nextNumber }: Findings): void => {
       this.dueMs.survey = this.nowMs + BACKUP_SURVEY_MS;
       this.position = undefined;
       if (match !== undefined) {
         const { id, bases } = match.timeline;
-        // The listing may predate the end of that upload.
-        const knownMs = wasUploadingBase && before?.timelineId === id ? before.baseMs : undefined;
-        this.position = { timelineId: id, tip: match.tip, baseMs: knownMs ?? bases.at(-1)?.timeMs };
+        // The listing may predate the end of an upload.
+        const hasNewBase = before?.timelineId === id && before.baseMs !== baseMsBefore;
+        const knownMs = hasNewBase ? before.baseMs : undefined;
+        this.position = {
+          timelineId: id,
+          tip: match.tip,
+          baseMs: knownMs ?? this.latestTime(bases),
+        };
+        // The checks that the listing started did not know this timeline.
+        if (before?.timelineId !== id) this.dueMs.survey = this.nowMs + BACKUP_RETRY_MS;
         if (match.hasOtherWriter || !this.isPending) this.onProgress(this.position);
       }
-      this.role.onSurvey(this.isPending, match?.hasOtherWriter ?? false);
+      this.role.onSurvey(this.isPending, match?.hasOtherWriter ?? otherKey !== undefined);
+      if (match === undefined && otherKey !== undefined && !this.role.isActive)
+        this.reportKey(otherKey);
       // A base in flight finishes first, so that even a target that never keeps up receives bases.
       if (match !== undefined || !this.role.isActive || this.base !== undefined) return;
       catchUp(
@@ -192,6 +255,22 @@ export class Backup {
     this.survey.run(this.task(surveyed));
   }
 
+  /** A base can be dated in the future, by a wrong clock. */
+  private latestTime(bases: readonly Point[]): number | undefined {
+    const nowMs = this.target.clock.wallMs();
+    const times = bases.map(({ timeMs }) => timeMs);
+    return times.sort((a, b) => Math.abs(a - nowMs) - Math.abs(b - nowMs)).at(0);
+  }
+
+  private reportKey({ id }: Timeline): void {
+    if (this.hasReportedKey) return;
+    this.hasReportedKey = true;
+    this.member.log.warn(
+      'the backup is written with another key than the first in --backup-key-file; this member begins a new timeline if it becomes the uploader',
+      { timeline: id },
+    );
+  }
+
   private beginTimeline(number: number): void {
     const { member, target } = this;
     const tip = target.buffer.newestPoint();
@@ -200,14 +279,13 @@ export class Backup {
     const { heartbeatIntervalMs, electionTimeoutMs } = member.options;
     const settings: TimelineSettings = { heartbeatIntervalMs, electionTimeoutMs };
     const stored = this.task(() => {
+      this.ancestry.confirm(id);
       member.log.info('began backup timeline', { timeline: id, revision: tip.revision });
       this.position = { timelineId: id, tip, baseMs: undefined };
+      // The timelines that this one supersedes are marked before its base is complete.
+      this.dueMs.survey = 0;
     });
-    target.put(
-      timelineObjectName(id, tip, target.nonce(), 'start'),
-      utf8(JSON.stringify(settings)),
-      stored,
-    );
+    target.put(startName(id, tip, target.nonce()), utf8(JSON.stringify(settings)), stored);
   }
 
   private uploadSegment(position: Position): void {
@@ -222,16 +300,26 @@ export class Backup {
     target.put(segmentName(position.timelineId, segment, target.nonce()), payload, stored);
   }
 
+  private uploadClockStep({ timelineId: id }: Position): void {
+    const [step] = this.clockSteps;
+    const point = this.target.buffer.newestPoint();
+    assert(point !== undefined, 'a member with a position has a point');
+    const stored = this.task(() => {
+      this.clockSteps = this.clockSteps.filter((each) => each !== step);
+    });
+    this.target.mark(id, point, { kind: 'clock', fromMs: step.fromMs, toMs: step.toMs }, stored);
+  }
+
   private isBaseDue({ baseMs }: Position): boolean {
+    const { clock, options } = this.target;
     if (this.base !== undefined || this.nowMs < this.dueMs.base) return false;
-    return (
-      baseMs === undefined ||
-      Math.abs(wallMs(this.member) - baseMs) >= this.target.options.snapshotIntervalMs
-    );
+    if (this.check.isDamaged && this.nowMs >= this.dueMs.repair) return true;
+    return baseMs === undefined || Math.abs(clock.wallMs() - baseMs) >= options.snapshotIntervalMs;
   }
 
   private uploadBase({ timelineId: id }: Position): void {
     this.base = new BaseUpload(this.member, this.target, (result) => {
+      this.base = undefined;
       if (this.isClosed) return;
       if (result instanceof BackupError) {
         this.report(result);
@@ -239,58 +327,56 @@ export class Backup {
         this.dueMs.base = this.nowMs + Math.min(delayMs, BACKUP_RETRY_MS_MAX);
       } else this.onBase(id, result);
       // Also after a failure, which may be a full target.
-      this.expire();
+      this.expiry.run(id, (error) => this.report(error));
     });
-    this.base.start(id);
+    this.base.start(id, this.expiry.predecessorIn(id));
   }
 
   private onBase(id: string, { revision, timeMs }: Point): void {
     this.member.log.info('uploaded base snapshot', { timeline: id, revision });
     this.baseFailures = 0;
-    this.behindSinceMs = timeMs;
+    // A target that damages every base must not receive them without a pause.
+    this.repairs = this.check.isDamaged ? this.repairs + 1 : 0;
+    this.dueMs.repair =
+      this.nowMs + (this.repairs === 0 ? 0 : BACKUP_SURVEY_MS * 2 ** this.repairs);
+    this.dueMs.survey = 0;
+    this.behindSinceMs = this.nowMs - Math.max(0, this.target.clock.wallMs() - timeMs);
     if (this.position?.timelineId !== id) return;
     this.position.baseMs = timeMs;
     this.onProgress(this.position);
   }
 
-  private expire(): void {
-    const { store, options } = this.target;
-    const done = (error: BackupError | undefined): void => {
-      this.base = undefined;
-      if (error !== undefined && !this.isClosed) this.report(error);
-    };
-    if (options.retentionMs === 0) done(undefined);
-    else expireBefore(store, wallMs(this.member) - options.retentionMs, done);
-  }
-
   private onProgress({ tip, baseMs }: Position): void {
     this.target.buffer.release(tip.index);
+    // Another member has dated the entries that those steps affected.
+    if (!this.role.isActive)
+      this.clockSteps = this.clockSteps.filter(({ index }) => index >= tip.index);
     if (baseMs === undefined) return;
     this.behindSinceMs = undefined;
-    this.metrics.lastBase.value = baseMs / 1000;
-    if (this.contact.lostMs(this.nowMs) === 0)
-      this.metrics.lastSuccess.value = wallMs(this.member) / 1000;
+    this.health.onProgress(baseMs, this.contact.lostMs(this.nowMs) === 0 && !this.check.isDamaged);
   }
 
   private updateMetrics(): void {
-    const { position, metrics } = this;
-    const { buffer } = this.target;
-    const nowMs = wallMs(this.member);
+    const { position, nowMs } = this;
+    const { buffer, clock } = this.target;
     if (position?.baseMs === undefined || position.tip.index < buffer.firstIndex)
       this.behindSinceMs ??= nowMs;
-    else if (this.isPending) this.behindSinceMs ??= buffer.timeAfter(position.tip.index);
-    const behindMs = nowMs - (this.behindSinceMs ?? nowMs);
-    metrics.lag.value = Math.max(behindMs, this.contact.lostMs(this.nowMs)) / 1000;
-    metrics.active.value = Number(this.role.isActive);
+    else if (this.isPending && this.behindSinceMs === undefined) {
+      const waitedMs = clock.wallMs() - (buffer.timeAfter(position.tip.index) ?? clock.wallMs());
+      this.behindSinceMs = nowMs - Math.max(0, waitedMs);
+    }
+    const { isDamaged, restorable } = this.check;
+    if (!isDamaged && restorable?.isVerified && nowMs >= this.dueMs.repair) this.repairs = 0;
+    this.health.update({
+      isActive: this.role.isActive,
+      behindMs: Math.max(nowMs - (this.behindSinceMs ?? nowMs), this.contact.lostMs(nowMs)),
+      isDamaged,
+      restorable,
+      held: this.others.held,
+    });
   }
 
-  private report({ message }: BackupError): void {
-    this.metrics.failures.value += 1;
-    if (this.nowMs < this.dueMs.warning) return;
-    this.dueMs.warning = this.nowMs + WARNING_INTERVAL_MS;
-    this.member.log.warn('backup failed; retrying', {
-      error: message,
-      'lag-seconds': this.metrics.lag.value,
-    });
+  private report(error: BackupError): void {
+    if (!this.isClosed) this.health.onFailure(error);
   }
 }

@@ -5,10 +5,10 @@
 import type { IncrementalHash } from '../../host/host.js';
 import { BackupError, type StoreDone, type Upload } from '../../host/object-store.js';
 import { Envelope, FRAME_BYTES } from '../../storage/archive/envelope.js';
-import { type Point, timelineObjectName } from '../../storage/archive/names.js';
+import { type Base, baseName, type Point, type Predecessor } from '../../storage/archive/names.js';
 import type { RootPin } from '../../storage/backend/backend.js';
 import { effectiveQuotaBytes } from '../state/quota.js';
-import { type BackedUpMember, type BackupTarget, catchUp, wallMs } from './target.js';
+import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 
 const SHA256_BYTES = 32;
 const QUOTA_SHARE_USED_MAX = 0.9;
@@ -42,7 +42,7 @@ export class BaseUpload {
   }
 
   /** Catches up first, so that a partitioned member does not date an old state as new. */
-  start(timelineId: string): void {
+  start(timelineId: string, predecessor: Predecessor | undefined): void {
     const { member, target } = this;
     catchUp(member, (error) => {
       const failure = error ?? this.canceled;
@@ -52,13 +52,13 @@ export class BaseUpload {
       const sealed = (): void => {
         const newest = target.buffer.newestPoint();
         if (backend.consistentIndex() !== target.buffer.lastIndex) return;
-        point = newest && { ...newest, timeMs: wallMs(member) };
+        point = newest && { ...newest, timeMs: target.clock.wallMs() };
       };
       backend.pinRoot((pin) => {
         this.pin = pin;
         if (point === undefined)
           this.end(new BackupError('a received snapshot replaced the database'));
-        else this.send(this.open(timelineId, pin, point), 0);
+        else this.send(this.open(timelineId, pin, { ...point, predecessor }), 0);
       }, sealed);
     });
   }
@@ -97,14 +97,10 @@ export class BaseUpload {
     }
   }
 
-  private open(timelineId: string, pin: RootPin, point: Point): Stream {
+  private open(timelineId: string, pin: RootPin, point: Point & Pick<Base, 'predecessor'>): Stream {
     const { store, sealing } = this.target;
-    const name = timelineObjectName(
-      timelineId,
-      point,
-      this.target.nonce(),
-      sealing.key ? 'db.enc' : 'db',
-    );
+    const nonce = this.target.nonce();
+    const name = baseName(timelineId, { ...point, nonce }, sealing.key !== undefined);
     this.upload = store.create(name, pin.sizeBytes);
     return {
       timelineId,

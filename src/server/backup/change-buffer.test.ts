@@ -15,14 +15,15 @@ const PLAIN = { crypto: createNodeCrypto(), cipher: nodeCipher, key: undefined }
 const CAPACITY_BYTES = 12_800;
 
 test('segments return the buffered entries in order, within the memory budget', () => {
-  const sizes = fc.array(fc.constantFrom(0, 0, 1, 40, 168, 900), { maxLength: 200, size: 'max' });
+  const sizes = fc.array(fc.constantFrom(0, 0, 2, 40, 168, 900), { maxLength: 200, size: 'max' });
   const property = fc.property(sizes, fc.nat(2000), (lengths, segmentBytes) => {
     const buffer = new ChangeBuffer(PLAIN, CAPACITY_BYTES);
     const records = lengths.map((length, i) => ({
       term: 2,
       revision: i + 1,
       timeMs: i,
-      data: new Uint8Array(length).fill(i),
+      // Each pair of bytes is a request ID field.
+      data: Uint8Array.from({ length }, (_, at) => (at % 2 === 0 ? 8 : i % 128)),
     }));
     for (const [i, { term, data }] of records.entries())
       buffer.append(newEntry({ index: i + 1, term, data }), i + 1, i);
@@ -34,7 +35,8 @@ test('segments return the buffered entries in order, within the memory budget', 
       assert.equal(readRecords(payload.subarray(0, -1)), undefined);
       index = end.index;
       buffer.release(index);
-      assert.ok(buffer.contains(end));
+      assert.equal(buffer.recognize(end), 'same');
+      assert.equal(buffer.recognize({ ...end, mark: '' }), 'other key');
     }
   });
   fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 30 });

@@ -4,7 +4,7 @@
 // and bases end only at a point: an entry with a request ID and a known revision.
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { markOf, type Sealing } from '../../storage/archive/envelope.js';
+import { markOf, type Sealing, tagOf } from '../../storage/archive/envelope.js';
 import type { Link, Point } from '../../storage/archive/names.js';
 import {
   RECORD_HEADER_BYTES,
@@ -15,6 +15,9 @@ import {
 import { type Entry, EntryType } from '../../wire/gen/raftpb.js';
 
 const BLOCKS = 64;
+
+/** `other key`: the same entry, in an object that is written with another key. */
+export type Recognition = 'same' | 'other key' | 'different' | 'unknown';
 
 interface Block {
   readonly bytes: Uint8Array;
@@ -86,10 +89,13 @@ export class ChangeBuffer {
   }
 
   /** Whether this member has applied that very entry. */
-  contains({ index, mark }: Link): boolean {
-    if (index < this.firstIndex || index > this.lastIndex) return false;
+  recognize({ index, mark, tag }: Link): Recognition {
+    if (index < this.firstIndex || index > this.lastIndex) return 'unknown';
     const [block] = this.blocksFrom(index);
-    return markOf(this.sealing, readRecord(block.bytes, offsetOf(block, index))) === mark;
+    const record = readRecord(block.bytes, offsetOf(block, index));
+    if (markOf(this.sealing, record) === mark) return 'same';
+    const isTagged = record.data.length > 0 && tagOf(this.sealing.crypto, record) === tag;
+    return isTagged ? 'other key' : 'different';
   }
 
   /** Approximate. */
@@ -145,7 +151,9 @@ export class ChangeBuffer {
   private pointOf(block: Block): Point {
     const record = readRecord(block.bytes, block.pointAt);
     const { revision, timeMs } = record;
-    return { index: block.pointIndex, mark: markOf(this.sealing, record), revision, timeMs };
+    const mark = markOf(this.sealing, record);
+    const tag = tagOf(this.sealing.crypto, record);
+    return { index: block.pointIndex, mark, tag, revision, timeMs };
   }
 
   private addBlock(recordBytes: number): Block {

@@ -3,16 +3,12 @@
 // Cluster ID, index and term prove nothing, because a restored cluster repeats all three. A member
 // continues a timeline only if it has itself applied the very entry at the tip.
 
-import { fromUtf8 } from '../../base/bytes.js';
 import { hex } from '../../base/units.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
+import { readOrigin } from '../../storage/archive/ancestry-file.js';
 import { listSegments, listTimelines } from '../../storage/archive/listing.js';
-import {
-  type Link,
-  ORIGIN_FILE,
-  type Segment,
-  type Timeline,
-} from '../../storage/archive/names.js';
+import type { Link, Segment, Timeline } from '../../storage/archive/names.js';
+import type { Ancestry } from './ancestry.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 
 interface Match {
@@ -24,27 +20,45 @@ interface Match {
 
 export interface Findings {
   readonly match: Match | undefined;
+  /** A timeline of this history that another member keeps up to date under another key. */
+  readonly otherKey: Timeline | undefined;
   readonly nextNumber: number;
+}
+
+export interface SurveyPorts {
+  readonly ancestry: Ancestry;
+  /** Called at once, also if the survey then waits for a quorum or fails. */
+  onListed(timelines: readonly Timeline[]): void;
+  isReleased(id: string): boolean;
 }
 
 export class Survey {
   private readonly member: BackedUpMember;
   private readonly target: BackupTarget;
+  private readonly ports: SurveyPorts;
   private readonly acceptedClusters: readonly string[];
   /** Timelines with entries that this cluster has not committed. */
   private readonly diverged = new Set<string>();
   private last: Match | undefined;
+  private otherKey: Timeline | undefined;
+  /** The member's newest point at the previous survey. */
+  private pointIndex = 0;
 
-  constructor(member: BackedUpMember, target: BackupTarget) {
+  constructor(member: BackedUpMember, target: BackupTarget, ports: SurveyPorts) {
+    this.ports = ports;
     this.member = member;
     this.target = target;
-    this.acceptedClusters = [hex(member.clusterId), readOrigin(member)];
+    this.acceptedClusters = [
+      hex(member.clusterId),
+      readOrigin(member.host.disk, `${member.options.dataDir}/member`),
+    ];
   }
 
   run(done: StoreDone<Findings>): void {
     const [ownId] = this.acceptedClusters;
     listTimelines(this.target.store, (timelines) => {
       if (timelines instanceof BackupError) return done(timelines);
+      this.ports.onListed(timelines);
       const newest = timelines.at(-1);
       const isAccepted = timelines.some(({ clusterId }) =>
         this.acceptedClusters.includes(clusterId),
@@ -57,20 +71,25 @@ export class Survey {
           ),
         );
       }
-      if (this.target.sealing.key === undefined && timelines.some(isEncrypted)) {
+      const encrypted = timelines.find(
+        (each) => isEncrypted(each) && !this.ports.isReleased(each.id),
+      );
+      if (this.target.sealing.key === undefined && encrypted !== undefined) {
         return done(
           new BackupError(
-            `the archive at ${this.target.options.url} is encrypted; set --backup-key-file, or use another --backup-url`,
+            `the archive at ${this.target.options.url} is encrypted; set --backup-key-file, use another --backup-url, or release timeline ${encrypted.id}`,
           ),
         );
       }
       const candidates = timelines.filter(
         ({ id, clusterId }) => clusterId === ownId && !this.diverged.has(id),
       );
+      this.otherKey = undefined;
       this.search(candidates, (match) => {
         if (match instanceof BackupError) return done(match);
         this.last = match;
-        done({ match, nextNumber: (newest?.number ?? 0) + 1 });
+        this.pointIndex = this.target.buffer.pointIndex;
+        done({ match, otherKey: this.otherKey, nextNumber: (newest?.number ?? 0) + 1 });
       });
     });
   }
@@ -79,9 +98,8 @@ export class Survey {
   private search(candidates: Timeline[], done: StoreDone<Match | undefined>): void {
     const timeline = candidates.pop();
     if (timeline === undefined) done(undefined);
-    else if (timeline.start === undefined) this.search(candidates, done);
     else {
-      this.examine(timeline, timeline.start, (match) =>
+      this.examine(timeline, timeline.start ?? timeline.bases[0], (match) =>
         match === undefined ? this.search(candidates, done) : done(match),
       );
     }
@@ -90,6 +108,7 @@ export class Survey {
   private examine(timeline: Timeline, start: Link, done: StoreDone<Match | undefined>): void {
     const member = this.member;
     const { store, buffer } = this.target;
+    const { ancestry } = this.ports;
     const fromIndex =
       this.last?.timeline.id === timeline.id ? this.last.tip.index : buffer.firstIndex;
     let tip = start;
@@ -103,29 +122,24 @@ export class Survey {
       else {
         catchUp(member, (error) => {
           if (tip.index <= member.appliedIndex) return next();
-          if (error === undefined) this.diverged.add(timeline.id);
+          if (error === undefined) {
+            this.diverged.add(timeline.id);
+            ancestry.refute(timeline.id);
+          }
           done(error);
         });
       }
     };
-    listSegments(store, timeline.id, fromIndex, visit, (error) =>
-      done(error ?? (buffer.contains(tip) ? { timeline, tip, hasOtherWriter } : undefined)),
-    );
+    listSegments(store, timeline.id, fromIndex, visit, (error) => {
+      if (error !== undefined) return done(error);
+      const recognition = ancestry.examine(timeline.id, tip);
+      if (recognition === 'other key' && tip.index >= this.pointIndex) this.otherKey = timeline;
+      done(recognition === 'same' ? { timeline, tip, hasOtherWriter } : undefined);
+    });
   }
 }
 
 /** Uses only names, because members need no permission to read objects. */
 function isEncrypted({ bases }: Timeline): boolean {
   return bases.some(({ name }) => name.endsWith('.db.enc'));
-}
-
-/** The ID of the cluster from whose archive this member was restored, if any. */
-function readOrigin({ host: { disk }, options }: BackedUpMember): string {
-  const path = `${options.dataDir}/member/${ORIGIN_FILE}`;
-  if (disk.stat(path) === undefined) return '';
-  const file = disk.open(path, { mode: 'read' });
-  const bytes = new Uint8Array(16);
-  const length = file.readAt(bytes, 0);
-  file.close();
-  return fromUtf8(bytes.subarray(0, length)).trim();
 }

@@ -1,16 +1,20 @@
 // What the parts of continuous backup share: the opened target, and their view of the member.
 
+import { utf8 } from '../../base/bytes.js';
 import type { Logger } from '../../base/log.js';
 import type { MemberId } from '../../base/units.js';
 import type { BackupOptions, MemberOptions } from '../../config/member-options.js';
 import type { Host } from '../../host/host.js';
 import { BackupError, type ObjectStore, type StoreDone } from '../../host/object-store.js';
-import { Envelope, hexOf, type Sealing } from '../../storage/archive/envelope.js';
+import { newNonce, putObject, type Sealing } from '../../storage/archive/envelope.js';
+import { markerName, type Point, type Statement } from '../../storage/archive/names.js';
+import type { Keyring } from '../../storage/archive/object-decoder.js';
 import type { Proposal } from '../requests/propose.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { Answer } from '../state/applied.js';
 import type { State } from '../state/state.js';
 import { ChangeBuffer } from './change-buffer.js';
+import { SteadyClock } from './steady-clock.js';
 
 export interface BackedUpMember {
   readonly host: Host;
@@ -30,28 +34,32 @@ export class BackupTarget {
   readonly options: BackupOptions;
   readonly store: ObjectStore;
   readonly sealing: Sealing;
+  readonly keyring: Keyring;
   readonly buffer: ChangeBuffer;
+  readonly clock: SteadyClock;
 
   /** Throws BackupError for an invalid URL or key file. */
-  constructor({ backups, crypto }: Host, options: BackupOptions) {
+  constructor({ backups, crypto, clock }: Host, options: BackupOptions) {
     if (backups === undefined) throw new BackupError('this host does not support --backup-url');
-    const key = options.keyFile === '' ? undefined : backups.readKeys(options.keyFile)[0];
+    const keys = options.keyFile === '' ? [] : backups.readKeys(options.keyFile);
     this.options = options;
     this.store = backups.openStore(options.url);
-    this.sealing = { crypto, cipher: backups.cipher, key };
+    this.sealing = { crypto, cipher: backups.cipher, key: keys.at(0) };
+    this.keyring = { crypto, cipher: backups.cipher, keys };
+    this.clock = new SteadyClock(clock);
     this.buffer = new ChangeBuffer(this.sealing, options.bufferBytes);
   }
 
-  /** Part of every name, so that no upload replaces an object. */
   nonce(): string {
-    const bytes = new Uint8Array(4);
-    this.sealing.crypto.secureRandom(bytes);
-    return hexOf(bytes);
+    return newNonce(this.sealing.crypto);
   }
 
   put(name: string, payload: Uint8Array, done: StoreDone): void {
-    const chunks = new Envelope(this.sealing, name).seal(payload, true);
-    this.store.create(name, payload.length).write(chunks, true, done);
+    putObject(this, name, payload, done);
+  }
+
+  mark(timelineId: string, point: Point, statement: Statement, done: StoreDone): void {
+    this.put(markerName(timelineId, point, this.nonce(), statement), utf8(statement.kind), done);
   }
 }
 
@@ -62,8 +70,4 @@ export function catchUp(member: BackedUpMember, done: StoreDone): void {
       error && new BackupError(`cannot confirm that this member is up to date: ${error.message}`),
     ),
   );
-}
-
-export function wallMs({ host }: BackedUpMember): number {
-  return Math.floor(host.clock.wallUs() / 1000);
 }

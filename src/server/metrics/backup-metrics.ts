@@ -1,9 +1,21 @@
 // The metrics of continuous backup. They exist only on a member with --backup-url.
 
-import type { Registry, Scalar } from '../../base/metrics.js';
+import type { Family, Registry, Scalar } from '../../base/metrics.js';
+
+type ScalarName =
+  | 'active'
+  | 'lag'
+  | 'lastSuccess'
+  | 'lastBase'
+  | 'failures'
+  | 'damaged'
+  | 'restorableRevision'
+  | 'restorableIndex'
+  | 'restorableTime'
+  | 'verified';
 
 export type BackupMetrics = Readonly<
-  Record<'active' | 'lag' | 'lastSuccess' | 'lastBase' | 'failures', Scalar>
+  Record<ScalarName, Scalar> & Record<'restorableInfo' | 'held', Family<Scalar>>
 >;
 
 export function backupMetrics(registry: Registry): BackupMetrics {
@@ -22,5 +34,32 @@ export function backupMetrics(registry: Registry): BackupMetrics {
       'When the newest base snapshot was taken; 0 if none is known.',
     ),
     failures: registry.counter('etcd_backup_failures_total', 'Failed backup operations.'),
+    damaged: registry.gauge(
+      'etcd_backup_damaged',
+      'Whether an object that the latest state needs is missing or damaged.',
+    ),
+    restorableRevision: registry.gauge(
+      'etcd_backup_restorable_revision',
+      'Revision of the newest point that this member has found restorable; 0 if none.',
+    ),
+    restorableIndex: registry.gauge('etcd_backup_restorable_index', 'Raft index of that point.'),
+    restorableTime: registry.gauge(
+      'etcd_backup_restorable_timestamp_seconds',
+      "The latest time at which that point is known to have been the cluster's state.",
+    ),
+    verified: registry.gauge(
+      'etcd_backup_restorable_verified',
+      'Whether this member has read the objects of that point, and not only listed them.',
+    ),
+    restorableInfo: registry.gauges(
+      'etcd_backup_restorable_info',
+      'The archive and the timeline of that point.',
+      ['timeline', 'url'],
+    ),
+    held: registry.gauges(
+      'etcd_backup_held_timeline_revision',
+      'Last revision of a timeline that stays until it is released. The reason is restored or unrelated.',
+      ['reason', 'timeline', 'url'],
+    ),
   };
 }

@@ -15,7 +15,13 @@ import {
 } from '../../base/bytes.js';
 import { crc32c } from '../../base/crc32c.js';
 import type { Crypto } from '../../host/host.js';
-import { BackupError, type Cipher } from '../../host/object-store.js';
+import {
+  BackupError,
+  type Cipher,
+  type ObjectStore,
+  type StoreDone,
+} from '../../host/object-store.js';
+import { unwrapInternalRaftRequest } from '../../wire/internal-raft-request.js';
 import type { ChangeRecord } from './records.js';
 
 export const HEADER_BYTES = 32;
@@ -33,18 +39,46 @@ export interface Sealing {
   readonly key: Uint8Array | undefined;
 }
 
-export function hexOf(bytes: Uint8Array): string {
+function hexOf(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 export function damaged(name: string): BackupError {
-  return new BackupError(`${name} is truncated or altered`);
+  return new BackupError(`${name} is truncated or altered`, 'damaged');
+}
+
+export function notEncrypted(name: string): BackupError {
+  return new BackupError(`${name} is not encrypted; omit --backup-key-file to accept it`, 'key');
 }
 
 /** Keyed, so that the names in an encrypted archive do not help to guess values. */
 export function markOf({ crypto, key }: Sealing, { term, data }: ChangeRecord): string {
   const input = concatBytes([utf8('mark'), u64BigEndian(term), data]);
   return hexOf(crypto.hmacSha256(key ?? EMPTY_BYTES, input).subarray(0, 8));
+}
+
+/** Like the mark, but from the request ID alone. So it needs no key and reveals no value. */
+export function tagOf(crypto: Crypto, { term, data }: ChangeRecord): string {
+  const { idHigh, idLow } = unwrapInternalRaftRequest(data);
+  const input = concatBytes([utf8('tag'), ...[term, idHigh, idLow].map(u64BigEndian)]);
+  return hexOf(crypto.hmacSha256(EMPTY_BYTES, input).subarray(0, 8));
+}
+
+/** Part of every name, so that no upload replaces an object. */
+export function newNonce(crypto: Crypto): string {
+  const bytes = new Uint8Array(4);
+  crypto.secureRandom(bytes);
+  return hexOf(bytes);
+}
+
+export function putObject(
+  { store, sealing }: { readonly store: ObjectStore; readonly sealing: Sealing },
+  name: string,
+  payload: Uint8Array,
+  done: StoreDone,
+): void {
+  const chunks = new Envelope(sealing, name).seal(payload, true);
+  store.create(name, payload.length).write(chunks, true, done);
 }
 
 function keyId(crypto: Crypto, key: Uint8Array | undefined): Uint8Array {
@@ -63,13 +97,13 @@ export function keyFor(
   const id = header.subarray(8, 16);
   if (bytesEqual(id, NO_KEY_ID)) {
     if (keys.length === 0) return undefined;
-    throw new BackupError(`${name} is not encrypted; omit --backup-key-file to accept it`);
+    throw notEncrypted(name);
   }
   const key = keys.find((each) => bytesEqual(keyId(crypto, each), id));
   if (key !== undefined) return key;
   const advice =
     keys.length === 0 ? 'pass --backup-key-file' : 'the key file does not have that key';
-  throw new BackupError(`${name} is encrypted with key ${hexOf(id)}; ${advice}`);
+  throw new BackupError(`${name} is encrypted with key ${hexOf(id)}; ${advice}`, 'key');
 }
 
 /** Writes or reads the frames of one object, in order. */

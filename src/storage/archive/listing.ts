@@ -6,7 +6,9 @@ import {
   type StoreDone,
   type StoredObject,
 } from '../../host/object-store.js';
+import type { Extent } from './lineage.js';
 import {
+  type Point,
   parseSegments,
   parseTimelines,
   type Segment,
@@ -55,4 +57,27 @@ export function listSegments(
 ): void {
   const parse: Visitor<StoredObject> = (page, next) => visit(parseSegments(page), next);
   listPages(store, segmentsPrefix(id), segmentsFrom(id, fromIndex), parse, done);
+}
+
+/** The last archived entry, given the timeline's last segment if it has one. */
+export function tipOf({ start, bases }: Timeline, segment: Point | undefined): Point {
+  const points = [start, bases.at(-1), segment].flatMap((point) => point ?? []);
+  return points.reduce((tip, point) => (point.index >= tip.index ? point : tip));
+}
+
+/** `known` is an earlier tip, from which the listing starts. */
+export function findExtent(
+  store: ObjectStore,
+  timeline: Timeline,
+  known: Point | undefined,
+  done: StoreDone<Extent>,
+): void {
+  let last = known;
+  const visit: Visitor<Segment> = (page, next) => {
+    last = page.at(-1) ?? last;
+    next();
+  };
+  listSegments(store, timeline.id, tipOf(timeline, known).index, visit, (error) =>
+    done(error ?? { timeline, tip: tipOf(timeline, last) }),
+  );
 }

@@ -3,18 +3,33 @@
 
 import { BackupError, type StoredObject } from '../../host/object-store.js';
 
-/** The state after one log entry. */
-export interface Point {
+/** One log entry. */
+export interface Link {
   readonly index: number;
   /** Identifies the entry, and through its request ID the history that led to it. */
   readonly mark: string;
+  /** Identifies it under any key. Absent in a parent, and in objects of release 0.2.0. */
+  readonly tag?: string | undefined;
+}
+
+/** The state after one log entry. */
+export interface Point extends Link {
   readonly revision: number;
   readonly timeMs: number;
 }
 
-export type Link = Pick<Point, 'index' | 'mark'>;
-
 export interface ArchiveObject extends StoredObject, Point {}
+
+/** The base with this nonce was at least this old, by a monotonic clock, when another was taken. */
+export interface Predecessor {
+  readonly nonce: string;
+  readonly ageMs: number;
+}
+
+export interface Base extends ArchiveObject {
+  readonly nonce: string;
+  readonly predecessor: Predecessor | undefined;
+}
 
 /** The entries after `parent`, up to and including its own point. */
 export interface Segment extends ArchiveObject {
@@ -23,14 +38,29 @@ export interface Segment extends ArchiveObject {
   readonly writer: string;
 }
 
+/**
+ * What a marker says about its timeline. All but `clock` lapse when the timeline passes their point.
+ * - `superseded`: the timeline `by` is a later part of the same history.
+ * - `replaced`: the cluster that writes `by` was restored from this history.
+ * - `released`: the operator lets it expire. The point's time is that of the release.
+ * - `clock`: the writer's clock was stepped, so that times in this interval are unreliable.
+ */
+export type Statement =
+  | { readonly kind: 'superseded' | 'replaced'; readonly by: string }
+  | { readonly kind: 'released' }
+  | { readonly kind: 'clock'; readonly fromMs: number; readonly toMs: number };
+
+export type Marker = ArchiveObject & Statement;
+
 /** One history without gaps, under one key. */
 export interface Timeline {
   readonly id: string;
   readonly number: number;
   readonly clusterId: string;
   start: ArchiveObject | undefined;
-  /** Oldest first. */
-  readonly bases: ArchiveObject[];
+  /** In the order of their indexes. */
+  readonly bases: Base[];
+  readonly markers: Marker[];
 }
 
 /** The payload of a start object: the settings that affect how entries are applied. */
@@ -40,26 +70,37 @@ export interface TimelineSettings {
 }
 
 export const TIMELINES = 'timelines/';
-/** In the `member` directory of a restored member. It holds the ID of the source cluster. */
-export const ORIGIN_FILE = 'backup-origin';
 
 const POINT = String.raw`(\d{16})-([\da-f]{16})-(\d{1,16})-(\d{1,15})`;
 const TIMELINE_OBJECT = new RegExp(
-  String.raw`^timelines/(v1-(\d+)-([\da-f]+)-[\da-f]+)/${POINT}-[\da-f]+\.(start|db|db\.enc)$`,
+  String.raw`^timelines/(v1-(\d+)-([\da-f]+)-[\da-f]+)/${POINT}-([\da-f]+)\.([\w.-]+)$`,
 );
-const SEGMENT = new RegExp(String.raw`/${POINT}-(\d+)-([\da-f]{16})-([\da-f]+)-[\da-f]+\.seg$`);
+const SEGMENT = new RegExp(String.raw`/${POINT}-(\d+)-([\da-f]{16})-([\da-f]+)-([\da-f]+)\.seg$`);
+/** The fields that follow a nonce are hex digits too, so release 0.2.0 reads them as part of it. */
+const NONCE_FIELDS = /^(.{8})(.{16})?(?:(.{8})(.{1,13}))?$/;
 
 export function timelineId(number: number, clusterId: string, nonce: string): string {
   return `v1-${number}-${clusterId}-${nonce}`;
 }
 
-export function timelineObjectName(
+export function startName(id: string, point: Point, nonce: string): string {
+  return `${stemOf(id, point, nonce)}.start`;
+}
+
+export function baseName(
   id: string,
-  point: Point,
-  nonce: string,
-  kind: 'start' | 'db' | 'db.enc',
+  base: Omit<Base, keyof StoredObject>,
+  isEncrypted: boolean,
 ): string {
-  return `${TIMELINES}${id}/${padded(point.index)}-${details(point)}-${nonce}.${kind}`;
+  const { nonce, predecessor } = base;
+  const age = predecessor && `${predecessor.nonce}${Math.floor(predecessor.ageMs).toString(16)}`;
+  return `${stemOf(id, base, nonce)}${age ?? ''}.db${isEncrypted ? '.enc' : ''}`;
+}
+
+export function markerName(id: string, point: Point, nonce: string, statement: Statement): string {
+  const stem = `${stemOf(id, point, nonce)}.${statement.kind}`;
+  if (statement.kind === 'clock') return `${stem}.${statement.fromMs}-${statement.toMs}`;
+  return statement.kind === 'released' ? stem : `${stem}.${statement.by}`;
 }
 
 export function segmentsPrefix(id: string): string {
@@ -77,8 +118,12 @@ export function segmentName(
   segment: Omit<Segment, keyof StoredObject>,
   nonce: string,
 ): string {
-  const { index, parent, writer } = segment;
-  return `${segmentsFrom(id, index)}-${details(segment)}-${parent.index}-${parent.mark}-${writer}-${nonce}.seg`;
+  const { index, parent, writer, tag = '' } = segment;
+  return `${segmentsFrom(id, index)}-${details(segment)}-${parent.index}-${parent.mark}-${writer}-${nonce}${tag}.seg`;
+}
+
+export function missingSegmentText(id: string, { index, mark }: Link): string {
+  return `${segmentsFrom(id, index)}-${mark}-*.seg is missing`;
 }
 
 /** Ignores unrelated objects. */
@@ -87,11 +132,12 @@ export function parseSegments(objects: readonly StoredObject[]): Segment[] {
     const fields = SEGMENT.exec(object.name)?.slice(1);
     if (fields === undefined) return [];
     const parent = { index: Number(fields[4]), mark: fields[5] };
-    return { ...object, ...pointOf(fields), parent, writer: fields[6] };
+    const tag = NONCE_FIELDS.exec(fields[7])?.[2];
+    return { ...object, ...pointOf(fields), tag, parent, writer: fields[6] };
   });
 }
 
-/** Oldest first. Ignores unrelated objects. */
+/** In the order of their numbers. Ignores unrelated objects, and timelines with only markers. */
 export function parseTimelines(objects: readonly StoredObject[]): Timeline[] | BackupError {
   const timelines = new Map<string, Timeline>();
   for (const object of objects) {
@@ -108,16 +154,45 @@ export function parseTimelines(objects: readonly StoredObject[]): Timeline[] | B
       clusterId,
       start: undefined,
       bases: [],
+      markers: [],
     };
     timelines.set(id, timeline);
-    if (fields[4] === 'start') timeline.start = { ...object, ...pointOf(fields) };
-    else timeline.bases.push({ ...object, ...pointOf(fields) });
+    addObject(timeline, object, fields);
   }
-  return [...timelines.values()].sort((a, b) => a.number - b.number);
+  return [...timelines.values()]
+    .filter(({ start, bases }) => start !== undefined || bases.length > 0)
+    .sort((a, b) => a.number - b.number);
+}
+
+function addObject(timeline: Timeline, stored: StoredObject, fields: readonly string[]): void {
+  const [, nonce = fields[4], tag, previous, age] = NONCE_FIELDS.exec(fields[4]) ?? [];
+  const object = { ...stored, ...pointOf(fields), tag };
+  const suffix = fields[5];
+  const statement = parseStatement(suffix);
+  if (statement !== undefined) timeline.markers.push({ ...object, ...statement });
+  else if (suffix === 'start') timeline.start = object;
+  else if (suffix === 'db' || suffix === 'db.enc') {
+    const predecessor = previous ? { nonce: previous, ageMs: Number.parseInt(age, 16) } : undefined;
+    timeline.bases.push({ ...object, nonce, predecessor });
+  }
+}
+
+function parseStatement(suffix: string): Statement | undefined {
+  if (suffix === 'released') return { kind: suffix };
+  const [kind, operand = '', ...more] = suffix.split('.');
+  if (more.length > 0) return undefined;
+  if (kind === 'superseded' || kind === 'replaced') return { kind, by: operand };
+  const times = /^(\d{1,15})-(\d{1,15})$/.exec(operand);
+  if (kind !== 'clock' || times === null) return undefined;
+  return { kind, fromMs: Number(times[1]), toMs: Number(times[2]) };
 }
 
 function pointOf([index, mark, revision, timeMs]: readonly string[]): Point {
   return { index: Number(index), mark, revision: Number(revision), timeMs: Number(timeMs) };
+}
+
+function stemOf(id: string, point: Point, nonce: string): string {
+  return `${TIMELINES}${id}/${padded(point.index)}-${details(point)}-${nonce}${point.tag ?? ''}`;
 }
 
 function details({ mark, revision, timeMs }: Point): string {

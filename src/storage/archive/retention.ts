@@ -1,70 +1,124 @@
-// Deletes the objects that no point after a cutoff time needs.
+// Deletes the objects that no point of the retention period needs.
 //
-// Each decision follows from objects that are already stored, so any member may run it at any time.
-// Bases go first: an interrupted run leaves unused segments, never a base without its segments.
+// Everything follows from one anchor: a base of the member's own history that is proven to be older
+// than the retention period, and that has just been read back. Only what precedes it in that history
+// is deleted, and what the operator released before it. Bases go first: an interrupted run leaves
+// unused segments, never a base without its segments.
 
-import {
-  BackupError,
-  type ObjectStore,
-  type StoreDone,
-  type StoredObject,
-} from '../../host/object-store.js';
-import { listSegments, listTimelines } from './listing.js';
-import type { Segment, Timeline } from './names.js';
+import { assert } from '../../base/assert.js';
+import type { ObjectStore, StoreDone, StoredObject } from '../../host/object-store.js';
+import { compareEnds, type Extent, Lineage, releaseOf } from './lineage.js';
+import { listSegments } from './listing.js';
+import type { Base, Segment, Timeline } from './names.js';
 
-export function expireBefore(store: ObjectStore, cutoffMs: number, done: StoreDone): void {
+export interface Anchor {
+  readonly timeline: Timeline;
+  readonly base: Base;
+}
+
+/** Objects of one timeline, in the order of their removal. */
+export interface Deletion {
+  readonly timelineId: string;
+  readonly bases: readonly Base[];
+  /** The segments that end before this index. */
+  readonly endIndex: number;
+  readonly others: readonly StoredObject[];
+}
+
+/**
+ * Lower bounds for the real age of bases. `observedMs` is for how long this process has known one.
+ * Each base also records the age of an earlier one, which carries the proof across restarts.
+ */
+export function provenAges(
+  bases: readonly Base[],
+  observedMs: (base: Base) => number,
+  limitMs: number,
+): Map<Base, number> {
+  const ages = new Map(bases.map((base) => [base, Math.min(observedMs(base), limitMs)]));
+  const byNonce = new Map(bases.map((base) => [base.nonce, base]));
+  for (const newest of bases.toReversed()) {
+    for (let base = newest; base.predecessor !== undefined; ) {
+      const earlier = byNonce.get(base.predecessor.nonce);
+      const ageMs = Math.min((ages.get(base) ?? 0) + base.predecessor.ageMs, limitMs);
+      if (earlier === undefined || ageMs <= (ages.get(earlier) ?? 0)) break;
+      ages.set(earlier, ageMs);
+      base = earlier;
+    }
+  }
+  return ages;
+}
+
+/** The timelines of the history that `own` belongs to, with `own` last. */
+export function ownHistory(extents: readonly Extent[], own: Extent): Extent[] {
+  const lineage = new Lineage(extents);
+  const head = lineage.headOf(own);
+  const others = extents.filter((each) => each !== own && lineage.headOf(each) === head);
+  return [...others.sort(compareEnds), own];
+}
+
+export function planExpiry(extents: readonly Extent[], own: Extent, anchor: Anchor): Deletion[] {
+  const lineage = new Lineage(extents);
+  const history = ownHistory(extents, own);
+  const { timeline, base } = anchor;
+  assert(
+    history.some((each) => each.timeline === timeline) && timeline.bases.includes(base),
+    "the anchor is a base of the member's history",
+  );
+  const isExpired = (extent: Extent): boolean => {
+    if (extent === own || extent.timeline === timeline) return false;
+    if (history.includes(extent)) return compareEnds(extent, { timeline, tip: base }) < 0;
+    const release = releaseOf(lineage.headOf(extent));
+    return release !== undefined && release.timeMs < base.timeMs;
+  };
+  // A successor goes after its predecessors, whose markers name it.
+  const ended = extents.filter(isExpired).sort(compareEnds).map(whole);
+  const plan = [...ended, before(anchor)];
+  assert(
+    plan.every(({ bases }) => !bases.includes(base)),
+    'retention keeps its anchor',
+  );
+  assert(
+    ended.every(({ timelineId }) => timelineId !== own.timeline.id),
+    'retention keeps the timeline that is being written',
+  );
+  return plan;
+}
+
+/** Segments that were added after the listing stay. */
+function whole({ timeline: { id, bases, start, markers }, tip }: Extent): Deletion {
+  const others = [...(start === undefined ? [] : [start]), ...markers];
+  return { timelineId: id, bases, endIndex: tip.index + 1, others };
+}
+
+/** Keeps the segment that ends at the anchor: it may be the tip. */
+function before({ timeline: { id, bases, markers }, base }: Anchor): Deletion {
+  const isEarlier = ({ index, timeMs }: Base): boolean =>
+    index < base.index || (index === base.index && timeMs < base.timeMs);
+  const others = markers.filter(({ index }) => index < base.index);
+  return { timelineId: id, bases: bases.filter(isEarlier), endIndex: base.index, others };
+}
+
+export function runDeletions(store: ObjectStore, plan: readonly Deletion[], done: StoreDone): void {
   const onSuccess =
     (next: () => void): StoreDone =>
     (error) =>
       error === undefined ? next() : done(error);
 
   function remove(objects: readonly StoredObject[], next: () => void): void {
-    if (objects.length === 0) next();
-    else
-      store.remove(
-        objects.map(({ name }) => name),
-        onSuccess(next),
-      );
+    const names = objects.map(({ name }) => name);
+    if (names.length === 0) next();
+    else store.remove(names, onSuccess(next));
   }
 
-  function removeSegments(id: string, endIndex: number, next: () => void): void {
+  function run({ timelineId, bases, endIndex, others }: Deletion): void {
+    const finish = (): void => remove(others, () => runDeletions(store, plan.slice(1), done));
     const visit = (page: readonly Segment[], nextPage: () => void): void => {
       const expired = page.filter(({ index }) => index < endIndex);
-      remove(expired, expired.length === page.length ? nextPage : next);
+      remove(expired, expired.length === page.length ? nextPage : finish);
     };
-    listSegments(store, id, 0, visit, onSuccess(next));
+    remove(bases, () => listSegments(store, timelineId, 0, visit, onSuccess(finish)));
   }
 
-  /** Keeps the last base before the cutoff, and the segment that ends there: it may be the tip. */
-  function trim({ id, bases }: Timeline, next: () => void): void {
-    const firstRecent = bases.findIndex(({ timeMs }) => timeMs > cutoffMs);
-    const kept = (firstRecent < 0 ? bases.length : firstRecent) - 1;
-    if (kept < 0) next();
-    else remove(bases.slice(0, kept), () => removeSegments(id, bases[kept].index, next));
-  }
-
-  function dropIfEnded(timeline: Timeline, next: () => void): void {
-    const { id, bases, start } = timeline;
-    const unlessRecent = (objects: readonly { timeMs: number }[], proceed: () => void): void => {
-      if (objects.some(({ timeMs }) => timeMs > cutoffMs)) trim(timeline, next);
-      else proceed();
-    };
-    const removeStart = (): void => remove(start === undefined ? [] : [start], next);
-    const drop = (): void =>
-      remove(bases, () => removeSegments(id, Number.POSITIVE_INFINITY, removeStart));
-    unlessRecent(bases, () =>
-      listSegments(store, id, bases.at(-1)?.index ?? 0, unlessRecent, onSuccess(drop)),
-    );
-  }
-
-  /** However old a timeline is, it stays for one retention period after its successor began. */
-  function expire([timeline, ...later]: readonly Timeline[]): void {
-    const isSuperseded = later.some(({ bases }) => bases.some(({ timeMs }) => timeMs <= cutoffMs));
-    if (timeline === undefined) done(undefined);
-    else (isSuperseded ? dropIfEnded : trim)(timeline, () => expire(later));
-  }
-
-  listTimelines(store, (timelines) =>
-    timelines instanceof BackupError ? done(timelines) : expire(timelines),
-  );
+  if (plan.length === 0) done(undefined);
+  else run(plan[0]);
 }

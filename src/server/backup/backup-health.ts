@@ -1,0 +1,81 @@
+// Turns what the parts of continuous backup know into its metrics and its failure warning.
+
+import type { BackupError } from '../../host/object-store.js';
+import type { BackupMetrics } from '../metrics/backup-metrics.js';
+import type { Restorable } from './archive-check.js';
+import type { HeldTimeline } from './other-timelines.js';
+import type { BackedUpMember, BackupTarget } from './target.js';
+
+const WARNING_INTERVAL_MS = 30_000;
+
+export interface BackupStatus {
+  readonly isActive: boolean;
+  /** For how long changes have waited for their upload, or may have been missed. */
+  readonly behindMs: number;
+  readonly isDamaged: boolean;
+  readonly restorable: Restorable | undefined;
+  readonly held: readonly HeldTimeline[];
+}
+
+export class BackupHealth {
+  private readonly member: BackedUpMember;
+  private readonly target: BackupTarget;
+  private readonly metrics: BackupMetrics;
+  private damagedSinceMs: number | undefined;
+  private warningDueMs = 0;
+  /** What the labeled series show. */
+  private shown: { timelineId?: string | undefined; held?: readonly HeldTimeline[] } = {};
+
+  constructor(member: BackedUpMember, target: BackupTarget, metrics: BackupMetrics) {
+    this.member = member;
+    this.target = target;
+    this.metrics = metrics;
+  }
+
+  update(status: BackupStatus): void {
+    const { isActive, behindMs, isDamaged, restorable } = status;
+    const { metrics } = this;
+    const { buffer, clock } = this.target;
+    const nowMs = clock.wallMs();
+    const point = restorable?.point;
+    this.damagedSinceMs = isDamaged ? (this.damagedSinceMs ?? point?.timeMs ?? nowMs) : undefined;
+    metrics.lag.value = Math.max(behindMs, nowMs - (this.damagedSinceMs ?? nowMs)) / 1000;
+    metrics.active.value = Number(isActive);
+    metrics.damaged.value = Number(isDamaged);
+    // Only the uploader confirms that it has missed nothing.
+    const isCurrent = isActive && behindMs === 0 && point?.index === buffer.pointIndex;
+    metrics.restorableTime.value = (isCurrent ? nowMs : (point?.timeMs ?? 0)) / 1000;
+    metrics.restorableRevision.value = point?.revision ?? 0;
+    metrics.restorableIndex.value = point?.index ?? 0;
+    metrics.verified.value = Number(restorable?.isVerified ?? false);
+    this.updateSeries(restorable?.timelineId, status.held);
+  }
+
+  onProgress(baseMs: number, isComplete: boolean): void {
+    this.metrics.lastBase.value = baseMs / 1000;
+    if (isComplete) this.metrics.lastSuccess.value = this.target.clock.wallMs() / 1000;
+  }
+
+  onFailure({ message }: BackupError): void {
+    const nowMs = this.target.clock.monotonicMs();
+    this.metrics.failures.value += 1;
+    if (nowMs < this.warningDueMs) return;
+    this.warningDueMs = nowMs + WARNING_INTERVAL_MS;
+    this.member.log.warn('backup failed; retrying', {
+      error: message,
+      'lag-seconds': this.metrics.lag.value,
+    });
+  }
+
+  private updateSeries(timelineId: string | undefined, held: readonly HeldTimeline[]): void {
+    if (timelineId === this.shown.timelineId && held === this.shown.held) return;
+    this.shown = { timelineId, held };
+    const { metrics } = this;
+    const { url } = this.target.options;
+    metrics.restorableInfo.clear();
+    metrics.held.clear();
+    if (timelineId !== undefined) metrics.restorableInfo.of(timelineId, url).value = 1;
+    for (const { reason, timeline, tip } of held)
+      metrics.held.of(reason, timeline.id, url).value = tip.revision;
+  }
+}

@@ -1,0 +1,130 @@
+// Finds the anchor from which retention deletes (storage/archive/retention.ts), and runs it.
+//
+// A timestamp proves no age, because any clock can be wrong for a moment. So a base must also have
+// been known for the retention period by monotonic clocks. Time in which no member ran does not count.
+
+import { assert } from '../../base/assert.js';
+import { BackupError, type StoreDone } from '../../host/object-store.js';
+import type { Extent } from '../../storage/archive/lineage.js';
+import { listTimelines } from '../../storage/archive/listing.js';
+import type { Base, Predecessor, Timeline } from '../../storage/archive/names.js';
+import {
+  type Anchor,
+  type Deletion,
+  ownHistory,
+  planExpiry,
+  provenAges,
+  runDeletions,
+} from '../../storage/archive/retention.js';
+import type { OtherTimelines } from './other-timelines.js';
+import { checkObject, isDamage } from './read-back.js';
+import type { BackupTarget } from './target.js';
+
+interface Listing {
+  readonly extents: readonly Extent[];
+  readonly own: Extent;
+}
+
+export class Expiry {
+  private readonly target: BackupTarget;
+  private readonly others: OtherTimelines;
+  /** For the nonce of each listed base, the monotonic time at which this process first saw it. */
+  private seenMs = new Map<string, number>();
+  private timelines: readonly Timeline[] = [];
+  private isRunning = false;
+
+  constructor(target: BackupTarget, others: OtherTimelines) {
+    this.target = target;
+    this.others = others;
+  }
+
+  observe(timelines: readonly Timeline[]): void {
+    const nowMs = this.target.clock.monotonicMs();
+    const nonces = timelines.flatMap(({ bases }) => bases.map(({ nonce }) => nonce));
+    this.seenMs = new Map(nonces.map((nonce) => [nonce, this.seenMs.get(nonce) ?? nowMs]));
+    this.timelines = timelines;
+  }
+
+  /** For a base that is taken now: the one that appeared last, in its timeline if that has any. */
+  predecessorIn(id: string): Predecessor | undefined {
+    const own = this.timelines.find((timeline) => timeline.id === id)?.bases ?? [];
+    const bases = own.length > 0 ? own : this.timelines.flatMap((timeline) => timeline.bases);
+    const base = bases.toSorted((a, b) => this.seenAt(a) - this.seenAt(b)).at(-1);
+    return base && { nonce: base.nonce, ageMs: this.observedMs(base) };
+  }
+
+  run(ownId: string, onFailure: (error: BackupError) => void): void {
+    if (this.isRunning || this.target.options.retentionMs === 0) return;
+    this.isRunning = true;
+    const done: StoreDone = (error) => {
+      this.isRunning = false;
+      if (error !== undefined) onFailure(error);
+    };
+    this.list(ownId, done, (listing) => this.expire(listing, this.anchorsOf(listing), done));
+  }
+
+  private seenAt({ nonce }: Base): number {
+    return this.seenMs.get(nonce) ?? Number.POSITIVE_INFINITY;
+  }
+
+  private observedMs(base: Base): number {
+    return Math.max(0, this.target.clock.monotonicMs() - this.seenAt(base));
+  }
+
+  private list(ownId: string, done: StoreDone, next: (listing: Listing) => void): void {
+    listTimelines(this.target.store, (timelines) => {
+      if (timelines instanceof BackupError) return done(timelines);
+      this.observe(timelines);
+      this.others.measure(timelines, (extents) => {
+        if (extents instanceof BackupError) return done(extents);
+        const own = extents.find(({ timeline }) => timeline.id === ownId);
+        if (own === undefined) done(undefined);
+        else next({ extents, own });
+      });
+    });
+  }
+
+  /** The bases of the member's history that are older than the retention period, best last. */
+  private anchorsOf({ extents, own }: Listing): Anchor[] {
+    const { clock, options } = this.target;
+    const { retentionMs } = options;
+    const history = ownHistory(extents, own);
+    const all = history.flatMap(({ timeline }) => timeline.bases);
+    const ages = provenAges(all, (base) => this.observedMs(base), retentionMs);
+    const cutoffMs = clock.wallMs() - retentionMs;
+    const isOld = (base: Base): boolean =>
+      ages.get(base) === retentionMs && base.timeMs <= cutoffMs;
+    return history.flatMap(({ timeline }) =>
+      timeline.bases.filter(isOld).map((base) => ({ timeline, base })),
+    );
+  }
+
+  private expire(listing: Listing, anchors: Anchor[], done: StoreDone): void {
+    const anchor = anchors.pop();
+    if (anchor === undefined || !planExpiry(listing.extents, listing.own, anchor).some(hasEffect)) {
+      done(undefined);
+      return;
+    }
+    checkObject(this.target, anchor.base, (error) => {
+      // A member without the permission to read has only the listing as evidence.
+      if (error === undefined || error.kind === 'denied')
+        this.deleteBefore(listing.own.timeline.id, anchor.base.name, done);
+      else if (isDamage(error)) this.expire(listing, anchors, done);
+      else done(error);
+    });
+  }
+
+  /** Lists again, because the archive may have changed during the download. */
+  private deleteBefore(ownId: string, baseName: string, done: StoreDone): void {
+    assert(this.target.options.retentionMs > 0, 'a retention of 0 deletes nothing');
+    this.list(ownId, done, (listing) => {
+      const anchor = this.anchorsOf(listing).find(({ base }) => base.name === baseName);
+      const plan = anchor === undefined ? [] : planExpiry(listing.extents, listing.own, anchor);
+      runDeletions(this.target.store, plan, done);
+    });
+  }
+}
+
+function hasEffect({ bases, others }: Deletion): boolean {
+  return bases.length + others.length > 0;
+}
