@@ -4,6 +4,7 @@
 import { setMaxListeners } from 'node:events';
 import { type ClientRequest, Agent as HttpAgent, type RequestOptions } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
+import type { Socket } from 'node:net';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import { bypassesProxy, proxyOf, type Scheme } from './proxy-settings.js';
@@ -35,7 +36,10 @@ export function proxyAgent(scheme: Scheme, env: NodeJS.ProcessEnv): AgentLike | 
       if (bypassesProxy(options.host ?? '', Number(options.port), env)) {
         return direct.addRequest(request, options);
       }
-      if (secureEndpoint && proxy instanceof URL) failIfRefused(request, proxy);
+      if (secureEndpoint && proxy instanceof URL) {
+        failIfRefused(request, proxy);
+        delayHandshake(request);
+      }
       proxied.addRequest(request, { ...options, secureEndpoint });
     },
     destroy() {
@@ -69,5 +73,16 @@ function failIfRefused(request: ClientRequest, proxy: URL): void {
     if (statusCode === 200) return;
     const cause = `the proxy ${proxy.host} refused a tunnel to ${request.host} (HTTP ${statusCode})`;
     request.destroy(new Error(`${cause}; check HTTPS_PROXY and NO_PROXY`));
+  });
+}
+
+/**
+ * Node.js 22 and 24 reset a socket that has unread data when a request receives it, such as a fast
+ * server's TLS response. TLS sends nothing while the underlying socket is still connecting.
+ */
+function delayHandshake(request: ClientRequest): void {
+  request.once('proxy', ({ socket }: { socket: Socket }) => {
+    Object.assign(socket, { connecting: true });
+    setImmediate(() => Object.assign(socket, { connecting: false }).emit('connect'));
   });
 }
