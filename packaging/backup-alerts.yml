@@ -19,3 +19,19 @@ groups:
         annotations:
           summary: The etcd backup has no recent base snapshot.
           description: Restores take longer and the archive grows. Search the members' logs for "backup failed".
+      - alert: EtcdBackupNotRestorable
+        expr: time() - max by (job) (etcd_backup_restorable_timestamp_seconds and etcd_backup_active == 1) > 900
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: The newest point of the etcd backup that is known to be restorable is {{ $value | humanizeDuration }} old.
+          description: Run "etcdctl doctor", and search the members' logs for "backup is damaged" and "backup failed".
+      - alert: EtcdBackupUnrelatedTimeline
+        expr: count by (job) (etcd_backup_held_timeline_revision{reason="unrelated"} and on (job, instance) etcd_backup_active == 1) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The etcd backup has a timeline that the cluster does not continue.
+          description: The cluster has restarted without its data, or another one writes to its archive. Run "etcdctl doctor".

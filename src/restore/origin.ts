@@ -12,7 +12,7 @@ export function recordOrigin(
   histories: readonly History[],
   range: Range,
 ): void {
-  const restored = histories.find(({ timeline }) => timeline === range.timeline);
+  const restored = histories.find(({ timeline }) => timeline.id === range.timeline.id);
   assert(restored !== undefined, 'a range belongs to a history');
   const { timeline, tip } = new Lineage(histories).headOf(restored);
   const { index, mark, revision, timeMs } = tip;

@@ -216,12 +216,12 @@ export class ClientCluster {
   }
 
   /** A machine that is not a member. */
-  newHost(name: string): SimHost {
+  newHost(name: string, drive: SimDrive = new SimDrive()): SimHost {
     const host = new ClientHost({
       world: this.world,
       number: FIRST_CLIENT_NUMBER + this.hosts++,
       boot: 1,
-      drive: new SimDrive(),
+      drive,
       network: (self) => this.network.attach(name, self),
       onFatal: (error) => this.fail(error),
     });

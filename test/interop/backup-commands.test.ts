@@ -213,7 +213,7 @@ test('the backup catches up after its disk was full', async (t) => {
   assert.deepEqual(readdirSync(join(disk.path, 'partial')), []);
 });
 
-test('the alert rules fire on lag and on an old base', {
+test('the alert rules fire on lag, an old base, a stale restorable point and an unrelated timeline', {
   skip: spawnSync('promtool').error !== undefined,
 }, (t) => {
   const path = join(temporaryFolder(t, 'alerts'), 'test.yml');
@@ -225,10 +225,25 @@ test('the alert rules fire on lag and on an old base', {
   const input_series = [
     { series: 'etcd_backup_lag_seconds{job="etcd"}', values: '1x10 60+60x10 0x900' },
     { series: 'etcd_backup_last_snapshot_timestamp_seconds{job="etcd"}', values: '1x900' },
+    { series: 'etcd_backup_active{job="etcd",instance="a"}', values: '1x900' },
+    {
+      series: 'etcd_backup_restorable_timestamp_seconds{job="etcd",instance="a"}',
+      values: '0+60x60 3600x59 7260+60x780',
+    },
+    {
+      series: 'etcd_backup_held_timeline_revision{job="etcd",instance="a",reason="unrelated"}',
+      values: '_x180 5x20',
+    },
+    {
+      series: 'etcd_backup_held_timeline_revision{job="etcd",instance="a",reason="restored"}',
+      values: '5x900',
+    },
   ];
   const promql_expr_test = [
     firing('10m', []),
     firing('20m', ['EtcdBackupLagging']),
+    firing('100m', ['EtcdBackupNotRestorable']),
+    firing('190m', ['EtcdBackupUnrelatedTimeline']),
     firing('14h', ['EtcdBackupSnapshotOld']),
   ];
   const rule_files = [join(ROOT, 'packaging', 'backup-alerts.yml')];

@@ -1,7 +1,7 @@
 // The check of `diagnose` that concerns the continuous backup.
 
 import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
-import { labelOf, NO_METRICS, notChecked, secondsText } from './wording.js';
+import { labelOf, NO_METRICS, notChecked, secondsText, shellWord } from './wording.js';
 
 const BACKUP_LAG_SECONDS = 60;
 
@@ -16,8 +16,15 @@ export function uploaderOf<Member extends Pick<MemberFacts, 'metrics'>>(
 
 export function backup({ members }: ClusterFacts): Observation[] {
   if (!members.some(({ metrics }) => metrics)) return notChecked(NO_METRICS);
-  const read = ({ metrics }: MemberFacts, name: string): number | undefined =>
-    metrics?.value(`etcd_backup_${name}`);
+  const uploader = uploaderOf(members);
+  return [...upload(members), ...(uploader === undefined ? [] : heldTimelines(uploader))];
+}
+
+function read({ metrics }: MemberFacts, name: string): number | undefined {
+  return metrics?.value(`etcd_backup_${name}`);
+}
+
+function upload(members: readonly MemberFacts[]): Observation[] {
   const commands = ['etcdctl snapshot save backup.db'];
   const uploader = uploaderOf(members);
   if (uploader !== undefined) {
@@ -25,13 +32,29 @@ export function backup({ members }: ClusterFacts): Observation[] {
     const message = `The backup is ${secondsText(lagSeconds)} behind.`;
     const fix = `${labelOf(uploader)} logs the cause as "backup failed". Until that is fixed, take snapshots:`;
     const advice = { member: uploader.id, fix, commands };
+    const revision = read(uploader, 'restorable_revision');
+    if (read(uploader, 'damaged')) {
+      const reach = revision
+        ? `can be restored only up to revision ${revision}`
+        : 'cannot be restored';
+      return [
+        {
+          ...advice,
+          severity: 'critical',
+          message: `The backup has a missing or damaged object, and ${reach}.`,
+          fix: `${labelOf(uploader)} names the object in its log, and takes a new base snapshot. Until that succeeds, take snapshots:`,
+        },
+      ];
+    }
     if (lagSeconds >= BACKUP_LAG_SECONDS) return [{ severity: 'critical', message, ...advice }];
     // The lag restarts with the member, so a low one does not prove that a backup exists.
     if (read(uploader, 'failures_total') && !read(uploader, 'last_success_timestamp_seconds')) {
       const failure = `${labelOf(uploader)} has failed to back up since it started.`;
       return [{ severity: 'warning', message: failure, ...advice }];
     }
-    return [{ severity: 'ok', message }];
+    if (!revision) return [{ severity: 'ok', message }];
+    const how = read(uploader, 'restorable_verified') ? 'read back' : 'listed, but not read back,';
+    return [{ severity: 'ok', message: `${message} It was ${how} up to revision ${revision}.` }];
   }
   if (members.some(({ isUp, metrics }) => isUp && metrics === undefined)) {
     return notChecked(
@@ -49,4 +72,35 @@ export function backup({ members }: ClusterFacts): Observation[] {
       commands,
     },
   ];
+}
+
+/** Prints a release only for a timeline that cannot be the cluster's lost past. */
+function heldTimelines({ id: member, metrics, status }: MemberFacts): Observation[] {
+  const numberOf = (timeline = ''): number => Number(timeline.split('-')[1]);
+  const ownNumber = numberOf(metrics?.active('etcd_backup_restorable_info')[0]?.timeline);
+  const held = metrics?.samples('etcd_backup_held_timeline_revision') ?? [];
+  return held.map(({ labels: { reason, timeline, url }, value: revision }): Observation => {
+    const command = (verb: string): string =>
+      `etcdutl backup ${verb} ${shellWord(url.replace(/\\(.)/g, '$1'))} --timeline ${shellWord(timeline)}`;
+    const subject = `Timeline ${numberOf(timeline)} of the backup, which ends at revision ${revision},`;
+    if (reason === 'restored') {
+      const message = `${subject} is the one that this cluster was restored from.`;
+      const fix = 'It does not expire. When you no longer need it, release it:';
+      return { severity: 'info', member, message, fix, commands: [command('release')] };
+    }
+    if (revision === 1 || numberOf(timeline) > ownNumber) {
+      const message = `${subject} was written by another cluster, such as a restore drill.`;
+      const fix =
+        'A restore needs --timeline while it is there. Stop that cluster or give it another --backup-url, and release the timeline:';
+      return { severity: 'warning', member, message, fix, commands: [command('release')] };
+    }
+    const isAhead = revision > (status?.revision ?? 0);
+    return {
+      severity: isAhead ? 'critical' : 'warning',
+      member,
+      message: `${subject} holds a history that this cluster does not continue. The cluster may have restarted without its data.`,
+      fix: `The timeline does not expire. If you do not need it, run "${command('release')}". Otherwise restore it, with --backup-key-file if it is encrypted, and see docs/DISASTER_RECOVERY.md:`,
+      commands: [`${command('restore')} --data-dir restored.etcd`],
+    };
+  });
 }

@@ -17,6 +17,11 @@ const SLOW_MS = 4000;
 export class SimBucket {
   readonly objects = new Map<string, Uint8Array>();
   faultOf: (hostName: string) => BucketFault | undefined = () => undefined;
+  /** Whether members may read objects, as opposed to listing them. */
+  isReadable = true;
+  /** Called when an upload begins, and when objects have been removed. */
+  onCreate: (name: string, hostName: string) => void = () => undefined;
+  onRemoved: (names: readonly string[], hostName: string) => void = () => undefined;
   private readonly world: World;
 
   constructor(world: World) {
@@ -52,19 +57,22 @@ export class SimBucket {
           return { objects: page, hasMore: names.length > PAGE_OBJECTS };
         }),
       read: (name, offset, length, done) =>
-        request(
-          false,
-          done,
-          () =>
-            objects.get(name)?.slice(offset, offset + length) ??
-            new BackupError(`${name} does not exist`),
-        ),
+        request(false, done, () => {
+          if (!this.isReadable && hostName !== 'restorer')
+            return new BackupError('denied', 'denied');
+          const bytes = objects.get(name)?.slice(offset, offset + length);
+          return bytes ?? new BackupError(`${name} does not exist`, 'missing');
+        }),
       remove: (names, done) =>
         request(false, done, (): undefined => {
-          for (const name of names) objects.delete(name);
+          this.onRemoved(
+            names.filter((name) => objects.delete(name)),
+            hostName,
+          );
         }),
       create: (name) => {
         const parts: Uint8Array[] = [];
+        this.onCreate(name, hostName);
         return {
           write: (chunks, isLast, done) =>
             request(true, done, (): undefined => {
