@@ -11,6 +11,7 @@ const SLOW_TESTS = new Set([
   'src/wire/http2/hostile',
   'test/e2e/abuse',
   'test/e2e/backup',
+  'test/e2e/backup-advice',
   'test/e2e/bad-database',
   'test/e2e/bad-gateway',
   'test/e2e/bad-http',

@@ -27,7 +27,7 @@ import { SimDrive } from './world/sim-drive.js';
 const DEFAULTS: BackupOptions = {
   url: 'sim://',
   keyFile: '',
-  snapshotIntervalMs: 3_3_600_000,
+  snapshotIntervalMs: 3_600_000,
   retentionMs: 0,
   bufferBytes: 262_144,
 };
@@ -172,6 +172,6 @@ export class BackupCluster extends ClientCluster {
     this.spawn(async () => {
       for (;;) await this.sleep(100);
     });
-    return super.run(script, 600_000);
+    return super.run(script, 3_600_000);
   }
 }

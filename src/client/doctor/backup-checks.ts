@@ -84,7 +84,7 @@ function heldTimelines({ id: member, metrics, status }: MemberFacts): Observatio
       `etcdutl backup ${verb} ${shellWord(url.replace(/\\(.)/g, '$1'))} --timeline ${shellWord(timeline)}`;
     const subject = `Timeline ${numberOf(timeline)} of the backup, which ends at revision ${revision},`;
     if (reason === 'restored') {
-      const message = `${subject} is the one that this cluster was restored from.`;
+      const message = `${subject} is from before this cluster's restore, or from release 0.2.0.`;
       const fix = 'It does not expire. When you no longer need it, release it:';
       return { severity: 'info', member, message, fix, commands: [command('release')] };
     }
