@@ -2,6 +2,9 @@
 //
 // Planning only reads. Applying guards each write with the revision that the plan saw, so a key
 // that changed meanwhile is reported and left alone. A large plan takes several transactions.
+//
+// A key on a live lease belongs to a running client. Deleting a lock's key admits a second holder,
+// and re-creating one queues a client that no longer waits. Such changes need the caller's consent.
 
 import { bytesEqual, latin1 } from '../base/bytes.js';
 import { Code } from '../base/errors.js';
@@ -41,6 +44,11 @@ export interface RollbackOptions extends RequestOptions {
   readonly onProgress?: (keys: number) => void;
 }
 
+export interface ApplyRollbackOptions extends RollbackOptions {
+  /** What to do with the changes that `isLeased` selects. Required if the plan has any. */
+  readonly leased?: 'include' | 'skip' | undefined;
+}
+
 type Pages = AsyncIterable<readonly KeyValue[]> | Iterable<readonly KeyValue[]>;
 
 /** The default of --max-txn-ops. */
@@ -77,15 +85,26 @@ export async function planRollback(
   return { changes, expired, unchanged };
 }
 
+/** Whether a planned change takes a key from a live lease, alters it there, or attaches it to one. */
+export function isLeased({ current, target }: RollbackChange): boolean {
+  return (current?.lease ?? 0n) !== 0n || (target?.lease ?? 0n) !== 0n;
+}
+
 /** After a failure it is safe to apply the same plan again. */
 export async function applyRollback(
   scope: CoreScope,
   plan: RollbackPlan,
-  { onProgress, ...request }: RollbackOptions = {},
+  { onProgress, leased, ...request }: ApplyRollbackOptions = {},
 ): Promise<RollbackResult> {
+  const changes = plan.changes.filter((change) => leased === 'include' || !isLeased(change));
+  if (changes.length < plan.changes.length && leased !== 'skip') {
+    throw invalidArgument(
+      `the rollback would change ${plan.changes.length - changes.length} keys on live leases; set options.leased to 'include' or 'skip'`,
+    );
+  }
   const conflicts: RollbackChange[] = [];
   let done = 0;
-  for (const batch of batches(plan.changes)) {
+  for (const batch of batches(changes)) {
     conflicts.push(...(await write(scope, batch, request)));
     done += batch.length;
     onProgress?.(done);

@@ -236,6 +236,26 @@ export const KEY_CASES: Cases = {
     assert.deepEqual(await contents(stage, '/undo/'), { a: 'raced', late: 'old', [MARKUP]: 'old' });
   },
 
+  async 'rollback changes a key on a live lease only if that is selected'(stage) {
+    const { page, client } = stage;
+    const { revision } = await client.kv.put('/held/plain', 'old');
+    await client.kv.put('/held/plain', 'new');
+    await client.kv.put('/held/lock', 'mine', { lease: await client.grantLease(600) });
+    await page.go('#keys?in=/held/');
+    for (const isSelected of [false, true]) {
+      await page.click('button', 'Roll back');
+      await page.submit('Preview', { revision: String(revision) });
+      await page.read('dialog .warning', 'Skipping 1 key on a live lease');
+      if (isSelected) await page.click('[name=leased]');
+      await page.submit('Roll back');
+      await page.read('body', isSelected ? 'Rolled back 1 key.' : 'skipped 1 key on a live lease');
+      assert.deepEqual(await contents(stage, '/held/'), {
+        plain: 'old',
+        ...(!isSelected && { lock: 'mine' }),
+      });
+    }
+  },
+
   async 'Space drills down to the largest key'({ page, client }) {
     for (const size of [204_800, 102_400])
       await client.kv.put(`/big/${MARKUP}/blob`, 'x\n'.repeat(size / 2));

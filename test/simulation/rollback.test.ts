@@ -34,7 +34,7 @@ scenario('a rollback leaves concurrent changes and ended leases alone', 1, async
   for (const key of ['p/raced', 'p/z']) await kv.put(key, 'concurrent');
   await client.revokeLease(ending);
   for (let attempt = 0; attempt < 2; attempt++) {
-    const { applied, conflicts } = await applyRollback(client, plan);
+    const { applied, conflicts } = await applyRollback(client, plan, { leased: 'include' });
     assert.deepEqual(
       [applied, conflicts.map(({ key }) => key)],
       [4, ['p/ending', 'p/raced', 'p/z']],
@@ -47,6 +47,30 @@ scenario('a rollback leaves concurrent changes and ended leases alone', 1, async
   assert.equal((await kv.get('p/live'))?.lease, live.id);
   await assert.rejects(planRollback(client, 'p/', 0), /must be a positive integer/);
   await assert.rejects(planRollback(client, 'p/', 1000), { reason: 'futureRev' });
+});
+
+scenario('a rollback changes keys on live leases only with consent', 1, async (_, client) => {
+  const { kv } = client;
+  const [former, holder] = await times(2, () => client.grantLease(600));
+  await kv.put('p/lock/former', '', { lease: former });
+  await kv.put('p/leader', 'old', { lease: holder });
+  await kv.put('p/registered', 'old');
+  const { revision } = await kv.put('p/plain', 'old');
+  await kv.delete('p/lock/former');
+  for (const key of ['p/lock/holder', 'p/leader', 'p/registered'])
+    await kv.put(key, 'new', { lease: holder });
+  await kv.put('p/plain', 'new');
+  const contents = async () =>
+    (await kv.list({ prefix: 'p/' })).kvs
+      .map(({ key, text }) => `${key.slice(2)}=${text}`)
+      .join(' ');
+  const plan = await planRollback(client, 'p/', revision);
+  await assert.rejects(applyRollback(client, plan), /would change 4 keys on live leases/);
+  assert.equal(await contents(), 'leader=new lock/holder=new plain=new registered=new');
+  assert.equal((await applyRollback(client, plan, { leased: 'skip' })).applied, 1);
+  assert.equal(await contents(), 'leader=new lock/holder=new plain=old registered=new');
+  await applyRollback(client, plan, { leased: 'include' });
+  assert.equal(await contents(), 'leader=old lock/former= plain=old registered=old');
 });
 
 test("a rollback of binary keys fits the server's transaction limits", () => {

@@ -53,6 +53,8 @@ const ROWS: readonly CommandRow[] = [
         "Read the old keys from this backup URL, not from the cluster's history",
       ),
       flag('yes', 'bool', 'Write the changes instead of only showing them'),
+      flag('include-leased', 'bool', 'Also change keys on live leases, such as held locks'),
+      flag('skip-leased', 'bool', 'Leave keys on live leases as they are'),
     ],
     load: async () => (await import('./rollback.js')).rollback,
   },

@@ -7,6 +7,7 @@ import { hasReason } from '../../../client/etcd-error.js';
 import { KeyValue } from '../../../client/key-value.js';
 import {
   applyRollback,
+  isLeased,
   planRollback,
   type RollbackPlan,
   type RollbackResult,
@@ -30,17 +31,30 @@ export async function rollback(call: Invocation): Promise<void> {
   const source = call.flags.isGiven('from-backup')
     ? await readBackup(call, client)
     : { revision: call.flags.integer('revision') };
-  const plan = await makePlan(call, client, source);
-  for (const { action, key } of plan.changes) call.out.line(`${action} ${quote(key)}`);
+  const whole = await makePlan(call, client, source);
+  const skipped = call.flags.boolean('skip-leased') ? whole.changes.filter(isLeased) : [];
+  const plan =
+    skipped.length === 0
+      ? whole
+      : { ...whole, changes: whole.changes.filter((change) => !isLeased(change)) };
+  for (const change of plan.changes)
+    call.out.line(
+      `${change.action} ${quote(change.key)}${isLeased(change) ? ' (live lease)' : ''}`,
+    );
+  for (const { key } of skipped) call.out.line(`skip ${quote(key)}: it is on a live lease`);
   for (const { key } of plan.expired) call.out.line(`skip ${quote(key)}: its lease has ended`);
   call.say(
-    `${plan.changes.length} to change, ${plan.expired.length} skipped, ${plan.unchanged} unchanged`,
+    `${plan.changes.length} to change, ${skipped.length + plan.expired.length} skipped, ${plan.unchanged} unchanged`,
   );
   if (plan.changes.length === 0) return;
+  const objection = leaseObjection(call, plan);
   if (!call.flags.boolean('yes')) {
+    if (objection !== undefined) call.say(objection);
     call.say(`nothing was written; add --yes to roll back to revision ${source.revision}`);
     return;
   }
+  if (objection !== undefined)
+    throw new Failure(ExitCode.error, `nothing was written: ${objection}`);
   const { applied, conflicts } = await apply(call, client, plan);
   for (const { key } of conflicts) call.out.line(`conflict ${quote(key)}`);
   call.say(`rolled back ${applied} of ${plan.changes.length} keys to revision ${source.revision}`);
@@ -52,7 +66,18 @@ export async function rollback(call: Invocation): Promise<void> {
   }
 }
 
+function leaseObjection({ flags }: Invocation, { changes }: RollbackPlan): string | undefined {
+  const count = changes.filter(isLeased).length;
+  if (count === 0 || flags.boolean('include-leased')) return undefined;
+  return (
+    `${count} of the keys ${count === 1 ? 'is on a live lease' : 'are on live leases'}, and changing the key of a lock or an election ` +
+    'can admit a second holder; add --skip-leased to leave such keys, or --include-leased to change them'
+  );
+}
+
 function checkFlags({ flags }: Invocation): void {
+  if (flags.boolean('include-leased') && flags.boolean('skip-leased'))
+    throw badArguments('--include-leased and --skip-leased cannot be set at the same time');
   const stray = ['time', 'timeline', 'backup-key-file'].find((name) => flags.isGiven(name));
   if (stray !== undefined && !flags.isGiven('from-backup'))
     throw badArguments(`--${stray} requires --from-backup`);
@@ -108,7 +133,8 @@ async function apply(
   const onProgress = (count: number): void =>
     progress.tell(`${count} of ${plan.changes.length} keys`);
   try {
-    return await applyRollback(client, plan, { ...call.limit, onProgress });
+    const leased = call.flags.boolean('include-leased') ? 'include' : undefined;
+    return await applyRollback(client, plan, { ...call.limit, onProgress, leased });
   } catch (error) {
     if (!(error instanceof EtcdError)) throw error;
     throw new Failure(

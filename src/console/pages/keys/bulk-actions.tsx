@@ -4,6 +4,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import {
   applyRollback,
+  isLeased,
   planRollback,
   type RollbackChange,
   type RollbackPlan,
@@ -307,28 +308,41 @@ function confirmRollback({ gateway, go }: App, plan: RollbackPlan, scope: string
       : '';
   const totals = totalsText(changes, unchanged) + skipped;
   if (changes.length === 0) return { title: 'Nothing to roll back', body: totals };
+  const leased = changes.filter(isLeased);
   return {
     title: `Roll back ${countOf(changes.length, 'key')} ${scope}`,
     body: (
       <>
         <p>{totals}</p>
-        {rollbackPreview(changes)}
+        {rollbackPreview([...leased, ...changes.filter((change) => !isLeased(change))])}
+        {leased.length > 0 && (
+          <>
+            <p class="warning">
+              Skipping {countOf(leased.length, 'key')} on a live lease, listed first. Changing the
+              key of a lock or an election can admit a second holder.
+            </p>
+            <Field label="Also change keys on live leases" name="leased" type="checkbox" />
+          </>
+        )}
       </>
     ),
     verb: 'Roll back',
     kind: 'destructive',
     isWide: true,
-    run: async (_form, { signal, report }) => {
+    run: async (form, { signal, report }) => {
+      const left = form.text('leased') ? 0 : leased.length;
       const onProgress = (keys: number): void =>
-        report(`Wrote ${countText(keys)} of ${countOf(changes.length, 'key')}`);
+        report(`Wrote ${countText(keys)} of ${countOf(changes.length - left, 'key')}`);
       const { applied, conflicts } = await applyRollback(gateway.client, plan, {
+        leased: left > 0 ? 'skip' : 'include',
         signal,
         onProgress,
       }).catch((error) => {
         throw new Error(`The rollback may be incomplete; it is safe to repeat. ${explain(error)}`);
       });
       go({ at: undefined });
-      const title = `Rolled back ${countOf(applied, 'key')}`;
+      const rest = left > 0 ? ` and skipped ${countOf(left, 'key')} on a live lease` : '';
+      const title = `Rolled back ${countOf(applied, 'key')}${rest}`;
       if (conflicts.length === 0) return `${title}.`;
       return {
         title,
