@@ -32,6 +32,7 @@ const RANKS: Readonly<Record<string, number>> = {
   embed: 9,
   proxy: 9,
   restore: 9,
+  transfer: 9,
   cli: 10,
   sim: 10,
   console: 10,

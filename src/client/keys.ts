@@ -107,3 +107,10 @@ export function prefixEnd(prefix: string): string {
   if (end === 0) return FIRST;
   return prefix.slice(0, end - 1) + String.fromCharCode(prefix.charCodeAt(end - 1) + 1);
 }
+
+/** The range of the keys with this prefix, one character per byte. An empty prefix selects all keys. */
+export function prefixRange(prefix: string): { readonly key: string; readonly rangeEnd: string } {
+  return prefix === ''
+    ? { key: '\0', rangeEnd: '\0' }
+    : { key: prefix, rangeEnd: prefixEnd(prefix) };
+}

@@ -56,6 +56,8 @@ export class ResponseWatch implements AsyncIterable<WatchResponse> {
   private readonly inbox: Inbox<WatchResponse>;
   /** Resolves with the first revision that is told, once the server watches. */
   readonly begun: Promise<number>;
+  /** Called when the watch continues on a new stream, before any response of that stream. */
+  onResume: () => void = () => undefined;
   private refuse: (error: unknown) => void = () => undefined;
 
   constructor(
@@ -83,6 +85,7 @@ export class ResponseWatch implements AsyncIterable<WatchResponse> {
     this.watcher = new Watcher(connection, request, caller.optionsOf({ requireLeader }, false), {
       decode: decodeWatchResponse,
       onBegin: (revision) => begin(revision),
+      onAgain: () => this.onResume(),
       onResponse: (response) => {
         caller.observe(response.header?.revision);
         this.inbox.put(response);

@@ -124,7 +124,8 @@ for (const [name, first, second] of [
       .ctl(`migrate ${to.url} --once --delete-extra --prefix typo/ --dest-prefix b/`)
       .fails(/the source has no keys under "typo\/"/);
     assert.deepEqual(await to.contents(), await from.contents());
-    await to.ctl(`migrate ${to.url} --once`).fails(/cluster ID.*--resync/);
+    const other = await start(t, first);
+    await other.ctl(`migrate ${to.url} --once`).fails(/cluster ID.*--resync/);
     await to.ctl(`migrate ${to.url} --dest-prefix=copy/`).fails(/same cluster/);
   });
 }

@@ -3,9 +3,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Migration } from '../../src/cli/etcdctl/transfer/migration.js';
-import { Mirror, type MirrorOptions } from '../../src/cli/etcdctl/transfer/mirror.js';
-import { Remote } from '../../src/cli/etcdctl/transfer/remote.js';
+import { Migration } from '../../src/transfer/migration.js';
+import { Mirror, type MirrorOptions } from '../../src/transfer/mirror.js';
+import { Remote } from '../../src/transfer/remote.js';
 import { type Client, del, put } from '../../src/client/client.js';
 import { ClientCluster, MEMBER_FAULTS } from '../../src/sim/client-cluster.js';
 

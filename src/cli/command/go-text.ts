@@ -4,8 +4,10 @@
 
 import { isUtf8 } from 'node:buffer';
 import { quote } from '../../wire/quote.js';
+import { characterBytes } from '../../wire/quote-bytes.js';
 
 export { quote };
+export { quoteBytes } from '../../wire/quote-bytes.js';
 
 export { systemWords } from '../../base/system-words.js';
 
@@ -13,30 +15,6 @@ const INT64_END = 2n ** 63n;
 const UINT64_END = 2n ** 64n;
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
-
-/** `%q` of bytes: each byte that is no UTF-8 becomes `\xNN`. */
-export function quoteBytes(bytes: Uint8Array): string {
-  const text = utf8.decode(bytes);
-  if (!text.includes('\ufffd')) return quote(text);
-  let quoted = '"';
-  let at = 0;
-  while (at < bytes.length) {
-    const sizeBytes = characterBytes(bytes, at);
-    const part = bytes.subarray(at, at + Math.max(1, sizeBytes));
-    const hex = (bytes[at] ?? 0).toString(16).padStart(2, '0');
-    quoted += sizeBytes === 0 ? `\\x${hex}` : quote(utf8.decode(part)).slice(1, -1);
-    at += part.length;
-  }
-  return `${quoted}"`;
-}
-
-/** Bytes of the UTF-8 character at `at`, or 0. */
-function characterBytes(bytes: Uint8Array, at: number): number {
-  for (let sizeBytes = 1; sizeBytes <= 4 && at + sizeBytes <= bytes.length; sizeBytes++) {
-    if (isUtf8(bytes.subarray(at, at + sizeBytes))) return sizeBytes;
-  }
-  return 0;
-}
 
 const NAMED_ESCAPES: Readonly<Record<string, string>> = {
   a: '\x07',

@@ -59,7 +59,7 @@ export function readEnvironment(call: CommandContext): void {
   if (flags.boolean('debug')) printValues(call, rows);
 }
 
-function variableOf(row: FlagRow): string {
+export function variableOf(row: Pick<FlagRow, 'name'>): string {
   return PREFIX + row.name.toUpperCase().replaceAll('-', '_');
 }
 

@@ -3,9 +3,11 @@
 // Keys are bytes, held one a character as everywhere in this program. An empty key cannot be asked
 // for, so with --prefix or --from-key it stands for the whole key space.
 
-import { prefixEnd } from '../../client/keys.js';
+import { prefixRange } from '../../client/keys.js';
 import { badArguments } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
+
+export { prefixRange };
 
 /** The end that means: no end. */
 export const OPEN_END = '\0';
@@ -13,11 +15,6 @@ export const OPEN_END = '\0';
 export interface KeyRange {
   readonly key: string;
   readonly rangeEnd: string;
-}
-
-export function prefixRange(prefix: string): KeyRange {
-  if (prefix === '') return { key: OPEN_END, rangeEnd: OPEN_END };
-  return { key: prefix, rangeEnd: prefixEnd(prefix) };
 }
 
 /** What `get` and `del` make of a key, perhaps an end, and their flags. */

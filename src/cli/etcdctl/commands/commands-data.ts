@@ -98,8 +98,9 @@ const ROWS: readonly CommandRow[] = [
       flag(
         'resync',
         'bool',
-        'Compare all keys instead of resuming, and accept a restored or different source',
+        'Make the destination match the source, even a restored or different one',
       ),
+      flag('max-deletes', 'uint', 'Let --resync and --delete-extra delete up to this many keys'),
       flag(
         'state-key',
         'string',

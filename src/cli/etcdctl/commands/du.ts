@@ -16,7 +16,7 @@ import { Progress } from '../../command/progress.js';
 import { type Invocation, UNLIMITED } from '../invocation.js';
 import { prefixRange } from '../key-range.js';
 import { bytesField } from '../transfer/export-format.js';
-import { scanKeys } from '../transfer/key-scan.js';
+import { scanKeys } from '../../../transfer/key-scan.js';
 import { remoteOf } from './remotes.js';
 import { requireTextOrJson, textOf } from './text-output.js';
 

@@ -17,10 +17,11 @@ import { Progress } from '../../command/progress.js';
 import { explain } from '../explain.js';
 import type { Invocation } from '../invocation.js';
 import { prefixRange } from '../key-range.js';
-import { BatchWriter, DEFAULT_TXN_OPS, sizeOf } from '../transfer/batch-writer.js';
+import { BatchWriter, DEFAULT_TXN_OPS, sizeOf } from '../../../transfer/batch-writer.js';
 import { type ExportRecord, exportLines, parseExport } from '../transfer/export-format.js';
-import { scanKeys } from '../transfer/key-scan.js';
-import type { Remote } from '../transfer/remote.js';
+import { scanKeys } from '../../../transfer/key-scan.js';
+import { TransferError } from '../../../transfer/transfer-error.js';
+import type { Remote } from '../../../transfer/remote.js';
 import { remoteOf } from './remotes.js';
 
 const STANDARD_STREAM = '-';
@@ -176,6 +177,8 @@ function pathOf({ operands, command }: Invocation): string {
 }
 
 function failureOf(error: unknown, path: string, outcome: string): unknown {
+  if (error instanceof TransferError)
+    return new Failure(ExitCode.error, `${error.message} (${outcome})`);
   if (error instanceof Failure) return new Failure(error.exitCode, `${error.message} (${outcome})`);
   if (error instanceof EtcdError)
     return new Failure(ExitCode.error, `${explain(error)} (${outcome})`);

@@ -8,11 +8,15 @@ import { badArguments, ExitCode, Failure } from '../../command/failure.js';
 import { bytesOf } from '../../command/go-text.js';
 import { explain } from '../explain.js';
 import type { Invocation } from '../invocation.js';
-import { Migration } from '../transfer/migration.js';
-import { Mirror, type MirrorOptions } from '../transfer/mirror.js';
+import { Migration } from '../../../transfer/migration.js';
+import { Mirror, type MirrorOptions } from '../../../transfer/mirror.js';
+import { Refusal } from '../../../transfer/refusal.js';
+import { InvalidTransfer, TransferError } from '../../../transfer/transfer-error.js';
+import { refusalText } from './migrate-choices.js';
 import { remoteOf } from './remotes.js';
 
 const COUNT_EACH_MS = 30_000;
+const POLL_EACH_MS = 5000;
 /** How long a lag report waits for the watch's progress response. */
 const PROGRESS_WAIT_MS = 100;
 
@@ -20,7 +24,11 @@ export async function makeMirror(call: Invocation): Promise<void> {
   const mirror = new Mirror(await connectBoth(call));
   setInterval(() => call.say(String(mirror.written)), COUNT_EACH_MS).unref();
   const revision = call.flags.integer('rev');
-  await mirror.follow(revision > 1 ? revision - 1 : await mirror.copyAll());
+  try {
+    await mirror.follow(revision > 1 ? revision - 1 : await mirror.copyAll());
+  } catch (error) {
+    throw error instanceof TransferError ? new Failure(ExitCode.error, error.message) : error;
+  }
 }
 
 export async function migrate(call: Invocation): Promise<void> {
@@ -34,12 +42,16 @@ export async function migrate(call: Invocation): Promise<void> {
     writer: randomUUID(),
     deletesExtra: flags.boolean('delete-extra'),
     resyncs: flags.boolean('resync'),
+    deletesMax: flags.isGiven('max-deletes') ? flags.integer('max-deletes') : undefined,
     report: (message) => call.say(message),
   });
   try {
     const work = flags.boolean('once') ? migration.once() : migration.run();
-    await Promise.race([work, reportProgress(call, migration, intervalMs)]);
+    await Promise.race([work, reportProgress(call, migration, intervalMs), poll(migration)]);
   } catch (error) {
+    if (error instanceof Refusal) throw new Failure(ExitCode.error, await refusalText(call, error));
+    if (error instanceof InvalidTransfer) throw badArguments(error.message);
+    if (error instanceof TransferError) throw new Failure(ExitCode.error, error.message);
     if (!(error instanceof EtcdError)) throw error;
     const side = error === options.destination.lastError ? 'destination' : 'source';
     const needsState = side === 'destination' && error.reason === 'permissionDenied';
@@ -47,6 +59,13 @@ export async function migrate(call: Invocation): Promise<void> {
       ? ' (the user needs readwrite on the destination prefix and on --state-key as a prefix)'
       : '';
     throw new Failure(ExitCode.error, `${side}: ${explain(error)}${hint}`);
+  }
+}
+
+async function poll(migration: Migration): Promise<never> {
+  for (;;) {
+    await sleep(POLL_EACH_MS);
+    await migration.poll();
   }
 }
 
@@ -62,6 +81,7 @@ async function reportProgress(
       const { revision } = await mirror.sourceHead();
       mirror.requestProgress();
       await sleep(PROGRESS_WAIT_MS);
+      if (migration.phase !== 'following') continue;
       const lag = Math.max(0, revision - mirror.revision);
       call.say(
         `at source revision ${mirror.revision}, lag ${lag} revisions, ${mirror.written} changes written`,

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../../client/client.js';
 import type { Invocation } from '../invocation.js';
-import { Remote } from '../transfer/remote.js';
+import { Remote } from '../../../transfer/remote.js';
 
 /** A command that is meant to finish retries a request for this many command timeouts. */
 const RETRY_TIMEOUTS = 3;

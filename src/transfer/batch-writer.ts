@@ -3,16 +3,15 @@
 // The changes of one source revision stay in one transaction if at all possible. etcd allows a
 // nested Txn as many operations as its parent leaves unused, so a limit of 128 admits 64 x 64.
 
-import { fromLatin1 } from '../../../base/bytes.js';
 import {
   newDeleteRangeRequest,
   newPutRequest,
   newRequestOp,
   newTxnRequest,
   type RequestOp,
-} from '../../../wire/gen/etcdserverpb.js';
-import { ExitCode, Failure } from '../../command/failure.js';
-import { quoteBytes } from '../../command/go-text.js';
+} from '../wire/gen/etcdserverpb.js';
+import type { KeyValue } from '../wire/gen/mvccpb.js';
+import { quoteKey, TransferError } from './transfer-error.js';
 import { hasReason, isTooLarge } from './remote.js';
 
 export interface Change {
@@ -20,6 +19,8 @@ export interface Change {
   /** undefined deletes the key. */
   readonly value: Uint8Array | undefined;
   readonly lease?: bigint;
+  /** The source's record, if the change is a watch event. */
+  readonly origin?: KeyValue;
 }
 
 /** Changes of distinct keys that should become visible together. */
@@ -27,6 +28,8 @@ export interface ChangeSet {
   readonly changes: readonly Change[];
   /** The source revision that is complete once they are written. */
   readonly revision?: number | undefined;
+  /** The source revision of which these changes are a part, if it had to be split. */
+  readonly partOf?: number | undefined;
 }
 
 /** Writes one transaction. `pack` converts changes to its operations. */
@@ -88,18 +91,18 @@ export class BatchWriter {
     if (sets.length > 0) await this.write(sets);
   }
 
-  private async write(sets: readonly ChangeSet[], isPart = false): Promise<void> {
+  private async write(sets: readonly ChangeSet[]): Promise<void> {
     const changes = sets.flatMap((set) => set.changes);
-    const revision = sets.at(-1)?.revision;
-    if (await this.tryCommit({ changes, revision })) return;
+    const { revision, partOf } = sets[sets.length - 1];
+    if (await this.tryCommit({ changes, revision, partOf })) return;
     if (sets.length > 1) {
       for (const half of halves(sets)) await this.write(half);
       return;
     }
-    if (!isPart && revision !== undefined) this.onSplit(revision);
+    if (partOf === undefined && revision !== undefined) this.onSplit(revision);
     const [first, second] = halves(changes);
-    await this.write([{ changes: first }], true);
-    await this.write([{ changes: second, revision }], true);
+    await this.write([{ changes: first, partOf: partOf ?? revision }]);
+    await this.write([{ changes: second, revision, partOf: partOf ?? revision }]);
   }
 
   /** Returns false if the changes must be split. */
@@ -117,9 +120,8 @@ export class BatchWriter {
       }
       if (!isTooLarge(error) || changes.length === 0) throw error;
       if (changes.length > 1) return false;
-      throw new Failure(
-        ExitCode.error,
-        `key ${quoteBytes(fromLatin1(changes[0].key.slice(0, 200)))} is too large to write (${sizeOf(changes)} bytes with its value); ` +
+      throw new TransferError(
+        `key ${quoteKey(changes[0].key)} is too large to write (${sizeOf(changes)} bytes with its value); ` +
           'raise --max-request-bytes on the destination and on etcdctl',
       );
     }

@@ -1,13 +1,15 @@
 // Copies the keys under a prefix to another cluster and follows their changes. `make-mirror` runs
 // it directly, and `migrate` adds a stored position.
 
-import type { ResponseWatch } from '../../../client/watch.js';
-import type { WatchResponse } from '../../../wire/gen/etcdserverpb.js';
-import { EventType, type KeyValue } from '../../../wire/gen/mvccpb.js';
-import { prefixRange } from '../key-range.js';
+import type { ResponseWatch } from '../client/watch.js';
+import type { WatchResponse } from '../wire/gen/etcdserverpb.js';
+import { EventType, type KeyValue } from '../wire/gen/mvccpb.js';
+import { prefixRange } from '../client/keys.js';
 import { BatchWriter, type Change, type ChangeSet, type Commit, sizeOf } from './batch-writer.js';
 import { scanKeys } from './key-scan.js';
-import type { Remote } from './remote.js';
+import { discontinuityOf, sampleRaft } from './raft-mark.js';
+import { hasReason, type Remote } from './remote.js';
+import { TransferError } from './transfer-error.js';
 
 export interface MirrorOptions {
   readonly source: Remote;
@@ -89,13 +91,58 @@ export class Mirror {
   }
 
   /** Writes every change after `revision`. Ends only with an error. */
-  async follow(revision: number): Promise<void> {
+  async follow(revision: number): Promise<never> {
+    const { source, prefix } = this.options;
+    let mark = (await sampleRaft(source, prefix))?.mark;
+    for (this.revision = revision; ; ) {
+      await this.withWatch(this.revision, async (follow) => {
+        const sample = await sampleRaft(source, prefix);
+        const evidence = mark && sample && discontinuityOf(mark, sample);
+        if (evidence !== undefined) {
+          throw new TransferError(
+            `the source was restored from a backup or replaced (${evidence}); the destination may hold keys that the source has lost`,
+          );
+        }
+        mark = sample?.mark ?? mark;
+        await follow();
+      });
+    }
+  }
+
+  /**
+   * Watches the changes after `revision` on one stream, and holds them until `work` calls `follow`.
+   * So `work` can check the history that the events belong to. `follow` resolves when the stream is
+   * replaced, because the next stream may be served from another history.
+   */
+  async withWatch(
+    revision: number,
+    work: (follow: () => Promise<void>) => Promise<void>,
+  ): Promise<void> {
     const { source, prefix } = this.options;
     const watch = source.client.watchResponses({
       ...prefixRange(prefix),
       startRevision: revision + 1,
     });
-    this.watch = watch;
+    watch.onResume = () => watch.cancel();
+    try {
+      // `follow` reports a compaction.
+      await watch.begun.catch((error: unknown) => {
+        if (!hasReason(error, 'compacted')) throw error;
+      });
+      this.watch = watch;
+      await work(() => this.consume(watch, revision));
+    } finally {
+      this.watch = undefined;
+      watch.cancel();
+    }
+  }
+
+  /** Makes the current `follow` of `withWatch` resolve. */
+  interrupt(): void {
+    this.watch?.cancel();
+  }
+
+  private async consume(watch: ResponseWatch, revision: number): Promise<void> {
     this.revision = revision;
     const queue: ChangeSet[] = [];
     let queuedBytes = 0;
@@ -119,7 +166,6 @@ export class Mirror {
         } else if (queuedBytes > QUEUED_BYTES_MAX) await writing;
       }
     } finally {
-      this.watch = undefined;
       await writing;
     }
   }
@@ -141,7 +187,11 @@ export class Mirror {
       const key = kv && this.rename(kv.key);
       if (kv === undefined || key === undefined) continue;
       const changes = revisions.get(kv.modRevision) ?? new Map<string, Change>();
-      changes.set(key, { key, value: type === EventType.delete ? undefined : kv.value });
+      changes.set(key, {
+        key,
+        value: type === EventType.delete ? undefined : kv.value,
+        origin: kv,
+      });
       revisions.set(kv.modRevision, changes);
     }
     return [...revisions].map(([revision, changes]) => ({

@@ -7,41 +7,35 @@
 // process cannot apply anything twice or out of order. The runs identify the migration's keys by
 // their revisions, without a marker per key. A run ends only when another client writes.
 
-import { bytesEqual, EMPTY_BYTES, fromUtf8, utf8 } from '../../../base/bytes.js';
+import { bytesEqual, EMPTY_BYTES, fromUtf8, utf8 } from '../base/bytes.js';
 import {
   CompareTarget,
   newCompare,
   newRangeRequest,
   newRequestOp,
   type RequestOp,
-} from '../../../wire/gen/etcdserverpb.js';
-import { ExitCode, Failure } from '../../command/failure.js';
-import { quote } from '../../command/go-text.js';
-import { prefixRange } from '../key-range.js';
+} from '../wire/gen/etcdserverpb.js';
+import { prefixRange } from '../client/keys.js';
 import type { Change } from './batch-writer.js';
 import { scanKeys } from './key-scan.js';
+import type { Position } from './position.js';
+import { isRaftMark } from './raft-mark.js';
 import type { Remote } from './remote.js';
+import { quoteKey, TransferError } from './transfer-error.js';
+import { areWitnesses } from './witnesses.js';
 
 export type Run = readonly [first: number, last: number];
 
-export interface Position {
-  /** The source's cluster ID in hexadecimal, and the two prefixes. */
-  readonly source: string;
-  readonly prefix: string;
-  readonly destinationPrefix: string;
-  /** The last source revision that was written completely. */
-  readonly revision: number;
-  /** A copy has started and not finished, so the destination matches no source revision. */
-  readonly copying: boolean;
-  /** A source key and the CRC-32C of its value at a revision, to detect a replaced history. */
-  readonly witness?: { key: string; revision: number; crc: number } | undefined;
-  /** Identifies the process. */
-  readonly writer: string;
-}
-
+export const STATE_PREFIX = '__etcd-ts/migrate/';
 const VERSION = 1;
 
-export class Superseded extends Failure {}
+export class Superseded extends TransferError {
+  constructor(key: string) {
+    super(
+      `the position in ${quoteKey(key)} has changed: another migrate has taken over, or the destination was restored or cleared`,
+    );
+  }
+}
 
 /** `runs` must be sorted. */
 export function runOf(runs: readonly Run[], revision: number): Run | undefined {
@@ -57,9 +51,12 @@ export function runOf(runs: readonly Run[], revision: number): Run | undefined {
 export class Checkpoint {
   /** The number of run keys. */
   storedRunCount = 0;
+  /** The destination's revision at the last `load`. */
+  loadedAt = 0;
   private readonly destination: Remote;
   private readonly key: string;
   private modRevision = 0;
+  private isCommitting = false;
   /** The run before `modRevision`: a transaction cannot know its own revision. */
   private run: Run = [0, 0];
 
@@ -77,7 +74,11 @@ export class Checkpoint {
   }
 
   async load(): Promise<Position | undefined> {
-    const [kv] = (await this.destination.range({ key: this.key })).kvs;
+    const {
+      kvs: [kv],
+      header,
+    } = await this.destination.range({ key: this.key });
+    this.loadedAt = header?.revision ?? 0;
     const stored = kv && this.parse(kv.value);
     this.modRevision = kv?.modRevision ?? 0;
     this.run = stored?.run ?? [0, 0];
@@ -85,12 +86,20 @@ export class Checkpoint {
     return stored;
   }
 
-  async storedRuns(): Promise<Run[]> {
+  /** Detects a takeover or a restored destination without a write. */
+  async checkCurrent(): Promise<void> {
+    const { modRevision } = this;
+    const [kv] = (await this.destination.range({ key: this.key, keysOnly: true })).kvs;
+    const isIdle = !this.isCommitting && this.modRevision === modRevision;
+    if (isIdle && kv?.modRevision !== modRevision) throw new Superseded(this.key);
+  }
+
+  async storedRuns(revision = 0): Promise<Run[]> {
     const runs: Run[] = [];
-    for await (const { key } of scanKeys(
-      this.destination.range,
-      prefixRange(`${this.key}/runs/`),
-    )) {
+    for await (const { key } of scanKeys(this.destination.range, {
+      ...prefixRange(`${this.key}/runs/`),
+      revision,
+    })) {
       const match = /\/(\d+)-(\d+)$/.exec(key);
       if (match !== null) runs.push([Number(match[1]), Number(match[2])]);
     }
@@ -98,9 +107,9 @@ export class Checkpoint {
     return runs.sort((a, b) => a[0] - b[0]);
   }
 
-  async allRuns(): Promise<Run[]> {
+  async allRuns(revision: number): Promise<Run[]> {
     const runs: Run[] = [
-      ...(await this.storedRuns()),
+      ...(await this.storedRuns(revision)),
       this.run,
       [this.modRevision, this.modRevision],
     ];
@@ -115,17 +124,21 @@ export class Checkpoint {
     const value = utf8(JSON.stringify({ version: VERSION, ...position, run }));
     const ended =
       continues || this.run[1] === 0 ? [] : [{ key: this.keyOf(this.run), value: EMPTY_BYTES }];
-    const { succeeded, header, responses } = await this.destination.txn({
-      compare: [newCompare({ key, target: CompareTarget.mod, modRevision })],
-      success: pack([...ended, { key, value }]),
-      failure: [newRequestOp({ requestRange: newRangeRequest({ key }) })],
-    });
+    this.isCommitting = true;
+    const { succeeded, header, responses } = await this.destination
+      .txn({
+        compare: [newCompare({ key, target: CompareTarget.mod, modRevision })],
+        success: pack([...ended, { key, value }]),
+        failure: [newRequestOp({ requestRange: newRangeRequest({ key }) })],
+      })
+      .catch((error: unknown) => {
+        this.isCommitting = false;
+        throw error;
+      });
+    this.isCommitting = false;
     const found = responses[0]?.responseRange?.kvs[0];
     if (!succeeded && !bytesEqual(found?.value ?? EMPTY_BYTES, value)) {
-      throw new Superseded(
-        ExitCode.error,
-        `the position in ${quote(key)} has changed: another migrate has taken over, or the destination was restored or cleared`,
-      );
+      throw new Superseded(key);
     }
     this.modRevision = found?.modRevision ?? header?.revision ?? 0;
     this.run = run;
@@ -135,14 +148,20 @@ export class Checkpoint {
   private parse(value: Uint8Array): Position & { run: Run } {
     try {
       const stored = JSON.parse(fromUtf8(value));
-      const numbers = [stored.revision, stored.run[0], stored.run[1]];
-      if (stored.version === VERSION && numbers.every(Number.isSafeInteger)) return stored;
+      const { revision, run, target = 0, keys = 0, versionMax = 0, newest = [], raft } = stored;
+      const isValid =
+        [revision, run[0], run[1], target, keys, versionMax].every(Number.isSafeInteger) &&
+        [stored.source, stored.prefix, stored.destinationPrefix].every(
+          (text) => typeof text === 'string',
+        ) &&
+        areWitnesses(newest) &&
+        (raft === undefined || isRaftMark(raft));
+      if (stored.version === VERSION && isValid) return stored;
     } catch {
       // Reported below, like any other foreign value.
     }
-    throw new Failure(
-      ExitCode.error,
-      `the destination key ${quote(this.key)} does not hold a migrate position of version ${VERSION}; choose another --state-key`,
+    throw new TransferError(
+      `the destination key ${quoteKey(this.key)} does not hold a migrate position of version ${VERSION}; choose another --state-key`,
     );
   }
 }

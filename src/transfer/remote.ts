@@ -1,9 +1,9 @@
 // One cluster of a transfer: retries temporary failures and names the cluster in permanent ones.
 
-import { Code } from '../../../base/errors.js';
-import { type Client, EtcdError, type RequestOptions } from '../../../client/client.js';
-import { backoffMs, isTemporary } from '../../../client/transient.js';
-import type { TxnRequest, TxnResponse } from '../../../wire/gen/etcdserverpb.js';
+import { Code } from '../base/errors.js';
+import { type Client, EtcdError, type RequestOptions } from '../client/client.js';
+import { backoffMs, isTemporary } from '../client/transient.js';
+import type { TxnRequest, TxnResponse } from '../wire/gen/etcdserverpb.js';
 import type { ReadRange } from './key-scan.js';
 
 export interface RetryOptions {

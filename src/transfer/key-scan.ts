@@ -1,7 +1,7 @@
 // Reads a range of keys at one revision, in pages whose size adapts to the values.
 
-import type { RangeRequest, RangeResponse } from '../../../wire/gen/etcdserverpb.js';
-import type { KeyValue } from '../../../wire/gen/mvccpb.js';
+import type { RangeRequest, RangeResponse } from '../wire/gen/etcdserverpb.js';
+import type { KeyValue } from '../wire/gen/mvccpb.js';
 
 export type ReadRange = (request: Partial<RangeRequest>) => Promise<RangeResponse>;
 

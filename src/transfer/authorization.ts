@@ -1,0 +1,144 @@
+// Decides whether evidence or the operator's flags justify what a synchronization would delete and
+// overwrite. It only reads, so a refusal leaves both clusters as they were.
+
+import { prefixRange } from '../client/keys.js';
+import type { Plan } from './comparison.js';
+import type { Continuity } from './continuity.js';
+import { horizonOf, type Position } from './position.js';
+import { isSwapped } from './endpoint-checks.js';
+import { scanKeys } from './key-scan.js';
+import type { MirrorOptions } from './mirror.js';
+import type { RaftSample } from './raft-mark.js';
+import { needsConsent, Refusal } from './refusal.js';
+import { hasReason } from './remote.js';
+import { quoteKey } from './transfer-error.js';
+import { wasWrittenAt } from './witnesses.js';
+
+export interface AuthorizationOptions extends MirrorOptions {
+  readonly stateKey: string;
+  readonly deletesExtra: boolean;
+  /** The operator accepts the source's history as it is at the start. */
+  readonly resyncs: boolean;
+  /** The operator's limit for deletions that continuity does not justify. Absent: no mass deletion. */
+  readonly deletesMax?: number | undefined;
+}
+
+/** The result of reading one source revision and the destination. */
+export interface Inspection {
+  readonly revision: number;
+  /** The source's cluster ID. */
+  readonly source: string;
+  readonly plan: Plan;
+  readonly sample: RaftSample | undefined;
+  /** Absent without a position to continue. */
+  readonly continuity: Continuity | undefined;
+}
+
+/** Throws a refusal unless the plan is justified. `isProven`: an earlier scan proved continuity. */
+export async function authorize(
+  options: AuthorizationOptions,
+  inspection: Inspection,
+  isProven: boolean,
+): Promise<void> {
+  const { plan, continuity } = inspection;
+  const refusal =
+    contradictionOf(options, inspection) ??
+    (isProven ? undefined : await doubtOf(options, inspection));
+  if (refusal !== undefined) throw refusal;
+  // Release 0.2.0 stored no revision during the first copy, and left such a position after a refusal.
+  const continues = continuity !== undefined && horizonOf(continuity.position) > 0;
+  if (!continues && !options.resyncs) await authorizeFirstCopy(options, plan);
+  authorizeDeletions(options, plan, plan.deleted - (continues ? plan.deletedOwn : 0));
+}
+
+export function contradictionOf(
+  options: AuthorizationOptions,
+  inspection: Inspection,
+): Refusal | undefined {
+  const { revision, source, plan, sample, continuity } = inspection;
+  if (continuity === undefined) return undefined;
+  const stored = continuity.position;
+  if (stored.prefix !== options.prefix || stored.destinationPrefix !== options.destinationPrefix) {
+    const prefixes = `from ${quoteKey(stored.prefix)} to ${quoteKey(stored.destinationPrefix)}`;
+    const reason = `the prefixes have changed: ${quoteKey(options.stateKey)} belongs to a migration ${prefixes}`;
+    return new Refusal('setup', reason, plan);
+  }
+  const replaced = (evidence: string, advice = ''): Refusal =>
+    new Refusal(
+      'history',
+      `the source does not continue the stored position (${evidence}): it was restored from a backup or replaced${advice}`,
+      plan,
+    );
+  if (source !== stored.source)
+    return replaced(
+      `its cluster ID is ${source}, not ${stored.source}`,
+      '; a second source needs another --state-key',
+    );
+  if (revision < horizonOf(stored))
+    return replaced(`its revision went back from ${horizonOf(stored)} to ${revision}`);
+  const evidence = continuity.contradiction(sample);
+  return evidence === undefined ? undefined : replaced(evidence);
+}
+
+async function doubtOf(
+  options: MirrorOptions,
+  { revision, plan, sample, continuity }: Inspection,
+): Promise<Refusal | undefined> {
+  if (continuity === undefined || continuity.isProven || plan.deletedOwn + plan.overwritten === 0)
+    return undefined;
+  const { position } = continuity;
+  const doubt =
+    continuity.doubt(sample, plan) ?? (await reusedRevision(options, position, revision));
+  if (doubt === undefined) return undefined;
+  const reason = `cannot prove that the source continues the stored position at revision ${horizonOf(position)}: ${doubt}`;
+  return new Refusal('history', reason, plan);
+}
+
+/** Looks outside the prefix for a key of the revision of the newest replicated write, which is gone. */
+async function reusedRevision(
+  { source, prefix }: MirrorOptions,
+  { newest }: Position,
+  revision: number,
+): Promise<string | undefined> {
+  const lastWrite = newest?.[0]?.[2];
+  if (prefix === '' || lastWrite === undefined) return undefined;
+  try {
+    for await (const kv of scanKeys(source.range, {
+      ...prefixRange(''),
+      revision,
+      keysOnly: true,
+    })) {
+      if (!kv.key.startsWith(prefix) && wasWrittenAt(kv, lastWrite))
+        return `its revision ${lastWrite} wrote ${quoteKey(kv.key)}, and what was replicated from that revision is gone`;
+    }
+  } catch (error) {
+    if (!hasReason(error, 'permissionDenied')) throw error;
+  }
+  return undefined;
+}
+
+async function authorizeFirstCopy(options: AuthorizationOptions, plan: Plan): Promise<void> {
+  if (!plan.isDestructive) return;
+  if (await isSwapped(options, options.stateKey)) {
+    const reason =
+      'the source was replicated from the destination, so the endpoints may be swapped';
+    throw new Refusal('swapped', reason, plan);
+  }
+  if (plan.overwritten === 0 || options.deletesExtra) return;
+  const reason =
+    'the destination has no stored position, and some of its keys differ from those of the source';
+  throw new Refusal('setup', reason, plan);
+}
+
+function authorizeDeletions(
+  { deletesMax, prefix }: AuthorizationOptions,
+  plan: Plan,
+  deleted: number,
+): void {
+  if (deletesMax === undefined ? !needsConsent(deleted, plan) : deleted <= deletesMax) return;
+  const cause =
+    plan.sourceKeys === 0 ? `the source has no keys under ${quoteKey(prefix)}, and ` : '';
+  const limit =
+    deletesMax === undefined ? 'needs --max-deletes' : `exceeds --max-deletes=${deletesMax}`;
+  throw new Refusal('deletions', `${cause}deleting ${deleted} destination keys ${limit}`, plan);
+}

@@ -1,0 +1,15 @@
+// The errors that end a transfer with a message for the operator.
+
+import { fromLatin1 } from '../base/bytes.js';
+import { quoteBytes } from '../wire/quote-bytes.js';
+
+const QUOTED_BYTES_MAX = 200;
+
+export class TransferError extends Error {}
+
+/** The arguments contradict each other or the clusters, and no flag overrides that. */
+export class InvalidTransfer extends TransferError {}
+
+export function quoteKey(key: string): string {
+  return quoteBytes(fromLatin1(key.slice(0, QUOTED_BYTES_MAX)));
+}
