@@ -11,6 +11,7 @@
 //   --tenants              only tenants and counters
 //   --scaling              only joins, replacements and read replicas
 //   --backup               only continuous backup and restore
+//   --migration            only `migrate`, with restored, re-created and compacted clusters
 //   --seam direct|network  for members alone; otherwise each seed draws its own
 //   --leases               the simulation of leases in place of the one of keys; with --cluster
 //                          that of leases in a cluster
@@ -26,6 +27,7 @@ import { nodeClock } from '../host/node/node-clock.js';
 import { simulateClusterLeases } from './cluster-leases.js';
 import { simulateCluster } from './cluster-simulation.js';
 import { simulateLeases } from './lease-simulation.js';
+import { simulateMigration } from './migration-simulation.js';
 import { simulateScaling } from './scaling-simulation.js';
 import { simulateBackup } from './backup-simulation.js';
 import { simulateSessions } from './session-simulation.js';
@@ -54,6 +56,7 @@ interface Flags {
   readonly seam: Seam | undefined;
   readonly isAboutBackup: boolean;
   readonly isAboutLeases: boolean;
+  readonly isAboutMigration: boolean;
   readonly isAboutScaling: boolean;
   readonly isAboutSessions: boolean;
   readonly isAboutTenants: boolean;
@@ -91,6 +94,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--trace',
   '--backup',
   '--leases',
+  '--migration',
   '--scaling',
   '--sessions',
   '--tenants',
@@ -135,6 +139,7 @@ function parseFlags(args: readonly string[]): Flags | string {
     secondsMax,
     isTraced,
     seam,
+    isAboutMigration: args.includes('--migration'),
     isAboutScaling: args.includes('--scaling'),
     isAboutSessions,
     isAboutTenants: args.includes('--tenants'),
@@ -178,6 +183,7 @@ async function runSeed(seed: number, flags: Flags): Promise<SimulationResult[]> 
     (isAlone ?? seed % ALONE_EACH === 0)
       ? simulate({ ...options, ...(seam && { seam }) })
       : simulateCluster({ ...options, ...(isUnrest && { isUnrest }) });
+  if (flags.isAboutMigration) return runChecked(seed, () => simulateMigration(options));
   if (flags.isAboutScaling) return runChecked(seed, () => simulateScaling(options));
   if (flags.isAboutBackup) return runChecked(seed, () => simulateBackup(options));
   if (flags.isAboutTenants) return runChecked(seed, () => simulateTenants(options));

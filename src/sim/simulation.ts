@@ -47,7 +47,15 @@ export interface SimulationResult {
   readonly seed: number;
   readonly members: number;
   /** 'messages', 'bytes': what the members of a cluster exchange. */
-  readonly seam: Seam | 'messages' | 'bytes' | 'sessions' | 'tenants' | 'scaling' | 'backup';
+  readonly seam:
+    | Seam
+    | 'messages'
+    | 'bytes'
+    | 'sessions'
+    | 'tenants'
+    | 'scaling'
+    | 'backup'
+    | 'migration';
   /** undefined: every promise was kept. */
   readonly failure: string | undefined;
   readonly events: number;

@@ -4,6 +4,7 @@
 
 import { ACCESS_BUGS } from './access-bugs.js';
 import type { Bug } from './bug.js';
+import { MIGRATION_BUGS } from './migration-bugs.js';
 import { RAFT_BUGS } from './raft-bugs.js';
 import { SESSION_BUGS } from './session-bugs.js';
 import { STATE_BUGS } from './state-bugs.js';
@@ -168,5 +169,6 @@ export const BUGS: readonly Bug[] = [
   ...RAFT_BUGS,
   ...STATE_BUGS,
   ...ACCESS_BUGS,
+  ...MIGRATION_BUGS,
   ...SESSION_BUGS,
 ];

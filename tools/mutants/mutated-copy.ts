@@ -16,6 +16,7 @@ const MODULES: Readonly<Record<Bug['simulation'], string>> = {
   cluster: 'cluster-simulation.ts',
   'cluster unrest': 'cluster-simulation.ts',
   'cluster leases': 'cluster-leases.ts',
+  migration: 'migration-simulation.ts',
   sessions: 'session-simulation.ts',
 };
 
@@ -81,6 +82,10 @@ function edited(source: string, { file, find, replace, times = 1 }: Edit): strin
 
 async function simulationIn(path: string, kind: Bug['simulation']): Promise<RunSeed> {
   const loaded = await import(pathToFileURL(path).href);
+  if (kind === 'migration') {
+    const { simulateMigration }: typeof import('../../src/sim/migration-simulation.js') = loaded;
+    return async (seed) => (await simulateMigration({ seed })).failure;
+  }
   if (kind === 'sessions') {
     const { simulateSessions }: typeof import('../../src/sim/session-simulation.js') = loaded;
     return async (seed) => (await simulateSessions({ seed })).failure;

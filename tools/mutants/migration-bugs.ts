@@ -1,0 +1,34 @@
+// Mutants in which `migrate` destroys the last copy of data, or stops without need.
+
+import type { Bug } from './bug.js';
+
+export const MIGRATION_BUGS: readonly Bug[] = [
+  {
+    name: 'migration: a restore with --bump-revision passes for a compaction',
+    mistake: 'the same cluster ID and a higher revision are taken as proof of the same history',
+    simulation: 'migration',
+    edits: [
+      {
+        file: 'src/transfer/continuity.ts',
+        find: 'const broken = raft && sample && discontinuityOf(raft, sample);',
+        replace: 'const broken = undefined;',
+      },
+    ],
+    says: /^migrate destroyed/,
+    seed: 2,
+  },
+  {
+    name: 'migration: the Raft relations alone prove continuity',
+    mistake: 'a restored cluster is assumed never to catch up with the old term and index',
+    simulation: 'migration',
+    edits: [
+      {
+        file: 'src/transfer/continuity.ts',
+        find: 'return broken ?? this.difference ?? (isExplained ? undefined : this.missingText());',
+        replace: 'return broken;',
+      },
+    ],
+    says: /^migrate (destroyed|neither)/,
+    seed: 3,
+  },
+];
