@@ -28,6 +28,12 @@ export type Run = readonly [first: number, last: number];
 
 export const STATE_PREFIX = '__etcd-ts/migrate/';
 const VERSION = 1;
+const NO_EVIDENCE = {
+  target: undefined,
+  keys: undefined,
+  newest: undefined,
+  versionMax: undefined,
+};
 
 export class Superseded extends TransferError {
   constructor(key: string) {
@@ -121,7 +127,9 @@ export class Checkpoint {
     const { key, modRevision } = this;
     const continues = modRevision === this.run[1] + 1;
     const run: Run = [continues ? this.run[0] : modRevision, modRevision];
-    const value = utf8(JSON.stringify({ version: VERSION, ...position, run }));
+    const value = utf8(
+      JSON.stringify({ version: VERSION, ...position, evidenceBy: position.writer, run }),
+    );
     const ended =
       continues || this.run[1] === 0 ? [] : [{ key: this.keyOf(this.run), value: EMPTY_BYTES }];
     this.isCommitting = true;
@@ -156,7 +164,9 @@ export class Checkpoint {
         ) &&
         areWitnesses(newest) &&
         (raft === undefined || isRaftMark(raft));
-      if (stored.version === VERSION && isValid) return stored;
+      // Release 0.2.0 replaces `writer`, and keeps the fields that it does not know without updating them.
+      const outdated = stored.evidenceBy === stored.writer ? {} : NO_EVIDENCE;
+      if (stored.version === VERSION && isValid) return { ...stored, ...outdated };
     } catch {
       // Reported below, like any other foreign value.
     }

@@ -35,7 +35,7 @@ export const BOOTSTRAP_MARK: RaftMark = { term: 0, index: 0, revision: 1, voters
 
 const ATTEMPTS_MAX = 8;
 
-/** Returns undefined if the cluster withholds its status: older Go etcd shows it only to root. */
+/** Returns undefined if the cluster denies this user its status or its member list. */
 export async function sampleRaft(remote: Remote, prefix: string): Promise<RaftSample | undefined> {
   try {
     return await sample(remote, prefixRange(prefix).key);

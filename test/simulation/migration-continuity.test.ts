@@ -318,6 +318,25 @@ scenario(
   },
 );
 
+scenario(
+  'evidence that release 0.2.0 has carried along without updating is ignored',
+  async (stage) => {
+    const { kv } = stage.destination.client;
+    await stage.replicate();
+    const { keys, newest, versionMax } = (await kv.get(STATE_KEY))?.json() ?? assert.fail();
+    await stage.fill(24, 26, 'new');
+    await stage.succeeds();
+    const stored = (await kv.get(STATE_KEY)) ?? assert.fail();
+    const position = stored.json();
+    const run = [position.run[0], stored.modRevision];
+    await kv.put(
+      STATE_KEY,
+      JSON.stringify({ ...position, keys, newest, versionMax, run, writer: '0.2.0' }),
+    );
+    await stage.succeeds();
+  },
+);
+
 scenario('make-mirror stops at a restored source that has its last change', async (stage) => {
   const { cluster, source } = stage;
   await stage.fill(0, 5);
