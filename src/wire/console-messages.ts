@@ -31,6 +31,8 @@ export interface MemberStatus {
   readonly dbSizeQuota: number;
   /** A learner that runs with --read-replica. Only the member itself knows this. */
   readonly isReadReplica?: boolean;
+  /** The members that it lists. */
+  readonly memberIds?: readonly string[];
   /** The lines of /metrics that diagnosis reads. */
   readonly metrics: string;
 }
@@ -52,6 +54,7 @@ export interface MemberReport {
 
 export interface ClusterReport {
   readonly localId: string;
+  readonly clusterId?: string;
   readonly nowMs: number;
   readonly members: readonly MemberReport[];
   readonly alarms: readonly { readonly memberId: string; readonly kind: string }[];

@@ -12,7 +12,7 @@ import { MemberProcess } from '../e2e/member-process.js';
 import { Operator } from '../e2e/operator.js';
 import { temporaryFolder } from '../interop/folders.js';
 
-const FLAGS = ['--election-timeout=800', '--max-learners=3', '--bcrypt-cost=4'];
+const FLAGS = ['--election-timeout=800', '--bcrypt-cost=4'];
 const SECRET = 'the value as it was written';
 
 export class World {
@@ -91,6 +91,7 @@ export class World {
       await this.operator.run(`etcdctl ${line}`);
     this.account = { user: 'root', password: 'root' };
     this.operator.connectionFlags = '--user=root:root';
+    this.operator.joinFlags = '--join-user=root --join-password=root';
   }
 
   async idOf(member: MemberProcess): Promise<string> {

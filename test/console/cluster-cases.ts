@@ -78,7 +78,9 @@ export const CLUSTER_CASES: Cases = {
     await page.go('#cluster');
     await page.read('.pulse', 'Database full');
     await page.read('.alarm', 'The database of b, c is full');
-    await page.click('.alarm button', 'Compact');
+    await page.read('.alarm', 'below their quotas');
+    assert.deepEqual(await page.readAll('.alarm .actions button'), ['Defragment', 'Disarm alarm']);
+    await page.click('button', 'Compact');
     await page.submit('Compact');
     await page.read('.notice', 'Compacted revision');
     await assert.rejects(client.kv.get('a', { revision: 2 }), { reason: 'compacted' });
@@ -144,7 +146,7 @@ export const CLUSTER_CASES: Cases = {
       incident,
       new RegExp(`ID ${hexOf(ids[2])} · Last contact \\d+ s ago.*Next step`, 's'),
     );
-    await page.read('.finding', `etcdctl member remove ${hexOf(ids[2])}`);
+    await page.read('.finding', 'systemctl start etcd  # on member c');
     await page.assertAccessible();
     await page.go('#cluster');
     await page.clickInRow('', hexOf(ids[1]), 'Remove');
@@ -159,7 +161,7 @@ export const CLUSTER_CASES: Cases = {
     await page.reload();
     assert.match(
       await page.read('.incident', 'reaches 1 of 3 voters'),
-      /Restart the members.*--force-new-cluster/s,
+      /Restart the members.*Member a has revision \d+.*--force-new-cluster/s,
     );
     assert.deepEqual(await page.readAll('tbody code'), ids.map(hexOf));
     await page.read('.chart canvas');

@@ -29,6 +29,10 @@ export const ROUTE_CASES: Cases = {
       assert.match(await send('POST', `${url}/console/${name}`, own), /^405/);
     }
     assert.match(await send('GET', `${url}/console/history?after=x`, root), /^400.*after=/);
+    const hash = `${url}/console/hash?member=`;
+    assert.match(await send('GET', `${hash}${ids[1]}&revision=0`, root), /^200.*"hash":\d/);
+    assert.match(await send('GET', `${hash}${ids[1]}`, root), /^400.*revision=NUMBER/);
+    assert.match(await send('GET', `${hash}1&revision=0`, root), /^404.*member not found/);
     for (const name of WRITES) {
       const route = `${url}/console/${name}?member=`;
       assert.match(await send('POST', route + ids[0], root), /^403.*cross-site/);
@@ -90,6 +94,8 @@ export const ROUTE_CASES: Cases = {
           headers === limited ? /^200/ : error,
         );
       }
+      const hash = `${url}/console/hash?member=${ids[1]}&revision=0`;
+      assert.match(await send('GET', hash, headers), error);
       for (const name of WRITES) {
         const path = `/console/${name}?member=${ids[1]}`;
         assert.match(await send('POST', url + path, { ...headers, ...OWN_PAGE }), error);

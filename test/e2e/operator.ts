@@ -19,6 +19,8 @@ const BOOTSTRAP_FLAG = /^--(initial-cluster|discovery|join|read-replica)/;
 export class Operator {
   /** Added to every etcdctl command, such as `--user=root:root`. */
   connectionFlags = '';
+  /** Added to every --join, such as `--join-user=root`. */
+  joinFlags = '';
   /** Values for placeholders other than DATA_DIR and FLAGS. */
   placeholders: Record<string, string> = {};
   /** Members that have not started yet, for lines that end in `# on a new host`. */
@@ -90,7 +92,8 @@ export class Operator {
 
   private async start(member: MemberProcess, command: string): Promise<void> {
     if (command === 'systemctl start etcd') return member.spawn();
-    const words = await this.run(command.replace('etcd FLAGS', "printf '%s\\n'"), member);
+    const line = command.includes('--join ') ? `${command} ${this.joinFlags}` : command;
+    const words = await this.run(line.replace('etcd FLAGS', "printf '%s\\n'"), member);
     member.spawn(words.split('\n').filter(Boolean), BOOTSTRAP_FLAG);
   }
 
@@ -120,7 +123,7 @@ export class Operator {
     const env = { PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` };
     return new Promise((resolve) => {
       const options = { cwd: this.folder, env, timeout: TIMEOUT_MS };
-      execFile('bash', ['-c', line], options, (error, stdout, stderr) =>
+      execFile('bash', ['--norc', '-c', line], options, (error, stdout, stderr) =>
         resolve({ code: error ? (error.code ?? error.signal) : 0, stdout, stderr }),
       );
     });

@@ -34,6 +34,7 @@ export function localStatus(server: ConsoleServer): MemberStatus {
     dbSizeInUse: backend.sizeInUseBytes(),
     dbSizeQuota: server.quotaBytesShown,
     isReadReplica: server.replica !== undefined && membership.isLocalLearner(),
+    memberIds: membership.members().map(({ id }) => String(id)),
     metrics: server.metrics.registry.page(DIAGNOSED_METRICS).replace(/^#.*\n/gm, ''),
   };
 }
@@ -73,7 +74,8 @@ export class PeerReport {
       this.probe(record, (probe) => {
         if (members.push(this.describe(record, probe)) < records.length) return;
         const nowMs = Math.floor(server.host.clock.wallUs() / 1000);
-        const report = { localId: String(server.localId), nowMs, members, alarms };
+        const ids = { localId: String(server.localId), clusterId: String(server.clusterId) };
+        const report = { ...ids, nowMs, members, alarms };
         this.cached = report;
         server.host.timers.after(CONSOLE_REPORT_CACHE_MS, () => {
           this.cached = undefined;

@@ -6,11 +6,12 @@
 import type { Identity } from '../../auth/identity.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, etcdError } from '../../base/errors.js';
-import { CONSOLE_RELAY_TIMEOUT_MS } from '../../base/limits.js';
+import { CONSOLE_HASH_TIMEOUT_MS, CONSOLE_RELAY_TIMEOUT_MS } from '../../base/limits.js';
 import { hex, type MemberId } from '../../base/units.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { plainError } from '../../rpc/http/plain-error.js';
+import { askHash } from '../../server/maintenance/peer-hashes.js';
 import { encodeMoveLeaderRequest } from '../../wire/gen/etcdserverpb.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import {
@@ -40,6 +41,10 @@ const CROSS_SITE = etcdError(
 );
 const WRONG_RECIPIENT = etcdError(Code.failedPrecondition, 'the request is for another member');
 const NO_MEMBER = etcdError(Code.invalidArgument, 'the query must be member=ID, in decimal');
+const NO_HASH_QUERY = etcdError(
+  Code.invalidArgument,
+  'the query must be member=ID&revision=NUMBER, in decimal',
+);
 
 export function addConsoleRoutes(routes: HttpRoutes, ports: ConsolePorts): void {
   const { server } = ports;
@@ -65,6 +70,11 @@ export function addConsoleRoutes(routes: HttpRoutes, ports: ConsolePorts): void 
     }
     const samples = history.samples.filter(({ timeMs }) => timeMs > Number(afterMs[1] ?? 0));
     sendJson(exchange, { samples });
+  });
+  add('GET', 'hash', (exchange, identity) => {
+    const error = server.state.auth.rootRefusal(identity);
+    if (error !== undefined) sendStatus(exchange, error);
+    else sendHash(ports, exchange);
   });
   for (const action of ACTIONS) {
     add('POST', action, (exchange, identity) => {
@@ -112,6 +122,23 @@ function withMember(
   if (digits === undefined) sendStatus(exchange, NO_MEMBER);
   else if (server.state.membership.member(BigInt(digits))) run(BigInt(digits));
   else sendStatus(exchange, Errors.memberNotFound);
+}
+
+/** The peer port also serves the hashes of learners and Go etcd members. */
+function sendHash({ server }: ConsolePorts, exchange: HttpExchange): void {
+  const [, id, digits] = /^member=(\d{1,20})&revision=(\d{1,15})$/.exec(exchange.query) ?? [];
+  const member = id === undefined ? undefined : server.state.membership.member(BigInt(id));
+  if (member === undefined) {
+    sendStatus(exchange, id === undefined ? NO_HASH_QUERY : Errors.memberNotFound);
+    return;
+  }
+  const { askPeer, log, clusterId } = server;
+  const question = { askPeer, log, clusterId, timeoutMs: CONSOLE_HASH_TIMEOUT_MS };
+  const pending = askHash(question, { member, revision: Number(digits) }, (result) => {
+    if (typeof result !== 'string') sendJson(exchange, result);
+    else sendStatus(exchange, { code: Code.unavailable, message: result });
+  });
+  exchange.onClose(() => pending.cancel());
 }
 
 function perform(

@@ -70,7 +70,6 @@ const CASES = {
   'at the quota': [[status({ dbBytes: 9.5e8 })], 'critical space'],
   'no quota': [[status({ dbBytes: 9e9, dbInUseBytes: 9e9, quotaBytes: -1 })], ''],
   fragmented: [[status({ dbBytes: 2e8 })], 'warning space'],
-  corrupt: [[status({ alarms: [{ memberId: 'b', type: 'CORRUPT' }] })], 'critical alarms'],
   'never compacted': [[history({})], 'warning compaction'],
   'keys written once': [[history({ keys_total: 45_000 })], ''],
   'compacted yesterday': [[history({ compact_revision: 2, db_compaction_last: 99 * 86_400 })], ''],
@@ -110,6 +109,13 @@ for (const [name, [changes, expected]] of Object.entries(CASES)) {
     for (const { fix, commands } of problems) assert.ok(fix && commands.length > 0);
   });
 }
+
+test('a CORRUPT alarm alone is no reason to remove a member', () => {
+  const problems = problemsOf([status({ alarms: [{ memberId: 'b', type: 'CORRUPT' }] })]);
+  const [{ severity, check, fix, commands }, ...more] = problems;
+  assert.deepEqual([severity, check, commands, more], ['critical', 'alarms', undefined, []]);
+  assert.match(fix, /unknown which data is damaged/);
+});
 
 test('certificates become a warning, then critical', () => {
   const certificates = [31, 30, 7, -1].map((days) => ({

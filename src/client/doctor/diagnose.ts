@@ -2,14 +2,29 @@
 
 import { backup } from './backup-checks.js';
 import type { ClusterFacts, Finding, Observation } from './facts.js';
+import { consistency } from './consistency-checks.js';
 import { certificates, lag, quorum, versions } from './member-checks.js';
-import { alarms, compaction, disk, space } from './storage-checks.js';
+import { recovery } from './recovery-checks.js';
+import { space } from './space-checks.js';
+import { alarms, compaction, disk } from './storage-checks.js';
 
-const CHECKS = { quorum, alarms, lag, disk, space, compaction, versions, certificates, backup };
+const CHECKS = {
+  quorum,
+  recovery,
+  consistency,
+  alarms,
+  lag,
+  disk,
+  space,
+  compaction,
+  versions,
+  certificates,
+  backup,
+};
 
-/** Each check has at least one finding. If no member has a status, only certificates are checked. */
+/** Each check except `recovery` has at least one finding. Most need the status of some member. */
 export function diagnose(facts: ClusterFacts): Finding[] {
-  const checks = facts.members.some(({ status }) => status) ? CHECKS : { certificates };
+  const checks = facts.members.some(({ status }) => status) ? CHECKS : { recovery, certificates };
   return Object.entries(checks).flatMap(([check, run]) =>
     run(facts).map((observation) => ({ check, ...observation })),
   );

@@ -22,12 +22,20 @@ export interface MemberFacts {
   readonly id: string;
   readonly name: string;
   readonly isLearner: boolean;
+  readonly isReadReplica?: boolean | undefined;
+  /** False for Go etcd, and if it is unknown. */
+  readonly isEtcdTs?: boolean | undefined;
+  readonly peerUrls?: readonly string[] | undefined;
+  /** The members that it lists itself. */
+  readonly memberIds?: readonly string[] | undefined;
   /** It responded, or a member that responded has a peer connection to it. */
   readonly isUp: boolean;
   readonly endpoint?: string | undefined;
   /** Why its endpoint returned no status. */
   readonly error?: string | undefined;
   readonly status?: MemberStatus | undefined;
+  /** From a few seconds before `status`. */
+  readonly earlierStatus?: MemberStatus | undefined;
   /** For a member without a status. */
   readonly version?: string | undefined;
   /** Entries that it lacks although they were committed at least a second ago. */
@@ -46,8 +54,53 @@ export interface CertificateFacts {
   readonly expiresMs: number | undefined;
 }
 
+export interface MemberHash {
+  readonly hash: number;
+  readonly compactRevision: number;
+  readonly currentRevision: number;
+}
+
+export interface HashRound {
+  readonly revision: number;
+  /** By member ID. */
+  readonly hashes: ReadonlyMap<string, MemberHash>;
+}
+
+export interface HashFacts {
+  /** The highest revision first. */
+  readonly rounds: readonly HashRound[];
+  /** Why a member is missing from a round, by member ID. */
+  readonly errors: ReadonlyMap<string, string>;
+}
+
+/** The sizes of all keys and values. */
+export interface UsageFacts {
+  readonly keys: number;
+  readonly liveBytes: number;
+  /** Go etcd cannot report it. */
+  readonly historyBytes: number | undefined;
+}
+
+/** The newest restorable point of a backup. */
+export interface ArchiveFacts {
+  readonly url: string;
+  readonly timeline: string;
+  readonly appliedIndex: number;
+  readonly revision: number;
+  readonly timeMs: number;
+  /** It comes from the members' metrics, so the archive may have grown since. */
+  readonly isReported?: boolean;
+  readonly keyFile?: string;
+}
+
 export interface ClusterFacts {
   readonly nowMs: number;
+  /** Hexadecimal. */
+  readonly clusterId?: string | undefined;
+  readonly hashes?: HashFacts | undefined;
+  readonly usage?: UsageFacts | undefined;
+  /** A string says why it could not be read. */
+  readonly archive?: ArchiveFacts | string | undefined;
   readonly members: readonly MemberFacts[];
   /** Undefined if they were not inspected. */
   readonly certificates?: readonly CertificateFacts[];
@@ -66,6 +119,20 @@ export interface Observation {
 
 export interface Finding extends Observation {
   readonly check: string;
+}
+
+export function hasLeader(members: readonly MemberFacts[]): boolean {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  // A learner never campaigns, so it keeps reporting a leader that is gone.
+  const trustsLearners = voters.some(({ isUp }) => isUp) && !voters.some(({ status }) => status);
+  return (trustsLearners ? members : voters).some(({ status }) => status?.hasLeader);
+}
+
+/** The IDs that the alarms of this type name, as the most recent member knows them. */
+export function alarmedIds(members: readonly MemberFacts[], type: string): string[] {
+  const statuses = members.flatMap(({ status }) => status ?? []);
+  const [newest] = statuses.sort((a, b) => b.appliedIndex - a.appliedIndex);
+  return newest?.alarms.flatMap((alarm) => (alarm.type === type ? alarm.memberId : [])) ?? [];
 }
 
 /** Unlike the Status RPC, metrics need no login, and a login needs a quorum. */

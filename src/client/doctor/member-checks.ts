@@ -1,6 +1,12 @@
 // The checks of `diagnose` that concern the members: quorum, lag, versions and certificates.
 
-import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
+import { JOIN_CREDENTIALS, servingVoters, startCommand, urlsOf } from './commands.js';
+import {
+  type ClusterFacts,
+  hasLeader as isLed,
+  type MemberFacts,
+  type Observation,
+} from './facts.js';
 import { labelOf, notChecked, orPassed } from './wording.js';
 import { jsonTime } from '../../wire/http-text.js';
 
@@ -14,10 +20,7 @@ const STATUS = 'etcdctl endpoint status --cluster -w table';
 
 export function quorum({ members }: ClusterFacts): Observation[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
-  // A learner never campaigns, so it keeps reporting a leader that is gone.
-  const trustsLearners = voters.some(({ isUp }) => isUp) && !voters.some(({ status }) => status);
-  const witnesses = trustsLearners ? members : voters;
-  const hasLeader = witnesses.some(({ status }) => status?.hasLeader);
+  const hasLeader = isLed(members);
   return [margin(voters, hasLeader), ...members.flatMap((one) => contact(one, hasLeader))];
 }
 
@@ -28,12 +31,13 @@ function margin(voters: readonly MemberFacts[], hasLeader: boolean): Observation
   const needed = Math.floor(voters.length / 2) + 1;
   const spare = up.length - needed;
   const count = `${up.length} of ${voters.length} voters up, ${needed} needed`;
+  const starts = voters.filter(({ isUp }) => !isUp).map(startCommand);
   if (!hasLeader && spare < 0) {
     return {
       severity: 'critical',
       message: `No quorum: ${count}.`,
-      fix: 'Start or reconnect the missing members. Only if a majority is permanently lost, start the most recent survivor once with its usual flags, except --join and --read-replica, and:',
-      commands: ['etcd --force-new-cluster'],
+      fix: 'Start or reconnect the missing members with their data, which loses nothing:',
+      commands: starts,
     };
   }
   if (!hasLeader || spare < 0) {
@@ -50,15 +54,17 @@ function margin(voters: readonly MemberFacts[], hasLeader: boolean): Observation
     return {
       severity: 'critical',
       message,
-      fix: 'Start or reconnect the missing members, then confirm:',
-      commands: [STATUS],
+      fix: 'Start or reconnect the missing members with their data:',
+      commands: starts.length > 0 ? starts : ['etcdctl member list'],
     };
   }
   return {
     severity: voters.length === 1 ? 'info' : 'warning',
     message,
-    fix: 'For fault tolerance, run three voters. Start each new one with its own name and URLs and:',
-    commands: ['etcd --join ENDPOINTS'],
+    fix: `For fault tolerance, run three voters. FLAGS give each new one its own name, URLs and data directory; ${JOIN_CREDENTIALS}:`,
+    commands: Array(3 - voters.length).fill(
+      `etcd FLAGS --join ${urlsOf(servingVoters(voters))}  # on a new host`,
+    ),
   };
 }
 
@@ -75,10 +81,11 @@ function contact(facts: MemberFacts, hasLeader: boolean): Observation[] {
   ];
   if (!isUp) {
     const text = `is unreachable${error ? `: ${error}` : ''}`;
-    // A removal needs a quorum.
-    return hasLeader
-      ? warn(text, 'Start it. If it is permanently lost:', `etcdctl member remove ${member}`)
-      : warn(text, 'Start it on its host, for example:', 'systemctl start etcd');
+    // Silence does not show that its data is lost. A replacement needs a quorum.
+    const replace = hasLeader
+      ? ' If its log says that its data is damaged or of another history, or the data is lost, start it on an empty directory with --join and --join-replace instead.'
+      : '';
+    return warn(text, `Start it, but only with its data.${replace}`, startCommand(facts));
   }
   if (error !== undefined) {
     const fix = 'Check its --advertise-client-urls, or add a reachable URL to --endpoints:';

@@ -1,12 +1,12 @@
-// The checks of `diagnose` that concern the data: alarms, space, compaction and disks.
+// The checks of `diagnose` that concern the data: alarms, compaction and disks.
 
-import { sizeText } from '../../base/quantities.js';
-import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
-import { labelOf, NO_METRICS, notChecked, orPassed, secondsText, shellWord } from './wording.js';
+import { corruptAlarm } from './consistency-checks.js';
+import { consistencyOf } from './consistency.js';
+import { onHostOf } from './commands.js';
+import { type ClusterFacts, hasLeader, type MemberFacts, type Observation } from './facts.js';
+import { compactCommand, noSpaceAlarm } from './space-checks.js';
+import { labelOf, NO_METRICS, notChecked, orPassed, secondsText } from './wording.js';
 
-const QUOTA_WARNING = 0.8;
-const QUOTA_CRITICAL = 0.95;
-const FRAGMENTED_BYTES = 100_000_000;
 const HISTORY_REVISIONS = 10_000;
 const COMPACTION_AGE_SECONDS = 2 * 86_400;
 /** The limits are bucket bounds. Fewer samples than DISK_SAMPLES have no meaningful p99. */
@@ -17,64 +17,12 @@ const DISK_TIMES = [
 const DISK_SAMPLES = 100;
 const RECENT_DISK_SAMPLES = 2;
 
-function compactCommand(members: readonly MemberFacts[]): string {
-  return `etcdctl compaction --physical ${Math.max(...members.map(({ status }) => status?.revision ?? 0))}`;
+export function alarms(facts: ClusterFacts): Observation[] {
+  return orPassed([...corruptAlarm(facts), ...noSpaceAlarm(facts)], 'No alarm is active.');
 }
 
-function defragCommand(endpoint: string | undefined): string {
-  const target = endpoint === undefined ? '--cluster' : `--endpoints ${shellWord(endpoint)}`;
-  return `etcdctl defrag ${target} --command-timeout 10m`;
-}
-
-export function alarms({ members }: ClusterFacts): Observation[] {
-  const statuses = members.flatMap(({ status }) => status ?? []);
-  const [newest] = statuses.sort((a, b) => b.appliedIndex - a.appliedIndex);
-  const problems = newest.alarms.map(({ memberId: member, type }): Observation => {
-    const label = labelOf(members.find(({ id }) => id === member) ?? { id: member, name: '' });
-    const isFull = type === 'NOSPACE';
-    const repair = isFull
-      ? [compactCommand(members), defragCommand(undefined)]
-      : [`etcdctl member remove ${member}`];
-    return {
-      severity: 'critical',
-      member,
-      message: `${label} has a ${type} alarm, so the cluster rejects writes.`,
-      fix: isFull
-        ? 'Discard the history, shrink the files and disarm the alarm:'
-        : 'Confirm the mismatch with etcdctl endpoint hashkv --cluster, then replace the member:',
-      commands: [...repair, 'etcdctl alarm disarm'],
-    };
-  });
-  return orPassed(problems, 'No alarm is active.');
-}
-
-export function space({ members }: ClusterFacts): Observation[] {
-  const problems = members.flatMap((one): Observation[] => {
-    if (one.status === undefined) return [];
-    const { dbBytes, dbInUseBytes, quotaBytes } = one.status;
-    const shareOf = (bytes: number): number => (quotaBytes > 0 ? bytes / quotaBytes : 0);
-    const share = shareOf(dbBytes);
-    const freeBytes = dbBytes - dbInUseBytes;
-    if (share < QUOTA_WARNING && freeBytes < Math.max(FRAGMENTED_BYTES, dbBytes / 2)) return [];
-    const ofQuota = share > 0 ? ` (${Math.round(100 * share)}% of its quota)` : '';
-    const isDefragEnough = shareOf(dbInUseBytes) < QUOTA_WARNING;
-    return [
-      {
-        severity: share >= QUOTA_CRITICAL ? 'critical' : 'warning',
-        member: one.id,
-        message: `${labelOf(one)} has a ${sizeText(dbBytes)} database${ofQuota}, of which ${sizeText(freeBytes)} is free.`,
-        fix: isDefragEnough
-          ? 'Shrink the file. A Go etcd member blocks requests meanwhile:'
-          : 'Raise --quota-backend-bytes, or delete keys and compact. To see what uses the space:',
-        commands: [isDefragEnough ? defragCommand(one.endpoint) : 'etcdctl du --depth 2'],
-      },
-    ];
-  });
-  const largest = Math.max(...members.map(({ status }) => status?.dbBytes ?? 0));
-  return orPassed(problems, `The largest database file is ${sizeText(largest)}.`);
-}
-
-export function compaction({ members, nowMs }: ClusterFacts): Observation[] {
+export function compaction(facts: ClusterFacts): Observation[] {
+  const { members, nowMs } = facts;
   const all = members.flatMap(({ metrics }) => metrics ?? []);
   if (all.length === 0) return notChecked(NO_METRICS);
   const valuesOf = (name: string): number[] => all.map((metrics) => metrics.value(name) ?? 0);
@@ -88,12 +36,19 @@ export function compaction({ members, nowMs }: ClusterFacts): Observation[] {
   const isLong = revisions > HISTORY_REVISIONS + highest('keys_total');
   const message = `Revisions of history: ${revisions}.`;
   if (!isLong || (compacted > 0 && !isOverdue)) return [{ severity: 'ok', message }];
+  // The history may be needed to repair an incident, and the NOSPACE advice has its own compaction.
+  const isCalm =
+    hasLeader(members) &&
+    members.every(({ status }) => !status?.alarms.length) &&
+    consistencyOf(facts).conflicts.length === 0;
+  const fix = 'Start the members with --auto-compaction-retention 1h';
   return [
     {
       severity: 'warning',
       message: `${message} No compaction has ${compacted > 0 ? 'run for two days' : 'ever run'}.`,
-      fix: 'Start the members with --auto-compaction-retention 1h. To discard the history now:',
-      commands: [compactCommand(members)],
+      ...(isCalm
+        ? { fix: `${fix}. To discard the history now:`, commands: [compactCommand(members)] }
+        : { fix: `${fix}, once the critical findings are resolved.` }),
     },
   ];
 }
@@ -126,7 +81,7 @@ export function disk({ members }: ClusterFacts): Observation[] {
         member: one.id,
         message: `${labelOf(one)} has a slow disk: ${times.join(', and ')}.`,
         fix: 'Give it a faster or dedicated disk. On a shared one, raise its I/O priority:',
-        commands: ['ionice -c2 -n0 -P PROCESS_GROUP'],
+        commands: [onHostOf(one, 'ionice -c2 -n0 -p $(ls /proc/PROCESS_ID/task)')],
       },
     ];
   });

@@ -7,6 +7,18 @@ export function labelOf({ id, name }: Pick<MemberFacts, 'id' | 'name'>): string 
   return name === '' ? `Member ${id}` : `Member ${name} (${id})`;
 }
 
+/** The IDs need not be those of current members. */
+export function labelsOf(members: readonly MemberFacts[], ids: readonly string[]): string {
+  const named = ids.map((id) => members.find((one) => one.id === id) ?? { id, name: '' });
+  return named.map(labelOf).join(' and ');
+}
+
+export function namesOf(members: readonly MemberFacts[]): string {
+  return members.map(({ id, name }) => name || id).join(', ');
+}
+
+export const RECOVERY_PAGE = 'docs/DISASTER_RECOVERY.md';
+
 /** Members choose their own URLs, so a command must not paste one unquoted. */
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

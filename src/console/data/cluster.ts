@@ -2,6 +2,7 @@
 //
 // A Go etcd member has no status route on its peer port, so the browser tries its client URLs.
 
+import type { Finding } from '../../client/doctor/facts.js';
 import type { ClusterReport, MemberReport, MemberStatus } from '../../wire/console-messages.js';
 import { visible } from '../format/bytes.js';
 import { type Gateway, isUnsupported } from './gateway.js';
@@ -22,6 +23,8 @@ export interface Cluster extends ClusterReport {
   readonly voters: number;
   readonly reachableVoters: number;
   readonly quorum: number;
+  /** The monitor adds them. */
+  readonly findings: readonly Finding[];
 }
 
 export type Tone = 'good' | 'warn' | 'bad';
@@ -67,13 +70,18 @@ export async function readCluster(gateway: Gateway, signal: AbortSignal): Promis
     voters: voters.length,
     reachableVoters,
     quorum,
+    findings: [],
   };
+}
+
+export function divergenceOf({ findings }: Cluster): Finding | undefined {
+  return findings.find(({ check, severity }) => check === 'consistency' && severity === 'critical');
 }
 
 export function healthOf(cluster: Cluster): { readonly label: string; readonly tone: Tone } {
   const { leader, reachableVoters, quorum, alarms, members } = cluster;
   if (!leader) return { label: reachableVoters < quorum ? 'No quorum' : 'No leader', tone: 'bad' };
-  if (alarms.some(({ kind }) => kind === 'CORRUPT'))
+  if (divergenceOf(cluster) || alarms.some(({ kind }) => kind === 'CORRUPT'))
     return { label: 'Data inconsistent', tone: 'bad' };
   if (alarms.some(({ kind }) => kind === 'NOSPACE')) return { label: 'Database full', tone: 'bad' };
   if (alarms.length > 0) return { label: 'Alarm', tone: 'bad' };

@@ -1,9 +1,10 @@
 // Runs the checks of `etcdctl doctor` on a cluster report.
 
 import { diagnose } from '../../client/doctor/diagnose.js';
-import type { Finding, MemberFacts } from '../../client/doctor/facts.js';
+import type { Finding, MemberFacts, MemberStatus } from '../../client/doctor/facts.js';
 import { Metrics } from '../../client/doctor/metrics-text.js';
 import { type Cluster, hexOf, type Member } from './cluster.js';
+import type { Contents } from './contents.js';
 
 export function metricsOf(member: Member | undefined): Metrics | undefined {
   return member?.status?.metrics ? new Metrics(member.status.metrics) : undefined;
@@ -16,34 +17,52 @@ export function lagOf({ status }: Member, earlier: Cluster | undefined): number 
   return Math.max(0, committed - status.appliedIndex);
 }
 
-export function findingsOf(cluster: Cluster, earlier: Cluster | undefined): Finding[] {
-  const alarms = cluster.alarms.map(({ memberId, kind }) => ({
-    memberId: hexOf(memberId),
-    type: kind,
-  }));
+/** Without `contents`, which needs the root role, no hashes are compared. */
+export function findingsOf(
+  cluster: Cluster,
+  earlier: Cluster | undefined,
+  contents: Contents | undefined,
+): Finding[] {
   const members = cluster.members.map((member): MemberFacts => {
-    const { status } = member;
+    const before = earlier?.members.find(({ id }) => id === member.id);
     return {
       id: hexOf(member.id),
       name: member.name && member.label,
       isLearner: member.isLearner,
+      isReadReplica: member.status?.isReadReplica,
+      isEtcdTs: Boolean(member.status?.metrics),
       isUp: member.isReachable,
       endpoint: member.clientUrls[0],
+      peerUrls: member.peerUrls,
+      memberIds: member.status?.memberIds?.map(hexOf),
       lagEntries: lagOf(member, earlier),
       metrics: metricsOf(member),
-      earlierMetrics: metricsOf(earlier?.members.find(({ id }) => id === member.id)),
-      status: status && {
-        version: status.version,
-        hasLeader: status.leader !== '0',
-        committedIndex: status.raftIndex,
-        appliedIndex: status.appliedIndex,
-        revision: status.revision,
-        dbBytes: status.dbSize,
-        dbInUseBytes: status.dbSizeInUse,
-        quotaBytes: status.dbSizeQuota,
-        alarms,
-      },
+      earlierMetrics: metricsOf(before),
+      status: statusOf(member, cluster),
+      earlierStatus: before && statusOf(before, cluster),
     };
   });
-  return diagnose({ nowMs: cluster.nowMs, members });
+  const clusterId = cluster.clusterId && hexOf(cluster.clusterId);
+  return diagnose({
+    nowMs: cluster.nowMs,
+    clusterId,
+    members,
+    ...contents?.update(cluster, members),
+  });
+}
+
+function statusOf({ status }: Member, { alarms }: Cluster): MemberStatus | undefined {
+  return (
+    status && {
+      version: status.version,
+      hasLeader: status.leader !== '0',
+      committedIndex: status.raftIndex,
+      appliedIndex: status.appliedIndex,
+      revision: status.revision,
+      dbBytes: status.dbSize,
+      dbInUseBytes: status.dbSizeInUse,
+      quotaBytes: status.dbSizeQuota,
+      alarms: alarms.map(({ memberId, kind }) => ({ memberId: hexOf(memberId), type: kind })),
+    }
+  );
 }

@@ -4,6 +4,8 @@
 // a new login is impossible once the quorum is lost.
 
 import { type Cluster, readCluster } from './cluster.js';
+import { Contents } from './contents.js';
+import { findingsOf } from './findings.js';
 import { explain, needsLogin } from './gateway.js';
 import { readSession, type Session } from './session.js';
 import type { Store } from './store.js';
@@ -24,12 +26,14 @@ export class Monitor {
   /** Increases when pages must load their data again. */
   epoch = 0;
   private readonly store: Store;
+  private readonly contents: Contents;
   private readonly onChange: () => void;
   private round: AbortController | undefined;
   private timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(store: Store, onChange: () => void) {
     this.store = store;
+    this.contents = new Contents(store.gateway);
     this.onChange = onChange;
     document.addEventListener('visibilitychange', () => this.poll());
     void this.poll();
@@ -90,7 +94,8 @@ export class Monitor {
     const cluster = await readCluster(store.gateway, signal);
     signal.throwIfAborted();
     if (cluster.nowMs - (this.cluster?.nowMs ?? 0) >= 1000) this.earlierCluster = this.cluster;
-    this.cluster = cluster;
+    const contents = session.isRoot ? this.contents : undefined;
+    this.cluster = { ...cluster, findings: findingsOf(cluster, this.earlierCluster, contents) };
   }
 
   private requireLogin(): void {

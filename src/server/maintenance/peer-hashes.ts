@@ -5,9 +5,10 @@
 import { fromUtf8, utf8 } from '../../base/bytes.js';
 import type { Logger } from '../../base/log.js';
 import { type ClusterId, hex, type MemberId, type Revision } from '../../base/units.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
 import type { Membership } from '../../cluster/membership.js';
 import type { AskPeer, PeerAnswer } from '../../peer/ports.js';
-import { askMember } from '../consensus/ask-member.js';
+import { askMember, type Question } from '../consensus/ask-member.js';
 
 export interface PeerHash {
   readonly hash: number;
@@ -40,34 +41,46 @@ export function askHashes(
     .filter(({ id, peerUrls }) => id !== membership.localId && peerUrls.length > 0);
   const peers: PeerAnswered[] = [];
   if (others.length === 0) done(peers);
-  const headers = [
-    ['Content-Type', 'application/json'],
-    ['X-Etcd-Cluster-ID', hex(question.clusterId)],
-  ] as const;
-  const body = utf8(`{"revision":${revision}}`);
-  for (const { id, isLearner, peerUrls: urls } of others) {
-    // Who refuses says why; another URL of the same member would say the same.
-    let refusal = 'no response';
-    const parse = (answer: PeerAnswer): PeerHash | undefined => {
-      if (answer.status !== 200) refusal = fromUtf8(answer.body).trim();
-      return answer.status === 200 ? parseHash(fromUtf8(answer.body)) : undefined;
-    };
-    askMember(question, { urls, path: '/members/hashkv', headers, body }, parse, (hash) => {
-      if (hash === undefined) {
-        question.log.warn('failed hash kv request', {
-          'remote-peer-id': hex(id),
-          'requested-revision': revision,
-          error: refusal,
-        });
-      }
-      peers.push({ id, isLearner, answer: hash ?? refusal });
+  for (const member of others) {
+    askHash(question, { member, revision }, (answer) => {
+      peers.push({ id: member.id, isLearner: member.isLearner, answer });
       if (peers.length === others.length) done(peers);
     });
   }
 }
 
+/** A string says why the member returned no hash. */
+export function askHash(
+  question: HashQuestion,
+  { member, revision }: { readonly member: MemberRecord; readonly revision: Revision },
+  done: (answer: PeerHash | string) => void,
+): Question {
+  const headers = [
+    ['Content-Type', 'application/json'],
+    ['X-Etcd-Cluster-ID', hex(question.clusterId)],
+  ] as const;
+  const body = utf8(`{"revision":${revision}}`);
+  // Who refuses says why; another URL of the same member would say the same.
+  let refusal = 'no response';
+  const parse = (answer: PeerAnswer): PeerHash | undefined => {
+    if (answer.status !== 200) refusal = fromUtf8(answer.body).trim();
+    return answer.status === 200 ? parseHash(fromUtf8(answer.body)) : undefined;
+  };
+  const request = { urls: member.peerUrls, path: '/members/hashkv', headers, body };
+  return askMember(question, request, parse, (hash) => {
+    if (hash === undefined) {
+      question.log.warn('failed hash kv request', {
+        'remote-peer-id': hex(member.id),
+        'requested-revision': revision,
+        error: refusal,
+      });
+    }
+    done(hash ?? refusal);
+  });
+}
+
 /** undefined: not the JSON of a hash. Go leaves out what is zero. */
-function parseHash(json: string): PeerHash | undefined {
+export function parseHash(json: string): PeerHash | undefined {
   try {
     const value: unknown = JSON.parse(json);
     if (typeof value !== 'object' || value === null) return undefined;

@@ -32,6 +32,10 @@ const ROWS: readonly CommandRow[] = [
   {
     name: 'doctor',
     summary: 'Checks the cluster for problems and prints how to fix them',
+    flags: [
+      flag('backup-url', 'string', 'After a quorum loss, compare the survivors with this backup'),
+      ...POINT_FLAGS.filter(({ name }) => name === 'timeline' || name === 'backup-key-file'),
+    ],
     load: async () => (await import('./doctor.js')).doctor,
   },
   {

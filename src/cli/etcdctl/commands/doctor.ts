@@ -17,7 +17,7 @@ export async function doctor(call: Invocation): Promise<void> {
   const progress = new Progress('checking members');
   progress.tick();
   const facts = await survey(call).finally(() => progress.end());
-  const findings = [...facts.findings, ...diagnose(facts)];
+  const findings = [...facts.findings, ...diagnose(facts)].map((one) => runnable(call, one));
   const { length: problems } = findings.filter(isProblem);
   if (call.format === 'json') call.say(JSON.stringify({ healthy: problems === 0, findings }));
   else for (const finding of findings) print(call, finding);
@@ -27,6 +27,15 @@ export async function doctor(call: Invocation): Promise<void> {
       `found ${problems} ${problems === 1 ? 'problem' : 'problems'}`,
     );
   }
+}
+
+/** etcdctl rejects --endpoints while ETCDCTL_ENDPOINTS is set. */
+function runnable({ surroundings }: Invocation, finding: Finding): Finding {
+  if (surroundings.environment.ETCDCTL_ENDPOINTS === undefined || !finding.commands) return finding;
+  const commands = finding.commands.map((line) =>
+    /^etcdctl .*--endpoints /.test(line) ? `env -u ETCDCTL_ENDPOINTS ${line}` : line,
+  );
+  return { ...finding, commands };
 }
 
 function print(call: Invocation, { severity, check, message, fix, commands = [] }: Finding): void {

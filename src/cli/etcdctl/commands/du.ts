@@ -1,28 +1,16 @@
-// `du`: space by directory. An etcd-ts member computes it; from Go etcd the keys are downloaded.
+// `du`: space by directory.
 
 import { fromLatin1 } from '../../../base/bytes.js';
-import { Code } from '../../../base/errors.js';
 import { sizeText } from '../../../base/quantities.js';
-import {
-  type UsageQuery,
-  usageQueryError,
-  type UsageSummary,
-  UsageTally,
-} from '../../../base/usage-tally.js';
-import { type Client, EtcdError } from '../../../client/client.js';
+import { usageQueryError } from '../../../base/usage-tally.js';
 import type { PrefixUsage } from '../../../wire/gen/etcdts.js';
 import { badArguments } from '../../command/failure.js';
 import { Progress } from '../../command/progress.js';
-import { type Invocation, UNLIMITED } from '../invocation.js';
-import { prefixRange } from '../key-range.js';
+import type { Invocation } from '../invocation.js';
+import { measure, type Report } from '../key-usage.js';
 import { bytesField } from '../transfer/export-format.js';
-import { scanKeys } from '../../../transfer/key-scan.js';
 import { remoteOf } from './remotes.js';
 import { requireTextOrJson, textOf } from './text-output.js';
-
-interface Report extends UsageSummary {
-  readonly hasHistory: boolean;
-}
 
 const COLUMN_WIDTH = 9;
 
@@ -37,27 +25,11 @@ export async function du(call: Invocation): Promise<void> {
   const client = await call.connect(undefined);
   const progress = new Progress('scanning keys');
   progress.tick();
-  const report = await measure(call, client, query).finally(() => progress.end());
+  const report = await measure(call, client, remoteOf(call, 'du', client).range, query).finally(
+    () => progress.end(),
+  );
   if (call.format === 'json') call.say(JSON.stringify(jsonOf(report)));
   else print(call, report);
-}
-
-async function measure(call: Invocation, client: Client, query: UsageQuery): Promise<Report> {
-  // The scan has no time limit by default, so an unreachable endpoint must fail before it.
-  await client.rpc.cluster.memberList({}, call.limit);
-  try {
-    const limit = call.flags.isGiven('command-timeout') ? call.limit : UNLIMITED;
-    return { ...(await client.rpc.usage.keyUsage(query, limit)), hasHistory: true };
-  } catch (error) {
-    if (!(error instanceof EtcdError) || error.code !== Code.unimplemented) throw error;
-  }
-  call.warn('Warning: this endpoint cannot compute usage; downloading the keys, without history');
-  const tally = new UsageTally(query);
-  const range = { ...prefixRange(query.prefix), serializable: true };
-  for await (const { key, value } of scanKeys(remoteOf(call, 'du', client).range, range)) {
-    tally.add(key, value.length, true);
-  }
-  return { ...tally.summary(), hasHistory: false };
 }
 
 function jsonOf({ total, prefixes, largestKeys, more, incomplete, hasHistory }: Report): object {

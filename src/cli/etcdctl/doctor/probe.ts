@@ -27,6 +27,13 @@ export interface Probe {
   readonly client: Client | undefined;
 }
 
+interface TextRequest {
+  readonly target: string;
+  readonly timeoutMs: number;
+  readonly headers?: readonly (readonly [string, string])[];
+  readonly body?: Uint8Array;
+}
+
 const METRICS_BYTES_MAX = 32 * 1_048_576;
 const ALARM = /(?:memberID:(\d+)\s+)?alarm:(\w+)/g;
 
@@ -37,13 +44,13 @@ export async function probe(
 ): Promise<Probe> {
   let rpcError: string | undefined;
   const note = (error: unknown): undefined => {
-    if (!(error instanceof EtcdError)) throw error;
-    rpcError ??= error.cause instanceof Error ? error.cause.message : explain(error);
+    const reason = reasonOf(error);
+    rpcError ??= reason;
   };
   const [response, list, page] = await Promise.all([
     client?.rpc.maintenance.status({}, call.limit).catch(note),
     client?.rpc.cluster.memberList({}, call.limit).catch(note),
-    fetchMetrics(call, endpoint),
+    fetchText(call, endpoint, { target: '/metrics', ...call.limit }),
   ]);
   const parsed = new Metrics(page instanceof Error ? '' : page);
   const metricsId = parsed.active('etcd_server_id')[0]?.server_id;
@@ -61,6 +68,12 @@ export async function probe(
     error: rpcError ?? (page instanceof Error ? page.message : undefined),
     client: response && client,
   };
+}
+
+/** Rethrows anything but the failure of a request. */
+export function reasonOf(error: unknown): string {
+  if (!(error instanceof EtcdError)) throw error;
+  return error.cause instanceof Error ? error.cause.message : explain(error);
 }
 
 function statusOf(response: StatusResponse, fallback: MemberStatus | undefined): MemberStatus {
@@ -82,7 +95,11 @@ function statusOf(response: StatusResponse, fallback: MemberStatus | undefined):
 }
 
 /** Uses the host's TLS and not Node's, which rejects some certificates that etcd accepts. */
-function fetchMetrics(call: Invocation, url: string): Promise<string | Error> {
+export function fetchText(
+  call: Invocation,
+  url: string,
+  { target, timeoutMs, headers = [], body }: TextRequest,
+): Promise<string | Error> {
   const endpoint = parseEndpoint(url, tlsOf(call.flags, ''));
   if (endpoint === undefined) return Promise.resolve(new Error('invalid URL'));
   const { address, authority, tls } = endpoint;
@@ -99,10 +116,11 @@ function fetchMetrics(call: Invocation, url: string): Promise<string | Error> {
         address,
         ...(tls && { serverName: authority }),
         method: 'GET',
-        target: '/metrics',
-        headers: [['Host', authority]],
+        target,
+        headers: [['Host', authority], ...headers],
+        ...(body && { body }),
       },
-      { ...call.limit, bodyBytesMax: METRICS_BYTES_MAX },
+      { timeoutMs, bodyBytesMax: METRICS_BYTES_MAX },
       (error, response) => {
         host.close();
         resolve(error ?? (response ? fromUtf8(response.body) : ''));

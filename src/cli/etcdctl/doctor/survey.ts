@@ -4,10 +4,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hex } from '../../../base/units.js';
 import type { ClusterFacts, Finding, MemberFacts } from '../../../client/doctor/facts.js';
+import { needsUsage } from '../../../client/doctor/space-checks.js';
 import { shellWord } from '../../../client/doctor/wording.js';
 import { parseEndpoint } from '../../../client/endpoint.js';
 import { type Member, newMember } from '../../../wire/gen/etcdserverpb.js';
 import type { Invocation } from '../invocation.js';
+import { readArchive } from './archive.js';
+import { readHashes, readUsage } from './contents.js';
 import { inspectCertificates } from './certificates.js';
 import { type Probe, probe } from './probe.js';
 
@@ -24,12 +27,12 @@ export async function survey(call: Invocation): Promise<Survey> {
   const given = await visit(await call.endpoints());
   const clusterId = given.find((one) => one.clusterId !== undefined)?.clusterId;
   const isOfCluster = (one: Probe): boolean => (one.clusterId ?? clusterId) === clusterId;
-  const members = membersOf(given.filter(isOfCluster));
-  const otherUrls = members
-    .filter((member) => !given.some(({ id }) => id === hex(member.id)))
-    .flatMap(({ clientUrls }) => clientUrls)
-    .filter((url) => parseEndpoint(url, undefined) && !given.some((one) => isAt(one, url)));
-  const first = [...given, ...(await visit(otherUrls))].filter(isOfCluster);
+  const known = [...given];
+  // A stale or diverged member may lack members that the others list.
+  for (let hop = 0; hop < 2; hop++)
+    known.push(...(await visit(unvisitedUrls(known.filter(isOfCluster), known))));
+  const first = known.filter(isOfCluster);
+  const members = membersOf(first);
   const [certificates] = await Promise.all([
     inspectCertificates(
       call,
@@ -41,13 +44,25 @@ export async function survey(call: Invocation): Promise<Survey> {
   const second = await Promise.all(
     first.map((one) => (one.status ? probe(call, one.endpoint, one.client) : one)),
   );
+  const facts = members.map((member) => factsOf(member, first, second));
+  const clients = new Map(second.flatMap(({ id, client }) => (id && client ? [[id, client]] : [])));
+  const cluster = { call, clients, clusterId, members: facts };
+  const [hashes, usage, archive] = await Promise.all([
+    readHashes(cluster),
+    needsUsage(facts) ? readUsage(cluster) : undefined,
+    call.flags.isGiven('backup-url') ? readArchive(call) : undefined,
+  ]);
   return {
     nowMs: Date.now(),
-    members: members.map((member) => factsOf(member, first, second)),
+    clusterId: clusterId === undefined ? undefined : hex(clusterId),
+    members: facts,
+    hashes,
+    usage,
+    archive,
     certificates,
     findings: given.flatMap((one) =>
       isOfCluster(one)
-        ? endpointFindings(one, members, given)
+        ? endpointFindings(one, members, first)
         : aboutEndpoint(one, 'critical', 'belongs to another cluster'),
     ),
   };
@@ -57,10 +72,30 @@ function isAt({ endpoint }: Probe, url: string): boolean {
   return parseEndpoint(endpoint, undefined)?.authority === parseEndpoint(url, undefined)?.authority;
 }
 
-/** As the most recent member knows them. Without a login, metrics still give the IDs. */
+function unvisitedUrls(probes: readonly Probe[], visited: readonly Probe[]): string[] {
+  const urls = membersOf(probes)
+    .filter((member) => !probes.some(({ id }) => id === hex(member.id)))
+    .flatMap(({ clientUrls }) => clientUrls);
+  return urls.filter(
+    (url) => parseEndpoint(url, undefined) && !visited.some((one) => isAt(one, url)),
+  );
+}
+
+function idsOf({ members }: Probe): string[] | undefined {
+  return members?.map(({ id }) => hex(id)).sort();
+}
+
+/**
+ * As the most recent member knows them, except that a member that runs alone cannot hide those that
+ * list it. Without a login, metrics still give the IDs.
+ */
 function membersOf(probes: readonly Probe[]): readonly Member[] {
   const indexOf = ({ status }: Probe): number => status?.appliedIndex ?? 0;
-  const listed = [...probes].sort((a, b) => indexOf(b) - indexOf(a)).find((one) => one.members);
+  const isOverruled = ({ id = '', members }: Probe): boolean =>
+    members?.length === 1 && probes.some((other) => other.id !== id && idsOf(other)?.includes(id));
+  const listed = probes
+    .filter((one) => one.members && !isOverruled(one))
+    .sort((a, b) => indexOf(b) - indexOf(a))[0];
   if (listed?.members !== undefined) return listed.members;
   const ids = probes.flatMap(({ id, metrics }) => [
     ...(id === undefined ? [] : [id]),
@@ -74,7 +109,7 @@ function membersOf(probes: readonly Probe[]): readonly Member[] {
 }
 
 function factsOf(member: Member, first: readonly Probe[], second: readonly Probe[]): MemberFacts {
-  const { name, isLearner, clientUrls } = member;
+  const { name, isLearner, clientUrls, peerUrls } = member;
   const id = hex(member.id);
   const own = second.find((one) => one.id === id);
   if (own?.status === undefined) {
@@ -84,22 +119,33 @@ function factsOf(member: Member, first: readonly Probe[], second: readonly Probe
     const tried = second.find((one) => clientUrls.some((url) => isAt(one, url)));
     const cause = tried?.error ?? 'another member responded';
     const error = clientUrls.length === 0 ? undefined : `${clientUrls[0]}: ${cause}`;
-    return { id, name, isLearner, isUp: peers.some(({ Remote }) => Remote === id), error };
+    const isUp = peers.some(({ Remote }) => Remote === id);
+    return { id, name, isLearner, peerUrls, isUp, error };
   }
   const { endpoint, status, metrics } = own;
   const committedIndex = Math.max(...first.map((one) => one.status?.committedIndex ?? 0));
   const lagEntries = Math.max(0, committedIndex - status.appliedIndex);
-  const earlierMetrics = first.find((one) => one.id === id)?.metrics;
-  return { id, name, isLearner, isUp: true, endpoint, status, lagEntries, metrics, earlierMetrics };
+  const earlier = first.find((one) => one.id === id);
+  return {
+    ...{ id, name, isLearner, peerUrls, isUp: true, endpoint, status, lagEntries, metrics },
+    isEtcdTs: metrics?.active('go_info')[0]?.version?.startsWith('node-'),
+    isReadReplica:
+      isLearner && metrics?.value('etcd_server_read_replica_lag_seconds') !== undefined,
+    memberIds: idsOf(own),
+    earlierStatus: earlier?.status,
+    earlierMetrics: earlier?.metrics,
+  };
 }
 
 function endpointFindings(
   one: Probe,
   members: readonly Member[],
-  given: readonly Probe[],
+  probes: readonly Probe[],
 ): Finding[] {
   if (one.status !== undefined) {
-    if (given.some((other) => other.members !== undefined)) return [];
+    if (!members.some(({ id }) => hex(id) === one.id))
+      return aboutEndpoint(one, 'critical', `is member ${one.id}, which the others do not list`);
+    if (probes.some((other) => other.members !== undefined)) return [];
     const text = `did not list the members, so only the given endpoints were checked: ${one.error}`;
     return aboutEndpoint(one, 'warning', text);
   }

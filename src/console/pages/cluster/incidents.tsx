@@ -1,22 +1,17 @@
 // What is wrong with the cluster and what to do next: lost quorum, missing members and alarms.
 
 import type { VNode } from 'preact';
-import { type Cluster, hexOf, type Member } from '../../data/cluster.js';
+import { type Cluster, divergenceOf, hexOf, type Member } from '../../data/cluster.js';
 import { countOf, durationText } from '../../format/quantities.js';
 import { useApp } from '../../ui/context.js';
 import { Action } from '../../ui/controls.js';
-import { Command } from '../../ui/copy.js';
 import { compact, defragment, disarm, removeMember, saveSnapshot } from './actions.js';
+import { Advice } from './advice.js';
 
-const ALARM_ADVICE: Readonly<Record<string, (names: string) => readonly [string, string]>> = {
-  NOSPACE: (names) => [
-    `The database of ${names} is full`,
-    'The cluster accepts only reads and deletes until the alarm is disarmed. If it recurs, see the Space page, and set --auto-compaction-retention or a larger --quota-backend-bytes.',
-  ],
-  CORRUPT: (names) => [
-    `The data of ${names} is inconsistent with the other members`,
-    'The cluster rejects writes until the alarm is disarmed. Save a snapshot, remove this member, empty its data directory and add it again so that it replicates from the leader.',
-  ],
+const ALARM_TITLES: Readonly<Record<string, (names: string) => string>> = {
+  NOSPACE: (names) => `The database of ${names} is full`,
+  // The alarm may name a healthy member.
+  CORRUPT: () => 'A corruption check failed, so the cluster rejects writes',
 };
 
 export function contactText({ lastContactAgoMs: agoMs }: Member): string {
@@ -26,12 +21,19 @@ export function contactText({ lastContactAgoMs: agoMs }: Member): string {
 export function Incidents({ cluster }: { cluster: Cluster }): VNode {
   const missing = cluster.members.filter(({ isReachable }) => !isReachable);
   const alarms = [...new Set(cluster.alarms.map(({ kind }) => kind))].sort();
+  const divergence = divergenceOf(cluster);
   return (
     <>
       {cluster.leader ? (
         missing.map((member) => <MissingMember key={member.id} cluster={cluster} member={member} />)
       ) : (
         <NoLeader cluster={cluster} />
+      )}
+      {divergence && (
+        <section class="incident divergence bad">
+          <h3>{divergence.message}</h3>
+          <Advice finding={divergence} />
+        </section>
       )}
       {alarms.map((kind) => (
         <Alarm key={kind} cluster={cluster} kind={kind} />
@@ -40,7 +42,8 @@ export function Incidents({ cluster }: { cluster: Cluster }): VNode {
   );
 }
 
-export function RecoverySteps(): VNode {
+export function RecoverySteps({ cluster }: { cluster?: Cluster }): VNode {
+  const recovery = cluster?.findings.find(({ check }) => check === 'recovery');
   return (
     <ol>
       <li>
@@ -52,11 +55,17 @@ export function RecoverySteps(): VNode {
         recovers without data loss.
       </li>
       <li>
-        <b>Only if a majority is lost for good:</b> stop all members and copy their data
-        directories. Start the survivor with the highest Raft index once with its usual flags and
-        the one below, but without <code>--read-replica</code> or any <code>--join</code> flag. Then
-        add new members. Recent writes can be lost.
-        <Command text="--force-new-cluster" />
+        <b>If a majority is lost for good,</b> continue from the most recent copy.{' '}
+        {recovery ? (
+          <>
+            {recovery.message}
+            <Advice finding={recovery} />
+          </>
+        ) : (
+          <>
+            <code>etcdctl doctor --backup-url URL</code> compares the survivors and the backup.
+          </>
+        )}
       </li>
     </ol>
   );
@@ -86,7 +95,7 @@ function NoLeader({ cluster }: { cluster: Cluster }): VNode {
         Writes, linearizable reads and logins fail. You can still{' '}
         <a href="#keys">read this member's copy of the keys</a>.
       </p>
-      <RecoverySteps />
+      <RecoverySteps cluster={cluster} />
       {session.isRoot && (
         <div class="actions">
           <Action dialog={() => saveSnapshot(gateway, cluster)}>Download snapshot</Action>
@@ -131,19 +140,25 @@ function Alarm({ cluster, kind }: { cluster: Cluster; kind: string }): VNode {
     .map(({ memberId }) => members.find(({ id }) => id === memberId)?.label ?? hexOf(memberId))
     .sort()
     .join(', ');
-  const [title, advice] = ALARM_ADVICE[kind]?.(names) ?? [`Alarm ${kind} on ${names}`];
-  const voters = members.filter(({ isReachable, isLearner }) => isReachable && !isLearner);
+  const finding = cluster.findings.find(
+    ({ check, message }) => check === 'alarms' && message.includes(` a ${kind} alarm, `),
+  );
+  const advises = (verb: string): boolean =>
+    finding?.commands?.some((line) => line.startsWith(`etcdctl ${verb} `)) === true;
+  const serving = members.filter(
+    ({ isReachable, isLearner, status }) => isReachable && (!isLearner || status?.isReadReplica),
+  );
   return (
     <section class="incident alarm bad">
-      <h3>{title}</h3>
-      <p>{advice}</p>
+      <h3>{ALARM_TITLES[kind]?.(names) ?? `Alarm ${kind} on ${names}`}</h3>
+      {finding && <Advice finding={finding} />}
       {session.isRoot && leader && (
         <div class="actions">
+          {advises('compaction') && (
+            <Action dialog={() => compact(gateway, cluster)}>Compact</Action>
+          )}
           {kind === 'NOSPACE' && (
-            <>
-              <Action dialog={() => compact(gateway, cluster)}>Compact</Action>then
-              <Action dialog={() => defragment(gateway, cluster, voters)}>Defragment</Action>then
-            </>
+            <Action dialog={() => defragment(gateway, cluster, serving)}>Defragment</Action>
           )}
           <Action dialog={() => disarm(gateway, cluster, kind)}>Disarm alarm</Action>
         </div>

@@ -1,12 +1,12 @@
 // The Overview page: incidents first, then key numbers, the doctor's findings and the last hour.
 
 import type { VNode } from 'preact';
-import { useMemo, useRef } from 'preact/hooks';
+import { useRef } from 'preact/hooks';
 import { isProblem } from '../../../client/doctor/diagnose.js';
 import type { Finding } from '../../../client/doctor/facts.js';
 import type { MetricSample } from '../../../wire/console-messages.js';
 import { type Cluster, healthOf, hexOf } from '../../data/cluster.js';
-import { findingsOf, metricsOf } from '../../data/findings.js';
+import { metricsOf } from '../../data/findings.js';
 import { isUnsupported } from '../../data/gateway.js';
 import { countOf, countText, durationText, sizeText } from '../../format/quantities.js';
 import { Chart, type ChartSpec } from '../../ui/chart.js';
@@ -165,13 +165,8 @@ function Backup({ cluster }: { cluster: Cluster }): VNode {
 }
 
 function Findings({ cluster }: { cluster: Cluster }): VNode {
-  const { earlierCluster } = useApp().monitor;
-  const findings = useMemo(
-    () =>
-      findingsOf(cluster, earlierCluster).sort(
-        (a, b) => SEVERITIES[a.severity].rank - SEVERITIES[b.severity].rank,
-      ),
-    [cluster],
+  const findings = cluster.findings.toSorted(
+    (a, b) => SEVERITIES[a.severity].rank - SEVERITIES[b.severity].rank,
   );
   const problems = findings.filter(isProblem);
   const others = findings.filter((finding) => !isProblem(finding));
@@ -201,10 +196,13 @@ function Findings({ cluster }: { cluster: Cluster }): VNode {
   );
 }
 
-function findingView({ check, member, severity, message, fix, commands }: Finding): VNode {
+function findingView(
+  { check, member, severity, message, fix, commands }: Finding,
+  at: number,
+): VNode {
   const { label, tone } = SEVERITIES[severity];
   return (
-    <div key={`${check} ${member}`} class="finding">
+    <div key={`${check} ${member} ${at}`} class="finding">
       <Badge tone={tone}>{label}</Badge>
       {fix ? (
         <details>

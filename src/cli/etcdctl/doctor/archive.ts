@@ -1,0 +1,29 @@
+// Reads the newest restorable point of the archive that `doctor --backup-url` names.
+
+import type { ArchiveFacts } from '../../../client/doctor/facts.js';
+import { selectRange } from '../../../restore/selection.js';
+import { Failure } from '../../command/failure.js';
+import { withArchive } from '../../etcdutl/backup-source.js';
+import type { Invocation } from '../invocation.js';
+
+/** A string says why there is none. */
+export async function readArchive(call: Invocation): Promise<ArchiveFacts | string> {
+  const url = call.flags.text('backup-url');
+  try {
+    return await withArchive(call, url, async (_archive, histories) => {
+      const { timeline, bases, segments, last } = selectRange(histories, {});
+      const ends = [...bases.slice(-1), ...segments.slice(-1)].sort((a, b) => b.index - a.index);
+      return {
+        url,
+        timeline: timeline.id,
+        appliedIndex: ends[0].index,
+        revision: ends[0].revision,
+        timeMs: last.timeMs,
+        keyFile: call.flags.text('backup-key-file'),
+      };
+    });
+  } catch (error) {
+    if (error instanceof Failure) return error.message.replace(/\s+/g, ' ');
+    throw error;
+  }
+}

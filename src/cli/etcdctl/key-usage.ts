@@ -1,0 +1,35 @@
+// Measures the space that keys use. An etcd-ts member computes it; from Go etcd they are downloaded.
+
+import { Code } from '../../base/errors.js';
+import { type UsageQuery, type UsageSummary, UsageTally } from '../../base/usage-tally.js';
+import { type Client, EtcdError } from '../../client/client.js';
+import { type Invocation, UNLIMITED } from './invocation.js';
+import { prefixRange } from './key-range.js';
+import { type ReadRange, scanKeys } from '../../transfer/key-scan.js';
+
+export interface Report extends UsageSummary {
+  readonly hasHistory: boolean;
+}
+
+export async function measure(
+  call: Invocation,
+  client: Client,
+  read: ReadRange,
+  query: UsageQuery,
+): Promise<Report> {
+  // The scan has no time limit by default, so an unreachable endpoint must fail before it.
+  await client.rpc.cluster.memberList({}, call.limit);
+  try {
+    const limit = call.flags.isGiven('command-timeout') ? call.limit : UNLIMITED;
+    return { ...(await client.rpc.usage.keyUsage(query, limit)), hasHistory: true };
+  } catch (error) {
+    if (!(error instanceof EtcdError) || error.code !== Code.unimplemented) throw error;
+  }
+  call.warn('Warning: this endpoint cannot compute usage; downloading the keys, without history');
+  const tally = new UsageTally(query);
+  const range = { ...prefixRange(query.prefix), serializable: true };
+  for await (const { key, value } of scanKeys(read, range)) {
+    tally.add(key, value.length, true);
+  }
+  return { ...tally.summary(), hasHistory: false };
+}

@@ -1,0 +1,89 @@
+// The command lines of findings. A line that must run on a member's host ends in a comment that
+// names the member. test/e2e/operator.ts runs them as printed.
+
+import type { MemberFacts } from './facts.js';
+import { shellWord } from './wording.js';
+
+export const PLACEHOLDERS =
+  'DATA_DIR is the data directory, and FLAGS are the usual flags without --initial-cluster…, --discovery…, --join… and --read-replica';
+export const JOIN_CREDENTIALS = '--join may need --join-user and TLS flags';
+
+export function onHostOf({ id, name }: MemberFacts, command: string): string {
+  return `${command}  # on member ${/^[\w.-]+$/.test(name) ? name : id}`;
+}
+
+export function startCommand(member: MemberFacts): string {
+  return onHostOf(member, 'systemctl start etcd');
+}
+
+export function stopCommand(member: MemberFacts): string {
+  return onHostOf(member, 'systemctl stop etcd');
+}
+
+export function moveAsideCommand(member: MemberFacts): string {
+  return onHostOf(member, `mv DATA_DIR DATA_DIR.${member.id}`);
+}
+
+/** The client URLs of these members, as one word. */
+export function urlsOf(members: readonly MemberFacts[]): string {
+  return shellWord(members.flatMap(({ endpoint }) => endpoint ?? []).join() || 'ENDPOINTS');
+}
+
+export function peerUrlsOf({ peerUrls }: MemberFacts): readonly string[] {
+  return peerUrls?.length ? peerUrls : ['PEER_URL'];
+}
+
+export function initialClusterOf(members: readonly MemberFacts[]): string {
+  const entries = members.flatMap((member) =>
+    peerUrlsOf(member).map((url) => `${member.name || member.id}=${url}`),
+  );
+  return shellWord(entries.join());
+}
+
+/** Adds stopped and removed members again, without their data, to a cluster of `remaining`. */
+export function rejoinCommands(
+  members: readonly MemberFacts[],
+  remaining: readonly MemberFacts[],
+  urls: string,
+): string[] {
+  return members.flatMap((member, at) => {
+    const { isEtcdTs, isLearner, isReadReplica } = member;
+    const start = (flags: string): string => onHostOf(member, `etcd FLAGS ${flags}`);
+    if (isReadReplica || (isEtcdTs && !isLearner)) {
+      const role = isReadReplica ? ' --read-replica' : '';
+      return [moveAsideCommand(member), start(`--join ${urls}${role}`)];
+    }
+    const identity = `${shellWord(member.name || member.id)} --peer-urls ${shellWord(peerUrlsOf(member).join())}`;
+    const cluster = initialClusterOf([...remaining, ...members.slice(0, at + 1)]);
+    return [
+      moveAsideCommand(member),
+      // etcd adds a member only after its voters have been connected for 5 s.
+      'sleep 5',
+      `etcdctl member add ${identity}${isLearner ? ' --learner' : ''} --endpoints ${urls}`,
+      start(`--initial-cluster ${cluster} --initial-cluster-state existing`),
+    ];
+  });
+}
+
+/** A learner does not serve Defragment, so its file is rewritten while it is stopped. */
+export function defragCommands(member: MemberFacts): string[] {
+  if (servesClients(member))
+    return [`etcdctl defrag --endpoints ${urlsOf([member])} --command-timeout 10m`];
+  const defrag = onHostOf(member, 'etcdutl defrag --data-dir DATA_DIR');
+  return [stopCommand(member), defrag, startCommand(member)];
+}
+
+function servesClients({ isUp, endpoint, isLearner, isReadReplica }: MemberFacts): boolean {
+  return isUp && endpoint !== undefined && (!isLearner || isReadReplica === true);
+}
+
+/** The voters that can take an administrative request. */
+export function servingVoters(members: readonly MemberFacts[]): MemberFacts[] {
+  return members.filter(
+    (one) => servesClients(one) && !one.isLearner && one.status?.hasLeader !== false,
+  );
+}
+
+export function disarmCommand(members: readonly MemberFacts[]): string {
+  return `etcdctl alarm disarm --endpoints ${urlsOf(servingVoters(members))}`;
+}
