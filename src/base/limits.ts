@@ -665,6 +665,8 @@ export const CONSOLE_REPORT_CACHE_MS = 250;
 export const CONSOLE_RELAY_TIMEOUT_MS = 3_600_000;
 /** For a member to hash its whole database. */
 export const CONSOLE_HASH_TIMEOUT_MS = 120_000;
+/** Election timeouts without a vote request after which a foreign peer counts as gone. */
+export const FOREIGN_PEER_ELECTIONS = 5;
 /** A catch-up watch checks its progress this often, and ends after 10 s at the latest. */
 export const WATCH_CATCH_UP_POLL_MS = 50;
 export const WATCH_CATCH_UP_POLLS_MAX = 200;

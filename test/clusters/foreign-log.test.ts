@@ -32,3 +32,23 @@ test('a member that bootstrapped again stops when the leader reaches it', async 
   });
   await world.assertRecovered();
 });
+
+test('if its only peer cannot lead, it continues, and doctor reports that peer', async (t) => {
+  const world = await World.start(t, 1);
+  const { operator, members } = world;
+  const [first] = members;
+  const second = await world.join('b');
+  await first.kill9();
+  rmSync(first.dataDir, { recursive: true });
+  await first.start();
+  await operator.finds(
+    /critical consistency: .* another history/,
+    `--endpoints=${first.clientUrl}`,
+  );
+  const both = await operator.finds(/critical consistency: .* no majority/);
+  assert.doesNotMatch(JSON.stringify(both.findings), /member remove|force-new-cluster/);
+
+  await first.stop();
+  await operator.follow(await operator.finds(/recovery: Member b has revision 3 /));
+  await world.assertRecovered([second]);
+});

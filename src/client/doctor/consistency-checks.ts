@@ -19,6 +19,8 @@ export function consistency(facts: ClusterFacts): Observation[] {
   const { conflicts, minority, uncompared } = verdict;
   if (minority.length > 0) return [replacement(facts, verdict)];
   if (conflicts.length > 0) return [undecided(facts, verdict)];
+  const foreign = facts.members.flatMap(foreignPeers);
+  if (foreign.length > 0) return foreign;
   if (facts.members.length === 1) return notChecked('there is no other member to compare with');
   if (facts.hashes === undefined) return notChecked('no hashes have been read');
   if (uncompared.length > 0) return notChecked(uncomparedText(facts, uncompared));
@@ -90,6 +92,15 @@ function undecided(facts: ClusterFacts, { conflicts, uncompared }: Consistency):
         : `It is unknown which data is right, so remove no member. Save each copy, then compare them as ${RECOVERY_PAGE} describes:`,
     commands: down.length > 0 ? down.map(startCommand) : involved.flatMap(save),
   };
+}
+
+function foreignPeers(member: MemberFacts): Observation[] {
+  return (member.metrics?.active('etcd_server_foreign_peer') ?? []).map(({ Remote }) => ({
+    severity: 'critical',
+    member: member.id,
+    message: `${labelOf(member)} receives vote requests from member ${Remote}, which belongs to another history with the same cluster ID.`,
+    fix: `It is unknown which data is right. If ${namesOf([member])} was started on an empty data directory, stop it and see ${RECOVERY_PAGE}. If it was restored or forced, stop the other member.`,
+  }));
 }
 
 function evidenceOf(conflicts: readonly Conflict[]): string {

@@ -25,7 +25,7 @@ function admit(message, { voters = [1n, 2n, 3n], ...state } = {}) {
 test('the only voter stops for a leader that it never added', () => {
   assert.equal(admit({ type: heartbeat }, ALONE), 'stop');
   assert.equal(admit({ type: heartbeat, term: 1 }, ALONE), 'stop');
-  assert.equal(admit({ type: preVote }, ALONE), 'drop');
+  assert.equal(admit({ type: preVote }, ALONE), 'report');
   assert.equal(admit({ type: heartbeat }, { ...ALONE, pendingConfIndex: 9 }), 'drop');
   assert.equal(admit({ type: heartbeat }, { voters: [1n] }), 'drop');
   assert.equal(admit({ type: heartbeat, from: 9n }, ALONE), 'accept');

@@ -9,8 +9,8 @@ import type { Membership } from '../../cluster/membership.js';
 import type { Raft } from '../../raft/raft.js';
 import { type Message, MessageType } from '../../wire/gen/raftpb.js';
 
-/** An Error stops the member. Dropping a message is always safe. */
-export type Admission = 'accept' | 'drop' | Error;
+/** An Error stops the member. Dropping a message is always safe; 'report' also drops it. */
+export type Admission = 'accept' | 'drop' | 'report' | Error;
 
 export function admitMessage(raft: Raft, membership: Membership, message: Message): Admission {
   switch (message.type) {
@@ -42,7 +42,8 @@ function checkSender(
   if (voters.length !== 1 || voters[0] !== raft.id || votersOutgoing.length > 0) return undefined;
   // An entry that is not applied yet may add the sender.
   const isCertain = raft.role === 'StateLeader' && raft.pendingConfIndex <= raft.appliedIndex;
-  if (!isCertain || !isFromLeader) return 'drop';
+  if (!isCertain) return 'drop';
+  if (!isFromLeader) return 'report';
   return foreign(
     from,
     'this member is the only voter in its own log, which never added that leader',

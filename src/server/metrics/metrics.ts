@@ -55,6 +55,11 @@ function consensusMetrics(registry: Registry) {
       'etcd_server_leader_changes_seen_total',
       'The number of leader changes seen.',
     ),
+    foreignPeer: registry.gauges(
+      'etcd_server_foreign_peer',
+      '1 while a member of another history with the same cluster ID requests votes.',
+      ['Remote'],
+    ),
     lateHeartbeats: registry.counter(
       'etcd_server_heartbeat_send_failures_total',
       'The total number of leader heartbeat send failures (likely overloaded from slow disk).',

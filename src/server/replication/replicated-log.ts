@@ -17,6 +17,7 @@ import type { Booted } from '../boot/boot.js';
 import { Driver } from '../consensus/driver.js';
 import { FirstElection } from '../consensus/first-election.js';
 import { admitMessage } from '../consensus/foreign-history.js';
+import { ForeignPeer } from '../consensus/foreign-peer.js';
 import { Peers } from '../consensus/peers.js';
 import { StorageStall } from '../consensus/storage-stall.js';
 import type { RaftControl } from '../membership/administration.js';
@@ -60,6 +61,7 @@ export class ReplicatedLog {
   private readonly peers: Peers;
   private readonly driver: Driver;
   private readonly firstElection: FirstElection;
+  private readonly foreignPeer: ForeignPeer;
   private readonly storageStall: StorageStall;
   /** The leader that `onLeader` last reported. */
   private lead = NO_MEMBER;
@@ -74,6 +76,12 @@ export class ReplicatedLog {
     this.snapshots = this.makeSnapshots();
     this.peers = this.makePeers();
     this.driver = this.makeDriver();
+    this.foreignPeer = new ForeignPeer({
+      timers: ports.host.timers,
+      log: ports.log,
+      gauge: ports.booted.metrics.server.foreignPeer,
+      electionTimeoutMs: ports.options.electionTimeoutMs,
+    });
     this.storageStall = new StorageStall({
       raft,
       log: ports.log,
@@ -128,6 +136,7 @@ export class ReplicatedLog {
 
   stop(): void {
     this.firstElection.stop();
+    this.foreignPeer.stop();
     this.driver.stop();
     this.transport.stop();
     this.snapshots.stop();
@@ -217,6 +226,7 @@ export class ReplicatedLog {
   private admits(message: Message): boolean {
     const admission = admitMessage(this.raft, this.ports.state().membership, message);
     if (typeof admission !== 'string') this.ports.onFatal(admission);
+    if (admission === 'report') this.foreignPeer.onContact(message.from);
     return admission === 'accept';
   }
 
