@@ -54,6 +54,15 @@ for (const [name, [changes, severity, removed]] of Object.entries({
     'info',
     '',
   ],
+  'no key is left': [
+    [{}, {}, BAD].map((one) => ({
+      ...one,
+      compacted: 50,
+      text: 'etcd_debugging_mvcc_keys_total 0\n',
+    })),
+    'info',
+    '',
+  ],
   'two of five': [[BAD, {}, BAD, {}, {}], 'critical', 'ac'],
   'one of five, one down': [[{}, BAD, {}, {}, DOWN], 'critical', 'b'],
   'one of five, two down': [[{}, BAD, {}, DOWN, DOWN], 'critical', ''],

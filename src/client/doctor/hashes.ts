@@ -38,6 +38,11 @@ export async function collectHashes(
       [...first.values()].map((one) => `${one.compactRevision} ${one.hash}`),
     );
     if (distinct.size <= 1) return { revision, hashes: first };
+    // Without a live key, the hash of Go etcd depends on how far its compaction has come.
+    if (isEmpty(asked) && [...first.values()].every((one) => one.compactRevision > 0)) {
+      for (const { id } of asked) errors.set(id, 'no key is left to compare');
+      return { revision, hashes: new Map() };
+    }
     await source.pause();
     const hashes = await ask(asked, revision);
     for (const [id, { hash, compactRevision }] of hashes) {
@@ -61,6 +66,15 @@ export async function collectHashes(
     }
     return hashes;
   }
+}
+
+function isEmpty(members: readonly MemberFacts[]): boolean {
+  return (['metrics', 'earlierMetrics'] as const).some((sample) => {
+    const counts = members.flatMap(
+      (one) => one[sample]?.value('etcd_debugging_mvcc_keys_total') ?? [],
+    );
+    return counts.length > 0 && counts.every((count) => count === 0);
+  });
 }
 
 /** For a compacted revision, HashKV returns what the compaction stored. Revision 0 reads the data. */
