@@ -35,7 +35,7 @@ export interface Rebuilt {
 
 /** Creates the file at `path`. The caller removes it after a failure. */
 export async function rebuild(replay: Replay, path: string): Promise<Rebuilt> {
-  const { host, archive, goal } = replay;
+  const { host, archive, range, goal } = replay;
   const file = host.disk.open(path, { mode: 'create-new' });
   const [base, settings] = await downloadBase(replay, file)
     .then(async (found) => [found, await settingsOf(replay)] as const)
@@ -54,7 +54,12 @@ export async function rebuild(replay: Replay, path: string): Promise<Rebuilt> {
     return { database, reached };
   } catch (error) {
     database.abandon();
-    throw error;
+    const bases = range.bases.filter(({ revision }) => revision === goal.revision);
+    if (bases.length === 0 || base.revision === goal.revision) throw error;
+    const [problem] = asProblem(error).message.split(';');
+    archive.warn(`${problem}; using a later base snapshot of the same revision`);
+    host.disk.removeNow(path);
+    return rebuild({ ...replay, range: { ...range, bases } }, path);
   }
 }
 

@@ -21,7 +21,8 @@ import { violation } from './violation.js';
 
 const FAULTS = 4;
 const RETENTION_MS = 40_000;
-const INTERVAL_MS = 15_000;
+/** With the longer one, no scheduled base hides whether damage is repaired. */
+const INTERVALS_MS = [15_000, 15_000, 100_000];
 /** Enough for a takeover, a new timeline and its markers. */
 const SETTLE_MS = 12_000;
 /** Enough to read a small archive again and to replace it. */
@@ -39,15 +40,17 @@ class DisasterSimulation {
   private readonly cluster: DisasterCluster;
   private readonly voters: number;
   private readonly keyFile: string;
+  private readonly intervalMs: number;
   private production!: Running;
   /** The production clusters, oldest first. */
   private readonly succession: Life[] = [];
-  /** Histories that nothing connects to production, until they are released. */
-  private readonly rivals = new Set<Life>();
+  /** The current production cluster, and those from which `backup restore` leads to it. */
+  private lineage: Life[] = [];
 
   constructor({ seed, print }: SessionSimulationOptions) {
     this.cluster = new DisasterCluster(seed, print);
     this.voters = this.below(4) === 0 ? 3 : 1;
+    this.intervalMs = this.pick(INTERVALS_MS);
     this.keyFile = this.below(2) === 0 ? 'key' : '';
   }
 
@@ -86,7 +89,11 @@ class DisasterSimulation {
   }
 
   private founding(name: string, retentionMs: number): Omit<Founding, 'voters'> {
-    const options = { keyFile: this.keyFile, snapshotIntervalMs: INTERVAL_MS, bufferBytes: 16_384 };
+    const options = {
+      keyFile: this.keyFile,
+      snapshotIntervalMs: this.intervalMs,
+      bufferBytes: 16_384,
+    };
     return { name, options: { ...options, retentionMs } };
   }
 
@@ -94,6 +101,7 @@ class DisasterSimulation {
     const founding = { ...this.founding('production', RETENTION_MS), voters: this.voters };
     this.production = await this.cluster.found({ ...founding, ...(from && { from }) });
     this.succession.push(this.production.life);
+    this.lineage = [...(from?.recordsOrigin ? this.lineage : []), this.production.life];
     await this.cluster.sleep(2000);
   }
 
@@ -151,19 +159,15 @@ class DisasterSimulation {
       isProductionIdle ? cluster.sleep(1000) : this.write(),
     ]);
     await cluster.end(drill);
-    if (drill.life.timelineIds.size > 0) this.rivals.add(drill.life);
   }
 
   private async restoreProduction(): Promise<void> {
     await this.cluster.end(this.production);
-    const from = await this.restorePoint();
-    if (!from.recordsOrigin) this.rivals.add(this.production.life);
-    await this.foundProduction(from);
+    await this.foundProduction(await this.restorePoint());
   }
 
   private async recreate(): Promise<void> {
     await this.cluster.end(this.production);
-    this.rivals.add(this.production.life);
     await this.cluster.sleep(this.below(2) * 2 * RETENTION_MS);
     await this.foundProduction();
   }
@@ -208,7 +212,6 @@ class DisasterSimulation {
     const { cluster } = this;
     cluster.trace(`the operator releases ${life.name}`);
     life.isReleased = true;
-    this.rivals.delete(life);
     for (const { timeline } of new Lineage(await readHistories(cluster.archive)).heads()) {
       if (life.timelineIds.has(timeline.id)) await cluster.release(timeline.id);
     }
@@ -228,14 +231,17 @@ class DisasterSimulation {
     for (const [, revision] of page.matchAll(/^etcd_backup_restorable_revision (.*)/gm)) {
       if (Number(revision) > own.revision) violation(`revision ${revision} is not restorable`);
     }
+    const rivals = this.cluster.lives.filter(
+      (each) => !each.isReleased && each.timelineIds.size > 0 && !this.lineage.includes(each),
+    );
     const plain = await this.tryRestore({});
     if (!(plain instanceof BackupError)) {
       checkState(plain, latest, 'the latest state');
-      if (this.rivals.size > 0) violation('a restore passed over a competing history');
-    } else if (this.rivals.size === 0) violation(`a restore needs a choice: ${plain.message}`);
-    if (this.rivals.size > 0 !== page.includes('reason="unrelated"'))
+      if (rivals.length > 0) violation('a restore passed over a competing history');
+    } else if (rivals.length === 0) violation(`a restore needs a choice: ${plain.message}`);
+    if (rivals.length > 0 !== page.includes('reason="unrelated"'))
       violation(
-        `the members are wrong about competing histories, of which there are ${this.rivals.size}`,
+        `the members are wrong about competing histories, of which there are ${rivals.length}`,
       );
     await this.checkRevision();
     for (let i = 0; i < 4; i++) await this.checkTime();
@@ -268,10 +274,10 @@ class DisasterSimulation {
     const { life } = this.production;
     for (const other of cluster.lives) if (other !== life) await this.release(other);
     await this.write();
-    await cluster.sleep(RETENTION_MS + 3 * INTERVAL_MS);
+    await cluster.sleep(RETENTION_MS + 3 * this.intervalMs);
     const timelines = (await readHistories(cluster.archive)).map(({ timeline }) => timeline.id);
     if (timelines.length > 1) violation(`ended timelines do not expire: ${timelines}`);
-    if (cluster.checker.oldestBaseMs(life, cluster.nowMs) > RETENTION_MS + 3 * INTERVAL_MS)
+    if (cluster.checker.oldestBaseMs(life, cluster.nowMs) > RETENTION_MS + 3 * this.intervalMs)
       violation('old base snapshots do not expire');
     await this.checkRestores();
   }

@@ -11,6 +11,7 @@
 //   --tenants              only tenants and counters
 //   --scaling              only joins, replacements and read replicas
 //   --backup               only continuous backup and restore
+//   --disasters            only the backup archive under wrong clocks, drills, restores and damage
 //   --migration            only `migrate`, with restored, re-created and compacted clusters
 //   --seam direct|network  for members alone; otherwise each seed draws its own
 //   --leases               the simulation of leases in place of the one of keys; with --cluster
@@ -26,6 +27,7 @@ import { fileURLToPath } from 'node:url';
 import { nodeClock } from '../host/node/node-clock.js';
 import { simulateClusterLeases } from './cluster-leases.js';
 import { simulateCluster } from './cluster-simulation.js';
+import { simulateDisasters } from './disaster-simulation.js';
 import { simulateLeases } from './lease-simulation.js';
 import { simulateMigration } from './migration-simulation.js';
 import { simulateScaling } from './scaling-simulation.js';
@@ -55,6 +57,7 @@ interface Flags {
   readonly isTraced: boolean;
   readonly seam: Seam | undefined;
   readonly isAboutBackup: boolean;
+  readonly isAboutDisasters: boolean;
   readonly isAboutLeases: boolean;
   readonly isAboutMigration: boolean;
   readonly isAboutScaling: boolean;
@@ -93,6 +96,7 @@ async function main(): Promise<void> {
 const SWITCHES: ReadonlySet<string> = new Set([
   '--trace',
   '--backup',
+  '--disasters',
   '--leases',
   '--migration',
   '--scaling',
@@ -139,6 +143,7 @@ function parseFlags(args: readonly string[]): Flags | string {
     secondsMax,
     isTraced,
     seam,
+    isAboutDisasters: args.includes('--disasters'),
     isAboutMigration: args.includes('--migration'),
     isAboutScaling: args.includes('--scaling'),
     isAboutSessions,
@@ -183,6 +188,7 @@ async function runSeed(seed: number, flags: Flags): Promise<SimulationResult[]> 
     (isAlone ?? seed % ALONE_EACH === 0)
       ? simulate({ ...options, ...(seam && { seam }) })
       : simulateCluster({ ...options, ...(isUnrest && { isUnrest }) });
+  if (flags.isAboutDisasters) return runChecked(seed, () => simulateDisasters(options));
   if (flags.isAboutMigration) return runChecked(seed, () => simulateMigration(options));
   if (flags.isAboutScaling) return runChecked(seed, () => simulateScaling(options));
   if (flags.isAboutBackup) return runChecked(seed, () => simulateBackup(options));

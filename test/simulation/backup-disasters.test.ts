@@ -208,7 +208,8 @@ for (const [kind, how] of [
     assert.equal(metric(uploader, 'restorable_revision'), kind === '.db' ? 0 : 2);
     cluster.bucket.faultOf = () => undefined;
     await cluster.sleep(70_000);
-    assert.equal((await cluster.restore({})).revision, revision);
+    for (const goal of [{}, { revision }])
+      assert.equal((await cluster.restore(goal)).revision, revision);
     assert.deepEqual(
       ['lag_seconds', 'damaged', 'restorable_revision'].map((each) => metric(uploader, each)),
       [0, 0, revision],

@@ -22,6 +22,7 @@ export interface Bug {
     | 'cluster'
     | 'cluster unrest'
     | 'cluster leases'
+    | 'disasters'
     | 'migration'
     | 'sessions';
   readonly edits: readonly Edit[];

@@ -3,6 +3,7 @@
 // These are those of a member alone; the others stand in files of their own.
 
 import { ACCESS_BUGS } from './access-bugs.js';
+import { BACKUP_BUGS } from './backup-bugs.js';
 import type { Bug } from './bug.js';
 import { MIGRATION_BUGS } from './migration-bugs.js';
 import { RAFT_BUGS } from './raft-bugs.js';
@@ -169,6 +170,7 @@ export const BUGS: readonly Bug[] = [
   ...RAFT_BUGS,
   ...STATE_BUGS,
   ...ACCESS_BUGS,
+  ...BACKUP_BUGS,
   ...MIGRATION_BUGS,
   ...SESSION_BUGS,
 ];

@@ -16,6 +16,7 @@ const MODULES: Readonly<Record<Bug['simulation'], string>> = {
   cluster: 'cluster-simulation.ts',
   'cluster unrest': 'cluster-simulation.ts',
   'cluster leases': 'cluster-leases.ts',
+  disasters: 'disaster-simulation.ts',
   migration: 'migration-simulation.ts',
   sessions: 'session-simulation.ts',
 };
@@ -82,6 +83,10 @@ function edited(source: string, { file, find, replace, times = 1 }: Edit): strin
 
 async function simulationIn(path: string, kind: Bug['simulation']): Promise<RunSeed> {
   const loaded = await import(pathToFileURL(path).href);
+  if (kind === 'disasters') {
+    const { simulateDisasters }: typeof import('../../src/sim/disaster-simulation.js') = loaded;
+    return async (seed) => (await simulateDisasters({ seed })).failure;
+  }
   if (kind === 'migration') {
     const { simulateMigration }: typeof import('../../src/sim/migration-simulation.js') = loaded;
     return async (seed) => (await simulateMigration({ seed })).failure;

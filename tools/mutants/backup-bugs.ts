@@ -1,0 +1,53 @@
+// Mutants in which continuous backup trusts a clock, a timeline's number or its own uploads.
+
+import type { Bug } from './bug.js';
+
+export const BACKUP_BUGS: readonly Bug[] = [
+  {
+    name: 'backup: retention follows the wall clock',
+    mistake: 'the time in the name of a base is taken for its age',
+    simulation: 'disasters',
+    edits: [
+      {
+        file: 'src/server/backup/expiry.ts',
+        find: 'ages.get(base) === retentionMs && base.timeMs <= cutoffMs',
+        replace: 'base.timeMs <= cutoffMs',
+      },
+      {
+        file: 'src/server/backup/steady-clock.ts',
+        find: 'Math.abs(offsetMs - this.offsetMs) >= JUMP_MS_MIN',
+        replace: 'false',
+      },
+    ],
+    says: /^retention removed a needed point/,
+    seed: 2,
+  },
+  {
+    name: 'backup: the timeline with the highest number is the current one',
+    mistake: 'every new timeline is taken for the successor of all earlier ones',
+    simulation: 'disasters',
+    edits: [
+      {
+        file: 'src/restore/selection.ts',
+        find: 'histories.length === 1 ? histories : new Lineage(histories).candidates()',
+        replace: '[newest]',
+      },
+    ],
+    says: /^(the restore of the latest state gave|a restore passed over)/,
+    seed: 1,
+  },
+  {
+    name: 'backup: a hole stays open',
+    mistake: 'an upload that succeeded is taken for an object that can be read',
+    simulation: 'disasters',
+    edits: [
+      {
+        file: 'src/server/backup/backup.ts',
+        find: 'this.check.isDamaged && this.nowMs >= this.dueMs.repair',
+        replace: 'false',
+      },
+    ],
+    says: /^the latest state is lost/,
+    seed: 32,
+  },
+];
