@@ -22,10 +22,11 @@ export async function serveNames(
   t: TestContext,
   records: Readonly<Record<string, readonly SrvTarget[]>>,
   port = 0,
+  isSilent: (query: Buffer) => boolean = () => false,
 ): Promise<{ readonly NODE_OPTIONS: string }> {
   const socket = createSocket('udp4');
   socket.on('message', (query, from) => {
-    socket.send(answerTo(query, records), from.port, from.address);
+    if (!isSilent(query)) socket.send(answerTo(query, records), from.port, from.address);
   });
   await new Promise<void>((resolve) => socket.bind(port, '127.0.0.1', resolve));
   t.after(() => socket.close());

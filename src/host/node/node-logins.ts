@@ -3,6 +3,7 @@
 import type { createLocalJWKSet, JSONWebKeySet } from 'jose';
 import type { IdTokenResult, IdTokenRules, Logins } from '../host.js';
 import { deriveKey } from './node-crypto.js';
+import { lookupHost } from './host-lookup.js';
 
 const FETCH_TIMEOUT_MS = 10_000;
 const DOCUMENT_BYTES_MAX = 1_048_576;
@@ -40,8 +41,18 @@ function reasonOf(error: unknown): string {
   return cause instanceof Error ? `${message}: ${cause.message}` : message;
 }
 
+/** `fetch` uses getaddrinfo, which cannot be abandoned, so it is not called while DNS is silent. */
+function awaitDns(name: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    lookupHost(name.replace(/^\[|\]$/g, ''), (error) =>
+      error?.code === 'EAI_AGAIN' ? reject(error) : resolve(),
+    );
+  });
+}
+
 async function fetchJson<T>(url: string): Promise<T> {
   if (!isTrustworthyUrl(url)) throw new Error(`${url} is not an https URL`);
+  await awaitDns(new URL(url).hostname);
   const response = await fetch(url, {
     redirect: 'error',
     signal: AbortSignal.timeout(FETCH_TIMEOUT_MS),

@@ -6,13 +6,12 @@
 // - A name with both kinds of address is listened on at the IPv4 one, as by Go: clients expect
 //   `localhost` to be 127.0.0.1.
 // - 0.0.0.0 and :: both accept IPv4 and IPv6, as in Go, or only IPv4 on a host without IPv6.
-// - SRV goes through c-ares (it needs no thread of the pool); addresses through getaddrinfo,
-//   because /etc/hosts counts.
+// - A lookup ends with its socket, and needs no thread of the pool (host-lookup.ts).
 // - Every callback of the rooms above runs inside the border.
 // - Each listener takes turns of its own with its sockets, and so do those that we have opened: the
 //   other members are heard however much clients send.
 
-import { lookup, reverse } from 'node:dns';
+import { reverse } from 'node:dns';
 import { lstatSync, unlink } from 'node:fs';
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
 import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
@@ -34,6 +33,7 @@ import { tlsError } from './tls-words.js';
 import { FILES_RESERVED } from '../../base/limits.js';
 import { nodeLimits } from './node-limits.js';
 import { countSocket, socketsOpen } from './socket-count.js';
+import { lookupHost, socketLookup } from './host-lookup.js';
 import { lookupSrv } from './srv-lookup.js';
 import { TlsPeers } from './tls-peer.js';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.js';
@@ -85,6 +85,8 @@ export class NodeNetwork implements Network {
   /** Everything that is open, so that `close` leaves nothing behind. */
   private readonly sockets = new Set<Socket>();
   private readonly servers = new Set<Server>();
+  /** Cancels the lookups that belong to no socket. */
+  private readonly lookups = new Set<() => void>();
   /** By address as text: listeners that wait for who will answer there. */
   private readonly claims = new Map<string, Claim>();
   private keepsAlive = true;
@@ -167,9 +169,9 @@ export class NodeNetwork implements Network {
       });
     } else {
       const { host, port } = address;
-      lookup(host, { all: true }, (error, found) => {
+      this.lookup(host, (error, found) => {
         if (!this.servers.has(server)) return;
-        const ip = error === null ? found.sort((a, b) => a.family - b.family)[0] : undefined;
+        const ip = error === null ? found[0] : undefined;
         // What has no address fails with the name, and with its own error.
         const wanted = ip?.address ?? host;
         const isDualStack = wanted === '::' || (wanted === '0.0.0.0' && !address.isIpv4Only);
@@ -246,7 +248,7 @@ export class NodeNetwork implements Network {
       this.border.run2(done, error === null ? undefined : networkErrorOf(error), answers);
     };
     if (kind === 'address') {
-      lookup(name, { all: true }, (error, found) => {
+      this.lookup(name, (error, found) => {
         answer(error, error === null ? found.map((each) => each.address) : []);
       });
     } else if (kind === 'srv') {
@@ -278,6 +280,16 @@ export class NodeNetwork implements Network {
     for (const server of this.servers) server.close();
     this.servers.clear();
     for (const socket of this.sockets) socket.destroy();
+    for (const cancel of this.lookups) cancel();
+    this.lookups.clear();
+  }
+
+  private lookup(name: string, done: Parameters<typeof lookupHost>[1]): void {
+    const cancel = lookupHost(name, (error, found) => {
+      this.lookups.delete(cancel);
+      done(error, found);
+    });
+    this.lookups.add(cancel);
   }
 
   private keep(socket: Socket): void {
@@ -313,15 +325,20 @@ export class NodeNetwork implements Network {
 function openSocket(address: Address, localHost: string | undefined): Socket {
   if (address.kind === 'unix') return connect({ path: address.path, allowHalfOpen: true });
   const { host, port } = address;
+  let cancelLookup: (() => void) | undefined;
   const socket = connect({
     host,
     port,
+    lookup: socketLookup((cancel) => {
+      cancelLookup = cancel;
+    }),
     ...(localHost !== undefined && { localAddress: localHost }),
     allowHalfOpen: true,
     noDelay: true,
     keepAlive: true,
     keepAliveInitialDelay: KEEP_ALIVE_MS,
   });
+  if (isIP(host) === 0) socket.once('close', () => cancelLookup?.());
   return socket.pause();
 }
 

@@ -19,8 +19,7 @@ export function lookupSrv(
   name: string,
   done: (error: NodeJS.ErrnoException | null, records: SrvRecord[]) => void,
 ): void {
-  const settings = { resolvConf: readResolvConf(), hostname: hostname(), env: process.env };
-  const candidates = searchNames(name, settings);
+  const candidates = searchNames(name, resolverSettings());
   let failure: NodeJS.ErrnoException | null = null;
   const next = (): void => {
     const candidate = candidates.shift();
@@ -35,6 +34,10 @@ export function lookupSrv(
     });
   };
   next();
+}
+
+export function resolverSettings(): ResolverSettings {
+  return { resolvConf: readResolvConf(), hostname: hostname(), env: process.env };
 }
 
 /** The names to query, in order. */

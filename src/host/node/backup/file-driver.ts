@@ -23,6 +23,8 @@ const ABANDONED_AFTER_MS = 3_600_000;
 const SYNC_BYTES = 16 * 1_048_576;
 
 export class FileDriver implements StoreDriver {
+  /** A call that hangs keeps a thread of the pool, which the WAL needs too. */
+  readonly callsMax = 2;
   private readonly root: string;
 
   constructor(root: string) {

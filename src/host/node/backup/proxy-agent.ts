@@ -7,6 +7,7 @@ import { Agent as HttpsAgent } from 'node:https';
 import type { Socket } from 'node:net';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
+import { socketLookup } from '../host-lookup.js';
 import { bypassesProxy, proxyOf, type Scheme } from './proxy-settings.js';
 
 /** What `http.request` and the AWS SDK use of an agent. */
@@ -26,7 +27,9 @@ export function proxyAgent(scheme: Scheme, env: NodeJS.ProcessEnv): AgentLike | 
   // An agent does not own a socket until the proxy has responded to CONNECT.
   const closing = new AbortController();
   setMaxListeners(0, closing.signal);
-  const direct = asAgentLike(new (secureEndpoint ? HttpsAgent : HttpAgent)({ keepAlive: true }));
+  const direct = asAgentLike(
+    new (secureEndpoint ? HttpsAgent : HttpAgent)({ keepAlive: true, lookup: socketLookup() }),
+  );
   const proxied = asAgentLike(agentVia(proxy, scheme, closing.signal));
   return {
     protocol: `${scheme}:`,
@@ -56,7 +59,7 @@ function agentVia(proxy: URL | Error, scheme: Scheme, signal: AbortSignal): Http
     const createConnection = (_: unknown, done: (error: Error) => void): void => done(proxy);
     return Object.assign(new HttpAgent(), { createConnection });
   }
-  const settings = { keepAlive: true, signal };
+  const settings = { keepAlive: true, signal, lookup: socketLookup() };
   return scheme === 'https'
     ? new HttpsProxyAgent(proxy, settings)
     : new HttpProxyAgent(proxy, settings);

@@ -2,6 +2,7 @@
 
 import { S3Client } from '@aws-sdk/client-s3';
 import { loadConfig, NODE_REGION_CONFIG_FILE_OPTIONS } from '@smithy/core/config';
+import { socketLookup } from '../host-lookup.js';
 import { proxyAgent } from './proxy-agent.js';
 import type { S3Location } from './s3-url.js';
 
@@ -29,8 +30,8 @@ export function createS3Client(location: S3Location): S3Client {
     requestHandler: {
       connectionTimeout: CONNECT_TIMEOUT_MS,
       socketTimeout: IDLE_TIMEOUT_MS,
-      ...(httpAgent && { httpAgent }),
-      ...(httpsAgent && { httpsAgent }),
+      httpAgent: httpAgent ?? { lookup: socketLookup() },
+      httpsAgent: httpsAgent ?? { lookup: socketLookup() },
     },
   });
 }

@@ -18,6 +18,8 @@ export interface StoreDriver {
   create(name: string, expectedBytes: number): DriverUpload;
   remove(names: readonly string[]): Promise<undefined>;
   close?(): void;
+  /** Further calls wait until one of these has ended. */
+  readonly callsMax?: number;
 }
 
 export type Enter = (run: () => void) => void;
@@ -48,6 +50,23 @@ function kindOf({ name, code, $metadata }: DriverError): BackupError['kind'] {
 
 export function storeOf(url: string, load: () => Promise<StoreDriver>, enter: Enter): ObjectStore {
   let loading: Promise<StoreDriver> | undefined;
+  let running = 0;
+  const waiting: (() => void)[] = [];
+
+  async function limited<Result>(
+    driver: StoreDriver,
+    work: (driver: StoreDriver) => Promise<Result>,
+  ): Promise<Result> {
+    if (running === driver.callsMax) await new Promise<void>((resume) => waiting.push(resume));
+    else running++;
+    try {
+      return await work(driver);
+    } finally {
+      const next = waiting.shift();
+      if (next === undefined) running--;
+      else next();
+    }
+  }
 
   async function call<Result>(
     action: string,
@@ -55,9 +74,11 @@ export function storeOf(url: string, load: () => Promise<StoreDriver>, enter: En
     work: (driver: StoreDriver) => Promise<Result>,
   ): Promise<void> {
     loading ??= load();
-    const result = await loading.then(work).catch((error: DriverError) => {
-      return new BackupError(`cannot ${action} at ${url}: ${causeOf(error)}`, kindOf(error));
-    });
+    const result = await loading
+      .then((driver) => limited(driver, work))
+      .catch((error: DriverError) => {
+        return new BackupError(`cannot ${action} at ${url}: ${causeOf(error)}`, kindOf(error));
+      });
     enter(() => done(result));
   }
 

@@ -1,0 +1,38 @@
+// The hosts file, and the names that need no DNS server.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { hostsAddresses, lookupHost } from './host-lookup.js';
+
+test('a hosts file gives the addresses of a name, however it is spaced and spelled', () => {
+  const line = fc.record({
+    address: fc.oneof(fc.ipV4(), fc.constant('fd00::1')),
+    names: fc.subarray(['a', 'A.', 'a.b', 'ba'], { minLength: 1 }),
+    space: fc.constantFrom(' ', '\t', '  \t'),
+    isComment: fc.boolean(),
+    end: fc.constantFrom('\n', '\r\n', ' # a\n'),
+  });
+  const property = fc.property(fc.array(line), (lines) => {
+    const texts = lines.map(
+      ({ address, names, space, isComment, end }) =>
+        `${isComment ? '#' : ''}${[address, ...names].join(space)}${end}`,
+    );
+    const named = lines.filter(
+      ({ names, isComment }) => !isComment && (names.includes('a') || names.includes('A.')),
+    );
+    assert.deepEqual(
+      hostsAddresses(`not-an-address a\n${texts.join('')}`, 'a').map(({ address }) => address),
+      [...new Set(named.map(({ address }) => address))],
+    );
+  });
+  fc.assert(property, { seed: Number(process.env.SEED ?? 1) });
+});
+
+test('localhost and addresses resolve, and a canceled lookup does not call back', async () => {
+  const first = (name: string) =>
+    new Promise((resolve) => lookupHost(name, (_, found) => resolve(found[0])));
+  lookupHost('localhost', () => assert.fail('canceled'))();
+  assert.deepEqual(await first('localhost'), { address: '127.0.0.1', family: 4 });
+  assert.deepEqual(await first('::1'), { address: '::1', family: 6 });
+});

@@ -1,0 +1,83 @@
+// Members and etcdctl while lookups of a host name go unanswered. The test runs itself again in
+// network and mount namespaces, where its own name server is the only one.
+
+import assert from 'node:assert/strict';
+import { execFile, spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { Client } from '../../src/client/client.js';
+import { until } from '../e2e/etcdctl-process.js';
+import { MemberProcess } from '../e2e/member-process.js';
+import { serveNames } from '../e2e/name-server.js';
+import { temporaryFolder } from '../interop/folders.js';
+import { OUR_ETCD, ROOT } from '../interop/oracles.js';
+
+const run = promisify(execFile);
+const NAMES = ['first', 'second', 'third'];
+/** Far less than the minute that one call of getaddrinfo takes with the test's resolv.conf. */
+const PROMPT_MS = 25_000;
+const mayUnshare = spawnSync('unshare', ['--net', '--mount', 'true']).status === 0;
+const skip = !mayUnshare && process.env.CI !== 'true' && 'namespaces are unavailable';
+
+async function runInNamespaces(t): Promise<void> {
+  const resolver = join(temporaryFolder(t, 'resolver'), 'resolv.conf');
+  writeFileSync(resolver, 'nameserver 127.0.0.1\nsearch ex.test\noptions timeout:30 attempts:2\n');
+  const script = 'ip link set lo up && mount --bind "$0" /etc/resolv.conf && exec "$1" "$2"';
+  const words = [script, resolver, process.execPath, fileURLToPath(import.meta.url)];
+  const env = { ...process.env, IN_NAMESPACES: '1', NODE_TEST_CONTEXT: undefined };
+  await run('unshare', ['--net', '--mount', 'sh', '-c', ...words], { env }).catch(({ stdout }) =>
+    assert.fail(stdout),
+  );
+}
+
+async function promptly(what: string, work: Promise<unknown>): Promise<void> {
+  const late = sleep(PROMPT_MS, 'late', { ref: false });
+  assert.notEqual(await Promise.race([work, late]), 'late', what);
+}
+
+test('a dead name delays neither other lookups nor an exit', { skip }, async (t) => {
+  if (process.env.IN_NAMESPACES === undefined) return runInNamespaces(t);
+  let unanswered: number | undefined;
+  const hosts = { all: NAMES.map((name) => ({ name: `${name}.ex.test`, port: 0 })) };
+  await serveNames(t, hosts, 53, (query) => {
+    const isDead = unanswered !== undefined && query.includes('first');
+    if (isDead) unanswered++;
+    return isDead;
+  });
+  const folder = temporaryFolder(t, 'names');
+  const urls = NAMES.map((name, i) => `http://${name}:${2380 + i}`);
+  const members = NAMES.map(
+    (name, i) =>
+      new MemberProcess({
+        ...{ binary: OUR_ETCD, name, dataDir: join(folder, name), peerPort: 2380 + i },
+        initialCluster: NAMES.map((each, at) => `${each}=${urls[at]}`).join(),
+        flags: [`--initial-advertise-peer-urls=${urls[i]}`],
+      }),
+  );
+  t.after(() => Promise.all(members.map((member) => member.kill9())));
+  await Promise.all(members.map((member) => member.start()));
+  const [first, second, third] = members;
+  unanswered = 0;
+  await first.kill9();
+  await until(() => unanswered >= 16);
+  await sleep(5000);
+
+  // Its peer has to look this member up again.
+  const client = new Client({ endpoints: third.clientUrl });
+  t.after(() => client.close());
+  await second.kill9();
+  second.spawn();
+  const write = () => client.kv.put('k', 'v', { timeoutMs: 1000 }).catch(() => false);
+  await promptly('the quorum returns', until(write));
+  await promptly('a member exits', third.stop());
+  const etcdctl = ['--endpoints=first:2379', '--command-timeout=1s', 'get', 'k'];
+  await promptly('etcdctl exits', assert.rejects(run(join(ROOT, 'bin', 'etcdctl'), etcdctl)));
+  const program = `
+    const client = new (require('etcd-ts').Client)({ endpoints: 'first:2379', timeoutMs: 500 });
+    client.kv.get('k').catch(() => client.close());`;
+  await promptly('a program exits', run(process.execPath, ['-e', program], { cwd: ROOT }));
+});
