@@ -24,6 +24,7 @@ import {
 } from '../base/limits.js';
 import type { Revision } from '../base/units.js';
 import { decodeFor } from '../client/call-port.js';
+import { statusOfText } from '../client/status-text.js';
 import { batchFrom, type EventBatch } from '../mvcc/watch/watch-events.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../rpc/server-call.js';
@@ -47,6 +48,11 @@ import type { WatchHub } from './watch-hub.js';
 
 /** Watch id of what concerns no single watch. */
 const NO_WATCH = -1n;
+/** Clients take a canceled watch as final, but open a lost stream again, with a new token. */
+const TOKEN_EXPIRED: GrpcStatus = {
+  code: Code.unavailable,
+  message: 'grpc-proxy: the auth token of this stream is no longer valid; open the stream again',
+};
 const FRAGMENT_BYTES_MAX = REQUEST_BYTES_MAX_DEFAULT + GRPC_OVERHEAD_BYTES;
 
 export interface ProxyWatchPorts {
@@ -149,6 +155,9 @@ class ClientStream implements CallEvents {
       return;
     }
     const watch = new ClientWatch(this, this.idFor(watchId), watched, request);
+    // The answer to an earlier question would claim progress for this watch too.
+    this.asksAgain ||= this.progress !== undefined;
+    this.progress = undefined;
     this.watches.set(watch.id, watch);
     this.creations.push(watch.creation);
     this.service.bytes += bytes;
@@ -162,6 +171,7 @@ class ClientStream implements CallEvents {
       this.creations.shift();
       this.send(next.answer);
       next.watch?.begin();
+      if (this.creations.length === 0) this.askAgain();
     }
   }
 
@@ -206,9 +216,17 @@ class ClientStream implements CallEvents {
     }
     if (header !== undefined && progress.waiting.size > 0) return;
     this.progress = undefined;
-    if (header !== undefined) this.tell({ watchId: NO_WATCH }, progress.header);
-    if (this.asksAgain) this.askProgress();
+    const hasStarted = ({ startRevision }: ClientWatch): boolean =>
+      startRevision <= progress.revision;
+    if (header !== undefined && [...this.watches.values()].every(hasStarted))
+      this.tell({ watchId: NO_WATCH }, progress.header);
+    this.askAgain();
+  }
+
+  private askAgain(): void {
+    if (!this.asksAgain) return;
     this.asksAgain = false;
+    this.askProgress();
   }
 
   // -------------------------------------------------------------------------------------- output
@@ -270,6 +288,7 @@ class ClientWatch implements WatchReceiver {
   readonly id: bigint;
   readonly watched: WatchedKeys;
   readonly beginsNow: boolean;
+  readonly startRevision: Revision;
   next: Revision;
   place: SharedWatch | undefined = undefined;
   mayRead = false;
@@ -294,6 +313,7 @@ class ClientWatch implements WatchReceiver {
     this.id = id;
     this.watched = watched;
     this.next = request.startRevision;
+    this.startRevision = request.startRevision;
     this.beginsNow = request.startRevision === 0;
     this.isFragmented = request.fragment;
     this.wantsProgress = request.progressNotify;
@@ -358,8 +378,10 @@ class ClientWatch implements WatchReceiver {
     }
   }
 
-  onQuiet(header: Uint8Array): void {
-    if (this.wantsProgress && this.isCreated) this.stream.tell({ watchId: this.id }, header);
+  onQuiet(header: Uint8Array, revision: Revision): void {
+    // A client resumes after the revision of a progress message, so none precedes its start.
+    if (this.wantsProgress && this.isCreated && revision >= this.startRevision)
+      this.stream.tell({ watchId: this.id }, header);
   }
 
   onProgress(header: Uint8Array | undefined, revision: Revision): void {
@@ -371,7 +393,8 @@ class ClientWatch implements WatchReceiver {
     if (creation.answer === undefined) {
       creation.answer = stream.refusal(cancelReason);
       this.end(undefined);
-    } else this.end({ watchId, canceled: true, compactRevision, cancelReason });
+    } else if (isStaleToken(statusOfText(cancelReason))) stream.fail(TOKEN_EXPIRED);
+    else this.end({ watchId, canceled: true, compactRevision, cancelReason });
   }
 
   onFailed(status: GrpcStatus): void {
@@ -380,8 +403,13 @@ class ClientWatch implements WatchReceiver {
       this.stream.service.ports.hub.join(this);
       return;
     }
-    this.stream.fail(status);
+    this.stream.fail(this.creation.answer && isStaleToken(status) ? TOKEN_EXPIRED : status);
   }
+}
+
+function isStaleToken({ message }: GrpcStatus): boolean {
+  const stale = [Errors.invalidAuthToken, Errors.authOldRevision, Errors.userEmpty];
+  return stale.some((error) => error.message === message);
 }
 
 function bytesOf({ key, rangeEnd }: WatchedKeys): number {

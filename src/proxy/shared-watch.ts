@@ -56,7 +56,7 @@ export interface WatchReceiver {
   onJoined(header: Uint8Array): void;
   onEvents(header: Uint8Array, batch: EventBatch): void;
   /** Nothing has happened for long; everything up to the header's revision was told. */
-  onQuiet(header: Uint8Array): void;
+  onQuiet(header: Uint8Array, revision: Revision): void;
   /** The answer to its question: the same. Without a header it was not to be had. */
   onProgress(header: Uint8Array | undefined, revision: Revision): void;
   /** The last event: the server does not allow it, or what comes next was compacted. */
@@ -111,6 +111,7 @@ export class SharedWatch {
   private asksNext = new Set<WatchReceiver>();
   told: Revision;
   isLive: boolean;
+  private readonly startRevision: Revision;
   private hasBegun = false;
   private header: Uint8Array = EMPTY_BYTES;
   private timer: TimerHandle | undefined = undefined;
@@ -124,10 +125,16 @@ export class SharedWatch {
     this.first = first;
     this.origin = { watched: first.watched, caller: first.caller, isPrivate: first.isPrivate };
     this.told = first.next;
+    this.startRevision = first.next;
     this.isLive = first.next === 0;
     this.receivers.add(first);
     first.place = this;
     this.watcher = this.open();
+  }
+
+  /** The last revision that has gone out here. `told` can be a start revision in the future. */
+  get reached(): Revision {
+    return Math.min(this.told - 1, this.ports.newest.revision);
   }
 
   receiversCount(): number {
@@ -228,12 +235,16 @@ export class SharedWatch {
       if (!this.isLive && this.asked === undefined) this.askProgress(new Set());
       return;
     }
+    this.answerLocally();
+    if (!this.isOver) this.becomeLive();
+  }
+
+  private answerLocally(): void {
     const asking = this.takeAsking();
     this.asked = undefined;
     this.timer?.cancel();
-    const { told } = this;
-    for (const receiver of asking) receiver.onProgress(this.headerAt(told - 1), told - 1);
-    if (!this.isOver) this.becomeLive();
+    const { reached } = this;
+    for (const receiver of asking) receiver.onProgress(this.headerAt(reached), reached);
   }
 
   private becomeLive(): void {
@@ -243,7 +254,7 @@ export class SharedWatch {
 
   private admit(receiver: WatchReceiver): void {
     if (receiver.next === 0) receiver.next = this.told;
-    const newest = Math.max(this.told - 1, this.ports.newest.revision);
+    const newest = this.ports.newest.revision;
     receiver.onJoined(this.headerAt(receiver.beginsNow ? receiver.next - 1 : newest));
   }
 
@@ -260,7 +271,9 @@ export class SharedWatch {
     this.told = this.watcher.nextRevision;
     if (answer.events.length > 0) return;
     if (answer.watchId === -1n) this.onAnswer();
-    else for (const receiver of [...this.receivers]) receiver.onQuiet(this.header);
+    else
+      for (const receiver of [...this.receivers])
+        receiver.onQuiet(this.header, answer.header?.revision ?? 0);
     if (!this.isOver) this.becomeLive();
   }
 
@@ -284,8 +297,12 @@ export class SharedWatch {
   /** A server that is behind with a watch does not answer. */
   private askAgainLater(): void {
     this.timer = this.ports.port.host.timers.after(PROXY_PROGRESS_AGAIN_MS, () => {
-      this.watcher.askProgressAgain();
-      this.askAgainLater();
+      // Nor does it answer before the start revision exists.
+      if (this.isLive && this.told === this.startRevision) this.answerLocally();
+      else {
+        this.watcher.askProgressAgain();
+        this.askAgainLater();
+      }
     });
   }
 

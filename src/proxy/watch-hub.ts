@@ -16,6 +16,7 @@ import { isRateLimited } from '../client/transient.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeTxnResponse,
+  encodeResponseHeader,
   encodeTxnRequest,
   newRangeRequest,
   newRequestOp,
@@ -120,7 +121,13 @@ export class WatchHub implements SharedWatchOwner {
     const options = { metadata: metadataOf(origin) };
     const bytes = encodeTxnRequest(request);
     callWith(this.ports.port, TXN, bytes, options, decodeTxnResponse, (status, answer) => {
-      this.hear(name, question, status, answer?.header?.revision);
+      const { newest } = this.ports;
+      const header = answer?.header;
+      if (header !== undefined && header.revision > newest.revision) {
+        newest.revision = header.revision;
+        newest.bytes = encodeResponseHeader(header);
+      }
+      this.hear(name, question, status, header?.revision);
     });
   }
 
@@ -152,7 +159,7 @@ export class WatchHub implements SharedWatchOwner {
     if (receiver.next === 0) {
       // What has come since went to the others; he begins behind it, rather than alone.
       const live = this.groups.get(groupOf(receiver))?.find((watch) => watch.isLive);
-      receiver.next = Math.max(now + 1, live?.told ?? 0);
+      receiver.next = Math.max(now, live?.reached ?? 0) + 1;
     }
     this.join(receiver);
   }

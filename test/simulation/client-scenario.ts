@@ -40,7 +40,7 @@ export function times<Result>(
 }
 
 /** A client of a gRPC proxy in front of all members. */
-export async function proxyClient(cluster: ClientCluster): Promise<Client> {
+export async function proxyClient(cluster: ClientCluster, options = {}): Promise<Client> {
   const proxy = new GrpcProxy({
     host: cluster.newHost('proxy'),
     log: silentLogger,
@@ -69,5 +69,8 @@ export async function proxyClient(cluster: ClientCluster): Promise<Client> {
     process: { commandLine: [], memory: () => ({}), openProfiler: undefined },
   });
   assert.equal(await new Promise((resolve) => proxy.open(resolve)), undefined);
-  return connected(cluster, cluster.newClient('proxy client', { endpoints: 'proxy:2379' }));
+  return connected(
+    cluster,
+    cluster.newClient('proxy client', { endpoints: 'proxy:2379', ...options }),
+  );
 }
