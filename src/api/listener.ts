@@ -104,7 +104,8 @@ interface Services {
 
 /** Every gRPC method that this version serves. */
 export function registerMethods(methods: GrpcMethods, server: ApiServer): Services {
-  new WatchService(server).register(methods);
+  const watch = new WatchService(server);
+  watch.register(methods);
   registerKv(methods, server);
   registerLease(methods, server);
   registerCluster(methods, server);
@@ -125,6 +126,7 @@ export function registerMethods(methods: GrpcMethods, server: ApiServer): Servic
     begin: () => health.setServing(true, ''),
     stop: () => {
       health.setServing(false, 'the member is stopping');
+      watch.stop();
       inProcess.stop();
     },
   };

@@ -164,6 +164,8 @@ export const WAL_PURGE_INTERVAL_MS = 30_000;
 export const PUBLISH_RETRY_MS = 50;
 /** How often cluster and storage version are compared (etcd: monitorVersionInterval). */
 export const VERSION_CHECK_INTERVAL_MS = 4000;
+/** The first pause between probes while the cluster version is undecided. It then grows. */
+export const VERSION_RETRY_MS = 50;
 /** Changes of the membership that wait for the one before them; people make few. */
 export const MEMBER_CHANGES_WAITING_MAX = 100;
 /** After so long a change that was proposed is taken for lost: an election timeout. */

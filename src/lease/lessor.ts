@@ -170,6 +170,7 @@ export class Lessor {
    */
   promote(nowUs: number, graceUs: number): void {
     this.demote();
+    this.table.stalledUs = 0;
     const isCrowded = this.table.ids.size >= LEASE_SPREAD_MIN;
     this.primary = {
       sinceUs: nowUs,
@@ -199,6 +200,11 @@ export class Lessor {
     this.checkpoints = new DueHeap();
   }
 
+  /** The member has not run for this long, so no holder could renew: every lease ends later. */
+  postpone(stalledUs: number): void {
+    this.table.stalledUs += stalledUs;
+  }
+
   /** When the lease ends, as this primary decides. */
   expiryUs(lease: Lease): number {
     return this.expiryAt(lease.row);
@@ -208,7 +214,7 @@ export class Lessor {
     if (row === 0 || this.primary === undefined) return Number.POSITIVE_INFINITY;
     // Asked for before its turn in the promotion.
     this.begin(row);
-    return this.table.expiryUs.get(row);
+    return this.table.expiryUs.get(row) + this.table.stalledUs;
   }
 
   /** Its whole time from now on. */
@@ -228,10 +234,10 @@ export class Lessor {
   takeExpired(nowUs: number, options: { readonly max: number; readonly retryUs: number }): Lease[] {
     const expired: Lease[] = [];
     while (expired.length < options.max) {
-      const row = this.expiries.firstDue(nowUs);
+      const row = this.expiries.firstDue(nowUs - this.table.stalledUs);
       if (row === 0) break;
       expired.push(new Lease(this.table, row));
-      this.expiries.set(row, nowUs + options.retryUs);
+      this.expiries.set(row, nowUs - this.table.stalledUs + options.retryUs);
     }
     return expired;
   }
@@ -261,7 +267,8 @@ export class Lessor {
     const primary = this.primary;
     if (primary === undefined || this.expiries.has(row)) return;
     const expiryUs = primary.sinceUs + primary.graceUs + this.table.lifetimeUs(row);
-    this.live(row, primary.spread?.place(expiryUs) ?? expiryUs, primary.sinceUs);
+    const placedUs = primary.spread?.place(expiryUs) ?? expiryUs;
+    this.live(row, placedUs + this.table.stalledUs, primary.sinceUs);
   }
 
   private live(row: number, expiryUs: number, nowUs: number): void {
@@ -276,8 +283,8 @@ export class Lessor {
   }
 
   private expireAt(row: number, expiryUs: number): void {
-    this.table.expiryUs.set(row, expiryUs);
-    this.expiries.set(row, expiryUs);
+    this.table.expiryUs.set(row, expiryUs - this.table.stalledUs);
+    this.expiries.set(row, expiryUs - this.table.stalledUs);
   }
 }
 

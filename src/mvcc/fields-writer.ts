@@ -6,8 +6,8 @@
 // move. A large record that the backend keeps unchanged is referenced instead.
 
 import type { Arena } from '../base/arena.js';
-import { sizeBlock, sizeVarint, writeVarint } from '../wire/varint.js';
-import { type KeyValueFields, writeNumbers } from './key-value.js';
+import { sizeBlock, sizeIdentity, sizeVarint, writeIdentity, writeVarint } from '../wire/varint.js';
+import { type KeyValueFields, TAG_LEASE, writeNumbers } from './key-value.js';
 import type { KeyId, KeyIndex } from './index/key-index.js';
 
 const CHUNK_BYTES_MAX = 262_144;
@@ -69,18 +69,23 @@ export class FieldsWriter {
     this.used += message.length - to;
   }
 
-  /** What the index knows of a key (its found fields), as a record without value and lease. */
+  /** What the index knows of a key (its found fields), as a record without value. It must be unchanged since. */
   addKeyOnly(index: KeyIndex, id: KeyId): void {
     const keyLength = index.keyLength(id);
     const { foundCreated, foundMain, foundVersion } = index;
     let size = 1 + sizeBlock(keyLength);
     if (foundCreated !== 0) size += 1 + sizeVarint(foundCreated);
     size += 1 + sizeVarint(foundMain) + 1 + sizeVarint(foundVersion);
+    const lease = index.leased.leaseOf(id);
+    if (lease !== 0n) size += 1 + sizeIdentity(lease);
     const chunk = this.begin(size);
     chunk[this.used] = 0x0a;
     const keyAt = writeVarint(chunk, this.used + 1, keyLength);
     const numbersAt = index.copyKey(id, chunk, keyAt);
     this.used = writeNumbers(chunk, numbersAt, foundCreated, foundMain, foundVersion);
+    if (lease === 0n) return;
+    chunk[this.used] = TAG_LEASE;
+    this.used = writeIdentity(chunk, this.used + 1, lease);
   }
 
   /** The chunks; nothing is added afterwards. */

@@ -26,7 +26,7 @@ const TAG_CREATE_REVISION = 0x10;
 const TAG_MOD_REVISION = 0x18;
 const TAG_VERSION = 0x20;
 const TAG_VALUE = 0x2a;
-const TAG_LEASE = 0x30;
+export const TAG_LEASE = 0x30;
 
 const TWO_32 = 4_294_967_296;
 

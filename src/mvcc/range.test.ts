@@ -93,7 +93,7 @@ test('range: limit, order and filters', () => {
   }
 });
 
-test('range: keys_only comes from the index, without lease; sorted by value it keeps it', () => {
+test('range: keys_only returns the lease, also of an earlier revision', () => {
   const w = world();
   w.leases.known.add(5n);
   ok(w.put('a', 'x'));
@@ -102,9 +102,15 @@ test('range: keys_only comes from the index, without lease; sorted by value it k
   const value = new Uint8Array(0);
   for (const end of ['', '\0']) {
     const plain = keyValuesOf(ok(w.range('a', end, { keysOnly: true })));
-    assert.deepEqual(plain, [{ ...expected, value, lease: 0n }]);
+    assert.deepEqual(plain, [{ ...expected, value, lease: 5n }]);
     const sorted = keyValuesOf(ok(w.range('a', end, { keysOnly: true, sortTarget: 4 })));
     assert.deepEqual(sorted, [{ ...expected, value, lease: 5n }]);
+  }
+  ok(w.put('a', 'z'));
+  for (const end of ['', '\0']) {
+    const leaseAt = (revision: number) =>
+      keyValuesOf(ok(w.range('a', end, { keysOnly: true, revision })))[0].lease;
+    assert.deepEqual([2, 3, 4].map(leaseAt), [0n, 5n, 0n]);
   }
 });
 

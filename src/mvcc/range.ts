@@ -95,7 +95,7 @@ export function hasRevisionFilters(request: RangeRequest): boolean {
   );
 }
 
-/** Whether the answer is made from the index alone (etcd 3.7; the lease is then missing). */
+/** Whether the answer is made from the index alone where it has the key's lease: for the newest change. */
 function isSynthesised(request: RangeRequest): boolean {
   return request.keysOnly && request.sortTarget !== SortTarget.value;
 }
@@ -121,10 +121,11 @@ function writeFound(
   source: RecordSource,
   request: RangeRequest,
   id: KeyId,
+  revision: Revision,
   writer: FieldsWriter,
 ): void {
   const index = source.index;
-  if (isSynthesised(request)) {
+  if (isSynthesised(request) && index.isUnchangedSince(id, revision)) {
     writer.addKeyOnly(index, id);
     return;
   }
@@ -158,7 +159,7 @@ export function rangeSingle(
   const id = index.find(request.key);
   const isFound = id !== 0 && index.get(id, view.revision);
   if (isFound && !request.countOnly && passesFilters(index, request)) {
-    writeFound(source, request, id, writer);
+    writeFound(source, request, id, view.revision, writer);
   }
   return rangeResult(view, { count: isFound ? 1 : 0, more: false }, writer);
 }
@@ -434,7 +435,7 @@ export class RangeWork implements Work {
 
   private writeRow(id: KeyId, isFromIndex: boolean, slice: Slice): Progress {
     const { index } = this.source;
-    if (isFromIndex) {
+    if (isFromIndex && index.isUnchangedSince(id, this.view.revision)) {
       index.get(id, this.view.revision);
       this.writer.addKeyOnly(index, id);
       return 'done';

@@ -119,10 +119,7 @@ class Twin {
     kvs.sort((a, b) => (value(a) < value(b) ? -sign : value(a) > value(b) ? sign : 0));
     const more = request.limit > 0 && kvs.length > request.limit;
     if (more) kvs = kvs.slice(0, request.limit);
-    if (request.keysOnly) {
-      const lease = (kv: KeyValue): bigint => (request.sortTarget === 4 ? kv.lease : 0n);
-      kvs = kvs.map((kv) => ({ ...kv, value: NO_VALUE, lease: lease(kv) }));
-    }
+    if (request.keysOnly) kvs = kvs.map((kv) => ({ ...kv, value: NO_VALUE }));
     return ['range', current, all.length, more, kvs];
   }
 

@@ -120,6 +120,7 @@ export class Server {
       localId: this.localId,
       quotaBytes: this.quotaBytes,
       alarms: () => this.state.alarms,
+      isRemoved: (id) => this.state.membership.isRemoved(id),
       write: (request, answer) => this.write(request, answer),
     });
     const { dbPath } = booted.paths;
@@ -385,6 +386,7 @@ export class Server {
       metrics: this.metrics.server,
       ids: this.requests.ids,
       askLeader: this.askLeader,
+      isAuthEnabled: () => this.state.auth.isEnabled,
       raft: this.replication.control,
       membership: () => this.state.membership,
       proposals: this.requests.proposals,
@@ -546,6 +548,7 @@ export class Server {
       this.replica?.tick(nowUs);
       this.counters.expire(nowUs);
       this.leaseTime.expire(nowUs);
+      if (this.isLeader()) this.spaceAlarm.disarmRemoved();
     });
   }
 

@@ -8,7 +8,7 @@
 // held against the earlier one's deletes, not the other way round.
 // Source: etcd server/etcdserver/api/v3rpc/key.go (checkIntervals).
 
-import type { RequestOp } from '../../wire/gen/etcdserverpb.js';
+import type { RequestOp, TxnRequest } from '../../wire/gen/etcdserverpb.js';
 
 /** Half-open [from, end) over latin1 keys. */
 interface Interval {
@@ -78,4 +78,34 @@ function covers(deletes: readonly Interval[], key: string): boolean {
 /** A single key is the interval up to its direct successor; "\0" as end covers nothing here. */
 function intervalOf(key: string, rangeEnd: string): Interval {
   return { from: key, end: rangeEnd === '' ? `${key}\0` : rangeEnd };
+}
+
+/**
+ * Whether a put can follow a delete from a key onwards that covers it. After a compaction at that
+ * revision, Go etcd has lost the put's record, and crashes when it reads the key.
+ */
+export function putsAfterOpenDelete({ success, failure }: TxnRequest): boolean {
+  return openDeleteFrom(success, undefined) === true || openDeleteFrom(failure, undefined) === true;
+}
+
+/** The lowest key from which the operations or `from` delete everything; true if a put follows. */
+function openDeleteFrom(
+  operations: readonly RequestOp[],
+  from: string | undefined,
+): string | undefined | true {
+  let lowest = from;
+  for (const { requestPut, requestDeleteRange, requestTxn } of operations) {
+    if (requestPut !== undefined && lowest !== undefined && requestPut.key >= lowest) return true;
+    if (requestDeleteRange?.rangeEnd === '\0') lowest = lowerOf(lowest, requestDeleteRange.key);
+    if (requestTxn === undefined) continue;
+    const success = openDeleteFrom(requestTxn.success, lowest);
+    const failure = openDeleteFrom(requestTxn.failure, lowest);
+    if (success === true || failure === true) return true;
+    lowest = lowerOf(success, failure);
+  }
+  return lowest;
+}
+
+function lowerOf(a: string | undefined, b: string | undefined): string | undefined {
+  return a === undefined || (b !== undefined && b < a) ? b : a;
 }

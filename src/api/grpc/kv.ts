@@ -8,7 +8,7 @@
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
 import { fail } from '../../base/assert.js';
-import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import { RANGE_HEAD_BYTES } from '../../base/limits.js';
 import type { RangeStreamMessage } from '../../mvcc/range-stream.js';
 import {
@@ -45,6 +45,7 @@ import {
   type UnaryMethod,
 } from './answers.js';
 import { callerRefusal, hasAged, identityOf, writeFor } from './callers.js';
+import { putsAfterOpenDelete } from './duplicate-keys.js';
 import { headerOnly } from './headers.js';
 import {
   keysAttributes,
@@ -55,6 +56,11 @@ import {
 } from './traced-work.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
+
+const PUT_AFTER_OPEN_DELETE = etcdError(
+  Code.invalidArgument,
+  `${Errors.duplicateKey.message}: a put follows a delete from a key onwards, which corrupts Go etcd members, and not every member is known to be etcd-ts`,
+);
 
 export function registerKv(methods: GrpcMethods, server: KvServer): void {
   const kv = new KvService(server);
@@ -207,7 +213,17 @@ class KvService {
     }
     call.trace?.begin('txn', txnAttributes(request));
     if (isReadOnlyTxn(request)) this.readOnlyTxn(request, call);
-    else if (returnsValues(request)) this.proposeForValues(RequestKind.txn, call, bytes);
+    else if (!putsAfterOpenDelete(request)) this.proposeTxn(request, call, bytes);
+    else {
+      this.server.administration.implementations.check((areAllEtcdTs) => {
+        if (areAllEtcdTs) this.proposeTxn(request, call, bytes);
+        else call.fail(PUT_AFTER_OPEN_DELETE);
+      });
+    }
+  }
+
+  private proposeTxn(request: TxnRequest, call: ServerCall, bytes: Uint8Array): void {
+    if (returnsValues(request)) this.proposeForValues(RequestKind.txn, call, bytes);
     else this.propose(RequestKind.txn, call, bytes);
   }
 

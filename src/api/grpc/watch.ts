@@ -50,6 +50,7 @@ export class WatchService {
   /** What all watchers take together, as WATCHERS_BYTES_MAX counts. */
   watchersBytes = 0;
   readonly turns: TurnShare;
+  readonly streams = new Set<WatchStream>();
 
   constructor(server: WatchServer) {
     this.server = server;
@@ -61,6 +62,11 @@ export class WatchService {
     methods.stream('/etcdserverpb.Watch/Watch', (call) => {
       call.receive(new WatchStream(this, call));
     });
+  }
+
+  /** Before a graceful stop ends the streams. */
+  stop(): void {
+    for (const stream of this.streams) stream.sendFinalProgress();
   }
 }
 
@@ -75,6 +81,8 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   private spans: Map<bigint, { end(): void }> | undefined;
   private nextId = 0n;
   private bytes = 0;
+  /** No watcher of the stream resumes from an earlier revision. */
+  private oldestRevision = Number.POSITIVE_INFINITY;
   private hasEnded = false;
   /** More waits to be sent than is healthy. */
   private isFull = false;
@@ -91,6 +99,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.server = service.server;
     this.call = call;
     this.server.metrics.store.watchStreams.value += 1;
+    service.streams.add(this);
     call.onCancel(() => this.end());
     call.onDrain(() => this.drained());
   }
@@ -98,6 +107,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   private end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
+    this.service.streams.delete(this);
     this.server.metrics.store.watchStreams.value -= 1;
     this.progressTimer?.cancel();
     this.service.watchersBytes -= this.bytes;
@@ -156,6 +166,8 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
       isFragmented: request.fragment,
     });
     this.watchers.set(id, watcher);
+    const startRevision = request.startRevision || this.server.state.store.currentRevision;
+    this.oldestRevision = Math.min(this.oldestRevision, startRevision);
     this.count(bytes);
     if (request.progressNotify) this.notify(watcher);
   }
@@ -239,6 +251,22 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     }
     this.checked = { changeCount, revision, isUpToDate: isUpToDate && count > 0 };
     return this.checked.isUpToDate;
+  }
+
+  /**
+   * An idle watcher would resume from a revision that is compacted, although it has missed nothing.
+   * Only a stream that may have such a watcher gets this message, which its client did not ask for.
+   */
+  sendFinalProgress(): void {
+    const { compactRevision, currentRevision } = this.server.state.store;
+    if (compactRevision <= this.oldestRevision) return;
+    if (this.isUpToDate()) this.tell(currentRevision, { watchId: NO_WATCHER });
+    else {
+      for (const watcher of this.watchers.values()) {
+        if (this.server.watch.isUpToDate(watcher))
+          this.tell(currentRevision, { watchId: watcher.id });
+      }
+    }
   }
 
   private notify(watcher: Watcher): void {

@@ -8,6 +8,11 @@ import { SERVER_VERSION, versionText } from '../../base/version.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import { HttpRoutes } from '../../rpc/http/http-routes.js';
+import { TEXT_TYPE } from '../../rpc/http/plain-error.js';
+import {
+  IMPLEMENTATION_PATH,
+  implementationText,
+} from '../../server/membership/implementations.js';
 import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
 import { addConsole } from './console.js';
 import { addDebugPages } from './debug-pages.js';
@@ -67,6 +72,9 @@ export function peerRoutes(server: PeerServer, ports?: HttpPorts): HttpRoutes {
     addConsolePeerRoutes(routes, ports);
   routes.get('/version', (exchange) => version(server, exchange));
   routes.get('/members', (exchange) => members(server, exchange));
+  routes.get(IMPLEMENTATION_PATH, (exchange) =>
+    exchange.respond(200, [TEXT_TYPE], utf8(implementationText(server.localId))),
+  );
   routes.get('/members/hashkv', (exchange) => answerHash(server, exchange));
   routes.below('/members/promote/', (exchange) => answerPromotion(server, exchange));
   routes.get('/downgrade/enabled', (exchange) => answerDowngradeEnabled(server, exchange));

@@ -167,6 +167,10 @@ export class KeyIndex {
     return isFound;
   }
 
+  isUnchangedSince(id: KeyId, revision: number): boolean {
+    return this.records.double(id, KEY_MAIN) <= revision;
+  }
+
   /** The size of the stored record of a key that is live at `revision`; 0 if it has changed since. */
   storedBytes(id: KeyId, revision: number): number {
     return this.records.double(id, KEY_MAIN) <= revision ? this.storedSizes.get(id) : 0;

@@ -44,6 +44,11 @@ export class LeasedKeys {
     if (lease !== 0n) this.attach(key, this.leases.find(lease) || this.leases.add(lease));
   }
 
+  leaseOf(key: number): LeaseId {
+    const row = this.rows.get(key);
+    return row === 0 ? 0n : this.leases.idAt(row);
+  }
+
   count(lease: LeaseId): number {
     return this.counts.get(this.leases.find(lease));
   }

@@ -1,17 +1,29 @@
 // Everything about leases that is a matter of time, and so of who leads: the keeper revokes those
 // that have ended, questions are answered here or by the leader. Both follow the lessor's role.
 
+import { LEASE_ROUND_MS } from '../../base/limits.js';
 import type { LeaseId, Index } from '../../base/units.js';
 import { LeaseKeeper, type LeaseKeeperPorts } from './lease-keeper.js';
 import { LeaseRequests, type LeaseRequestsPorts } from './lease-requests.js';
+
+/** The keeper uses the lessor once a round, so a longer pause means that the process did not run. */
+const STALL_US_MIN = 2 * LEASE_ROUND_MS * 1000;
 
 export class LeaseTime {
   readonly requests: LeaseRequests;
   private readonly keeper: LeaseKeeper;
 
   constructor(ports: LeaseKeeperPorts & LeaseRequestsPorts) {
-    this.keeper = new LeaseKeeper(ports);
-    this.requests = new LeaseRequests(ports);
+    let usedUs = ports.nowUs();
+    // Either a renewal or the keeper's timer can come first after a stall.
+    const lessor: typeof ports.lessor = () => {
+      const nowUs = ports.nowUs();
+      if (nowUs - usedUs > STALL_US_MIN) ports.lessor().postpone(nowUs - usedUs);
+      usedUs = nowUs;
+      return ports.lessor();
+    };
+    this.keeper = new LeaseKeeper({ ...ports, lessor });
+    this.requests = new LeaseRequests({ ...ports, lessor });
   }
 
   start(): void {

@@ -5,10 +5,11 @@ import type { Logger } from '../../base/log.js';
 import type { Index, MemberId } from '../../base/units.js';
 import type { Membership } from '../../cluster/membership.js';
 import type { Host } from '../../host/host.js';
-import type { PeerTransport } from '../../peer/ports.js';
+import type { AskPeer, PeerTransport } from '../../peer/ports.js';
 import type { Answer, Outcome } from '../state/applied.js';
 import type { AskLeader } from '../consensus/ask-leader.js';
 import { Downgrades } from './downgrades.js';
+import { Implementations } from './implementations.js';
 import { JoinCompletion } from './join-completion.js';
 import { Leadership, type LeadershipPorts } from '../consensus/leadership.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
@@ -38,6 +39,8 @@ export interface AdministrationPorts {
   readonly appliedIndex: () => Index;
   readonly transport: () => PeerTransport;
   readonly askLeader: AskLeader;
+  readonly askPeer: AskPeer;
+  readonly isAuthEnabled: () => boolean;
   readonly scheduleTurn: () => void;
 }
 
@@ -45,6 +48,7 @@ export class Administration {
   readonly members: Reconfiguration;
   readonly leadership: Leadership;
   readonly downgrades: Downgrades;
+  readonly implementations: Implementations;
   private readonly ports: AdministrationPorts;
   private readonly timeoutMs: number;
   private join: JoinCompletion | undefined;
@@ -69,11 +73,17 @@ export class Administration {
     const { heartbeatIntervalMs: heartbeatMs } = options;
     this.leadership = new Leadership({ ...shared, timers, heartbeatMs });
     this.downgrades = new Downgrades(ports);
+    this.implementations = new Implementations(shared);
   }
 
   /** Makes a learner a voter, here or by way of the leader, who looks at the `token` itself. */
   promote(id: MemberId, answer: Answer, token?: string): { cancel(): void } {
-    const ports = { ...this.ports, timeoutMs: this.timeoutMs, reconfiguration: this.members };
+    const ports = {
+      ...this.ports,
+      timeoutMs: this.timeoutMs,
+      reconfiguration: this.members,
+      activeSinceUs: (peer: MemberId) => this.ports.transport().activeSinceUs(peer),
+    };
     const promotion = new Promotion(ports, { id, token }, answer);
     promotion.start();
     return promotion;

@@ -7,7 +7,7 @@
 // (promoteMemberHTTP).
 
 import { fromUtf8 } from '../../base/bytes.js';
-import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import { APPLY_POLL_MS, APPLY_WAIT_MS } from '../../base/limits.js';
 import type { Index, MemberId } from '../../base/units.js';
 import { parseMembers } from '../../cluster/member-record.js';
@@ -23,6 +23,13 @@ import type { Reconfiguration } from './reconfigure.js';
 /** Part of the leader's log that a learner must have. */
 const READY_SHARE = 0.9;
 
+/** The leader responds with status 500 to a caller that it cannot authenticate. */
+const FORWARDING_FAILURES_MAX = 5;
+const NOT_FORWARDED = etcdError(
+  Code.failedPrecondition,
+  'etcdserver: the leader refused the forwarded promotion, as it does without an auth token; send the request to the leader',
+);
+
 export interface PromotionPorts {
   readonly host: Pick<Host, 'clock' | 'timers'>;
   readonly metrics: Pick<ServerMetrics, 'promotions' | 'failedPromotions'>;
@@ -32,6 +39,8 @@ export interface PromotionPorts {
   readonly appliedIndex: () => Index;
   readonly reconfiguration: Reconfiguration;
   readonly askLeader: AskLeader;
+  readonly activeSinceUs: (id: MemberId) => number | undefined;
+  readonly isAuthEnabled: () => boolean;
 }
 
 /** One request, from its arrival to its answer. */
@@ -104,6 +113,9 @@ export class Promotion {
       raft.members.find((member) => member.id === id)?.match;
     const match = matchOf(this.id);
     if (match === undefined) return Errors.memberNotFound;
+    // A learner that went down in an idle cluster still has the whole log.
+    const isLearner = membership().member(this.id)?.isLearner;
+    if (isLearner && this.ports.activeSinceUs(this.id) === undefined) return Errors.learnerNotReady;
     const own = matchOf(membership().localId) ?? 0;
     return match < READY_SHARE * own ? Errors.learnerNotReady : undefined;
   }
@@ -113,9 +125,12 @@ export class Promotion {
     const path = `/members/promote/${this.id}`;
     const headers = this.token === undefined ? [] : [['Authorization', this.token] as const];
     const question = { method: 'POST', path, headers, latestUs: this.latestUs } as const;
+    let failures = 0;
     this.step = askLeader(question, (answer) => {
       const late = raft.lead === 0n ? Errors.noLeader : Errors.timeout;
-      const outcome = answer === undefined ? late : outcomeOf(answer);
+      if (answer?.status === 500 && this.ports.isAuthEnabled()) failures++;
+      const refused = failures < FORWARDING_FAILURES_MAX ? undefined : NOT_FORWARDED;
+      const outcome = answer === undefined ? late : (outcomeOf(answer) ?? refused);
       if (outcome === undefined) return false;
       this.finish(outcome);
       return true;

@@ -6,7 +6,7 @@
 // member runs the older version: then the leader takes its mark away.
 // Source: etcd server/etcdserver/server.go (monitorClusterVersions, …), version/monitor.go.
 
-import { VERSION_CHECK_INTERVAL_MS } from '../../base/limits.js';
+import { VERSION_CHECK_INTERVAL_MS, VERSION_RETRY_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { MemberId } from '../../base/units.js';
 import {
@@ -53,6 +53,7 @@ export class Versions {
   private stopped = false;
   /** The cluster version is being decided. */
   private isDeciding = false;
+  private retryMs = VERSION_RETRY_MS;
 
   constructor(ports: VersionsPorts) {
     this.ports = ports;
@@ -78,6 +79,7 @@ export class Versions {
 
   /** The first entry of a term is applied. */
   onTermOpened(): void {
+    this.retryMs = VERSION_RETRY_MS;
     this.decideClusterVersion();
   }
 
@@ -141,7 +143,17 @@ export class Versions {
         const error = 'invalid downgrade target';
         this.ports.log.error('Failed to monitor cluster version', { error });
       } else if (next !== undefined) this.setClusterVersion(cluster, next);
+      else this.retryIfUndecided();
     });
+  }
+
+  /** A member that starts with the leader often misses its first probe. */
+  private retryIfUndecided(): void {
+    const cluster = this.ports.state().membership.clusterVersion();
+    const isUndecided = cluster === undefined || compareVersions(cluster, CLUSTER_UNDECIDED) === 0;
+    if (!isUndecided || this.retryMs >= VERSION_CHECK_INTERVAL_MS / 2) return;
+    this.ports.timers.after(this.retryMs, () => this.decideClusterVersion());
+    this.retryMs *= 1.5;
   }
 
   private setClusterVersion(before: SemanticVersion | undefined, next: SemanticVersion): void {
@@ -157,6 +169,7 @@ export class Versions {
     const bytes = encodeClusterVersionSetRequest({ ver: versionText(next) });
     proposals.submit({ kind: RequestKind.clusterVersionSet, bytes }, () => {
       this.isDeciding = false;
+      if (!this.stopped) this.retryIfUndecided();
     });
   }
 

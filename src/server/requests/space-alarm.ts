@@ -5,7 +5,7 @@
 // the alarm: then the cluster is closed already.
 
 import type { Logger } from '../../base/log.js';
-import type { MemberId } from '../../base/units.js';
+import { hex, type MemberId } from '../../base/units.js';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { Alarms } from '../state/alarms.js';
@@ -16,6 +16,7 @@ export interface SpaceAlarmPorts {
   readonly localId: MemberId;
   readonly quotaBytes: number | undefined;
   readonly alarms: () => Alarms;
+  readonly isRemoved: (id: MemberId) => boolean;
   readonly write: (
     request: { readonly kind: number; readonly bytes: Uint8Array },
     answer: Answer,
@@ -25,6 +26,7 @@ export interface SpaceAlarmPorts {
 export class SpaceAlarm {
   private readonly ports: SpaceAlarmPorts;
   private waiting: (() => void)[] = [];
+  private isDisarming = false;
 
   constructor(ports: SpaceAlarmPorts) {
     this.ports = ports;
@@ -45,6 +47,23 @@ export class SpaceAlarm {
       const { waiting } = this;
       this.waiting = [];
       for (const run of waiting) run();
+    });
+  }
+
+  /** For the leader. A member that is also out of space raises its own alarm at the next write. */
+  disarmRemoved(): void {
+    const { log, alarms, isRemoved, write } = this.ports;
+    if (this.isDisarming || !alarms().isRaised(AlarmType.nospace)) return;
+    const raised = alarms().list(AlarmType.nospace);
+    const stale = raised.find(({ memberId }) => isRemoved(memberId));
+    if (stale === undefined) return;
+    this.isDisarming = true;
+    log.info('disarming the NOSPACE alarm of a removed member', {
+      'member-id': hex(stale.memberId),
+    });
+    const bytes = encodeAlarmRequest({ ...stale, action: AlarmAction.deactivate });
+    write({ kind: RequestKind.alarm, bytes }, () => {
+      this.isDisarming = false;
     });
   }
 }
