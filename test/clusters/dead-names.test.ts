@@ -66,11 +66,12 @@ test('a dead name delays neither other lookups nor an exit', { skip }, async (t)
   await until(() => unanswered >= 16);
   await sleep(5000);
 
-  // Its peer has to look this member up again.
   const client = new Client({ endpoints: third.clientUrl });
   t.after(() => client.close());
-  await second.kill9();
-  second.spawn();
+  // The pause outlasts the peer connections, so both members look each other up again.
+  process.kill(second.pid, 'SIGSTOP');
+  await sleep(7000);
+  process.kill(second.pid, 'SIGCONT');
   const write = () => client.kv.put('k', 'v', { timeoutMs: 1000 }).catch(() => false);
   await promptly('the quorum returns', until(write));
   await promptly('a member exits', third.stop());
