@@ -20,6 +20,10 @@ import { isReadOnlyTxn } from '../../src/mvcc/transaction.js';
 import {
   decodeRangeRequest,
   decodeRangeResponse,
+  decodeTxnRequest,
+  decodeTxnResponse,
+  encodeRangeResponse as encodeDecodedRange,
+  encodeTxnResponse as encodeDecodedTxn,
   encodeDeleteRangeRequest,
   encodePutRequest,
   encodeRangeRequest,
@@ -163,6 +167,46 @@ function inKeyOrder(asked: string, answer: string): unknown {
   return response;
 }
 
+const CODECS = {
+  range: [decodeRangeRequest, encodeRangeRequest, decodeRangeResponse, encodeDecodedRange],
+  txn: [decodeTxnRequest, encodeTxnRequest, decodeTxnResponse, encodeDecodedTxn],
+};
+
+/** Calls `visit` for each keys-only range of a request, with its response if it ran. */
+function eachKeysOnly(request, response, visit): void {
+  if (request.keysOnly) visit(request, response);
+  for (const branch of ['success', 'failure']) {
+    const hasRun = response?.succeeded === (branch === 'success');
+    for (const [i, { requestRange, requestTxn }] of (request[branch] ?? []).entries()) {
+      const { responseRange, responseTxn } = hasRun ? response.responses[i] : {};
+      eachKeysOnly(requestRange ?? requestTxn ?? {}, responseRange ?? responseTxn, visit);
+    }
+  }
+}
+
+/** Go etcd 3.7 omits the lease from keys-only results. So it reads the values, which are then removed. */
+function judgeWithLeases(asked: readonly string[]): string[] {
+  const parse = (line: string) => {
+    const [word, bytes] = line.split(' ');
+    return { word, codecs: CODECS[word], request: CODECS[word]?.[0](Buffer.from(bytes, 'hex')) };
+  };
+  const withValues = asked.map((line) => {
+    const { word, codecs, request } = parse(line);
+    if (codecs === undefined) return line;
+    eachKeysOnly(request, undefined, (range) => Object.assign(range, { keysOnly: false }));
+    return `${word} ${hex(codecs[1](request))}`;
+  });
+  return judge(withValues).map((answer, i) => {
+    if (withValues[i] === asked[i] || !answer.startsWith('ok')) return answer;
+    const { codecs, request } = parse(asked[i]);
+    const response = codecs[2](Buffer.from(answer.slice(3), 'hex'));
+    eachKeysOnly(request, response, (_, range) => {
+      for (const kv of range?.kvs ?? []) kv.value = new Uint8Array(0);
+    });
+    return `ok ${hex(codecs[3](response))}`;
+  });
+}
+
 function judge(asked: readonly string[]): string[] {
   const folder = mkdtempSync(join(tmpdir(), 'mvcccheck-'));
   const leases = LEASES.slice(2, -1).join(',');
@@ -180,7 +224,7 @@ for (let seed = SEED; seed < SEED + RUNS; seed++) {
   test(`mvcc: the same as etcd's store (MVCC_SEED=${seed})`, { skip }, () => {
     const run = new Run(seed * 7919);
     for (let step = 0; step < STEPS; step++) run.step();
-    const judged = judge(run.asked);
+    const judged = judgeWithLeases(run.asked);
     assert.equal(judged.length, run.asked.length);
     for (let i = 0; i < judged.length; i++) {
       const [asked, ours] = [run.asked[i], run.answers[i]];
