@@ -10,10 +10,11 @@
 // leaves the old one in force. Source: etcd server/auth/jwt.go, options.go; golang-jwt v5.
 
 import { decodeBase64, encodeBase64 } from '../base/base64.js';
-import { bytesEqual, fromUtf8, utf8 } from '../base/bytes.js';
+import { bytesEqual, fromUtf8, latin1, utf8 } from '../base/bytes.js';
 import { type EtcdError, Errors } from '../base/errors.js';
 import { JWT_KEY_BYTES_MAX, JWT_KEYS_LOOK_MS, JWT_REMEMBERED_MAX } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
+import { encryptedKeyError } from '../base/pem.js';
 import { COUNTER_END } from '../base/units.js';
 import {
   DiskError,
@@ -159,7 +160,13 @@ function readKeys({ disk }: Pick<Host, 'disk'>, options: JwtOptions): SignatureK
     return bytes.subarray(0, sizeBytes);
   };
   try {
-    return { privateKey: read(options.privateKeyPath), publicKey: read(options.publicKeyPath) };
+    const keys = {
+      privateKey: read(options.privateKeyPath),
+      publicKey: read(options.publicKeyPath),
+    };
+    // An HMAC secret is any bytes.
+    if (keys.privateKey === undefined || options.algorithm.startsWith('HS')) return keys;
+    return encryptedKeyError(latin1(keys.privateKey), options.privateKeyPath) ?? keys;
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     return error.message;

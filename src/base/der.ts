@@ -2,7 +2,7 @@
 // again.
 // Source: ITU-T X.690.
 
-import { concatBytes } from './bytes.js';
+import { concatBytes, latin1 } from './bytes.js';
 
 export const DerTag = {
   boolean: 0x01,
@@ -46,6 +46,23 @@ export function parseDer(bytes: Uint8Array): readonly DerValue[] | undefined {
     at = end;
   }
   return at === bytes.length ? values : undefined;
+}
+
+/** Seconds since 1970 of a UTCTime (1950 to 2049) or GeneralizedTime; undefined if it is invalid. */
+export function parseDerTime(time: DerValue | undefined): number | undefined {
+  if (time?.tag !== DerTag.utcTime && time?.tag !== DerTag.generalizedTime) return undefined;
+  const text = latin1(time.contents);
+  const isShort = time.tag === DerTag.utcTime;
+  const whole = isShort ? `${text < '5' ? '20' : '19'}${text}` : text;
+  const match = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)?(Z|[+-](?!0000)\d{4})$/.exec(whole);
+  if (match === null) return undefined;
+  const [, year, month, day, hour, minute, second = isShort ? '00' : '', zone] = match;
+  const ms = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}${zone}`);
+  // Date.parse rolls February 30 over into March, and 24:00 into the next day.
+  const [y, m] = [Number(year), Number(month)];
+  const isReal =
+    !Number.isNaN(ms) && Date.UTC(y, m - 1, Number(day)) < Date.UTC(y, m, 1) && hour !== '24';
+  return isReal ? ms / 1000 : undefined;
 }
 
 export function encodeDer(tag: number, ...parts: readonly Uint8Array[]): Uint8Array {

@@ -565,6 +565,18 @@ export const REFUSALS_KNOWN_MAX = 256;
 export const CERTIFICATE_CHECK_MS = 3_600_000;
 /** Certificates, keys or a revocation list in one file: a hundred thousand revoked are 4 MB. */
 export const TLS_FILE_BYTES_MAX = 16 * 1_048_576;
+/** Candidate issuers that the validation of one chain may try, as in Go. */
+export const TLS_SIGNATURE_CHECKS_MAX = 100;
+/** The largest RSA key that a peer may present, as in Go. */
+export const TLS_RSA_BITS_MAX = 8192;
+/** Comparisons of a name with a name constraint in the validation of one chain. */
+export const TLS_NAME_COMPARISONS_MAX = 250_000;
+/** Memory that Node.js may leak while reading chains, before handshakes are recorded instead. */
+export const TLS_LEAKED_BYTES_MAX = 8 * 1_048_576;
+/** Unrecorded handshakes in flight. Each may still leak one chain after the limit is reached. */
+export const TLS_NATIVE_HANDSHAKES_MAX = 128;
+/** Bytes that a peer may send in a recorded handshake. OpenSSL limits a chain to 100 KiB. */
+export const TLS_HANDSHAKE_BYTES_MAX = 512 * 1024;
 
 /** Block that small arrays are cut from: one allocation for some two hundred entries. */
 export const ARENA_BLOCK_BYTES = 65_536;

@@ -11,6 +11,7 @@ export interface PemBlock {
 
 /** A block whose first line is commented out with `#` is skipped. */
 const BLOCK = /-----BEGIN (?<!#.{0,80})([^\r\n-]+)-----([^-]*)-----END \1-----/g;
+const ENCRYPTED_KEY = /BEGIN ENCRYPTED PRIVATE KEY-----|PRIVATE KEY-----\s*Proc-Type: *4,ENCRYPTED/;
 const LINE_CHARACTERS = 64;
 
 export function decodePem(text: string): PemBlock[] {
@@ -30,6 +31,13 @@ export function encodePem({ label, bytes }: PemBlock): string {
     lines.push(digits.slice(at, at + LINE_CHARACTERS));
   }
   return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
+}
+
+/** The error for a key that needs a passphrase, in PKCS #8 or the traditional form. */
+export function encryptedKeyError(text: string, source: string): string | undefined {
+  if (!ENCRYPTED_KEY.test(text.replaceAll('\0', ''))) return undefined;
+  if (decodePem(text).some(({ label }) => /^(RSA |EC )?PRIVATE KEY$/.test(label))) return undefined;
+  return `the private key in ${source} is encrypted; decrypt it with "openssl pkey"`;
 }
 
 /** Rewrites PEM for OpenSSL, which silently stops at blank lines, indentation or CR line ends. */

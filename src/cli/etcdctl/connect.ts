@@ -1,6 +1,7 @@
 // From the global flags to a client: endpoints, TLS, and who is asking.
 
 import { readFileSync } from 'node:fs';
+import { encryptedKeyError } from '../../base/pem.js';
 import { Client } from '../../client/client.js';
 import type { Account, TlsOptions } from '../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
@@ -59,11 +60,18 @@ export function tlsOf(flags: FlagValues, side: FlagSide): TlsOptions | undefined
   if (cert === '' && cacert === '' && isPlain) return undefined;
   return {
     ...(cacert === '' ? {} : { caPem: readPem(cacert) }),
-    ...(cert === '' ? {} : { certificatePem: readPem(cert), keyPem: readPem(key) }),
+    ...(cert === '' ? {} : { certificatePem: readPem(cert), keyPem: readKey(key) }),
     skipVerification,
     // Members found in DNS prove that they belong to the domain that was asked about.
     ...(serverName === '' ? {} : { serverName }),
   };
+}
+
+function readKey(path = ''): string {
+  const pem = readPem(path);
+  const encrypted = encryptedKeyError(pem, path);
+  if (encrypted !== undefined) throw badArguments(`tls: ${encrypted}`);
+  return pem;
 }
 
 function readPem(path = ''): string {

@@ -10,6 +10,7 @@
 // - TLS takes the socket over with the bytes that were read from it: Node reads them back first.
 
 import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { assert } from '../../base/assert.js';
 import { concatBytes } from '../../base/bytes.js';
@@ -24,6 +25,8 @@ import {
 } from '../host.js';
 import type { Reader, ReadingTurns } from './reading-turns.js';
 import type { TlsContexts } from './tls-contexts.js';
+import { startHandshake } from './tls-intermediates.js';
+import { ignoreLeftoverErrors } from './tls-leftover-errors.js';
 import { tlsError, tlsErrorOf } from './tls-words.js';
 import type { TlsPeers } from './tls-peer.js';
 import { setImmediate } from './real-timers.js';
@@ -192,19 +195,23 @@ export class NodeConnection implements Connection, Reader {
     if (read.length > 0) socket.unshift(Buffer.from(read));
     const context = this.ports.contexts.of(options);
     assert(!(context instanceof NetworkError), 'TLS options must already be validated');
-    const secure = new TLSSocket(socket, {
-      isServer: true,
-      secureContext: context.secureContext,
-      requestCert: options.requireClientCertificate,
-      rejectUnauthorized: options.requireClientCertificate,
-      ALPNProtocols: [...options.alpn],
-    });
+    const start = (transport: Duplex): TLSSocket =>
+      new TLSSocket(transport, {
+        isServer: true,
+        secureContext: context.secureContext,
+        requestCert: options.requireClientCertificate,
+        rejectUnauthorized: options.requireClientCertificate,
+        ALPNProtocols: [...options.alpn],
+      });
+    const handshake = options.requireClientCertificate ? startHandshake(socket, start) : undefined;
+    const secure = handshake?.socket ?? start(socket);
     const connection = new NodeConnection(secure, this.ports, unixPathOf(this.local));
-    if (options.requireClientCertificate) {
+    if (handshake !== undefined) {
+      ignoreLeftoverErrors(secure);
       // A TLSSocket outside a tls.Server requires a certificate, but accepts any.
       connection.isUnverified = true;
       secure.on('secure', () => {
-        const error = this.ports.peers.verify(secure, context, 'clientAuth');
+        const error = this.ports.peers.verify(handshake, context, 'clientAuth');
         if (error === undefined) connection.isUnverified = false;
         else secure.destroy(tlsError(error));
       });

@@ -14,6 +14,7 @@
 import { reverse } from 'node:dns';
 import { lstatSync, unlink } from 'node:fs';
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
 import type { Border } from './border.js';
 import {
@@ -35,6 +36,7 @@ import { nodeLimits } from './node-limits.js';
 import { countSocket, socketsOpen } from './socket-count.js';
 import { lookupHost, socketLookup } from './host-lookup.js';
 import { lookupSrv } from './srv-lookup.js';
+import { type Handshake, startHandshake } from './tls-intermediates.js';
 import { TlsPeers } from './tls-peer.js';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.js';
 
@@ -209,7 +211,9 @@ export class NodeNetwork implements Network {
     }
     const plain = openSocket(address, options.localHost);
     const call = tls && context && { address, tls, context };
-    const socket = call === undefined ? plain : openTls(plain, call);
+    const isVerified = call !== undefined && !call.tls.skipVerification;
+    const handshake = isVerified ? startHandshake(plain, (each) => openTls(each, call)) : undefined;
+    const socket = handshake?.socket ?? (call === undefined ? plain : openTls(plain, call));
     this.keep(socket);
     // Connected, failed, timed out: whichever comes first is the answer.
     let isDone = false;
@@ -238,7 +242,7 @@ export class NodeNetwork implements Network {
     socket.once('close', () => clearTimeout(timer));
     socket.once('error', onError);
     socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
-      const error = call && serverError(this.ports.peers, socket as TLSSocket, call);
+      const error = call && handshake && serverError(this.ports.peers, handshake, call);
       finish(error === undefined ? undefined : tlsError(error));
     });
   }
@@ -348,7 +352,7 @@ interface SecureCall {
   readonly context: TlsContext;
 }
 
-function openTls(socket: Socket, { address, tls, context }: SecureCall): Socket {
+function openTls(socket: Duplex, { address, tls, context }: SecureCall): TLSSocket {
   return connectTls({
     socket,
     servername: tls.serverName,
@@ -364,17 +368,18 @@ function openTls(socket: Socket, { address, tls, context }: SecureCall): Socket 
 /** Why the server's certificate is rejected; undefined if it is accepted. */
 function serverError(
   peers: TlsPeers,
-  socket: TLSSocket,
+  handshake: Handshake,
   { address, tls, context }: SecureCall,
 ): string | undefined {
-  if (tls.skipVerification) return undefined;
-  const certificate = peers.certificateOf(socket);
-  if (certificate === undefined) return 'tls: the server presented no certificate';
-  const error = peers.verify(socket, context, 'serverAuth');
+  // Verification may remove the certificate from the socket.
+  const leaf = tls.judgeServer === undefined ? handshake.socket.getPeerCertificate() : undefined;
+  const error = peers.verify(handshake, context, 'serverAuth');
   if (error !== undefined) return error;
+  const certificate = peers.certificateOf(handshake.socket);
+  if (certificate === undefined) return 'tls: the server presented no certificate';
   if (tls.judgeServer !== undefined) return tls.judgeServer(certificate);
   const name = tls.serverName || (address.kind === 'tcp' ? address.host : 'localhost');
-  const mismatch = checkServerIdentity(name, socket.getPeerCertificate());
+  const mismatch = leaf && checkServerIdentity(name, leaf);
   return mismatch && `tls: failed to verify certificate: ${mismatch.message}`;
 }
 

@@ -8,7 +8,7 @@ import { constants, createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import type { NetworkError, TlsClientOptions, TlsServerOptions } from '../host.js';
 import { tlsError } from './tls-words.js';
-import { normalizePem } from '../../base/pem.js';
+import { decodePem, encodePem, encryptedKeyError, normalizePem } from '../../base/pem.js';
 import { TrustStore } from './x509/trust-store.js';
 
 const { SSL_OP_NO_RENEGOTIATION, SSL_OP_NO_TICKET } = constants;
@@ -35,12 +35,18 @@ export class TlsContexts {
   of(options: TlsServerOptions | TlsClientOptions): TlsContext | NetworkError {
     const known = this.known.get(options);
     if (known !== undefined) return known;
+    const encrypted = encryptedKeyError(String(options.keyPem), 'keyPem');
+    if (encrypted !== undefined) return tlsError(`tls: ${encrypted}`);
     try {
-      const secureContext = createSecureContext(contextOptions(options));
-      if (!isMatchingPair(options)) return tlsError(KEY_MISMATCH);
       const cas = options.caPem ? new TrustStore(String(options.caPem)) : undefined;
+      const secureContext = createSecureContext({
+        ...contextOptions(options),
+        ...(!('requireClientCertificate' in options) && clientOptions(options, cas)),
+      });
+      if (!isMatchingPair(options)) return tlsError(KEY_MISMATCH);
       if (cas?.isEmpty && !('skipVerification' in options && options.skipVerification)) {
-        return tlsError('tls: failed to find any valid PEM certificate in CA input');
+        const cause = cas.firstError === undefined ? '' : `: ${cas.firstError}`;
+        return tlsError(`tls: failed to find any valid PEM certificate in CA input${cause}`);
       }
       const context = { secureContext, cas };
       this.known.set(options, context);
@@ -61,6 +67,18 @@ function pem(text: string): string {
 function isMatchingPair({ certificatePem, keyPem }: TlsServerOptions | TlsClientOptions): boolean {
   if (!certificatePem || !keyPem) return true;
   return new X509Certificate(pem(certificatePem)).checkPrivateKey(createPrivateKey(pem(keyPem)));
+}
+
+/**
+ * tls.connect follows issuers through OpenSSL's CAs, and never returns from a cycle, so a client
+ * gives OpenSSL none. A certificate without a chain gets its intermediates from the CA file here.
+ */
+function clientOptions(options: TlsClientOptions, cas?: TrustStore): SecureContextOptions {
+  const blocks = decodePem(String(options.certificatePem));
+  const [leaf, ...chain] = blocks.filter(({ label }) => label === 'CERTIFICATE');
+  if (leaf === undefined || chain.length > 0 || cas === undefined) return { ca: [] };
+  const ders = [leaf.bytes, ...cas.intermediatesOf(leaf.bytes)];
+  return { ca: [], cert: ders.map((bytes) => encodePem({ label: 'CERTIFICATE', bytes })).join('') };
 }
 
 function contextOptions(options: TlsServerOptions | TlsClientOptions): SecureContextOptions {

@@ -7,6 +7,7 @@
 // there are no former ones: then `complaint` keeps the member from starting.
 // Source: etcd client/pkg/transport/listener.go (TLSInfo).
 
+import { bytesEqual } from '../../base/bytes.js';
 import type { LogFields, Logger } from '../../base/log.js';
 import type {
   Host,
@@ -16,14 +17,20 @@ import type {
   TlsVersion,
 } from '../../host/host.js';
 import { parseIpAddress } from '../../wire/ip-address.js';
-import { nameComplaint, parseCertificate } from '../../wire/x509/x509.js';
+import { type CertificateNames, nameComplaint, parseCertificate } from '../../wire/x509/x509.js';
 import { CertificateAge } from './certificate-age.js';
 import { judgeClientAddress } from './client-address.js';
 import { SelfSigned, type SelfSignedOptions } from './self-signed.js';
 import type { Peer } from '../server-call.js';
 import { MALFORMED, namesOf, serverComplaint } from './server-name.js';
 import { opensslCiphers } from './tls-ciphers.js';
-import { type PemPair, readAuthorities, readPair, RevocationList } from './tls-files.js';
+import {
+  type PemPair,
+  readAuthorities,
+  readPair,
+  RevocationList,
+  type Revoked,
+} from './tls-files.js';
 
 /** What the flags of one side say; an empty text is none. */
 export interface TlsFileOptions {
@@ -69,7 +76,7 @@ export class TlsCredentials {
   /** Said last about files that do not fit. */
   private warned: string | undefined = undefined;
   /** The last revocation list that could be used. */
-  private formerRevoked: ReadonlySet<string> | undefined = undefined;
+  private formerRevoked: Revoked | undefined = undefined;
   private warnedOfRevoked: string | undefined = undefined;
 
   constructor(ports: TlsPorts, options: TlsFileOptions) {
@@ -263,7 +270,7 @@ export class TlsCredentials {
    * While the list cannot be used the former one counts: whoever writes a new one over it does not
    * shut everybody out meanwhile, and nobody comes in who was kept out.
    */
-  private revoked(): ReadonlySet<string> | string | undefined {
+  private revoked(): Revoked | string | undefined {
     const read = this.revocations?.read();
     const former = this.formerRevoked;
     if (typeof read === 'string' && former !== undefined) {
@@ -282,10 +289,22 @@ export class TlsCredentials {
   private revocationRefusal({ chain }: PeerCertificate): string | undefined {
     const revoked = this.revoked();
     if (revoked === undefined || typeof revoked === 'string') return revoked;
-    const serials = chain.map((certificate) => parseCertificate(certificate)?.serial);
-    if (serials.includes(undefined)) return MALFORMED;
-    const serial = serials.find((each) => revoked.has(each ?? ''));
-    return serial && `transport: certificate serial ${serial} revoked`;
+    const parsed = chain.flatMap((certificate) => parseCertificate(certificate) ?? []);
+    if (parsed.length < chain.length) return MALFORMED;
+    // A CRL cannot revoke its own root, whose serial may equal that of a certificate it issued.
+    const isRoot = ({ subject, issuer }: CertificateNames, index: number): boolean => {
+      if (index === 0 || subject !== issuer) return false;
+      // The chain ends with the trusted CAs. An earlier namesake is an intermediate.
+      const [der, last] = [
+        chain[index],
+        chain[parsed.findLastIndex((each) => each.subject === subject)],
+      ];
+      return der !== undefined && last !== undefined && bytesEqual(der, last);
+    };
+    const found = parsed.find(
+      (each, index) => revoked.get(each.issuer)?.has(each.serial) && !isRoot(each, index),
+    );
+    return found && `transport: certificate serial ${found.serial} revoked`;
   }
 }
 

@@ -4,10 +4,14 @@
 
 import { fromLatin1, latin1 } from '../../base/bytes.js';
 import { TLS_FILE_BYTES_MAX } from '../../base/limits.js';
-import { decodePem } from '../../base/pem.js';
+import { decodePem, encryptedKeyError } from '../../base/pem.js';
 import { systemWords } from '../../base/system-words.js';
 import { type Disk, DiskError } from '../../host/host.js';
-import { parseCertificate, parseRevocationList } from '../../wire/x509/x509.js';
+import {
+  parseCertificate,
+  parseRevocationList,
+  revocationListIssuer,
+} from '../../wire/x509/x509.js';
 
 /** What a file holds, one character a byte. */
 export interface FileText {
@@ -48,6 +52,8 @@ export function readPair(disk: Disk, { certPath, keyPath }: PairPaths): PemPair 
   if (typeof certificate === 'string') return certificate;
   const key = readText(disk, keyPath);
   if (typeof key === 'string') return key;
+  const encrypted = encryptedKeyError(key.text, keyPath);
+  if (encrypted !== undefined) return `tls: ${encrypted}`;
   const complaint = pairComplaint(certificate.text, key.text);
   return complaint ?? { certificatePem: certificate.text, keyPem: key.text };
 }
@@ -82,11 +88,14 @@ export function readAuthorities(disk: Disk, path: string): FileText | string {
   return isSound ? file : `x509: malformed certificate in ${path}`;
 }
 
+/** Revoked serials by issuer. A serial is unique only within its CA. */
+export type Revoked = ReadonlyMap<string, ReadonlySet<string>>;
+
 /** Serials that were revoked. The file is DER, which is all that etcd reads, or PEM. */
 export class RevocationList {
   private readonly disk: Disk;
   private readonly path: string;
-  private known: { readonly text: string; readonly serials: ReadonlySet<string> } | undefined;
+  private known: { readonly text: string; readonly serials: Revoked } | undefined;
 
   constructor(disk: Disk, path: string) {
     this.disk = disk;
@@ -94,17 +103,19 @@ export class RevocationList {
   }
 
   /** As the file is now; a text says why nobody can be told apart. */
-  read(): ReadonlySet<string> | string {
+  read(): Revoked | string {
     const file = readText(this.disk, this.path);
     if (typeof file === 'string') return file;
     if (this.known?.text === file.text) return this.known.serials;
     // A PEM file may have one list per CA, and certificates between them.
     const blocks = decodePem(file.text).filter(({ label }) => label.endsWith('CRL'));
     const lists = blocks.length > 0 ? blocks.map(({ bytes }) => bytes) : [fromLatin1(file.text)];
-    const serials = new Set<string>();
-    for (const list of lists.map(parseRevocationList)) {
+    const serials = new Map<string, ReadonlySet<string>>();
+    for (const bytes of lists) {
+      const list = parseRevocationList(bytes);
       if (list === undefined) return `x509: malformed crl in ${this.path}`;
-      for (const serial of list) serials.add(serial);
+      const issuer = revocationListIssuer(bytes);
+      serials.set(issuer, new Set([...(serials.get(issuer) ?? []), ...list]));
     }
     this.known = { text: file.text, serials };
     return serials;

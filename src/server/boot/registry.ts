@@ -1,6 +1,7 @@
 // The discovery service over our own client: the few calls that founders make there.
 
 import { fromUtf8, utf8 } from '../../base/bytes.js';
+import { encryptedKeyError } from '../../base/pem.js';
 import { Code } from '../../base/errors.js';
 import { DISCOVERY_ANSWER_BYTES_MAX } from '../../base/limits.js';
 import type { Revision } from '../../base/units.js';
@@ -160,9 +161,12 @@ function tlsOf(disk: Disk, paths: RegistryDiscovery['tls']): TlsOptions | undefi
   if (paths === undefined) return undefined;
   const { certPath, keyPath, caPath, skipVerification } = paths;
   try {
+    const keyPem = keyPath === '' ? undefined : textOf(disk, keyPath);
+    const encrypted = keyPem && encryptedKeyError(keyPem, keyPath);
+    if (encrypted) return `tls: ${encrypted}`;
     return {
       ...(certPath === '' ? {} : { certificatePem: textOf(disk, certPath) }),
-      ...(keyPath === '' ? {} : { keyPem: textOf(disk, keyPath) }),
+      ...(keyPem === undefined ? {} : { keyPem }),
       ...(caPath === '' ? {} : { caPem: textOf(disk, caPath) }),
       skipVerification,
     };

@@ -5,13 +5,23 @@
 // first part of a name, addresses match addresses only.
 // Source: RFC 5280; Go crypto/x509 (VerifyHostname).
 
-import { latin1 } from '../../base/bytes.js';
-import { DerTag, type DerValue, encodeObjectId, parseDer, withoutZeros } from '../../base/der.js';
+import { fromUtf8, latin1 } from '../../base/bytes.js';
+import {
+  DerTag,
+  type DerValue,
+  encodeObjectId,
+  parseDer,
+  parseDerTime,
+  withoutZeros,
+} from '../../base/der.js';
 import { ipAddressText, parseIpAddress } from '../ip-address.js';
 
 export interface CertificateNames {
   /** In hexadecimal digits, without zeros in front. */
   readonly serial: string;
+  /** As `comparableName` writes them. */
+  readonly issuer: string;
+  readonly subject: string;
   /** Since 1970: from then on it is out of date. */
   readonly endSeconds: number;
   readonly dnsNames: readonly string[];
@@ -24,6 +34,12 @@ const EXTENSIONS = 0xa3;
 const DNS_NAME = 0x82;
 const IP_ADDRESS = 0x87;
 const ALTERNATIVE_NAMES = latin1(encodeObjectId('2.5.29.17').subarray(2));
+const UTF8_STRING = 0x0c;
+const BMP_STRING = 0x1e;
+/** CN, serialNumber, C, L, ST, street, O, OU and postalCode. */
+const NAME_ATTRIBUTES = [3, 5, 6, 7, 8, 9, 10, 11, 17].map((arc) =>
+  latin1(encodeObjectId(`2.5.4.${arc}`).subarray(2)),
+);
 const TIMES: readonly number[] = [DerTag.utcTime, DerTag.generalizedTime];
 
 /** undefined: this is no certificate. */
@@ -31,13 +47,15 @@ export function parseCertificate(bytes: Uint8Array): CertificateNames | undefine
   const fields = fieldsOfSigned(bytes);
   if (fields === undefined) return undefined;
   // Behind the serial: how it is signed, by whom, and for which time.
-  const [serial, , , validity] = fields.filter((field) => field.tag !== VERSION);
+  const [serial, , issuer, validity, subject] = fields.filter((field) => field.tag !== VERSION);
   if (serial?.tag !== DerTag.integer) return undefined;
-  const endSeconds = secondsOf(itemsOf(validity)?.[1]);
+  const endSeconds = parseDerTime(itemsOf(validity)?.[1]);
   if (endSeconds === undefined) return undefined;
   const names = alternativeNames(fields.at(-1));
   return {
     serial: serialText(serial),
+    issuer: comparableName(issuer),
+    subject: comparableName(subject),
     endSeconds,
     dnsNames: names.filter(({ tag }) => tag === DNS_NAME).map(({ contents }) => latin1(contents)),
     ipAddresses: names
@@ -60,6 +78,12 @@ export function parseRevocationList(bytes: Uint8Array): ReadonlySet<string> | un
   return known.length === serials.length ? new Set(known.map(serialText)) : undefined;
 }
 
+/** The CA that issued a revocation list, as `CertificateNames` has it. */
+export function revocationListIssuer(bytes: Uint8Array): string {
+  // The issuer follows the optional version and the signature algorithm.
+  return comparableName(fieldsOfSigned(bytes)?.filter(({ tag }) => tag !== DerTag.integer)[1]);
+}
+
 /** Certificates and revocation lists are a value, how it was signed, and the signature. */
 function fieldsOfSigned(bytes: Uint8Array): readonly DerValue[] | undefined {
   const whole = parseDer(bytes);
@@ -76,16 +100,28 @@ function serialText({ contents }: DerValue): string {
   return digits.join('');
 }
 
-/** `YYMMDDhhmmssZ` from 1950 on, or with the whole year. */
-function secondsOf(time: DerValue | undefined): number | undefined {
-  if (time === undefined || !TIMES.includes(time.tag)) return undefined;
-  const text = latin1(time.contents);
-  const century = time.tag === DerTag.generalizedTime ? '' : text < '5' ? '20' : '19';
-  const match = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(`${century}${text}`);
-  if (match === null) return undefined;
-  const [, year, month, day, hour, minute, second] = match;
-  const ms = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
-  return Number.isNaN(ms) ? undefined : ms / 1000;
+/**
+ * Go's CRL tools rebuild the issuer's name: they change string types, sort the attributes and drop
+ * unusual ones. This form survives that, so such a CRL still applies to its CA's certificates.
+ */
+function comparableName(name: DerValue | undefined): string {
+  const attributes = (itemsOf(name) ?? []).flatMap((set) => parseDer(set.contents) ?? []);
+  const texts = attributes.flatMap((attribute) => {
+    const [id, value] = itemsOf(attribute) ?? [];
+    const type = id ? NAME_ATTRIBUTES.indexOf(latin1(id.contents)) : -1;
+    if (type < 0 || value === undefined) return [];
+    const text = textOf(value).trim().replace(/\s+/g, ' ').toLowerCase();
+    return [`${type}=${text}`];
+  });
+  return JSON.stringify(texts.sort());
+}
+
+function textOf({ tag, contents }: DerValue): string {
+  if (tag === UTF8_STRING) return fromUtf8(contents);
+  if (tag !== BMP_STRING) return latin1(contents);
+  return latin1(contents).replace(/../gs, (pair) =>
+    String.fromCharCode(pair.charCodeAt(0) * 256 + pair.charCodeAt(1)),
+  );
 }
 
 function alternativeNames(extensions: DerValue | undefined): readonly DerValue[] {

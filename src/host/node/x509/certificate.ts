@@ -1,22 +1,18 @@
-// The fields of a certificate that path validation needs and X509Certificate does not expose.
-// Malformed input throws, so that an unreadable restriction is never taken for an absent one.
-// Source: RFC 5280 §4.
+// The fields of a certificate that path validation needs. The constructor throws for a certificate
+// that Go cannot parse. Source: RFC 5280 §4; Go crypto/x509 (parser.go).
 
+import { isUtf8 } from 'node:buffer';
 import { X509Certificate } from 'node:crypto';
-import { DerTag, type DerValue, encodeObjectId, parseDer } from '../../../base/der.js';
+import { latin1 } from '../../../base/bytes.js';
+import { DerTag, type DerValue, parseDer, parseDerTime } from '../../../base/der.js';
 import { encodePem } from '../../../base/pem.js';
-
-export function hex(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('hex');
-}
-
-/** A dotted object identifier, in the form that `idOf` returns. */
-export function oid(dotted: string): string {
-  return hex(encodeObjectId(dotted).subarray(2));
-}
+import { isSecureSignature, type PublicKey, parsePublicKey } from './algorithms.js';
+import { contentsOf, hex, idOf, integerOf, isTrue, itemsOf, malformed, oid } from './der-fields.js';
+import { type Name, NameConstraints, parseNames } from './name-constraints.js';
+import { type Policies, parsePolicies } from './policies.js';
 
 /** The extensions that may be critical. */
-export const Extension = {
+const Extension = {
   keyUsage: oid('2.5.29.15'),
   subjectAltName: oid('2.5.29.17'),
   basicConstraints: oid('2.5.29.19'),
@@ -28,62 +24,112 @@ export const Extension = {
   extendedKeyUsage: oid('2.5.29.37'),
   inhibitAnyPolicy: oid('2.5.29.54'),
 } as const;
+const SUBJECT_KEY_ID = oid('2.5.29.14');
+const AUTHORITY_KEY_ID = oid('2.5.29.35');
+const AUTHORITY_INFO_ACCESS = oid('1.3.6.1.5.5.7.1.1');
+const NEVER_CRITICAL = [SUBJECT_KEY_ID, AUTHORITY_KEY_ID, AUTHORITY_INFO_ACCESS];
 
 const VERSION = 0xa0;
 const EXTENSIONS = 0xa3;
+const KEY_ID = 0x80;
 const KEY_CERT_SIGN = 0x04;
 
-export function malformed(): never {
-  throw new Error('x509: malformed certificate');
-}
-
-function contentsOf(value: DerValue | undefined, tag: number): Uint8Array {
-  return value?.tag === tag ? value.contents : malformed();
-}
-
-export function itemsOf(
-  value: DerValue | undefined,
-  tag: number = DerTag.sequence,
-): readonly DerValue[] {
-  return parseDer(contentsOf(value, tag)) ?? malformed();
-}
-
-export function idOf(value: DerValue | undefined): string {
-  return hex(contentsOf(value, DerTag.objectId));
-}
-
-function isTrue(value: DerValue | undefined): boolean {
-  return value?.tag === DerTag.boolean && value.contents.some((byte) => byte !== 0);
-}
+/** By tag: UTF8String, NumericString, PrintableString, T61String, IA5String and BMPString. */
+const STRING_CHECKS: Readonly<Record<number, (bytes: Uint8Array) => boolean>> = {
+  12: isUtf8,
+  18: (bytes) => /^[\d ]*$/.test(latin1(bytes)),
+  19: (bytes) => /^[a-z\d '()+,\-./:=?*&]*$/i.test(latin1(bytes)),
+  20: () => true,
+  22: (bytes) => bytes.every((byte) => byte < 0x80),
+  30: (bytes) => bytes.length % 2 === 0,
+};
 
 export class Certificate {
   readonly der: Buffer;
   /** Distinguished names in hexadecimal: Go compares them byte for byte. */
   readonly subject: string;
   readonly issuer: string;
-  readonly signatureAlgorithm: readonly DerValue[];
-  readonly isVersion1: boolean;
-  readonly hasUnknownCriticalExtension: boolean = false;
-  private readonly extensions = new Map<string, DerValue | undefined>();
+  /** Empty if absent. */
+  readonly subjectKeyId: string;
+  readonly authorityKeyId: string;
+  readonly notBeforeSeconds: number;
+  readonly notAfterSeconds: number;
+  readonly key: PublicKey;
+  readonly hasSecureSignature: boolean;
+  /** Earlier versions have no extensions. */
+  readonly isVersion3: boolean;
+  readonly isCa: boolean;
+  /** How many intermediate CAs may follow this CA. */
+  readonly pathLength: number;
+  /** Extended key usages; empty if unrestricted. */
+  readonly usages: readonly string[];
+  readonly names: readonly Name[];
+  readonly nameConstraints: NameConstraints | undefined;
+  readonly policies: Policies;
+  readonly hasUnhandledCriticalExtension: boolean;
+  /** Subject, key and alternative names: a path has at most one certificate for each. */
+  readonly identity: string;
   private parsed: X509Certificate | undefined;
 
   constructor(der: Uint8Array) {
     this.der = Buffer.from(der);
-    const fields = itemsOf(itemsOf(parseDer(der)?.[0])[0]);
-    this.isVersion1 = fields[0]?.tag !== VERSION;
-    const [, algorithm, issuer, , subject, , ...optional] = fields.slice(this.isVersion1 ? 0 : 1);
-    this.signatureAlgorithm = itemsOf(algorithm);
-    this.issuer = hex(contentsOf(issuer, DerTag.sequence));
-    this.subject = hex(contentsOf(subject, DerTag.sequence));
-    const extensions = optional.find(({ tag }) => tag === EXTENSIONS);
-    for (const extension of extensions ? itemsOf(itemsOf(extensions, EXTENSIONS)[0]) : []) {
-      const parts = itemsOf(extension);
-      const id = idOf(parts[0]);
-      if (this.extensions.has(id)) malformed();
-      this.extensions.set(id, parts.at(-1));
-      if (isTrue(parts[1]) && !Object.values(Extension).includes(id)) {
-        this.hasUnknownCriticalExtension = true;
-      }
+    const [signed, outerAlgorithm] = itemsOf(parseDer(this.der)?.[0]);
+    const fields = [...itemsOf(signed)];
+    const version = fields[0]?.tag === VERSION ? integerOf(itemsOf(fields.shift(), VERSION)[0]) : 0;
+    if (version < 0 || version > 2) malformed('x509: invalid version');
+    this.isVersion3 = version === 2n;
+    const [serial, algorithm, issuer, validity, subject, key, ...optional] = fields;
+    if (integerOf(serial) < 0) malformed('x509: negative serial number');
+    const [inner, outer] = [algorithm, outerAlgorithm].map((n) => contentsOf(n, DerTag.sequence));
+    if (String(inner) !== String(outer)) malformed();
+    this.hasSecureSignature = isSecureSignature(algorithm);
+    this.issuer = distinguishedName(issuer);
+    this.subject = distinguishedName(subject);
+    this.notBeforeSeconds = parseDerTime(itemsOf(validity)[0]) ?? malformed();
+    this.notAfterSeconds = parseDerTime(itemsOf(validity)[1]) ?? malformed();
+    this.key = parsePublicKey(key);
+
+    const { values, critical } = parseExtensions(this.isVersion3 ? optional : []);
+    const value = (id: string): DerValue | undefined =>
+      values.has(id) ? (itemsOf(values.get(id), DerTag.octetString)[0] ?? malformed()) : undefined;
+    const list = (id: string): readonly DerValue[] => (values.has(id) ? itemsOf(value(id)) : []);
+    const [ownId, [issuerId]] = [value(SUBJECT_KEY_ID), list(AUTHORITY_KEY_ID)];
+    this.subjectKeyId = ownId ? hex(contentsOf(ownId, DerTag.octetString)) : '';
+    this.authorityKeyId = issuerId?.tag === KEY_ID ? hex(issuerId.contents) : '';
+    const basic = list(Extension.basicConstraints);
+    this.isCa = maySignCertificates(value(Extension.keyUsage)) && isTrue(basic[0]);
+    const limit = basic.find(({ tag }) => tag === DerTag.integer);
+    this.pathLength = limit ? Number(integerOf(limit)) : Number.POSITIVE_INFINITY;
+    if (this.pathLength < 0) malformed('x509: invalid basic constraints');
+    this.usages = list(Extension.extendedKeyUsage).map(idOf);
+    this.names = parseNames(list(Extension.subjectAltName));
+    const constraints = value(Extension.nameConstraints);
+    this.nameConstraints = constraints && new NameConstraints(constraints);
+    this.policies = parsePolicies({
+      policies: list(Extension.certificatePolicies),
+      mappings: list(Extension.policyMappings),
+      constraints: list(Extension.policyConstraints),
+      inhibitAny: value(Extension.inhibitAnyPolicy),
+    });
+    // These two are unused, but must be well-formed.
+    for (const id of [Extension.crlDistributionPoints, AUTHORITY_INFO_ACCESS]) {
+      for (const item of list(id)) itemsOf(item);
+    }
+    this.hasUnhandledCriticalExtension = critical.some((id) => !this.handles(id));
+    const names = value(Extension.subjectAltName);
+    this.identity = `${this.subject} ${this.key.id} ${names && hex(names.contents)}`;
+  }
+
+  get isSelfIssued(): boolean {
+    return this.subject === this.issuer;
+  }
+
+  isSignedBy(issuer: Certificate): boolean {
+    if (!this.hasSecureSignature || !issuer.key.isSupported) return false;
+    try {
+      return this.x509.verify(issuer.x509.publicKey);
+    } catch {
+      return false;
     }
   }
 
@@ -95,29 +141,48 @@ export class Certificate {
     return this.parsed;
   }
 
-  extension(id: string): DerValue | undefined {
-    if (!this.extensions.has(id)) return undefined;
-    const values = itemsOf(this.extensions.get(id), DerTag.octetString);
-    return values.length === 1 ? values[0] : malformed();
+  private handles(extension: string): boolean {
+    if (extension === Extension.subjectAltName) return this.names.length > 0;
+    if (extension === Extension.nameConstraints) return !this.nameConstraints?.hasOtherTypes;
+    return Object.values(Extension).includes(extension);
   }
+}
 
-  /** The items of an extension that is a sequence. */
-  list(id: string): readonly DerValue[] | undefined {
-    const value = this.extension(id);
-    return value && itemsOf(value);
+function distinguishedName(name: DerValue | undefined): string {
+  for (const attribute of itemsOf(name).flatMap((set) => itemsOf(set, DerTag.set))) {
+    const [, value] = itemsOf(attribute);
+    if (value === undefined || !STRING_CHECKS[value.tag]?.(value.contents)) {
+      malformed('x509: invalid RDNSequence: invalid attribute value');
+    }
   }
+  return hex(contentsOf(name, DerTag.sequence));
+}
 
-  get isCa(): boolean {
-    const usage = this.extension(Extension.keyUsage);
-    const bits = usage ? (contentsOf(usage, DerTag.bitString)[1] ?? 0) : KEY_CERT_SIGN;
-    return isTrue(this.list(Extension.basicConstraints)?.[0]) && (bits & KEY_CERT_SIGN) !== 0;
-  }
+interface Extensions {
+  readonly values: ReadonlyMap<string, DerValue | undefined>;
+  readonly critical: readonly string[];
+}
 
-  /** How many intermediate CAs may follow this CA. */
-  get pathLength(): number {
-    const limit = this.list(Extension.basicConstraints)?.[1];
-    if (limit === undefined) return Number.POSITIVE_INFINITY;
-    const digits = hex(contentsOf(limit, DerTag.integer));
-    return /^[0-7]/.test(digits) ? Number.parseInt(digits, 16) : malformed();
+function parseExtensions(fields: readonly DerValue[]): Extensions {
+  const field = fields.find(({ tag }) => tag === EXTENSIONS);
+  const values = new Map<string, DerValue | undefined>();
+  const critical: string[] = [];
+  for (const extension of field ? itemsOf(itemsOf(field, EXTENSIONS)[0]) : []) {
+    const parts = itemsOf(extension);
+    const id = idOf(parts[0]);
+    if (values.has(id)) malformed('x509: certificate contains duplicate extension');
+    values.set(id, parts.at(-1));
+    if (isTrue(parts[1])) critical.push(id);
   }
+  if (critical.some((id) => NEVER_CRITICAL.includes(id))) {
+    malformed('x509: key identifier or authority info access incorrectly marked critical');
+  }
+  return { values, critical };
+}
+
+/** Go treats a key usage without any of its nine bits as absent. */
+function maySignCertificates(keyUsage: DerValue | undefined): boolean {
+  if (keyUsage === undefined) return true;
+  const [, first = 0, second = 0] = contentsOf(keyUsage, DerTag.bitString);
+  return (first & KEY_CERT_SIGN) !== 0 || (first === 0 && second < 0x80);
 }

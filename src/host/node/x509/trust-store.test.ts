@@ -9,12 +9,12 @@ import { TrustStore } from './trust-store.js';
 test('a certificate that is changed or truncated at any byte is rejected', () => {
   const store = new TrustStore(caPem);
   const { raw } = new X509Certificate(clientPem);
-  assert.equal(store.verify([raw], 'clientAuth'), undefined);
-  assert.match(store.verify([], 'clientAuth') ?? '', /no certificate/);
+  assert.deepEqual(store.verify([raw], 'clientAuth'), [new X509Certificate(caPem).raw]);
+  assert.match(String(store.verify([], 'clientAuth')), /no certificate/);
   for (let at = 0; at < raw.length; at++) {
     const changed = raw.map((byte, i) => (i === at ? byte ^ (1 << (at % 8)) : byte));
     for (const der of [changed, raw.subarray(0, at)]) {
-      assert.match(store.verify([der], 'clientAuth') ?? '', /^x509: /, `byte ${at}`);
+      assert.match(String(store.verify([der], 'clientAuth')), /^x509: /, `byte ${at}`);
     }
   }
 });

@@ -6,153 +6,190 @@
 // API for it on a server-side TLSSocket. Host names and CRLs are checked in rpc/tls.
 // Source: RFC 5280 §6; Go crypto/x509 (Certificate.Verify).
 
+import {
+  TLS_NAME_COMPARISONS_MAX,
+  TLS_RSA_BITS_MAX,
+  TLS_SIGNATURE_CHECKS_MAX,
+} from '../../../base/limits.js';
 import { decodePem } from '../../../base/pem.js';
-import { Certificate, Extension, idOf, itemsOf, oid } from './certificate.js';
-import { permitsNames } from './name-constraints.js';
 import { wallMs } from '../real-timers.js';
+import { Certificate } from './certificate.js';
+import { CertificateError, oid } from './der-fields.js';
+import { hasValidPolicies } from './policies.js';
 
 const USAGES = { serverAuth: oid('1.3.6.1.5.5.7.3.1'), clientAuth: oid('1.3.6.1.5.5.7.3.2') };
 export type Usage = keyof typeof USAGES;
 
 const ANY_USAGE = oid('2.5.29.37.0');
-const ANY_POLICY = oid('2.5.29.32.0');
-const REQUIRE_EXPLICIT_POLICY = 0x80;
-/** RSA and ECDSA with SHA-256, SHA-384 or SHA-512; Ed25519 and Ed448. */
-const SIGNATURE_ALGORITHMS = [
-  ...[11, 12, 13].map((arc) => oid(`1.2.840.113549.1.1.${arc}`)),
-  ...[2, 3, 4].map((arc) => oid(`1.2.840.10045.4.3.${arc}`)),
-  ...[112, 113].map((arc) => oid(`1.3.101.${arc}`)),
-];
-const RSA_PSS = oid('1.2.840.113549.1.1.10');
-const PSS_HASH = 0xa0;
-const PSS_HASHES = [1, 2, 3].map((arc) => oid(`2.16.840.1.101.3.4.2.${arc}`));
-const RSA_BITS_MIN = 1024;
-/** Bounds the work that one peer's chain can cause, as in Go. */
-const SIGNATURE_CHECKS_MAX = 100;
-
 const UNKNOWN_AUTHORITY = 'x509: certificate signed by unknown authority';
+const UNSUPPORTED_KEY = 'insecure or unsupported public key; reissue with RSA-2048 or P-256';
 
+/** The state of one validation. Validations share nothing. */
 interface Search {
   readonly intermediates: readonly Certificate[];
   readonly usage: Usage;
   checksLeft: number;
+  comparisonsLeft: number;
 }
 
 export class TrustStore {
-  private readonly roots: Certificate[] = [];
+  /** Why the first unusable certificate is not trusted. The others in the bundle still are. */
+  readonly firstError: string | undefined;
+  private readonly roots: readonly Certificate[];
 
   constructor(pem: string) {
-    for (const { label, bytes } of decodePem(pem)) {
-      try {
-        if (label === 'CERTIFICATE') this.roots.push(new Certificate(bytes));
-      } catch {
-        // A malformed CA is not trusted; the others in the bundle still are.
-      }
-    }
+    const blocks = decodePem(pem).filter(({ label }) => label === 'CERTIFICATE');
+    const parsed = parseDistinct(blocks.map(({ bytes }) => bytes));
+    this.firstError = parsed.find((each) => typeof each === 'string');
+    // A root comes before its cross-signed copies, so revoking one of those does not affect it.
+    this.roots = parsed
+      .filter((each) => typeof each !== 'string')
+      .sort((a, b) => Number(b.isSelfIssued) - Number(a.isSelfIssued));
   }
 
   get isEmpty(): boolean {
     return this.roots.length === 0;
   }
 
-  /** Why a chain (DER, leaf first) is rejected; undefined if it is valid. */
-  verify(chain: readonly Uint8Array[], usage: Usage): string | undefined {
-    try {
-      const [leaf, ...intermediates] = chain.map((der) => new Certificate(der));
-      if (leaf === undefined) return 'x509: the peer presented no certificate';
-      return this.extend([], leaf, { intermediates, usage, checksLeft: SIGNATURE_CHECKS_MAX });
-    } catch {
-      return 'x509: malformed certificate';
+  /**
+   * For a valid chain (DER, leaf first), returns the trusted CA that it leads to, followed by that
+   * CA's issuers in this store. Otherwise returns why the chain is rejected.
+   */
+  verify(chain: readonly Uint8Array[], usage: Usage): readonly Uint8Array[] | string {
+    const parsed = parseDistinct(chain);
+    const unparsed = parsed.find((each) => typeof each === 'string');
+    if (unparsed !== undefined) return unparsed;
+    const presented = parsed.filter((each) => typeof each !== 'string');
+    const [leaf, ...intermediates] = presented;
+    if (leaf === undefined) return 'x509: the peer presented no certificate';
+    if (presented.some(({ key }) => (key.rsaBits ?? 0) > TLS_RSA_BITS_MAX)) {
+      return `x509: certificate contains an RSA key larger than ${TLS_RSA_BITS_MAX} bits`;
     }
+    const invalid = leaf.key.isSupported ? certificateError(leaf) : `x509: ${UNSUPPORTED_KEY}`;
+    if (invalid !== undefined) return invalid;
+    const search: Search = {
+      intermediates,
+      usage,
+      checksLeft: TLS_SIGNATURE_CHECKS_MAX,
+      comparisonsLeft: TLS_NAME_COMPARISONS_MAX,
+    };
+    const root = this.roots.some(({ der }) => der.equals(leaf.der))
+      ? (pathError([leaf], search) ?? leaf)
+      : this.findRoot([leaf], leaf, search);
+    if (typeof root === 'string') return root;
+    return [...(root === leaf ? [] : [root]), ...this.issuersOf(root)].map(({ der }) => der);
   }
 
-  /** Searches depth-first for a valid path from `last`, which signed the end of `below`. */
-  private extend(
-    below: readonly Certificate[],
+  /** The intermediate CAs in this store that lead from a certificate towards its root. */
+  intermediatesOf(der: Uint8Array): readonly Uint8Array[] {
+    const [leaf] = parseDistinct([der]);
+    const issuers = leaf instanceof Certificate ? this.issuersOf(leaf) : [];
+    return issuers.filter((each) => !each.isSelfIssued).map((each) => each.der);
+  }
+
+  /** Cross-signed CAs form cycles, so each CA is visited once. */
+  private issuersOf(certificate: Certificate): readonly Certificate[] {
+    const path = [certificate];
+    for (const last of path) {
+      if (last.isSelfIssued && last !== certificate) break;
+      const issuer = candidates(this.roots, last).find(
+        (each) => !includes(path, each) && !certificateError(each) && last.isSignedBy(each),
+      );
+      if (issuer !== undefined) path.push(issuer);
+    }
+    return path.slice(1);
+  }
+
+  /** Searches depth-first for a valid continuation of `path`, which ends with `last`. */
+  private findRoot(
+    path: readonly Certificate[],
     last: Certificate,
     search: Search,
-  ): string | undefined {
-    const invalid = certificateError(last);
-    if (invalid !== undefined) return invalid;
-    const path = [...below, last];
-    if (includes(this.roots, last)) return pathError(path, search.usage);
-    if (!hasSecureSignature(last)) {
+  ): Certificate | string {
+    if (!last.hasSecureSignature) {
       return `${UNKNOWN_AUTHORITY} (insecure signature algorithm; reissue it with SHA-256)`;
     }
+    const roots = candidates(this.roots, last);
     let firstError: string | undefined;
-    for (const issuer of [...this.roots, ...search.intermediates]) {
-      if (issuer.subject !== last.issuer || includes(path, issuer)) continue;
-      // Version 1 has no extensions, so only the operator can declare such a certificate a CA.
-      if (!(issuer.isVersion1 ? this.roots.includes(issuer) : issuer.isCa)) continue;
+    for (const [i, issuer] of [...roots, ...candidates(search.intermediates, last)].entries()) {
       search.checksLeft -= 1;
-      if (search.checksLeft < 0) break;
-      if (!last.x509.verify(issuer.x509.publicKey)) continue;
-      const error = this.extend(path, issuer, search);
-      if (error === undefined) return undefined;
-      firstError ??= error;
+      if (search.checksLeft < 0) {
+        return 'x509: signature check attempts limit reached while verifying certificate chain';
+      }
+      const isRoot = i < roots.length;
+      // Without extensions, only the operator can declare a certificate a CA.
+      if (includes(path, issuer) || !(issuer.isVersion3 ? issuer.isCa : isRoot)) continue;
+      if (!issuer.key.isSupported) firstError ??= `${UNKNOWN_AUTHORITY} (${UNSUPPORTED_KEY})`;
+      if (!last.isSignedBy(issuer)) continue;
+      const longer = [...path, issuer];
+      const result =
+        issuerError(issuer, path.length - 1) ??
+        (isRoot ? (pathError(longer, search) ?? issuer) : this.findRoot(longer, issuer, search));
+      if (typeof result !== 'string') return result;
+      firstError ??= result;
     }
     return firstError ?? UNKNOWN_AUTHORITY;
   }
 }
 
-function includes(certificates: readonly Certificate[], wanted: Certificate): boolean {
-  return certificates.some(({ der }) => der.equals(wanted.der));
+/** Each distinct certificate, or why it cannot be parsed. */
+function parseDistinct(ders: readonly Uint8Array[]): readonly (Certificate | string)[] {
+  const distinct = new Map(ders.map((der) => [Buffer.from(der).toString('latin1'), der]));
+  return [...distinct.values()].map((der) => {
+    try {
+      return new Certificate(der);
+    } catch (error) {
+      if (error instanceof CertificateError) return error.message;
+      throw error;
+    }
+  });
+}
+
+/** The possible issuers of `child`. Key IDs only order them: equal, then missing, then different. */
+function candidates(pool: readonly Certificate[], child: Certificate): readonly Certificate[] {
+  const rank = ({ subjectKeyId }: Certificate): number => {
+    if (subjectKeyId === child.authorityKeyId) return 0;
+    return subjectKeyId === '' || child.authorityKeyId === '' ? 1 : 2;
+  };
+  return pool.filter(({ subject }) => subject === child.issuer).sort((a, b) => rank(a) - rank(b));
+}
+
+function includes(path: readonly Certificate[], wanted: Certificate): boolean {
+  return path.some(({ identity }) => identity === wanted.identity);
 }
 
 function certificateError(certificate: Certificate): string | undefined {
-  if (certificate.hasUnknownCriticalExtension) return 'x509: unhandled critical extension';
-  const { validFrom, validTo, publicKey } = certificate.x509;
-  const nowMs = wallMs();
-  const isCurrent = Date.parse(validFrom) <= nowMs && nowMs <= Date.parse(validTo);
-  if (!isCurrent) return 'x509: certificate has expired or is not yet valid';
-  const { modulusLength = RSA_BITS_MIN, namedCurve = '' } = publicKey.asymmetricKeyDetails ?? {};
-  const isStrong =
-    publicKey.asymmetricKeyType === 'ec'
-      ? /224|256|384|512|521/.test(namedCurve)
-      : modulusLength >= RSA_BITS_MIN;
-  return isStrong ? undefined : 'x509: insecure public key; reissue with RSA-2048 or P-256';
+  if (certificate.hasUnhandledCriticalExtension) return 'x509: unhandled critical extension';
+  const now = wallMs() / 1000;
+  const isCurrent = certificate.notBeforeSeconds <= now && now <= certificate.notAfterSeconds;
+  return isCurrent ? undefined : 'x509: certificate has expired or is not yet valid';
 }
 
-function hasSecureSignature({ signatureAlgorithm: [id, parameters] }: Certificate): boolean {
-  if (idOf(id) !== RSA_PSS) return SIGNATURE_ALGORITHMS.includes(idOf(id));
-  const [hash] = itemsOf(parameters);
-  return (
-    hash?.tag === PSS_HASH && PSS_HASHES.includes(idOf(itemsOf(itemsOf(hash, PSS_HASH)[0])[0]))
-  );
+function issuerError(issuer: Certificate, intermediatesBelow: number): string | undefined {
+  return intermediatesBelow > issuer.pathLength
+    ? 'x509: too many intermediates for path length constraint'
+    : certificateError(issuer);
 }
 
 /** Checks what each CA allows below it. `path` leads from the leaf to a trusted certificate. */
-function pathError(path: readonly Certificate[], usage: Usage): string | undefined {
-  for (const [intermediates, ca] of path.slice(1).entries()) {
-    if (intermediates > ca.pathLength) {
-      return 'x509: too many intermediates for path length constraint';
-    }
-    if (!path.slice(0, intermediates + 1).every((below) => permitsNames(ca, below))) {
-      return 'x509: a root or intermediate certificate is not authorized to sign for this name';
+function pathError(path: readonly Certificate[], search: Search): string | undefined {
+  for (const [index, { nameConstraints }] of path.entries()) {
+    if (nameConstraints === undefined) continue;
+    for (const below of path.slice(0, index)) {
+      search.comparisonsLeft -= nameConstraints.count * (below.names.length + 1);
+      if (search.comparisonsLeft < 0) return 'x509: too many name constraint comparisons';
+      if (!nameConstraints.permits(below)) {
+        return 'x509: a root or intermediate certificate is not authorized to sign for this name';
+      }
     }
   }
-  if (!path.every((certificate) => allowsUsage(certificate, usage))) {
+  if (!path.every((certificate) => allowsUsage(certificate, search.usage))) {
     return 'x509: certificate specifies an incompatible key usage';
   }
-  return hasRequiredPolicy(path.slice(0, -1)) ? undefined : 'x509: invalid policies';
+  return hasValidPolicies(path.slice(0, -1)) ? undefined : 'x509: invalid policies';
 }
 
 /** Go checks the extended key usage only, not the leaf's key usage or Netscape type. */
-function allowsUsage(certificate: Certificate, usage: Usage): boolean {
-  const allowed = certificate.list(Extension.extendedKeyUsage)?.map(idOf) ?? [ANY_USAGE];
-  return allowed.includes(ANY_USAGE) || allowed.includes(USAGES[usage]);
-}
-
-/** Stricter than RFC 5280: skip counts are taken as zero, and a mapped policy does not count. */
-function hasRequiredPolicy(path: readonly Certificate[]): boolean {
-  const constraints = path.flatMap((each) => each.list(Extension.policyConstraints) ?? []);
-  if (!constraints.some(({ tag }) => tag === REQUIRE_EXPLICIT_POLICY)) return true;
-  const idsIn = (extension: string): string[][] =>
-    path.map((each) => (each.list(extension) ?? []).map((item) => idOf(itemsOf(item)[0])));
-  const policies = idsIn(Extension.certificatePolicies);
-  const mapped = idsIn(Extension.policyMappings).flat();
-  const allowsAny = !path.some((each) => each.extension(Extension.inhibitAnyPolicy));
-  const isCommon = (policy: string): boolean =>
-    policies.every((ids) => ids.some((id) => (id === ANY_POLICY ? allowsAny : id === policy)));
-  return policies.flat().some((policy) => !mapped.includes(policy) && isCommon(policy));
+function allowsUsage({ usages }: Certificate, usage: Usage): boolean {
+  return usages.length === 0 || usages.includes(ANY_USAGE) || usages.includes(USAGES[usage]);
 }
