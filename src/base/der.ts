@@ -54,9 +54,9 @@ export function parseDerTime(time: DerValue | undefined): number | undefined {
   const text = latin1(time.contents);
   const isShort = time.tag === DerTag.utcTime;
   const whole = isShort ? `${text < '5' ? '20' : '19'}${text}` : text;
-  const match = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)?(Z|[+-](?!0000)\d{4})$/.exec(whole);
+  const match = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(Z|[+-](?!0000)\d{4})$/.exec(whole);
   if (match === null) return undefined;
-  const [, year, month, day, hour, minute, second = isShort ? '00' : '', zone] = match;
+  const [, year, month, day, hour, minute, second, zone] = match;
   const ms = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}${zone}`);
   // Date.parse rolls February 30 over into March, and 24:00 into the next day.
   const [y, m] = [Number(year), Number(month)];

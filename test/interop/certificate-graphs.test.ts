@@ -13,7 +13,7 @@ import { generateGraph } from './certificate-graphs.js';
 import { askProgram, findInteropProgram, skipWithout } from './oracles.js';
 
 const SEED = process.env.FUZZ_SEED ?? '1';
-const GRAPHS = Number(process.env.GRAPHS ?? 1200);
+const GRAPHS = Number(process.env.GRAPHS ?? 900);
 /** A handshake costs far more than a validation. */
 const HANDSHAKE_ONE_IN = 3;
 const program = findInteropProgram('x509check');

@@ -54,7 +54,9 @@ function expiryOf(pem: string): number[] {
  */
 function presented({ address, tls }: Endpoint, timeoutMs: number): Promise<number | undefined> {
   return new Promise((resolve) => {
-    const socket = connect({ ...address, servername: tls?.serverName, rejectUnauthorized: false });
+    // Node never returns from a cycle of cross-signed CAs, which NODE_EXTRA_CA_CERTS may hold.
+    const unverified = { ca: [], rejectUnauthorized: false };
+    const socket = connect({ ...address, servername: tls?.serverName, ...unverified });
     const finish = (expiresMs?: number): void => {
       resolve(expiresMs);
       socket.destroy();
