@@ -67,6 +67,8 @@ describe('advice on missing members', { concurrency: 3 }, () => {
     );
     assert.match(read.fix, /restore the backup/);
     assert.doesNotMatch(JSON.stringify(await operator.doctor(FAST)), /force-new-cluster/);
+    const reported = await operator.finds(/recovery: .* as the members last saw it/, FAST);
+    assert.match(reported.fix, /restore the backup/);
     await operator.follow(read);
     await world.assertRecovered([members[2]]);
   });

@@ -243,16 +243,25 @@ scenario('a member that may not read checks names, and expires objects', async (
   assert.ok((await cluster.ranges())[0].first.revision > 1);
 });
 
-scenario('a member without a quorum reports how far the archive reaches', async (cluster) => {
-  await cluster.begin(3);
-  await cluster.sleep(8000);
-  const stale = cluster.follower();
-  cluster.inject(stale, 'cut off', 100_000);
-  const revision = await cluster.write('v', 3);
-  for (const member of cluster.members.filter((each) => each !== stale)) member.running.crash();
-  await cluster.sleep(20_000);
-  assert.equal(metric(stale, 'restorable_revision'), revision);
-});
+for (const runMs of [0, 8000]) {
+  scenario(
+    `a member that is cut off after ${runMs} ms reports the archive's end`,
+    async (cluster) => {
+      cluster.backUp();
+      await cluster.start(3);
+      const stale = cluster.follower();
+      cluster.bucket.faultOf = (name) =>
+        name === stale.name && runMs === 0 ? 'unreachable' : undefined;
+      await cluster.sleep(1000 + runMs);
+      cluster.inject(stale, 'cut off', 100_000);
+      const revision = await cluster.write('v', 3);
+      for (const member of cluster.members.filter((each) => each !== stale)) member.running.crash();
+      cluster.bucket.faultOf = () => undefined;
+      await cluster.sleep(20_000);
+      assert.equal(metric(stale, 'restorable_revision'), revision);
+    },
+  );
+}
 
 scenario('a damaged .start object causes a warning, and the restore works', async (cluster) => {
   const warnings: string[] = [];

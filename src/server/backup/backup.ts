@@ -216,10 +216,16 @@ export class Backup {
     this.ancestry.keepOnly(timelines);
     this.expiry.observe(timelines);
     this.others.review(timelines, ownId);
-    this.check.run(
-      timelines.find(({ id }) => id === ownId),
-      this.role.isActive,
-    );
+    this.check.run(this.currentOf(timelines), this.role.isActive);
+  }
+
+  /** Without a leader the member may be behind: it may not know the timeline, or a later one. */
+  private currentOf(timelines: readonly Timeline[]): Timeline | undefined {
+    const own = timelines.find(({ id }) => id === this.position?.timelineId);
+    if (this.member.lead !== 0n) return own;
+    const possible = timelines.filter(({ clusterId }) => clusterId === hex(this.member.clusterId));
+    const newest = possible.at(-1);
+    return possible.length === 1 || newest === own ? newest : undefined;
   }
 
   private runSurvey(): void {
