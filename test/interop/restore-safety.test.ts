@@ -1,7 +1,6 @@
 // Backup and restore situations that must not look like success.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -44,7 +43,7 @@ test('verify rejects a base snapshot that the changes do not continue', async (t
   await assert.rejects(etcdutlBackup('verify', url), error);
 });
 
-test('a restore warns if the cluster restarted empty and began a timeline', async (t) => {
+test('a restore is refused if the cluster restarted empty and began a timeline', async (t) => {
   const { member, archive, url } = await setUp(t);
   rmSync(archive, { recursive: true });
   await member.start([`--backup-url=${url}`]);
@@ -55,8 +54,8 @@ test('a restore warns if the cluster restarted empty and began a timeline', asyn
   await member.start([`--backup-url=${url}`]);
   await until(async () => (await readHistories(archiveAt(url)))[1]?.ranges.length > 0);
   await member.stop();
-  const args = ['backup', 'restore', url, `--data-dir=${member.dataDir}.restored`];
-  const { stdout, stderr } = spawnSync(join(ROOT, 'bin', 'etcdutl'), args, { encoding: 'utf8' });
-  assert.match(stdout, /restored revision 1 /);
-  assert.match(stderr, /Warning: .* reaches revision 2 .* --timeline v1-1-/);
+  await assert.rejects(
+    etcdutlBackup('restore', url, `--data-dir=${member.dataDir}.restored`),
+    /choose one with --timeline:\n.*v1-1-.* to revision 2 .*\n.*v1-2-.* to revision 1 /,
+  );
 });
