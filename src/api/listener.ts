@@ -53,6 +53,7 @@ import { registerTenants } from './tenants/administration.js';
 import { routeTenants } from './tenants/router.js';
 import { descriptorBudget, type ListenerKind } from '../rpc/descriptor-budget.js';
 import type { AuditSink } from './grpc/audit-buffer.js';
+import { AuditLog } from './grpc/audit-log.js';
 import { AuditedCalls } from './grpc/audited-calls.js';
 
 export interface ListenerOptions extends ListenOptions {
@@ -144,6 +145,7 @@ export class Listener {
   private readonly peerPorts: Port[] = [];
   private readonly methods = new GrpcMethods();
   private readonly calls: CallMetrics;
+  private readonly audit: AuditLog | undefined;
   private readonly clientTls: TlsCredentials | undefined;
   private server: ApiServer | undefined;
   private interceptor: Interceptor | undefined;
@@ -157,6 +159,7 @@ export class Listener {
     const { clock, timers, compression } = host;
     this.frontDoor = new FrontDoor(options.http ?? {}, options.log);
     this.clientTls = options.clientTls && new TlsCredentials(options, options.clientTls);
+    this.audit = options.audit && new AuditLog(host, options.audit);
     const { methods } = this;
     this.calls = new CallMetrics(options.metrics, {
       clock,
@@ -203,11 +206,10 @@ export class Listener {
   }
 
   private observer(): GrpcObserver {
-    const { startSpan, audit: sink, host } = this.options;
+    const { startSpan } = this.options;
+    const log = this.audit;
     const observer = startSpan ? new TracedCalls(this.calls, startSpan) : this.calls;
-    return sink
-      ? new AuditedCalls(observer, { clock: host.clock, server: () => this.server, sink })
-      : observer;
+    return log ? new AuditedCalls(observer, { server: () => this.server, log }) : observer;
   }
 
   /** Opens every port; on an error those that were open are closed again. */
@@ -277,7 +279,7 @@ export class Listener {
 
   /** The member exists: peers are answered from now on. */
   serve(server: ApiServer): void {
-    const { grpc } = this;
+    const { grpc, audit } = this;
     this.server = server;
     this.interceptor = new Interceptor(server);
     if (server.replica !== undefined) {
@@ -291,8 +293,8 @@ export class Listener {
     const isStopping = (): boolean => this.isStopping;
     const options = this.options.http ?? {};
     this.routes = {
-      ...clientRoutes({ server, grpc, isStopping, options }),
-      peer: peerRoutes(server, { server, grpc, isStopping, options }),
+      ...clientRoutes({ server, grpc, isStopping, options, audit }),
+      peer: peerRoutes(server, { server, grpc, isStopping, options, audit }),
     };
     // Those of locks and elections (as in etcd) and of extensions are listed with their first call.
     this.calls.list((path) => !path.startsWith('/v3') && !path.startsWith('/etcdts.'));
@@ -340,6 +342,7 @@ export class Listener {
   stopPeers(done: () => void): void {
     this.peerHttp.close();
     this.metricsHttp.close();
+    this.audit?.flush();
     closePorts([...this.peerPorts, ...this.metricsPorts], done);
   }
 
@@ -350,6 +353,7 @@ export class Listener {
     this.clientHttp.close();
     this.metricsHttp.close();
     this.peerHttp.close();
+    this.audit?.flush();
   }
 
   private answerClient(exchange: HttpExchange): void {

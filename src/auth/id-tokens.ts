@@ -22,6 +22,7 @@ interface Verified {
   readonly expiresUs: number;
   /** On the monotonic clock. */
   readonly recheckUs: number;
+  readonly isWithdrawn: (() => boolean) | undefined;
 }
 
 type Done = (error: EtcdError | undefined) => void;
@@ -52,18 +53,23 @@ export class IdTokens {
     this.verifyOnHost = verify;
   }
 
-  /** The user name of a verified token that has not expired. */
+  /** The user name of a verified token that has not expired, and whose key is still published. */
   usernameOf(token: string): string | undefined {
     const verified = this.cache.get(token);
-    return verified !== undefined && verified.expiresUs > this.clock.wallUs()
-      ? verified.username
-      : undefined;
+    if (verified === undefined || verified.isWithdrawn?.()) return undefined;
+    return verified.expiresUs > this.clock.wallUs() ? verified.username : undefined;
+  }
+
+  isCached(token: string): boolean {
+    return this.cache.has(token);
   }
 
   /** Whether this token claims the configured issuer and has no recent result. */
   needsVerification(token: string): boolean {
     const verified = this.cache.get(token);
-    if (verified !== undefined) return verified.recheckUs <= this.clock.monotonicUs();
+    if (verified !== undefined) {
+      return verified.recheckUs <= this.clock.monotonicUs() || verified.isWithdrawn?.() === true;
+    }
     const parts = token.length > TOKEN_CHARS_MAX ? [] : token.split('.');
     const payload = parts.length === 3 ? decodeBase64(parts[1], 'url') : undefined;
     try {
@@ -110,6 +116,7 @@ export class IdTokens {
       username: usernamePrefix + name,
       expiresUs: Number(claims.exp) * 1_000_000,
       recheckUs: this.clock.monotonicUs() + RECHECK_US,
+      isWithdrawn: result.isWithdrawn,
     });
     return undefined;
   }

@@ -297,6 +297,19 @@ export const PROTOBUF_DEPTH_MAX = 1000;
 export const PROTOBUF_GROUP_DEPTH_MAX = 10_000;
 /** Brackets inside brackets of a JSON value, Go's number exactly: they cost a bit each. */
 export const JSON_DEPTH_MAX = 10_000;
+
+/** How often an open stream checks whether its OIDC token is due for verification. */
+export const STREAM_TOKEN_CHECK_MS = 5000;
+
+/** A request's share of an audit line. With its last operation and the rest, a line is under 64 KiB. */
+export const AUDIT_FIELDS_BYTES = 32 * 1024;
+export const AUDIT_REJECTED_FIELDS_BYTES = 1024;
+/** Each Txn adds three levels of JSON, and common parsers stop at 128. */
+export const AUDIT_TXN_DEPTH_MAX = 32;
+export const AUDIT_REJECTED_BURST_BYTES = 256 * 1024;
+export const AUDIT_REJECTED_BYTES_PER_SECOND = 512;
+export const AUDIT_SUMMARY_MS = 10_000;
+export const AUDIT_SUMMARY_GROUPS_MAX = 16;
 /** Text of an answer that is made at once. */
 export const JSON_PIECE_CHARACTERS = 65_536;
 /**

@@ -3,6 +3,7 @@
 
 import { decodeAnyBase64, encodeBase64 } from '../base/base64.js';
 import { fromLatin1, latin1, utf8 } from '../base/bytes.js';
+import { printableJson } from '../base/unprintable.js';
 
 export interface ExportRecord {
   readonly key: string;
@@ -50,7 +51,7 @@ export async function* exportLines(
       lease: lease?.id,
       ttl: lease?.ttl,
     };
-    yield `${JSON.stringify(fields)}\n`;
+    yield `${printableJson(fields)}\n`;
     count++;
   }
   yield `${JSON.stringify({ count })}\n`;

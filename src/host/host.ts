@@ -50,7 +50,12 @@ export interface IdTokenRules {
 export type VerifyIdToken = (token: string, done: (result: IdTokenResult) => void) => void;
 
 export type IdTokenResult =
-  | { readonly kind: 'valid'; readonly claims: Readonly<Record<string, unknown>> }
+  | {
+      readonly kind: 'valid';
+      readonly claims: Readonly<Record<string, unknown>>;
+      /** Whether the provider's latest key set lacks the key that signed the token. */
+      readonly isWithdrawn?: () => boolean;
+    }
   | { readonly kind: 'invalid' | 'unavailable'; readonly reason: string };
 
 // ---------------------------------------------------------------------------------------- time

@@ -5,7 +5,10 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Client, exists, put } from '../../src/client/client.js';
+import { checkMessage } from '../../src/client/raw-requests.js';
+import { encodeTxnRequest, TxnRequestDescription } from '../../src/wire/gen/etcdserverpb.js';
 import { startServer } from '../e2e/built-server.js';
+import { GrpcConnection } from '../e2e/grpc-call.js';
 import { temporaryFolder } from '../interop/folders.js';
 
 const SECRET = 'never-logged';
@@ -34,7 +37,7 @@ test('each request has a line with its user, keys, revision and result, and no s
   for (const name of ['root', 'guest']) await auth.userAdd({ name, password: SECRET });
   await auth.userGrantRole({ user: 'root', role: 'root' });
   await auth.authEnable();
-  const awkward = 'é"\\\n\u2028';
+  const awkward = 'é"\\\n\u2028\u202e';
   await root.kv.put(awkward, SECRET);
   await root.kv.put(Uint8Array.of(255), SECRET.repeat(1000));
   await root.rpc.kv.range({ key: 'a', rangeEnd: '\0' });
@@ -86,7 +89,7 @@ test('each request has a line with its user, keys, revision and result, and no s
   }
   const times = lines.map(({ time }) => Date.parse(String(time)));
   assert.ok(times.every((time, i) => time >= (times[i - 1] ?? 0) && time <= Date.now()));
-  for (const secret of [SECRET, btoa(SECRET), token, ',p=', '\u2028'])
+  for (const secret of [SECRET, btoa(SECRET), token, ',p=', '\u2028', '\u202e'])
     assert.ok(!text.includes(secret), secret);
   assert.equal(statSync(path).mode & 0o777, 0o600);
 });
@@ -110,4 +113,99 @@ test('rotation loses no line, and an unusable path stops the start', async (t) =
     2000,
   );
   await assert.rejects(member.start([`--audit-log=${folder}`]), /cannot open --audit-log/);
+});
+
+const TXN = '/etcdserverpb.KV/Txn';
+const LINE_BYTES_MAX = 65_536;
+
+function txnOf(success: object[]): Uint8Array {
+  return encodeTxnRequest(checkMessage(TxnRequestDescription, { success }, 'Txn'));
+}
+
+function assertBounded(path: string): void {
+  for (const line of readFileSync(path, 'latin1').split('\n')) {
+    assert.ok(line.length < LINE_BYTES_MAX, `a line has ${line.length} bytes`);
+  }
+}
+
+test('every write of an accepted Txn is logged, however deep or large the Txn is', async (t) => {
+  const path = join(temporaryFolder(t, 'audit'), 'audit.log');
+  const member = await startServer(t, { flags: [`--audit-log=${path}`] });
+  const connection = new GrpcConnection(member.clientUrl);
+  t.after(() => connection.close());
+  const keys: string[] = [];
+  const newPut = (): object => ({ requestPut: { key: keys[keys.push(`k${keys.length}`) - 1] } });
+  const nest = (depth: number): object =>
+    depth === 0 ? newPut() : { requestTxn: { success: [nest(depth - 1)] } };
+  const padding = { requestRange: { key: '\x01'.repeat(5000), rangeEnd: '\x02'.repeat(5000) } };
+  const wide = () => ({ requestTxn: { success: Array.from({ length: 64 }, newPut) } });
+  for (const success of [
+    [nest(70)],
+    [nest(127)],
+    [...Array(100).fill(padding), newPut(), { requestDeleteRange: { key: 'gone' } }],
+    Array.from({ length: 64 }, wide),
+  ]) {
+    assert.equal((await connection.unary(TXN, txnOf(success))).message, '');
+  }
+  await member.stop();
+  assertBounded(path);
+  const text = readFileSync(path, 'utf8');
+  const logged = [...text.matchAll(/"request_put":\{"key":"(k\d+)"/g)].map((match) => match[1]);
+  assert.deepEqual(logged, keys);
+  const [first, second] = linesOf(path).filter(({ revision }) => revision === 4);
+  assert.deepEqual(first.omitted, { compares: 0, ranges: 97, txns: 0, writes: 2 });
+  assert.deepEqual(second.writes, [
+    { request_put: { key: 'k2' } },
+    { request_delete_range: { key: 'gone' } },
+  ]);
+});
+
+test('a flood of rejected requests is counted, and evicts no accepted one', async (t) => {
+  const folder = temporaryFolder(t, 'audit');
+  const path = join(folder, 'audit.log');
+  const flags = [`--audit-log=${path}`, '--audit-log-max-size=1', '--audit-log-max-backups=1'];
+  const member = await startServer(t, { flags: [...flags, '--bcrypt-cost=4'] });
+  const [anonymous, root, guest] = [undefined, 'root', 'guest'].map((user) => {
+    const account = user && { account: { user, password: SECRET } };
+    const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000, ...account });
+    t.after(() => client.close());
+    return client;
+  });
+  const { auth } = anonymous.rpc;
+  for (const name of ['root', 'guest']) await auth.userAdd({ name, password: SECRET });
+  await auth.userGrantRole({ user: 'root', role: 'root' });
+  await auth.authEnable();
+  await root.kv.put('before', '');
+  const connection = new GrpcConnection(member.clientUrl);
+  t.after(() => connection.close());
+  const large = txnOf(Array(1900).fill({ requestPut: { key: '\x01'.repeat(1000) } }));
+  for (let i = 0; i < 3; i++) assert.notEqual((await connection.unary(TXN, large)).code, 0);
+  const key = '\x01'.repeat(1000);
+  for (const client of [anonymous, guest]) {
+    for (let round = 0; round < 10; round++) {
+      await Promise.all(Array.from({ length: 50 }, () => assert.rejects(client.kv.get(key))));
+    }
+  }
+  // These need no login, and succeed.
+  await Promise.all(Array.from({ length: 50 }, () => anonymous.rpc.sasl.mechanisms()));
+  await root.kv.put('after', '');
+  await member.stop();
+
+  assert.deepEqual(readdirSync(folder), ['audit.log']);
+  assertBounded(path);
+  const lines = linesOf(path);
+  const of = (name: string, user: string) =>
+    lines.filter((line) => String(line.method).endsWith(name) && line.user === user);
+  const count = (some: typeof lines): number =>
+    some.reduce((sum, { dropped = 1 }) => sum + Number(dropped), 0);
+  assert.deepEqual(
+    of('/Put', 'root').map((line) => line.key),
+    ['before', 'after'],
+  );
+  assert.deepEqual(of('/Txn', '')[0].omitted, { compares: 0, ranges: 0, txns: 0, writes: 1899 });
+  // The first Range is the probe of the test's start.
+  const denied = (user: string) => of('/Range', user).filter(({ result }) => result !== 'OK');
+  assert.deepEqual([denied(''), denied('guest'), of('/Mechanisms', '')].map(count), [500, 500, 50]);
+  assert.equal(denied('guest')[0].key, key, 'an anonymous flood hides no rejection of a user');
+  assert.ok(of('/Mechanisms', '').some(({ dropped }) => dropped));
 });

@@ -41,6 +41,35 @@ async function start(t: TestContext, binary = '') {
   return { url: member.clientUrl, client, kv: client.kv, ctl, fill, all, contents };
 }
 
+test("etcd-ts's own commands escape bidirectional, format and control characters", async (t) => {
+  const { client, kv, ctl } = await start(t, OUR_ETCD);
+  const names = ['\u202e', '\u2066', '\u200b', '\u2028', '\u009b', '\x7f', '\u{e0041}'].map(
+    (character) => `a${character}b`,
+  );
+  await client.rpc.tenant.tenantAdd({ name: 'team' });
+  for (const name of names) {
+    await kv.put(`/${name}/${name}`, name);
+    await kv.put('h', name);
+    await client.rpc.auth.userAdd({ name, password: 'p' });
+    await client.rpc.tenant.tenantAddUser({ name: 'team', user: name });
+  }
+  const { id } = await client.rpc.lease.leaseGrant({ ttl: 600 });
+  await client.rpc.kv.put({ key: Buffer.from(`job/${names[0]}/${id.toString(16)}`), lease: id });
+  const lines = ['ls -r /', 'du --top 20', 'history h', 'tenant get team']
+    .flatMap((line) => [line, `${line} -w json`])
+    .concat('tenant list -w table', 'export', 'unlock job');
+  for (const line of lines) {
+    const output = await ctl(line).output();
+    assert.match(output, /a\\u202eb/, line);
+    assert.doesNotMatch(output.replaceAll('\n', ''), /[\p{Cc}\p{Cf}\p{Zl}]/u, line);
+  }
+  const listed = (await ctl('ls -r / -w json').output()).trimEnd().split('\n');
+  assert.deepEqual(
+    listed.map((line) => JSON.parse(line).key).sort(),
+    names.map((name) => `/${name}/${name}`).sort(),
+  );
+});
+
 for (const [name, first, second] of [
   ['etcd-ts', OUR_ETCD, oracles?.etcd],
   ['Go etcd', oracles?.etcd, OUR_ETCD],

@@ -140,7 +140,7 @@ test('a learner becomes a voter by way of a follower, for root alone', () => {
   const request = encodeMemberPromoteRequest({ id: learner.running().localId });
   assert.equal(caller.ask('Cluster/MemberPromote', request), NO_USER);
   const refused = promote(follower, learner.running().localId);
-  assert.equal(refused, Errors.timeout, 'the leader does not take the word of another member');
+  assert.match(JSON.stringify(refused), /the leader refused the forwarded promotion/);
   assert.equal(caller.ask('Cluster/MemberPromote', request, root), OK);
 });
 

@@ -14,14 +14,16 @@ import { plainError } from '../../rpc/http/plain-error.js';
 import { askHash } from '../../server/maintenance/peer-hashes.js';
 import { encodeMoveLeaderRequest } from '../../wire/gen/etcdserverpb.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
+import { UserRequest } from '../grpc/user-request.js';
 import {
-  authenticate,
+  authorize,
   callMaintenance,
   type ConsolePorts,
+  respondJson,
+  respondStatus,
   sendJson,
   sendStatus,
   sessionOf,
-  tokenHeaders,
 } from './caller.js';
 import { MetricHistory } from './metric-history.js';
 import {
@@ -53,35 +55,33 @@ export function addConsoleRoutes(routes: HttpRoutes, ports: ConsolePorts): void 
   const add = (
     method: string,
     name: string,
-    run: (exchange: HttpExchange, identity: Identity) => void,
+    need: 'user' | 'root',
+    run: (request: UserRequest, identity: Identity) => void,
   ): void =>
     routes.any(`/console/${name}`, (exchange) => {
       if (!acceptMethod(exchange, method)) return;
-      if (isCrossSite(exchange)) sendStatus(exchange, CROSS_SITE);
-      else authenticate(ports, exchange, (identity) => run(exchange, identity));
+      const request = new UserRequest(ports, exchange, `/console/${name}`);
+      if (isCrossSite(exchange)) sendStatus(request, CROSS_SITE);
+      else authorize(request, need, (identity) => run(request, identity));
     });
-  add('GET', 'session', (exchange, identity) => sendJson(exchange, sessionOf(server, identity)));
-  add('GET', 'cluster', (exchange) => report.get((message) => sendJson(exchange, message)));
-  add('GET', 'history', (exchange) => {
-    const afterMs = /^(?:after=(\d+))?$/.exec(exchange.query);
+  add('GET', 'session', 'user', (request, identity) =>
+    sendJson(request, sessionOf(server, identity)),
+  );
+  add('GET', 'cluster', 'user', (request) => report.get((message) => sendJson(request, message)));
+  add('GET', 'history', 'user', (request) => {
+    const afterMs = /^(?:after=(\d+))?$/.exec(request.exchange.query);
     if (afterMs === null) {
-      sendStatus(exchange, etcdError(Code.invalidArgument, 'the query must be after=MILLISECONDS'));
+      sendStatus(request, etcdError(Code.invalidArgument, 'the query must be after=MILLISECONDS'));
       return;
     }
     const samples = history.samples.filter(({ timeMs }) => timeMs > Number(afterMs[1] ?? 0));
-    sendJson(exchange, { samples });
+    sendJson(request, { samples });
   });
-  add('GET', 'hash', (exchange, identity) => {
-    const error = server.state.auth.rootRefusal(identity);
-    if (error !== undefined) sendStatus(exchange, error);
-    else sendHash(ports, exchange);
-  });
+  add('GET', 'hash', 'root', (request) => sendHash(ports, request));
   for (const action of ACTIONS) {
-    add('POST', action, (exchange, identity) => {
-      const error = server.state.auth.rootRefusal(identity);
-      if (error !== undefined) sendStatus(exchange, error);
-      else withMember(ports, exchange, (id) => relay(ports, exchange, action, id));
-    });
+    add('POST', action, 'root', (request) =>
+      withMember(ports, request, (id) => relay(ports, request, action, id)),
+    );
   }
 }
 
@@ -90,14 +90,18 @@ export function addConsolePeerRoutes(routes: HttpRoutes, ports: ConsolePorts): v
   const add = (method: string, path: string, run: (exchange: HttpExchange) => void): void =>
     routes.any(path, (exchange) => {
       const [name, value] = recipientHeader(server, server.localId);
-      if (exchange.header(name) !== value) sendStatus(exchange, WRONG_RECIPIENT);
+      if (exchange.header(name) !== value) respondStatus(exchange, WRONG_RECIPIENT);
       else if (acceptMethod(exchange, method)) run(exchange);
     });
-  add('GET', PEER_STATUS_PATH, (exchange) => sendJson(exchange, localStatus(server)));
+  add('GET', PEER_STATUS_PATH, (exchange) => respondJson(exchange, localStatus(server)));
   for (const action of ACTIONS) {
-    add('POST', `/members/console/${action}`, (exchange) =>
-      withMember(ports, exchange, (id) => perform(ports, exchange, action, id)),
-    );
+    const path = `/members/console/${action}`;
+    add('POST', path, (exchange) => {
+      const request = new UserRequest(ports, exchange, path);
+      authorize(request, 'root', () =>
+        withMember(ports, request, (id) => perform(ports, request, action, id)),
+      );
+    });
   }
 }
 
@@ -115,66 +119,66 @@ function isCrossSite(exchange: HttpExchange): boolean {
 
 function withMember(
   { server }: ConsolePorts,
-  exchange: HttpExchange,
+  request: UserRequest,
   run: (id: MemberId) => void,
 ): void {
-  const digits = /^member=(\d{1,20})$/.exec(exchange.query)?.[1];
-  if (digits === undefined) sendStatus(exchange, NO_MEMBER);
+  const digits = /^member=(\d{1,20})$/.exec(request.exchange.query)?.[1];
+  if (digits !== undefined) request.memberId = BigInt(digits);
+  if (digits === undefined) sendStatus(request, NO_MEMBER);
   else if (server.state.membership.member(BigInt(digits))) run(BigInt(digits));
-  else sendStatus(exchange, Errors.memberNotFound);
+  else sendStatus(request, Errors.memberNotFound);
 }
 
 /** The peer port also serves the hashes of learners and Go etcd members. */
-function sendHash({ server }: ConsolePorts, exchange: HttpExchange): void {
-  const [, id, digits] = /^member=(\d{1,20})&revision=(\d{1,15})$/.exec(exchange.query) ?? [];
+function sendHash({ server }: ConsolePorts, request: UserRequest): void {
+  const [, id, digits] =
+    /^member=(\d{1,20})&revision=(\d{1,15})$/.exec(request.exchange.query) ?? [];
   const member = id === undefined ? undefined : server.state.membership.member(BigInt(id));
   if (member === undefined) {
-    sendStatus(exchange, id === undefined ? NO_HASH_QUERY : Errors.memberNotFound);
+    sendStatus(request, id === undefined ? NO_HASH_QUERY : Errors.memberNotFound);
     return;
   }
   const { askPeer, log, clusterId } = server;
   const question = { askPeer, log, clusterId, timeoutMs: CONSOLE_HASH_TIMEOUT_MS };
   const pending = askHash(question, { member, revision: Number(digits) }, (result) => {
-    if (typeof result !== 'string') sendJson(exchange, result);
-    else sendStatus(exchange, { code: Code.unavailable, message: result });
+    if (typeof result !== 'string') sendJson(request, result);
+    else sendStatus(request, { code: Code.unavailable, message: result });
   });
-  exchange.onClose(() => pending.cancel());
+  request.onClose(() => pending.cancel());
 }
 
-function perform(
-  { grpc }: ConsolePorts,
-  exchange: HttpExchange,
-  action: Action,
-  id: MemberId,
-): void {
+function perform({ grpc }: ConsolePorts, request: UserRequest, action: Action, id: MemberId): void {
   const call =
     action === 'defragment'
-      ? { method: 'Defragment', request: EMPTY_BYTES }
-      : { method: 'MoveLeader', request: encodeMoveLeaderRequest({ targetId: id }) };
-  callMaintenance(grpc, exchange, call, (status) => sendStatus(exchange, status));
+      ? { method: 'Defragment', message: EMPTY_BYTES }
+      : { method: 'MoveLeader', message: encodeMoveLeaderRequest({ targetId: id }) };
+  callMaintenance(grpc, request, call);
 }
 
-function relay(ports: ConsolePorts, exchange: HttpExchange, action: Action, id: MemberId): void {
+function relay(ports: ConsolePorts, request: UserRequest, action: Action, id: MemberId): void {
   const { server } = ports;
   const recipient = server.state.membership.member(action === 'defragment' ? id : server.lead);
-  if (recipient === undefined) sendStatus(exchange, Errors.noLeader);
-  else if (recipient.id === server.localId) perform(ports, exchange, action, id);
+  if (recipient === undefined) sendStatus(request, Errors.noLeader);
+  else if (recipient.id === server.localId) perform(ports, request, action, id);
   else {
-    const request = {
+    const token = request.exchange.header('authorization');
+    const headers = [recipientHeader(server, recipient.id)];
+    if (token !== undefined) headers.push(['authorization', token]);
+    const relayed = {
       url: recipient.peerUrls[0] ?? '',
       method: 'POST' as const,
       path: `/members/console/${action}?member=${id}`,
-      headers: [recipientHeader(server, recipient.id), ...tokenHeaders(exchange)],
+      headers,
       body: EMPTY_BYTES,
       timeoutMs: CONSOLE_RELAY_TIMEOUT_MS,
     };
-    const pending = server.askPeer(request, (response, reason) => {
+    const pending = server.askPeer(relayed, (response, reason) => {
       const status = response && jsonOf<GrpcStatus>(response);
       const code = response?.status === 404 ? Code.unimplemented : Code.unavailable;
       const cause = reason ?? `HTTP status ${response?.status}`;
       const message = `cannot relay ${action} to member ${hex(recipient.id)}: ${cause}`;
-      sendStatus(exchange, typeof status?.code === 'number' ? status : { code, message });
+      sendStatus(request, typeof status?.code === 'number' ? status : { code, message });
     });
-    exchange.onClose(() => pending.cancel());
+    request.onClose(() => pending.cancel());
   }
 }

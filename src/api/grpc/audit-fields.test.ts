@@ -10,7 +10,8 @@ import {
   PutRequestDescription,
 } from '../../wire/gen/etcdserverpb.js';
 import { AuditBuffer } from './audit-buffer.js';
-import { addPutFields, messageFields } from './audit-fields.js';
+import { addPutFields } from './audit-fields.js';
+import { RequestFields } from './audit-request.js';
 
 test('puts and revisions are written as their JSON text', () => {
   const unit = fc.constantFrom('a', '\0', '\xff');
@@ -28,7 +29,7 @@ test('puts and revisions are written as their JSON text', () => {
     addPutFields(buffer, encodePutRequest(put));
     addPutFields(buffer, Uint8Array.of(10, 9));
     buffer.addInteger(revision);
-    expected += messageFields(PutRequestDescription, put) + revision;
+    expected += new RequestFields(PutRequestDescription, put).text + revision;
   }
   assert.equal(fromUtf8(buffer.take()), expected);
 });

@@ -2,7 +2,8 @@
 // tokens stay out, also those of methods that are added later.
 
 import { fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes.js';
-import type { MessageDescription } from '../../wire/description.js';
+import { printableJson } from '../../base/unprintable.js';
+import type { FieldDescription } from '../../wire/description.js';
 import { isUtf8, ProtobufError, Reader } from '../../wire/protobuf.js';
 import type { AuditBuffer } from './audit-buffer.js';
 
@@ -28,7 +29,6 @@ const RENAMED: Readonly<Record<string, string>> = {
   revision: 'request_revision',
 };
 const TEXT_LENGTH_MAX = 1024;
-const DEPTH_MAX = 128;
 const NEEDS_ESCAPING = /[^ !#-[\]-~]/;
 /** A final NUL is usual in the bounds of a range of text keys. */
 const BINARY = /\0./s;
@@ -39,15 +39,10 @@ const FIELD_1 = 10;
 const LEASE_OR_REVISION = 24;
 
 /** The functions here return JSON members, each with a leading comma. */
-export function textField(name: string, text: string): string {
-  const mark = text.length > TEXT_LENGTH_MAX ? `,"${name}_truncated":true` : '';
-  const json = JSON.stringify(text.slice(0, TEXT_LENGTH_MAX));
-  // Some log readers also split lines at these characters.
-  const escaped = json.replace(
-    /[\x7f-\x9f\u2028\u2029]/g,
-    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
-  return `,"${name}":${escaped}${mark}`;
+export function textField(name: string, text: string, lengthMax = TEXT_LENGTH_MAX): string {
+  const mark =
+    text.length > lengthMax ? `,"${name}_truncated":true,"${name}_length":${text.length}` : '';
+  return `,"${name}":${printableJson(text.slice(0, lengthMax))}${mark}`;
 }
 
 function keyField(name: string, key: string): string {
@@ -67,23 +62,11 @@ function scalarField(name: string, value: unknown, isKey: boolean): string {
   return typeof value === 'bigint' ? `,"${name}":"${value.toString(16)}"` : `,"${name}":${value}`;
 }
 
-export function messageFields(description: MessageDescription, message: object, depth = 0): string {
-  if (depth > DEPTH_MAX) return ',"truncated":true';
-  let text = '';
-  for (const { name, property, kind, message: nested } of description.fields) {
-    const value: unknown = Reflect.get(message, property);
-    if (!value) continue;
-    if (nested !== undefined) {
-      const objectOf = (item: object): string =>
-        `{${messageFields(nested(), item, depth + 1).slice(1)}}`;
-      text += `,"${name}":${Array.isArray(value) ? `[${value.map(objectOf)}]` : objectOf(value)}`;
-    } else if (RECORDED.has(name))
-      text += scalarField(RENAMED[name] ?? name, value, kind === 'key');
-  }
-  return text;
+export function recordedField({ name, kind }: FieldDescription, value: unknown): string {
+  return RECORDED.has(name) ? scalarField(RENAMED[name] ?? name, value, kind === 'key') : '';
 }
 
-/** HOT: bench/load/audit. The same as `messageFields` of a PutRequest, without decoding its value. */
+/** HOT: bench/load/audit. The same as `RequestFields` of a PutRequest, without decoding its value. */
 export function addPutFields(buffer: AuditBuffer, request: Uint8Array): void {
   const reader = new Reader(request);
   let key: Uint8Array | undefined;

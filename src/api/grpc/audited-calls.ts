@@ -1,9 +1,9 @@
 // The audit log: one JSON line when a call ends, and one for each watch that a stream creates.
 // It observes calls at the transport, so it sees the gateway and calls rejected before their handler.
 
-import { concatBytes, EMPTY_BYTES, utf8 } from '../../base/bytes.js';
+import { type Identity, NOBODY } from '../../auth/identity.js';
+import { concatBytes } from '../../base/bytes.js';
 import { Code, codeName, isEtcdError, type StatusCode } from '../../base/errors.js';
-import type { Clock } from '../../host/host.js';
 import type { CallTrace } from '../../rpc/call-trace.js';
 import type {
   CallKind,
@@ -13,11 +13,12 @@ import type {
   SentMessage,
   ServerCall,
 } from '../../rpc/server-call.js';
-import type { MethodDescription } from '../../wire/description.js';
+import { needOf } from '../../server/state/access.js';
+import type { MessageDescription, MethodDescription } from '../../wire/description.js';
 import {
   decodeWatchRequest,
   decodeWatchResponse,
-  PutRequestDescription,
+  encodeWatchCreateRequest,
   TxnRequestDescription,
   WatchCreateRequestDescription,
   WatchRequestDescription,
@@ -25,23 +26,14 @@ import {
 import { EXTENSION_SERVICES, SERVICES } from '../../wire/gen/services.js';
 import { ProtobufError } from '../../wire/protobuf.js';
 import type { MemberView } from '../server-views.js';
-import type { AuditSink } from './audit-buffer.js';
-import { addPutFields, messageFields, revisionOf, textField } from './audit-fields.js';
+import { revisionOf } from './audit-fields.js';
+import { type AuditEntry, type AuditLog, isRejection } from './audit-log.js';
 import { identityOf } from './callers.js';
 
 interface AuditPorts {
-  readonly clock: Clock;
   /** undefined while the member starts. */
   server(): MemberView | undefined;
-  readonly sink: AuditSink;
-}
-
-interface Line {
-  readonly user: string;
-  /** An encoded PutRequest, whose fields are written without intermediate strings. */
-  readonly put: Uint8Array | undefined;
-  readonly fields: string;
-  readonly revision: number;
+  readonly log: AuditLog;
 }
 
 /** Enough of a response for its header and the flag after it. */
@@ -49,17 +41,12 @@ const HEAD_BYTES = 64;
 /** The response to a watch creation is never larger. */
 const WATCH_CREATED_BYTES_MAX = 1024;
 const SUCCEEDED_TAG = 16;
-const OK = utf8(',"result":"OK"}\n');
-const REVISION = utf8(',"revision":');
+const OK = { code: Code.ok, message: '' };
 
 export class AuditedCalls implements GrpcObserver {
   private readonly observer: GrpcObserver;
   private readonly ports: AuditPorts;
   private readonly methods = new Map<string, MethodDescription>();
-  /** The fields that a connection's calls usually share. */
-  private readonly callers = new WeakMap<Peer, { user: string; path: string; text: Uint8Array }>();
-  private second = -1;
-  private timeText: Uint8Array = EMPTY_BYTES;
 
   constructor(observer: GrpcObserver, ports: AuditPorts) {
     this.observer = observer;
@@ -73,67 +60,20 @@ export class AuditedCalls implements GrpcObserver {
   started(call: ServerCall, kind: CallKind): CallObserver {
     const observer = this.observer.started(call, kind);
     const method = this.methods.get(call.path);
-    return method === undefined ? observer : new AuditedCall(this, observer, call, method);
-  }
-
-  userOf(call: ServerCall): string {
-    const server = this.ports.server();
-    if (server === undefined || !server.state.auth.isEnabled) return '';
-    const identity = identityOf(server, call);
-    return isEtcdError(identity) ? '' : identity.username;
-  }
-
-  /** HOT: bench/load/audit. */
-  write(
-    { peer, path }: ServerCall,
-    { user, put, fields, revision }: Line,
-    result: Uint8Array,
-  ): void {
-    this.updateTime();
-    let caller = this.callers.get(peer);
-    if (caller?.user !== user || caller.path !== path) {
-      const text = [
-        textField('user', user),
-        textField('address', addressOf(peer)),
-        `,"method":"${path}"`,
-      ].join('');
-      caller = { user, path, text: utf8(text) };
-      this.callers.set(peer, caller);
-    }
-    const { sink } = this.ports;
-    const { buffer } = sink;
-    buffer.add(this.timeText);
-    buffer.add(caller.text);
-    if (put === undefined) buffer.add(utf8(fields));
-    else addPutFields(buffer, put);
-    buffer.add(REVISION);
-    buffer.addInteger(Math.max(0, revision));
-    buffer.add(result);
-    sink.endLine();
-  }
-
-  /** Formatting a date is slow, so only the millisecond digits change within a second. */
-  private updateTime(): void {
-    const nowMs = Math.floor(this.ports.clock.wallUs() / 1000);
-    const second = Math.floor(nowMs / 1000);
-    if (second !== this.second) {
-      this.second = second;
-      this.timeText = utf8(`{"time":"${new Date(nowMs).toISOString()}"`);
-    }
-    const end = this.timeText.length - 'Z"'.length;
-    for (let i = 1, rest = nowMs - second * 1000; i <= 3; i++, rest = Math.floor(rest / 10)) {
-      this.timeText[end - i] = 0x30 + (rest % 10);
-    }
+    return method === undefined ? observer : new AuditedCall(this.ports, observer, call, method);
   }
 }
 
-function addressOf({ address }: Peer): string {
-  if (address.kind === 'unix') return `unix:${address.path}`;
-  return `${address.host.includes(':') ? `[${address.host}]` : address.host}:${address.port}`;
+/** undefined: authentication is enabled, and the caller has no valid identity. */
+function callerOf(server: MemberView | undefined, call: ServerCall): Identity | undefined {
+  if (server === undefined || !server.state.auth.isEnabled) return NOBODY;
+  const identity = identityOf(server, call);
+  return isEtcdError(identity) || identity === NOBODY ? undefined : identity;
 }
 
-function resultOf(name: string, error: string): Uint8Array {
-  return utf8(`,"result":"${name}"${error === '' ? '' : textField('error', error)}}\n`);
+function cancelCode(reason: string): StatusCode {
+  const name = /code = (\w+)/.exec(reason)?.[1];
+  return Object.values(Code).find((code) => codeName(code) === name) ?? Code.canceled;
 }
 
 function headOf(message: SentMessage): Uint8Array {
@@ -142,51 +82,61 @@ function headOf(message: SentMessage): Uint8Array {
   return concatBytes(message.slice(0, 4).map((chunk) => chunk.subarray(0, HEAD_BYTES)));
 }
 
-class AuditedCall implements CallObserver, Line {
+class AuditedCall implements CallObserver, AuditEntry {
   readonly trace: CallTrace | undefined;
-  private readonly log: AuditedCalls;
+  readonly peer: Peer;
+  readonly path: string;
+  readonly description: MessageDescription;
+  private readonly ports: AuditPorts;
   private readonly observer: CallObserver;
   private readonly call: ServerCall;
   private readonly method: MethodDescription;
   user: string;
-  put: Uint8Array | undefined = undefined;
+  isAnonymous: boolean;
+  request: Uint8Array | undefined = undefined;
   fields = '';
   revision = 0;
-  /** The fields of watch creations that await their responses, which come in order. */
-  private watches: string[] | undefined = undefined;
+  /** The watch creations that await their responses, which come in order. */
+  private watches: Uint8Array[] | undefined = undefined;
 
   constructor(
-    log: AuditedCalls,
+    ports: AuditPorts,
     observer: CallObserver,
     call: ServerCall,
     method: MethodDescription,
   ) {
-    this.log = log;
+    this.ports = ports;
     this.observer = observer;
     this.call = call;
     this.method = method;
     this.trace = observer.trace;
+    this.peer = call.peer;
+    this.path = method.path;
+    this.description = method.request;
     // Not at the end, because the call may invalidate its own token.
-    this.user = log.userOf(call);
+    const caller = callerOf(ports.server(), call);
+    this.user = caller?.username ?? '';
+    this.isAnonymous = caller === undefined;
   }
 
   noteUser(name: string): void {
     this.user = name;
+    // The user of a login is only a claim until the login succeeds.
+    this.isAnonymous = name === '' || needOf(this.path) === 'nothing';
   }
 
   received(sizeBytes: number, message?: Uint8Array): void {
     this.observer.received(sizeBytes);
     if (message === undefined) return;
-    const { request, clientStreaming } = this.method;
+    if (!this.method.clientStreaming) this.request = message;
+    else if (this.description === WatchRequestDescription) this.receiveWatch(message);
+  }
+
+  private receiveWatch(message: Uint8Array): void {
     try {
-      if (request === PutRequestDescription) this.put = message;
-      else if (!clientStreaming) this.fields = messageFields(request, request.decode(message));
-      else if (request === WatchRequestDescription) {
-        const { createRequest } = decodeWatchRequest(message);
-        this.watches ??= [];
-        if (createRequest)
-          this.watches.push(messageFields(WatchCreateRequestDescription, createRequest));
-      }
+      const { createRequest } = decodeWatchRequest(message);
+      this.watches ??= [];
+      if (createRequest) this.watches.push(encodeWatchCreateRequest(createRequest));
     } catch (error) {
       if (!(error instanceof ProtobufError)) throw error;
     }
@@ -198,41 +148,46 @@ class AuditedCall implements CallObserver, Line {
     if (!this.method.serverStreaming) {
       const head = headOf(message);
       this.revision = revisionOf(head);
-      if (this.method.request === TxnRequestDescription)
-        this.fields += `,"succeeded":${head[2 + head[1]] === SUCCEEDED_TAG}`;
+      if (this.description === TxnRequestDescription)
+        this.fields = `,"succeeded":${head[2 + head[1]] === SUCCEEDED_TAG}`;
     } else if (this.watches?.length && sizeBytes <= WATCH_CREATED_BYTES_MAX) {
-      const { created, canceled, cancelReason, header } = decodeWatchResponse(
-        message instanceof Uint8Array ? message : concatBytes(message),
-      );
-      if (!created) return;
-      const result = canceled
-        ? resultOf(/code = (\w+)/.exec(cancelReason)?.[1] ?? 'Canceled', cancelReason)
-        : OK;
-      this.log.write(
-        this.call,
-        {
-          user: this.user,
-          put: undefined,
-          fields: this.watches.shift() ?? '',
-          revision: header?.revision ?? 0,
-        },
-        result,
-      );
+      this.recordWatch(message instanceof Uint8Array ? message : concatBytes(message));
     }
+  }
+
+  private recordWatch(response: Uint8Array): void {
+    const { created, canceled, cancelReason, header } = decodeWatchResponse(response);
+    if (!created) return;
+    if (!canceled) this.identifyAgain();
+    const { peer, path, user, isAnonymous } = this;
+    const watch = { request: this.watches?.shift(), description: WatchCreateRequestDescription };
+    this.ports.log.record(
+      { peer, path, user, isAnonymous, ...watch, fields: '', revision: header?.revision ?? 0 },
+      canceled ? { code: cancelCode(cancelReason), message: cancelReason } : OK,
+      canceled,
+    );
   }
 
   refused(code: StatusCode, message: string): void {
     this.observer.refused(code, message);
-    this.end(code, message);
+    this.ports.log.record(this, { code, message }, true);
   }
 
   finished(code: StatusCode, message: string): void {
     this.observer.finished(code, message);
-    this.end(code, message);
+    const status = code === Code.ok ? OK : { code, message };
+    const isRejected = status !== OK && isRejection(status);
+    if (status === OK && this.user !== '') this.isAnonymous = false;
+    if (!isRejected) this.identifyAgain();
+    this.ports.log.record(this, status, isRejected);
   }
 
-  private end(code: StatusCode, message: string): void {
-    const result = code === Code.ok ? OK : resultOf(codeName(code), message);
-    this.log.write(this.call, this, result);
+  /** While a request waited, its token may have become valid, or authentication been disabled. */
+  private identifyAgain(): void {
+    const server = this.isAnonymous ? this.ports.server() : undefined;
+    const caller = server?.isRunning() ? callerOf(server, this.call) : undefined;
+    if (caller === undefined) return;
+    this.isAnonymous = false;
+    this.user ||= caller.username;
   }
 }

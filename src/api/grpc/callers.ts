@@ -9,7 +9,7 @@
 
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
-import { AUTH_CHANGES_OUTLIVED_MAX } from '../../base/limits.js';
+import { AUTH_CHANGES_OUTLIVED_MAX, STREAM_TOKEN_CHECK_MS } from '../../base/limits.js';
 import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import { type Need, needOf } from '../../server/state/access.js';
 import type { Answer } from '../../server/state/applied.js';
@@ -59,6 +59,7 @@ function admitStream(server: MemberView, call: ServerCall, run: () => void): voi
   let isHeld = false;
   admit(server, call, () => {
     isWaiting = false;
+    keepVerified(server, call);
     run();
     if (isHeld) call.resume();
   });
@@ -76,26 +77,58 @@ function admit(server: MemberView, call: ServerCall, run: () => void): void {
     if (refusal === undefined) run();
     else call.fail(refusal);
   };
-  const token = tokenOf(call);
-  const { tokens } = server.state.auth;
-  const isAhead = token !== undefined && tokens.indexOf(token) > server.appliedIndex;
-  // Where no leader is found, nobody can say whose the token is: it is none then.
-  if (isAhead) server.read(() => resume(server, call, decide));
-  else if (token !== undefined && tokens.idTokens?.needsVerification(token)) {
-    tokens.idTokens.verify(token, (error) => {
-      if (!server.isRunning()) call.fail(Errors.stopped);
-      else if (error === undefined) resume(server, call, decide);
-      else call.fail(error);
-    });
-  } else decide();
+  const isWaiting = awaitToken(server, call, (error) => {
+    if (call.isOver()) return;
+    const identity = error ?? identityOf(server, call);
+    call.noteUser?.(isEtcdError(identity) ? '' : identity.username);
+    if (error === undefined) decide();
+    else call.fail(error);
+  });
+  if (!isWaiting) decide();
 }
 
-/** Continues a call whose user was not known when it arrived. */
-function resume(server: MemberView, call: ServerCall, decide: () => void): void {
-  if (call.isOver()) return;
-  const identity = identityOf(server, call);
-  if (!isEtcdError(identity)) call.noteUser?.(identity.username);
-  decide();
+/** Identifies a caller outside gRPC by the rules of `admit`. May call back before it returns. */
+export function identify(
+  server: MemberView,
+  caller: Caller,
+  done: (identity: Identity | EtcdError) => void,
+): void {
+  const decide = (error?: EtcdError): void => done(error ?? identityOf(server, caller));
+  if (!server.state.auth.isEnabled || !awaitToken(server, caller, decide)) decide();
+}
+
+/**
+ * Every entry point passes this before it uses `identityOf`. It waits for a login that this member
+ * has not applied yet, or verifies an OIDC token. Returns false, without a callback, if neither is
+ * needed.
+ */
+function awaitToken(
+  server: MemberView,
+  caller: Caller,
+  done: (error: EtcdError | undefined) => void,
+): boolean {
+  const token = tokenOf(caller);
+  if (token === undefined) return false;
+  const { tokens } = server.state.auth;
+  // Without a leader, the token stays unknown and is rejected as invalid.
+  if (tokens.indexOf(token) > server.appliedIndex) server.read(() => done(undefined));
+  else if (tokens.idTokens?.needsVerification(token)) {
+    tokens.idTokens.verify(token, (error) => done(server.isRunning() ? error : Errors.stopped));
+  } else return false;
+  return true;
+}
+
+/** Each message of a stream is authorized from the cache of OIDC tokens, which must stay fresh. */
+function keepVerified(server: MemberView, call: ServerCall): void {
+  const token = tokenOf(call);
+  if (token === undefined || !server.state.auth.tokens.idTokens?.isCached(token)) return;
+  server.host.timers.after(STREAM_TOKEN_CHECK_MS, () => {
+    if (call.isOver() || !server.isRunning()) return;
+    const again = (): void => {
+      if (server.isRunning()) keepVerified(server, call);
+    };
+    if (!awaitToken(server, call, again)) again();
+  });
 }
 
 function tokenOf(call: Caller): string | undefined {
@@ -111,9 +144,9 @@ export function identityOf(server: MemberView, call: Caller): Identity | EtcdErr
   if (token !== undefined) {
     return auth.identify(token) ?? Errors.invalidAuthToken;
   }
-  const { certificate } = call.peer;
   const isOwn = server.options.clientCertAuth && call.metadata(GATEWAY_MARK) === undefined;
-  if (certificate === undefined || !isOwn) return NOBODY;
+  const certificate = isOwn ? call.peer.certificate : undefined;
+  if (certificate === undefined) return NOBODY;
   return { username: certificate.commonName, authRevision: auth.revision };
 }
 

@@ -14,6 +14,7 @@ import {
   implementationText,
 } from '../../server/membership/implementations.js';
 import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
+import type { AuditLog } from '../grpc/audit-log.js';
 import { addConsole } from './console.js';
 import { addDebugPages } from './debug-pages.js';
 import type { HttpOptions } from './front-door.js';
@@ -33,6 +34,7 @@ export interface HttpPorts extends ProbePorts {
   /** Every gRPC method, as clients call it. */
   readonly grpc: GrpcServer;
   readonly options: HttpOptions;
+  readonly audit?: AuditLog | undefined;
 }
 
 /** What clients may ask, and what those may ask who only watch over the member. */
@@ -76,7 +78,7 @@ export function peerRoutes(server: PeerServer, ports?: HttpPorts): HttpRoutes {
     exchange.respond(200, [TEXT_TYPE], utf8(implementationText(server.localId))),
   );
   routes.get('/members/hashkv', (exchange) => answerHash(server, exchange));
-  routes.below('/members/promote/', (exchange) => answerPromotion(server, exchange));
+  routes.below('/members/promote/', (exchange) => answerPromotion(server, exchange, ports?.audit));
   routes.get('/downgrade/enabled', (exchange) => answerDowngradeEnabled(server, exchange));
   routes.any('/leases', (exchange) => answerLeaseQuestion(server, exchange));
   routes.any('/leases/internal', (exchange) => answerLeaseQuestion(server, exchange));

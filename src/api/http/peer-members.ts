@@ -3,24 +3,18 @@
 // so they are those of Go's members. Source: etcd server/etcdserver/api/etcdhttp/peer.go.
 
 import { utf8 } from '../../base/bytes.js';
-import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { hex, type MemberId } from '../../base/units.js';
 import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
-import type { Peer } from '../../rpc/server-call.js';
-import { callerRefusal } from '../grpc/callers.js';
+import type { AuditLog } from '../grpc/audit-log.js';
 import { NO_SNIFF, plainError, TEXT_TYPE } from '../../rpc/http/plain-error.js';
 import type { ClusterServer, MemberView } from '../server-views.js';
+import { UserRequest } from '../grpc/user-request.js';
 
 const PATH = '/members/promote/';
 const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 const ID_END = 2n ** 64n;
-/** A member's certificate does not name the user who asked it. */
-const NOT_A_CLIENT: Peer = {
-  address: { kind: 'unix', path: '' },
-  certificate: undefined,
-  secure: false,
-};
 
 /** Words of the membership table, which gRPC says differently. */
 const WORDS = new Map<EtcdError, readonly [status: number, words: string]>([
@@ -31,7 +25,8 @@ const WORDS = new Map<EtcdError, readonly [status: number, words: string]>([
 
 export function answerPromotion(
   server: ClusterServer,
-  exchange: Pick<HttpExchange, 'method' | 'path' | 'header' | 'respond' | 'onClose'>,
+  exchange: HttpExchange,
+  audit?: AuditLog,
 ): void {
   const { path, method } = exchange;
   if (method !== 'POST') {
@@ -46,21 +41,24 @@ export function answerPromotion(
     return;
   }
   // The member that asks has looked at its caller; so do we, by the same token.
-  const metadata = (name: string): string | undefined =>
-    name === 'token' ? exchange.header('authorization') : undefined;
-  const caller = { path: '/etcdserverpb.Cluster/MemberPromote', metadata, peer: NOT_A_CLIENT };
-  const refusal = callerRefusal(server, caller);
-  if (refusal !== undefined) {
-    refuse(server, exchange, refusal);
-    return;
-  }
+  const request = new UserRequest({ server, audit }, exchange, PATH);
+  request.memberId = id;
+  request.authorize('root', (caller) => {
+    if (isEtcdError(caller)) refuse(server, request, caller);
+    else promote(server, request, id);
+  });
+}
+
+function promote(server: ClusterServer, request: UserRequest, id: MemberId): void {
   const promotion = server.administration.promote(id, (outcome) => {
-    if (isEtcdError(outcome)) refuse(server, exchange, outcome);
+    if (isEtcdError(outcome)) refuse(server, request, outcome);
     else if (outcome.kind === 'members') {
-      exchange.respond(200, [JSON_TYPE, clusterHeader(server)], utf8(membersJson(outcome.members)));
+      const body = utf8(membersJson(outcome.members));
+      request.record({ code: Code.ok, message: '' });
+      request.exchange.respond(200, [JSON_TYPE, clusterHeader(server)], body);
     }
   });
-  exchange.onClose(() => promotion.cancel());
+  request.onClose(() => promotion.cancel());
 }
 
 /** All members, as GET /members gives them too. */
@@ -72,11 +70,9 @@ export function clusterHeader(server: MemberView): HttpHeader {
   return ['X-Etcd-Cluster-Id', hex(server.clusterId)];
 }
 
-function refuse(
-  server: ClusterServer,
-  exchange: Pick<HttpExchange, 'respond'>,
-  error: EtcdError,
-): void {
+function refuse(server: ClusterServer, request: UserRequest, error: EtcdError): void {
+  const { exchange } = request;
+  request.record(error);
   const [status, words] = WORDS.get(error) ?? [500, undefined];
   const headers = [clusterHeader(server)];
   if (words !== undefined) plainError(exchange, status, `${words}\n`, headers);

@@ -3,11 +3,11 @@
 // and sizes are in base/quantities.
 
 import { isUtf8 } from 'node:buffer';
+import { hasUnprintable } from '../../base/unprintable.js';
 import { quote } from '../../wire/quote.js';
-import { characterBytes } from '../../wire/quote-bytes.js';
+import { characterBytes, quoteBytes } from '../../wire/quote-bytes.js';
 
-export { quote };
-export { quoteBytes } from '../../wire/quote-bytes.js';
+export { quote, quoteBytes };
 
 export { systemWords } from '../../base/system-words.js';
 
@@ -27,6 +27,12 @@ const NAMED_ESCAPES: Readonly<Record<string, string>> = {
   '\\': '\\',
   '"': '"',
 };
+
+/** Plain text as it is, and anything that a terminal would hide or act on as a quoted string. */
+export function plainOrQuoted(bytes: Uint8Array): string {
+  const text = utf8.decode(bytes);
+  return /^"|\ufffd/.test(text) || hasUnprintable(text) ? quoteBytes(bytes) : text;
+}
 
 export interface Unquoted {
   /** One character a byte: escapes may name bytes that are no text. */

@@ -64,9 +64,9 @@ export function visible(text: string): string {
   });
 }
 
-/** A text of many lines as it is, but for marks that have what follows read backwards. */
+/** A text of many lines, with its control and format characters escaped except for white space. */
 export function inOrder(text: string): string {
-  return text.replace(/\p{Bidi_Control}/gu, visible);
+  return text.replace(/(?![\t\n\r])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, visible);
 }
 
 function hexEscape(character: string): string {

@@ -4,9 +4,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { inOrder } from './bytes.js';
 import { valueTexts } from './value-text.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+test('a displayed value keeps its white space, and shows every hidden character', () => {
+  assert.equal(inOrder('é\t\u202e\u200b\x9b\r\n'), 'é\t\\u{202e}\\u{200b}\\x9b\r\n');
+});
 
 test('an object of Kubernetes is YAML, and tells who wrote it', () => {
   const lines = readFileSync('test/console/kubernetes.jsonl', 'utf8').trimEnd().split('\n');

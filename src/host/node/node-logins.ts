@@ -1,6 +1,6 @@
 // The host's part of SCRAM and OIDC logins. `jose` is loaded with the first ID token.
 
-import type { createLocalJWKSet, JSONWebKeySet } from 'jose';
+import type { createLocalJWKSet, JSONWebKeySet, JWK } from 'jose';
 import type { IdTokenResult, IdTokenRules, Logins } from '../host.js';
 import { deriveKey } from './node-crypto.js';
 import { lookupHost } from './host-lookup.js';
@@ -72,6 +72,8 @@ async function fetchJson<T>(url: string): Promise<T> {
 class Provider {
   private readonly rules: IdTokenRules;
   private keys: ReturnType<typeof createLocalJWKSet> | undefined;
+  /** The `kid` of each published key, by its fingerprint. */
+  private published = new Map<string, string | undefined>();
   private fetchedMs = Number.NEGATIVE_INFINITY;
   private attemptedMs = Number.NEGATIVE_INFINITY;
   private fetching: Promise<void> | undefined;
@@ -104,15 +106,20 @@ class Provider {
     const { jwtVerify, errors } = await import('jose');
     if (this.keys === undefined) return undefined;
     const { issuer, audience, algorithms } = this.rules;
+    const { published } = this;
     try {
-      const { payload } = await jwtVerify(token, this.keys, {
+      const { payload, protectedHeader } = await jwtVerify(token, this.keys, {
         issuer,
         audience,
         algorithms: [...algorithms],
         requiredClaims: ['exp'],
         clockTolerance: CLOCK_SKEW_SECONDS,
       });
-      return { kind: 'valid', claims: payload };
+      const { kid } = protectedHeader;
+      // Without a `kid`, any key may be the signer, and the removal of one forces a new verification.
+      const signers = [...published.keys()].filter((key) => !kid || published.get(key) === kid);
+      const isWithdrawn = (): boolean => signers.some((key) => !this.published.has(key));
+      return { kind: 'valid', claims: payload, isWithdrawn };
     } catch (error) {
       if (
         error instanceof errors.JWKSNoMatchingKey ||
@@ -138,11 +145,15 @@ class Provider {
     const discovery = await fetchJson<{ issuer: string; jwks_uri: string }>(url);
     if (discovery.issuer !== issuer)
       throw new Error(`the provider's issuer is ${discovery.issuer}`);
-    this.keys = (await import('jose')).createLocalJWKSet(
-      await fetchJson<JSONWebKeySet>(discovery.jwks_uri),
-    );
+    const keySet = await fetchJson<JSONWebKeySet>(discovery.jwks_uri);
+    this.keys = (await import('jose')).createLocalJWKSet(keySet);
+    this.published = new Map(keySet.keys.map((key) => [fingerprintOf(key), key.kid]));
     this.fetchedMs = performance.now();
   }
+}
+
+function fingerprintOf({ kid, n, e, x, y }: JWK): string {
+  return JSON.stringify([kid, n, e, x, y]);
 }
 
 function pause(durationMs: number): Promise<void> {

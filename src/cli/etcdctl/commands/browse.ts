@@ -1,6 +1,7 @@
 // `ls` and `history`: keys as a directory tree, and the stored versions of one key.
 
 import { fromLatin1 } from '../../../base/bytes.js';
+import { printableJson } from '../../../base/unprintable.js';
 import type { Client } from '../../../client/client.js';
 import { prefixEnd } from '../../../client/keys.js';
 import type { KeyValue } from '../../../wire/gen/mvccpb.js';
@@ -49,7 +50,7 @@ async function list(call: Invocation, client: Client, prefix: string): Promise<b
       const bytes = fromLatin1(name);
       call.out.line(
         call.format === 'json'
-          ? JSON.stringify({ ...bytesField('key', bytes), directory })
+          ? printableJson({ ...bytesField('key', bytes), directory })
           : textOf(call, bytes),
       );
     }
@@ -112,5 +113,5 @@ function versionLine(
   }
   const fields =
     version === 0 ? { type: 'DELETE' } : { type: 'PUT', version, ...bytesField('value', value) };
-  return JSON.stringify({ revision, ...fields });
+  return printableJson({ revision, ...fields });
 }

@@ -1,6 +1,7 @@
 // `doctor`: prints the findings about a cluster, and fails if one of them is a problem.
 
 import { utf8 } from '../../../base/bytes.js';
+import { printableJson } from '../../../base/unprintable.js';
 import { diagnose, isProblem } from '../../../client/doctor/diagnose.js';
 import type { Finding } from '../../../client/doctor/facts.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
@@ -19,7 +20,7 @@ export async function doctor(call: Invocation): Promise<void> {
   const facts = await survey(call).finally(() => progress.end());
   const findings = [...facts.findings, ...diagnose(facts)].map((one) => runnable(call, one));
   const { length: problems } = findings.filter(isProblem);
-  if (call.format === 'json') call.say(JSON.stringify({ healthy: problems === 0, findings }));
+  if (call.format === 'json') call.say(printableJson({ healthy: problems === 0, findings }));
   else for (const finding of findings) print(call, finding);
   if (problems > 0) {
     throw new Failure(

@@ -2,6 +2,7 @@
 
 import { fromLatin1 } from '../../../base/bytes.js';
 import { sizeText } from '../../../base/quantities.js';
+import { printableJson } from '../../../base/unprintable.js';
 import { usageQueryError } from '../../../base/usage-tally.js';
 import type { PrefixUsage } from '../../../wire/gen/etcdts.js';
 import { badArguments } from '../../command/failure.js';
@@ -28,7 +29,7 @@ export async function du(call: Invocation): Promise<void> {
   const report = await measure(call, client, remoteOf(call, 'du', client).range, query).finally(
     () => progress.end(),
   );
-  if (call.format === 'json') call.say(JSON.stringify(jsonOf(report)));
+  if (call.format === 'json') call.say(printableJson(jsonOf(report)));
   else print(call, report);
 }
 

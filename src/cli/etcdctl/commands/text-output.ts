@@ -1,7 +1,7 @@
 // Output rules of the etcd-ts commands that print either text or JSON.
 
 import { ExitCode, Failure } from '../../command/failure.js';
-import { quoteBytes } from '../../command/go-text.js';
+import { plainOrQuoted } from '../../command/go-text.js';
 import type { Invocation } from '../invocation.js';
 
 export async function requireTextOrJson(call: Invocation): Promise<void> {
@@ -17,6 +17,5 @@ export async function requireTextOrJson(call: Invocation): Promise<void> {
 export function textOf(call: Invocation, bytes: Uint8Array): string {
   const buffer = Buffer.from(bytes);
   if (call.flags.boolean('hex')) return buffer.toString('hex').replace(/../g, '\\x$&');
-  const text = buffer.toString();
-  return /^"|[\p{Cc}\ufffd]/u.test(text) ? quoteBytes(bytes) : text;
+  return plainOrQuoted(buffer);
 }

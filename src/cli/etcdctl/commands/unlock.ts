@@ -11,7 +11,7 @@ import {
 } from '../../../wire/gen/etcdserverpb.js';
 import type { KeyValue } from '../../../wire/gen/mvccpb.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
-import { quoteBytes } from '../../command/go-text.js';
+import { plainOrQuoted, quoteBytes } from '../../command/go-text.js';
 import type { Invocation } from '../invocation.js';
 import { prefixRange } from '../key-range.js';
 
@@ -37,5 +37,5 @@ export async function unlock(call: Invocation): Promise<void> {
   const success = [newRequestOp({ requestDeleteRange: newDeleteRangeRequest({ key }) })];
   const { succeeded } = await kv.txn({ compare, success }, call.limit);
   if (!succeeded) throw failure('was released by its holder in the meantime');
-  call.out.line(fromLatin1(key));
+  call.out.line(plainOrQuoted(fromLatin1(key)));
 }

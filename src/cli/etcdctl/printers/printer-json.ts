@@ -5,6 +5,7 @@
 // events have capital names, and with --hex only the ids of members become texts.
 
 import { fromLatin1 } from '../../../base/bytes.js';
+import { printableJson } from '../../../base/unprintable.js';
 import type { FieldDescription, MessageDescription } from '../../../wire/description.js';
 import {
   HashKVResponseDescription,
@@ -17,6 +18,7 @@ import {
   ResponseHeaderDescription,
   StatusResponseDescription,
 } from '../../../wire/gen/etcdserverpb.js';
+import { TenantInfoDescription } from '../../../wire/gen/etcdts.js';
 import { EventDescription } from '../../../wire/gen/mvccpb.js';
 import { messagePrinter } from './messages.js';
 import type { OfEndpoint, Printer, PrintOptions } from './results.js';
@@ -98,7 +100,10 @@ function fieldsOf(description: MessageDescription, message: object, hexIds: bool
   let choice: string | undefined;
   for (const field of description.fields) {
     const text = fieldJson(field, values[field.property], hexIds);
-    if (field.oneof === undefined) fields[field.name] = text;
+    // Go's etcdctl has no tenants, so their users need not be printed raw.
+    const isOwn = description === TenantInfoDescription && field.name === 'users';
+    if (isOwn) fields.users = text && printableJson(values.users);
+    else if (field.oneof === undefined) fields[field.name] = text;
     else {
       choice = field.oneof;
       chosen[field.name] = text;

@@ -1,7 +1,9 @@
 // Tenants in the formats `simple` and `table`.
 
+import { utf8 } from '../../../base/bytes.js';
 import type { TenantInfo } from '../../../wire/gen/etcdts.js';
 import { printTable } from '../../command/box-table.js';
+import { plainOrQuoted } from '../../command/go-text.js';
 import type { Printer } from './results.js';
 
 const COLUMNS = ['name', 'status', 'max bytes', 'max keys', 'max rps', 'users'];
@@ -15,7 +17,7 @@ export const tenantLines: Printer = {
     if (tenant === undefined) return;
     out.line(`Tenant: ${tenant.name}`);
     out.line(`Status: ${tenant.status}`);
-    out.line(['Users:', ...tenant.users].join(' '));
+    out.line(['Users:', ...tenant.users.map(userText)].join(' '));
     out.line(`Prefix: ${tenant.prefix}`);
     out.line(`Keys: ${tenant.usage?.keys} of ${limitText(tenant.maxKeys)}`);
     out.line(`Bytes: ${tenant.usage?.bytes} of ${limitText(tenant.maxBytes)}`);
@@ -35,7 +37,16 @@ export const tenantTables: Printer = {
 };
 
 function rowOf({ name, status, maxBytes, maxKeys, maxRps, users }: TenantInfo): string[] {
-  return [name, status, ...[maxBytes, maxKeys, maxRps].map(limitText), users.join(' ')];
+  return [
+    name,
+    status,
+    ...[maxBytes, maxKeys, maxRps].map(limitText),
+    users.map(userText).join(' '),
+  ];
+}
+
+function userText(user: string): string {
+  return plainOrQuoted(utf8(user));
 }
 
 function limitText(limit: number): string {

@@ -1,0 +1,96 @@
+// An HTTP request that carries a user's token but is not a gRPC call: a console route, or a
+// promotion that another member forwards. It is identified like a gRPC call, and audited once.
+
+import { type Identity, NOBODY } from '../../auth/identity.js';
+import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import type { HttpExchange } from '../../rpc/http/http-exchange.js';
+import type { GrpcStatus } from '../../wire/grpc.js';
+import { type AuditLog, isRejection } from './audit-log.js';
+import { identify } from './callers.js';
+import type { MemberView } from '../server-views.js';
+
+export interface UserPorts {
+  readonly server: MemberView;
+  readonly audit?: AuditLog | undefined;
+}
+
+/**
+ * As in the gateway, only the token counts. A browser sends its certificate with any site's request,
+ * and a member's certificate does not name the user.
+ */
+export function metadataOf(exchange: Pick<HttpExchange, 'header'>): [string, string][] {
+  const token = exchange.header('authorization');
+  const mark: [string, string] = ['grpcgateway-accept', ''];
+  return token === undefined ? [mark] : [['authorization', token], mark];
+}
+
+export class UserRequest {
+  readonly exchange: HttpExchange;
+  /** The member that the request acts on. */
+  memberId: bigint | undefined;
+  private readonly ports: UserPorts;
+  private readonly route: string;
+  private identity: Identity | undefined;
+  private isRecorded = false;
+  private cancel: (() => void) | undefined;
+
+  constructor(ports: UserPorts, exchange: HttpExchange, route: string) {
+    this.ports = ports;
+    this.exchange = exchange;
+    this.route = route;
+    exchange.onClose(() => {
+      this.record({ code: Code.canceled, message: '' });
+      this.cancel?.();
+    });
+  }
+
+  /** May call back before it returns. Does not call back if the client has gone. */
+  authorize(need: 'user' | 'root', done: (result: Identity | EtcdError) => void): void {
+    const { server } = this.ports;
+    const metadata = new Map(metadataOf(this.exchange));
+    const caller = { peer: this.exchange.peer, metadata: (name: string) => metadata.get(name) };
+    identify(server, caller, (identity) => {
+      if (this.isRecorded) return;
+      if (isEtcdError(identity)) done(identity);
+      else if (identity === NOBODY && server.state.auth.isEnabled) done(Errors.userEmpty);
+      else {
+        this.identity = identity;
+        done(refusalOf(server, identity, need) ?? identity);
+      }
+    });
+  }
+
+  /** Use this instead of the exchange's `onClose`, which takes one listener. */
+  onClose(cancel: () => void): void {
+    this.cancel = cancel;
+  }
+
+  record(status: GrpcStatus): void {
+    if (this.isRecorded) return;
+    this.isRecorded = true;
+    this.ports.audit?.record(
+      {
+        peer: this.exchange.peer,
+        path: this.route,
+        user: this.identity?.username ?? '',
+        isAnonymous: this.identity === undefined,
+        request: undefined,
+        description: undefined,
+        fields: this.memberId === undefined ? '' : `,"ID":"${this.memberId.toString(16)}"`,
+        revision: 0,
+      },
+      status,
+      isRejection(status),
+    );
+  }
+}
+
+function refusalOf(
+  { state: { auth, tenants } }: MemberView,
+  identity: Identity,
+  need: 'user' | 'root',
+): EtcdError | undefined {
+  if (need === 'root') return auth.rootRefusal(identity);
+  const tenant = tenants.areEnforced ? tenants.ofUser(identity.username) : undefined;
+  return isEtcdError(tenant) ? tenant : undefined;
+}
