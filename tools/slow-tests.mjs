@@ -29,6 +29,7 @@ const SLOW_TESTS = new Set([
   'test/e2e/packaging',
   'test/e2e/peer-port',
   'test/e2e/progress',
+  'test/e2e/request-costs',
   'test/e2e/signals',
   'test/e2e/tls',
   'test/e2e/torn-log',

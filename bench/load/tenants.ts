@@ -1,6 +1,8 @@
-// `npm run bench:tenants [-- --seconds 3 --rounds 15 --max-rps 500]`: the latency of one tenant while
-// another sends puts at ten times its rate limit. Quiet and noisy phases alternate on one member. The
-// noisy tenant runs in its own process, so that it does not delay the measuring event loop.
+// `npm run bench:tenants [-- --seconds 3 --rounds 15 --max-rps 500 --keys 50000 --list-ms 1000]`: the
+// put latency of one tenant beside two others. One sends puts at ten times its rate limit. The other
+// lists all its keys once per --list-ms, and has 100 watchers on a key that it writes 20 times a
+// second. Idle and noisy phases alternate on one member. The noisy tenants run in their own process,
+// so that they do not delay the measuring event loop.
 //
 // One disk stall of 200 ms can decide the p99 of a whole run, whichever phase it hits. The result is
 // therefore the median of the rounds' ratios, with the ratio over all requests beside it.
@@ -9,11 +11,14 @@ import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
+import http2 from 'node:http2';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Code } from '../../src/base/errors.js';
 import { Client } from '../../src/client/client.js';
+import * as pb from '../../src/wire/gen/etcdserverpb.js';
+import { framed } from '../../test/e2e/grpc-call.js';
 import { MemberProcess } from '../../test/e2e/member-process.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
 import { dataFolder, parseFlags } from './command-line.js';
@@ -24,12 +29,18 @@ import { FILL_ROWS } from './requests.js';
 
 const VALUE = Buffer.alloc(256, 'v');
 const MEASURED_RPS = 500;
-const WARM_UP_ROUNDS = 3;
+const WARM_UP_ROUNDS = 2;
+const WATCHERS = 100;
+const WATCHED_RPS = 20;
+const NOISES = ['puts', 'lists'] as const;
+type Noise = (typeof NOISES)[number];
 const { values: flags } = parseFlags({
   options: {
     seconds: { type: 'string', default: '3' },
     rounds: { type: 'string', default: '15' },
     'max-rps': { type: 'string', default: '500' },
+    keys: { type: 'string', default: '50000' },
+    'list-ms': { type: 'string', default: '1000' },
     'noisy-at': { type: 'string' },
   },
 });
@@ -59,7 +70,12 @@ function serveNoise(url: string): void {
       }),
   );
   process.on('disconnect', () => process.exit());
-  process.on('message', async () => {
+  const lister = openLister(url);
+  process.on('message', async (noise: Noise) => {
+    if (noise === 'lists') {
+      process.send?.(await (await lister)());
+      return;
+    }
     const load = await connected;
     rejectedCount = 0;
     load.perSecond = 10 * maxRps;
@@ -70,14 +86,61 @@ function serveNoise(url: string): void {
   });
 }
 
+/** Returns one phase, which resolves to its number of lists. Responses are read without decoding. */
+async function openLister(url: string): Promise<() => Promise<number>> {
+  const client = connect(url, 'lister');
+  const { token } = await client.rpc.auth.authenticate({ name: 'lister', password: 'lister' });
+  const session = http2.connect(url, { settings: { initialWindowSize: 1_048_576 } });
+  session.on('connect', () => session.setLocalWindowSize(1_048_576));
+  const open = (path: string) =>
+    session
+      .request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', token })
+      .resume();
+  const createRequest = pb.newWatchCreateRequest({ key: 'watched', prevKv: true });
+  const create = framed(pb.encodeWatchRequest(pb.newWatchRequest({ createRequest })));
+  const watch = open('/etcdserverpb.Watch/Watch');
+  watch.on('close', () => assert.fail('the watch stream has ended'));
+  for (let i = 0; i < WATCHERS; i++) watch.write(create);
+  const all = framed(pb.encodeRangeRequest(pb.newRangeRequest({ key: '\0', rangeEnd: '\0' })));
+  return async () => {
+    const writes = sendAt(
+      WATCHED_RPS,
+      isOver,
+      async () => void (await client.kv.put('watched', VALUE)),
+    );
+    let count = 0;
+    for (const startMs = performance.now(); !isOver(performance.now() - startMs); count++) {
+      const listed = once(open('/etcdserverpb.KV/Range').end(all), 'trailers');
+      const [[trailers]] = await Promise.all([listed, sleep(Number(flags['list-ms']))]);
+      assert.equal(trailers['grpc-status'], '0');
+    }
+    await writes;
+    return count;
+  };
+}
+
+async function fillLister(url: string): Promise<void> {
+  const client = connect(url, 'lister');
+  for (let first = 0; first < Number(flags.keys); first += 100) {
+    const success = Array.from({ length: 100 }, (_, i) => ({
+      requestPut: { key: `k${first + i}`, value: VALUE },
+    }));
+    await client.rpc.kv.txn({ success });
+  }
+  client.close();
+}
+
 async function setUp(url: string): Promise<void> {
   const client = new Client({ endpoints: url });
   const { auth, tenant } = client.rpc;
-  for (const name of ['root', 'quiet', 'noisy']) await auth.userAdd({ name, password: name });
+  for (const name of ['root', 'quiet', 'noisy', 'lister'])
+    await auth.userAdd({ name, password: name });
   for (const name of ['quiet', 'noisy']) {
     await tenant.tenantAdd({ name, maxKeys: 20_000, maxRps: name === 'noisy' ? maxRps : 0 });
     await tenant.tenantAddUser({ name, user: name });
   }
+  await tenant.tenantAdd({ name: 'lister' });
+  await tenant.tenantAddUser({ name: 'lister', user: 'lister' });
   await auth.userGrantRole({ user: 'root', role: 'root' });
   await auth.authEnable();
   client.close();
@@ -95,38 +158,55 @@ async function compare(url: string): Promise<void> {
       await client.kv.put(key, VALUE);
       for (const latencies of histograms) latencies.add(performance.now() - sentMs);
     });
-  const measureWithNoise = async (...histograms: Latencies[]): Promise<number> => {
-    noisy.send('start');
-    const [[rejectedCount]] = await Promise.all([once(noisy, 'message'), measure(...histograms)]);
-    return rejectedCount;
+  const measureWithNoise = async (noise: Noise, ...histograms: Latencies[]): Promise<number> => {
+    noisy.send(noise);
+    const [[count]] = await Promise.all([once(noisy, 'message'), measure(...histograms)]);
+    return count;
   };
   noisy.on('exit', (code) => {
     if (code !== 0) noisy.emit('error', new Error('the noisy client failed'));
   });
   await client.kv.get('login');
   await measure();
-  for (let round = 0; round < WARM_UP_ROUNDS; round++) await measureWithNoise();
-  const [idle, busy] = [new Latencies(), new Latencies()];
-  let rejectedCount = 0;
-  const ratios: number[] = [];
+  for (let round = 0; round < WARM_UP_ROUNDS; round++) {
+    for (const noise of NOISES) await measureWithNoise(noise);
+  }
+  const idle = new Latencies();
+  const results = NOISES.map((noise) => ({
+    noise,
+    busy: new Latencies(),
+    ratios: [] as number[],
+    count: 0,
+  }));
   for (let round = 0; round < Number(flags.rounds); round++) {
-    const [before, during] = [new Latencies(), new Latencies()];
+    const before = new Latencies();
     await measure(idle, before);
-    rejectedCount += await measureWithNoise(busy, during);
-    ratios.push(during.percentileMs(0.99) / before.percentileMs(0.99));
+    for (const result of results) {
+      const during = new Latencies();
+      result.count += await measureWithNoise(result.noise, result.busy, during);
+      result.ratios.push(during.percentileMs(0.99) / before.percentileMs(0.99));
+    }
   }
   noisy.disconnect();
   await once(noisy, 'exit');
   client.close();
   const cells = (latencies: Latencies): string =>
     [0.5, 0.99].map((share) => latencies.percentileMs(share).toFixed(2)).join(' | ');
-  console.log('| Other tenant | put p50 ms | put p99 ms |\n|---|---|---|');
-  console.log(`| idle | ${cells(idle)} |`);
-  console.log(`| ${10 * maxRps} puts/s, limit ${maxRps} | ${cells(busy)} |`);
-  const ratio = busy.percentileMs(0.99) / idle.percentileMs(0.99);
-  console.log(`\np99 ratio over all requests ${ratio.toFixed(2)}; ${rejectedCount} rejected`);
-  const sorted = ratios.sort((a, b) => a - b).map((one) => one.toFixed(2));
-  console.log(`median p99 ratio ${sorted[sorted.length >> 1]}; by round: ${sorted.join(' ')}`);
+  console.log(
+    '| Other tenant | put p50 ms | put p99 ms | p99 ratio | median of rounds | by round |',
+  );
+  console.log(`|---|---|---|---|---|---|\n| idle | ${cells(idle)} | | | |`);
+  for (const { noise, busy, ratios, count } of results) {
+    const name =
+      noise === 'puts'
+        ? `${10 * maxRps} puts/s, limit ${maxRps}, ${count} rejected`
+        : `${count} lists of ${flags.keys} keys, ${WATCHERS} watchers`;
+    const ratio = (busy.percentileMs(0.99) / idle.percentileMs(0.99)).toFixed(2);
+    const sorted = ratios.sort((a, b) => a - b).map((one) => one.toFixed(2));
+    console.log(
+      `| ${name} | ${cells(busy)} | ${ratio} | ${sorted[sorted.length >> 1]} | ${sorted.join(' ')} |`,
+    );
+  }
 }
 
 async function main(): Promise<void> {
@@ -137,6 +217,7 @@ async function main(): Promise<void> {
   try {
     await member.start();
     await setUp(member.clientUrl);
+    await fillLister(member.clientUrl);
     await compare(member.clientUrl);
   } finally {
     await member.kill9();

@@ -46,6 +46,7 @@ import { securePort } from './secure-port.js';
 import { logSlowRequest } from './grpc/slow-requests.js';
 import { registerSnapshot } from './grpc/snapshot.js';
 import { TracedCalls } from './grpc/traced-calls.js';
+import { addBackpressure } from './grpc/backpressure.js';
 import { WatchService } from './grpc/watch.js';
 import type { ListenAddress, ListenOptions } from '../config/listen-options.js';
 import type { ApiServer } from './server-views.js';
@@ -121,6 +122,7 @@ export function registerMethods(methods: GrpcMethods, server: ApiServer): Servic
   registerCounter(methods, server);
   registerUsage(methods, server);
   registerTenants(methods, server);
+  addBackpressure(methods);
   routeTenants(methods, server, inProcess);
   guardMethods(methods, server);
   return {

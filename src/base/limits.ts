@@ -38,8 +38,10 @@ export const COUNTER_IDLE_MS = 500;
 export const USAGE_REQUEST_MAX = { depth: 16, limit: 10_000, top: 100 } as const;
 /** Memory for the directories of one KeyUsage call: about 50,000 of them. */
 export const USAGE_DIRECTORY_BYTES_MAX = 8 * 1_048_576;
-/** KeyUsage calls that one user may have running on a member. Each scans the whole database. */
+/** KeyUsage calls that one user or tenant may have running on a member. Each scans the whole database. */
 export const USAGE_SCANS_MAX = 4;
+/** How often a KeyUsage call that waited for its client checks whether it may start its scan. */
+export const USAGE_SCAN_RETRY_MS = 50;
 /** The share of the backend quota that tenants cannot use, so that they do not raise NOSPACE. */
 export const TENANT_BACKEND_RESERVE = 0.1;
 /** A tenant's burst runs at this multiple of its rate limit, so that it does not delay others. */
@@ -49,6 +51,16 @@ export const TENANT_UNPACED_REQUESTS = 16;
 export const TENANT_UNPACED_MS = 5;
 /** Rejected and paced calls are batched over this time, which slows clients that retry at once. */
 export const TENANT_BATCH_MS = 10;
+/**
+ * Tenants together may use this part of each shared budget, and one tenant may use this part of what
+ * the other tenants leave of it: a quarter of the budget at most.
+ */
+export const TENANTS_BUDGET_PART = 3 / 4;
+export const TENANT_BUDGET_PART = 1 / 3;
+/** The pause before a failed step in the cleanup of a tenant's lease is repeated. */
+export const TENANT_CLEANUP_RETRY_MS = 250;
+/** How often watch streams are checked for users that have left their tenant. */
+export const TENANT_WATCH_CHECK_MS = 1000;
 /** Writes of one tenant that wait for a quota decision. */
 export const TENANT_WRITES_WAITING_MAX = 2048;
 /** After a revision with more changes, usage is counted again instead of updated. */
@@ -623,6 +635,12 @@ export const MVCC_FETCH_BYTES = 8 * 1_048_576;
 /** A Range response may hold this much memory. The rest is read as the client consumes it. */
 export const RANGE_HEAD_BYTES = 16 * 1_048_576;
 export const RANGE_TAIL_PAGE_BYTES = 1_048_576;
+/** The records in a Txn response, without those of its largest operation: a Range has no limit. */
+export const TXN_RESPONSE_BYTES_MAX = 256 * 1_048_576;
+/** A writing Txn may return this much even if its client has not read earlier responses. */
+export const TXN_RESPONSE_GRANTED_BYTES = 4 * 1_048_576;
+/** Larger messages are sent uncompressed, because gzip needs them whole and blocks the event loop. */
+export const GZIP_MESSAGE_BYTES_MAX = 2 * 1_048_576;
 /** Each tail holds 4 bytes per key while its client reads. Later responses are buffered whole. */
 export const RANGE_TAILS_MAX = 16;
 /** Pages with overflow (large values) that stay in the page cache: how many, and their bytes. */

@@ -4,7 +4,15 @@
 // puts them behind a header without looking into them, and makes message objects where somebody
 // wants to read them. The bytes of a result stay valid, but may be shared: do not modify them.
 
+import type { KeySpace } from '../base/key-space.js';
 import type { Revision } from '../base/units.js';
+
+/** How the client that waits for a response wants it built. */
+export interface ResponseOptions {
+  readonly space?: KeySpace | undefined;
+  /** Whether a transaction's records may grow to this size, of which its largest operation has so much. */
+  readonly allows?: (totalBytes: number, largestBytes: number) => boolean;
+}
 
 /** Answer of a Range. */
 export interface RangeResult {
@@ -43,6 +51,8 @@ export interface TxnResult {
   readonly revision: Revision;
   readonly succeeded: boolean;
   readonly responses: readonly OpResult[];
+  /** `allows` rejected the response, so `responses` is incomplete. All writes took effect. */
+  readonly isDiscarded?: true;
 }
 
 /** Answer of an operation without content. */

@@ -3,6 +3,7 @@
 // on meanwhile.
 
 import { fail } from '../base/assert.js';
+import type { KeySpace } from '../base/key-space.js';
 import { newRangeRequest, type DeleteRangeRequest } from '../wire/gen/etcdserverpb.js';
 import type { DeleteResult } from './answers.js';
 import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
@@ -22,7 +23,7 @@ export class DeleteWork implements Work {
   private isPreviousRead: boolean;
   private deleted = 0;
 
-  constructor(source: RecordSource, request: DeleteRangeRequest, writer: Writer) {
+  constructor(source: RecordSource, request: DeleteRangeRequest, writer: Writer, space?: KeySpace) {
     const { key, rangeEnd } = request;
     const revision = writer.revision();
     this.writer = writer;
@@ -36,6 +37,7 @@ export class DeleteWork implements Work {
       headerRevision: revision,
       tag: TAG_PREV_KVS,
       counts: false,
+      space,
     });
   }
 

@@ -6,8 +6,11 @@
 // move. A large record that the backend keeps unchanged is referenced instead.
 
 import type { Arena } from '../base/arena.js';
-import { sizeBlock, sizeIdentity, sizeVarint, writeIdentity, writeVarint } from '../wire/varint.js';
-import { type KeyValueFields, TAG_LEASE, writeNumbers } from './key-value.js';
+import { writeLatin1 } from '../base/bytes.js';
+import type { KeySpace } from '../base/key-space.js';
+import { sizeBlock, sizeVarint, writeVarint } from '../wire/varint.js';
+import { type KeyValueFields, writeNumbers } from './key-value.js';
+import { keptStart, sizeLease, writeKeyHead, writeLease } from './record-translation.js';
 import type { KeyId, KeyIndex } from './index/key-index.js';
 
 const CHUNK_BYTES_MAX = 262_144;
@@ -23,6 +26,7 @@ export class FieldsWriter {
   /** Fields still to come, this one included; only sizes the chunks. */
   fieldsLeft = 1;
 
+  readonly space: KeySpace | undefined;
   private readonly tag: number;
   private readonly arena: Arena;
   private readonly chunks: Uint8Array[] = [];
@@ -33,7 +37,8 @@ export class FieldsWriter {
   private referencedBytes = 0;
 
   /** `tag`: of a length-delimited field with a number below 16. */
-  constructor(tag: number, arena: Arena) {
+  constructor(tag: number, arena: Arena, space?: KeySpace) {
+    this.space = space;
     this.tag = tag;
     this.arena = arena;
   }
@@ -52,10 +57,13 @@ export class FieldsWriter {
 
   /** A message whose bytes never change: it becomes a chunk of its own, without a copy. */
   addByReference(message: Uint8Array): void {
-    const chunk = this.begin(message.length, 0);
-    this.chunks.push(chunk.subarray(this.start, this.used), message);
+    this.reference(this.begin(message.length, 0), message);
+  }
+
+  private reference(chunk: Uint8Array, bytes: Uint8Array): void {
+    this.chunks.push(chunk.subarray(this.start, this.used), bytes);
     this.start = this.used;
-    this.referencedBytes += message.length;
+    this.referencedBytes += bytes.length;
   }
 
   /** A stored record without its value field, whose place `fields` knows. */
@@ -69,23 +77,48 @@ export class FieldsWriter {
     this.used += message.length - to;
   }
 
+  /** A stored record, parsed into `fields`, as it appears in a key space. */
+  addTranslated(
+    space: KeySpace,
+    record: Uint8Array,
+    fields: KeyValueFields,
+    value: 'copied' | 'referenced' | 'omitted',
+  ): void {
+    const keyLength = fields.keyLength - space.prefix.length;
+    const lease = fields.lease === 0n ? 0n : space.lease(fields.lease);
+    const isCut = value === 'omitted' && fields.valueFieldAt > 0;
+    const end = isCut ? fields.valueFieldAt : record.length - sizeLease(fields.lease);
+    const kept = record.subarray(keptStart(space, fields), end);
+    const size = 1 + sizeVarint(keyLength) + kept.length + sizeLease(lease);
+    const chunk = this.begin(size, value === 'referenced' ? size - kept.length : size);
+    this.used = writeKeyHead(chunk, this.used, keyLength);
+    if (value === 'referenced') this.reference(chunk, kept);
+    else {
+      chunk.set(kept, this.used);
+      this.used += kept.length;
+    }
+    this.used = writeLease(chunk, this.used, lease);
+  }
+
   /** What the index knows of a key (its found fields), as a record without value. It must be unchanged since. */
   addKeyOnly(index: KeyIndex, id: KeyId): void {
-    const keyLength = index.keyLength(id);
+    const { space } = this;
+    const skipped = space === undefined ? 0 : space.prefix.length;
+    const keyLength = index.keyLength(id) - skipped;
     const { foundCreated, foundMain, foundVersion } = index;
     let size = 1 + sizeBlock(keyLength);
     if (foundCreated !== 0) size += 1 + sizeVarint(foundCreated);
     size += 1 + sizeVarint(foundMain) + 1 + sizeVarint(foundVersion);
-    const lease = index.leased.leaseOf(id);
-    if (lease !== 0n) size += 1 + sizeIdentity(lease);
-    const chunk = this.begin(size);
-    chunk[this.used] = 0x0a;
-    const keyAt = writeVarint(chunk, this.used + 1, keyLength);
-    const numbersAt = index.copyKey(id, chunk, keyAt);
-    this.used = writeNumbers(chunk, numbersAt, foundCreated, foundMain, foundVersion);
-    if (lease === 0n) return;
-    chunk[this.used] = TAG_LEASE;
-    this.used = writeIdentity(chunk, this.used + 1, lease);
+    const stored = index.leased.leaseOf(id);
+    const lease = space === undefined ? stored : space.lease(stored);
+    const chunk = this.begin(size + sizeLease(lease));
+    const keyAt = writeKeyHead(chunk, this.used, keyLength);
+    const numbersAt =
+      skipped === 0
+        ? index.copyKey(id, chunk, keyAt)
+        : writeLatin1(index.key(id).slice(skipped), chunk, keyAt);
+    const leaseAt = writeNumbers(chunk, numbersAt, foundCreated, foundMain, foundVersion);
+    this.used = writeLease(chunk, leaseAt, lease);
   }
 
   /** The chunks; nothing is added afterwards. */

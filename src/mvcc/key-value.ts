@@ -21,7 +21,7 @@ import {
 } from '../wire/varint.js';
 import { DamagedRecord } from './damaged-record.js';
 
-const TAG_KEY = 0x0a;
+export const TAG_KEY = 0x0a;
 const TAG_CREATE_REVISION = 0x10;
 const TAG_MOD_REVISION = 0x18;
 const TAG_VERSION = 0x20;

@@ -17,6 +17,7 @@
 
 import type { Arena } from '../base/arena.js';
 import { fail } from '../base/assert.js';
+import type { KeySpace } from '../base/key-space.js';
 import {
   HTTP2_COPIED_BYTES_MAX,
   MVCC_FETCH_BYTES,
@@ -32,6 +33,7 @@ import { FieldsWriter } from './fields-writer.js';
 import type { KeyId, KeyIndex } from './index/key-index.js';
 import type { KeyValueFields } from './key-value.js';
 import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
+import { savedBytes } from './record-translation.js';
 import { SlicedSort } from './sliced-sort.js';
 import { type Progress, type Slice, VISITS_PER_VALUE, type Work } from './work.js';
 
@@ -71,6 +73,7 @@ export interface RangeView {
   readonly tag: number;
   /** False: `count` of the result is not wanted, only `more`. */
   readonly counts: boolean;
+  readonly space?: KeySpace | undefined;
 }
 
 type Phase = 'walk' | 'count' | 'values' | 'sort' | 'write' | 'measure' | 'end';
@@ -138,6 +141,14 @@ function writeRecord(
   record: Uint8Array,
   writer: FieldsWriter,
 ): void {
+  if (writer.space !== undefined) {
+    source.fields.parse(record);
+    const isStable =
+      !request.keysOnly && record.length >= RETAINED_BYTES_MIN && source.backend.retain(record);
+    const value = isStable && record.length > HTTP2_COPIED_BYTES_MAX ? 'referenced' : 'copied';
+    writer.addTranslated(writer.space, record, source.fields, request.keysOnly ? 'omitted' : value);
+    return;
+  }
   if (!request.keysOnly) {
     const isStable = record.length >= RETAINED_BYTES_MIN && source.backend.retain(record);
     if (isStable && record.length > HTTP2_COPIED_BYTES_MAX) writer.addByReference(record);
@@ -155,7 +166,7 @@ export function rangeSingle(
   view: RangeView,
 ): RangeResult {
   const index = source.index;
-  const writer = new FieldsWriter(view.tag, source.answers);
+  const writer = new FieldsWriter(view.tag, source.answers, view.space);
   const id = index.find(request.key);
   const isFound = id !== 0 && index.get(id, view.revision);
   if (isFound && !request.countOnly && passesFilters(index, request)) {
@@ -232,7 +243,7 @@ export class RangeWork implements Work {
     this.isFiltered = hasRevisionFilters(request);
     this.sortTarget = sortTargetOf(request);
     this.rowsWanted = this.sortTarget === UNSORTED ? this.limit + 1 : Number.POSITIVE_INFINITY;
-    this.writer = new FieldsWriter(view.tag, source.answers);
+    this.writer = new FieldsWriter(view.tag, source.answers, view.space);
     if (request.countOnly) this.phase = 'count';
     // Keys alone are small, and a sort by value has all records in memory anyway.
     if (headBytes !== undefined && !request.keysOnly && this.sortTarget !== SortTarget.value)
@@ -254,6 +265,11 @@ export class RangeWork implements Work {
     return rangeResult(this.view, { count: this.walk.counted, more: isCut }, this.writer);
   }
 
+  /** The encoded size of the rows written so far. */
+  get sizeBytes(): number {
+    return this.writer.sizeBytes;
+  }
+
   /** Rows that a later page will have. */
   get hasMore(): boolean {
     return this.next < Math.min(this.rowsCount, this.limit);
@@ -268,7 +284,7 @@ export class RangeWork implements Work {
     this.pageEnd = this.next + rowsMax;
     if (this.phase !== 'end') return;
     this.phase = 'write';
-    this.writer = new FieldsWriter(this.view.tag, this.source.answers);
+    this.writer = new FieldsWriter(this.view.tag, this.source.answers, this.view.space);
   }
 
   /** The last key of an answer in key order, '' if it has none; a stream goes on behind it. */
@@ -411,7 +427,8 @@ export class RangeWork implements Work {
   }
 
   private measure(slice: Slice): Progress {
-    const { index } = this.source;
+    const { index, fields } = this.source;
+    const { space } = this.view;
     for (const end = this.rowsEnd(); this.next < end; ) {
       const id = this.rows[this.next];
       let length = index.storedBytes(id, this.view.revision);
@@ -419,7 +436,13 @@ export class RangeWork implements Work {
       if (!isKnown) {
         if (!this.mayRead(slice)) return 'fetch';
         index.get(id, this.view.revision);
-        length = readRecord(this.source, index.foundMain, index.foundSub).length;
+        const record = readRecord(this.source, index.foundMain, index.foundSub);
+        length = record.length;
+        if (space !== undefined) fields.parse(record);
+      }
+      if (space !== undefined) {
+        const lease = isKnown ? index.leased.leaseOf(id) : fields.lease;
+        length -= savedBytes(space, index.keyLength(id), lease);
       }
       this.next++;
       this.tailBytes += 1 + sizeBlock(length);

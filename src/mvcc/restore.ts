@@ -125,7 +125,11 @@ export class Restore {
     for (let next = this.unchecked.next(); next.done !== true; next = this.unchecked.next()) {
       const lease = next.value;
       if (!leases.exists(lease)) {
-        for (const key of leased.keys(lease)) leased.set(key, 0n);
+        for (const key of leased.keys(lease)) {
+          leased.set(key, 0n);
+          // The record still names the lease, so its translated size cannot come from the index.
+          this.index.setStoredBytes(key, 0);
+        }
         const id = BigInt.asUintN(64, lease).toString(16).padStart(16, '0');
         log.error('failed to attach a lease', { 'lease-id': id, error: 'lease not found' });
       }

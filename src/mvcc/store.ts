@@ -14,6 +14,7 @@
 import { Arena } from '../base/arena.js';
 import { assert } from '../base/assert.js';
 import { type EtcdError, Errors } from '../base/errors.js';
+import type { KeySpace } from '../base/key-space.js';
 import { RANGE_TAILS_MAX } from '../base/limits.js';
 import type { LeaseId, Revision } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
@@ -25,7 +26,14 @@ import type {
   RangeRequest,
   TxnRequest,
 } from '../wire/gen/etcdserverpb.js';
-import type { DeleteResult, Publication, PutResult, RangeResult, TxnResult } from './answers.js';
+import type {
+  DeleteResult,
+  Publication,
+  PutResult,
+  RangeResult,
+  ResponseOptions,
+  TxnResult,
+} from './answers.js';
 import { type CompactionHost, Compactions } from './compaction.js';
 import { DeleteKeysWork, DeleteWork } from './delete.js';
 import { type CompactionHash, type HashKvResult, HashWork } from './hash.js';
@@ -47,7 +55,7 @@ import {
 import { RangeTail } from './range-tail.js';
 import type { Restore } from './restore.js';
 import { SortedRangeStream } from './sorted-range-stream.js';
-import { isReadOnlyTxn, TxnWork } from './transaction.js';
+import { isReadOnlyTxn, type TxnView, TxnWork } from './transaction.js';
 import { type Pending, runAsJob, tryNow, type Work } from './work.js';
 import { Writer } from './writer.js';
 import type { LeasedKeys } from './index/leased-keys.js';
@@ -163,25 +171,30 @@ export class Store {
     request: RangeRequest,
     done: (answer: RangeAnswer | EtcdError) => void,
     headBytes?: number,
+    space?: KeySpace,
   ): Pending | undefined {
     const mayHaveTail = this.tails.size < RANGE_TAILS_MAX;
-    return this.rangeCounted(request, true, done, mayHaveTail ? headBytes : undefined);
+    return this.rangeCounted(request, true, done, mayHaveTail ? headBytes : undefined, space);
   }
 
   /** Messages of one streamed range, the next one whenever it is asked for. */
-  rangeStream(request: RangeRequest, requestBytesMax: number): RangeMessages {
+  rangeStream(request: RangeRequest, requestBytesMax: number, space?: KeySpace): RangeMessages {
     // The next part may be wanted when another store has taken over.
     const range: RangeReader['range'] = (part, counts, done) =>
-      this.newest().rangeCounted(part, counts, done);
+      this.newest().rangeCounted(part, counts, done, undefined, space);
     return isInKeyOrder(request) || request.countOnly || request.rangeEnd === ''
       ? new RangeStream({ range }, request, requestBytesMax)
-      : this.sortedRangeStream(request, requestBytesMax);
+      : this.sortedRangeStream(request, requestBytesMax, space);
   }
 
-  private sortedRangeStream(request: RangeRequest, requestBytesMax: number): RangeMessages {
+  private sortedRangeStream(
+    request: RangeRequest,
+    requestBytesMax: number,
+    space?: KeySpace,
+  ): RangeMessages {
     const current = this.currentRevision;
     const revision = request.revision > 0 ? request.revision : current;
-    const view = { revision, headerRevision: current, tag: TAG_KVS, counts: true };
+    const view = { revision, headerRevision: current, tag: TAG_KVS, counts: true, space };
     const ports = {
       // Its rows are those of this store.
       refusal: () =>
@@ -196,12 +209,14 @@ export class Store {
   readOnlyTxn(
     request: TxnRequest,
     done: (answer: TxnResult | EtcdError) => void,
+    response?: ResponseOptions,
   ): Pending | undefined {
     assert(isReadOnlyTxn(request), 'a transaction that may write goes through apply');
     const view = {
       current: this.currentRevision,
       compacted: this.compactRevision,
       skipRanges: false,
+      response,
     };
     const { leases, metrics } = this.options;
     const work = new TxnWork(this.source, leases, request, view, undefined);
@@ -304,13 +319,14 @@ export class Store {
     counts: boolean,
     done: (answer: RangeAnswer | EtcdError, lastKey: string) => void,
     headBytes?: number,
+    space?: KeySpace,
   ): Pending | undefined {
     this.options.metrics.ranges.value += 1;
     const current = this.currentRevision;
     const revision = request.revision > 0 ? request.revision : current;
     const refusal = this.unreadable(revision);
     if (refusal !== undefined) return refuse((error) => done(error, ''), refusal);
-    const view = { revision, headerRevision: current, tag: TAG_KVS, counts };
+    const view = { revision, headerRevision: current, tag: TAG_KVS, counts, space };
     if (request.rangeEnd === '') {
       done(rangeSingle(this.source, request, view), request.key);
       return undefined;
@@ -397,9 +413,13 @@ export class Store {
     return result;
   }
 
-  deleteRange(request: DeleteRangeRequest, done: (answer: DeleteResult) => void): void {
+  deleteRange(
+    request: DeleteRangeRequest,
+    done: (answer: DeleteResult) => void,
+    space?: KeySpace,
+  ): void {
     const writer = this.beginWrite();
-    const work = new DeleteWork(this.source, request, writer);
+    const work = new DeleteWork(this.source, request, writer, space);
     this.write(work, writer, () => done(work.result()));
   }
 
@@ -412,7 +432,7 @@ export class Store {
 
   txn(
     request: TxnRequest,
-    options: { readonly skipRanges: boolean },
+    options: Pick<TxnView, 'skipRanges' | 'response'>,
     done: (answer: TxnResult | EtcdError) => void,
   ): void {
     const writer = this.beginWrite();
@@ -420,6 +440,7 @@ export class Store {
       current: this.currentRevision,
       compacted: this.compactRevision,
       skipRanges: options.skipRanges,
+      response: options.response,
     };
     const work = new TxnWork(this.source, this.options.leases, request, view, writer);
     this.write(work, writer, () => {

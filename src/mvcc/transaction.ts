@@ -13,14 +13,21 @@
 import { assert } from '../base/assert.js';
 import { type EtcdError, Errors } from '../base/errors.js';
 import type { Revision } from '../base/units.js';
-import type { RangeRequest, RequestOp, TxnRequest } from '../wire/gen/etcdserverpb.js';
-import type { OpResult, RangeResult, TxnResult } from './answers.js';
+import type {
+  DeleteRangeRequest,
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+  TxnRequest,
+} from '../wire/gen/etcdserverpb.js';
+import type { OpResult, RangeResult, ResponseOptions, TxnResult } from './answers.js';
 import { CompareWork } from './compare.js';
 import { DeleteWork } from './delete.js';
 import type { StoreCalls } from './metrics.js';
 import type { LeasePort } from './ports.js';
 import { executePut, refusePut } from './put.js';
 import { RangeWork, type RecordSource, rangeSingle, TAG_KVS } from './range.js';
+import { translateRecord } from './record-translation.js';
 import type { Progress, Slice, Work } from './work.js';
 import type { Writer } from './writer.js';
 
@@ -30,6 +37,7 @@ export interface TxnView {
   readonly compacted: Revision;
   /** Nobody waits for the answer: ranges are not run (etcd 3.7). */
   readonly skipRanges: boolean;
+  readonly response?: ResponseOptions | undefined;
 }
 
 /** A transaction of the tree, with the branch that was chosen. */
@@ -92,6 +100,10 @@ export class TxnWork implements Work {
   /** The long operation under way. */
   private range: RangeWork | undefined;
   private deletion: DeleteWork | undefined;
+  /** The records of the finished operations: all of them, and those of the largest one. */
+  private totalBytes = 0;
+  private largestBytes = 0;
+  private isDiscarded = false;
 
   constructor(
     source: RecordSource,
@@ -136,7 +148,8 @@ export class TxnWork implements Work {
     const root = this.nodes[0];
     const revision = this.writer === undefined ? this.view.current : this.writer.revision();
     const { succeeded, responses } = root;
-    return { kind: 'txn', revision, succeeded, responses };
+    const result: TxnResult = { kind: 'txn', revision, succeeded, responses };
+    return this.isDiscarded ? { ...result, isDiscarded: true } : result;
   }
 
   // ------------------------------------------------------------------------------------ compare
@@ -204,10 +217,12 @@ export class TxnWork implements Work {
 
   private execute(slice: Slice): Progress {
     while (this.stepAt < this.steps.length) {
+      const bytesBefore = this.totalBytes;
       const progress = this.executeStep(this.steps[this.stepAt], slice);
       if (progress !== 'done') return progress;
       this.stepAt++;
-      if (slice.isOver(1) && this.stepAt < this.steps.length) return 'again';
+      const isOver = slice.isOverWith(1, this.totalBytes - bytesBefore);
+      if (isOver && this.stepAt < this.steps.length) return 'again';
     }
     return 'done';
   }
@@ -226,43 +241,79 @@ export class TxnWork implements Work {
     }
     const writer = this.writer;
     assert(writer !== undefined, 'a read-only transaction has ranges only');
-    if (op.requestPut !== undefined) {
-      node.responses.push(executePut(op.requestPut, this.source, writer));
-      return 'done';
-    }
-    if (op.requestDeleteRange !== undefined) {
-      this.deletion ??= new DeleteWork(this.source, op.requestDeleteRange, writer);
-      const progress = this.deletion.run(slice);
-      if (progress !== 'done') return progress;
-      node.responses.push(this.deletion.result());
-      this.deletion = undefined;
-    }
+    if (op.requestPut !== undefined) this.executePut(op.requestPut, node, writer);
+    if (op.requestDeleteRange === undefined) return 'done';
+    this.deletion ??= this.newDeletion(op.requestDeleteRange, writer);
+    const progress = this.deletion.run(slice);
+    if (progress !== 'done') return progress;
+    const result = this.deletion.result();
+    this.deletion = undefined;
+    this.add(node, result, result.prevKvsBytes);
     return 'done';
+  }
+
+  /** False: no client will receive the records. */
+  private wantsRecords(): boolean {
+    return !this.view.skipRanges && !this.isDiscarded;
+  }
+
+  private executePut(request: PutRequest, node: TxnNode, writer: Writer): void {
+    const put = request.prevKv && !this.wantsRecords() ? { ...request, prevKv: false } : request;
+    const result = executePut(put, this.source, writer);
+    const space = this.view.response?.space;
+    const { prevKv } = result;
+    if (prevKv === undefined || space === undefined) this.add(node, result, prevKv?.length ?? 0);
+    else this.add(node, { ...result, prevKv: translateRecord(space, prevKv) }, prevKv.length);
+  }
+
+  private newDeletion(request: DeleteRangeRequest, writer: Writer): DeleteWork {
+    const deletion = this.wantsRecords() ? request : { ...request, prevKv: false };
+    return new DeleteWork(this.source, deletion, writer, this.view.response?.space);
   }
 
   private executeRange(request: RangeRequest, node: TxnNode, slice: Slice): Progress {
     const headerRevision = this.writer === undefined ? this.view.current : this.writer.revision();
-    if (this.view.skipRanges) {
+    if (!this.wantsRecords()) {
       node.responses.push(emptyRange(headerRevision));
       return 'done';
     }
     const calls = this.writer ?? this.calls;
     const revision = request.revision > 0 ? request.revision : headerRevision;
-    const view = { revision, headerRevision, tag: TAG_KVS, counts: true };
+    const space = this.view.response?.space;
+    const view = { revision, headerRevision, tag: TAG_KVS, counts: true, space };
     if (request.rangeEnd === '') {
       calls.ranges++;
-      node.responses.push(rangeSingle(this.source, request, view));
+      const result = rangeSingle(this.source, request, view);
+      this.add(node, result, result.kvsBytes);
       return 'done';
     }
     if (this.range === undefined) {
       calls.ranges++;
       this.range = new RangeWork(this.source, request, view);
     }
-    const progress = this.range.run(slice);
-    if (progress !== 'done') return progress;
-    node.responses.push(this.range.result());
+    const { range } = this;
+    const progress = range.run(slice);
+    if (progress !== 'done' && this.mayGrow(range.sizeBytes)) return progress;
     this.range = undefined;
+    if (progress === 'done') this.add(node, range.result(), range.sizeBytes);
     return 'done';
+  }
+
+  private add(node: TxnNode, result: OpResult, recordBytes: number): void {
+    if (recordBytes > 0 && !this.mayGrow(recordBytes)) return;
+    node.responses.push(result);
+    this.totalBytes += recordBytes;
+    this.largestBytes = Math.max(this.largestBytes, recordBytes);
+  }
+
+  /** If the response may not take these records, it is discarded. The writes continue. */
+  private mayGrow(recordBytes: number): boolean {
+    const allows = this.view.response?.allows;
+    const largestBytes = Math.max(this.largestBytes, recordBytes);
+    if (allows === undefined || allows(this.totalBytes + recordBytes, largestBytes)) return true;
+    this.isDiscarded = true;
+    for (const node of this.nodes) node.responses.length = 0;
+    return false;
   }
 }
 

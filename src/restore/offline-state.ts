@@ -95,6 +95,7 @@ export class OfflineState {
       quotaBytes: undefined,
       bcryptCost: member.bcryptCost,
       applyConfChange: () => fail('an archive has no configuration changes'),
+      responseOf: () => undefined,
       isWaiting: () => false,
       resolve: ignore,
       onReconfigured: ignore,

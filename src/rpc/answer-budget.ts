@@ -16,6 +16,7 @@ import {
   UNREAD_SWEEP_MS,
 } from '../base/limits.js';
 import type { TimerHandle, Timers } from '../host/host.js';
+import type { Share } from './share.js';
 
 /** A connection. */
 export interface BudgetUser {
@@ -31,6 +32,10 @@ export interface BudgetOptions {
   readonly timers: Timers;
   readonly bytesMax: number;
   readonly users: () => Iterable<BudgetUser>;
+  /** The budget of one tenant is also bound by its shares, and by the server's budget. */
+  readonly bytes?: Share;
+  readonly places?: Share;
+  readonly parent?: AnswerBudget;
 }
 
 const SHARE = 100;
@@ -51,30 +56,40 @@ export class AnswerBudget {
   /** HOT: bench/micro/grpc. So many bytes more (or less) are unsent. */
   count(bytes: number): void {
     this.unsentBytes += bytes;
+    const chargedBytes = this.options.bytes?.add(bytes);
+    if (chargedBytes !== undefined) this.options.parent?.count(chargedBytes);
     if (this.waiting.size > 0) this.arrange();
   }
 
   /** HOT: bench/micro/grpc. */
   hasRoom(): boolean {
-    return this.unsentBytes < this.options.bytesMax;
+    const { bytesMax, bytes, parent } = this.options;
+    return this.unsentBytes < bytesMax && bytes?.fits(0) !== false && parent?.hasRoom() !== false;
   }
 
   /** Whether one more answer of unknown size may be begun. */
   hasPlace(): boolean {
+    const { places, parent } = this.options;
+    if (places?.fits(1) === false || parent?.hasPlace() === false) return false;
     return this.makingCount < LONG_READS_OF_SERVER_MAX && this.hasRoom();
   }
 
   takePlace(): void {
     this.makingCount++;
+    this.options.places?.add(1);
+    this.options.parent?.takePlace();
   }
 
   leavePlace(): void {
     this.makingCount--;
+    this.options.places?.add(-1);
+    this.options.parent?.leavePlace();
     if (this.waiting.size > 0) this.arrange();
   }
 
   wait(user: BudgetUser): void {
     this.waiting.add(user);
+    if (this.options.parent?.hasPlace() === false) this.options.parent.wait(user);
     if (this.sweep !== undefined) return;
     // What was taken before does not count.
     for (const each of this.options.users()) each.takenBytes();
@@ -82,6 +97,7 @@ export class AnswerBudget {
   }
 
   forget(user: BudgetUser): void {
+    this.options.parent?.forget(user);
     this.waiting.delete(user);
   }
 
@@ -112,6 +128,8 @@ export class AnswerBudget {
     this.sweep = undefined;
     if (this.waiting.size === 0) return;
     this.sweep = this.options.timers.after(UNREAD_SWEEP_MS, this.cutIdle);
+    // A share grows when other tenants release theirs.
+    this.arrange();
     if (this.hasRoom()) return;
     for (const user of [...this.options.users()]) {
       const takenBytes = user.takenBytes();

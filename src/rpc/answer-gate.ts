@@ -61,6 +61,8 @@ export type LaneName = 'now' | 'read' | 'write';
 
 export class AnswerGate implements OutputAccount, BudgetUser {
   private readonly options: GateOptions;
+  /** It may be replaced until the gate is first used. */
+  budget: AnswerBudget | undefined;
   unsentBytes = 0;
   private sentBytes = 0;
   /** Fewer unsent bytes than this wake somebody; 0 while nobody waits. */
@@ -78,19 +80,21 @@ export class AnswerGate implements OutputAccount, BudgetUser {
 
   constructor(options: GateOptions) {
     this.options = options;
+    this.budget = options.budget;
   }
 
   /** HOT: bench/micro/grpc. */
   count(bytes: number): void {
     this.unsentBytes += bytes;
     if (bytes < 0) this.sentBytes -= bytes;
-    this.options.budget?.count(bytes);
+    this.budget?.count(bytes);
     if (this.unsentBytes < this.wakeBelowBytes) this.arrange();
   }
 
   /** Room for one more answer of this size, or of any (undefined). HOT: bench/micro/grpc. */
   hasRoom(answerBytes: number | undefined): boolean {
-    const { total, bytesMax, budget } = this.options;
+    const { total, bytesMax } = this.options;
+    const { budget } = this;
     const isSmall = answerBytes !== undefined && answerBytes <= ANSWER_SMALL_BYTES;
     this.isOthers = !isSmall && budget !== undefined && !budget.hasRoom();
     if (this.isOthers) return false;
@@ -99,24 +103,29 @@ export class AnswerGate implements OutputAccount, BudgetUser {
     return this.unsentBytes < (isSmall ? 2 * bytesMax : bytesMax);
   }
 
+  /** Infinity while the budget is used up. */
+  backlogBytes(): number {
+    return this.budget?.hasRoom() === false ? Number.POSITIVE_INFINITY : this.unsentBytes;
+  }
+
   takePlace(name: LaneName): boolean {
     if (!this.hasPlace(name)) return false;
     this.lanes[name].taken++;
-    if (name === 'read') this.options.budget?.takePlace();
+    if (name === 'read') this.budget?.takePlace();
     return true;
   }
 
   private hasPlace(name: LaneName): boolean {
     const lane = this.lanes[name];
     if (lane.taken >= lane.placesMax || !this.hasRoom(undefined)) return false;
-    if (name === 'read') this.isOthers = this.options.budget?.hasPlace() === false;
+    if (name === 'read') this.isOthers = this.budget?.hasPlace() === false;
     return !this.isOthers;
   }
 
   leavePlace(name: LaneName): void {
     const lane = this.lanes[name];
     lane.taken--;
-    if (name === 'read') this.options.budget?.leavePlace();
+    if (name === 'read') this.budget?.leavePlace();
     if (lane.waiting.size > 0) this.arrange();
   }
 
@@ -126,7 +135,7 @@ export class AnswerGate implements OutputAccount, BudgetUser {
     this.waitingBytes += call.requestBytes();
     this.lanes[name].waiting.add(call);
     this.wakeBelowBytes = this.options.bytesMax;
-    if (this.isOthers) this.options.budget?.wait(this);
+    if (this.isOthers) this.budget?.wait(this);
     return true;
   }
 
@@ -138,7 +147,7 @@ export class AnswerGate implements OutputAccount, BudgetUser {
     const left = now.waiting.size + read.waiting.size + write.waiting.size;
     if (left > 0) return;
     this.wakeBelowBytes = 0;
-    this.options.budget?.forget(this);
+    this.budget?.forget(this);
   }
 
   takenBytes(): number {
@@ -170,7 +179,7 @@ export class AnswerGate implements OutputAccount, BudgetUser {
       for (const call of lane.waiting) {
         if (left === 0) return this.arrange();
         if (!this.hasPlace(name)) {
-          if (this.isOthers) this.options.budget?.wait(this);
+          if (this.isOthers) this.budget?.wait(this);
           break;
         }
         left--;

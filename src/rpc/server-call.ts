@@ -2,8 +2,10 @@
 // in-process). All callbacks; who owns which bytes is said at each place.
 
 import type { EtcdError, StatusCode } from '../base/errors.js';
+import type { KeySpace } from '../base/key-space.js';
 import type { Address, PeerCertificate } from '../host/host.js';
 import type { CallTrace } from './call-trace.js';
+import type { CallShare } from './share.js';
 
 /** Who is at the other end of a connection. */
 export interface Peer {
@@ -45,6 +47,13 @@ export interface ServerCall {
   readonly callsOpen: number;
   /** None: nobody traces this call. */
   readonly trace?: CallTrace | undefined;
+  /** Of a tenant's call: the handler translates the records of its responses into it. */
+  readonly space?: KeySpace | undefined;
+  readonly share?: CallShare | undefined;
+  /** Charges the call to a tenant, before its handler runs. Fails the call if it does not fit. */
+  chargeTo?(share: CallShare): void;
+  /** The unsent responses that precede this call's; Infinity if no more may be buffered. */
+  backlogBytes?(): number;
   /** First value of a metadata field (lower-case name), as latin1; `-bin` fields are decoded. */
   metadata(name: string): string | undefined;
   metadataAll(name: string): readonly string[];

@@ -410,6 +410,7 @@ export class Server {
       quotaBytes: this.quotaBytes,
       bcryptCost: this.options.bcryptCost,
       isWaiting: (counter) => this.requests.proposals.isWaiting(counter),
+      responseOf: (counter) => this.requests.proposals.responseOf(counter),
       resolve: (counter, outcome) => this.requests.proposals.resolve(counter, outcome),
       onReconfigured: (counter, outcome) => this.administration.onReconfigured(counter, outcome),
       raiseNoSpace: (then) => this.raiseNoSpace(then),

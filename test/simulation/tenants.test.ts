@@ -267,3 +267,79 @@ scenario(
     assert.equal((await b.kv.get('k', { serializable: true }))?.text, 'b');
   },
 );
+
+scenario(
+  'a watch on a stored key name ends when its user leaves the tenant',
+  1,
+  async (cluster, admin) => {
+    await admin.rpc.auth.userAdd({ name: 'guest', password: 'guest' });
+    const { a, tenant, info } = await setUp(cluster, admin);
+    const createRequest = { key: `${(await info()).prefix}k` } as never;
+    const guest = connect(cluster, 'guest');
+    const streams = [0, 1].map(() => guest.rpc.watch.watch({ createRequest }));
+    for (const stream of streams) assert.equal((await stream.next()).value?.canceled, true);
+    await tenant.tenantAddUser({ name: 'a', user: 'guest' });
+    const [busy, idle] = streams;
+    busy.send({ createRequest });
+    idle.send({ createRequest: { key: `${(await info()).prefix}idle` } as never });
+    for (const stream of streams) assert.equal((await stream.next()).value?.canceled, false);
+    await a.kv.put('k', 'before');
+    assert.equal((await busy.next()).value?.events.length, 1);
+    await tenant.tenantRemoveUser({ name: 'a', user: 'guest' });
+    await a.kv.put('k', 'after');
+    await assert.rejects(busy.next(), DENIED);
+    await assert.rejects(idle.next(), DENIED);
+  },
+);
+
+for (const isDeleted of [false, true]) {
+  scenario(
+    `leases whose grants time out are ${isDeleted ? 'deleted with the tenant' : 'counted or revoked'}`,
+    2,
+    async (cluster, admin) => {
+      const { root, a, tenant, info } = await setUp(cluster, admin, { maxKeys: 10 });
+      const { id: kept } = await root.grantLease(3600);
+      await a.kv.put('k', 'v');
+      cluster.inject(cluster.follower(), 'frozen', 12_000);
+      await times(6, (i) =>
+        assert.rejects(a.rpc.lease.leaseGrant({ ttl: 3600, id: i < 2 ? BigInt(i + 1) : 0n })),
+      );
+      await cluster.sleep(3000);
+      if (isDeleted) {
+        await root.kv.get('k');
+        await tenant.tenantDelete({ name: 'a' });
+      }
+      await cluster.sleep(20_000);
+      const { leases } = await root.rpc.lease.leaseLeases();
+      const count = leases.length - 1;
+      assert.equal(count, isDeleted ? 0 : (await info()).usage?.leases);
+      assert.ok(leases.some(({ id }) => id === kept));
+      if (isDeleted) return;
+      assert.equal((await a.rpc.lease.leaseTimeToLive({ id: 1n })).grantedTtl, 3600);
+      assert.equal(await admitted(20, () => a.grantLease(600)), 10 - count);
+    },
+  );
+}
+
+scenario(
+  "a tenant's flood of writes leaves proposals for other users",
+  1,
+  async (cluster, admin) => {
+    const { root, b } = await setUp(cluster, admin);
+    const flooders = Array.from({ length: 6 }, () => connect(cluster, 'a'));
+    for (const client of [root, b, ...flooders]) await client.kv.get('k');
+    cluster.inject(cluster.leader(), 'hung WAL', 3000);
+    const flood = times(6000, (i) => {
+      const { kv } = flooders[i % flooders.length];
+      const write = i % 2 ? kv.put('k', 'v') : kv.increment(`n${i}`);
+      return write.then(
+        () => true,
+        (error) => assert.match(error.message, /too many requests/),
+      );
+    });
+    await cluster.sleep(2000);
+    await Promise.all([root, b].map((client) => times(300, () => client.kv.put('k', 'v'))));
+    // 250 in flight and 5,000 waiting.
+    assert.equal((await flood).filter(Boolean).length, 5250);
+  },
+);

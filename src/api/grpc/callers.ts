@@ -11,6 +11,7 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { AUTH_CHANGES_OUTLIVED_MAX, STREAM_TOKEN_CHECK_MS } from '../../base/limits.js';
 import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { Proposal } from '../../server/requests/propose.js';
 import { type Need, needOf } from '../../server/state/access.js';
 import type { Answer } from '../../server/state/applied.js';
 import { writeTraced } from './traced-work.js';
@@ -178,16 +179,16 @@ export function hasAged(server: MemberView, who: Identity): boolean {
 export function writeFor(
   server: WriteServer,
   call: ServerCall,
-  request: { readonly kind: number; readonly bytes: Uint8Array },
+  request: Pick<Proposal, 'kind' | 'bytes' | 'response'>,
   answer: Answer,
 ): void {
-  const { kind, bytes } = request;
+  const { kind, bytes, response } = request;
   const { deadlineUs, callsOpen } = call;
   const attempt = (attemptsLeft: number, isUpToDate: boolean): void => {
     const author = identityOf(server, call);
     if (isEtcdError(author)) answer(author);
     else if (author !== NOBODY || bytes.length === 0 || !server.state.auth.isEnabled) {
-      const proposal = { kind, bytes, deadlineUs, callsOpen, author };
+      const proposal = { kind, bytes, deadlineUs, callsOpen, author, response };
       writeTraced(server, call, proposal, (outcome) => {
         const isOld = outcome === Errors.authOldRevision || outcome === Errors.userEmpty;
         const now = isOld ? identityOf(server, call) : author;

@@ -10,6 +10,8 @@ import { Arena } from '../../base/arena.js';
 import { fail } from '../../base/assert.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import { RANGE_HEAD_BYTES } from '../../base/limits.js';
+import type { ResponseOptions, TxnResult } from '../../mvcc/answers.js';
+import { translateRecord } from '../../mvcc/record-translation.js';
 import type { RangeStreamMessage } from '../../mvcc/range-stream.js';
 import {
   encodeDeleteRangeResponse,
@@ -54,6 +56,7 @@ import {
   txnAttributes,
   writeTraced,
 } from './traced-work.js';
+import { discardedError, LargeReads, responseOfWrite } from './txn-responses.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
 
@@ -82,9 +85,11 @@ class KvService {
   private readonly server: KvServer;
   /** Small responses are cut from blocks: an array of its own costs more than its bytes. */
   private readonly arena = new Arena();
+  private readonly largeReads: LargeReads;
 
   constructor(server: KvServer) {
     this.server = server;
+    this.largeReads = new LargeReads(server);
   }
 
   /** HOT: bench/load range. */
@@ -140,7 +145,8 @@ class KvService {
         call.respondChunks(head, result.tail);
       }
     };
-    const work = store.range(request, respond, call.acceptsTail ? RANGE_HEAD_BYTES : undefined);
+    const headBytes = call.acceptsTail ? RANGE_HEAD_BYTES : undefined;
+    const work = store.range(request, respond, headBytes, call.space);
     if (work !== undefined) {
       goOnIfRoom(call, work, () => this.readRange(request, call, times.nowUs()));
     }
@@ -258,14 +264,19 @@ class KvService {
 
   /** A write whose answer may be large: nothing is proposed before there is room for it. */
   private proposeForValues(kind: number, call: ServerCall, bytes: Uint8Array): void {
-    if (call.reserve('write')) this.propose(kind, call, bytes);
+    if (call.reserve('write')) this.propose(kind, call, bytes, responseOfWrite(call));
     else call.whenRoom(() => this.proposeForValues(kind, call, bytes));
   }
 
-  private propose(kind: number, call: ServerCall, bytes: Uint8Array): void {
-    writeFor(this.server, call, { kind, bytes }, (outcome) => {
+  private propose(
+    kind: number,
+    call: ServerCall,
+    bytes: Uint8Array,
+    response?: ResponseOptions,
+  ): void {
+    writeFor(this.server, call, { kind, bytes, response }, (outcome) => {
       if (outcome === Errors.userEmpty) call.fail(this.refusalOfStranger(kind, bytes));
-      else answer(call, isEtcdError(outcome) ? outcome : this.encode(outcome));
+      else answer(call, isEtcdError(outcome) ? outcome : this.encode(outcome, call));
     });
   }
 
@@ -277,13 +288,17 @@ class KvService {
     return closedBy(this.server.state, { costBytes }) ?? Errors.userEmpty;
   }
 
-  private encode(outcome: Applied): readonly Uint8Array[] {
+  private encode(outcome: Applied, call: ServerCall): readonly Uint8Array[] | EtcdError {
     switch (outcome.kind) {
-      case 'put':
-        return encodePutResponse(outcome, this.server.header(outcome.revision), this.arena);
+      case 'put': {
+        const prevKv = outcome.prevKv && call.space && translateRecord(call.space, outcome.prevKv);
+        const result = prevKv === undefined ? outcome : { ...outcome, prevKv };
+        return encodePutResponse(result, this.server.header(outcome.revision), this.arena);
+      }
       case 'delete-range':
         return encodeDeleteRangeResponse(outcome, this.server.header(outcome.revision), this.arena);
       case 'txn':
+        if (outcome.isDiscarded) return discardedError(outcome);
         return encodeTxnResponse(outcome, this.server.header(outcome.revision), this.arena);
       default:
         return fail('a key-value request must return a key-value result');
@@ -297,23 +312,38 @@ class KvService {
   }
 
   private readTxn(request: TxnRequest, call: ServerCall): void {
+    const { largeReads } = this;
+    const again = (): void => this.readTxn(request, call);
     if (!call.hasRoom()) {
-      call.whenRoom(() => this.readTxn(request, call));
+      largeReads.release(call);
+      call.whenRoom(again);
       return;
     }
     const { state } = this.server;
     const refusal = (reader: Identity): Refusal => txnRefusal(state, reader, request);
     const who = state.auth.isEnabled ? this.reader(call, refusal) : NOBODY;
-    if (who === undefined) return;
+    if (who === undefined) {
+      largeReads.release(call);
+      return;
+    }
     const { times } = this.server.requests;
     const sinceUs = times.nowUs();
-    const work = state.store.readOnlyTxn(request, (result) => {
+    const attempt = largeReads.begin(call);
+    const respond = (result: TxnResult | EtcdError): void => {
       times.ended(READONLY_TXN, !isEtcdError(result), sinceUs);
+      largeReads.release(call);
       if (hasAged(this.server, who)) call.fail(Errors.authOldRevision);
       else if (isEtcdError(result)) call.fail(result);
+      else if (result.isDiscarded) attempt.retryOrFail(again);
       else answer(call, encodeTxnResponse(result, this.server.header(result.revision), this.arena));
-    });
-    if (work !== undefined) goOnIfRoom(call, work, () => this.readTxn(request, call));
+    };
+    const work = state.store.readOnlyTxn(request, respond, attempt);
+    if (work === undefined) return;
+    const cancel = (): void => {
+      work.cancel();
+      largeReads.release(call);
+    };
+    goOnIfRoom(call, { cancel }, again);
   }
 
   private afterBarrier(isLocal: boolean, call: ServerCall, run: () => void): void {
@@ -362,7 +392,7 @@ class KvService {
   private sendChunks(request: RangeRequest, call: ServerCall): void {
     const server = this.server;
     const { requestBytesMax } = server.options;
-    const source = server.state.store.rangeStream(request, requestBytesMax);
+    const source = server.state.store.rangeStream(request, requestBytesMax, call.space);
     const usersNow = (): number => server.state.auth.revision;
     let hasBegun = false;
     let who: Identity | undefined;

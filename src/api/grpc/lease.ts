@@ -128,11 +128,15 @@ function timeToLive(server: LeaseServer, call: ServerCall, bytes: Uint8Array): v
         call.fail(isEtcdError(lease) ? lease : (refusal ?? Errors.authOldRevision));
         return;
       }
-      const response = encodeLeaseTimeToLiveResponse(timeToLiveOf(server, id, lease));
+      const { space } = call;
+      const response = encodeLeaseTimeToLiveResponse(
+        timeToLiveOf(server, space?.lease(id) ?? id, lease),
+      );
       const head = withHeader(currentHeader(server), response);
       if (!keys || lease === undefined) answer(call, head);
       else {
-        const make = (): LongList<string> => new LongList(told, encodeKeys, undefined);
+        const encode = (part: string[]): Uint8Array => encodeKeys(part, space?.prefix ?? '');
+        const make = (): LongList<string> => new LongList(told, encode, undefined);
         answerList(server, call, { head, itemsCount: lease.keysCount, make }, ask);
       }
     });
@@ -143,7 +147,11 @@ function timeToLive(server: LeaseServer, call: ServerCall, bytes: Uint8Array): v
   whenRead(call, isShort ? SHORT_BYTES : undefined, ask);
 }
 
-function encodeKeys(keys: string[]): Uint8Array {
+/** A tenant's lease also has keys outside its key space, such as the owner key. */
+function encodeKeys(stored: string[], prefix: string): Uint8Array {
+  const keys = stored
+    .filter((key) => key.startsWith(prefix))
+    .map((key) => key.slice(prefix.length));
   return encodeLeaseTimeToLiveResponse(newLeaseTimeToLiveResponse({ keys }));
 }
 

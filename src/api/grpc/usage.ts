@@ -1,8 +1,8 @@
 // etcdts.v1.Usage: what fills this member's database, among the keys that the caller may read. Like a
 // serializable read, it needs no quorum. A tenant's user sees the tenant's key space.
 
-import { Code, etcdError, isEtcdError } from '../../base/errors.js';
-import { USAGE_SCANS_MAX } from '../../base/limits.js';
+import { Code, Errors, etcdError, isEtcdError } from '../../base/errors.js';
+import { USAGE_SCAN_RETRY_MS, USAGE_SCANS_MAX } from '../../base/limits.js';
 import { type UsageQuery, usageQueryError, UsageTally } from '../../base/usage-tally.js';
 import type { SizeVisitor } from '../../mvcc/size-scan.js';
 import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
@@ -19,18 +19,32 @@ const TOO_MANY_SCANS = etcdError(
 );
 
 export function registerUsage(methods: GrpcMethods, server: MemberView): void {
-  let running: { readonly call: ServerCall; readonly user: string }[] = [];
+  let running: { readonly call: ServerCall; readonly owner: unknown }[] = [];
+  // A call that has waited for its client also waits for the scans of the calls before it.
+  const start = (call: ServerCall, query: UsageQuery, hasWaited: boolean): void => {
+    if (call.isOver()) return;
+    const who = server.isRunning() ? identityOf(server, call) : Errors.stopped;
+    if (isEtcdError(who)) {
+      call.fail(who);
+      return;
+    }
+    const again = (): void => start(call, query, true);
+    const owner = call.share ?? who.username;
+    running = running.filter((other) => !other.call.isOver());
+    const isBusy = running.filter((other) => other.owner === owner).length >= USAGE_SCANS_MAX;
+    if (isBusy && !hasWaited) call.fail(TOO_MANY_SCANS);
+    else if (!call.hasRoom() || !call.reserve('read')) call.whenRoom(again);
+    else if (isBusy) server.host.timers.after(USAGE_SCAN_RETRY_MS, again);
+    else {
+      running.push({ call, owner });
+      scan(server, call, who, query);
+    }
+  };
   registerUnary(methods, '/etcdts.v1.Usage/KeyUsage', (call, bytes) => {
     const query = decodeKeyUsageRequest(bytes);
     const invalid = usageQueryError(query);
-    if (invalid) return call.fail(etcdError(Code.invalidArgument, `etcdserver: ${invalid}`));
-    const who = identityOf(server, call);
-    if (isEtcdError(who)) return call.fail(who);
-    running = running.filter((other) => !other.call.isOver());
-    const own = running.filter(({ user }) => user === who.username);
-    if (own.length >= USAGE_SCANS_MAX) return call.fail(TOO_MANY_SCANS);
-    running.push({ call, user: who.username });
-    scan(server, call, who, query);
+    if (invalid) call.fail(etcdError(Code.invalidArgument, `etcdserver: ${invalid}`));
+    else start(call, query, false);
   });
 }
 

@@ -11,9 +11,11 @@
 //   either, and its watchers go on from the store when it has drained.
 // Source: etcd server/etcdserver/api/v3rpc/watch.go.
 
+import type { KeySpace } from '../../base/key-space.js';
 import { Code, codeName, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import {
   GRPC_OVERHEAD_BYTES,
+  TENANT_WATCH_CHECK_MS,
   WATCH_REQUESTS_PER_TURN,
   WATCHER_OVERHEAD_BYTES,
   WATCHERS_BYTES_MAX,
@@ -24,6 +26,7 @@ import type { TimerHandle } from '../../host/host.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
 import { endOf, type Watcher, WatchVariant, type WatchSink } from '../../mvcc/watch/watchers.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import { Share, SharedBudget } from '../../rpc/share.js';
 import {
   decodeWatchRequest,
   FilterType,
@@ -35,6 +38,7 @@ import { ProtobufError } from '../../wire/protobuf.js';
 import { identityOf } from './callers.js';
 import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
+import { coversTenantKeys, isRevoked, type WatchGrant } from './watch-grants.js';
 import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from './watch-messages.js';
 import type { WatchServer } from '../server-views.js';
 
@@ -51,6 +55,10 @@ export class WatchService {
   watchersBytes = 0;
   readonly turns: TurnShare;
   readonly streams = new Set<WatchStream>();
+  private readonly tenantsBudget = new SharedBudget(WATCHERS_BYTES_MAX);
+  /** By data prefix. */
+  private readonly shares = new Map<string, Share>();
+  private checkTimer: TimerHandle | undefined;
 
   constructor(server: WatchServer) {
     this.server = server;
@@ -67,6 +75,22 @@ export class WatchService {
   /** Before a graceful stop ends the streams. */
   stop(): void {
     for (const stream of this.streams) stream.sendFinalProgress();
+    this.checkTimer?.cancel();
+  }
+
+  shareOf(dataPrefix: string): Share {
+    const share = this.shares.get(dataPrefix) ?? new Share(this.tenantsBudget);
+    this.shares.set(dataPrefix, share);
+    return share;
+  }
+
+  /** Ends the streams with a revoked grant even if they have no events, which frees their share. */
+  checkGrantsLater(): void {
+    this.checkTimer ??= this.server.host.timers.after(TENANT_WATCH_CHECK_MS, () => {
+      this.checkTimer = undefined;
+      for (const stream of this.streams) stream.checkGrants();
+      if (this.streams.size > 0 && this.server.isRunning()) this.checkGrantsLater();
+    });
   }
 }
 
@@ -77,6 +101,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   private readonly server: WatchServer;
   private readonly call: ServerCall;
   private readonly watchers = new Map<bigint, Watcher>();
+  /** Of the watchers that can see tenants' keys, and the auth revision at which all were valid. */
+  private grants: Map<Watcher, WatchGrant> | undefined;
+  private grantsRevision = 0;
+  private isDenied = false;
   /** Of a traced stream, by id. */
   private spans: Map<bigint, { end(): void }> | undefined;
   private nextId = 0n;
@@ -104,6 +132,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     call.onDrain(() => this.drained());
   }
 
+  get space(): KeySpace | undefined {
+    return this.call.space;
+  }
+
   private end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
@@ -112,6 +144,8 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.progressTimer?.cancel();
     this.service.watchersBytes -= this.bytes;
     this.bytes = 0;
+    for (const [watcher, { tenant }] of this.grants ?? []) tenant?.share.add(-bytesOf(watcher));
+    this.grants = undefined;
     this.server.watch.removeAll(this.watchers.values());
   }
 
@@ -146,8 +180,9 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   private create(request: WatchCreateRequest): void {
     const key = request.key === '' ? '\0' : request.key;
     const end = endOf(key, request.rangeEnd);
-    const bytes = WATCHER_OVERHEAD_BYTES + 2 * (key.length + (end?.length ?? 0));
-    const refusal = this.refuse(request, end, bytes);
+    const bytes = bytesOf({ key, end: end ?? '' });
+    const grant = this.grantFor(key, request.rangeEnd);
+    const refusal = this.refuse(request, end, bytes, grant);
     if (refusal !== undefined || end === undefined) {
       const fields = { watchId: NO_WATCHER, created: true, canceled: true, cancelReason: refusal };
       this.tell(this.server.state.store.currentRevision, fields);
@@ -156,12 +191,13 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     const id = request.watchId === 0n ? this.freeId() : request.watchId;
     this.trace(id, key, request);
     this.tell(this.server.state.store.currentRevision, { watchId: id, created: true });
+    if (this.hasEnded) return;
     const watcher = this.server.watch.add({
       id,
       sink: this,
       key,
       end,
-      variant: variantOf(request),
+      variant: variantOf(request) | (this.space === undefined ? 0 : WatchVariant.translated),
       startRevision: request.startRevision,
       isFragmented: request.fragment,
     });
@@ -170,6 +206,39 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.oldestRevision = Math.min(this.oldestRevision, startRevision);
     this.count(bytes);
     if (request.progressNotify) this.notify(watcher);
+    if (grant === undefined) return;
+    this.grants ??= new Map();
+    this.grants.set(watcher, grant);
+    grant.tenant?.share.add(bytes);
+    if (this.server.state.tenants.areEnforced) this.service.checkGrantsLater();
+  }
+
+  private grantFor(key: string, rangeEnd: string): WatchGrant | undefined {
+    const { auth, tenants } = this.server.state;
+    if (!auth.isEnabled || !coversTenantKeys(key, rangeEnd)) return undefined;
+    const who = identityOf(this.server, this.call);
+    if (isEtcdError(who)) return undefined;
+    const found = tenants.ofUser(who.username);
+    const dataPrefix = isEtcdError(found) ? undefined : found?.dataPrefix;
+    const tenant =
+      dataPrefix === undefined
+        ? undefined
+        : { dataPrefix, share: this.service.shareOf(dataPrefix) };
+    return { username: who.username, key, rangeEnd, tenant };
+  }
+
+  /** False: a grant was revoked, and the stream has ended. HOT: bench/load/watch. */
+  checkGrants(): boolean {
+    if (this.grants === undefined || this.isDenied) return !this.isDenied;
+    const { state, host } = this.server;
+    if (this.grantsRevision === state.auth.revision) return true;
+    this.grantsRevision = state.auth.revision;
+    this.isDenied = [...this.grants.values()].some((grant) => isRevoked(state, grant));
+    if (!this.isDenied) return true;
+    this.call.fail(Errors.permissionDenied);
+    // The feed may be in the middle of a delivery.
+    host.timers.endOfTurn(() => this.end());
+    return false;
   }
 
   private trace(id: bigint, key: string, request: WatchCreateRequest): void {
@@ -184,6 +253,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     request: WatchCreateRequest,
     end: string | undefined,
     bytes: number,
+    grant: WatchGrant | undefined,
   ): string | undefined {
     if (request.startRevision < 0) return Errors.compacted.message;
     const { auth } = this.server.state;
@@ -192,13 +262,17 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
       const key = request.key === '' ? '\0' : request.key;
       const refusal = isEtcdError(who) ? who : auth.keyRefusal(who, 'read', key, request.rangeEnd);
       if (refusal !== undefined) return asGoPrints(refusal);
+      const tenant = grant && this.server.state.tenants.ofUser(grant.username);
+      if (isEtcdError(tenant)) return asGoPrints(tenant);
     }
     if (end === undefined) return EMPTY_RANGE;
     const { watchId } = request;
     if (watchId === NO_WATCHER || (watchId !== 0n && this.watchers.has(watchId))) {
       return DUPLICATE_ID;
     }
-    const isTooMuch = this.service.watchersBytes + bytes > WATCHERS_BYTES_MAX;
+    const isTooMuch =
+      this.service.watchersBytes + bytes > WATCHERS_BYTES_MAX ||
+      grant?.tenant?.share.fits(bytes) === false;
     return isTooMuch ? Errors.tooManyRequests.message : undefined;
   }
 
@@ -220,7 +294,9 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.spans?.delete(id);
     this.quiet.delete(watcher);
     this.server.watch.remove(watcher);
-    this.count(-(WATCHER_OVERHEAD_BYTES + 2 * (watcher.key.length + watcher.end.length)));
+    this.count(-bytesOf(watcher));
+    this.grants?.get(watcher)?.tenant?.share.add(-bytesOf(watcher));
+    this.grants?.delete(watcher);
     this.tell(this.server.state.store.currentRevision, { watchId: id, canceled: true });
   }
 
@@ -297,6 +373,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   // ------------------------------------------------------------------------------------ output
 
   private tell(revision: Revision, fields: Partial<WatchResponse>): void {
+    if (!this.checkGrants()) return;
     this.sent(this.call.sendChunks(controlMessage(this.server.header(revision), fields)));
   }
 
@@ -331,7 +408,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   }
 
   deliver(watcher: Watcher, batch: EventBatch): void {
-    if (this.hasEnded) return;
+    if (this.hasEnded || !this.checkGrants()) return;
     this.service.events.value += batch.count;
     const header = this.server.header(batch.headerRevision);
     if (this.quiet.size > 0 && this.quiet.has(watcher)) this.quiet.set(watcher, false);
@@ -351,6 +428,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.quiet.delete(watcher);
     this.tell(0, { watchId: watcher.id, canceled: true, compactRevision });
   }
+}
+
+function bytesOf({ key, end }: { readonly key: string; readonly end: string }): number {
+  return WATCHER_OVERHEAD_BYTES + 2 * (key.length + end.length);
 }
 
 /** An error of gRPC inside a text. */

@@ -11,6 +11,7 @@ import { headerOnly } from '../grpc/headers.js';
 import { txnWithin } from '../grpc/namespace.js';
 import { validatePut, validateTxn } from '../grpc/validate.js';
 import { hideForeignLeases } from './leases.js';
+import { putsOf } from './quota.js';
 import type { Scope, TenantHandler } from './scope.js';
 
 export const KEY_HANDLERS: Readonly<Record<string, TenantHandler>> = {
@@ -30,7 +31,7 @@ function withoutPuts({ call, space, forward }: Scope, bytes: Uint8Array): void {
   const translation = space.translationOf(call.path) ?? fail('a KV method has a translation');
   const request = translation.request(space, bytes);
   if (isEtcdError(request)) call.fail(request);
-  else forward(request, { response: (message) => translation.answer(space, message) });
+  else forward(request, {});
 }
 
 function put(scope: Scope, bytes: Uint8Array): void {
@@ -58,14 +59,34 @@ function increment(scope: Scope, bytes: Uint8Array): void {
   const requestPut = scope.space.put(pb.newPutRequest({ key, value: LONGEST_COUNTER }));
   const encode = (): Uint8Array => encodeIncrementRequest({ key: requestPut.key, delta });
   if (key === '') scope.call.fail(Errors.emptyKey);
-  else write(scope, pb.newRequestOp({ requestPut }), encode);
+  else
+    write(scope, pb.newRequestOp({ requestPut }), encode, (...args) => asProposal(scope, ...args));
+}
+
+/** Increments are proposed in batches that belong to no call, so each counts as one proposal here. */
+function asProposal(
+  { call, share, forward }: Scope,
+  ...[bytes, { ended }]: Parameters<Scope['forward']>
+): void {
+  share.proposals.add({
+    sizeBytes: bytes.length,
+    isCancelled: () => call.isOver(),
+    start: (release) => forward(bytes, { ended, handled: release }),
+    reject: (error) => {
+      ended?.(error.code);
+      call.fail(error);
+    },
+  });
 }
 
 /** `encode` runs after the foreign leases in `operation` have been replaced. */
-function write(scope: Scope, operation: pb.RequestOp, encode: () => Uint8Array): void {
-  const { call, tenant, space, quota, forward } = scope;
-  const response = (message: Uint8Array): Uint8Array =>
-    space.translationOf(call.path)?.answer(space, message) ?? message;
+function write(
+  scope: Scope,
+  operation: pb.RequestOp,
+  encode: () => Uint8Array,
+  forward = scope.forward,
+): void {
+  const { call, tenant, quota } = scope;
   hideForeignLeases(scope, putsOf(operation), (error) => {
     if (error !== undefined) call.fail(error);
     if (call.isOver()) return;
@@ -73,14 +94,9 @@ function write(scope: Scope, operation: pb.RequestOp, encode: () => Uint8Array):
       tenant,
       call,
       operation,
-      run: (ended) => forward(encode(), { response, ended }),
+      run: (ended) => forward(encode(), { ended }),
     });
   });
-}
-
-function putsOf({ requestPut, requestTxn }: pb.RequestOp): pb.PutRequest[] {
-  if (requestPut !== undefined) return [requestPut];
-  return requestTxn ? [...requestTxn.success, ...requestTxn.failure].flatMap(putsOf) : [];
 }
 
 /**
@@ -109,14 +125,6 @@ function watch({ server, tenant, space, rate, forward }: Scope, bytes: Uint8Arra
       const delayMs = createRequest === undefined ? 0 : rate.borrow(maxRps);
       if (delayMs === 0) deliver(translated);
       else server.host.timers.after(delayMs, () => deliver(translated));
-    },
-    response: (message) => {
-      const response = pb.decodeWatchResponse(message);
-      for (const event of response.events) {
-        event.kv = space.without(event.kv);
-        event.prevKv = space.without(event.prevKv);
-      }
-      return pb.encodeWatchResponse(response);
     },
   });
 }

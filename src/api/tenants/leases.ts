@@ -8,18 +8,22 @@
 
 import { rangeUnder, type Tenant } from '../../auth/tenants.js';
 import { fail } from '../../base/assert.js';
-import { Code, type EtcdError, isEtcdError } from '../../base/errors.js';
+import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import type { LeaseId } from '../../base/units.js';
-import { kvMethods } from '../../client/methods.js';
+import { TENANT_SCAN_PAGE_BYTES } from '../../base/limits.js';
+import type { RangeStreamMessage } from '../../mvcc/range-stream.js';
+import { keyValuesOf } from '../../mvcc/response.js';
 import type { Host } from '../../host/host.js';
 import type { Answer } from '../../server/state/applied.js';
 import * as pb from '../../wire/gen/etcdserverpb.js';
 import { decodeKeyValue } from '../../wire/gen/mvccpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import { answer } from '../grpc/answers.js';
-import { writeFor } from '../grpc/callers.js';
-import { withHeader } from '../grpc/headers.js';
+import { answer, endWithCall } from '../grpc/answers.js';
+import { identityOf, writeFor } from '../grpc/callers.js';
+import { headerOnly, withHeader } from '../grpc/headers.js';
 import { writeTraced } from '../grpc/traced-work.js';
+import { adoptLease, revokeLease } from './lease-cleanup.js';
+import { UNKNOWN_OUTCOMES } from './quota.js';
 import type { Scope, TenantHandler } from './scope.js';
 
 export const LEASE_HANDLERS: Readonly<Record<string, TenantHandler>> = {
@@ -47,15 +51,13 @@ export function randomId(host: Host): bigint {
  * handlers treat a foreign lease exactly like a missing one. `done` may run before this returns.
  */
 export function hideForeignLeases(
-  { server, tenant }: Scope,
+  scope: Scope,
   references: readonly { lease: LeaseId }[],
   done: (error: EtcdError | undefined) => void,
 ): void {
-  const isForeign = ({ lease }: { lease: LeaseId }): boolean => {
-    if (lease === 0n) return false;
-    const record = server.state.store.readKey(ownerKey(tenant, lease), 0);
-    return record === undefined || decodeKeyValue(record).lease !== lease;
-  };
+  const { server } = scope;
+  const isForeign = ({ lease }: { lease: LeaseId }): boolean =>
+    lease !== 0n && !isOwned(scope, lease);
   if (!references.some(isForeign)) {
     done(undefined);
     return;
@@ -66,6 +68,11 @@ export function hideForeignLeases(
     for (const reference of references.filter(isForeign)) reference.lease = randomId(server.host);
     done(undefined);
   });
+}
+
+function isOwned({ server, tenant }: Scope, stored: LeaseId): boolean {
+  const record = server.state.store.readKey(ownerKey(tenant, stored), 0);
+  return record !== undefined && decodeKeyValue(record).lease === stored;
 }
 
 function ownerKey(tenant: Tenant, stored: LeaseId): string {
@@ -83,39 +90,49 @@ function grant(scope: Scope, bytes: Uint8Array): void {
   const id = request.id === 0n ? randomId(server.host) : request.id;
   const lease = translateLease(tenant, id);
   const owner = pb.newPutRequest({ key: ownerKey(tenant, lease), lease });
+  const respond: Answer = (outcome) => {
+    if (isEtcdError(outcome)) return call.fail(outcome);
+    if (outcome.kind !== 'lease') fail('a lease grant must return its lease');
+    const response = pb.newLeaseGrantResponse({ id, ttl: outcome.ttlSeconds });
+    const header = server.header(server.state.store.currentRevision);
+    answer(call, withHeader(header, pb.encodeLeaseGrantResponse(response)));
+  };
   quota.admit({
     tenant,
     call,
     operation: pb.newRequestOp({ requestPut: owner }),
-    run: (release) =>
-      grantOwned(scope, owner, request.ttl, (outcome) => {
-        release(isEtcdError(outcome) ? outcome.code : Code.ok);
-        if (isEtcdError(outcome)) return call.fail(outcome);
-        if (outcome.kind !== 'lease') fail('a lease grant must return its lease');
-        const response = pb.newLeaseGrantResponse({ id, ttl: outcome.ttlSeconds });
-        const header = server.header(server.state.store.currentRevision);
-        answer(call, withHeader(header, pb.encodeLeaseGrantResponse(response)));
-      }),
+    run: (release) => grantOwned(scope, { request, owner, respond }, () => release(Code.ok)),
   });
 }
 
-/** Continues when the client leaves, so that no lease stays without an owner. */
-function grantOwned(
-  { server, call }: Scope,
-  owner: pb.PutRequest,
-  ttl: number,
-  done: Answer,
-): void {
+interface Grant {
+  readonly request: pb.LeaseGrantRequest;
+  readonly owner: pb.PutRequest;
+  readonly respond: Answer;
+}
+
+/** Continues when the client leaves. `settled`: the lease has its owner key, or does not exist. */
+function grantOwned(scope: Scope, { request, owner, respond }: Grant, settled: () => void): void {
+  const { server, call } = scope;
   const id = owner.lease;
+  const { ttl } = request;
+  const isForeign = server.state.lessor.find(id) !== undefined && !isOwned(scope, id);
   const bytes = pb.encodeLeaseGrantRequest({ id, ttl });
   const proposal = { kind: RequestKind.leaseGrant, bytes, callsOpen: call.callsOpen };
   call.trace?.begin('lease_grant', { id, ttl });
   writeTraced(server, call, proposal, (granted) => {
-    if (isEtcdError(granted)) return done(granted);
+    if (isEtcdError(granted)) {
+      // The grant that raises NOSPACE takes effect.
+      const mayExist = UNKNOWN_OUTCOMES.includes(granted.code) || granted === Errors.noSpace;
+      if (!mayExist || isForeign) settled();
+      else if (request.id === 0n) revokeLease(scope, id, settled);
+      else adoptLease(scope, { owner, unusedId: randomId(server.host) }, settled);
+      return respond(granted);
+    }
     writeFor(server, call, { kind: RequestKind.put, bytes: pb.encodePutRequest(owner) }, (put) => {
-      if (!isEtcdError(put)) return done(granted);
-      const undo = { kind: RequestKind.leaseRevoke, bytes: pb.encodeLeaseRevokeRequest({ id }) };
-      server.write({ ...undo, author: server.state.auth.root() }, () => done(put));
+      if (isEtcdError(put)) revokeLease(scope, id, settled);
+      else settled();
+      respond(isEtcdError(put) ? put : granted);
     });
   });
 }
@@ -123,20 +140,19 @@ function grantOwned(
 function revoke(scope: Scope, bytes: Uint8Array): void {
   resolve(scope, pb.decodeLeaseRevokeRequest(bytes).id, (id) => {
     if (isEtcdError(id)) scope.call.fail(id);
-    else scope.forward(pb.encodeLeaseRevokeRequest({ id }), { response: (message) => message });
+    else scope.forward(pb.encodeLeaseRevokeRequest({ id }), {});
   });
 }
 
 function timeToLive(scope: Scope, bytes: Uint8Array): void {
   const request = pb.decodeLeaseTimeToLiveRequest(bytes);
-  const response = (message: Uint8Array): Uint8Array => {
-    const lease = pb.decodeLeaseTimeToLiveResponse(message);
-    const keys = scope.space.ownOf(lease.keys);
-    return pb.encodeLeaseTimeToLiveResponse({ ...lease, id: request.id, keys });
-  };
   resolve(scope, request.id, (id) => {
     if (isEtcdError(id)) scope.call.fail(id);
-    else scope.forward(pb.encodeLeaseTimeToLiveRequest({ ...request, id }), { response });
+    else {
+      // A foreign lease was replaced by a random one, and the response must name the requested ID.
+      const space = { prefix: scope.tenant.keyPrefix, lease: () => request.id };
+      scope.forward(pb.encodeLeaseTimeToLiveRequest({ ...request, id }), { space });
+    }
   });
 }
 
@@ -155,13 +171,47 @@ function keepAlive(scope: Scope, bytes: Uint8Array): void {
   });
 }
 
-function list({ tenant, forward }: Scope, bytes: Uint8Array): void {
+/** Reads the owner keys a page at a time. */
+function list(scope: Scope, bytes: Uint8Array): void {
+  const { server, call } = scope;
   pb.decodeLeaseLeasesRequest(bytes);
-  const response = (message: Uint8Array): Uint8Array => {
-    const { header, kvs } = pb.decodeRangeResponse(message);
-    const leases = kvs.map(({ lease }) => ({ id: translateLease(tenant, lease) }));
-    return pb.encodeLeaseLeasesResponse({ header, leases });
+  server.read((error) => {
+    if (error !== undefined) call.fail(error);
+    else listOwners(scope);
+  });
+}
+
+function listOwners(scope: Scope): void {
+  const { server, call, tenant } = scope;
+  if (call.isOver()) return;
+  if (!call.reserve('read')) {
+    call.whenRoom(() => listOwners(scope));
+    return;
+  }
+  const { auth, store } = server.state;
+  const owners = pb.newRangeRequest({ ...rangeUnder(tenant.leasePrefix), keysOnly: true });
+  const who = identityOf(server, call);
+  const refusal = isEtcdError(who)
+    ? who
+    : auth.keyRefusal(who, 'read', owners.key, owners.rangeEnd);
+  const pages = store.rangeStream(owners, TENANT_SCAN_PAGE_BYTES);
+  const chunks: Uint8Array[] = [];
+  const take = (page: RangeStreamMessage | EtcdError): void => {
+    if (isEtcdError(page)) {
+      call.fail(page);
+      return;
+    }
+    const leases = keyValuesOf(page.result).map(({ lease }) => ({
+      id: translateLease(tenant, lease),
+    }));
+    chunks.push(pb.encodeLeaseLeasesResponse({ header: undefined, leases }));
+    if (page.last) answer(call, [...headerOnly(server.header(page.result.revision)), ...chunks]);
+    else server.host.timers.after(0, readPage);
   };
-  const owners = pb.newRangeRequest(rangeUnder(tenant.leasePrefix));
-  forward(pb.encodeRangeRequest(owners), { response }, kvMethods.range.path);
+  const readPage = (): void => {
+    if (!server.isRunning()) call.fail(Errors.stopped);
+    else if (!call.isOver()) endWithCall(call, pages.next(take));
+  };
+  if (refusal === undefined) readPage();
+  else call.fail(refusal);
 }

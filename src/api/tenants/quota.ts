@@ -5,14 +5,17 @@
 // write is admitted if its growth fits beside usage and reservations, rejected if it does not fit
 // beside usage alone, and otherwise waits for the reservations to resolve. Writes through one member
 // therefore never exceed the quota, and are never rejected while there is space.
+//
+// Each write also adds a version to the database, even if the tenant's usage stays the same. That
+// size is reserved in the same way (backend-space.ts).
 
 import { LIMIT_NAMES, type Tenant } from '../../auth/tenants.js';
 import { Code, type EtcdError, Errors, etcdError, type StatusCode } from '../../base/errors.js';
-import { TENANT_BACKEND_RESERVE, TENANT_WRITES_WAITING_MAX } from '../../base/limits.js';
+import { TENANT_BATCH_MS, TENANT_WRITES_WAITING_MAX } from '../../base/limits.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { ServerCall } from '../../rpc/server-call.js';
-import { LEASE_COST_BYTES } from '../../server/state/quota.js';
+import { LEASE_COST_BYTES, putCostBytes } from '../../server/state/quota.js';
 import {
   addUsage,
   combineUsage,
@@ -20,8 +23,9 @@ import {
   type Usage,
   usageOfKey,
 } from '../../server/state/tenant-usage.js';
-import type { PutRequest, RequestOp } from '../../wire/gen/etcdserverpb.js';
+import { newRangeRequest, type PutRequest, type RequestOp } from '../../wire/gen/etcdserverpb.js';
 import type { ApiServer } from '../server-views.js';
+import type { BackendSpace } from './backend-space.js';
 
 /** Reports how an admitted write ended. It may be called more than once. */
 export type Release = (code: StatusCode) => void;
@@ -35,7 +39,7 @@ interface Write {
 }
 
 /** After these the entry may still commit. */
-const UNKNOWN_OUTCOMES: readonly StatusCode[] = [
+export const UNKNOWN_OUTCOMES: readonly StatusCode[] = [
   Code.canceled,
   Code.deadlineExceeded,
   Code.unavailable,
@@ -48,22 +52,25 @@ const BACKEND_FULL = etcdError(
 
 export class Quota {
   private readonly server: ApiServer;
+  private readonly backend: BackendSpace;
   private reserved = NO_USAGE;
+  /** The largest value among the writes in flight, which a put with `ignore_value` may copy. */
+  private valueBytesMax = 0;
+  private inFlightCount = 0;
+  private isRetryDue = false;
   private readonly waiting: Write[] = [];
   private isDrainDue = false;
 
-  constructor(server: ApiServer) {
+  constructor(server: ApiServer, backend: BackendSpace) {
     this.server = server;
+    this.backend = backend;
   }
 
   /** Calls `run`, now or later, or fails the call. */
   admit(write: Write): void {
     const { tenant, call, operation, run } = write;
     const size = costOf(operation, ({ key, value }) => usageOfKey(tenant, key, value.length));
-    const reserveBytes = this.server.quotaBytesShown * TENANT_BACKEND_RESERVE;
     if (size.keys + size.leases === 0) run(() => undefined);
-    else if (!this.server.hasRoomFor(size.bytes + reserveBytes)) this.reject(write, BACKEND_FULL);
-    else if (tenant.maxBytes === 0 && tenant.maxKeys === 0) run(() => undefined);
     else if (this.waiting.length >= TENANT_WRITES_WAITING_MAX) call.fail(Errors.tooManyRequests);
     else if (this.waiting.length > 0 || !this.decide(write, false)) this.waiting.push(write);
   }
@@ -73,6 +80,15 @@ export class Quota {
     const { tenantUsage, tenants } = this.server.state;
     const latest = tenants.find(write.tenant.name);
     const tenant = latest?.id === write.tenant.id ? latest : write.tenant;
+    const storedBytes = this.storedBytesOf(write.operation);
+    const fits = this.backend.fits(storedBytes);
+    if (fits === 'no') this.reject(write, BACKEND_FULL);
+    if (fits === 'later') this.retryLater();
+    if (fits !== 'yes') return fits === 'no';
+    if (tenant.maxBytes === 0 && tenant.maxKeys === 0) {
+      write.run(this.reserve(write.operation, NO_USAGE, storedBytes));
+      return true;
+    }
     const usage = tenantUsage.of(tenant, () => this.drainLater());
     if (usage === undefined) return false;
     const sizeOf = ({ key, value, ignoreValue }: PutRequest): Usage =>
@@ -83,7 +99,7 @@ export class Quota {
     const excess = excessOf(tenant, usage, growth);
     if (excess === undefined) {
       if (excessOf(tenant, addUsage(usage, this.reserved), growth) !== undefined) return false;
-      write.run(this.reserve(costOf(write.operation, sizeOf)));
+      write.run(this.reserve(write.operation, costOf(write.operation, sizeOf), storedBytes));
     } else if (isSynced) this.reject(write, excess);
     else {
       // The client may have freed space, or root raised the limit, through another member.
@@ -95,8 +111,24 @@ export class Quota {
     return true;
   }
 
-  private reserve(size: Usage): Release {
+  /** What an operation adds to the database. */
+  private storedBytesOf(operation: RequestOp): number {
+    const { store } = this.server.state;
+    const copiedBytes = (key: string): number =>
+      Math.max(this.valueBytesMax, store.recordBytes(newRangeRequest({ key })) ?? 0);
+    return costOf(operation, (put) => ({
+      ...NO_USAGE,
+      bytes: putCostBytes(put) + (put.ignoreValue ? copiedBytes(put.key) : 0),
+    })).bytes;
+  }
+
+  private reserve(operation: RequestOp, size: Usage, storedBytes: number): Release {
     const { host, options } = this.server;
+    this.backend.reserve(storedBytes);
+    this.inFlightCount++;
+    for (const { value } of putsOf(operation)) {
+      this.valueBytesMax = Math.max(this.valueBytesMax, value.length);
+    }
     this.reserved = addUsage(this.reserved, size);
     let isHeld = true;
     let timer: TimerHandle | undefined;
@@ -108,10 +140,22 @@ export class Quota {
       }
       isHeld = false;
       timer?.cancel();
+      this.backend.release(storedBytes);
+      if (--this.inFlightCount === 0) this.valueBytesMax = 0;
       this.reserved = addUsage(this.reserved, size, -1);
       this.drainLater();
     };
     return release;
+  }
+
+  /** Commits and the writes of other tenants do not notify this one. */
+  private retryLater(): void {
+    if (this.isRetryDue) return;
+    this.isRetryDue = true;
+    this.server.host.timers.after(TENANT_BATCH_MS, () => {
+      this.isRetryDue = false;
+      this.drain();
+    });
   }
 
   private drainLater(): void {
@@ -135,6 +179,11 @@ export class Quota {
     this.server.metrics.tenants.rejected.of(reason, tenant.name).value += 1;
     call.fail(error);
   }
+}
+
+export function putsOf({ requestPut, requestTxn }: RequestOp): PutRequest[] {
+  if (requestPut !== undefined) return [requestPut];
+  return requestTxn ? [...requestTxn.success, ...requestTxn.failure].flatMap(putsOf) : [];
 }
 
 /** The cost of the puts of an operation. A transaction costs as much as its larger branch. */

@@ -19,26 +19,28 @@ import {
 } from '../../base/limits.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import { CallBudgets } from '../../rpc/share.js';
 import { needOf } from '../../server/state/access.js';
 import { guardUnary } from '../grpc/answers.js';
 import { identityOf } from '../grpc/callers.js';
 import type { InProcess } from '../grpc/in-process.js';
 import { Namespace } from '../grpc/namespace.js';
 import type { ApiServer } from '../server-views.js';
+import { BackendSpace } from './backend-space.js';
 import { KEY_HANDLERS } from './keys.js';
 import { LEASE_HANDLERS, translateLease } from './leases.js';
 import { Quota } from './quota.js';
 import { RateLimit } from './rate-limit.js';
 import type { Scope } from './scope.js';
 import { NOT_SHAREABLE, SHARED_MARK } from './sharing.js';
-import { TranslatedCall } from './translated-call.js';
+import { type CallTranslation, TranslatedCall } from './translated-call.js';
 
 const HANDLERS = new Map(Object.entries({ ...KEY_HANDLERS, ...LEASE_HANDLERS }));
 /** Clients probe a member's health with it, so it is not rate-limited. */
 const MEMBER_LIST = '/etcdserverpb.Cluster/MemberList';
 
 /** What a member keeps per tenant across calls and definition changes. */
-interface Account extends Pick<Scope, 'tenant' | 'space' | 'quota' | 'rate'> {
+interface Account extends Pick<Scope, 'tenant' | 'space' | 'quota' | 'rate' | 'share'> {
   /** Spreads out the bursts that `rate` admits. */
   readonly pace: RateLimit;
   readonly requests: Scalar;
@@ -66,12 +68,15 @@ class Router {
   readonly ordinary = new Map<string, GrpcMethod>();
   private readonly server: ApiServer;
   private readonly inProcess: InProcess;
+  private readonly budgets = new CallBudgets();
+  private readonly backend: BackendSpace;
   /** By data prefix. */
   private readonly accounts = new Map<string, Account>();
 
   constructor(server: ApiServer, inProcess: InProcess) {
     this.server = server;
     this.inProcess = inProcess;
+    this.backend = new BackendSpace(server);
   }
 
   route(call: ServerCall, method: GrpcMethod, request: Uint8Array, isSynced = false): void {
@@ -104,7 +109,9 @@ class Router {
 
   /** Renewals and the inner calls of locks are exempt: rejecting them would lose or strand a lock. */
   private admit(call: ServerCall, method: GrpcMethod, tenant: Tenant, run: () => void): void {
-    const { requests, overRate, rate, pace, rejected } = this.accountOf(tenant);
+    const { requests, overRate, rate, pace, rejected, share } = this.accountOf(tenant);
+    call.chargeTo?.(share);
+    if (call.isOver()) return;
     const { maxRps } = tenant;
     const isInner = this.inProcess.isInner(call);
     if (!isInner) requests.value += 1;
@@ -146,17 +153,19 @@ class Router {
       this.methodOf(call.path).run(call, request);
       return;
     }
-    const forward: Scope['forward'] = (bytes, translation, path = call.path) => {
-      const method = this.methodOf(path);
-      // etcd authorizes a watch only once. A tenant's stream ends when its user leaves the tenant.
-      const response: typeof translation.response = (message) =>
-        method.kind === 'unary' || this.isMember(username, tenant)
-          ? translation.response(message)
-          : Errors.permissionDenied;
-      method.run(new TranslatedCall(call, server.host.timers, { ...translation, response }), bytes);
+    const { space, quota, rate, share } = this.accountOf(tenant);
+    const forward: Scope['forward'] = (bytes, translation) => {
+      const method = this.methodOf(call.path);
+      const { response } = translation;
+      const inSpace: CallTranslation = { space, ...translation };
+      // Renewals end when the user leaves the tenant. Watch and RangeStream check that themselves.
+      if (response !== undefined && method.kind !== 'unary') {
+        inSpace.response = (message) =>
+          this.isMember(username, tenant) ? response(message) : Errors.permissionDenied;
+      }
+      method.run(new TranslatedCall(call, server.host.timers, inSpace), bytes);
     };
-    const { space, quota, rate } = this.accountOf(tenant);
-    const scope = { server, call, tenant, space, quota, rate, forward };
+    const scope = { server, call, tenant, space, quota, rate, share, forward };
     guardUnary(() => handler(scope, request))(call, request);
   }
 
@@ -180,7 +189,8 @@ class Router {
     const account = {
       tenant,
       space: new Namespace(tenant.keyPrefix, (id) => translateLease(tenant, id)),
-      quota: new Quota(server),
+      quota: new Quota(server, this.backend),
+      share: this.budgets.newShare(server.host.timers),
       rate: new RateLimit(server.host.clock),
       pace: new RateLimit(
         server.host.clock,

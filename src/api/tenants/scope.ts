@@ -2,6 +2,7 @@
 
 import type { Tenant } from '../../auth/tenants.js';
 import type { ServerCall } from '../../rpc/server-call.js';
+import type { CallShare } from '../../rpc/share.js';
 import type { Namespace } from '../grpc/namespace.js';
 import type { ApiServer } from '../server-views.js';
 import type { Quota } from './quota.js';
@@ -16,8 +17,9 @@ export interface Scope {
   readonly space: Namespace;
   readonly quota: Quota;
   readonly rate: RateLimit;
-  /** Runs the ordinary handler of `path`, by default the call's own. Streams ignore `request`. */
-  forward(request: Uint8Array, translation: CallTranslation, path?: string): void;
+  readonly share: CallShare;
+  /** Runs the ordinary handler in the tenant's key space. Streams ignore `request`. */
+  forward(request: Uint8Array, translation: CallTranslation): void;
 }
 
 /** Decodes the request before it does anything else, so that the caller can catch a ProtobufError. */

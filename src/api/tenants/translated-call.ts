@@ -1,20 +1,32 @@
 // A ServerCall that forwards to another one, and lets its owner change the messages in both
-// directions. The ordinary handlers serve tenants through it without knowing of them.
+// directions. The ordinary handlers serve tenants through it. Records, which can be many, are not
+// changed here: the handlers encode them in the call's key space.
 
 import { concatBytes } from '../../base/bytes.js';
 import { Code, type EtcdError, isEtcdError, type StatusCode } from '../../base/errors.js';
+import type { KeySpace } from '../../base/key-space.js';
 import type { Timers } from '../../host/host.js';
 import type { CallTrace } from '../../rpc/call-trace.js';
-import type { CallEvents, CancelReason, Peer, ServerCall } from '../../rpc/server-call.js';
+import type {
+  CallEvents,
+  CancelReason,
+  Peer,
+  ResponseTail,
+  ServerCall,
+} from '../../rpc/server-call.js';
+import type { CallShare } from '../../rpc/share.js';
 import { guardStream } from '../grpc/answers.js';
 
 export interface CallTranslation {
-  /** An error ends the call. */
-  response(message: Uint8Array): Uint8Array | EtcdError;
+  readonly space?: KeySpace;
+  /** For small responses only, because it needs each in one piece. An error ends the call. */
+  response?(message: Uint8Array): Uint8Array | EtcdError;
   /** For client streams. No further message arrives until `deliver` is called, now or later. */
   request?(message: Uint8Array, deliver: (message: Uint8Array | EtcdError) => void): void;
   /** Called with `canceled` when the client leaves, and whenever the handler sets a status. */
-  ended?(code: StatusCode): void;
+  readonly ended?: ((code: StatusCode) => void) | undefined;
+  /** Called when the handler sets a status, even if the client has left. */
+  handled?(): void;
 }
 
 export class TranslatedCall implements ServerCall {
@@ -36,29 +48,34 @@ export class TranslatedCall implements ServerCall {
   }
 
   respond(message: Uint8Array): void {
-    this.translation.ended?.(Code.ok);
-    const translated = this.translation.response(message);
+    this.handled(Code.ok);
+    const translated = this.translation.response?.(message) ?? message;
     if (isEtcdError(translated)) this.call.fail(translated);
     else this.call.respond(translated);
   }
 
-  respondChunks(chunks: readonly Uint8Array[]): void {
-    this.respond(concatBytes(chunks));
+  respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void {
+    if (this.translation.response !== undefined) this.respond(concatBytes(chunks));
+    else {
+      this.handled(Code.ok);
+      this.call.respondChunks(chunks, tail);
+    }
   }
 
   send(message: Uint8Array): boolean {
-    const translated = this.translation.response(message);
+    const translated = this.translation.response?.(message) ?? message;
     if (!isEtcdError(translated)) return this.call.send(translated);
     this.abort(translated);
     return false;
   }
 
   sendChunks(chunks: readonly Uint8Array[]): boolean {
+    if (this.translation.response === undefined) return this.call.sendChunks(chunks);
     return this.send(concatBytes(chunks));
   }
 
   finish(code: StatusCode, message: string): void {
-    this.translation.ended?.(code);
+    this.handled(code);
     this.call.finish(code, message);
   }
 
@@ -88,6 +105,11 @@ export class TranslatedCall implements ServerCall {
     if (!this.isTranslating) this.call.resume();
   }
 
+  private handled(code: StatusCode): void {
+    this.translation.ended?.(code);
+    this.translation.handled?.();
+  }
+
   private translate(message: Uint8Array, events: CallEvents): void {
     let isHeld = false;
     this.isTranslating = true;
@@ -107,6 +129,22 @@ export class TranslatedCall implements ServerCall {
     if (this.isOver()) return;
     this.fail(error);
     this.timers.endOfTurn(() => this.cancelled?.('canceled'));
+  }
+
+  get space(): KeySpace | undefined {
+    return this.translation.space;
+  }
+
+  get share(): CallShare | undefined {
+    return this.call.share;
+  }
+
+  get acceptsTail(): boolean {
+    return this.translation.response === undefined && this.call.acceptsTail === true;
+  }
+
+  backlogBytes(): number {
+    return this.call.backlogBytes?.() ?? 0;
   }
 
   get path(): string {
@@ -159,7 +197,7 @@ export class TranslatedCall implements ServerCall {
 
   whenRoom(run: () => void): void {
     this.call.whenRoom(run);
-    // A full queue ends the call without notifying its handler.
+    // A full queue ends the call, and nothing was proposed for it.
     if (this.isOver()) this.translation.ended?.(Code.resourceExhausted);
   }
 }

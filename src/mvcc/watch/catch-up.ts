@@ -180,25 +180,21 @@ export class CatchUp {
     fields.parse(record);
     const key = latin1(record, fields.keyAt, fields.keyAt + fields.keyLength);
     const isCreate = !isDelete && fields.version === 1;
-    let plain: Uint8Array | undefined;
-    let whole: Uint8Array | undefined;
+    // By variant: with or without the previous record, stored or translated.
+    let events: Uint8Array[] | undefined;
     for (const interest of this.index.around(key)) {
       if (!interest.wants(isDelete)) continue;
-      let event: Uint8Array;
-      if (interest.wantsPrevious() && !isCreate && revision > this.previousFrom) {
-        whole ??= encodeEvent(
-          { revision, isDelete, record },
-          store.readKey(key, revision - 1),
-          arena,
-        );
-        event = whole;
-      } else {
-        plain ??= encodeEvent({ revision, isDelete, record }, undefined, arena);
-        event = plain;
+      const { space } = interest;
+      const hasPrevious = interest.wantsPrevious() && !isCreate && revision > this.previousFrom;
+      const slot = (hasPrevious ? 1 : 0) + (space === undefined ? 0 : 2);
+      events ??= new Array(4);
+      if (events[slot] === undefined) {
+        const previous = hasPrevious ? store.readKey(key, revision - 1) : undefined;
+        events[slot] = encodeEvent({ revision, isDelete, record }, previous, arena, space);
+        this.gatheredBytes += events[slot].length;
       }
-      this.gather(interest, event);
+      this.gather(interest, events[slot]);
     }
-    this.gatheredBytes += (plain?.length ?? 0) + (whole?.length ?? 0);
   }
 
   private gather(interest: Interest, event: Uint8Array): void {

@@ -6,6 +6,8 @@
 // in batches of whole revisions, one for each interest; a batch that was handed out never changes.
 
 import type { Arena } from '../../base/arena.js';
+import type { KeySpace } from '../../base/key-space.js';
+import { translateRecord } from '../record-translation.js';
 import type { Revision } from '../../base/units.js';
 import { sizeBlock, sizeVarint, writeVarint } from '../../wire/varint.js';
 import { concatBytes } from '../../base/bytes.js';
@@ -79,7 +81,12 @@ export function encodeEvent(
   change: StoredChange,
   previous: Uint8Array | undefined,
   arena: Arena,
+  space?: KeySpace,
 ): Uint8Array {
+  if (space !== undefined) {
+    const translated = { ...change, record: translateRecord(space, change.record) };
+    return encodeEvent(translated, previous && translateRecord(space, previous), arena);
+  }
   const { revision, isDelete, record } = change;
   const kvBytes = isDelete ? record.length + 1 + sizeVarint(revision) : record.length;
   let eventBytes = 1 + sizeBlock(kvBytes) + (isDelete ? 2 : 0);

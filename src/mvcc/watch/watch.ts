@@ -24,6 +24,7 @@ import {
   WATCH_JOIN_REVISIONS,
   WATCH_WALKS_MAX,
 } from '../../base/limits.js';
+import type { KeySpace } from '../../base/key-space.js';
 import type { Revision } from '../../base/units.js';
 import type { Job, Jobs, SliceResult, Timers } from '../../host/host.js';
 import type { Change, Publication } from '../answers.js';
@@ -189,13 +190,25 @@ export class WatchFeed {
   private publishOne(revision: Revision, change: Change): void {
     let plain: EventBatch | undefined;
     let whole: EventBatch | undefined;
+    let translated: EventBatch[] | undefined;
     const interests = this.synced.around(change.key);
     // From the last: an interest whose last watcher stalls leaves the index, not this list.
     for (let i = interests.length - 1; i >= 0; i--) {
       const interest = interests[i];
       if (!interest.wants(change.tombstone)) continue;
       let batch: EventBatch;
-      if (interest.wantsPrevious()) batch = whole ??= this.batchOfOne(revision, change, true);
+      const { space } = interest;
+      if (space !== undefined) {
+        const hasPrevious = interest.wantsPrevious();
+        translated ??= [];
+        batch = translated[Number(hasPrevious)] ??= this.batchOfOne(
+          revision,
+          change,
+          hasPrevious,
+          space,
+        );
+      } else if (interest.wantsPrevious())
+        batch = whole ??= this.batchOfOne(revision, change, true);
       else batch = plain ??= this.batchOfOne(revision, change, false);
       if (this.deliver(interest, batch, revision)) continue;
       this.walkAll(revision);
@@ -203,9 +216,14 @@ export class WatchFeed {
     }
   }
 
-  private batchOfOne(revision: Revision, change: Change, hasPrevious: boolean): EventBatch {
+  private batchOfOne(
+    revision: Revision,
+    change: Change,
+    hasPrevious: boolean,
+    space?: KeySpace,
+  ): EventBatch {
     const batch = newBatch(revision);
-    addEvent(batch, this.encode(revision, change, hasPrevious), revision);
+    addEvent(batch, this.encode(revision, change, hasPrevious, space), revision);
     return batch;
   }
 
@@ -214,10 +232,21 @@ export class WatchFeed {
     for (const change of changes) {
       let plain: Uint8Array | undefined;
       let whole: Uint8Array | undefined;
+      let translated: Uint8Array[] | undefined;
       for (const interest of this.synced.around(change.key)) {
         if (!interest.wants(change.tombstone)) continue;
         let event: Uint8Array;
-        if (interest.wantsPrevious()) event = whole ??= this.encode(revision, change, true);
+        const { space } = interest;
+        if (space !== undefined) {
+          const hasPrevious = interest.wantsPrevious();
+          translated ??= [];
+          event = translated[Number(hasPrevious)] ??= this.encode(
+            revision,
+            change,
+            hasPrevious,
+            space,
+          );
+        } else if (interest.wantsPrevious()) event = whole ??= this.encode(revision, change, true);
         else event = plain ??= this.encode(revision, change, false);
         if (interest.batch === undefined) {
           interest.batch = newBatch(revision);
@@ -236,12 +265,17 @@ export class WatchFeed {
     if (isTooMuch) this.walkAll(revision);
   }
 
-  private encode(revision: Revision, change: Change, hasPrevious: boolean): Uint8Array {
+  private encode(
+    revision: Revision,
+    change: Change,
+    hasPrevious: boolean,
+    space?: KeySpace,
+  ): Uint8Array {
     const isCreate = !change.tombstone && change.version === 1;
     const previous =
       hasPrevious && !isCreate ? this.store.readKey(change.key, revision - 1) : undefined;
     const stored = { revision, isDelete: change.tombstone, record: change.bytes };
-    return encodeEvent(stored, previous, this.arena);
+    return encodeEvent(stored, previous, this.arena, space);
   }
 
   /** From the last watcher: one that stalls is replaced by one that was served. False: too much. */

@@ -12,12 +12,13 @@
 //   behind for a watcher whose index has gone on without an event for it.
 
 import { assert } from '../../base/assert.js';
+import type { KeySpace } from '../../base/key-space.js';
 import type { Revision } from '../../base/units.js';
 import type { EventBatch } from './watch-events.js';
 import { RangeTree, type WatchedRange } from './watch-ranges.js';
 
 /** Bits of `variant`: what a watcher wants besides its range. */
-export const WatchVariant = { prevKv: 1, noPut: 2, noDelete: 4 } as const;
+export const WatchVariant = { prevKv: 1, noPut: 2, noDelete: 4, translated: 8 } as const;
 
 /** `end` of a range that is one key. */
 const SINGLE = '';
@@ -26,6 +27,8 @@ const END_OF_KEYS = '\u0100';
 
 /** One stream of watchers: who gets what they see. */
 export interface WatchSink {
+  /** Of its watchers with the variant `translated`. A stored key belongs to one key space at most. */
+  readonly space?: KeySpace | undefined;
   /** False: events wait in the store until `WatchFeed.resume`. */
   hasRoom(): boolean;
   /** Events of the whole revisions [watcher.next, …]; the batch is shared and never changes. */
@@ -141,6 +144,10 @@ export class Interest implements WatchedRange {
   /** Whether events of this kind are wanted. */
   wants(isDelete: boolean): boolean {
     return (this.variant & (isDelete ? WatchVariant.noDelete : WatchVariant.noPut)) === 0;
+  }
+
+  get space(): KeySpace | undefined {
+    return (this.variant & WatchVariant.translated) === 0 ? undefined : this.first?.sink.space;
   }
 
   wantsPrevious(): boolean {

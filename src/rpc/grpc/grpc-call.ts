@@ -3,15 +3,16 @@
 // Requests: a unary handler runs with its first message (as in grpc-go; a second one is ignored), a
 // streaming one at once. Messages are copied out of the socket's buffer and belong to the handler.
 // Answers: response headers with the first message, the status as trailers; without a message both
-// in one. If the request was gzip-encoded, so are the answers.
+// in one. If the request was gzip-encoded, so are the answers, up to
+// GZIP_MESSAGE_BYTES_MAX.
 // The call is over with the status, a reset, the loss of the connection, or its deadline; from then
 // on what comes in is dropped and what the handler says is ignored.
 // Source: grpc-go server.go, rpc_util.go for order and words of the statuses.
 
-import { Code, type EtcdError, Errors, type StatusCode } from '../../base/errors.js';
+import { Code, type EtcdError, Errors, etcdError, type StatusCode } from '../../base/errors.js';
 import type { Arena } from '../../base/arena.js';
 import { concatBytes } from '../../base/bytes.js';
-import { ANSWER_SMALL_BYTES } from '../../base/limits.js';
+import { ANSWER_SMALL_BYTES, GZIP_MESSAGE_BYTES_MAX } from '../../base/limits.js';
 import { ErrorCode } from '../../wire/http2/frames.js';
 import {
   type GrpcStatus,
@@ -34,6 +35,7 @@ import type { Http2Stream, StreamEvents } from '../../wire/http2/streams.js';
 import type { AnswerGate, GateCall, LaneName } from '../answer-gate.js';
 import type { CallTrace } from '../call-trace.js';
 import type { DeadlineWheel, WheelItem } from '../deadline-wheel.js';
+import type { CallShare } from '../share.js';
 import type { GrpcServerOptions } from './grpc-options.js';
 import type { SlowCalls } from './slow-calls.js';
 import type {
@@ -63,6 +65,8 @@ export interface CallSession {
   /** Of unary calls, and of streams. */
   readonly answers: AnswerGate;
   readonly streams: AnswerGate;
+  /** The same for the calls of one tenant. */
+  gatesOf(share: CallShare): Pick<CallSession, 'answers' | 'streams'>;
   /** Unary calls without an answer, and the bytes of all requests without one. */
   callsOpen: number;
   requestsBytes: number;
@@ -102,7 +106,8 @@ export class Http2ServerCall
   private cancelListener: ((reason: CancelReason) => void) | undefined = undefined;
   private drainListener: (() => void) | undefined = undefined;
 
-  private readonly gate: AnswerGate;
+  share: CallShare | undefined = undefined;
+  private gate: AnswerGate;
   /** Where it has a place ('now': none), and where it was refused last. */
   private place: LaneName = 'now';
   private refusedIn: LaneName = 'now';
@@ -208,6 +213,20 @@ export class Http2ServerCall
     return name.endsWith('-bin') ? values.map((value) => decodeBinary(value) ?? '') : values;
   }
 
+  chargeTo(share: CallShare): void {
+    if (this.over || this.share !== undefined) return;
+    if (!share.requests.fits(this.requestBytes())) return this.fail(Errors.tooManyRequests);
+    share.requests.add(this.requestBytes());
+    this.share = share;
+    const gates = this.session.gatesOf(share);
+    this.gate = this.method.kind === 'unary' ? gates.answers : gates.streams;
+    this.stream.account = this.gate;
+  }
+
+  backlogBytes(): number {
+    return this.gate.backlogBytes();
+  }
+
   noteThrottled(): void {
     this.startedUs &&= this.session.server.slowCalls?.nowUs() ?? 0;
   }
@@ -232,9 +251,8 @@ export class Http2ServerCall
     this.end(Code.ok, '');
   }
 
-  /** The length of a compressed message is not known in advance. */
   get acceptsTail(): boolean {
-    return this.head.encoding !== 'gzip';
+    return true;
   }
 
   respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void {
@@ -319,7 +337,7 @@ export class Http2ServerCall
   whenRoom(run: () => void): void {
     if (this.over) return;
     this.roomListener = run;
-    if (!this.gate.wait(this.refusedIn, this)) this.fail(Errors.tooManyRequests);
+    if (!this.gate.wait(this.refusedIn, this)) this.abort(Errors.tooManyRequests);
   }
 
   requestBytes(): number {
@@ -356,9 +374,14 @@ export class Http2ServerCall
     } else this.stream.sendHeaders(isGzip ? GZIP_HEADERS : PLAIN_HEADERS);
   }
 
+  /** gRPC marks each message as compressed or not. */
+  private compresses(length: number): boolean {
+    return this.head.encoding === 'gzip' && length > 0 && length <= GZIP_MESSAGE_BYTES_MAX;
+  }
+
   private writeMessage(message: Uint8Array): void {
     this.writeHeaders();
-    if (this.head.encoding === 'gzip' && message.length > 0) {
+    if (this.compresses(message.length)) {
       const packed = this.session.server.options.compression.gzip(message);
       this.stream.sendMessage(MessageFlag.compressed, packed);
     } else {
@@ -372,7 +395,7 @@ export class Http2ServerCall
     let length = tailBytes;
     for (let i = 0; i < chunks.length; i++) length += (chunks[i] as Uint8Array).length;
     if (!this.mayWrite(length)) return false;
-    if (this.head.encoding === 'gzip') {
+    if (tailBytes === 0 && this.compresses(length)) {
       this.writeMessage(concatBytes(chunks));
       return true;
     }
@@ -400,6 +423,7 @@ export class Http2ServerCall
     if (startedUs > 0 && request) session.server.slowCalls?.ended(this, request, startedUs);
     if (this.method.kind === 'unary') session.callsOpen--;
     session.requestsBytes -= requestBytes;
+    this.share?.requests.add(-requestBytes);
     session.server.requests.bytes -= requestBytes;
     this.inbound?.close();
     this.reader?.stop();
@@ -499,7 +523,7 @@ export class Http2ServerCall
   private unpack(flag: number, message: Uint8Array): Uint8Array | undefined {
     const result = decompress(flag, message, this.head.encoding, this.session.server.options);
     if (result instanceof Uint8Array) return result;
-    this.finish(result.code, result.message);
+    this.abort(etcdError(result.code, result.message));
     return undefined;
   }
 
@@ -507,7 +531,7 @@ export class Http2ServerCall
     if (this.over) return;
     if (this.reader?.isWithin()) {
       const code = this.method.kind === 'unary' ? Code.unknown : Code.internal;
-      this.finish(code, 'unexpected EOF');
+      this.abort(etcdError(code, 'unexpected EOF'));
     } else if (this.method.kind === 'unary') {
       if (this.request === undefined) this.finish(Code.unknown, 'EOF');
     } else if (this.method.kind === 'stream') {
@@ -530,7 +554,7 @@ export class Http2ServerCall
   onTooLarge(lengthBytes: number): void {
     const max = this.session.server.options.receiveBytesMax;
     const words = 'grpc: received message larger than max';
-    this.finish(Code.resourceExhausted, `${words} (${lengthBytes} vs. ${max})`);
+    this.abort(etcdError(Code.resourceExhausted, `${words} (${lengthBytes} vs. ${max})`));
   }
 
   onOverfull(): void {

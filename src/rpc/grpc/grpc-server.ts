@@ -29,6 +29,7 @@ import type { HeadersTotal } from '../../wire/http2/kept-headers.js';
 import type { OutputTotal } from '../../wire/http2/owner.js';
 import type { Http2Stream } from '../../wire/http2/streams.js';
 import { AnswerBudget } from '../answer-budget.js';
+import type { CallShare } from '../share.js';
 import { AnswerGate } from '../answer-gate.js';
 import { DeadlineWheel } from '../deadline-wheel.js';
 import { type CallSession, Http2ServerCall, type RequestTotal } from './grpc-call.js';
@@ -50,6 +51,13 @@ const UNREAD_WORDS = 'unread_answers';
 /** A client that does not answer the ping of a graceful stop is told the end anyway. */
 const STOP_PONG_MS = 5000;
 
+type Gates = Pick<CallSession, 'answers' | 'streams'>;
+
+interface Budgets {
+  readonly answers: AnswerBudget;
+  readonly streams?: AnswerBudget;
+}
+
 export class GrpcServer {
   readonly options: GrpcServerOptions;
   readonly arena = new Arena();
@@ -64,6 +72,7 @@ export class GrpcServer {
   private readonly sessions = new Set<GrpcSession>();
   /** Of calls that come in otherwise. */
   private readonly otherAnswers = new Set<AnswerGate>();
+  private readonly tenantBudgets = new Map<CallShare, Budgets>();
   private state: 'open' | 'stopping' | 'closed' = 'open';
   private stopped: (() => void) | undefined = undefined;
   private readonly stopTimers: TimerHandle[] = [];
@@ -77,11 +86,7 @@ export class GrpcServer {
     const bytesMax = options.outputBytesMax ?? HTTP2_OUTPUT_BYTES_MAX;
     this.outputTotal = { bytes: 0, bytesMax };
     this.requests = { bytes: 0, bytesMax: options.requestsBytesMax ?? REQUESTS_HELD_BYTES_MAX };
-    const users = () => [
-      ...Array.from(this.sessions, (session) => session.answers),
-      ...this.otherAnswers,
-    ];
-    this.answerBudget = new AnswerBudget({ timers, bytesMax, users });
+    this.answerBudget = new AnswerBudget({ timers, bytesMax, users: () => this.answerGates() });
     this.slowCalls = options.slowCalls && new SlowCalls(options, options.slowCalls);
   }
 
@@ -123,6 +128,10 @@ export class GrpcServer {
     for (const session of [...this.sessions]) session.socket.reset();
     this.flusher.close();
     this.answerBudget.close();
+    for (const { answers, streams } of this.tenantBudgets.values()) {
+      answers.close();
+      streams?.close();
+    }
     this.callWheel.close();
     this.keepaliveWheel.close();
     this.tellStopped();
@@ -130,6 +139,30 @@ export class GrpcServer {
 
   connectionsCount(): number {
     return this.sessions.size;
+  }
+
+  /** A tenant's calls wait, and its idle connections are cut, when its own share is used up. */
+  budgetsOf(share: CallShare): Budgets {
+    const known = this.tenantBudgets.get(share);
+    if (known !== undefined) return known;
+    const common = { timers: this.options.timers, bytesMax: this.outputTotal.bytesMax };
+    const answers: AnswerBudget = new AnswerBudget({
+      ...common,
+      users: () => this.answerGates().filter(({ budget }) => budget === answers),
+      bytes: share.responses,
+      places: share.longReads,
+      parent: this.answerBudget,
+    });
+    const streams = new AnswerBudget({ ...common, users: () => [], bytes: share.streams });
+    this.tenantBudgets.set(share, { answers, streams });
+    return { answers, streams };
+  }
+
+  private answerGates(): AnswerGate[] {
+    return [
+      ...[...this.sessions].flatMap((session) => session.answerGates()),
+      ...this.otherAnswers,
+    ];
   }
 
   /** For the answer of a local call that a client waits for all the same; `cut` ends it. */
@@ -180,6 +213,8 @@ class GrpcSession implements SocketOwner, CallSession {
   requestsBytes = 0;
   private readonly web: HttpServer | undefined;
   private readonly webRequests: WebRequests | undefined;
+  /** A connection, such as a proxy's, can carry the calls of several tenants. */
+  private tenantGates: Map<CallShare, Gates> | undefined;
   private stopIsAnnounced = false;
 
   constructor(server: GrpcServer, connection: Connection, peer: Peer, web: HttpServer | undefined) {
@@ -188,14 +223,9 @@ class GrpcSession implements SocketOwner, CallSession {
     this.web = web;
     const { clock, timers, keepalive, concurrentStreamsMax } = server.options;
     const total = server.outputTotal;
-    this.answers = new AnswerGate({
-      timers,
-      total,
-      bytesMax: ANSWERS_UNSENT_BYTES_MAX,
-      budget: server.answerBudget,
-      cut: () => this.socket.http2.fail(ErrorCode.enhanceYourCalm, UNREAD_WORDS),
-    });
-    this.streams = new AnswerGate({ timers, total, bytesMax: STREAMS_UNSENT_BYTES_MAX });
+    const gates = this.newGates({ answers: server.answerBudget });
+    this.answers = gates.answers;
+    this.streams = gates.streams;
     const { answers } = this;
     this.webRequests = web && new WebRequests({ timers, answers, handle: web.options.handle });
     this.socket = new Http2Socket(
@@ -228,6 +258,30 @@ class GrpcSession implements SocketOwner, CallSession {
       },
       this,
     );
+  }
+
+  private newGates(budgets: Budgets): Gates {
+    const common = { timers: this.server.options.timers, total: this.server.outputTotal };
+    const answers = new AnswerGate({
+      ...common,
+      bytesMax: ANSWERS_UNSENT_BYTES_MAX,
+      budget: budgets.answers,
+      cut: () => this.socket.http2.fail(ErrorCode.enhanceYourCalm, UNREAD_WORDS),
+    });
+    const streams = new AnswerGate({ ...common, bytesMax: STREAMS_UNSENT_BYTES_MAX });
+    streams.budget = budgets.streams;
+    return { answers, streams };
+  }
+
+  gatesOf(share: CallShare): Gates {
+    this.tenantGates ??= new Map();
+    const gates = this.tenantGates.get(share) ?? this.newGates(this.server.budgetsOf(share));
+    this.tenantGates.set(share, gates);
+    return gates;
+  }
+
+  answerGates(): AnswerGate[] {
+    return [this, ...(this.tenantGates?.values() ?? [])].map(({ answers }) => answers);
   }
 
   onStream(stream: Http2Stream, headers: HeaderList, ended: boolean): void {

@@ -6,13 +6,14 @@
 // caller; messages pass by reference, so neither side may change them afterwards.
 
 import { concatBytes } from '../../base/bytes.js';
-import { Code, type EtcdError, Errors, type StatusCode } from '../../base/errors.js';
+import { Code, type EtcdError, Errors, etcdError, type StatusCode } from '../../base/errors.js';
 import { STREAM_OUTPUT_HIGH_BYTES, STREAM_OUTPUT_LOW_BYTES } from '../../base/limits.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { DEADLINE_EXCEEDED, unknownMethod } from '../../wire/grpc-request.js';
 import type { AnswerGate, GateCall, LaneName } from '../answer-gate.js';
 import type { CallTrace } from '../call-trace.js';
 import type { WheelItem } from '../deadline-wheel.js';
+import type { CallShare } from '../share.js';
 import type { GrpcServer } from './grpc-server.js';
 import type {
   CallEvents,
@@ -124,6 +125,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
   private readonly method: GrpcMethod | undefined;
   deadlineUs: number;
   readonly callsOpen = 1;
+  share: CallShare | undefined = undefined;
   wheelSlot = -1;
   wheelNext: WheelItem | undefined = undefined;
   wheelPrevious: WheelItem | undefined = undefined;
@@ -207,7 +209,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     const max = this.server.options.receiveBytesMax;
     if (message.length > max) {
       const words = `grpc: received message larger than max (${message.length} vs. ${max})`;
-      return this.finish(Code.resourceExhausted, words);
+      return this.abort(etcdError(Code.resourceExhausted, words));
     }
     if (this.method?.kind === 'stream') {
       this.held.push(message);
@@ -340,6 +342,19 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     return this.options.metadata.filter(([each]) => each === name).map(([, value]) => value);
   }
 
+  chargeTo(share: CallShare): void {
+    if (this.over || this.share !== undefined) return;
+    if (!share.requests.fits(this.requestBytes())) return this.fail(Errors.tooManyRequests);
+    share.requests.add(this.requestBytes());
+    this.share = share;
+    const { gate } = this.options;
+    if (gate !== undefined) gate.budget = this.server.budgetsOf(share).answers;
+  }
+
+  backlogBytes(): number {
+    return this.options.gate?.backlogBytes() ?? 0;
+  }
+
   noteThrottled(): void {
     this.startedUs &&= this.server.slowCalls?.nowUs() ?? 0;
   }
@@ -432,7 +447,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     if (this.over) return;
     if (gate === undefined) return this.server.options.timers.endOfTurn(run);
     this.roomListener = run;
-    if (!gate.wait(this.refusedIn, this)) this.fail(Errors.tooManyRequests);
+    if (!gate.wait(this.refusedIn, this)) this.abort(Errors.tooManyRequests);
   }
 
   requestBytes(): number {
@@ -467,6 +482,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
       this.server.slowCalls?.ended({ path, peer, answerBytes }, request, startedUs);
     }
     this.server.requests.bytes -= this.requestBytes();
+    this.share?.requests.add(-this.requestBytes());
     this.leavePlace();
     if (this.roomListener !== undefined) this.options.gate?.forget(this.refusedIn, this);
     this.roomListener = undefined;

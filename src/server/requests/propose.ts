@@ -19,6 +19,7 @@ import {
   PROPOSALS_WAITING_MAX,
 } from '../../base/limits.js';
 import { OrderedTable } from '../../base/ordered-table.js';
+import type { ResponseOptions } from '../../mvcc/answers.js';
 import { RequestKind, wrapInternalRaftRequest } from '../../wire/internal-raft-request.js';
 import { Admission } from './admission.js';
 import type { Answer, Outcome } from '../state/applied.js';
@@ -36,6 +37,7 @@ export interface Proposal {
   readonly callsOpen?: number;
   /** Whose rights it needs when it is applied, while authentication is on. */
   readonly author?: Identity;
+  readonly response?: ResponseOptions | undefined;
 }
 
 interface Waiter {
@@ -45,6 +47,7 @@ interface Waiter {
   readonly sinceUs: number;
   deadlineUs: number;
   readonly answer: Answer;
+  readonly response: ResponseOptions | undefined;
   /** Whether raft has taken it. */
   proposed: boolean;
   /** It went to a leader that leads no more. */
@@ -130,6 +133,7 @@ export class Proposals {
       sinceUs,
       deadlineUs,
       answer,
+      response: request.response,
       proposed: false,
       isDoubtful: false,
     };
@@ -172,6 +176,10 @@ export class Proposals {
   /** Whether an applied request has someone waiting here for its answer. */
   isWaiting(counter: number): boolean {
     return this.waiters.get(this.ports.ids.ordinal(counter)) !== undefined;
+  }
+
+  responseOf(counter: number): ResponseOptions | undefined {
+    return this.waiters.get(this.ports.ids.ordinal(counter))?.response;
   }
 
   /** The entry of this request was applied. */

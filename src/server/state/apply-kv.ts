@@ -8,6 +8,7 @@
 
 import type { Identity } from '../../auth/identity.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import type { ResponseOptions } from '../../mvcc/answers.js';
 import { isReadOnlyTxn } from '../../mvcc/transaction.js';
 import { AlarmType } from '../../wire/gen/etcdserverpb.js';
 import type {
@@ -28,6 +29,12 @@ export interface KvApplier {
   author: Identity | undefined;
 }
 
+export interface ApplyOptions {
+  /** No client waits on this member, so no records are read for a response. */
+  readonly skipRanges: boolean;
+  readonly response?: ResponseOptions | undefined;
+}
+
 /** `done` is called at once or in a later turn, with the entry's effects complete. */
 export type ApplyDone = (outcome: Outcome) => void;
 
@@ -46,6 +53,7 @@ export function applyPut(applier: KvApplier, request: PutRequest, done: ApplyDon
 export function applyDeleteRange(
   applier: KvApplier,
   request: DeleteRangeRequest,
+  options: ApplyOptions,
   done: ApplyDone,
 ): void {
   const { state, author } = applier;
@@ -54,13 +62,14 @@ export function applyDeleteRange(
     done(refusal);
     return;
   }
-  state.store.deleteRange(request, done);
+  const deletion = options.skipRanges ? { ...request, prevKv: false } : request;
+  state.store.deleteRange(deletion, done, options.response?.space);
 }
 
 export function applyTxn(
   applier: KvApplier,
   request: TxnRequest,
-  options: { readonly skipRanges: boolean },
+  options: ApplyOptions,
   done: ApplyDone,
 ): void {
   const costBytes = txnCostBytes(request);

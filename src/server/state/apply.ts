@@ -18,6 +18,7 @@ import {
 } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { Index, LeaseId, Term } from '../../base/units.js';
+import type { ResponseOptions } from '../../mvcc/answers.js';
 import type { Host } from '../../host/host.js';
 import type { StorageApply } from '../../raft/raft.js';
 import {
@@ -45,6 +46,7 @@ import {
 } from './apply-cluster.js';
 import {
   type ApplyDone,
+  type ApplyOptions,
   applyCompaction,
   applyDeleteRange,
   applyPut,
@@ -78,6 +80,7 @@ export interface ApplyLoopPorts {
   readonly quotaBytes: number | undefined;
   readonly bcryptCost: number;
   readonly isWaiting: (counter: number) => boolean;
+  readonly responseOf: (counter: number) => ResponseOptions | undefined;
   readonly resolve: (counter: number, outcome: Outcome) => void;
   /** A change of the membership took effect, or was refused; raft counts it as applied. */
   readonly onReconfigured: (counter: number, outcome: Outcome) => void;
@@ -297,7 +300,7 @@ export class ApplyLoop {
     } else if (v2 !== undefined) {
       const request = v3Equivalent(v2);
       if (request === undefined) finish();
-      else this.dispatch(request, false, finish);
+      else this.dispatch(request, undefined, finish);
     } else {
       this.applyRequest(entry, decodeInternalRaftRequest(entry.data), finish);
     }
@@ -338,7 +341,7 @@ export class ApplyLoop {
     const isOurs = counter !== undefined && this.isOfThisRun(entry);
     const waits = isOurs && this.ports.isWaiting(counter);
     this.kv.author = request.header;
-    this.dispatch(request, waits, (outcome) => {
+    this.dispatch(request, waits ? counter : undefined, (outcome) => {
       this.times.add(kindOf(request), !isEtcdError(outcome));
       finish();
       if (waits) this.answer(counter, outcome);
@@ -361,17 +364,21 @@ export class ApplyLoop {
     else this.ports.raiseNoSpace(then);
   }
 
-  /** One arm per entry kind that this program applies. */
-  private dispatch(request: InternalRaftRequest, waits: boolean, done: ApplyDone): void {
+  /** One arm per entry kind that this program applies. `waiter`: the counter of a waiting request. */
+  private dispatch(
+    request: InternalRaftRequest,
+    waiter: number | undefined,
+    done: ApplyDone,
+  ): void {
     const { log } = this.ports;
     const { state } = this.kv;
     if (request.put !== undefined) applyPut(this.kv, request.put, done);
     else if (request.txn !== undefined) {
       const observer = this.ports.txnObserver(request.txn);
       const applied = observer === undefined ? done : observed(observer, request, done);
-      applyTxn(this.kv, request.txn, { skipRanges: !waits }, applied);
+      applyTxn(this.kv, request.txn, this.optionsFor(waiter), applied);
     } else if (request.deleteRange !== undefined) {
-      applyDeleteRange(this.kv, request.deleteRange, done);
+      applyDeleteRange(this.kv, request.deleteRange, this.optionsFor(waiter), done);
     } else if (request.compaction !== undefined) {
       applyCompaction(this.kv, request.compaction, done);
     } else if (request.leaseGrant !== undefined) {
@@ -392,7 +399,12 @@ export class ApplyLoop {
     } else if (request.range !== undefined || request.downgradeVersionTest !== undefined) {
       // Neither changes anything: older members wrote ranges, and etcd's own tests the other.
       done(DONE);
-    } else this.changeAuth(request, waits, done);
+    } else this.changeAuth(request, waiter !== undefined, done);
+  }
+
+  private optionsFor(waiter: number | undefined): ApplyOptions {
+    const response = waiter === undefined ? undefined : this.ports.responseOf(waiter);
+    return { skipRanges: waiter === undefined, response };
   }
 
   private changeAuth(request: InternalRaftRequest, waits: boolean, done: ApplyDone): void {

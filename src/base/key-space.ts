@@ -1,0 +1,11 @@
+// How stored records appear to the clients of a tenant. The store applies it while it encodes a
+// response (mvcc/record-translation.ts), so a tenant's read costs what it costs any other user.
+
+import type { LeaseId } from './units.js';
+
+export interface KeySpace {
+  /** Every stored key starts with it. Responses omit it. */
+  readonly prefix: string;
+  /** Translates a lease ID in either direction, and preserves 0. */
+  readonly lease: (id: LeaseId) => LeaseId;
+}

@@ -1,0 +1,147 @@
+// A tenant's part of the budgets that all clients of a member share.
+//
+// A tenant may hold a fixed part of what the other tenants leave, so a greedy tenant cannot exhaust
+// a budget, and several cannot take the part that is kept for other users. A tenant that holds
+// nothing is always admitted.
+
+import { type EtcdError, Errors } from '../base/errors.js';
+import {
+  HTTP2_OUTPUT_BYTES_MAX,
+  LONG_READS_OF_SERVER_MAX,
+  PROPOSALS_OPEN_MIN,
+  PROPOSALS_WAITING_BYTES_MAX,
+  PROPOSALS_WAITING_MAX,
+  REQUESTS_HELD_BYTES_MAX,
+  TENANT_BUDGET_PART,
+  TENANTS_BUDGET_PART,
+} from '../base/limits.js';
+import type { Timers } from '../host/host.js';
+
+/** What all tenants hold of one budget. */
+export class SharedBudget {
+  readonly max: number;
+  held = 0;
+
+  constructor(budgetMax: number) {
+    this.max = budgetMax * TENANTS_BUDGET_PART;
+  }
+}
+
+export class Share {
+  held = 0;
+  private readonly budget: SharedBudget;
+
+  constructor(budget: SharedBudget) {
+    this.budget = budget;
+  }
+
+  fits(amount: number): boolean {
+    const { held } = this;
+    const { max, held: heldByAll } = this.budget;
+    return held === 0 || held + amount <= (max - heldByAll + held) * TENANT_BUDGET_PART;
+  }
+
+  /** A negative amount releases. Returns the change of the tenants' total, up to its maximum. */
+  add(amount: number): number {
+    const { budget } = this;
+    const before = Math.min(budget.held, budget.max);
+    this.held += amount;
+    budget.held += amount;
+    return Math.min(budget.held, budget.max) - before;
+  }
+}
+
+/** What the calls of one tenant are charged to. */
+export interface CallShare {
+  /** Bytes of requests without a response. */
+  readonly requests: Share;
+  /** Unsent bytes of unary calls, and of streams. */
+  readonly responses: Share;
+  readonly streams: Share;
+  readonly longReads: Share;
+  readonly proposals: ProposalQueue;
+}
+
+export class CallBudgets {
+  private readonly requests = new SharedBudget(REQUESTS_HELD_BYTES_MAX);
+  private readonly output = new SharedBudget(HTTP2_OUTPUT_BYTES_MAX);
+  private readonly longReads = new SharedBudget(LONG_READS_OF_SERVER_MAX);
+  /** Admission control rejects no write below this number. */
+  private readonly proposals = new SharedBudget(PROPOSALS_OPEN_MIN);
+  private readonly waiting = new SharedBudget(PROPOSALS_WAITING_MAX);
+
+  newShare(timers: Timers): CallShare {
+    return {
+      requests: new Share(this.requests),
+      responses: new Share(this.output),
+      streams: new Share(this.output),
+      longReads: new Share(this.longReads),
+      proposals: new ProposalQueue(timers, new Share(this.proposals), new Share(this.waiting)),
+    };
+  }
+}
+
+interface QueuedProposal {
+  readonly sizeBytes: number;
+  /** True: it is dropped instead of proposed. */
+  isCancelled(): boolean;
+  /** Must call `release` once, when the proposal has its outcome. */
+  start(release: () => void): void;
+  reject(error: EtcdError): void;
+}
+
+/** A large proposal counts as several, so that a share also bounds their bytes. */
+const PROPOSAL_UNIT_BYTES = PROPOSALS_WAITING_BYTES_MAX / PROPOSALS_OPEN_MIN;
+
+/** Holds back a tenant's proposals, in order, while its share of them is in flight. */
+class ProposalQueue {
+  private readonly timers: Timers;
+  private readonly inFlight: Share;
+  private readonly waiting: Share;
+  private readonly queue = new Set<QueuedProposal>();
+  private isDrainDue = false;
+
+  constructor(timers: Timers, inFlight: Share, waiting: Share) {
+    this.timers = timers;
+    this.inFlight = inFlight;
+    this.waiting = waiting;
+  }
+
+  /** Calls `start` or `reject`, now or later. */
+  add(proposal: QueuedProposal): void {
+    const units = unitsOf(proposal);
+    if (this.queue.size === 0 && this.inFlight.fits(units)) this.start(proposal);
+    else if (!this.waiting.fits(units)) proposal.reject(Errors.tooManyRequests);
+    else {
+      this.waiting.add(units);
+      this.queue.add(proposal);
+    }
+  }
+
+  private start(proposal: QueuedProposal): void {
+    const units = unitsOf(proposal);
+    this.inFlight.add(units);
+    proposal.start(() => {
+      this.inFlight.add(-units);
+      if (this.isDrainDue || this.queue.size === 0) return;
+      this.isDrainDue = true;
+      this.timers.endOfTurn(() => this.drain());
+    });
+  }
+
+  private drain(): void {
+    this.isDrainDue = false;
+    for (const proposal of this.queue) {
+      const isCancelled = proposal.isCancelled();
+      if (!isCancelled && !this.inFlight.fits(unitsOf(proposal))) return;
+      this.queue.delete(proposal);
+      this.waiting.add(-unitsOf(proposal));
+      if (isCancelled) proposal.reject(Errors.tooManyRequests);
+      else this.start(proposal);
+    }
+  }
+}
+
+function unitsOf({ sizeBytes }: QueuedProposal): number {
+  return 1 + Math.floor(sizeBytes / PROPOSAL_UNIT_BYTES);
+}
