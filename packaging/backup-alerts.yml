@@ -35,3 +35,10 @@ groups:
         annotations:
           summary: The etcd backup has a timeline that the cluster does not continue.
           description: The cluster has restarted without its data, or another one writes to its archive. Run "etcdctl doctor".
+      - alert: EtcdBackupLostData
+        expr: time() - max by (job, what) (etcd_backup_last_loss_timestamp_seconds) < 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: The etcd backup has lost its {{ $labels.what }}, and with that earlier restore points.
+          description: Check the target's mount and lifecycle rules. "etcdutl backup list" shows what remains.

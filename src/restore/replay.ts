@@ -92,6 +92,7 @@ async function downloadBase(
       file.writeNow(bytes, offset),
     ).catch(asProblem);
     if (!(problem instanceof BackupError)) return base;
+    if (problem.kind === 'key' && candidates.length === 1) throw problem;
     message = problem.message;
     file.truncateNow(0);
   }

@@ -22,13 +22,10 @@ export function selectRange(histories: readonly History[], goal: Goal): Range {
   const found = histories.filter(({ ranges }) => ranges.some(holds));
   const lineage = new Lineage(histories);
   if (field === 'timeMs') {
-    const kept = unreleased(lineage, histories);
-    const markers = kept.flatMap(({ timeline }) => timeline.markers);
-    checkClockSteps(
-      markers,
-      kept.flatMap(({ ranges }) => ranges),
-      wanted,
-    );
+    const markers = unreleased(lineage, histories).flatMap(({ timeline }) => timeline.markers);
+    checkClockSteps(markers, wanted);
+    // Where timestamps are out of order, a range can seem to end before it starts.
+    if (found.length === 0) for (const { ranges } of histories) checkObjectTimes(ranges, wanted);
   }
   const history = chooseAmong(lineage, found, `${subject} is in several timelines`);
   const range = history?.ranges.find(holds);
@@ -126,8 +123,8 @@ function checkRivals(histories: readonly History[], chosen: History, timeMs: num
 
 function choice(problem: string, histories: readonly History[]): BackupError {
   const lines = histories.map(({ timeline, tip, ranges }) => {
-    const start = ranges.at(0)?.first;
-    const span = start ? `${momentText(start)} to ${momentText(tip)}` : 'no base snapshot';
+    const [start, end = tip] = [ranges.at(0)?.first, ranges.at(-1)?.last];
+    const span = start ? `${momentText(start)} to ${momentText(end)}` : 'no base snapshot';
     return `\n  --timeline ${timeline.id}: ${span}`;
   });
   return new BackupError(`${problem}; choose one with --timeline:${lines.join('')}`);

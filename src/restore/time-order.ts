@@ -8,15 +8,13 @@ import type { ArchiveObject, Marker, Segment } from '../storage/archive/names.js
 import type { ChangeRecord } from '../storage/archive/records.js';
 import { type Moment, momentText, type Range } from './history.js';
 
-export function checkClockSteps(
-  markers: readonly Marker[],
-  ranges: readonly Range[],
-  timeMs: number,
-): void {
+/** Members apply an entry at slightly different times. */
+const DISORDER_MS_MIN = 1000;
+
+export function checkClockSteps(markers: readonly Marker[], timeMs: number): void {
   for (const marker of markers) {
     if (marker.kind !== 'clock' || timeMs < marker.fromMs || timeMs > marker.toMs) continue;
-    const cause = `the uploader's clock was stepped near revision ${marker.revision}`;
-    throw unreliable(ranges, timeMs, cause);
+    throw unreliable(timeMs, `the archive's clock jumped near revision ${marker.revision}`);
   }
 }
 
@@ -26,7 +24,12 @@ export function checkObjectTimes(ranges: readonly Range[], timeMs: number): void
   const firstLate = objects.find((object) => object.timeMs > timeMs);
   const lastEarly = objects.findLast((object) => object.timeMs <= timeMs);
   if (firstLate !== undefined && lastEarly !== undefined && firstLate.index < lastEarly.index)
-    throw unreliable(ranges, timeMs, disorderText(firstLate, lastEarly));
+    throw outOfOrder(timeMs, firstLate, lastEarly);
+  // A neighbor of the time that is itself out of order may belong on the other side.
+  for (const object of objects) {
+    if (firstLate && contradicts(firstLate, object)) throw outOfOrder(timeMs, firstLate, object);
+    if (lastEarly && contradicts(object, lastEarly)) throw outOfOrder(timeMs, object, lastEarly);
+  }
 }
 
 /** `rest` starts with the first record that is dated after the time, and ends the segment. */
@@ -37,11 +40,12 @@ export function checkRecordTimes(
   timeMs: number,
 ): void {
   const later = objectsOf([range]).filter(({ index }) => index > segment.index);
-  const early = [...rest, ...later].find((each) => each.timeMs <= timeMs);
-  if (early !== undefined) throw unreliable([range], timeMs, disorderText(rest[0], early));
+  const limitMs = Math.max(timeMs, rest[0].timeMs - DISORDER_MS_MIN);
+  const early = [...rest, ...later].find((each) => each.timeMs <= limitMs);
+  if (early !== undefined) throw outOfOrder(timeMs, rest[0], early);
   if (rest[0].revision === 0) {
     const cause = `the changes up to revision ${segment.revision} were archived only after a restart`;
-    throw unreliable([range], timeMs, cause);
+    throw unreliable(timeMs, cause);
   }
 }
 
@@ -49,18 +53,17 @@ function objectsOf(ranges: readonly Range[]): ArchiveObject[] {
   return ranges.flatMap(({ bases, segments }) => [...bases, ...segments]);
 }
 
-function disorderText(earlier: Moment, later: Moment): string {
-  return `a wrong clock dated ${momentText(later)} before ${momentText(earlier)}`;
+function contradicts(earlier: ArchiveObject, later: ArchiveObject): boolean {
+  return earlier.index < later.index && earlier.timeMs - later.timeMs >= DISORDER_MS_MIN;
 }
 
-function unreliable(ranges: readonly Range[], timeMs: number, cause: string): BackupError {
-  const objects = objectsOf(ranges).sort((a, b) => a.timeMs - b.timeMs);
-  const nearest = [
-    objects.findLast((object) => object.timeMs <= timeMs),
-    objects.find((object) => object.timeMs > timeMs),
-  ].flatMap((object) => (object === undefined ? [] : momentText(object)));
-  const hint = nearest.length === 0 ? '' : `; the nearest dates are of ${nearest.join(' and ')}`;
+function outOfOrder(timeMs: number, earlier: Moment, later: Moment): BackupError {
+  const cause = `${momentText(earlier)} has a later timestamp than ${momentText(later)}, so a clock was wrong`;
+  return unreliable(timeMs, cause);
+}
+
+function unreliable(timeMs: number, cause: string): BackupError {
   return new BackupError(
-    `the state at ${timeText(timeMs)} cannot be determined, because ${cause}${hint}; use --revision`,
+    `the state at ${timeText(timeMs)} cannot be determined, because ${cause}; use --revision`,
   );
 }

@@ -1,7 +1,7 @@
 // What `etcdctl doctor` says about a backup in a disaster, and what following its commands does.
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
@@ -42,7 +42,7 @@ async function setUp(t: TestContext) {
 
 describe('advice about the backup', { concurrency: true }, () => {
   test('a member that restarts empty gets its data back', async (t) => {
-    const { folder, url, member, operator, restore } = await setUp(t);
+    const { url, member, operator, restore } = await setUp(t);
     await member.kill9();
     rmSync(member.dataDir, { recursive: true });
     await member.start();
@@ -50,16 +50,12 @@ describe('advice about the backup', { concurrency: true }, () => {
     assert.match(member.logText, /"warn".*a timeline that this cluster does not continue/);
     await assert.rejects(restore(), /do not continue each other.*\n.*v1-1-.*\n.*v1-2-/);
     await operator.follow(finding);
-    await member.stop();
-    rmSync(member.dataDir, { recursive: true });
-    renameSync(join(folder, 'restored.etcd'), member.dataDir);
-    await member.start();
     await operator.follow(await operator.finds(/warning backup: Timeline 2 /));
     assert.match(await etcdutlBackup('list', url), /replaced by timeline 3.*\n.*; released\n/);
     await operator.follow(await operator.finds(/info backup: Timeline 1 .* from before/));
     await operator.untilHealthy();
     assert.equal(await operator.run('etcdctl get a d --keys-only'), 'a\n\nb\n\nc\n\n');
-    assert.match(await restore(), /restored revision 4 .* of timeline 3/);
+    assert.match(await restore(), /restored revision 1000000004 .* of timeline 3/);
   });
 
   test('the timeline of a drill is released', async (t) => {
@@ -70,7 +66,7 @@ describe('advice about the backup', { concurrency: true }, () => {
     await untilArchived(url, 1004);
     await drill.stop();
     await operator.run('etcdctl put d v');
-    await operator.follow(await operator.finds(/warning backup: Timeline 2 .* drill/));
+    await operator.follow(await operator.finds(/warning backup: Timeline 2 /));
     await operator.untilHealthy();
     await operator.finds(/ok backup: .* read back up to revision 5/);
     assert.match(await restore(), /restored revision 5 .* of timeline 1/);
@@ -90,6 +86,16 @@ describe('advice about the backup', { concurrency: true }, () => {
     assert.ok(readdirSync(folder).includes('backup.db'));
     rmSync(join(archive, 'partial'));
     await operator.untilHealthy();
+    assert.match(await restore(), /restored revision 4 /);
+    await operator.follow(await operator.finds(/info backup: The backup lost objects/));
+  });
+
+  test('the loss of the whole archive is reported', async (t) => {
+    const { archive, member, operator, restore } = await setUp(t);
+    rmSync(archive, { recursive: true });
+    const finding = await operator.finds(/warning backup: The backup lost its whole timeline/);
+    assert.match(member.logText, /"warn".*has disappeared from --backup-url/);
+    assert.match(await operator.follow(finding), /: revision 4 .* to revision 4 /);
     assert.match(await restore(), /restored revision 4 /);
   });
 });

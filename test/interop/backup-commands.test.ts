@@ -225,6 +225,7 @@ test('the alert rules fire on lag, an old base, a stale restorable point and an 
   const input_series = [
     { series: 'etcd_backup_lag_seconds{job="etcd"}', values: '1x10 60+60x10 0x900' },
     { series: 'etcd_backup_last_snapshot_timestamp_seconds{job="etcd"}', values: '1x900' },
+    { series: 'etcd_backup_last_loss_timestamp_seconds{job="etcd"}', values: '_x300 18000x600' },
     { series: 'etcd_backup_active{job="etcd",instance="a"}', values: '1x900' },
     {
       series: 'etcd_backup_restorable_timestamp_seconds{job="etcd",instance="a"}',
@@ -244,6 +245,7 @@ test('the alert rules fire on lag, an old base, a stale restorable point and an 
     firing('20m', ['EtcdBackupLagging']),
     firing('100m', ['EtcdBackupNotRestorable']),
     firing('190m', ['EtcdBackupUnrelatedTimeline']),
+    firing('310m', ['EtcdBackupLostData']),
     firing('14h', ['EtcdBackupSnapshotOld']),
   ];
   const rule_files = [join(ROOT, 'packaging', 'backup-alerts.yml')];

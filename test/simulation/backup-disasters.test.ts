@@ -101,7 +101,7 @@ scenario(
       await cluster.write('second');
     });
     await cluster.write('third', 2, 70_000);
-    await assert.rejects(cluster.restore({ timeMs }), /clock was stepped .*use --revision/);
+    await assert.rejects(cluster.restore({ timeMs }), /clock jumped .*use --revision/);
     assert.equal(await cluster.valueAt({ revision: 2 }), 'first');
   },
 );
@@ -115,8 +115,48 @@ scenario('times that a restarted member has dated out of order are an error', as
   await withWrongClock(cluster, -DAY_MS, () => restart().then(() => cluster.write('third')));
   await restart();
   await cluster.write('fourth');
-  await assert.rejects(cluster.restore({ timeMs }), /a wrong clock dated revision \d/);
+  await assert.rejects(cluster.restore({ timeMs }), /has a later timestamp than revision \d/);
 });
+
+scenario(
+  'a clock that is corrected after the boot makes its times an error at once',
+  async (cluster) => {
+    cluster.clockErrorsMs.set('m1', -40_000);
+    await cluster.begin(1);
+    await cluster.write('good');
+    cluster.clockErrorsMs.clear();
+    await cluster.sleep(3000);
+    const timeMs = cluster.wallMs;
+    await cluster.write('bad', 30);
+    await assert.rejects(cluster.restore({ timeMs }), /clock jumped/);
+  },
+);
+
+for (const errorMs of [HOUR_MS, -HOUR_MS]) {
+  scenario(
+    `a leader whose clock is off by ${errorMs} ms makes its times an error`,
+    async (cluster) => {
+      await cluster.begin(3);
+      const [first, wrong] = [cluster.leader(), cluster.follower()];
+      cluster.clockErrorsMs.set(wrong.name, errorMs);
+      await Promise.all([cluster.crashFor(wrong, 100), cluster.sleep(3000)]);
+      await cluster.write('first', 5);
+      const { rpc } = cluster.newClient('admin', { endpoints: first.endpoint });
+      const { members } = await rpc.cluster.memberList({});
+      await rpc.maintenance.moveLeader({
+        targetId: members.find(({ name }) => name === wrong.name).id,
+      });
+      await cluster.sleep(500);
+      await cluster.write('second', 5);
+      const timeMs = cluster.wallMs;
+      await cluster.write('third', 5);
+      await assert.rejects(cluster.restore({ timeMs }), /cannot be determined|outside the archive/);
+      await cluster.crashFor(wrong, 5000);
+      await cluster.write('fourth', 5);
+      await assert.rejects(cluster.restore({ timeMs }), /cannot be determined/);
+    },
+  );
+}
 
 for (const writes of [0, 30]) {
   scenario(`a drill and ${writes} later writes make a restore ask`, async (cluster) => {

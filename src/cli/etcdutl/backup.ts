@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { sizeText } from '../../base/quantities.js';
 import { timeText } from '../../host/calendar.js';
 import { nodeClock } from '../../host/node/node-clock.js';
+import type { Archive } from '../../restore/archive-reader.js';
 import { type History, momentText, type Range } from '../../restore/history.js';
 import { recordOrigin } from '../../restore/origin.js';
 import { releaseTimeline } from '../../restore/release.js';
@@ -84,6 +85,7 @@ export async function restore(call: Call): Promise<void> {
   await restoreFrom(call, url, (host, memberDir) =>
     withArchive(call, url, async (archive, histories) => {
       const range = selectRange(histories, goal);
+      if (Object.keys(goal).length === 0) warnOfReplaced(archive, histories, range);
       const { database, reached } = await rebuild(
         { host, archive, range, goal },
         join(memberDir, 'snap', 'db'),
@@ -94,6 +96,16 @@ export async function restore(call: Call): Promise<void> {
     }),
   );
   call.out.line(summary);
+}
+
+/** A drill that ran while production was down looks like its successor. */
+function warnOfReplaced(archive: Archive, histories: readonly History[], chosen: Range): void {
+  for (const { timeline, tip } of new Lineage(histories).heads()) {
+    if (timeline.number >= chosen.timeline.number) continue;
+    archive.warn(
+      `timeline ${chosen.timeline.number} has replaced timeline ${timeline.number}, which ends at ${momentText(tip)}; if it comes from a drill, restore with --timeline ${timeline.id}`,
+    );
+  }
 }
 
 export async function release(call: Call): Promise<void> {
@@ -108,7 +120,9 @@ export async function release(call: Call): Promise<void> {
   );
   for (const { timeline, tip } of released)
     call.out.line(`released timeline ${timeline.number}, which ends at ${momentText(tip)}`);
-  call.out.line('members delete released timelines after one more retention period');
+  call.out.line(
+    'members delete it after one more retention period; to undo that, delete its .released object',
+  );
 }
 
 function rangeText({ timeline, first, last }: Range): string {

@@ -1,9 +1,12 @@
 // The check of `diagnose` that concerns the continuous backup.
 
 import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
+import { restoreAdvice } from './recovery-checks.js';
 import { labelOf, NO_METRICS, notChecked, secondsText, shellWord } from './wording.js';
 
 const BACKUP_LAG_SECONDS = 60;
+/** A lost timeline is a warning for this long. After that, and for lost objects, it is advice. */
+const LOSS_WARNING_SECONDS = 3600;
 
 /** A leader that cannot reach the target stays active while another member uploads in its place. */
 export function uploaderOf<Member extends Pick<MemberFacts, 'metrics'>>(
@@ -14,10 +17,15 @@ export function uploaderOf<Member extends Pick<MemberFacts, 'metrics'>>(
   return active.sort((a, b) => lagOf(a) - lagOf(b))[0];
 }
 
-export function backup({ members }: ClusterFacts): Observation[] {
+export function backup({ members, nowMs }: ClusterFacts): Observation[] {
   if (!members.some(({ metrics }) => metrics)) return notChecked(NO_METRICS);
   const uploader = uploaderOf(members);
-  return [...upload(members), ...(uploader === undefined ? [] : heldTimelines(uploader))];
+  if (uploader === undefined) return upload(members);
+  return [
+    ...upload(members),
+    ...losses(uploader, nowMs),
+    ...heldTimelines(uploader, members, nowMs),
+  ];
 }
 
 function read({ metrics }: MemberFacts, name: string): number | undefined {
@@ -67,40 +75,72 @@ function upload(members: readonly MemberFacts[]): Observation[] {
       severity: isConfigured ? 'warning' : 'info',
       message: 'No member is uploading a continuous backup.',
       fix: isConfigured
-        ? 'A member with --backup-url takes over within 35s of the next write. If none does, search its log for "backup failed", and take snapshots:'
+        ? 'A member with --backup-url takes over within 35s of the next write, which needs a quorum. If none does, search its log for "backup failed", and take snapshots:'
         : 'Set --backup-url on all voters or on a read replica, or take regular snapshots:',
       commands,
     },
   ];
 }
 
+function urlOf(label = ''): string {
+  return label.replace(/\\(.)/g, '$1');
+}
+
+function losses(uploader: MemberFacts, nowMs: number): Observation[] {
+  const { id: member, metrics } = uploader;
+  const [info] = metrics?.active('etcd_backup_restorable_info') ?? [];
+  if (info === undefined || read(uploader, 'damaged')) return [];
+  const samples = metrics?.samples('etcd_backup_last_loss_timestamp_seconds') ?? [];
+  return samples.map(({ labels: { what }, value }) => {
+    const ageSeconds = Math.max(0, Math.round(nowMs / 1000 - value));
+    const isWhole = what === 'timeline';
+    return {
+      severity: isWhole && ageSeconds < LOSS_WARNING_SECONDS ? 'warning' : 'info',
+      member,
+      message: `The backup lost ${isWhole ? 'its whole timeline' : 'objects'} ${secondsText(ageSeconds)} ago. A new base snapshot covers the current state, but earlier points may be gone.`,
+      fix: 'Check that the target is mounted, and that nothing else deletes from it. This shows what remains:',
+      commands: [`etcdutl backup list ${shellWord(urlOf(info.url))}`],
+    };
+  });
+}
+
 /** Prints a release only for a timeline that cannot be the cluster's lost past. */
-function heldTimelines({ id: member, metrics, status }: MemberFacts): Observation[] {
+function heldTimelines(
+  { id: member, metrics, status }: MemberFacts,
+  members: readonly MemberFacts[],
+  nowMs: number,
+): Observation[] {
   const numberOf = (timeline = ''): number => Number(timeline.split('-')[1]);
   const ownNumber = numberOf(metrics?.active('etcd_backup_restorable_info')[0]?.timeline);
   const held = metrics?.samples('etcd_backup_held_timeline_revision') ?? [];
+  const restored = held.filter(({ labels }) => labels.reason === 'restored');
   return held.map(({ labels: { reason, timeline, url }, value: revision }): Observation => {
-    const command = (verb: string): string =>
-      `etcdutl backup ${verb} ${shellWord(url.replace(/\\(.)/g, '$1'))} --timeline ${shellWord(timeline)}`;
     const subject = `Timeline ${numberOf(timeline)} of the backup, which ends at revision ${revision},`;
+    const commands = [
+      `etcdutl backup release ${shellWord(urlOf(url))} --timeline ${shellWord(timeline)}`,
+    ];
     if (reason === 'restored') {
-      const message = `${subject} is from before this cluster's restore, or from release 0.2.0.`;
-      const fix = 'It does not expire. When you no longer need it, release it:';
-      return { severity: 'info', member, message, fix, commands: [command('release')] };
-    }
-    if (revision === 1 || numberOf(timeline) > ownNumber) {
-      const message = `${subject} was written by another cluster, such as a restore drill.`;
+      const message = `${subject} is from before this cluster's timeline, which replaced it.`;
       const fix =
-        'A restore needs --timeline while it is there. Stop that cluster or give it another --backup-url, and release the timeline:';
-      return { severity: 'warning', member, message, fix, commands: [command('release')] };
+        'It does not expire. If this cluster is not a drill, and you no longer need that timeline, release it:';
+      return { severity: 'info', member, message, fix, commands };
     }
-    const isAhead = revision > (status?.revision ?? 0);
+    const message = `${subject} holds a history that this cluster does not continue.`;
+    const isSmallerThanSource = restored.some(
+      ({ labels, value }) => numberOf(labels.timeline) < numberOf(timeline) && revision < value,
+    );
+    if (revision === 1 || numberOf(timeline) > ownNumber || isSmallerThanSource) {
+      const fix =
+        "It began after this cluster's history, as a drill or an empty start does, and a restore needs --timeline while it is there. If no cluster writes to it and you do not need it, release it:";
+      return { severity: 'warning', member, message, fix, commands };
+    }
+    const introduction = `The timeline does not expire; docs/BACKUP.md describes how to release it if you left it on purpose. Only if the cluster should have that data instead of its current keys, restore it`;
+    const archive = { url: urlOf(url), timeline, timeMs: nowMs };
     return {
-      severity: isAhead ? 'critical' : 'warning',
+      severity: revision > (status?.revision ?? 0) ? 'critical' : 'warning',
       member,
-      message: `${subject} holds a history that this cluster does not continue. The cluster may have restarted without its data.`,
-      fix: `The timeline does not expire. If you do not need it, run "${command('release')}". Otherwise restore it, with --backup-key-file if it is encrypted, and see docs/DISASTER_RECOVERY.md:`,
-      commands: [`${command('restore')} --data-dir restored.etcd`],
+      message: `${message} The cluster may have restarted without its data.`,
+      ...restoreAdvice(introduction, members, archive),
     };
   });
 }

@@ -141,6 +141,15 @@ function force(
 }
 
 function restore(survivors: readonly Survivor[], archive: ArchiveFacts): Partial<Observation> {
+  return restoreAdvice(`${CONDITION}, restore the backup, which loses least`, survivors, archive);
+}
+
+/** Replaces the cluster of `survivors` with a restored one. Their data is only moved aside. */
+export function restoreAdvice(
+  introduction: string,
+  survivors: readonly MemberFacts[],
+  archive: Pick<ArchiveFacts, 'url' | 'timeline' | 'keyFile' | 'timeMs'>,
+): Pick<Observation, 'fix' | 'commands'> {
   const first = survivors.find(({ isLearner }) => !isLearner) ?? survivors[0];
   const others = survivors.filter((member) => member !== first);
   const named = { ...first, name: first.name || 'NAME' };
@@ -155,7 +164,7 @@ function restore(survivors: readonly Survivor[], archive: ArchiveFacts): Partial
   ].join(' ');
   const bump = `--bump-revision ${REVISION_BUMP} --mark-compacted`;
   return {
-    fix: `${CONDITION}, restore the backup, which loses least. Stop if it does not verify${key ? '' : '; an encrypted one needs --backup-key-file'}. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
+    fix: `${introduction}. Stop if it does not verify${key ? '' : '; an encrypted one needs --backup-key-file'}. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
     commands: [
       onHostOf(first, `etcdutl backup verify ${source}`),
       ...survivors.map(stopCommand),

@@ -63,12 +63,17 @@ export class Ancestry {
     return limit !== undefined && tip.index <= (limit ?? this.member.appliedIndex);
   }
 
-  /** Forgets expired timelines. An empty listing may be an unmounted directory. */
-  keepOnly(timelines: readonly Timeline[]): void {
-    const oldest = timelines[0]?.number ?? 0;
-    for (const id of this.verified.keys()) {
-      if (Number(id.split('-')[1]) < oldest) this.refute(id);
-    }
+  /**
+   * Forgets the timelines that are gone. Returns one that has not expired: retention always leaves a
+   * later one, or the one that the member continues.
+   */
+  takeLost(timelines: readonly Timeline[]): string | undefined {
+    const listed = timelines.map(({ id }) => id);
+    const gone = [...this.verified.keys()].filter((id) => !listed.includes(id));
+    const isContinued = listed.some((id) => this.verified.has(id));
+    for (const id of gone) this.refute(id);
+    const newest = timelines.at(-1)?.number ?? 0;
+    return isContinued ? undefined : gone.find((id) => Number(id.split('-')[1]) >= newest);
   }
 
   private save(): void {

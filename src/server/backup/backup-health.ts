@@ -38,6 +38,7 @@ export class BackupHealth {
     const { buffer, clock } = this.target;
     const nowMs = clock.wallMs();
     const point = restorable?.point;
+    if (isDamaged) metrics.lastLoss.of('objects').value = nowMs / 1000;
     this.damagedSinceMs = isDamaged ? (this.damagedSinceMs ?? point?.timeMs ?? nowMs) : undefined;
     metrics.lag.value = Math.max(behindMs, nowMs - (this.damagedSinceMs ?? nowMs)) / 1000;
     metrics.active.value = Number(isActive);
@@ -54,6 +55,14 @@ export class BackupHealth {
   onProgress(baseMs: number, isComplete: boolean): void {
     this.metrics.lastBase.value = baseMs / 1000;
     if (isComplete) this.metrics.lastSuccess.value = this.target.clock.wallMs() / 1000;
+  }
+
+  onLostTimeline(timeline: string): void {
+    this.metrics.lastLoss.of('timeline').value = this.target.clock.wallMs() / 1000;
+    this.member.log.warn(
+      'the backup timeline of this member has disappeared from --backup-url, with all its restore points; check that the target is mounted and that nothing else deletes from it',
+      { timeline },
+    );
   }
 
   onFailure({ message }: BackupError): void {

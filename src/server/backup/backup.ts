@@ -4,7 +4,6 @@
 // loss window. Nothing here delays the apply loop: if the change buffer overflows, the timeline ends,
 // and a new one begins with a new base.
 
-import { assert } from '../../base/assert.js';
 import { EMPTY_BYTES, utf8 } from '../../base/bytes.js';
 import {
   BACKUP_FLUSH_MS,
@@ -32,10 +31,10 @@ import { Ancestry } from './ancestry.js';
 import { ArchiveCheck } from './archive-check.js';
 import { BackupHealth } from './backup-health.js';
 import { BaseUpload } from './base-upload.js';
+import { ClockMarkers } from './clock-markers.js';
 import { ContactProbe } from './contact-probe.js';
 import { Expiry } from './expiry.js';
 import { OtherTimelines } from './other-timelines.js';
-import type { ClockStep } from './steady-clock.js';
 import { type Findings, Survey } from './survey.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 import { UploaderRole } from './uploader-role.js';
@@ -57,13 +56,12 @@ export class Backup {
   private readonly check: ArchiveCheck;
   private readonly others: OtherTimelines;
   private readonly expiry: Expiry;
+  private readonly clockMarkers: ClockMarkers;
   private readonly survey: Survey;
   private readonly role: UploaderRole;
   private readonly contact: ContactProbe;
   /** The earliest monotonic time for each activity. */
   private readonly dueMs = { retry: 0, survey: 0, flush: 0, base: 0, repair: 0 };
-  /** Steps of the clock, with the index at which they happened, that the archive does not know. */
-  private clockSteps: (ClockStep & { readonly index: number })[] = [];
   private position: Position | undefined;
   private base: BaseUpload | undefined;
   private baseFailures = 0;
@@ -92,6 +90,7 @@ export class Backup {
       },
     });
     this.expiry = new Expiry(target, this.others);
+    this.clockMarkers = new ClockMarkers(member, target);
     this.survey = new Survey(member, target, {
       ancestry: this.ancestry,
       onListed: (timelines) => this.onListed(timelines),
@@ -99,16 +98,11 @@ export class Backup {
     });
     this.role = new UploaderRole(member);
     this.contact = new ContactProbe(member, onFailure);
-    target.clock.onStep = (step) => {
-      member.log.warn('the clock was stepped; restore the times around it by revision', {
-        'step-seconds': step.byMs / 1000,
-      });
-      this.clockSteps.push({ ...step, index: member.appliedIndex });
-    };
   }
 
   start(): void {
     this.ancestry.limitToRestart();
+    this.clockMarkers.start();
     this.tick();
   }
 
@@ -177,7 +171,11 @@ export class Backup {
     else if (position !== undefined && this.role.isActive) {
       const isLarge = buffer.bytesAfter(position.tip.index) >= BACKUP_SEGMENT_BYTES / 2;
       const isDue = isLarge || nowMs >= dueMs.flush || this.stopping !== undefined;
-      if (this.clockSteps.length > 0) this.uploadClockStep(position);
+      if (this.clockMarkers.hasWork)
+        this.clockMarkers.work(
+          position.timelineId,
+          this.task(() => undefined),
+        );
       else if (this.isPending && isDue) this.uploadSegment(position);
       if (this.isBaseDue(position)) this.uploadBase(position);
     }
@@ -213,7 +211,8 @@ export class Backup {
   private onListed(timelines: readonly Timeline[]): void {
     if (this.isClosed) return;
     const ownId = this.position?.timelineId;
-    this.ancestry.keepOnly(timelines);
+    const lostId = this.ancestry.takeLost(timelines);
+    if (lostId !== undefined) this.health.onLostTimeline(lostId);
     this.expiry.observe(timelines);
     this.others.review(timelines, ownId);
     this.check.run(this.currentOf(timelines), this.role.isActive);
@@ -249,8 +248,9 @@ export class Backup {
         if (match.hasOtherWriter || !this.isPending) this.onProgress(this.position);
       }
       this.role.onSurvey(this.isPending, match?.hasOtherWriter ?? otherKey !== undefined);
-      if (match === undefined && otherKey !== undefined && !this.role.isActive)
-        this.reportKey(otherKey);
+      if (match?.segment !== undefined && this.role.isActive)
+        this.clockMarkers.compare(match.segment);
+      if (match === undefined && otherKey !== undefined) this.reportKey(otherKey);
       // A base in flight finishes first, so that even a target that never keeps up receives bases.
       if (match !== undefined || !this.role.isActive || this.base !== undefined) return;
       catchUp(
@@ -272,7 +272,7 @@ export class Backup {
     if (this.hasReportedKey) return;
     this.hasReportedKey = true;
     this.member.log.warn(
-      'the backup is written with another key than the first in --backup-key-file; this member begins a new timeline if it becomes the uploader',
+      'the backup is written with another key than the first in --backup-key-file; as the uploader this member begins a new timeline, and the earlier one then expires',
       { timeline: id },
     );
   }
@@ -304,16 +304,6 @@ export class Backup {
       this.onProgress(position);
     });
     target.put(segmentName(position.timelineId, segment, target.nonce()), payload, stored);
-  }
-
-  private uploadClockStep({ timelineId: id }: Position): void {
-    const [step] = this.clockSteps;
-    const point = this.target.buffer.newestPoint();
-    assert(point !== undefined, 'a member with a position has a point');
-    const stored = this.task(() => {
-      this.clockSteps = this.clockSteps.filter((each) => each !== step);
-    });
-    this.target.mark(id, point, { kind: 'clock', fromMs: step.fromMs, toMs: step.toMs }, stored);
   }
 
   private isBaseDue({ baseMs }: Position): boolean {
@@ -354,9 +344,7 @@ export class Backup {
 
   private onProgress({ tip, baseMs }: Position): void {
     this.target.buffer.release(tip.index);
-    // Another member has dated the entries that those steps affected.
-    if (!this.role.isActive)
-      this.clockSteps = this.clockSteps.filter(({ index }) => index >= tip.index);
+    if (!this.role.isActive) this.clockMarkers.dropBefore(tip.index);
     if (baseMs === undefined) return;
     this.behindSinceMs = undefined;
     this.health.onProgress(baseMs, this.contact.lostMs(this.nowMs) === 0 && !this.check.isDamaged);

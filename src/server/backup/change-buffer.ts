@@ -98,6 +98,12 @@ export class ChangeBuffer {
     return isTagged ? 'other key' : 'different';
   }
 
+  /** When the entry was applied. The buffer must hold it. */
+  timeOf(index: number): number {
+    const [block] = this.blocksFrom(index);
+    return readRecord(block.bytes, offsetOf(block, index)).timeMs;
+  }
+
   /** Approximate. */
   bytesAfter(index: number): number {
     return this.blocks.reduce(

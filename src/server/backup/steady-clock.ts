@@ -1,8 +1,8 @@
 // The clock that dates archived changes: the wall clock, without its brief excursions.
 //
-// When the wall clock jumps relative to the monotonic clock, the previous offset stays in use. If the
-// jump lasts, it is adopted and reported as a step. Nothing shows which side of a step was right, so
-// a restore refuses the times that it affects.
+// When the wall clock jumps relative to the monotonic clock, nothing shows which side is right. The jump
+// is reported at once, so that a restore refuses the times that it affects, and the previous offset
+// stays in use. If the clock returns, the report is withdrawn. Otherwise the new offset is adopted.
 
 import { BACKUP_CLOCK_HOLD_MS } from '../../base/limits.js';
 import type { Clock } from '../../host/host.js';
@@ -20,19 +20,24 @@ export interface ClockStep {
 
 export class SteadyClock {
   onStep: (step: ClockStep) => void = () => undefined;
+  onReturn: (step: ClockStep) => void = () => undefined;
   private readonly clock: Clock;
   /** Wall time minus monotonic time. */
   private offsetMs: number;
   /** Monotonic times: when the offset was adopted, and when the wall clock last agreed with it. */
   private adoptedMs: number;
   private agreedMs: number;
-  private jumpedMs: number | undefined;
+  private jump: { readonly step: ClockStep; readonly untilMs: number } | undefined;
 
   constructor(clock: Clock) {
     this.clock = clock;
     this.adoptedMs = this.monotonicMs();
     this.agreedMs = this.adoptedMs;
     this.offsetMs = clock.wallUs() / 1000 - this.adoptedMs;
+  }
+
+  get isJumping(): boolean {
+    return this.jump !== undefined;
   }
 
   monotonicMs(): number {
@@ -45,24 +50,28 @@ export class SteadyClock {
     const nowMs = this.monotonicMs();
     const offsetMs = wallMs - nowMs;
     if (Math.abs(offsetMs - this.offsetMs) >= JUMP_MS_MIN) {
-      this.jumpedMs ??= nowMs;
-      if (nowMs - this.jumpedMs < BACKUP_CLOCK_HOLD_MS) return Math.floor(nowMs + this.offsetMs);
-      this.reportStep(nowMs, offsetMs);
-    }
+      const untilMs = nowMs + BACKUP_CLOCK_HOLD_MS;
+      this.jump ??= { step: this.report(offsetMs, untilMs), untilMs };
+      if (nowMs < this.jump.untilMs) return Math.floor(nowMs + this.offsetMs);
+      const hasMovedAgain = Math.abs(offsetMs - this.offsetMs - this.jump.step.byMs) >= JUMP_MS_MIN;
+      if (hasMovedAgain) this.report(offsetMs, nowMs);
+      this.adoptedMs = nowMs;
+    } else if (this.jump !== undefined) this.onReturn(this.jump.step);
     this.offsetMs = offsetMs;
     this.agreedMs = nowMs;
-    this.jumpedMs = undefined;
+    this.jump = undefined;
     return Math.floor(wallMs);
   }
 
-  private reportStep(nowMs: number, offsetMs: number): void {
+  private report(offsetMs: number, untilMs: number): ClockStep {
     const isYoung = this.agreedMs - this.adoptedMs < YOUNG_OFFSET_MS;
     const sinceMs = isYoung ? this.adoptedMs : this.agreedMs;
-    this.adoptedMs = nowMs;
-    this.onStep({
+    const step = {
       fromMs: Math.max(0, Math.floor(sinceMs + Math.min(offsetMs, this.offsetMs))),
-      toMs: Math.ceil(nowMs + Math.max(offsetMs, this.offsetMs)),
+      toMs: Math.ceil(untilMs + Math.max(offsetMs, this.offsetMs)),
       byMs: Math.round(offsetMs - this.offsetMs),
-    });
+    };
+    this.onStep(step);
+    return step;
   }
 }

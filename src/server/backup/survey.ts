@@ -14,6 +14,8 @@ import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 interface Match {
   readonly timeline: Timeline;
   readonly tip: Link;
+  /** The tip, unless the timeline has no segment yet. */
+  readonly segment: Segment | undefined;
   /** Another member has extended the timeline since the last survey. */
   readonly hasOtherWriter: boolean;
 }
@@ -77,7 +79,7 @@ export class Survey {
       if (this.target.sealing.key === undefined && encrypted !== undefined) {
         return done(
           new BackupError(
-            `the archive at ${this.target.options.url} is encrypted; set --backup-key-file, use another --backup-url, or release timeline ${encrypted.id}`,
+            `timeline ${encrypted.id} of the archive at ${this.target.options.url} is encrypted; set --backup-key-file, or use another --backup-url`,
           ),
         );
       }
@@ -112,9 +114,11 @@ export class Survey {
     const fromIndex =
       this.last?.timeline.id === timeline.id ? this.last.tip.index : buffer.firstIndex;
     let tip = start;
+    let segment: Segment | undefined;
     let hasOtherWriter = false;
     const visit = (page: readonly Segment[], next: () => void): void => {
-      tip = page.at(-1) ?? tip;
+      segment = page.at(-1) ?? segment;
+      tip = segment ?? start;
       hasOtherWriter ||= page.some(
         ({ index, writer }) => index > fromIndex && writer !== hex(member.localId),
       );
@@ -134,7 +138,7 @@ export class Survey {
       if (error !== undefined) return done(error);
       const recognition = ancestry.examine(timeline.id, tip);
       if (recognition === 'other key' && tip.index >= this.pointIndex) this.otherKey = timeline;
-      done(recognition === 'same' ? { timeline, tip, hasOtherWriter } : undefined);
+      done(recognition === 'same' ? { timeline, tip, segment, hasOtherWriter } : undefined);
     });
   }
 }

@@ -15,7 +15,7 @@ type ScalarName =
   | 'verified';
 
 export type BackupMetrics = Readonly<
-  Record<ScalarName, Scalar> & Record<'restorableInfo' | 'held', Family<Scalar>>
+  Record<ScalarName, Scalar> & Record<'restorableInfo' | 'held' | 'lastLoss', Family<Scalar>>
 >;
 
 export function backupMetrics(registry: Registry): BackupMetrics {
@@ -37,6 +37,11 @@ export function backupMetrics(registry: Registry): BackupMetrics {
     damaged: registry.gauge(
       'etcd_backup_damaged',
       'Whether an object that the latest state needs is missing or damaged.',
+    ),
+    lastLoss: registry.gauges(
+      'etcd_backup_last_loss_timestamp_seconds',
+      'When this member last found that objects, or its whole timeline, were lost.',
+      ['what'],
     ),
     restorableRevision: registry.gauge(
       'etcd_backup_restorable_revision',

@@ -40,8 +40,11 @@ export async function refusalText(
       commands.reverse({ once: call.flags.text('once') }),
     );
   else if (kind !== 'setup' && plan.isDestructive) {
+    const prompts = call.flags.isGiven('user')
+      ? ' Here, "Destination Password" is that of the original source.'
+      : '';
     choose(
-      "To keep the destination's keys, copy them to the source, overwriting the values there, and then add --resync to this command:",
+      `To keep the destination's keys, copy them to the source, and then add --resync to this command. That overwrites up to ${overwritten} values at the source, also those written since a restore, so export them first if you need them.${prompts}`,
       commands.reverse({ once: 'true', resync: 'true' }),
     );
   }

@@ -56,7 +56,7 @@ export async function migrate(call: Invocation): Promise<void> {
     const side = error === options.destination.lastError ? 'destination' : 'source';
     const needsState = side === 'destination' && error.reason === 'permissionDenied';
     const hint = needsState
-      ? ' (the user needs readwrite on the destination prefix and on --state-key as a prefix)'
+      ? ' (the user needs readwrite on the destination prefix and on --state-key as a prefix, which is under __etcd-ts/migrate/ by default)'
       : '';
     throw new Failure(ExitCode.error, `${side}: ${explain(error)}${hint}`);
   }
