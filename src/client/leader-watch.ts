@@ -24,6 +24,8 @@ import { Watcher } from './watcher.js';
 export interface LeaderEvents {
   /** `header.revision`: when it was so. */
   onLeader(header: ResponseHeader, leader: KeyValue): void;
+  /** A lookup found no leader. */
+  onVacant?(): void;
   /** The last event: it cannot go on. */
   onEnd(status: GrpcStatus): void;
 }
@@ -82,6 +84,7 @@ export class LeaderWatch {
 
   /** Nobody leads: whoever comes first will. */
   private awaitOne(startRevision: number): void {
+    this.events.onVacant?.();
     const rangeEnd = prefixEnd(this.prefix);
     const request = { key: this.prefix, rangeEnd, startRevision, filters: [FilterType.nodelete] };
     this.watch(request, ({ header = newResponseHeader(), events }) => {

@@ -32,6 +32,7 @@ import type { InProcess } from './in-process.js';
 import { waitInLine } from './waiting-line.js';
 
 const RANGE = { path: '/etcdserverpb.KV/Range', isRepeatable: true };
+const OBSERVE_RESERVATION_MS = 1000;
 const NO_LEADER = etcdError(Code.unknown, 'election: no leader');
 const NOT_LEADER = etcdError(Code.unknown, 'election: not leader');
 const LEADER_MISSING = etcdError(Code.unknown, '"leader" field must be provided');
@@ -101,14 +102,23 @@ function leader(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): void
 
 function observe(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): void {
   const { name } = decodeLeaderRequest(bytes);
+  // The first response may be large, so the lookup waits for a client that does not read.
+  if (!call.reserve('read')) {
+    call.whenRoom(() => observe(inProcess, call, bytes));
+    return;
+  }
+  const port = inProcess.portOf(call);
+  // Without a Raft leader the lookup takes long, and must not block serializable reads.
+  port.host.timers.after(OBSERVE_RESERVATION_MS, () => call.release?.());
   const watch = new LeaderWatch(
-    inProcess.portOf(call),
+    port,
     `${name}/`,
     {},
     {
       onLeader: (header, kv) => {
         if (!call.send(encodeLeaderResponse({ header, kv }))) watch.pause();
       },
+      onVacant: () => call.release?.(),
       onEnd: (status) => inProcess.end(call, status),
     },
   );

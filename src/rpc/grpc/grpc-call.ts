@@ -334,6 +334,10 @@ export class Http2ServerCall
     return true;
   }
 
+  release(): void {
+    this.leavePlace();
+  }
+
   whenRoom(run: () => void): void {
     if (this.over) return;
     this.roomListener = run;

@@ -442,6 +442,10 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     return true;
   }
 
+  release(): void {
+    this.leavePlace();
+  }
+
   whenRoom(run: () => void): void {
     const { gate } = this.options;
     if (this.over) return;
