@@ -1,12 +1,15 @@
-// Calls any method from its description, over gRPC or the JSON gateway, with the same result shape.
+// Calls any method from its description, over gRPC, the JSON gateway or a WebSocket, with the same
+// result shape.
 
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import http2 from 'node:http2';
+import type { Duplex } from 'node:stream';
 import { createInterface } from 'node:readline';
 import { GATEWAY_METHODS } from '../../src/api/gateway/gateway.js';
 import type { MethodDescription } from '../../src/wire/description.js';
 import { jsonOf } from '../contract/json-texts.js';
+import { serverFrames } from '../doubles/websocket-client.js';
 
 export interface Outcome {
   /** In the JSON of the gateway. */
@@ -21,6 +24,38 @@ export interface DescribedCall {
   readonly token?: string;
   /** Ends an endless stream after the first message whose JSON contains this. */
   readonly until?: string;
+  /** The gateway's path; by default the first one of the method. */
+  readonly route?: string;
+}
+
+export const WEBSOCKET_HEADERS = {
+  connection: 'Upgrade',
+  upgrade: 'websocket',
+  'sec-websocket-version': '13',
+  'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==',
+};
+const CLOSE_OPCODE = 8;
+
+/** A text message with a mask of zeros, which leaves the payload as it is. */
+export function webSocketMessage(text: string): Buffer {
+  const payload = Buffer.from(text);
+  const lengthBytes = payload.length < 126 ? 0 : payload.length < 65_536 ? 2 : 8;
+  const head = Buffer.alloc(2 + lengthBytes + 4);
+  head.set([0x81, 0x80 | { 0: payload.length, 2: 126, 8: 127 }[lengthBytes]]);
+  if (lengthBytes === 2) head.writeUInt16BE(payload.length, 2);
+  if (lengthBytes === 8) head.writeUInt32BE(payload.length, 6);
+  return Buffer.concat([head, payload]);
+}
+
+export function routesOf(method: MethodDescription): string[] {
+  return [...GATEWAY_METHODS].filter(([, one]) => one === method).map(([route]) => route);
+}
+
+function addLine(outcome: Outcome, line: string): void {
+  const json = JSON.parse(line);
+  const { code, message } = json.error?.code ? json.error : json;
+  if (code === undefined) outcome.messages.push(json.result ?? json);
+  else outcome.error = `${code} ${message}`;
 }
 
 export class DescribedCalls {
@@ -58,10 +93,11 @@ export class DescribedCalls {
     return outcome;
   }
 
-  async gateway({ method, request, token, until }: DescribedCall): Promise<Outcome> {
+  async gateway(call: DescribedCall): Promise<Outcome> {
+    const { method, request, token, until, route = routesOf(method)[0] ?? assert.fail() } = call;
     const outcome: Outcome = { messages: [], error: '' };
-    const [route] = [...GATEWAY_METHODS].find(([, one]) => one === method) ?? assert.fail();
-    const options = { method: 'POST', headers: { authorization: token }, agent: false };
+    const headers = token === undefined ? {} : { authorization: token };
+    const options = { method: 'POST', headers, agent: false };
     const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
       const body = jsonOf(method.request, request);
       http
@@ -70,13 +106,41 @@ export class DescribedCalls {
         .end(body);
     });
     for await (const line of createInterface(response).on('error', () => undefined)) {
-      const json = JSON.parse(line);
-      const { code, message } = json.error?.code ? json.error : json;
-      if (code === undefined) outcome.messages.push(json.result ?? json);
-      else outcome.error = `${code} ${message}`;
+      addLine(outcome, line);
       if (until !== undefined && line.includes(until)) break;
     }
     response.destroy();
+    return outcome;
+  }
+
+  /** Ends after the first response. */
+  async webSocket({ method, request, token }: DescribedCall): Promise<Outcome> {
+    const outcome: Outcome = { messages: [], error: '' };
+    const protocol = token && { 'sec-websocket-protocol': `Bearer, ${token}` };
+    const options = { headers: { ...WEBSOCKET_HEADERS, ...protocol }, agent: false };
+    const [socket, head] = await new Promise<[Duplex, Buffer]>((resolve, reject) => {
+      http
+        .get(this.url + routesOf(method)[0], options)
+        .on('upgrade', (_response, upgraded, first) => resolve([upgraded, first]))
+        .on('response', ({ statusCode }) => reject(new Error(`no upgrade: ${statusCode}`)))
+        .on('error', reject);
+    });
+    socket.unshift(head);
+    socket.write(webSocketMessage(jsonOf(method.request, request)));
+    let rest: Buffer = Buffer.alloc(0);
+    let text = '';
+    for await (const chunk of socket) {
+      const received = serverFrames(Buffer.concat([rest, chunk]));
+      rest = received.rest;
+      for (const { opcode, payload } of received.frames) {
+        if (opcode === CLOSE_OPCODE) return outcome;
+        text += payload;
+        // A long response comes in fragments.
+        if (text.split('{').length !== text.split('}').length) continue;
+        addLine(outcome, text);
+        return outcome;
+      }
+    }
     return outcome;
   }
 }
