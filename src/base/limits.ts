@@ -720,6 +720,8 @@ export const WATCH_CATCH_UP_POLLS_MAX = 200;
 export const SLICE_MS = 4;
 /** A job's slice when little else runs. Shorter ones spend too much time on switching. */
 export const SLICE_MIN_MS = 1;
+/** The same for a tenant's reads: a put of another tenant waits for about three of them. */
+export const SLICE_BRIEF_MS = 0.2;
 /** What sockets have received is taken in for so long in one turn; the rest waits for another. */
 export const READING_MS = 8;
 /** How long a listener's sockets stay unread while it accepts a backlog of connections. */

@@ -98,8 +98,13 @@ export interface Jobs {
   /**
    * Long work in slices: `slice` works until `pastBudget()` says true (up to SLICE_MS) and returns.
    * Runnable jobs take turns within their priority; I/O and timers run between slices.
+   * `isBrief`: under a light load its slices are shorter still, at some cost in throughput.
    */
-  start(priority: JobPriority, slice: (pastBudget: () => boolean) => SliceResult): Job;
+  start(
+    priority: JobPriority,
+    slice: (pastBudget: () => boolean) => SliceResult,
+    isBrief?: boolean,
+  ): Job;
 }
 
 // -------------------------------------------------------------------------------------- chance

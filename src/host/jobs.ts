@@ -12,7 +12,7 @@
 // lowest priority instead.
 
 import { assert } from '../base/assert.js';
-import { SLICE_MIN_MS, SLICE_MS } from '../base/limits.js';
+import { SLICE_BRIEF_MS, SLICE_MIN_MS, SLICE_MS } from '../base/limits.js';
 import type { Clock, Job, JobPriority, Jobs, SliceResult, Timers } from './host.js';
 
 /** Every so many slices the lowest priority is asked first. */
@@ -25,6 +25,7 @@ type JobState = 'runnable' | 'running' | 'woken' | 'waiting' | 'over';
 class SlicedJob implements Job {
   /** 'woken': `wake` was called while its slice ran, so a 'wait' of that slice does not count. */
   state: JobState = 'runnable';
+  isBrief = false;
   readonly rank: number;
   readonly slice: (pastBudget: () => boolean) => SliceResult;
   private readonly owner: SlicedJobs;
@@ -55,6 +56,9 @@ class SlicedJobs implements Jobs {
   private sliceEndUs = 0;
   /** The latest clock reading. Between slices, it is when the last one ended. */
   private lastReadUs = Number.NEGATIVE_INFINITY;
+  /** The same for a brief job, and whether the last slice left runnable jobs. */
+  private briefEndUs = 0;
+  private isContinued = false;
   private sliceCount = 0;
   private readonly pastBudget: () => boolean;
   private readonly runSlice: () => void;
@@ -70,8 +74,13 @@ class SlicedJobs implements Jobs {
     this.runSlice = () => this.workOneSlice();
   }
 
-  start(priority: JobPriority, slice: (pastBudget: () => boolean) => SliceResult): Job {
+  start(
+    priority: JobPriority,
+    slice: (pastBudget: () => boolean) => SliceResult,
+    isBrief = false,
+  ): Job {
     const job = new SlicedJob(this, RANKS[priority], slice);
+    job.isBrief = isBrief;
     this.makeRunnable(job);
     return job;
   }
@@ -94,6 +103,9 @@ class SlicedJobs implements Jobs {
     const nowUs = this.clock.monotonicUs();
     const pauseUs = nowUs - this.lastReadUs;
     this.sliceEndUs = nowUs + Math.min(Math.max(pauseUs, SLICE_MIN_MS * 1000), SLICE_MS * 1000);
+    // A pause without runnable jobs says nothing about the load.
+    this.briefEndUs = nowUs + Math.max(this.isContinued ? pauseUs : 0, SLICE_BRIEF_MS * 1000);
+    this.isContinued = false;
     this.sliceCount++;
     let isLowestFirst = this.sliceCount % FAIR_EVERY === 0;
     do {
@@ -103,11 +115,13 @@ class SlicedJobs implements Jobs {
       isLowestFirst = false;
       this.runJob(job);
     } while (!this.pastBudget());
-    if (this.queues.some((queue) => queue.length > 0)) this.schedule();
+    this.isContinued = this.queues.some((queue) => queue.length > 0);
+    if (this.isContinued) this.schedule();
   }
 
   private runJob(job: SlicedJob): void {
     job.state = 'running';
+    if (job.isBrief) this.sliceEndUs = Math.min(this.sliceEndUs, this.briefEndUs);
     const result = job.slice(this.pastBudget);
     const state = stateOf(job);
     if (state === 'over') return;

@@ -10,7 +10,7 @@ import type { Revision } from '../base/units.js';
 /** How the client that waits for a response wants it built. */
 export interface ResponseOptions {
   readonly space?: KeySpace | undefined;
-  /** Whether a transaction's records may grow to this size, of which its largest operation has so much. */
+  /** Whether its records may grow to this size, of which its largest operation has so much. */
   readonly allows?: (totalBytes: number, largestBytes: number) => boolean;
 }
 

@@ -28,7 +28,7 @@ import type { Revision } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
 import type { RangeRequest } from '../wire/gen/etcdserverpb.js';
 import { sizeBlock } from '../wire/varint.js';
-import type { RangeResult } from './answers.js';
+import type { RangeResult, ResponseOptions } from './answers.js';
 import { FieldsWriter } from './fields-writer.js';
 import type { KeyId, KeyIndex } from './index/key-index.js';
 import type { KeyValueFields } from './key-value.js';
@@ -74,6 +74,8 @@ export interface RangeView {
   /** False: `count` of the result is not wanted, only `more`. */
   readonly counts: boolean;
   readonly space?: KeySpace | undefined;
+  /** Asked between slices while the response is built whole. False discards it. */
+  readonly allows?: ResponseOptions['allows'] | undefined;
 }
 
 type Phase = 'walk' | 'count' | 'values' | 'sort' | 'write' | 'measure' | 'end';
@@ -194,6 +196,7 @@ function rangeResult(
 export class RangeWork implements Work {
   /** Encoded size of the rows that did not fit in `headBytes`. Later pages return them. */
   tailBytes = 0;
+  isDiscarded = false;
 
   private phase: Phase = 'walk';
   private readonly source: RecordSource;
@@ -213,6 +216,7 @@ export class RangeWork implements Work {
   private sortKeys = new Float64Array(0);
   /** The records of all rows, when sorting by value. */
   private values: Uint8Array[] = [];
+  private valuesBytes = 0;
   private sort: SlicedSort | undefined;
 
   private writer: FieldsWriter;
@@ -255,7 +259,10 @@ export class RangeWork implements Work {
       const progress = this.runPhase(this.phase, slice);
       if (progress === 'done') continue;
       this.walk.pause();
-      return progress;
+      const { heldBytes } = this;
+      const isWhole = this.pageBytesMax === Number.POSITIVE_INFINITY;
+      this.isDiscarded = isWhole && this.view.allows?.(heldBytes, heldBytes) === false;
+      return this.isDiscarded ? 'done' : progress;
     }
     return 'done';
   }
@@ -265,9 +272,13 @@ export class RangeWork implements Work {
     return rangeResult(this.view, { count: this.walk.counted, more: isCut }, this.writer);
   }
 
-  /** The encoded size of the rows written so far. */
-  get sizeBytes(): number {
-    return this.writer.sizeBytes;
+  get isBrief(): boolean {
+    return this.view.space !== undefined;
+  }
+
+  /** The size of the rows written so far, or of the records that are being sorted by value. */
+  get heldBytes(): number {
+    return Math.max(this.writer.sizeBytes, this.valuesBytes);
   }
 
   /** Rows that a later page will have. */
@@ -359,6 +370,7 @@ export class RangeWork implements Work {
       const record = readRecord(this.source, index.foundMain, index.foundSub);
       if (!this.isAllowed(record, slice)) return 'again';
       this.values.push(record.slice());
+      this.valuesBytes += record.length;
       this.next++;
       this.readBytes += record.length;
       if (slice.isOverWith(VISITS_PER_VALUE, record.length)) return 'again';
@@ -378,6 +390,8 @@ export class RangeWork implements Work {
     const rows = new Uint32Array(end);
     for (let i = 0; i < end; i++) rows[i] = this.rows[order[i]];
     this.rows = rows;
+    // A stream reads its records again, instead of holding all of them for a slow client.
+    if (this.pageEnd !== Number.POSITIVE_INFINITY) this.values = [];
     if (this.values.length > 0) {
       const values: Uint8Array[] = [];
       for (let i = 0; i < end; i++) values.push(this.values[order[i]]);

@@ -71,7 +71,7 @@ export interface StoreOptions extends CompactionHost {
 }
 
 /** With a `tail`, `kvs` and `kvsCount` cover only the first records. */
-export type RangeAnswer = RangeResult & { readonly tail?: RangeTail };
+export type RangeAnswer = RangeResult & { readonly tail?: RangeTail; readonly isDiscarded?: true };
 
 export class Store {
   /** Of the newest published change; 1 when empty. */
@@ -171,17 +171,17 @@ export class Store {
     request: RangeRequest,
     done: (answer: RangeAnswer | EtcdError) => void,
     headBytes?: number,
-    space?: KeySpace,
+    response?: ResponseOptions,
   ): Pending | undefined {
     const mayHaveTail = this.tails.size < RANGE_TAILS_MAX;
-    return this.rangeCounted(request, true, done, mayHaveTail ? headBytes : undefined, space);
+    return this.rangeCounted(request, true, done, mayHaveTail ? headBytes : undefined, response);
   }
 
   /** Messages of one streamed range, the next one whenever it is asked for. */
   rangeStream(request: RangeRequest, requestBytesMax: number, space?: KeySpace): RangeMessages {
     // The next part may be wanted when another store has taken over.
     const range: RangeReader['range'] = (part, counts, done) =>
-      this.newest().rangeCounted(part, counts, done, undefined, space);
+      this.newest().rangeCounted(part, counts, done, undefined, { space });
     return isInKeyOrder(request) || request.countOnly || request.rangeEnd === ''
       ? new RangeStream({ range }, request, requestBytesMax)
       : this.sortedRangeStream(request, requestBytesMax, space);
@@ -319,21 +319,30 @@ export class Store {
     counts: boolean,
     done: (answer: RangeAnswer | EtcdError, lastKey: string) => void,
     headBytes?: number,
-    space?: KeySpace,
+    response?: ResponseOptions,
   ): Pending | undefined {
     this.options.metrics.ranges.value += 1;
     const current = this.currentRevision;
     const revision = request.revision > 0 ? request.revision : current;
     const refusal = this.unreadable(revision);
     if (refusal !== undefined) return refuse((error) => done(error, ''), refusal);
-    const view = { revision, headerRevision: current, tag: TAG_KVS, counts, space };
+    const view = {
+      revision,
+      headerRevision: current,
+      tag: TAG_KVS,
+      counts,
+      space: response?.space,
+      allows: response?.allows,
+    };
     if (request.rangeEnd === '') {
       done(rangeSingle(this.source, request, view), request.key);
       return undefined;
     }
     const work = new RangeWork(this.source, request, view, headBytes);
     return this.read(work, revision, () => {
-      if (work.tailBytes > 0) done({ ...work.result(), tail: this.openTail(work, revision) }, '');
+      if (work.isDiscarded) done({ ...work.result(), isDiscarded: true }, '');
+      else if (work.tailBytes > 0)
+        done({ ...work.result(), tail: this.openTail(work, revision) }, '');
       else done(work.result(), counts ? '' : work.lastKey());
     });
   }

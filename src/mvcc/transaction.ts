@@ -119,6 +119,11 @@ export class TxnWork implements Work {
     this.nodes = [newNode(request)];
   }
 
+  /** A write blocks the apply loop, so it should finish soon. */
+  get isBrief(): boolean {
+    return this.writer === undefined && this.view.response?.space !== undefined;
+  }
+
   run(slice: Slice): Progress {
     if (this.phase === 'compare') {
       if (!this.decide(slice)) return 'again';
@@ -293,9 +298,11 @@ export class TxnWork implements Work {
     }
     const { range } = this;
     const progress = range.run(slice);
-    if (progress !== 'done' && this.mayGrow(range.sizeBytes)) return progress;
+    if (progress !== 'done' && this.mayGrow(range.heldBytes)) return progress;
     this.range = undefined;
-    if (progress === 'done') this.add(node, range.result(), range.sizeBytes);
+    if (progress !== 'done') return 'done';
+    const result = range.result();
+    this.add(node, result, result.kvsBytes);
     return 'done';
   }
 

@@ -56,6 +56,8 @@ export class Slice {
 }
 
 export interface Work {
+  /** It is a tenant's read, whose slices must hardly delay other tenants. */
+  readonly isBrief?: boolean;
   run(slice: Slice): Progress;
   /** Brings the next values into the page cache; `done` in a later event. */
   fetch(done: () => void): void;
@@ -75,21 +77,25 @@ export function tryNow(work: Work): boolean {
 export function runAsJob(jobs: Jobs, priority: JobPriority, work: Work, done: () => void): Pending {
   let isFetching = false;
   let isCancelled = false;
-  const job: Job = jobs.start(priority, (pastBudget) => {
-    if (isFetching) return 'wait';
-    const progress = work.run(new Slice(pastBudget));
-    if (progress === 'done') {
-      done();
-      return 'done';
-    }
-    if (progress === 'again') return 'again';
-    isFetching = true;
-    work.fetch(() => {
-      isFetching = false;
-      if (!isCancelled) job.wake();
-    });
-    return 'wait';
-  });
+  const job: Job = jobs.start(
+    priority,
+    (pastBudget) => {
+      if (isFetching) return 'wait';
+      const progress = work.run(new Slice(pastBudget));
+      if (progress === 'done') {
+        done();
+        return 'done';
+      }
+      if (progress === 'again') return 'again';
+      isFetching = true;
+      work.fetch(() => {
+        isFetching = false;
+        if (!isCancelled) job.wake();
+      });
+      return 'wait';
+    },
+    work.isBrief,
+  );
   return {
     cancel(): void {
       isCancelled = true;

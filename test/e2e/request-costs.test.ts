@@ -2,6 +2,7 @@
 // heap is measured as the growth of the process's peak resident size.
 
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import http2 from 'node:http2';
@@ -280,4 +281,37 @@ test('puts with ignore_value are charged the size of the stored value', async (t
   for (const client of [root, b]) await client.kv.put('k', 'v');
   assert.deepEqual((await root.rpc.maintenance.alarm()).alarms, []);
   assert.ok((await root.rpc.maintenance.status()).dbSize < 32 * MIB);
+});
+
+test('concurrent ranges that cannot be streamed are not all built at once', async (t) => {
+  const { member, a, tokenOf, growthMib, openUnread } = await start(t);
+  // Responses copy values of this size, and only refer to larger ones.
+  for (let i = 0; i < 60; i++) {
+    const then = times(300, (j) => put(`k${i}/${j}`, randomBytes(3500)));
+    await a.kv.txn({ then });
+  }
+  const send = await openUnread('a');
+  const byValue = pb.encodeRangeRequest(pb.newRangeRequest({ ...ALL, sortTarget: 4, limit: 1 }));
+  const headers = { authorization: await tokenOf('a') };
+  const body = JSON.stringify({ key: btoa('k'), range_end: btoa('l') });
+  const mib = await growthMib(async () => {
+    const sorted = await Promise.all(
+      times(3, () => once(send(RANGE, byValue).resume(), 'trailers')),
+    );
+    assert.deepEqual(
+      sorted.map(([one]) => one['grpc-status']),
+      times(3, () => '0'),
+    );
+    const list = async () => {
+      const response = await fetch(`${member.clientUrl}/v3/kv/range`, {
+        method: 'POST',
+        headers,
+        body,
+      });
+      assert.equal(response.status, 200);
+      await response.body?.cancel();
+    };
+    await Promise.all(times(16, list));
+  });
+  assert.ok(mib < 500, `grew by ${mib} MiB`);
 });

@@ -56,7 +56,7 @@ import {
   txnAttributes,
   writeTraced,
 } from './traced-work.js';
-import { discardedError, LargeReads, responseOfWrite } from './txn-responses.js';
+import { discardedError, LargeReads, responseOfWrite } from './large-responses.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
 
@@ -122,17 +122,27 @@ class KvService {
   private readRange(request: RangeRequest, call: ServerCall, sinceUs: number): void {
     const { store } = this.server.state;
     const { times } = this.server.requests;
+    const { largeReads } = this;
     if (!call.hasRoom() && !call.hasRoom(store.recordBytes(request))) {
+      largeReads.release(call);
       call.whenRoom(() => this.readRange(request, call, times.nowUs()));
       return;
     }
     const who = this.readerOfKeys(request, call);
     if (who === undefined) {
+      largeReads.release(call);
       times.ended(RequestKind.range, false, sinceUs);
       return;
     }
     const beganUs = times.nowUs();
+    const isSingle = request.rangeEnd === '' && call.space === undefined;
+    const attempt = isSingle ? undefined : largeReads.begin(call);
     const respond = (result: RangeAnswer | EtcdError): void => {
+      largeReads.release(call);
+      if (!isEtcdError(result) && result.isDiscarded) {
+        attempt?.retryOrFail(() => this.readRange(request, call, sinceUs));
+        return;
+      }
       times.rangeRead(!isEtcdError(result), beganUs);
       times.ended(RequestKind.range, !isEtcdError(result), sinceUs);
       if (hasAged(this.server, who)) {
@@ -146,9 +156,9 @@ class KvService {
       }
     };
     const headBytes = call.acceptsTail ? RANGE_HEAD_BYTES : undefined;
-    const work = store.range(request, respond, headBytes, call.space);
+    const work = store.range(request, respond, headBytes, attempt);
     if (work !== undefined) {
-      goOnIfRoom(call, work, () => this.readRange(request, call, times.nowUs()));
+      largeReads.goOnIfRoom(call, work, () => this.readRange(request, call, times.nowUs()));
     }
   }
 
@@ -338,12 +348,7 @@ class KvService {
       else answer(call, encodeTxnResponse(result, this.server.header(result.revision), this.arena));
     };
     const work = state.store.readOnlyTxn(request, respond, attempt);
-    if (work === undefined) return;
-    const cancel = (): void => {
-      work.cancel();
-      largeReads.release(call);
-    };
-    goOnIfRoom(call, { cancel }, again);
+    if (work !== undefined) largeReads.goOnIfRoom(call, work, again);
   }
 
   private afterBarrier(isLocal: boolean, call: ServerCall, run: () => void): void {

@@ -1,8 +1,10 @@
-// Bounds the responses of transactions, whose operations can read the same records thousands of times.
+// Bounds the responses that are built whole. Above all, the operations of a transaction can read the
+// same records thousands of times.
 //
-// - No response exceeds TXN_RESPONSE_BYTES_MAX plus its largest operation.
-// - Read-only transactions run side by side, so only one at a time may exceed RANGE_HEAD_BYTES. The
-//   others discard their work at that size, and start again one after the other.
+// - No Txn response exceeds TXN_RESPONSE_BYTES_MAX plus its largest operation.
+// - Reads run side by side, so only one at a time may hold more than RANGE_HEAD_BYTES. That includes
+//   ranges that cannot be streamed, such as those of the gateway. The others discard their work at
+//   that size, and start again one after the other.
 // - A committed transaction must be applied in full, as on every other member. If its response is
 //   too large, also counting those that its client has not read, only the response is discarded.
 
@@ -15,6 +17,7 @@ import {
 import type { ResponseOptions, TxnResult } from '../../mvcc/answers.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { MemberView } from '../server-views.js';
+import { goOnIfRoom } from './answers.js';
 
 const LIMIT = `${TXN_RESPONSE_BYTES_MAX / 1_048_576} MiB`;
 const ADVICE = 'read the keys with separate Range requests';
@@ -40,7 +43,7 @@ export function discardedError({ revision, succeeded }: TxnResult): EtcdError {
   );
 }
 
-/** One attempt at a read-only transaction. */
+/** One attempt at a read. */
 export interface ReadAttempt extends ResponseOptions {
   /** After the response was discarded: fails the call, or runs `again` when it may be large. */
   retryOrFail(again: () => void): void;
@@ -73,6 +76,14 @@ export class LargeReads {
         else this.waiting.set(call, again);
       },
     };
+  }
+
+  goOnIfRoom(call: ServerCall, work: { cancel(): void }, again: () => void): void {
+    const cancel = (): void => {
+      work.cancel();
+      this.release(call);
+    };
+    goOnIfRoom(call, { cancel }, again);
   }
 
   /** Passes the permission to exceed RANGE_HEAD_BYTES on, if this call has it. */
