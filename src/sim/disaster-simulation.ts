@@ -57,7 +57,7 @@ class DisasterSimulation {
   async run(): Promise<SimulationResult> {
     const result = await this.cluster.simulate(() => this.script());
     const operations = this.cluster.writes;
-    return { ...result, seam: 'backup', operations, faults: FAULTS, watched: 0 };
+    return { ...result, seam: 'disasters', operations, faults: FAULTS, watched: 0 };
   }
 
   private below(end: number): number {

@@ -55,6 +55,7 @@ export interface SimulationResult {
     | 'tenants'
     | 'scaling'
     | 'backup'
+    | 'disasters'
     | 'migration';
   /** undefined: every promise was kept. */
   readonly failure: string | undefined;

@@ -106,6 +106,18 @@ scenario(
   },
 );
 
+scenario(
+  'retention keeps a clock marker as long as the changes that it concerns',
+  async (cluster) => {
+    cluster.clockErrorsMs.set('m1', -DAY_MS);
+    await cluster.begin(1, { snapshotIntervalMs: 10_000, retentionMs: 40_000 });
+    cluster.clockErrorsMs.clear();
+    const timeMs = cluster.wallMs;
+    await cluster.write('v', 17, 5000);
+    await assert.rejects(cluster.restore({ timeMs }), /clock jumped/);
+  },
+);
+
 scenario('times that a restarted member has dated out of order are an error', async (cluster) => {
   await cluster.begin(1);
   await cluster.write('first');

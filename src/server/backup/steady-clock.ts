@@ -53,8 +53,8 @@ export class SteadyClock {
       const untilMs = nowMs + BACKUP_CLOCK_HOLD_MS;
       this.jump ??= { step: this.report(offsetMs, untilMs), untilMs };
       if (nowMs < this.jump.untilMs) return Math.floor(nowMs + this.offsetMs);
-      const hasMovedAgain = Math.abs(offsetMs - this.offsetMs - this.jump.step.byMs) >= JUMP_MS_MIN;
-      if (hasMovedAgain) this.report(offsetMs, nowMs);
+      // Retention removes the first report before the last change that the old offset has dated.
+      this.report(offsetMs, nowMs);
       this.adoptedMs = nowMs;
     } else if (this.jump !== undefined) this.onReturn(this.jump.step);
     this.offsetMs = offsetMs;
