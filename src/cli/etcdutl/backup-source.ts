@@ -25,8 +25,6 @@ export async function withArchive<Result>(
   use: (archive: Archive, histories: readonly History[]) => Promise<Result>,
   timeline: string = flags.text('timeline'),
 ): Promise<Result> {
-  if (flags.isGiven('timeline') && flags.text('timeline') === '')
-    throw badArguments('--timeline is empty; give a number or ID from backup list');
   const backups = createNodeBackups();
   const progress = new Progress('backup');
   const keyFile = flags.text('backup-key-file');
