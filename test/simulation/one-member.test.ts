@@ -180,7 +180,11 @@ test('a change that never reaches the database', () => {
   };
   // Whoever comes first: a start, a reader, or a watcher who is told what is left.
   const says = /^(rule 4|a hash|a read|range failed|watcher \d: behind)/;
-  assert.match(failureOf({ booted }), says);
+  // In some seeds the member's own boot check comes first, which says nothing about the checkers.
+  const failures = failuresOf({ booted });
+  let failure = failures.next().value;
+  while (/^it does not start: .* are missing$/.test(failure)) failure = failures.next().value;
+  assert.match(failure ?? 'none found', says);
 });
 
 test('a compaction that takes too much', () => {
