@@ -44,7 +44,7 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^u\d may not, and does/,
-    seed: 7,
+    seed: 8,
   },
   {
     name: 'a login with a password that was changed meanwhile',
@@ -101,7 +101,7 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(entry \d+ changes keys, and there is no space|the alarms behind|the users or alarms)/,
-    seed: 5,
+    seed: 11,
   },
   {
     name: 'a start forgets an alarm',
@@ -115,6 +115,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(entry \d+ changes keys, and there is no space|the alarms behind|the users or alarms)/,
-    seed: 58,
+    seed: 65,
   },
 ];

@@ -91,7 +91,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^leader completeness/,
-    seed: 11,
+    seed: 15,
   },
   {
     name: 'entries of an earlier term commit by counting',
@@ -105,7 +105,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ leads .* by counting$/,
-    seed: 41,
+    seed: 47,
   },
   {
     name: 'a heartbeat commits what does not match',
@@ -175,7 +175,7 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^an answer is older/,
-    seed: 32,
+    seed: 37,
   },
   {
     name: 'a follower reads before it has applied',

@@ -131,7 +131,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: behind .* came/,
-    seed: 19,
+    seed: 25,
   },
   {
     name: 'a slow reader loses events',
@@ -206,7 +206,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(read what was compacted|a write answers what it cannot)/,
-    seed: 1,
+    seed: 2,
   },
   {
     name: 'a restart goes back behind a compaction',
@@ -316,7 +316,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(two writes have one revision|an answer is older)/,
-    seed: 15,
+    seed: 20,
   },
   {
     name: 'nobody hears of a failing disk behind a snapshot',
@@ -436,7 +436,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ sends a snapshot of entry/,
-    seed: 114,
+    seed: 121,
   },
   {
     name: 'an older snapshot is recorded behind a received one',
@@ -450,7 +450,7 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 5: snapshot \d+ is recorded behind/,
-    seed: 17,
+    seed: 35,
   },
   {
     name: 'a new member that died early is refused for ever',
@@ -471,6 +471,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^it does not start: member [0-9a-f]+ has already been bootstrapped/,
-    seed: 41,
+    seed: 43,
   },
 ];
