@@ -5,7 +5,7 @@
 // for each machine, with how often it was left out meanwhile.
 // Source: etcd server/embed/config_logging.go.
 
-import { REFUSAL_REPORT_MS, REFUSALS_KNOWN_MAX } from '../base/limits.js';
+import { ThrottledLog } from '../base/throttled-log.js';
 import type { LogFields, Logger } from '../base/log.js';
 import type { Address, Clock } from '../host/host.js';
 import type { PortTls } from '../rpc/port-sharing.js';
@@ -42,39 +42,19 @@ export function securePort(options: SecurePortOptions): PortTls {
   };
 }
 
-interface Refusal {
-  readonly toldAtUs: number;
-  leftOut: number;
-}
-
 class Refusals {
-  private readonly clock: SecurePortOptions['clock'];
-  private readonly log: Logger;
+  private readonly log: ThrottledLog;
   private readonly message: string;
-  /** By machine and reason, those told last behind. */
-  private readonly known = new Map<string, Refusal>();
 
   constructor({ clock, log, endpoint }: SecurePortOptions) {
-    this.clock = clock;
-    this.log = log;
+    this.log = new ThrottledLog(log, clock);
     this.message = `rejected connection on ${endpoint} endpoint`;
   }
 
   tell(peer: Peer, error: string): void {
     const { address } = peer;
-    const key = `${address.kind === 'tcp' ? address.host : ''} ${error}`;
-    const former = this.known.get(key);
-    const nowUs = this.clock.monotonicUs();
-    if (former !== undefined && nowUs - former.toldAtUs < REFUSAL_REPORT_MS * 1000) {
-      former.leftOut += 1;
-      return;
-    }
-    this.known.delete(key);
-    this.known.set(key, { toldAtUs: nowUs, leftOut: 0 });
-    if (this.known.size > REFUSALS_KNOWN_MAX) this.known.delete([...this.known.keys()][0] ?? '');
-    const leftOut = former?.leftOut ?? 0;
-    const fields = { ...peerFields(peer), error, ...(leftOut > 0 && { 'left-out': leftOut }) };
-    this.log.warn(this.message, fields);
+    const source = `${address.kind === 'tcp' ? address.host : ''} ${error}`;
+    this.log.write({ message: this.message, source }, () => ({ ...peerFields(peer), error }));
   }
 }
 

@@ -1,6 +1,7 @@
 // This member as its connections to the others need it: who it is, and what they all run on.
 
 import type { Logger } from '../base/log.js';
+import type { ThrottledLog } from '../base/throttled-log.js';
 import { hex } from '../base/units.js';
 import { SERVER_VERSION, versionText } from '../base/version.js';
 import type { Clock, Timers } from '../host/host.js';
@@ -21,6 +22,8 @@ export interface StreamSilence {
 export interface LocalMember {
   readonly host: PeerHost;
   readonly log: Logger;
+  /** For failures that recur with every retry. */
+  readonly throttledLog: ThrottledLog;
   readonly metrics: PeerMetrics;
   readonly clock: Clock;
   readonly timers: Timers;

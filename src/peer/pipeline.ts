@@ -12,6 +12,7 @@ import type { HttpHeader } from '../rpc/http/http-exchange.js';
 import { encodeMessage, type Message } from '../wire/gen/raftpb.js';
 import { identityHeaders, type LocalMember } from './local-member.js';
 import { placeOf } from './peer-url.js';
+import { logRejection } from './rejection-log.js';
 import type { RemoteMember } from './stream-reader.js';
 
 const ANSWER_BYTES_MAX = 65_536;
@@ -62,11 +63,17 @@ export class Pipeline {
       this.underWay.delete(post);
       const reason = failureOf(url, error, response);
       if (reason === undefined) this.remote.figures.sentBytes.value += body.length;
+      else if (response !== undefined) this.rejected(url, response);
       this.answered(url, reason);
       const next = this.waiting.shift();
       if (next !== undefined) this.post(next);
     });
     this.underWay.add(post);
+  }
+
+  private rejected(url: string, { status, headers, body }: HttpResponse): void {
+    const details = { status, body: latin1(body), clusterId: headers.get('x-etcd-cluster-id') };
+    logRejection(this.local, { request: 'post', peer: this.remote.id, url, ...details });
   }
 
   private answered(url: string, reason: string | undefined): void {

@@ -50,7 +50,13 @@ export class Prober {
   private ask(): void {
     const { client, clock } = this.local;
     const place = placeOf(this.remote.urls.current());
-    if (place === undefined) return;
+    if (place === undefined) {
+      this.tell(
+        'prober detected unhealthy status',
+        `invalid peer URL ${this.remote.urls.current()}`,
+      );
+      return;
+    }
     this.probe?.cancel();
     const request = { ...place, method: 'GET', target: '/raft/probing', headers: [] };
     const limits = { timeoutMs: PEER_STREAM_SILENCE_MS, bodyBytesMax: ANSWER_BYTES_MAX };

@@ -28,6 +28,7 @@ import { readMessage } from './message-frames.js';
 import { countSnapshot } from './metrics.js';
 import { isPeerUrl } from './peer-url.js';
 import type { SnapshotTarget } from './ports.js';
+import { logRejectedRequest } from './rejection-log.js';
 import { type Refusal, SnapshotIntake } from './snapshot-intake.js';
 import { APPEND_STREAM, MESSAGE_STREAM } from './stream-kinds.js';
 import type { Transport } from './transport.js';
@@ -72,6 +73,7 @@ export class RaftHandler {
       if (body === 'aborted') return;
       const refusal = body === 'too-large' ? READING : this.takeMessage(body);
       const isUnread = refusal === READING || refusal === UNMARSHALLING;
+      if (isUnread) logRejectedRequest(this.local, exchange, refusal.words);
       if (figures !== undefined && isUnread) figures.receivedFailures.value += 1;
       else if (figures !== undefined) figures.receivedBytes.value += body.length;
       this.answer(exchange, refusal);
@@ -105,8 +107,10 @@ export class RaftHandler {
   private admit(exchange: HttpExchange): boolean {
     if (isOtherMethod(exchange, 'POST')) return false;
     const refusal = this.senderRefusal(exchange) ?? this.meetSender(exchange);
-    if (refusal !== undefined) this.answer(exchange, refusal);
-    return refusal === undefined;
+    if (refusal === undefined) return true;
+    logRejectedRequest(this.local, exchange, refusal.words);
+    this.answer(exchange, refusal);
+    return false;
   }
 
   private answer(exchange: HttpExchange, refusal: Refusal | undefined): void {
@@ -133,6 +137,7 @@ export class RaftHandler {
     if (isOtherMethod(exchange, 'GET')) return;
     const refusal = this.senderRefusal(exchange) ?? this.streamRefusal(exchange);
     if (refusal !== undefined) {
+      logRejectedRequest(this.local, exchange, refusal.words);
       refuse(exchange, refusal, headers);
       return;
     }

@@ -6,6 +6,7 @@
 
 import type { Logger } from '../base/log.js';
 import { HTTP1_IDLE_CONNECTIONS_MAX } from '../base/limits.js';
+import { ThrottledLog } from '../base/throttled-log.js';
 import type { Host } from '../host/host.js';
 import { HttpClient, type HttpClientOptions } from '../rpc/http/http-client.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
@@ -54,7 +55,8 @@ export class RaftHttp {
     const { log, metrics, silence, advertisePeerUrls: peerUrls } = this.options;
     const { clock, timers } = this.options.host;
     const { client } = this;
-    const local = { host, log, metrics, clock, timers, client, silence, peerUrls };
+    const throttledLog = new ThrottledLog(log, clock);
+    const local = { host, log, throttledLog, metrics, clock, timers, client, silence, peerUrls };
     const transport = new Transport(local);
     this.handler = new RaftHandler(local, transport);
     return transport;

@@ -16,6 +16,7 @@ import { identityHeaders, type LocalMember } from './local-member.js';
 import type { PeerFigures } from './metrics.js';
 import type { PeerStatus } from './peer-status.js';
 import { placeOf, type UrlPicker } from './peer-url.js';
+import { logRejection } from './rejection-log.js';
 import type { FrameReader, StreamKind } from './stream-kinds.js';
 
 export interface RemoteMember {
@@ -80,6 +81,7 @@ class Dialled implements HttpStreamEvents {
   /** 0 until the answer has begun. */
   private status = 0;
   private refusal = '';
+  private clusterId: string | undefined = undefined;
   private isOver = false;
 
   constructor(local: LocalMember, remote: RemoteMember, kind: StreamKind, over: () => void) {
@@ -119,6 +121,7 @@ class Dialled implements HttpStreamEvents {
   onHead(status: number, headers: Http1Headers): void {
     this.heardAtUs = this.local.clock.monotonicUs();
     this.status = status;
+    this.clusterId = headers.get('x-etcd-cluster-id');
     if (status !== 200) return;
     const version = parseVersion(headers.get('x-server-version') ?? '2.0.0');
     if (version === undefined || compareVersions(version, OLDEST_VERSION) < 0) {
@@ -148,6 +151,17 @@ class Dialled implements HttpStreamEvents {
   }
 
   onDone(error: NetworkError | undefined): void {
+    const { remote, url, status, clusterId, refusal: body } = this;
+    if (status !== 0 && status !== 200 && !this.isOver) {
+      logRejection(this.local, {
+        request: 'stream',
+        peer: remote.id,
+        url,
+        status,
+        body,
+        clusterId,
+      });
+    }
     if (this.status === GONE && !this.isOver) this.local.host.onRemoved();
     this.end(this.status === 200 || error !== undefined ? error?.message : this.refused());
   }

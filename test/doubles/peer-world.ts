@@ -42,7 +42,7 @@ export class PeerWorld {
 
 export class PeerMember implements PeerHost {
   readonly localId: bigint;
-  readonly clusterId = CLUSTER;
+  clusterId = CLUSTER;
   readonly name: string;
   readonly lines: string[] = [];
   private readonly registry = new Registry();
