@@ -4,6 +4,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { HostLimits } from '../host.js';
+import { cgroupMemoryLimitBytes } from './cgroup-memory.js';
 import { socketsOpen } from './socket-count.js';
 import { totalmem } from 'node:os';
 
@@ -20,7 +21,7 @@ function createLimits(): HostLimits {
   // Node raises the soft limit to the hard one when it starts; this is the result.
   const openFilesMax = (): number => {
     if (process.platform === 'win32') return WINDOWS_HANDLES_MAX;
-    const text = readLimits();
+    const text = readText('/proc/self/limits');
     if (text !== '') return openFilesFrom(text);
     shellLimit ??= askShell();
     return shellLimit;
@@ -43,9 +44,10 @@ function askShell(): number {
   }
 }
 
-/** The memory of the machine, or of the container if that is less. */
+/** The memory of the machine, or of the process's cgroups if that is less. */
 export function memoryLimitBytes(): number {
-  return Math.min(totalmem(), process.constrainedMemory?.() || Number.POSITIVE_INFINITY);
+  const own = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
+  return Math.min(totalmem(), own, cgroupMemoryLimitBytes(readText));
 }
 
 export function openFilesFrom(text: string): number {
@@ -62,9 +64,9 @@ export function softLimit(text: string, name: string): number | undefined {
   return soft === 'unlimited' ? Number.POSITIVE_INFINITY : soft === undefined ? soft : Number(soft);
 }
 
-function readLimits(): string {
+function readText(path: string): string {
   try {
-    return readFileSync('/proc/self/limits', 'latin1');
+    return readFileSync(path, 'latin1');
   } catch (error) {
     if (error instanceof Error) return '';
     throw error;

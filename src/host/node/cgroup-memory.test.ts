@@ -1,0 +1,38 @@
+// Memory limits in the layouts of cgroup v1 and v2, on a host and in a container.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { cgroupMemoryLimitBytes } from './cgroup-memory.js';
+
+const V2 = '35 24 0:30 / /cg rw,nosuid shared:9 - cgroup2 cgroup2 rw,nsdelegate\n';
+const v1 = (root: string): string =>
+  `40 35 0:33 ${root} /cg/cpu rw - cgroup cgroup rw,cpu\n` +
+  `41 35 0:34 ${root} /cg/memory rw - cgroup cgroup rw,memory\n${V2}`;
+
+function limit(cgroup: string, mountinfo: string, files: Record<string, string>): number {
+  const all = { '/proc/self/cgroup': cgroup, '/proc/self/mountinfo': mountinfo, ...files };
+  return cgroupMemoryLimitBytes((path) => all[path] ?? '');
+}
+
+test('v2: the lowest limit of the cgroup and its ancestors', () => {
+  const files = { '/cg/a/b/c/memory.max': 'max\n', '/cg/a/b/memory.max': '900\n' };
+  assert.equal(limit('0::/a/b/c\n', V2, files), 900);
+  assert.equal(limit('0::/a/b/c\n', V2, { ...files, '/cg/a/memory.high': '700\n' }), 700);
+  assert.equal(limit('0::/a/other\n', V2, files), Number.POSITIVE_INFINITY);
+  assert.equal(limit('0::/\n', V2, { '/cg/memory.max': '500\n' }), 500);
+});
+
+test('v1: the hierarchical limit, also where the mount starts at the cgroup', () => {
+  const stat = 'cache 1\nhierarchical_memory_limit 800\nhierarchical_memsw_limit 5\n';
+  const groups = '5:cpu:/x\n4:memory:/a/b\n0::/\n';
+  assert.equal(limit(groups, v1('/'), { '/cg/memory/a/b/memory.stat': stat }), 800);
+  assert.equal(limit(groups, v1('/a/b'), { '/cg/memory/memory.stat': stat }), 800);
+  assert.equal(
+    limit(groups, v1('/z'), { '/cg/memory/memory.stat': stat }),
+    Number.POSITIVE_INFINITY,
+  );
+});
+
+test('no cgroups, no limit', () => {
+  assert.equal(limit('', '', {}), Number.POSITIVE_INFINITY);
+});
