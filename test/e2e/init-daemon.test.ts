@@ -1,88 +1,77 @@
-// What a service manager is told at $NOTIFY_SOCKET, by systemd-notify and, where there is none, by
-// perl. The manager is a perl program here, as Node cannot listen there either.
+// What a service manager receives at $NOTIFY_SOCKET, and from which process. The manager is a Python
+// program here, because Node cannot listen on a Unix datagram socket.
 
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { eventually } from '../interop/eventually.js';
 import { temporaryFolder } from '../interop/folders.js';
 import { OUR_ETCD } from './built-server.js';
 import { MemberProcess } from './member-process.js';
 
-const LISTEN = `use Socket; $| = 1; socket(my $in, PF_UNIX, SOCK_DGRAM, 0) or die;
-bind($in, sockaddr_un($ARGV[0])) or die; print "open\\n";
-while (defined recv($in, my $text, 4096, 0)) { print "$text\\n" }`;
+const LISTEN = `import socket, struct, sys
+manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+manager.setsockopt(socket.SOL_SOCKET, socket.SO_PASSCRED, 1)
+manager.bind(sys.argv[1].replace('@', '\\0'))
+print('open', flush=True)
+while True:
+  text, control, _, _ = manager.recvmsg(4096, socket.CMSG_SPACE(12))
+  print(text.decode(), 'from', struct.unpack('3i', control[0][2])[0], flush=True)`;
 
-/** All that is sent to a socket; `until` resolves when a line was among it. */
-class Manager {
-  readonly socket: string;
-  private said = '';
-  private waiting: (() => void) | undefined;
+const options = { skip: process.platform !== 'linux' && 'systemd runs on Linux', timeout: 60_000 };
 
-  constructor(t: TestContext) {
-    this.socket = join(temporaryFolder(t, 'notify'), 'socket');
-    const child = spawn('perl', ['-e', LISTEN, this.socket], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    t.after(() => child.kill());
-    child.stdout.on('data', (piece: Buffer) => {
-      this.said += piece.toString('utf8');
-      this.waiting?.();
-    });
-  }
-
-  async until(line: string): Promise<void> {
-    while (!this.said.split('\n').includes(line)) {
-      await new Promise<void>((resolve) => {
-        this.waiting = resolve;
-      });
-    }
-  }
-}
-
-/** A folder with these programs only. */
-function pathWith(t: TestContext, programs: readonly string[]): string {
+/** A folder with Node, flock and `program` only. */
+function pathWith(t: TestContext, program: string): string {
   const folder = join(temporaryFolder(t, 'path'), 'bin');
   mkdirSync(folder);
-  for (const name of programs) {
-    const { stdout } = spawnSync('which', [name], { encoding: 'utf8' });
-    assert.notEqual(stdout, '', `${name} is needed`);
-    symlinkSync(stdout.trim(), join(folder, name));
+  const output = (...args: string[]): string => String(execFileSync(args[0], args.slice(1))).trim();
+  for (const name of ['node', 'flock', program]) {
+    // A version manager's python3 is a script that needs the rest of the PATH.
+    const python = ['python3', '-c', 'import sys; print(sys.executable)'];
+    symlinkSync(output(...(name === 'python3' ? python : ['which', name])), join(folder, name));
   }
   return folder;
 }
 
-async function startAndStop(t: TestContext, env: Readonly<Record<string, string>>): Promise<void> {
-  const manager = new Manager(t);
-  await manager.until('open');
-  const dataDir = join(temporaryFolder(t, 'told'), 'data');
-  const member = new MemberProcess({
-    binary: OUR_ETCD,
-    dataDir,
-    env: { ...env, NOTIFY_SOCKET: manager.socket },
+async function startNotifying(t: TestContext, program: string, prefix = '') {
+  const folder = temporaryFolder(t, 'notify');
+  const socket = prefix + join(folder, 'socket');
+  const manager = spawn('python3', ['-c', LISTEN, socket], {
+    stdio: ['ignore', 'pipe', 'inherit'],
   });
+  t.after(() => manager.kill());
+  let received = '';
+  manager.stdout.on('data', (text) => {
+    received += text;
+  });
+  const until = async (pattern: RegExp): Promise<string> => {
+    await eventually(() => assert.match(received, pattern));
+    return pattern.exec(received)[1];
+  };
+  await until(/open/);
+  const env = { PATH: pathWith(t, program), NOTIFY_SOCKET: socket };
+  const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data'), env });
   t.after(() => member.kill9());
   await member.start();
-  await manager.until('READY=1');
-  const stopped = member.stop();
-  await manager.until('STOPPING=1');
-  assert.deepEqual(await stopped, { code: null, signal: 'SIGTERM' });
-  assert.doesNotMatch(member.logText, /failed to notify/);
+  return { member, until };
 }
 
-const hasNotify = spawnSync('systemd-notify', ['--version']).status === 0;
-const timeout = 30_000;
+for (const program of ['perl', 'python3']) {
+  for (const prefix of ['', '@']) {
+    test(`with ${program}, the main process notifies ${prefix}socket`, options, async (t) => {
+      const { member, until } = await startNotifying(t, program, prefix);
+      const pid = String(member.pid);
+      assert.equal(await until(/READY=1 from (\d+)\n/), pid);
+      assert.deepEqual(await member.stop(), { code: null, signal: 'SIGTERM' });
+      assert.equal(await until(/STOPPING=1 from (\d+)\n/), pid);
+      assert.doesNotMatch(member.logText, /(failed to|cannot) notify/);
+    });
+  }
+}
 
-test('by systemd-notify', { timeout, skip: !hasNotify && 'there is none' }, (t) => {
-  return startAndStop(t, {});
-});
-
-test('by perl', { timeout }, (t) => {
-  return startAndStop(t, { PATH: pathWith(t, ['node', 'perl', 'flock']) });
-});
-
-test('nobody listens: the member serves all the same, and says so', async (t) => {
+test('nothing listens: the member serves, and logs the error', options, async (t) => {
   const dataDir = join(temporaryFolder(t, 'untold'), 'data');
   const env = { NOTIFY_SOCKET: '/none/notify' };
   const member = new MemberProcess({ binary: OUR_ETCD, dataDir, env });

@@ -13,7 +13,7 @@ import type { Tracing } from '../../rpc/call-trace.js';
 import { endBy } from '../command/signals.js';
 import { readFile } from './config-file.js';
 import { type Configuration, configure } from './configuration.js';
-import { tellInitDaemon } from '../command/init-daemon.js';
+import { InitDaemon } from '../command/init-daemon.js';
 import { processView } from '../command/process-view.js';
 import type { Settings } from '../../config/settings.js';
 import { logReady, logStart } from './start-log.js';
@@ -44,6 +44,7 @@ async function main(): Promise<void> {
 function serve({ settings, program, log }: Start): void {
   tuneV8();
   logStart(log, settings);
+  const initDaemon = new InitDaemon(log);
   // The host is first: the border's errors have somewhere to go before anything can throw.
   const host = createNodeHost({
     onFatal: (thrown) => member.crash(asError(thrown)),
@@ -69,7 +70,7 @@ function serve({ settings, program, log }: Start): void {
     },
     ready: () => {
       logReady(log, settings, member.server?.localId ?? 0n);
-      tellInitDaemon(log, 'READY=1');
+      initDaemon.ready();
     },
     failed: (message, isFlagError) => {
       // etcd's words for whatever keeps a member from starting, from where it calls startEtcd.
@@ -86,7 +87,7 @@ function serve({ settings, program, log }: Start): void {
     // Not an error: whoever restarts what has failed must let this one rest.
     removed: () => endTracing(tracing, () => process.exit(0)),
   });
-  onSignals(log, settings, { member, tracing, audit });
+  onSignals(log, settings, { member, tracing, audit, initDaemon });
   member.start();
 }
 
@@ -105,6 +106,7 @@ function openAudit(log: ServerLog, settings: AuditSettings): AuditFile {
 
 interface Running {
   readonly audit: AuditFile | undefined;
+  readonly initDaemon: InitDaemon;
   readonly member: Member;
   readonly tracing: Tracing | undefined;
 }
@@ -115,7 +117,8 @@ function endTracing(tracing: Tracing | undefined, done: () => void): void {
 }
 
 /** A stop by a signal ends the process by that signal, as the real server does. */
-function onSignals(log: ServerLog, settings: Settings, { member, tracing, audit }: Running): void {
+function onSignals(log: ServerLog, settings: Settings, running: Running): void {
+  const { member, tracing, audit, initDaemon } = running;
   const names = { SIGTERM: 'terminated', SIGINT: 'interrupt' } as const;
   const { name, dataDir, advertisePeerUrls, advertiseClientUrls } = settings.member;
   const closing = {
@@ -133,7 +136,7 @@ function onSignals(log: ServerLog, settings: Settings, { member, tracing, audit 
       stopping = true;
       log.info('received signal; shutting down', { signal: names[signal] });
       log.info('closing etcd server', closing);
-      tellInitDaemon(log, 'STOPPING=1');
+      initDaemon.stopping();
       member.stop(() => {
         audit?.flush();
         log.info('closed etcd server', closing);

@@ -14,7 +14,7 @@ import { bindError } from '../../rpc/bind-error.js';
 import { ExitCode } from '../command/failure.js';
 import { quote } from '../command/go-text.js';
 import { aborted, endBy, untilSignal } from '../command/signals.js';
-import { tellInitDaemon } from '../command/init-daemon.js';
+import { InitDaemon } from '../command/init-daemon.js';
 import { type Call, refuse } from './call.js';
 import { discoverMembers } from './discovery.js';
 import { type Place, placeIn } from './place.js';
@@ -50,7 +50,7 @@ export async function startGateway(call: Call): Promise<void> {
       else reject(refuse(call.errors, bindError(error, address).message));
     });
   });
-  tellInitDaemon(log, 'READY=1');
+  new InitDaemon(log).ready();
   const signal = untilSignal();
   await aborted(signal);
   endBy(signal.reason);

@@ -13,7 +13,7 @@ import { ExitCode } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
 import { quote } from '../command/go-text.js';
 import { aborted, endBy, untilSignal } from '../command/signals.js';
-import { tellInitDaemon } from '../command/init-daemon.js';
+import { InitDaemon } from '../command/init-daemon.js';
 import { processView } from '../command/process-view.js';
 import { type Call, refuse } from './call.js';
 import { discoverMembers, urlsOf } from './discovery.js';
@@ -59,10 +59,11 @@ export async function startGrpcProxy(call: Call): Promise<void> {
     });
   });
   log.info('started gRPC proxy', { address: flags.text('listen-addr') });
-  tellInitDaemon(log, 'READY=1');
+  const initDaemon = new InitDaemon(log);
+  initDaemon.ready();
   const signal = untilSignal();
   await aborted(signal);
-  tellInitDaemon(log, 'STOPPING=1');
+  initDaemon.stopping();
   await new Promise<void>((done) => proxy.stop(done));
   endBy(signal.reason);
 }
