@@ -1,5 +1,6 @@
 // Gives the programs the signal defaults of a Go program. The launchers load this file first, so
 // that the defaults also apply while the program itself is loading.
+const { existsSync } = require('node:fs');
 const { isatty } = require('node:tty');
 
 const ignore = () => undefined;
@@ -14,4 +15,25 @@ if (process.platform !== 'win32') {
   // only), so a process in that state ignores SIGHUP.
   const streams = process.platform === 'linux' ? [0, 1, 2] : [1, 2];
   if (!streams.some(isatty)) process.on('SIGHUP', ignore);
+}
+
+/** process.exit waits for the thread pool, which may be blocked on a pipe or an unreachable disk. */
+function exitNow(status) {
+  if (existsSync('/bin/sh')) process.execve?.('/bin/sh', ['sh', '-c', `exit ${status}`], {});
+  process.exit(status);
+}
+
+// The kernel drops a signal for which the first process of a container has no handler. This listener
+// runs before those of the program, and exits with the shell's status for the signal if there are none.
+if (process.pid === 1) {
+  for (const [signal, number] of Object.entries({
+    SIGHUP: 1,
+    SIGINT: 2,
+    SIGQUIT: 3,
+    SIGTERM: 15,
+  })) {
+    process.on(signal, () => {
+      if (process.listenerCount(signal) === 1) exitNow(128 + number);
+    });
+  }
 }

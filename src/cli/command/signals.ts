@@ -19,11 +19,11 @@ export function aborted(...signals: readonly AbortSignal[]): Promise<void> {
   });
 }
 
-/** Ends the program as the signal would have, for who waits for it. */
-export function endBy(signal: NodeJS.Signals): void {
+/** Ends the program by the signal, or with `exitCode` where a signal cannot end it. */
+export function endBy(signal: NodeJS.Signals, exitCode = 0): void {
   // As the first process of a container a signal without a handler would have no effect.
   // Windows has no exit by signal, and would report a clean stop as exit code 1.
-  if (process.pid === 1 || process.platform === 'win32') process.exit(0);
+  if (process.pid === 1 || process.platform === 'win32') process.exit(exitCode);
   process.removeAllListeners(signal);
   process.kill(process.pid, signal);
 }

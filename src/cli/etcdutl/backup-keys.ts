@@ -1,7 +1,7 @@
 // Reads a key range from a backup for `etcdctl rollback`, through a temporary database.
 
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BackupError } from '../../host/object-store.js';
 import { rebuild } from '../../restore/replay.js';
@@ -59,7 +59,7 @@ async function withTemporaryFolder<Result>(
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   const interrupt = (signal: NodeJS.Signals): void => {
     remove();
-    endBy(signal);
+    endBy(signal, 128 + constants.signals[signal]);
   };
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   try {
