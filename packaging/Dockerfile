@@ -1,26 +1,42 @@
-# docker build -f packaging/Dockerfile -t etcd-ts .
-# docker run -p 2379:2379 -v etcd:/var/lib/etcd etcd-ts
+# The container image. It has the user, paths and working directory of Go etcd's image.
+# See docs/CONTAINERS.md.
 #
-# With other flags: docker run … etcd-ts etcd --name a --data-dir /var/lib/etcd/data …
+#   docker build -f packaging/Dockerfile -t etcd-ts .
+#   docker build -f packaging/Dockerfile -t etcd-ts:nonroot --target nonroot .
 
-FROM node:22-slim AS build
+ARG BASE=docker.io/library/node:24-slim
+
+FROM ${BASE} AS build
 WORKDIR /build
 COPY . .
-RUN npm ci --ignore-scripts --no-audit --no-fund && node tools/build.mjs
+RUN npm ci --ignore-scripts --no-audit --no-fund \
+  && mkdir -p dist/test dist/bench /opt/etcd/dist /opt/etcd/node_modules \
+  && node tools/build.mjs \
+  && rm -rf dist/bin/*.map dist/bin/console \
+  && mv bin package.json LICENSE packaging/image/* /opt/etcd/ \
+  && mv dist/bin /opt/etcd/dist/ \
+  && mv node_modules/bcryptjs node_modules/jose node_modules/yaml /opt/etcd/node_modules/ \
+  && chmod -R a+rX /opt/etcd \
+  && rm -rf /build/*
 
-FROM node:22-slim
-COPY --from=build /build/bin /opt/etcd/bin
-COPY --from=build /build/dist/bin /opt/etcd/dist/bin
-COPY --from=build /build/node_modules/bcryptjs /opt/etcd/node_modules/bcryptjs
-COPY --from=build /build/node_modules/jose /opt/etcd/node_modules/jose
-COPY --from=build /build/node_modules/yaml /opt/etcd/node_modules/yaml
-COPY --from=build /build/package.json /build/LICENSE /opt/etcd/
+FROM ${BASE} AS root
+COPY --from=build /opt/etcd /opt/etcd
+# A new volume inherits this owner and mode. User 1000 and group 0 can write to it, so root needs no
+# capability.
 RUN ln -s /opt/etcd/bin/etcd /opt/etcd/bin/etcdctl /opt/etcd/bin/etcdutl /usr/local/bin/ \
-  && install -d -m 700 -o 1000 -g 1000 /var/lib/etcd
-USER 1000:1000
+  && install -d /var/etcd \
+  && install -d -m 770 -o 1000 -g 0 /var/lib/etcd
+ENV ETCDTS_DATA_ROOT=/var/lib/etcd ETCDTS_HEALTH_SOCKET=true
 WORKDIR /var/lib/etcd
 VOLUME /var/lib/etcd
 EXPOSE 2379 2380
-HEALTHCHECK --interval=10s --timeout=5s --start-period=60s \
-  CMD node -e "fetch('http://127.0.0.1:2379/livez').then((a) => process.exit(a.ok ? 0 : 1), () => process.exit(1))"
-CMD ["etcd", "--data-dir=/var/lib/etcd/data", "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://localhost:2379"]
+HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["node", "/opt/etcd/health-check.cjs"]
+# The base image's entry point would pass an unknown command to Node.
+ENTRYPOINT []
+CMD ["/bin/sh", "/opt/etcd/default-command.sh"]
+
+FROM root AS nonroot
+USER 1000:1000
+
+# The last stage is the default target.
+FROM root

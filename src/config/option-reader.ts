@@ -19,6 +19,10 @@ export class OptionReader {
     this.isFile = isFile;
   }
 
+  with(name: string, value: string): OptionReader {
+    return new OptionReader(new Map([...this.values, [name, value]]), this.isFile);
+  }
+
   isGiven(name: string): boolean {
     return this.values.has(name);
   }

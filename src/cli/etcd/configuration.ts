@@ -9,6 +9,7 @@
 import type { Logger } from '../../base/log.js';
 import { quote, systemWords } from '../command/go-text.js';
 import { readConfig } from './config-file.js';
+import { chooseDataDirectory, DATA_ROOT_VARIABLE } from './data-directory.js';
 import { readEnvironment, type Variables, variableOf } from './environment.js';
 import { type FlagRefusal, parseFlags } from './flags.js';
 import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js';
@@ -141,6 +142,9 @@ function decide(
   for (const { name } of OPTIONS) warnOfStrayCharacters(early, name, read.text(name));
   const missed = missedDataDirectory(around, read);
   if (missed !== undefined) return refuse(around, early, missed);
+  const directory = chooseDataDirectory(read, around.environment[DATA_ROOT_VARIABLE]);
+  if (directory !== undefined && 'error' in directory)
+    return refuse(around, early, directory.error);
   const logging = logSettings(read);
   const log = typeof logging === 'string' ? logging : around.openLog(logging);
   if (typeof log === 'string') return refuse(around, early, log);
@@ -153,7 +157,8 @@ function decide(
   if (complaint !== undefined) return refuse(around, log, complaint);
   log.info('Running: ', { args: maskArguments(around.args) });
   // What etcd finds out when it starts is told in the words for a failed start.
-  const settings = startComplaint(read, log) ?? settle(read);
+  const settings =
+    startComplaint(read, log) ?? settle(directory ? read.with('data-dir', directory.path) : read);
   if (typeof settings !== 'string') {
     return { kind: 'start', settings, program: programSettings(read), log };
   }

@@ -1,0 +1,59 @@
+// Which data directory the server opens below the root that the image and the systemd unit set.
+
+import assert from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { tell } from '../../../test/doubles/told-server.js';
+import { temporaryFolder } from '../../../test/interop/folders.js';
+
+const BOTH = /^found data in "R\/default.etcd" and "R\/data"; set --data-dir/;
+const beside = (empty: string, full: string): RegExp =>
+  new RegExp(`^data directory "${empty}" has no data, but there is data in "${full}"; set`);
+
+/** The folders that hold data, the flags, and the directory or the error. R is the root. */
+const ROWS: readonly [data: string[], args: string[], expected: string | RegExp][] = [
+  [[], [], 'R/default.etcd'],
+  [[], ['--name=a'], 'R/a.etcd'],
+  [['default.etcd'], [], 'R/default.etcd'],
+  [['a.etcd', 'b.etcd'], ['--name=b'], 'R/b.etcd'],
+  [['data'], ['--name=a'], 'R/data'],
+  [['default'], [], 'R/default'],
+  [['.'], [], 'R'],
+  [['default.etcd', 'data'], [], BOTH],
+  [['default.etcd', 'data'], ['--data-dir=R/data'], 'R/data'],
+  [['a.etcd'], [], beside('R/default.etcd', 'R/a.etcd')],
+  [['elsewhere'], [], beside('R/default.etcd', 'R/elsewhere')],
+  [['data'], ['--data-dir=R'], beside('R', 'R/data')],
+  [['data'], ['--data-dir=R/default/'], beside('R/default', 'R/data')],
+  [['data'], ['--data-dir=R/default.etcd'], beside('R/default.etcd', 'R/data')],
+  [['a.etcd'], ['--data-dir=R/default'], beside('R/default', 'R/a.etcd')],
+  [['default'], ['--data-dir=R/data'], beside('R/data', 'R/default')],
+  [['.'], ['--data-dir=R/data'], beside('R/data', 'R')],
+  [['data'], ['--data-dir=R/new'], 'R/new'],
+  [['a.etcd'], ['--name=b', '--data-dir=R/b.etcd'], 'R/b.etcd'],
+  // Installing Debian's package starts a member there, which many setups then abandon.
+  [['default'], ['--data-dir=R'], 'R'],
+];
+
+for (const [data, args, expected] of ROWS) {
+  test(`data in [${data}], flags [${args}]`, async (t) => {
+    const root = temporaryFolder(t, 'root');
+    for (const folder of data) mkdirSync(join(root, folder, 'member'), { recursive: true });
+    const before = process.cwd();
+    t.after(() => process.chdir(before));
+    // The working directories of the image and of the unit.
+    for (const cwd of [root, '/']) {
+      process.chdir(cwd);
+      const flags = args.map((arg) => arg.replace('R', root));
+      const { settings, words } = await tell(flags, { ETCDTS_DATA_ROOT: root });
+      const result = (settings?.member.dataDir ?? words).replaceAll(root, 'R');
+      if (typeof expected === 'string') assert.equal(result, expected);
+      else assert.match(result, expected);
+    }
+  });
+}
+
+test('without a root, the default is that of Go etcd', async () => {
+  assert.equal((await tell([])).settings?.member.dataDir, 'default.etcd');
+});

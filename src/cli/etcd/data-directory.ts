@@ -1,0 +1,90 @@
+// Keeps a member from starting empty beside its data after a change of image or systemd unit.
+//
+// Each package of etcd has its own default below /var/lib/etcd. The etcd-ts image and unit therefore set
+// ETCDTS_DATA_ROOT instead of a data directory, and the server opens the default that holds data.
+
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { OptionReader } from '../../config/option-reader.js';
+import { quote } from '../command/go-text.js';
+
+export const DATA_ROOT_VARIABLE = 'ETCDTS_DATA_ROOT';
+const STANDARD_ROOT = '/var/lib/etcd';
+/** The default of the image, unit and chart of etcd-ts 0.2.0. */
+const OWN_DEFAULT = 'data';
+const CHOOSE = 'set --data-dir (ETCD_DATA_DIR) to the one to open';
+
+/** Undefined keeps the configured directory. */
+export type DataDirectoryChoice =
+  | { readonly path: string }
+  | { readonly error: string }
+  | undefined;
+
+export function chooseDataDirectory(
+  read: OptionReader,
+  root: string | undefined,
+): DataDirectoryChoice {
+  const name = `${read.text('name')}.etcd`;
+  const given = read.text('data-dir');
+  if (given !== '') return checkGiven(resolve(given), resolve(root || STANDARD_ROOT), name);
+  return root ? search(resolve(root), name) : undefined;
+}
+
+function search(root: string, name: string): DataDirectoryChoice {
+  // The defaults of Go etcd's images, etcd-ts 0.2.0, Debian's unit and etcd's own unit.
+  const defaults = [name, `/${name}`, OWN_DEFAULT, 'default', '.'].map((one) => resolve(root, one));
+  const found = [...new Set([resolve(name), ...defaults])].filter(mayHoldData);
+  if (found.length > 1) return { error: `found data in ${listOf(found)}; ${CHOOSE}` };
+  if (found[0] !== undefined) return { path: found[0] };
+  // systemd starts a service in /.
+  const path = resolve('.') === '/' && !existsSync(name) ? resolve(root, name) : resolve(name);
+  const others = subdirectories(root).filter((folder) => memberState(folder) === 'present');
+  return others.length === 0 ? { path } : emptyBeside(path, others);
+}
+
+/** Checks a package's default against those that the etcd-ts image and unit may have used. */
+function checkGiven(given: string, root: string, name: string): DataDirectoryChoice {
+  const [own, debian] = [join(root, OWN_DEFAULT), join(root, 'default')];
+  if (![root, own, debian, join(root, name)].includes(given) || mayHoldData(given))
+    return undefined;
+  // Members that share a directory have one NAME.etcd each.
+  const named = given.endsWith('.etcd') ? [] : subdirectories(root).filter(isNamedDefault);
+  const found = [...(given === own ? [root, debian] : [own]), ...named].filter(mayHoldData);
+  return found.length === 0 ? undefined : emptyBeside(given, found);
+}
+
+function isNamedDefault(path: string): boolean {
+  return path.endsWith('.etcd');
+}
+
+function emptyBeside(path: string, others: readonly string[]): DataDirectoryChoice {
+  const problem = `data directory ${quote(path)} has no data, but there is data in ${listOf(others)}`;
+  const consent = `create the directory ${quote(join(path, 'member'))} to start empty`;
+  return { error: `${problem}; ${CHOOSE}, or ${consent}` };
+}
+
+/** A directory that this user cannot read counts, so that opening it reports the permission error. */
+function mayHoldData(folder: string): boolean {
+  return memberState(folder) !== 'absent';
+}
+
+function memberState(folder: string): 'present' | 'absent' | 'unknown' {
+  try {
+    return statSync(join(folder, 'member')).isDirectory() ? 'present' : 'absent';
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return code === 'ENOENT' || code === 'ENOTDIR' ? 'absent' : 'unknown';
+  }
+}
+
+function subdirectories(root: string): string[] {
+  try {
+    return readdirSync(root).map((name) => join(root, name));
+  } catch {
+    return [];
+  }
+}
+
+function listOf(paths: readonly string[]): string {
+  return paths.map((path) => quote(path)).join(' and ');
+}
