@@ -31,6 +31,7 @@ function writtenBy(operations: readonly RequestOp[]): Written | undefined {
   for (const { requestDeleteRange: request } of operations) {
     if (request !== undefined) deletes.push(intervalOf(request.key, request.rangeEnd));
   }
+  merge(deletes);
   const puts = nestedPuts(operations, deletes);
   if (puts === undefined) return undefined;
   for (const { requestPut: request } of operations) {
@@ -66,13 +67,33 @@ function nestedPuts(
       puts.add(key);
     }
     for (const range of [...success.deletes, ...failure.deletes]) deletes.push(range);
+    if (success.deletes.length + failure.deletes.length > 0) merge(deletes);
   }
   return puts;
 }
 
+/** Makes the intervals sorted and disjoint: a nested transaction can have 100,000 deletes and puts. */
+function merge(intervals: Interval[]): void {
+  if (intervals.length < 2) return;
+  intervals.sort((a, b) => (a.from < b.from ? -1 : a.from > b.from ? 1 : 0));
+  let last = 0;
+  for (const interval of intervals) {
+    const { from, end } = intervals[last];
+    if (interval.end <= interval.from || interval.end <= end) continue;
+    if (interval.from <= end) intervals[last] = { from, end: interval.end };
+    else intervals[++last] = interval;
+  }
+  intervals.length = last + 1;
+}
+
 function covers(deletes: readonly Interval[], key: string): boolean {
-  for (const interval of deletes) if (interval.from <= key && key < interval.end) return true;
-  return false;
+  let low = 0;
+  for (let high = deletes.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if (deletes[middle].from <= key) low = middle + 1;
+    else high = middle;
+  }
+  return low > 0 && key < deletes[low - 1].end;
 }
 
 /** A single key is the interval up to its direct successor; "\0" as end covers nothing here. */

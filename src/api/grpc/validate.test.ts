@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../base/errors.js';
+import { createPrng } from '../../host/prng.js';
 import {
   newCompare,
   newDeleteRangeRequest,
@@ -82,4 +83,41 @@ test('keys written twice in one branch', () => {
     const refusal = validateTxn(newTxnRequest({ success }), 128);
     assert.equal(refusal, isDouble ? Errors.duplicateKey : undefined, name);
   }
+});
+
+test('a put conflicts with exactly the deletes that cover it, in any order and nesting', () => {
+  const random = createPrng(1);
+  const letter = () => 'abcdefgh'[random.below(8)];
+  for (let round = 0; round < 3000; round++) {
+    const ranges = Array.from({ length: 1 + random.below(5) }, () => [
+      letter(),
+      ['', '\0', letter(), letter()][random.below(4)],
+    ]);
+    const key = letter();
+    const deletes = ranges.map(([from, end]) =>
+      random.below(2) ? del(from, end) : txn([del(from, end)]),
+    );
+    const isCovered = ranges.some(([from, end]) =>
+      end === '' ? key === from : from <= key && key < end,
+    );
+    const refusal = validateTxn(newTxnRequest({ success: [...deletes, put(key)] }), 128);
+    assert.equal(
+      refusal,
+      isCovered ? Errors.duplicateKey : undefined,
+      JSON.stringify([key, ranges]),
+    );
+  }
+});
+
+test('checking 64,000 puts against 64,000 deletes does not compare every pair', () => {
+  let count = 0;
+  const nested = (depth, make) =>
+    depth === 0
+      ? make(`k${count++}`)
+      : txn(Array.from({ length: 40 }, () => nested(depth - 1, make)));
+  const request = newTxnRequest({ success: [nested(3, del), nested(3, put)] });
+  const before = process.cpuUsage();
+  assert.equal(validateTxn(request, 128), undefined);
+  // Every pair would take about a minute.
+  assert.ok(process.cpuUsage(before).user < 10e6);
 });
