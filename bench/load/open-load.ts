@@ -259,6 +259,10 @@ export class OpenLoad {
     return this.connections.reduce((sum, one) => sum + one.open, 0);
   }
 
+  sendOne(): void {
+    this.connections[0]?.add(1, performance.now());
+  }
+
   close(): void {
     clearInterval(this.timer);
     for (const one of this.connections) one.close();

@@ -86,7 +86,7 @@ function serveNoise(url: string): void {
   });
 }
 
-/** Returns one phase, which resolves to its number of lists. Responses are read without decoding. */
+/** Returns one phase, which resolves to its number of lists. Lists are read as raw frames. */
 async function openLister(url: string): Promise<() => Promise<number>> {
   const client = connect(url, 'lister');
   const { token } = await client.rpc.auth.authenticate({ name: 'lister', password: 'lister' });
@@ -101,19 +101,27 @@ async function openLister(url: string): Promise<() => Promise<number>> {
   const watch = open('/etcdserverpb.Watch/Watch');
   watch.on('close', () => assert.fail('the watch stream has ended'));
   for (let i = 0; i < WATCHERS; i++) watch.write(create);
-  const all = framed(pb.encodeRangeRequest(pb.newRangeRequest({ key: '\0', rangeEnd: '\0' })));
+  let count = 0;
+  const answered = (code: number): void => {
+    assert.equal(code, Code.ok);
+    count++;
+  };
+  const message = pb.encodeRangeRequest(pb.newRangeRequest({ key: '\0', rangeEnd: '\0' }));
+  const lists = new OpenLoad(Number(new URL(url).port), {
+    connections: 1,
+    perSecond: 0,
+    request: { path: '/etcdserverpb.KV/Range', message, token },
+    tally: { answered, lost: assert.fail },
+  });
   return async () => {
+    count = 0;
     const writes = sendAt(
       WATCHED_RPS,
       isOver,
       async () => void (await client.kv.put('watched', VALUE)),
     );
-    let count = 0;
-    for (const startMs = performance.now(); !isOver(performance.now() - startMs); count++) {
-      const listed = once(open('/etcdserverpb.KV/Range').end(all), 'trailers');
-      const [[trailers]] = await Promise.all([listed, sleep(Number(flags['list-ms']))]);
-      assert.equal(trailers['grpc-status'], '0');
-    }
+    await sendAt(1000 / Number(flags['list-ms']), isOver, async () => lists.sendOne());
+    while (lists.open > 0) await sleep(10);
     await writes;
     return count;
   };

@@ -415,6 +415,8 @@ export const REQUESTS_RESUMED_PER_TURN = 256;
 export const HTTP2_WRITE_BYTES_PER_TURN = 1_048_576;
 /** Payloads up to here are copied beside their frame header: cheaper than one more buffer. */
 export const HTTP2_COPIED_BYTES_MAX = 4096;
+/** No part of a chunk up to this size is passed to the socket by reference. */
+export const HTTP2_COPIED_CHUNK_BYTES_MAX = 16_384;
 /** Output buffers that all connections of a server fill in turn. */
 export const OUTPUT_SLAB_BYTES = 65_536;
 /** Empty output buffers kept for reuse. */
@@ -632,16 +634,21 @@ export const MVCC_VALUES_AT_ONCE = 32;
 /** Values that a job has brought into the page cache together. */
 export const MVCC_FETCH_VALUES = 256;
 export const MVCC_FETCH_BYTES = 8 * 1_048_576;
+/** Range operations of a nested transaction, times the keys in the store: seconds to apply. */
+export const TXN_SCANNED_KEYS_MAX = 50_000_000;
 /** A Range response may hold this much memory. The rest is read as the client consumes it. */
 export const RANGE_HEAD_BYTES = 16 * 1_048_576;
 export const RANGE_TAIL_PAGE_BYTES = 1_048_576;
+/** For a tenant, whose lists must not cause full collections, because those delay other tenants. */
+export const TENANT_RANGE_HEAD_BYTES = 262_144;
+export const TENANT_RANGE_PAGE_BYTES = 65_536;
 /** The records in a Txn response, without those of its largest operation: a Range has no limit. */
 export const TXN_RESPONSE_BYTES_MAX = 256 * 1_048_576;
 /** A writing Txn may return this much even if its client has not read earlier responses. */
 export const TXN_RESPONSE_GRANTED_BYTES = 4 * 1_048_576;
 /** Larger messages are sent uncompressed, because gzip needs them whole and blocks the event loop. */
 export const GZIP_MESSAGE_BYTES_MAX = 2 * 1_048_576;
-/** Each tail holds 4 bytes per key while its client reads. Later responses are buffered whole. */
+/** For each tenant, and for all other users. A tail holds 4 bytes per key. Later responses are buffered whole. */
 export const RANGE_TAILS_MAX = 16;
 /** Pages with overflow (large values) that stay in the page cache: how many, and their bytes. */
 export const BIG_PAGES_MAX = 256;

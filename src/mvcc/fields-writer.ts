@@ -10,6 +10,7 @@ import { writeLatin1 } from '../base/bytes.js';
 import type { KeySpace } from '../base/key-space.js';
 import { sizeBlock, sizeVarint, writeVarint } from '../wire/varint.js';
 import { type KeyValueFields, writeNumbers } from './key-value.js';
+import type { PageBuffers } from './page-buffers.js';
 import { keptStart, sizeLease, writeKeyHead, writeLease } from './record-translation.js';
 import type { KeyId, KeyIndex } from './index/key-index.js';
 
@@ -25,6 +26,9 @@ export class FieldsWriter {
   sizeBytes = 0;
   /** Fields still to come, this one included; only sizes the chunks. */
   fieldsLeft = 1;
+
+  /** Replaces the arena. */
+  buffers: PageBuffers | undefined;
 
   readonly space: KeySpace | undefined;
   private readonly tag: number;
@@ -145,7 +149,9 @@ export class FieldsWriter {
 
   private openChunk(fieldBytes: number): Uint8Array {
     if (this.chunk !== undefined) this.closeChunk(this.chunk);
-    this.chunk = this.arena.take(Math.max(fieldBytes, this.plannedBytes(fieldBytes)));
+    this.chunk =
+      this.buffers?.take(fieldBytes) ??
+      this.arena.take(Math.max(fieldBytes, this.plannedBytes(fieldBytes)));
     this.start = 0;
     this.used = 0;
     return this.chunk;

@@ -25,7 +25,7 @@ function filledWorld() {
   return world;
 }
 
-function rangeWithTail(world, more = {}, onStart = () => {}) {
+function rangeWithTail(world, more = {}, onStart = () => {}, space = undefined) {
   const request = newRangeRequest({ key: 'k', rangeEnd: 'l', ...more });
   const chunks = [];
   const client = { isReading: false };
@@ -38,7 +38,7 @@ function rangeWithTail(world, more = {}, onStart = () => {}) {
       });
       done(answer);
     };
-    world.store.range(request, onResult, HEAD_BYTES);
+    world.store.range(request, onResult, HEAD_BYTES, { space });
     onStart();
   });
   return { result, client, received: () => Buffer.from(concatBytes(chunks)) };
@@ -139,4 +139,25 @@ test('tails are limited, and a cancelled one frees its place and its revision', 
   overwriteAll(world);
   world.compact(world.store.currentRevision);
   for (const { result, received } of open) assert.equal(received().length, result.kvsBytes);
+});
+
+test("a tenant's tails leave places for others, and a list needs only a few buffers", () => {
+  const world = new MvccWorld(boltBackends(), { lookUs: 500 });
+  for (let i = 0; i < 4000; i++) world.put(`k${i}`, 'v'.repeat(1000));
+  const space = { prefix: '', lease: (id) => id };
+  const open = Array.from({ length: RANGE_TAILS_MAX }, () =>
+    rangeWithTail(world, {}, undefined, space),
+  );
+  assert.equal(rangeWithTail(world, {}, undefined, space).result.tail, undefined);
+  assert.notEqual(rangeWithTail(world).result.tail, undefined);
+  const { tail } = open[0].result;
+  const buffers = new Set();
+  tail.attach((page) => {
+    tail.reclaim(0);
+    for (const chunk of page) buffers.add(chunk.buffer);
+    return true;
+  });
+  tail.resume();
+  world.time.settle();
+  assert.ok(buffers.size > 0 && buffers.size <= 10, `${buffers.size} buffers`);
 });

@@ -4,7 +4,8 @@
 // keeps the revision pinned until the tail ends. A slow client must not delay a compaction or a
 // received snapshot: when either is waiting, the remaining pages are read at once and buffered.
 
-import { RANGE_TAIL_PAGE_BYTES } from '../base/limits.js';
+import { RANGE_TAIL_PAGE_BYTES, TENANT_RANGE_PAGE_BYTES } from '../base/limits.js';
+import { PageBuffers } from './page-buffers.js';
 import type { RangeWork } from './range.js';
 import type { Pending } from './work.js';
 
@@ -25,6 +26,7 @@ export class RangeTail implements Pending {
   readonly sizeBytes: number;
   private readonly work: RangeWork;
   private readonly ports: RangeTailPorts;
+  private readonly buffers: PageBuffers | undefined;
   private sink: PageSink | undefined;
   private reading: Pending | undefined;
   private isReading = false;
@@ -34,6 +36,7 @@ export class RangeTail implements Pending {
     this.sizeBytes = work.tailBytes;
     this.work = work;
     this.ports = ports;
+    this.buffers = work.isBrief ? new PageBuffers() : undefined;
   }
 
   /** The tail starts paused. */
@@ -45,9 +48,14 @@ export class RangeTail implements Pending {
   resume(): void {
     if (this.isOver || this.isReading) return;
     this.isReading = true;
-    this.work.openPage(Number.POSITIVE_INFINITY, RANGE_TAIL_PAGE_BYTES);
+    const pageBytes = this.work.isBrief ? TENANT_RANGE_PAGE_BYTES : RANGE_TAIL_PAGE_BYTES;
+    this.work.openPage(Number.POSITIVE_INFINITY, pageBytes, this.buffers);
     // A page that is read at once may already have started the next one.
     this.reading = this.ports.read(this.work, () => this.onPage()) ?? this.reading;
+  }
+
+  reclaim(queuedBytes: number): void {
+    this.buffers?.reclaim(queuedBytes);
   }
 
   cancel(): void {
@@ -59,7 +67,9 @@ export class RangeTail implements Pending {
 
   private onPage(): void {
     this.isReading = false;
-    const wantsMore = this.sink?.(this.work.result().kvs);
+    const { kvs, kvsBytes } = this.work.result();
+    const wantsMore = this.sink?.(kvs);
+    this.buffers?.endPage(kvsBytes);
     if (!this.work.hasMore) this.cancel();
     else if (wantsMore || this.ports.isUrgent()) this.resume();
   }

@@ -33,6 +33,7 @@ import { FieldsWriter } from './fields-writer.js';
 import type { KeyId, KeyIndex } from './index/key-index.js';
 import type { KeyValueFields } from './key-value.js';
 import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
+import type { PageBuffers } from './page-buffers.js';
 import { savedBytes } from './record-translation.js';
 import { SlicedSort } from './sliced-sort.js';
 import { type Progress, type Slice, VISITS_PER_VALUE, type Work } from './work.js';
@@ -290,12 +291,13 @@ export class RangeWork implements Work {
    * Goes on with the next `rowsMax` rows as an answer of their own; also before the first run.
    * Between two pages nothing is pinned: the caller sees to it that the revision is still readable.
    */
-  openPage(rowsMax: number, bytesMax = Number.POSITIVE_INFINITY): void {
+  openPage(rowsMax: number, bytesMax = Number.POSITIVE_INFINITY, buffers?: PageBuffers): void {
     this.pageBytesMax = bytesMax;
     this.pageEnd = this.next + rowsMax;
     if (this.phase !== 'end') return;
     this.phase = 'write';
     this.writer = new FieldsWriter(this.view.tag, this.source.answers, this.view.space);
+    this.writer.buffers = buffers;
   }
 
   /** The last key of an answer in key order, '' if it has none; a stream goes on behind it. */

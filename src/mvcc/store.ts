@@ -87,7 +87,7 @@ export class Store {
   private writer: Writer | undefined;
   /** Works that go on in later turns. */
   private readonly pending = new Set<Pending>();
-  private readonly tails = new Set<RangeTail>();
+  private readonly tails = new Map<RangeTail, KeySpace | undefined>();
   private isClosed = false;
   private successor: Store | undefined;
   private whenUnused: (() => void) | undefined;
@@ -173,7 +173,12 @@ export class Store {
     headBytes?: number,
     response?: ResponseOptions,
   ): Pending | undefined {
-    const mayHaveTail = this.tails.size < RANGE_TAILS_MAX;
+    let tailCount = 0;
+    if (request.rangeEnd !== '') {
+      for (const space of this.tails.values())
+        if (space?.prefix === response?.space?.prefix) tailCount++;
+    }
+    const mayHaveTail = tailCount < RANGE_TAILS_MAX;
     return this.rangeCounted(request, true, done, mayHaveTail ? headBytes : undefined, response);
   }
 
@@ -342,12 +347,12 @@ export class Store {
     return this.read(work, revision, () => {
       if (work.isDiscarded) done({ ...work.result(), isDiscarded: true }, '');
       else if (work.tailBytes > 0)
-        done({ ...work.result(), tail: this.openTail(work, revision) }, '');
+        done({ ...work.result(), tail: this.openTail(work, revision, view.space) }, '');
       else done(work.result(), counts ? '' : work.lastKey());
     });
   }
 
-  private openTail(work: RangeWork, revision: Revision): RangeTail {
+  private openTail(work: RangeWork, revision: Revision, space?: KeySpace): RangeTail {
     const pin = this.pins.hold(revision);
     const tail = new RangeTail(work, {
       read: (page, done) => this.read(page, revision, done),
@@ -358,7 +363,7 @@ export class Store {
         this.endIfUnused();
       },
     });
-    this.tails.add(tail);
+    this.tails.set(tail, space);
     return tail;
   }
 
@@ -519,7 +524,7 @@ export class Store {
     backend.put('meta', 'scheduledCompactRev', encodeRevision(revision));
     backend.commit(() => undefined);
     this.compactions.add({ revision, previous, isPreviousFinished }, whenFinished);
-    for (const tail of this.tails) tail.resume();
+    for (const tail of this.tails.keys()) tail.resume();
   }
 
   /**
@@ -531,7 +536,7 @@ export class Store {
     this.successor = successor;
     this.whenUnused = unused;
     this.compactions.moveTo(successor.compactions);
-    for (const tail of this.tails) tail.resume();
+    for (const tail of this.tails.keys()) tail.resume();
     this.endIfUnused();
   }
 
@@ -552,7 +557,7 @@ export class Store {
   close(): void {
     this.isClosed = true;
     this.compactions.close();
-    for (const pending of [...this.pending, ...this.tails]) pending.cancel();
+    for (const pending of [...this.pending, ...this.tails.keys()]) pending.cancel();
   }
 }
 

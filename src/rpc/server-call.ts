@@ -32,6 +32,8 @@ export interface ResponseTail {
   /** Starts paused. `write` returns false to ask for a pause until `resume`. */
   attach(write: (chunks: readonly Uint8Array[]) => boolean): void;
   resume(): void;
+  /** Allows the reuse of all pages before the one being written, except their last `queuedBytes`. */
+  reclaim(queuedBytes: number): void;
   cancel(): void;
 }
 

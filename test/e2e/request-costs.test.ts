@@ -158,6 +158,41 @@ test("a tenant's large list is streamed, and its large deletion is not decoded",
   }
 });
 
+test("a tenant's streamed list is intact at any reading speed, although its buffers are reused", async (t) => {
+  const { a, openUnread } = await start(t);
+  const values = times(6000, (i) => randomBytes(i % 500 === 0 ? 20_000 + i : i % 1500));
+  for (let first = 0; first < values.length; first += 500) {
+    const then = times(500, (i) => put(`k${10_000 + first + i}`, values[first + i]));
+    await a.kv.txn({ then });
+  }
+  const open = await openUnread('a');
+  const list = async (pauseEvery: number) => {
+    const chunks = [];
+    for await (const chunk of open(RANGE, pb.encodeRangeRequest(pb.newRangeRequest(ALL)))) {
+      if (chunks.push(chunk) % pauseEvery === 0) await sleep(5);
+    }
+    const { kvs } = pb.decodeRangeResponse(Buffer.concat(chunks).subarray(5));
+    assert.equal(kvs.length, values.length);
+    assert.ok(values.every((value, i) => value.equals(kvs[i].value)));
+  };
+  await Promise.all([3, 20, 1e9].map(list));
+});
+
+test('a nested transaction that could scan the keys thousands of times is refused', async (t) => {
+  const { root, a } = await start(t);
+  await fill(a, 30_000, 1);
+  const nested = (count: number, inner: pb.TxnRequest) => txnOf(count, { requestTxn: inner });
+  const compare = times(100, () => pb.newCompare({ ...ALL, result: 1, version: 0 }));
+  const scans = [txnOf(100, read({ ...ALL, countOnly: true })), pb.newTxnRequest({ compare })];
+  for (const inner of scans) {
+    for (const client of [root, a]) {
+      await assert.rejects(client.rpc.kv.txn(nested(21, inner)), /has 2100 operations .* is 2000;/);
+    }
+    await a.rpc.kv.txn(nested(1, inner));
+  }
+  await a.rpc.kv.txn(nested(21, txnOf(100, read({ key: 'k1' }))));
+});
+
 test('a transaction that reads one value thousands of times gets a clear error', async (t) => {
   const { member, root, a, call, growthMib, tokenOf } = await start(t);
   const nested = txnOf(64, { requestTxn: txnOf(63, read({ key: 'k0' })) });

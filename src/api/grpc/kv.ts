@@ -9,7 +9,7 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
 import { fail } from '../../base/assert.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
-import { RANGE_HEAD_BYTES } from '../../base/limits.js';
+import { RANGE_HEAD_BYTES, TENANT_RANGE_HEAD_BYTES } from '../../base/limits.js';
 import type { ResponseOptions, TxnResult } from '../../mvcc/answers.js';
 import { translateRecord } from '../../mvcc/record-translation.js';
 import type { RangeStreamMessage } from '../../mvcc/range-stream.js';
@@ -57,6 +57,7 @@ import {
   writeTraced,
 } from './traced-work.js';
 import { discardedError, LargeReads, responseOfWrite } from './large-responses.js';
+import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
 
@@ -155,7 +156,8 @@ class KvService {
         call.respondChunks(head, result.tail);
       }
     };
-    const headBytes = call.acceptsTail ? RANGE_HEAD_BYTES : undefined;
+    const headMax = call.space === undefined ? RANGE_HEAD_BYTES : TENANT_RANGE_HEAD_BYTES;
+    const headBytes = call.acceptsTail ? headMax : undefined;
     const work = store.range(request, respond, headBytes, attempt);
     if (work !== undefined) {
       largeReads.goOnIfRoom(call, work, () => this.readRange(request, call, times.nowUs()));
@@ -222,7 +224,10 @@ class KvService {
       this.refuseForSpace(call);
       return;
     }
-    const refusal = validateTxn(request, this.server.options.txnOpsMax);
+    const { txnOpsMax } = this.server.options;
+    const refusal =
+      validateTxn(request, txnOpsMax) ??
+      scanRefusal(request, txnOpsMax, this.server.state.store.keysCount);
     if (refusal !== undefined) {
       call.fail(refusal);
       return;

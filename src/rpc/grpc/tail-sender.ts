@@ -27,6 +27,7 @@ export class TailSender implements StreamEvents {
 
   private write(chunks: readonly Uint8Array[]): boolean {
     const { stream } = this;
+    this.tail.reclaim(stream.queuedBytes);
     for (const chunk of chunks) stream.sendExpected(chunk);
     if (stream.expectedBytes === 0) stream.end(this.trailers);
     return !stream.isFull();

@@ -17,6 +17,7 @@ import { writeLatin1 } from '../../base/bytes.js';
 import {
   HTTP2_CONTROL_BYTES_MAX,
   HTTP2_COPIED_BYTES_MAX,
+  HTTP2_COPIED_CHUNK_BYTES_MAX,
   HTTP2_WRITE_BYTES_PER_TURN,
   STREAM_OUTPUT_LOW_BYTES,
 } from '../../base/limits.js';
@@ -378,7 +379,7 @@ function writePrefix(output: Output, prefix: number, from: number, to: number): 
 function writeChunk(output: Output, chunk: Uint8Array, from: number, to: number): void {
   const length = to - from;
   // Each referenced piece is a separate buffer for the socket, which costs more than a short copy.
-  if (length > HTTP2_COPIED_BYTES_MAX && chunk.length > DEFAULT_FRAME_BYTES_MAX) {
+  if (length > HTTP2_COPIED_BYTES_MAX && chunk.length > HTTP2_COPIED_CHUNK_BYTES_MAX) {
     output.reference(from === 0 && to === chunk.length ? chunk : chunk.subarray(from, to));
     return;
   }
