@@ -12,6 +12,9 @@ export interface SemanticVersion {
 /** The etcd version that this program is compatible with, and tells clients. */
 export const SERVER_VERSION: SemanticVersion = { major: 3, minor: 7, patch: 3 };
 
+/** The release of etcd-ts. A test keeps it equal to the version in package.json. */
+export const RELEASE = '0.3.0';
+
 /** undefined: not `X.Y.Z` (a pre-release suffix is dropped). */
 export function parseVersion(text: string): SemanticVersion | undefined {
   const match = /^(\d{1,9})\.(\d{1,9})\.(\d{1,9})(?:[-+].*)?$/.exec(text);

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { RELEASE } from '../../src/base/version.js';
 import { until } from '../e2e/etcdctl-process.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { OUR_ETCD } from '../interop/oracles.js';
@@ -56,6 +57,11 @@ export const CLUSTER_CASES: Cases = {
     await page.evaluate(`until(() => document.querySelectorAll('.chart canvas').length === 5)`);
     assert.match(await page.read('.chart', 'Database size'), /File [\d.]+ [KM]iB/);
     assert.match(await page.read('.chart', 'Leader changes'), /Changes [1-9]/);
+  },
+
+  async 'Cluster shows the etcd-ts release'({ page }) {
+    await page.go('#cluster');
+    await page.read('td small', `etcd-ts ${RELEASE}`);
   },
 
   async 'every page is accessible, in one theme per run'({ page, hasAuth }) {

@@ -96,7 +96,7 @@ test('--version and --help', async (t) => {
   assert.equal(version.stderr, '');
   assert.match(
     version.stdout,
-    /^etcd Version: 3\.7\.\d+\nGit SHA: .+\nNode Version: .+\nNode OS\/Arch: .+\n$/,
+    /^etcd Version: 3\.7\.\d+\nGit SHA: .+\nNode Version: .+\nNode OS\/Arch: .+\netcd-ts Release: .+\n$/,
   );
   for (const flag of ['--help', '-h']) {
     const help = await runToEnd([flag], { env: CLEAN, cwd });

@@ -84,6 +84,7 @@ test('metrics are those of 3.7.3', { skip: skipWithout(oracles) }, async (t) => 
   await t.test('families, types, labels, bounds, help texts', () => {
     const [real, own] = [familiesOn(theirs.page), familiesOn(ours.page)];
     for (const name of own.keys()) if (name.startsWith('nodejs_')) own.delete(name);
+    assert.ok(own.delete('etcd_server_release'));
     assert.deepEqual(own, real);
   });
 

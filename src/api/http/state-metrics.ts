@@ -6,7 +6,7 @@
 
 import type { Registry } from '../../base/metrics.js';
 import { hex } from '../../base/units.js';
-import { SERVER_VERSION, versionText } from '../../base/version.js';
+import { RELEASE, SERVER_VERSION, versionText } from '../../base/version.js';
 import { type FeatureGate, GATES } from '../../config/feature-gates.js';
 import { AlarmType } from '../../wire/gen/etcdserverpb.js';
 import { alarmName } from './probes.js';
@@ -33,6 +33,11 @@ function sampleMember(registry: Registry, server: MetricsView): void {
       ['server_version'],
     )
     .of(versionText(SERVER_VERSION)).value = 1;
+  registry
+    .gauges('etcd_server_release', "1 for the 'release' label with the running etcd-ts release.", [
+      'release',
+    ])
+    .of(RELEASE).value = 1;
   registry
     .gauges(
       'etcd_server_id',

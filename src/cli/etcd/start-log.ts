@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { LogFields, Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import { hex, type MemberId } from '../../base/units.js';
-import { SERVER_VERSION, versionText } from '../../base/version.js';
+import { RELEASE, SERVER_VERSION, versionText } from '../../base/version.js';
 import { initialClusterText } from '../../cluster/initial-cluster.js';
 import { GATES_STANDARD } from '../../config/feature-gates.js';
 import type { MemberOptions } from '../../config/member-options.js';
@@ -23,6 +23,7 @@ export function logStart(log: Logger, { member, listener, urls }: Settings): voi
   log.info('configuring client listeners', { 'listen-client-urls': clientUrls });
   log.info('starting an etcd server', {
     'etcd-version': versionText(SERVER_VERSION),
+    'etcd-ts-release': RELEASE,
     'node-version': process.version,
     os: process.platform,
     arch: process.arch,

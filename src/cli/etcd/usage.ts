@@ -1,7 +1,7 @@
 // What the server prints about itself: the usage behind a misused command line, in the shape of
 // etcd's, the list of flags from the option table, and the version, whose first line programs read.
 
-import { SERVER_VERSION, versionText } from '../../base/version.js';
+import { RELEASE, SERVER_VERSION, versionText } from '../../base/version.js';
 import { GATES } from '../../config/feature-gates.js';
 import type { OptionRow } from '../../config/option-row.js';
 import { OPTION_GROUPS } from '../../config/options.js';
@@ -30,7 +30,9 @@ export const USAGE = `Usage:
 export function version(): string {
   return (
     `etcd Version: ${versionText(SERVER_VERSION)}\nGit SHA: etcd-ts\n` +
-    `Node Version: ${process.version}\nNode OS/Arch: ${process.platform}/${process.arch}\n`
+    `Node Version: ${process.version}\nNode OS/Arch: ${process.platform}/${process.arch}\n` +
+    // Last, and without the word "Version": scripts take the first line or search for that word.
+    `etcd-ts Release: ${RELEASE}\n`
   );
 }
 

@@ -110,6 +110,16 @@ for (const [name, [changes, expected]] of Object.entries(CASES)) {
   });
 }
 
+test('the versions check names the members of each etcd-ts release', () => {
+  const members = ['0.3.0', '0.4.0', '0.3.0', undefined].map((release, at) => ({
+    ...{ id: `${at}`, name: 'abcd'[at], isLearner: false, isUp: true, status: STATUS },
+    metrics: new Metrics(release ? `etcd_server_release{release="${release}"} 1` : ''),
+  }));
+  const found = diagnose({ nowMs: NOW_MS, members }).find(({ check }) => check === 'versions');
+  assert.equal(found.severity, 'info');
+  assert.equal(found.message, 'Members run 3.7.0. etcd-ts 0.3.0 on a, c. etcd-ts 0.4.0 on b.');
+});
+
 test('a CORRUPT alarm alone is no reason to remove a member', () => {
   const problems = problemsOf([status({ alarms: [{ memberId: 'b', type: 'CORRUPT' }] })]);
   const [{ severity, check, fix, commands }, ...more] = problems;

@@ -135,6 +135,11 @@ export function alarmedIds(members: readonly MemberFacts[], type: string): strin
   return newest?.alarms.flatMap((alarm) => (alarm.type === type ? alarm.memberId : [])) ?? [];
 }
 
+/** Undefined for Go etcd, and for etcd-ts before 0.3.0. */
+export function releaseOf(metrics: Metrics | undefined): string | undefined {
+  return metrics?.active('etcd_server_release')[0]?.release;
+}
+
 /** Unlike the Status RPC, metrics need no login, and a login needs a quorum. */
 export function statusFromMetrics(metrics: Metrics): MemberStatus {
   const value = (name: string): number => metrics.value(`etcd_${name}`) ?? 0;

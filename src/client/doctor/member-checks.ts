@@ -6,6 +6,7 @@ import {
   hasLeader as isLed,
   type MemberFacts,
   type Observation,
+  releaseOf,
 } from './facts.js';
 import { labelOf, notChecked, orPassed } from './wording.js';
 import { jsonTime } from '../../wire/http-text.js';
@@ -133,8 +134,14 @@ function lagText({ lagEntries = 0, metrics }: MemberFacts): string | undefined {
 export function versions({ members }: ClusterFacts): Observation[] {
   const all = members.flatMap(({ status, version }) => status?.version || version || []);
   const distinct = [...new Set(all)].sort();
-  const message = `Members run ${distinct.join(', ')}.`;
-  if (distinct.length === 1) return [{ severity: 'ok', message }];
+  const releases = [...new Set(members.flatMap(({ metrics }) => releaseOf(metrics) ?? []))].sort();
+  const runners = releases.map((release) => {
+    const named = members.filter(({ metrics }) => releaseOf(metrics) === release);
+    const names = named.length === members.length ? ['all'] : named.map(({ name }) => name);
+    return ` etcd-ts ${release} on ${names.join(', ')}.`;
+  });
+  const message = `Members run ${distinct.join(', ')}.${runners.join('')}`;
+  if (distinct.length === 1) return [{ severity: releases.length > 1 ? 'info' : 'ok', message }];
   const minors = new Set(all.map((version) => version.split('.', 2).join('.')));
   const fix = 'Finish the upgrade, one member at a time. To find the older members:';
   return [{ severity: minors.size > 1 ? 'warning' : 'info', message, fix, commands: [STATUS] }];

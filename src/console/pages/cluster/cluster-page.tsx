@@ -1,8 +1,9 @@
 // The Cluster page: every member's role, progress and size, with maintenance and membership actions.
 
 import type { VNode } from 'preact';
+import { releaseOf } from '../../../client/doctor/facts.js';
 import { type Cluster, hexOf, type Member } from '../../data/cluster.js';
-import { lagOf } from '../../data/findings.js';
+import { lagOf, metricsOf } from '../../data/findings.js';
 import { countOf, countText, sizeText } from '../../format/quantities.js';
 import { useApp } from '../../ui/context.js';
 import { Action, Badge, Bar, Card, Page, Table } from '../../ui/controls.js';
@@ -82,6 +83,7 @@ function MemberRow({ cluster, member }: MemberProps): VNode {
   const { status, isReachable, isLearner } = member;
   const { leader } = cluster;
   const lag = lagOf(member, monitor.earlierCluster);
+  const release = releaseOf(metricsOf(member));
   return (
     <tr>
       <th scope="row">
@@ -94,6 +96,7 @@ function MemberRow({ cluster, member }: MemberProps): VNode {
       <td>
         <Role cluster={cluster} member={member} />
         {status && <small>Version {status.version}</small>}
+        {release && <small>etcd-ts {release}</small>}
       </td>
       <td>
         <small>
