@@ -154,7 +154,9 @@ export class AuthStore {
   }
 
   identify(token: string): Identity | undefined {
-    return this.identifyIdToken(token) ?? this.tokens.identify(token, this.currentRevision);
+    const who = this.identifyIdToken(token) ?? this.tokens.identify(token, this.currentRevision);
+    if (who === undefined) this.tokens.idTokens?.logRejection(token, false);
+    return who;
   }
 
   /** Maps a verified ID token to an existing user. Checked at each use, because roles change. */
@@ -169,7 +171,7 @@ export class AuthStore {
     const error = user
       ? 'the user has the root role, and --oidc-allow-root is not set'
       : 'the user does not exist';
-    this.log.warn('rejected an OIDC token', { user: username, error });
+    idTokens.rejections.add(error, username);
     return undefined;
   }
 

@@ -5,12 +5,10 @@ import { decodeBase64 } from '../base/base64.js';
 import { fromUtf8 } from '../base/bytes.js';
 import { Code, Errors, type EtcdError, etcdError } from '../base/errors.js';
 import type { Logger } from '../base/log.js';
-import type { Clock, IdTokenResult, VerifyIdToken } from '../host/host.js';
+import type { Clock, IdTokenResult, IdTokenRules, VerifyIdToken } from '../host/host.js';
+import { RejectionLog } from './rejection-log.js';
 
-export interface OidcOptions {
-  readonly issuer: string;
-  readonly audience: string;
-  readonly algorithms: readonly string[];
+export interface OidcOptions extends IdTokenRules {
   readonly usernameClaim: string;
   readonly usernamePrefix: string;
   readonly allowsRoot: boolean;
@@ -32,6 +30,7 @@ const WAITING_MAX = 4096;
 const TOKEN_CHARS_MAX = 16_384;
 /** A cached token is verified again after this time, because its key may have been withdrawn. */
 const RECHECK_US = 60_000_000;
+const EXPIRED = 'the token has expired';
 const PROVIDER_DOWN = etcdError(
   Code.unavailable,
   'etcdserver: cannot fetch the signing keys of the OIDC provider',
@@ -39,8 +38,8 @@ const PROVIDER_DOWN = etcdError(
 
 export class IdTokens {
   readonly options: OidcOptions;
+  readonly rejections: RejectionLog;
   private readonly clock: Clock;
-  private readonly log: Logger;
   private readonly verifyOnHost: VerifyIdToken;
   private readonly cache = new Map<string, Verified>();
   private readonly waiting = new Map<string, Done[]>();
@@ -49,7 +48,7 @@ export class IdTokens {
   constructor(options: OidcOptions, clock: Clock, log: Logger, verify: VerifyIdToken) {
     this.options = options;
     this.clock = clock;
-    this.log = log;
+    this.rejections = new RejectionLog(clock, log);
     this.verifyOnHost = verify;
   }
 
@@ -70,20 +69,46 @@ export class IdTokens {
     if (verified !== undefined) {
       return verified.recheckUs <= this.clock.monotonicUs() || verified.isWithdrawn?.() === true;
     }
-    const parts = token.length > TOKEN_CHARS_MAX ? [] : token.split('.');
-    const payload = parts.length === 3 ? decodeBase64(parts[1], 'url') : undefined;
-    try {
-      return payload !== undefined && JSON.parse(fromUtf8(payload)).iss === this.options.issuer;
-    } catch {
-      return false;
+    return token.length <= TOKEN_CHARS_MAX && this.isIssuer(issuerOf(token));
+  }
+
+  /**
+   * Logs why a token that the caller has rejected is not valid, unless `verify` did. A token without
+   * an issuer is usually an expired etcd token, and is logged only if the client sent it as OIDC.
+   */
+  logRejection(token: string, isSentAsOidc: boolean): void {
+    const verified = this.cache.get(token);
+    if (verified !== undefined) {
+      const { username } = verified;
+      if (verified.isWithdrawn?.()) this.rejections.add('its signing key was withdrawn', username);
+      else if (this.usernameOf(token) === undefined) this.rejections.add(EXPIRED, username);
+      return;
     }
+    if (token.length > TOKEN_CHARS_MAX) {
+      this.rejections.add(`the token is longer than ${TOKEN_CHARS_MAX} bytes`);
+      return;
+    }
+    const issuer = issuerOf(token);
+    if (issuer === undefined) {
+      if (isSentAsOidc) this.rejections.add('the token is not a JWT with an "iss" claim');
+    } else if (!this.isIssuer(issuer)) {
+      const expected = this.options.issuer;
+      this.rejections.add(`--oidc-issuer is "${expected}", but the "iss" claim is "${issuer}"`);
+    }
+  }
+
+  private isIssuer(claim: string | undefined): boolean {
+    const { issuer, issuerAlias = issuer } = this.options;
+    return claim === issuer || claim === issuerAlias;
   }
 
   /** Passes an error only if it could not be decided whether the token is valid. */
   verify(token: string, done: Done): void {
     if (this.waitingCount >= WAITING_MAX) {
       // A flood of unknown tokens must not lock out the verified ones.
-      done(this.cache.has(token) ? undefined : Errors.tooManyRequests);
+      const isKnown = this.cache.has(token);
+      if (!isKnown) this.rejections.add('too many tokens are waiting for verification');
+      done(isKnown ? undefined : Errors.tooManyRequests);
       return;
     }
     this.waitingCount++;
@@ -94,7 +119,7 @@ export class IdTokens {
       this.waiting.delete(token);
       this.waitingCount -= waiting.length;
       const error = this.store(token, result);
-      if (error !== undefined) this.log.warn('rejected an OIDC token', { error });
+      if (error !== undefined) this.rejections.add(error);
       for (const next of waiting) next(result.kind === 'unavailable' ? PROVIDER_DOWN : undefined);
     });
   }
@@ -118,6 +143,18 @@ export class IdTokens {
       recheckUs: this.clock.monotonicUs() + RECHECK_US,
       isWithdrawn: result.isWithdrawn,
     });
+    return undefined;
+  }
+}
+
+/** The `iss` claim, not verified. */
+function issuerOf(token: string): string | undefined {
+  const parts = token.split('.');
+  const payload = parts.length === 3 ? decodeBase64(parts[1], 'url') : undefined;
+  try {
+    const issuer: unknown = payload && JSON.parse(fromUtf8(payload)).iss;
+    return typeof issuer === 'string' ? issuer : undefined;
+  } catch {
     return undefined;
   }
 }

@@ -20,6 +20,13 @@ export const LOGIN_OPTIONS: readonly OptionRow[] = [
     'URL of the OpenID Connect provider whose ID tokens are accepted.',
   ),
   row('oidc-audience', 'string', '', 'Client ID that an ID token must be issued for.'),
+  row(
+    'oidc-keys-file',
+    'string',
+    '',
+    "File with the provider's public keys (JWKS or PEM), used instead of discovery.",
+  ),
+  row('oidc-token-file', 'string', '', "File with a bearer token for the provider's discovery."),
   row('oidc-username-claim', 'string', 'sub', 'Claim that names the etcd user.'),
   row('oidc-username-prefix', 'string', '', 'Prefix added to the claim to form the user name.'),
   row(

@@ -12,7 +12,7 @@ import { MEMBER_DEFAULTS, type MemberOptions } from './member-options.js';
 import { parseDurationMs } from './flag-values.js';
 import type { OptionReader } from './option-reader.js';
 import type { OidcOptions } from '../auth/id-tokens.js';
-import { isTrustworthyUrl } from '../host/node/node-logins.js';
+import { isTrustworthyUrl, readKeysFile, readTokenFile } from '../host/node/oidc-keys.js';
 
 const ALGORITHMS: readonly SignatureAlgorithm[] = [
   ...(['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512'] as const),
@@ -21,6 +21,8 @@ const ALGORITHMS: readonly SignatureAlgorithm[] = [
 const TOKEN_TYPES = ['', 'simple', 'jwt'];
 const INVALID = 'auth: invalid auth options';
 const JWT_TTL = '5m';
+/** Google issues tokens with and without the scheme in `iss`. */
+const GOOGLE = 'accounts.google.com';
 const BCRYPT_COST_MIN = 4;
 const BCRYPT_COST_MAX = 31;
 
@@ -55,8 +57,13 @@ export function userOptions(
 }
 
 function oidcOptions(read: OptionReader): OidcOptions {
+  const issuer = read.text('oidc-issuer');
+  const isGoogle = issuer === GOOGLE || issuer === `https://${GOOGLE}`;
   return {
-    issuer: read.text('oidc-issuer'),
+    issuer: isGoogle ? `https://${GOOGLE}` : issuer,
+    issuerAlias: isGoogle ? GOOGLE : undefined,
+    keysFile: read.text('oidc-keys-file'),
+    tokenFile: read.text('oidc-token-file'),
     audience: read.text('oidc-audience'),
     algorithms: read.list('oidc-signing-algs').map((name) => name.trim()),
     usernameClaim: read.text('oidc-username-claim'),
@@ -66,11 +73,21 @@ function oidcOptions(read: OptionReader): OidcOptions {
 }
 
 export function oidcError(read: OptionReader): string | undefined {
-  const { issuer, audience, algorithms, usernameClaim } = oidcOptions(read);
+  const { issuer, audience, algorithms, usernameClaim, keysFile, tokenFile } = oidcOptions(read);
   if ((issuer === '') !== (audience === ''))
     return '--oidc-issuer and --oidc-audience must be set together';
-  if (issuer === '') return undefined;
-  if (!isTrustworthyUrl(issuer))
+  if (issuer === '') {
+    if (!keysFile && !tokenFile) return undefined;
+    return '--oidc-keys-file and --oidc-token-file require --oidc-issuer';
+  }
+  if (keysFile && tokenFile) return 'set only one of --oidc-keys-file and --oidc-token-file';
+  try {
+    if (keysFile) readKeysFile(keysFile);
+    if (tokenFile) readTokenFile(tokenFile);
+  } catch (error) {
+    return `--oidc-${keysFile ? 'keys' : 'token'}-file: ${(error as Error).message}`;
+  }
+  if (!keysFile && !isTrustworthyUrl(issuer))
     return '--oidc-issuer must be an https URL, or an http URL on loopback';
   if (usernameClaim === '') return '--oidc-username-claim must not be empty';
   const asymmetric: string[] = ALGORITHMS.filter((name) => !name.startsWith('HS'));

@@ -211,6 +211,10 @@ export interface FlagOptions {
   readonly oidcIssuer?: string;
   /** Client ID that an ID token must be issued for. */
   readonly oidcAudience?: string;
+  /** File with the provider's public keys (JWKS or PEM), used instead of discovery. */
+  readonly oidcKeysFile?: string;
+  /** File with a bearer token for the provider's discovery. */
+  readonly oidcTokenFile?: string;
   /** Claim that names the etcd user. Default: `sub`. */
   readonly oidcUsernameClaim?: string;
   /** Prefix added to the claim to form the user name. */

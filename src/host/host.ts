@@ -43,6 +43,12 @@ export interface Logins {
 
 export interface IdTokenRules {
   readonly issuer: string;
+  /** Another `iss` claim that the same provider uses. */
+  readonly issuerAlias?: string | undefined;
+  /** Signing keys, instead of discovery. */
+  readonly keysFile?: string;
+  /** A bearer token for discovery. */
+  readonly tokenFile?: string;
   readonly audience: string;
   readonly algorithms: readonly string[];
 }

@@ -80,7 +80,7 @@ export class ApiServer {
       'secure-port': String(port),
       ...moreFlags,
     };
-    this.port = port;
+    this.port = Number(flags['secure-port']);
     this.logPath = join(folder, 'apiserver.log');
     const log = openSync(this.logPath, 'a');
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);

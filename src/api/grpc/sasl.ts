@@ -161,10 +161,12 @@ export class SaslService {
       return;
     }
     const { token, authzid } = bearer;
+    const { idTokens } = this.server.state.auth.tokens;
     const userOf = (): string | undefined =>
       this.server.state.auth.identifyIdToken(token)?.username;
     const decide = (error?: EtcdError): void => {
       const name = userOf();
+      if (name === undefined) idTokens?.logRejection(token, true);
       if (error !== undefined) call.fail(error);
       else if (name === undefined) this.rejectBearer(call);
       else if (!['', name].includes(authzid)) call.fail(OTHER_IDENTITY);
@@ -174,7 +176,6 @@ export class SaslService {
         this.step(call, { token });
       } else this.finish(call, { name, password: '', isProven: () => userOf() === name });
     };
-    const { idTokens } = this.server.state.auth.tokens;
     if (idTokens?.needsVerification(token)) idTokens.verify(token, decide);
     else decide();
   }

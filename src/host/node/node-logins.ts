@@ -1,12 +1,10 @@
 // The host's part of SCRAM and OIDC logins. `jose` is loaded with the first ID token.
 
-import type { createLocalJWKSet, JSONWebKeySet, JWK } from 'jose';
+import type { createLocalJWKSet, JWK } from 'jose';
 import type { IdTokenResult, IdTokenRules, Logins } from '../host.js';
 import { deriveKey } from './node-crypto.js';
-import { lookupHost } from './host-lookup.js';
+import { loadKeys } from './oidc-keys.js';
 
-const FETCH_TIMEOUT_MS = 10_000;
-const DOCUMENT_BYTES_MAX = 1_048_576;
 /** Tokens with unknown keys cause at most one fetch in this time. */
 const FETCH_PAUSE_MS = 1000;
 const KEYS_FRESH_MS = 300_000;
@@ -26,46 +24,9 @@ export function createNodeLogins(enter: (run: () => void) => void): Logins {
   };
 }
 
-/** Signing keys must not cross a network in clear text. */
-export function isTrustworthyUrl(text: string): boolean {
-  if (!URL.canParse(text)) return false;
-  const { protocol, hostname } = new URL(text);
-  return (
-    protocol === 'https:' ||
-    (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname))
-  );
-}
-
 function reasonOf(error: unknown): string {
   const { message, cause } = error as Error;
   return cause instanceof Error ? `${message}: ${cause.message}` : message;
-}
-
-/** `fetch` uses getaddrinfo, which cannot be abandoned, so it is not called while DNS is silent. */
-function awaitDns(name: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    lookupHost(name.replace(/^\[|\]$/g, ''), (error) =>
-      error?.code === 'EAI_AGAIN' ? reject(error) : resolve(),
-    );
-  });
-}
-
-async function fetchJson<T>(url: string): Promise<T> {
-  if (!isTrustworthyUrl(url)) throw new Error(`${url} is not an https URL`);
-  await awaitDns(new URL(url).hostname);
-  const response = await fetch(url, {
-    redirect: 'error',
-    signal: AbortSignal.timeout(FETCH_TIMEOUT_MS),
-  });
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of response.body ?? []) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes > DOCUMENT_BYTES_MAX) throw new Error(`${url} is larger than 1 MiB`);
-  }
-  if (!response.ok) throw new Error(`${url} returned HTTP ${response.status}`);
-  return JSON.parse(Buffer.concat(chunks).toString());
 }
 
 /** Keeps the last keys while the provider is down, which jose's remote key set does not. */
@@ -105,11 +66,11 @@ class Provider {
   private async check(token: string): Promise<IdTokenResult | undefined> {
     const { jwtVerify, errors } = await import('jose');
     if (this.keys === undefined) return undefined;
-    const { issuer, audience, algorithms } = this.rules;
+    const { issuer, issuerAlias = issuer, audience, algorithms } = this.rules;
     const { published } = this;
     try {
       const { payload, protectedHeader } = await jwtVerify(token, this.keys, {
-        issuer,
+        issuer: [issuer, issuerAlias],
         audience,
         algorithms: [...algorithms],
         requiredClaims: ['exp'],
@@ -140,12 +101,7 @@ class Provider {
 
   private async fetchKeys(): Promise<void> {
     await pause(this.attemptedMs + FETCH_PAUSE_MS - performance.now());
-    const { issuer } = this.rules;
-    const url = `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
-    const discovery = await fetchJson<{ issuer: string; jwks_uri: string }>(url);
-    if (discovery.issuer !== issuer)
-      throw new Error(`the provider's issuer is ${discovery.issuer}`);
-    const keySet = await fetchJson<JSONWebKeySet>(discovery.jwks_uri);
+    const keySet = await loadKeys(this.rules);
     this.keys = (await import('jose')).createLocalJWKSet(keySet);
     this.published = new Map(keySet.keys.map((key) => [fingerprintOf(key), key.kid]));
     this.fetchedMs = performance.now();

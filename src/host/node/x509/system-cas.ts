@@ -21,7 +21,8 @@ export function readSystemCas(): TrustStore {
   return new TrustStore(readCas().join('\n'));
 }
 
-function readCas(): readonly string[] {
+/** PEM texts. */
+export function readCas(): readonly string[] {
   const { SSL_CERT_FILE: file, SSL_CERT_DIR: directories, NODE_EXTRA_CA_CERTS } = process.env;
   // On Windows any user may create \etc.
   const onUnix = (paths: string[]): string[] => (process.platform === 'win32' ? [] : paths);

@@ -1,0 +1,97 @@
+// Obtains the signing keys of an OIDC provider, from a file or through discovery.
+// Sources: OpenID Connect Discovery 1.0; Kubernetes pkg/serviceaccount (key IDs, discovery).
+
+import { createHash, createPublicKey } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import type { JSONWebKeySet, JWK } from 'jose';
+import type { IdTokenRules } from '../host.js';
+import { socketLookup } from './host-lookup.js';
+import { readCas } from './x509/system-cas.js';
+
+const FETCH_TIMEOUT_MS = 10_000;
+const DOCUMENT_BYTES_MAX = 1_048_576;
+const PEM_BLOCK = /-----BEGIN ((?:RSA )?PUBLIC KEY|CERTIFICATE)-----[^-]+-----END \1-----/g;
+
+/** The files are read at each call, because Kubernetes replaces them while a pod runs. */
+export async function loadKeys(rules: IdTokenRules): Promise<JSONWebKeySet> {
+  const { issuer, keysFile, tokenFile } = rules;
+  if (keysFile) return readKeysFile(keysFile);
+  const headers = tokenFile ? { authorization: `Bearer ${readTokenFile(tokenFile)}` } : {};
+  const url = `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
+  const discovery = await fetchJson<{ issuer: string; jwks_uri: string }>(url, headers);
+  if (discovery.issuer !== issuer) throw new Error(`the provider's issuer is ${discovery.issuer}`);
+  // Kubernetes publishes its keys at another address than the issuer's, and requires the token there.
+  return fetchJson<JSONWebKeySet>(discovery.jwks_uri, headers);
+}
+
+/** Accepts a JSON Web Key Set, or PEM as for kube-apiserver's --service-account-key-file. */
+export function readKeysFile(path: string): JSONWebKeySet {
+  const text = readFileSync(path, 'utf8');
+  const keys = jsonKeys(text) ?? text.match(PEM_BLOCK)?.map(pemKey) ?? [];
+  if (keys.length > 0) return { keys };
+  throw new Error(`${path} must contain a JSON Web Key Set or PEM public keys`);
+}
+
+export function readTokenFile(path: string): string {
+  const token = readFileSync(path, 'utf8').trim();
+  if (/^[!-~]+$/.test(token)) return token;
+  throw new Error(`${path} must contain one bearer token`);
+}
+
+/** Signing keys must not cross a network in clear text. */
+export function isTrustworthyUrl(text: string): boolean {
+  if (!URL.canParse(text)) return false;
+  const { protocol, hostname } = new URL(text);
+  return (
+    protocol === 'https:' ||
+    (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname))
+  );
+}
+
+function jsonKeys(text: string): JWK[] | undefined {
+  try {
+    const { keys } = JSON.parse(text);
+    return keys.every((key: JWK) => typeof key.kty === 'string') ? keys : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** PEM has no key ID, so the key gets the one that Kubernetes derives from it. */
+function pemKey(pem: string): JWK {
+  const key = createPublicKey(pem);
+  const der = key.export({ type: 'spki', format: 'der' });
+  const kid = createHash('sha256').update(der).digest('base64url');
+  return { ...(key.export({ format: 'jwk' }) as JWK), kid };
+}
+
+/** Unlike `fetch`, `get` accepts a list of CAs and a DNS lookup that can be abandoned. */
+async function fetchJson<T>(url: string, headers: { authorization?: string }): Promise<T> {
+  if (!isTrustworthyUrl(url)) throw new Error(`${url} is not an https URL`);
+  const isSecure = new URL(url).protocol === 'https:';
+  const { get } = isSecure ? await import('node:https') : await import('node:http');
+  const options = {
+    headers: { accept: '*/*', 'user-agent': 'etcd-ts', connection: 'close', ...headers },
+    ca: isSecure ? readCas().filter((pem) => pem !== '') : undefined,
+    lookup: socketLookup(),
+    signal: AbortSignal.timeout(FETCH_TIMEOUT_MS),
+  };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    get(url, options, resolve).on('error', reject);
+  });
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of response) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > DOCUMENT_BYTES_MAX) throw new Error(`${url} is larger than 1 MiB`);
+  }
+  const { statusCode } = response;
+  if (statusCode === 200) return JSON.parse(Buffer.concat(chunks).toString());
+  const isDenied = statusCode === 401 || statusCode === 403;
+  const advice = isDenied
+    ? '; set --oidc-token-file to an accepted token, or --oidc-keys-file'
+    : '';
+  throw new Error(`${url} returned HTTP ${statusCode}${advice}`);
+}
