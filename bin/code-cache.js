@@ -1,37 +1,112 @@
-// Starts a program from the V8 bytecode that the build saved next to its bundle, which is faster
-// than parsing it. Only the Node version that ran the build has a cache.
-const { readFileSync } = require('node:fs');
+// Starts a program from V8 bytecode that its first run saved, which is faster than parsing it.
+// Node's own compile cache needs Node 22, and holds only the functions that the first run called.
+//
+// Bytecode is executable, so each user has a private folder, and files of other users are ignored.
+// A file appears by rename after fsync, so concurrent starts and power loss leave no partial one.
+// If anything fails, the program starts from its source.
+const fs = require('node:fs');
 const { dirname, join } = require('node:path');
 const { Script } = require('node:vm');
 
-const bundlePath = (name) => join(__dirname, '..', 'dist', 'bin', `${name}.cjs`);
-const cachePath = (name) => `${bundlePath(name)}.${process.version}-${process.arch}.cache`;
+/** Older files are deleted. They belong to other versions of Node or other installations. */
+const FILES_MAX = 16;
+const uid = process.geteuid?.();
+
+function cacheFolder() {
+  const { NODE_COMPILE_CACHE, LOCALAPPDATA, TMPDIR } = process.env;
+  // Not below HOME, which for the user `etcd` is often the data directory.
+  const standard = uid === undefined ? LOCALAPPDATA : TMPDIR || '/tmp';
+  return join(NODE_COMPILE_CACHE || standard, `etcd-ts-cache-${uid ?? 'user'}`);
+}
+
+/** V8 accepts bytecode only from the same version with the same flags. */
+function cacheName(name, bundle) {
+  const options = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
+  const key = [bundle, process.execPath, options.match(/--(?!require|import)\S+/g)].join();
+  let hash = 0;
+  for (let at = 0; at < key.length; at++) hash = (hash * 31 + key.charCodeAt(at)) >>> 0;
+  return `${name}-${process.version}-${hash.toString(16)}`;
+}
+
+function isPrivate(stats) {
+  return uid === undefined || (stats.uid === uid && (stats.mode & 0o077) === 0);
+}
 
 /** The build keeps these bundles ASCII, which decodes fastest as Latin-1. */
-function compile(name, source, cachedData) {
+function compile(bundle, source, cachedData) {
   const wrapped = `(function (require, __filename, __dirname) {${source.toString('latin1')}\n})`;
-  return new Script(wrapped, { filename: bundlePath(name), cachedData });
+  return new Script(wrapped, { filename: bundle, cachedData });
 }
 
-/** Returns false if the program has no usable cache. */
+/** Returns undefined if the file is missing or unusable. */
+function readCache(path, bundle, source) {
+  if (!fs.existsSync(path)) return undefined;
+  const file = fs.openSync(path);
+  let cache;
+  try {
+    if (!isPrivate(fs.fstatSync(file))) return undefined;
+    cache = fs.readFileSync(file);
+  } finally {
+    fs.closeSync(file);
+  }
+  // V8 compares only the length of the source, so the file starts with a copy of it.
+  if (!source.equals(cache.subarray(0, source.length))) return undefined;
+  const script = compile(bundle, source, cache.subarray(source.length));
+  // Compiling the same source again would reuse this script, so the next run writes the file.
+  if (script.cachedDataRejected) fs.unlinkSync(path);
+  return script;
+}
+
+function writeCache(path, bundle, source) {
+  const temporary = `${path}.${Math.random().toString(36).slice(2)}`;
+  // Opened first, so that a read-only file system does not cost a full compilation at each start.
+  const file = fs.openSync(temporary, 'wx', 0o600);
+  const { setFlagsFromString } = require('node:v8');
+  try {
+    // Without this, the cache would hold only top-level code.
+    setFlagsFromString('--no-lazy');
+    const script = compile(bundle, source);
+    setFlagsFromString('--lazy');
+    fs.writeFileSync(file, Buffer.concat([source, script.createCachedData()]));
+    fs.fsyncSync(file);
+    fs.renameSync(temporary, path);
+    removeOldest(dirname(path));
+    return script;
+  } finally {
+    fs.closeSync(file);
+    fs.rmSync(temporary, { force: true });
+  }
+}
+
+function removeOldest(folder) {
+  const changedMs = (path) => fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const paths = fs.readdirSync(folder).map((name) => join(folder, name));
+  paths.sort((a, b) => changedMs(b) - changedMs(a));
+  for (const path of paths.slice(FILES_MAX)) fs.rmSync(path, { force: true });
+}
+
+function cachedScript(name, bundle) {
+  try {
+    const folder = cacheFolder();
+    if (!fs.existsSync(folder)) fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+    if (!isPrivate(fs.lstatSync(folder))) return undefined;
+    const path = join(folder, cacheName(name, bundle));
+    const source = fs.readFileSync(bundle);
+    return readCache(path, bundle, source) ?? writeCache(path, bundle, source);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns false if the caller must load the program itself. */
 function runCached(name) {
   const { bun, deno } = process.versions;
-  if (typeof IS_STANDALONE !== 'undefined' || bun || deno || process.sourceMapsEnabled)
-    return false;
-  let cache;
-  let source;
-  try {
-    cache = readFileSync(cachePath(name));
-    source = readFileSync(bundlePath(name));
-  } catch {
-    return false;
-  }
-  // V8 compares only the length of the source, so the cache starts with a copy of it.
-  if (!source.equals(cache.subarray(0, source.length))) return false;
-  const path = bundlePath(name);
-  const main = compile(name, source, cache.subarray(source.length)).runInThisContext();
-  main(module.constructor.createRequire(path), path, dirname(path));
-  return true;
+  if (typeof IS_STANDALONE !== 'undefined' || bun || deno) return false;
+  if (process.env.NODE_DISABLE_COMPILE_CACHE) return false;
+  const bundle = join(__dirname, '..', 'dist', 'bin', `${name}.cjs`);
+  const main = cachedScript(name, bundle)?.runInThisContext();
+  main?.(module.constructor.createRequire(bundle), bundle, dirname(bundle));
+  return main !== undefined;
 }
 
-module.exports = { bundlePath, cachePath, compile, runCached };
+module.exports = { runCached };

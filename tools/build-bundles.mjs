@@ -1,11 +1,12 @@
 // Bundles each program and library into one file under dist/bin/, so that it starts without loading
-// hundreds of modules. Dependencies stay external and are loaded from node_modules.
-import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+// hundreds of modules. Each library is compiled into one bundle, which the others load. Only the
+// `dependencies` of package.json stay external.
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { ROOT } from './install.mjs';
+import { MANIFEST, ROOT } from './install.mjs';
+import { dependencies, librariesIn, licenseTexts, recordLibraries, sbomText } from './sbom.mjs';
 import { WEB_MESSAGES } from './web-messages.mjs';
 
 const OUTPUT = join(ROOT, 'dist', 'bin');
@@ -24,18 +25,15 @@ const BUNDLES = {
   'web.cjs': 'src/client/web/web.ts',
   'web.mjs': 'src/client/web/web.ts',
   'embed.cjs': 'src/embed/etcd.ts',
-  'password-worker.js': 'src/host/node/password-worker.ts',
+  'inlined-files.cjs': 'src/host/node/inlined-files.ts',
   'yaml-text.cjs': 'src/cli/etcd/yaml-text.ts',
   's3-driver.cjs': 'src/host/node/backup/s3-driver.ts',
   'raft.cjs': 'src/raft/raft.ts',
 };
 
-/** Bundles with a code cache, and the V8 flags that their launchers run them with. */
-const CACHED = {
-  'etcd.cjs': process.execve && process.platform !== 'win32' ? ['--max-semi-space-size=16'] : [],
-  'etcdctl.cjs': [],
-  'etcdutl.cjs': [],
-};
+/** The bundles that bin/code-cache.js starts. */
+const CACHED = ['etcd.cjs', 'etcdctl.cjs', 'etcdutl.cjs'];
+const NOTICES = { sbom: 'sbom.cdx.json', licenses: 'LICENSES.txt' };
 
 export const BUNDLE_SETTINGS = {
   absWorkingDir: ROOT,
@@ -70,37 +68,26 @@ const BUILTINS_WITHOUT_REQUIRE = {
   },
 };
 
-export function licenseOf(name) {
-  const paths = ['LICENSE', 'LICENSE.md'].map((file) => join(ROOT, 'node_modules', name, file));
-  const path = paths.find(existsSync);
-  if (path !== undefined) return readFileSync(path, 'utf8');
-  const manifest = readFileSync(join(ROOT, 'node_modules', name, 'package.json'), 'utf8');
-  return `SPDX-License-Identifier: ${JSON.parse(manifest).license}\n`;
-}
+const INLINED_FILES = separateBundle(/\/inlined-files\.js$/, './inlined-files.cjs');
 
-/** The licenses of the packages in a bundle, each text once. */
-function bundledLicenses({ inputs }) {
-  const names = Object.keys(inputs).flatMap(
-    (path) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? [],
-  );
-  const byText = new Map();
-  for (const name of new Set(names)) {
-    const text = licenseOf(name);
-    byText.set(text, [...(byText.get(text) ?? []), name]);
-  }
-  return [...byText].map(([text, packages]) => `# ${packages.join(', ')}\n\n${text}`).join('\n');
+/** The libraries in all bundles, including the two that inlined-files.cjs holds as text. */
+export function bundledLibraries() {
+  return librariesIn([...Object.keys(BUNDLES), 'console', 'password-worker']);
 }
 
 /** A string literal with the password worker and bcryptjs as one script. */
-export async function passwordWorkerLiteral() {
-  const { outputFiles } = await build({
+async function passwordWorkerLiteral() {
+  const { outputFiles, metafile } = await build({
     ...BUNDLE_SETTINGS,
-    entryPoints: [BUNDLES['password-worker.js']],
-    banner: { js: `/*\n${licenseOf('bcryptjs')}*/` },
+    entryPoints: ['src/host/node/password-worker.ts'],
     minify: true,
+    metafile: true,
     write: false,
   });
-  return JSON.stringify(outputFiles[0].text);
+  recordLibraries('password-worker', metafile);
+  // The license stays with the code when an application bundles the embedded server.
+  const licenses = licenseTexts(librariesIn(['password-worker']));
+  return JSON.stringify(`/*\n${licenses}*/${outputFiles[0].text}`);
 }
 
 function consoleLiteral() {
@@ -109,13 +96,10 @@ function consoleLiteral() {
   return JSON.stringify(Object.fromEntries(files));
 }
 
-/** Selects the inlined worker only after an application's bundler has moved the code. */
-async function embedBanner() {
-  return `'use strict';
+/** After an application's bundler has moved the code, it has no URL. */
+const EMBED_BANNER = `'use strict';
 const isInPackage = typeof __filename === 'string' && /dist.bin.embed\\.cjs$/.test(__filename);
-const moduleUrl = isInPackage ? require('node:url').pathToFileURL(__filename).href : undefined;
-const inlinedPasswordWorker = isInPackage ? undefined : ${await passwordWorkerLiteral()};`;
-}
+const moduleUrl = isInPackage ? require('node:url').pathToFileURL(__filename).href : undefined;`;
 
 async function settingsOf(name) {
   switch (name) {
@@ -124,27 +108,30 @@ async function settingsOf(name) {
         banner: {
           js: `'use strict';const moduleUrl = require('node:url').pathToFileURL(__filename).href;`,
         },
-        define: { 'import.meta.url': 'moduleUrl', INLINED_CONSOLE: consoleLiteral() },
-        plugins: [separateBundle(/\/yaml-text\.js$/, './yaml-text.cjs')],
+        define: { 'import.meta.url': 'moduleUrl' },
+        plugins: [separateBundle(/\/yaml-text\.js$/, './yaml-text.cjs'), INLINED_FILES],
       };
     case 'etcdctl.cjs':
       return {
-        supported: { 'dynamic-import': false },
         plugins: [separateBundle(/\/snapshot-commands\.js$/, './snapshot-commands.cjs')],
       };
     case 'embed.cjs':
       return {
-        banner: { js: await embedBanner() },
-        define: {
-          'import.meta.url': 'moduleUrl',
-          INLINED_CONSOLE: consoleLiteral(),
-          INLINED_PASSWORD_WORKER: 'inlinedPasswordWorker',
-        },
+        banner: { js: EMBED_BANNER },
+        define: { 'import.meta.url': 'moduleUrl' },
         // A second copy of the client would have its own EtcdError class.
         plugins: [
           separateBundle(/\/client\/client\.js$/, './client.cjs'),
+          INLINED_FILES,
           BUILTINS_WITHOUT_REQUIRE,
         ],
+      };
+    case 'inlined-files.cjs':
+      return {
+        define: {
+          INLINED_CONSOLE: consoleLiteral(),
+          INLINED_PASSWORD_WORKER: await passwordWorkerLiteral(),
+        },
       };
     case 'web.cjs':
     case 'web.mjs':
@@ -158,12 +145,9 @@ async function settingsOf(name) {
     case 's3-driver.cjs':
       // Only the SDK's ES modules can be tree-shaken.
       return {
-        packages: 'bundle',
         mainFields: ['module', 'main'],
         minify: true,
         keepNames: true,
-        sourcemap: false,
-        metafile: true,
         plugins: [BUILTINS_WITHOUT_REQUIRE],
       };
     case 'client.cjs':
@@ -174,38 +158,43 @@ async function settingsOf(name) {
   }
 }
 
-function writeCodeCache(name) {
-  // esbuild escapes other characters in strings, but not in comments and regular expressions.
-  const path = join(OUTPUT, name);
+/** esbuild escapes other characters in strings, but not in comments and regular expressions. */
+function escapeToAscii(path) {
   const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   writeFileSync(path, readFileSync(path, 'utf8').replace(/[\u0080-\uffff]/g, escaped));
-  const args = [
-    ...CACHED[name],
-    join(ROOT, 'tools', 'write-code-cache.mjs'),
-    name.replace('.cjs', ''),
-  ];
-  execFileSync(process.execPath, args);
+}
+
+async function buildBundle(name) {
+  const outfile = join(OUTPUT, name);
+  const { plugins = [], ...settings } = await settingsOf(name);
+  const { metafile } = await build({
+    ...BUNDLE_SETTINGS,
+    entryPoints: [BUNDLES[name]],
+    outfile,
+    format: name.endsWith('.cjs') ? 'cjs' : 'esm',
+    external: Object.keys(MANIFEST.dependencies),
+    metafile: true,
+    // Cached code cannot use import().
+    supported: { 'dynamic-import': !CACHED.includes(name) },
+    ...settings,
+    plugins: [...plugins, separateBundle(/\/s3-driver\.js$/, './s3-driver.cjs')],
+  });
+  recordLibraries(name, metafile);
+  if (CACHED.includes(name)) escapeToAscii(outfile);
 }
 
 /** The console must be built first. */
 export async function buildBundles({ onlyMissing }) {
-  for (const [name, entry] of Object.entries(BUNDLES)) {
-    const outfile = join(OUTPUT, name);
-    if (onlyMissing && existsSync(outfile)) continue;
-    const { plugins = [], ...settings } = await settingsOf(name);
-    const { metafile } = await build({
-      ...BUNDLE_SETTINGS,
-      entryPoints: [entry],
-      outfile,
-      format: name.endsWith('.cjs') ? 'cjs' : 'esm',
-      packages: 'external',
-      sourcemap: 'linked',
-      // Cached code cannot use import().
-      supported: { 'dynamic-import': !(name in CACHED) },
-      ...settings,
-      plugins: [...plugins, separateBundle(/\/s3-driver\.js$/, './s3-driver.cjs')],
-    });
-    if (metafile) writeFileSync(`${outfile}.LICENSES.txt`, bundledLicenses(metafile));
-    if (name in CACHED) writeCodeCache(name);
+  const names = Object.keys(BUNDLES);
+  const due = names.filter((name) => !onlyMissing || !existsSync(join(OUTPUT, name)));
+  if (due.length === 0) return;
+  await Promise.all(due.map(buildBundle));
+  const libraries = bundledLibraries();
+  writeFileSync(join(OUTPUT, NOTICES.sbom), sbomText(MANIFEST, [...libraries, ...dependencies()]));
+  writeFileSync(join(OUTPUT, NOTICES.licenses), licenseTexts(libraries));
+  // The package ships this folder, so it must not keep files of earlier builds.
+  const current = [...names, ...Object.values(NOTICES), 'console'];
+  for (const name of readdirSync(OUTPUT)) {
+    if (!current.includes(name)) rmSync(join(OUTPUT, name), { recursive: true });
   }
 }

@@ -11,9 +11,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { librariesIn, licenseTexts, recordLibraries } from './sbom.mjs';
 
 const COPIED = ['index.html', 'icon.svg'];
-const LIBRARIES = ['d3-hierarchy', 'diff', 'preact', 'prismjs', 'uplot', 'yaml'];
 
 /** Every file that it is made of. */
 export function consoleSources(root) {
@@ -33,11 +33,8 @@ export async function buildConsole(root, build, isAnew) {
   rmSync(to, { recursive: true, force: true });
   mkdirSync(to, { recursive: true });
   for (const name of COPIED) cpSync(join(from, name), join(to, name));
-  const licenses = LIBRARIES.map(
-    (name) => `# ${name}\n\n${readFileSync(join(root, 'node_modules', name, 'LICENSE'), 'utf8')}`,
-  );
-  writeFileSync(join(to, 'licenses.txt'), licenses.join('\n'));
-  await build({
+  const { metafile } = await build({
+    absWorkingDir: root,
     entryPoints: ['main.tsx', 'console.css'].map((name) => ({
       in: join(from, name),
       out: 'console',
@@ -54,5 +51,8 @@ export async function buildConsole(root, build, isAnew) {
     minify: true,
     legalComments: 'none',
     logLevel: 'error',
+    metafile: true,
   });
+  recordLibraries('console', metafile);
+  writeFileSync(join(to, 'licenses.txt'), licenseTexts(librariesIn(['console'])));
 }

@@ -1,109 +1,87 @@
-// `npm run release`: builds etcd, etcdctl and etcdutl as Node single executable applications. Each
-// is a copy of the running Node binary with the launcher and everything it loads injected.
+// `npm run release`: writes the npm packages, the executables, the Helm chart and their checksums.
 //
-//   node tools/build-release.mjs [FOLDER]     default: dist/release
+//   node tools/build-release.mjs [--node PATH] [FOLDER]     default: dist/release
+//
+// The executables embed the Node that nodes.mjs pins, or the one that --node names.
 import { execFileSync } from 'node:child_process';
-import {
-  chmodSync,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { createHash } from 'node:crypto';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
 import { MANIFEST, ROOT } from './install.mjs';
+import { binOf, installNodes, RELEASE_VERSION } from './nodes.mjs';
 import { makeReady } from './ready.mjs';
 
-const POSTJECT = join(ROOT, 'node_modules', 'postject', 'dist', 'cli.js');
-/** The marker in a Node binary that postject flips to enable the injected script. */
-const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
+const { version } = MANIFEST;
+const fromCaller = (path) => resolve(process.env.INIT_CWD ?? '.', path);
 
-if (!readFileSync(process.execPath).includes(FUSE)) {
-  console.error(
-    `release: ${process.execPath} does not support single executable applications; ` +
-      'run this command with a Node binary from nodejs.org',
-  );
-  process.exit(1);
+async function nodeToEmbed(requested) {
+  if (requested === undefined && !(await installNodes([RELEASE_VERSION]))) {
+    throw new Error(
+      `cannot install Node ${RELEASE_VERSION} from npm; pass a binary from nodejs.org with --node`,
+    );
+  }
+  const path = requested ? fromCaller(requested) : join(binOf(RELEASE_VERSION), 'node');
+  const script = 'JSON.stringify([process.versions.node, process.release.lts])';
+  const [found, lts] = JSON.parse(execFileSync(path, ['-p', script]));
+  const oldest = Number.parseInt(RELEASE_VERSION, 10);
+  if (!lts || Number.parseInt(found, 10) < oldest)
+    throw new Error(`${path} is Node ${found}; --node needs an LTS release of ${oldest} or later`);
+  return { path, version: found };
 }
 
-makeReady();
-const { build } = await import('esbuild');
-const { BUNDLE_SETTINGS, licenseOf, passwordWorkerLiteral } = await import('./build-bundles.mjs');
-
-const [requested = join(ROOT, 'dist', 'release')] = process.argv.slice(2);
-const output = resolve(process.env.INIT_CWD ?? '.', requested);
-
-async function buildBlob(name, scratch) {
-  // The relative path appears in stack traces and in the `caller` field of the log.
-  const main = `etcd-ts/bin/${name}.cjs`;
-  await build({
-    ...BUNDLE_SETTINGS,
-    entryPoints: [join(ROOT, 'bin', name)],
-    outfile: join(scratch, main),
-    define: { IS_STANDALONE: 'true', INLINED_PASSWORD_WORKER: await passwordWorkerLiteral() },
-  });
-  const config = {
-    main,
-    output: 'sea.blob',
-    disableExperimentalSEAWarning: true,
-    // See bin/etcd. Node 20 ignores this key.
-    execArgv: ['--max-semi-space-size=16'],
-  };
-  writeFileSync(join(scratch, 'sea.json'), JSON.stringify(config));
-  const args = ['--experimental-sea-config', 'sea.json'];
-  execFileSync(process.execPath, args, { cwd: scratch, stdio: 'pipe' });
-  return join(scratch, config.output);
+/** A chart archive is a gzipped tar file of its folder. It gets the version of the release. */
+function packChart(output) {
+  // Helm's own name for it would be that of the npm package.
+  const name = `etcd-ts-chart-${version}.tgz`;
+  const staging = mkdtempSync(join(output, '.chart-'));
+  try {
+    cpSync(join(ROOT, 'packaging', 'helm', 'etcd-ts'), join(staging, 'etcd-ts'), {
+      recursive: true,
+    });
+    const path = join(staging, 'etcd-ts', 'Chart.yaml');
+    const chart = readFileSync(path, 'utf8');
+    writeFileSync(path, chart.replace(/^(version|appVersion):.*/gm, `$1: ${version}`));
+    // Without this variable, macOS adds a file with the extended attributes of each template.
+    const env = { ...process.env, COPYFILE_DISABLE: '1' };
+    execFileSync('tar', ['-czf', `../${name}`, 'etcd-ts'], { cwd: staging, env });
+  } finally {
+    rmSync(staging, { recursive: true });
+  }
+  return name;
 }
 
-async function buildExecutable(name, scratch) {
-  const fileName = process.platform === 'win32' ? `${name}.exe` : name;
-  const path = join(scratch, fileName);
-  const blob = await buildBlob(name, scratch);
-  copyFileSync(process.execPath, path);
-  chmodSync(path, 0o755);
-  if (process.platform === 'darwin') execFileSync('codesign', ['--remove-signature', path]);
-  const args = [
-    path,
-    'NODE_SEA_BLOB',
-    blob,
-    '--sentinel-fuse',
-    FUSE,
-    '--macho-segment-name',
-    'NODE_SEA',
-  ];
-  // Its output is shown only on failure, because it warns about the note sections of every binary.
-  execFileSync(process.execPath, [POSTJECT, ...args], { stdio: 'pipe', encoding: 'utf8' });
-  if (process.platform === 'darwin') execFileSync('codesign', ['--sign', '-', path]);
-  // Unlike a write, a rename can replace an executable that is running.
-  renameSync(path, join(output, fileName));
-  console.log(join(output, fileName));
+function packPackages(output) {
+  execFileSync(process.execPath, [join(ROOT, 'tools', 'build-packages.mjs'), output]);
+  return [`etcd-ts-${version}.tgz`, `etcd-ts-client-${version}.tgz`];
 }
 
-function licenses() {
-  const nodeLicense = ['LICENSE', '../LICENSE', '../share/doc/nodejs/copyright']
-    .map((path) => join(dirname(process.execPath), path))
-    .find(existsSync);
-  const nodeText = nodeLicense
-    ? readFileSync(nodeLicense, 'utf8')
-    : `https://github.com/nodejs/node/blob/${process.version}/LICENSE\n`;
-  return [
-    `# etcd-ts\n\n${readFileSync(join(ROOT, 'LICENSE'), 'utf8')}`,
-    readFileSync(join(ROOT, 'dist', 'bin', 'console', 'licenses.txt'), 'utf8'),
-    ...Object.keys(MANIFEST.dependencies).map((name) => `# ${name}\n\n${licenseOf(name)}`),
-    readFileSync(join(ROOT, 'dist', 'bin', 's3-driver.cjs.LICENSES.txt'), 'utf8'),
-    `# Node.js\n\n${nodeText}`,
-  ].join('\n');
+function writeChecksums(output, names) {
+  const sumOf = (name) =>
+    createHash('sha256')
+      .update(readFileSync(join(output, name)))
+      .digest('hex');
+  const lines = names.map((name) => `${sumOf(name)}  ${name}\n`);
+  writeFileSync(join(output, 'SHA256SUMS'), lines.join(''));
 }
 
-mkdirSync(output, { recursive: true });
-const scratch = mkdtempSync(join(output, '.build-'));
 try {
-  for (const name of ['etcd', 'etcdctl', 'etcdutl']) await buildExecutable(name, scratch);
-  writeFileSync(join(output, 'LICENSES.txt'), licenses());
-} finally {
-  rmSync(scratch, { recursive: true });
+  const options = { node: { type: 'string' } };
+  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  const output = fromCaller(positionals[0] ?? join(ROOT, 'dist', 'release'));
+  const node = await nodeToEmbed(values.node);
+  makeReady();
+  // It imports esbuild, which a fresh clone has only now.
+  const { buildExecutables } = await import('./build-executables.mjs');
+  mkdirSync(output, { recursive: true });
+  const names = [
+    ...packPackages(output),
+    packChart(output),
+    ...(await buildExecutables(node, output)),
+  ];
+  writeChecksums(output, names);
+  for (const name of [...names, 'SHA256SUMS']) console.log(join(output, name));
+} catch (error) {
+  console.error(`release: ${error.message}`);
+  process.exitCode = 1;
 }

@@ -2,7 +2,9 @@
 // tree), and the programs and libraries are bundled under dist/bin/ (build-bundles.mjs). Types are
 // checked elsewhere (`npm run types`).
 //
-//   node tools/build.mjs [--quiet] [--if-stale] [--anew] [PATH…]   PATHs: only these, no bundles
+//   node tools/build.mjs [--quiet] [--if-stale] [--anew] [--bundles | PATH…]
+//
+// --bundles builds only what the package ships. PATHs build only these files, and no bundles.
 //
 // Files stand for themselves, so only those are built that changed since their last build; --anew
 // builds all.
@@ -15,6 +17,7 @@ import { installMissing, ROOT } from './install.mjs';
 
 const SOURCE_FOLDERS = ['src', 'tools', 'test', 'bench'];
 const STAMP = join(ROOT, 'dist', '.built');
+const BUNDLES_STAMP = join(ROOT, 'dist', '.bundled');
 /** What decides about every file; the lockfile stands for esbuild itself. */
 const RECIPE = [
   'tools/build.mjs',
@@ -22,6 +25,8 @@ const RECIPE = [
   'tools/web-buffer.mjs',
   'tools/web-messages.mjs',
   'tools/build-bundles.mjs',
+  'tools/sbom.mjs',
+  'package.json',
   'package-lock.json',
   'tsconfig.json',
 ];
@@ -38,14 +43,19 @@ function changedMs(path) {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
 
-function isStale() {
-  const builtMs = changedMs(STAMP);
-  const inputs = [
-    ...SOURCE_FOLDERS.flatMap((folder) => sourceFiles(join(ROOT, folder))),
-    ...consoleSources(ROOT),
-    ...['package.json', 'tools/build-bundles.mjs'].map((name) => join(ROOT, name)),
-  ];
-  return inputs.some((path) => changedMs(path) >= builtMs);
+function isOlder(stamp, paths) {
+  const builtMs = changedMs(stamp);
+  return paths.some((path) => changedMs(path) >= builtMs);
+}
+
+const recipeFiles = () => RECIPE.map((name) => join(ROOT, name));
+const bundleInputs = () => [...sourceFiles(join(ROOT, 'src')), ...consoleSources(ROOT)];
+
+function isStale(onlyBundles) {
+  if (isOlder(BUNDLES_STAMP, [...recipeFiles(), ...bundleInputs()])) return true;
+  if (onlyBundles) return false;
+  const sources = SOURCE_FOLDERS.flatMap((folder) => sourceFiles(join(ROOT, folder)));
+  return isOlder(STAMP, [...recipeFiles(), ...sources]);
 }
 
 /** Whether `path` changed since it was built. */
@@ -69,17 +79,17 @@ function removeOrphans() {
 const args = process.argv.slice(2);
 const quiet = args.includes('--quiet');
 const paths = args.filter((arg) => !arg.startsWith('--'));
-if (args.includes('--if-stale') && !isStale()) process.exit(0);
+const onlyBundles = args.includes('--bundles');
+if (args.includes('--if-stale') && !isStale(onlyBundles)) process.exit(0);
 
 installMissing();
 const { build } = await import('esbuild');
 const startedMs = Date.now();
-const whole = paths.length === 0;
+const whole = paths.length === 0 && !onlyBundles;
 const folders = whole ? SOURCE_FOLDERS : paths;
 const sources = folders.flatMap((folder) => sourceFiles(join(ROOT, folder)));
-const isAnew =
-  args.includes('--anew') || RECIPE.some((name) => changedMs(join(ROOT, name)) >= changedMs(STAMP));
-const entryPoints = isAnew ? sources : sources.filter(isChanged);
+const isAnew = (stamp) => args.includes('--anew') || isOlder(stamp, recipeFiles());
+const entryPoints = isAnew(STAMP) ? sources : sources.filter(isChanged);
 const settings = {
   platform: 'node',
   target: 'node20',
@@ -90,13 +100,15 @@ const settings = {
 
 mkdirSync(join(ROOT, 'dist'), { recursive: true });
 await build({ ...settings, entryPoints, outdir: join(ROOT, 'dist'), outbase: ROOT });
-if (whole) {
+if (whole || onlyBundles) {
   const { buildBundles } = await import('./build-bundles.mjs');
-  const inputs = [...sourceFiles(join(ROOT, 'src')), ...consoleSources(ROOT)];
-  const hasChanges = isAnew || inputs.some((path) => changedMs(path) >= changedMs(STAMP));
-  await buildConsole(ROOT, build, isAnew);
+  const hasChanges = isAnew(BUNDLES_STAMP) || isOlder(BUNDLES_STAMP, bundleInputs());
+  await buildConsole(ROOT, build, isAnew(BUNDLES_STAMP));
   await buildBundles({ onlyMissing: !hasChanges });
-  removeOrphans();
+  if (hasChanges) writeFileSync(BUNDLES_STAMP, '');
 }
-if (whole) writeFileSync(STAMP, '');
+if (whole) {
+  removeOrphans();
+  writeFileSync(STAMP, '');
+}
 if (!quiet) console.log(`built ${entryPoints.length} files in ${Date.now() - startedMs} ms`);

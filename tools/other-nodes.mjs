@@ -1,5 +1,5 @@
-// Does it work on newer Nodes too? `npm test` runs on the one that is installed; this fetches Node 22
-// and 24 (nodes.mjs), and runs on each the unit tests, the scenarios, a start of the built programs,
+// Does it work on newer Nodes too? `npm test` runs on the one that is installed; this fetches Node 22,
+// 24 and 26 (nodes.mjs), and runs on each the unit tests, the scenarios, a start of the built programs,
 // and the package in an empty project. CI runs it after `npm test`, which has built everything.
 //
 //   node tools/other-nodes.mjs
@@ -11,15 +11,25 @@ import { runSuite, scenarioTests, slowUnitTests, testArguments, unitTests } from
 
 const PROGRAM_TESTS = [
   join('dist', 'test', 'e2e', 'quiet-start.test.js'),
+  join('dist', 'test', 'e2e', 'code-cache.test.js'),
   join('dist', 'test', 'interop', 'package.test.js'),
 ];
 
-/** One file after the other: both versions run at the same time. */
+/**
+ * Most slow tests compute on virtual time and use no API of Node. To save time, the newest version
+ * runs only those of the host.
+ */
+function slowTestsOn(version) {
+  const isOfHost = (file) => file.startsWith(join('dist', 'src', 'host'));
+  return version === VERSIONS.at(-1) ? slowUnitTests().filter(isOfHost) : slowUnitTests();
+}
+
+/** One file after the other: all versions run at the same time. */
 function runOn(version) {
   const bin = binOf(version);
   // First in the path, so that whatever a test starts by the name `node` is this one, too.
   const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
-  const files = [...unitTests(), ...scenarioTests(), ...slowUnitTests(), ...PROGRAM_TESTS];
+  const files = [...unitTests(), ...scenarioTests(), ...slowTestsOn(version), ...PROGRAM_TESTS];
   const args = testArguments(files, { atOnce: 1 });
   return runSuite({ name: `Node ${version}`, command: join(bin, 'node'), args, env });
 }

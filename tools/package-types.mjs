@@ -16,6 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { reachableDeclarations } from './declarations.mjs';
 import { installMissing, MANIFEST, ROOT } from './install.mjs';
 
 const TYPES = join(ROOT, 'dist', 'types');
@@ -25,7 +26,7 @@ const COMPILER = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
 const LIBRARIES = '/// <reference lib="es2022" />\n/// <reference lib="esnext.disposable" />\n';
 
 const changedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-if (changedMs(join(TYPES, 'package.json')) > changedMs(join(ROOT, 'dist', '.built')))
+if (changedMs(join(TYPES, 'package.json')) > changedMs(join(ROOT, 'dist', '.bundled')))
   process.exit(0);
 
 installMissing();
@@ -40,22 +41,14 @@ if (status !== 0) {
 }
 
 /** Below TYPES and DECLARED alike. */
-const seen = new Set();
-const waiting = Object.values(MANIFEST.exports)
+const entries = Object.values(MANIFEST.exports)
   .flatMap(({ types }) => types ?? [])
   .map((path) => relative(TYPES, join(ROOT, path)));
-for (const name of new Set(waiting)) {
+for (const name of new Set(entries)) {
   const path = join(DECLARED, name);
   writeFileSync(path, LIBRARIES + readFileSync(path, 'utf8'));
 }
-for (let name = waiting.pop(); name !== undefined; name = waiting.pop()) {
-  if (seen.has(name)) continue;
-  seen.add(name);
-  const text = readFileSync(join(DECLARED, name), 'utf8');
-  for (const [, target] of text.matchAll(/(?:from|import\()\s*['"](\.[^'"]+)\.js['"]/g)) {
-    waiting.push(join(dirname(name), `${target}.d.ts`));
-  }
-}
+const seen = reachableDeclarations(DECLARED, entries);
 // The libraries are CommonJS, in a package of modules.
 writeFileSync(join(DECLARED, 'package.json'), '{ "type": "commonjs" }\n');
 // Browsers load `etcd-ts/web` as an ES module, which needs a declaration of that kind.

@@ -6,7 +6,7 @@
 //   node tools/test.mjs [--all | --slow] [--other-nodes] [--only WORDS]
 //
 //   --slow          only what `npm test` leaves out
-//   --other-nodes   with tools/other-nodes.mjs as one more suite; simulations run on the newest of them
+//   --other-nodes   with tools/other-nodes.mjs as one more suite; simulations run on the Node of releases
 //   --only          the suites whose names have these words in them
 //
 // Suites go in two lanes at the same time: those that compute, and those that start servers and
@@ -24,7 +24,7 @@ import { freemem } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { installMissing } from './install.mjs';
-import { binOf, HAS_PACKAGES, installNodes, VERSIONS } from './nodes.mjs';
+import { binOf, HAS_PACKAGES, installNodes, RELEASE_VERSION } from './nodes.mjs';
 import { isQuick, isSlow } from './slow-tests.mjs';
 import {
   ROOT,
@@ -59,10 +59,10 @@ function tests(name, files, { figures = false, env = {}, atOnce = 2 } = {}) {
 
 const HAS_OTHER_NODES = flags['other-nodes'] && HAS_PACKAGES;
 
-/** What finds the same on every Node takes a third less time on the newest one. */
-function onNewestNode(suite) {
-  const newest = join(binOf(VERSIONS.at(-1)), 'node');
-  return HAS_OTHER_NODES ? { ...suite, command: newest } : suite;
+/** What finds the same on every Node takes a third less time on this one. */
+function onReleaseNode(suite) {
+  const command = join(binOf(RELEASE_VERSION), 'node');
+  return HAS_OTHER_NODES ? { ...suite, command } : suite;
 }
 
 const MEMORY_FOLDER = '/dev/shm';
@@ -124,13 +124,13 @@ function slowSuites() {
     computing: [
       program('build of Go etcd', join('dist', 'test', 'interop', 'build-oracles.js')),
       // While servers run that mostly wait: what they leave of the processor is enough for it.
-      onNewestNode(seeds({ from: 1001, ...SLOW_SEEDS })),
-      onNewestNode(tests('sweep', testFiles('test/sweep'), { figures: true })),
+      onReleaseNode(seeds({ from: 1001, ...SLOW_SEEDS })),
+      onReleaseNode(tests('sweep', testFiles('test/sweep'), { figures: true })),
       tests('unit and scenarios, slow', slowUnitTests()),
-      onNewestNode(tests('fuzz', fuzz)),
-      onNewestNode(tests('simulation of broken members', testFiles('test/simulation'))),
+      onReleaseNode(tests('fuzz', fuzz)),
+      onReleaseNode(tests('simulation of broken members', testFiles('test/simulation'))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
-      onNewestNode(program('mutants', '--single-threaded-gc', mutants, '--known')),
+      onReleaseNode(program('mutants', '--single-threaded-gc', mutants, '--known')),
     ],
     waiting: [
       tests('compatibility', testFiles('test/compatibility'), { env: IN_MEMORY }),

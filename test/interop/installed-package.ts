@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { freePort, MemberProcess } from '../e2e/member-process.js';
@@ -11,6 +11,7 @@ import { IdentityProvider } from './identity-provider.js';
 import { buildAlone, ROOT } from './oracles.js';
 
 const TIMEOUT_MS = 400_000;
+export const MANIFEST = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 
 /** Returns the standard output of a command that must succeed. */
 export function run(command: string, args: readonly string[], cwd: string): string {
@@ -30,14 +31,30 @@ export function emptyProject(t: TestContext): string {
   return project;
 }
 
-/** Returns the path of the tarball. */
-export function pack(folder: string): string {
-  // Packing builds dist/types, and several versions of Node may be tested at a time.
-  const packed = buildAlone(() =>
-    run('npm', ['pack', '--json', '--pack-destination', folder], ROOT),
-  );
-  const [{ filename }] = JSON.parse(packed.slice(packed.indexOf('['))) as [{ filename: string }];
-  return join(folder, filename);
+/** The path of a tarball. All test files share them, until a file that they contain changes. */
+export function tarball(name = 'etcd-ts'): string {
+  const folder = join(ROOT, 'dist', 'packages');
+  const stamp = join(folder, '.packed');
+  const isCurrent = (): boolean => existsSync(stamp) && changedMs(stamp) > newestInputMs();
+  if (!isCurrent()) {
+    buildAlone(() => {
+      if (isCurrent()) return;
+      run('node', ['tools/build-packages.mjs', folder], ROOT);
+      writeFileSync(stamp, '');
+    });
+  }
+  return join(folder, `${name}-${MANIFEST.version}.tgz`);
+}
+
+function changedMs(path: string): number {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  const names = stats?.isDirectory() ? readdirSync(path) : [];
+  return Math.max(stats?.mtimeMs ?? 0, ...names.map((name) => changedMs(join(path, name))));
+}
+
+function newestInputMs(): number {
+  const inputs = [...MANIFEST.files, 'package.json', 'src', 'tools'];
+  return Math.max(...inputs.map((name) => changedMs(join(ROOT, name))));
 }
 
 /** A member with free ports that has not been started. It is killed when the test ends. */

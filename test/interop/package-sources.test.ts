@@ -5,7 +5,7 @@ import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { temporaryFolder } from './folders.js';
-import { assertProgramsWork, emptyProject, npmInstall, pack, run } from './installed-package.js';
+import { assertProgramsWork, emptyProject, npmInstall, run, tarball } from './installed-package.js';
 import { ROOT } from './oracles.js';
 
 const CONSUMER = `
@@ -60,5 +60,5 @@ test('an unbuilt clone installs', async (t) => {
 
 test("the systemd recipe's tarball installs a copy, which ProtectHome does not hide", async (t) => {
   const folder = emptyProject(t);
-  assert.ok(await installGlobally(t, pack(folder), folder));
+  assert.ok(await installGlobally(t, tarball(), folder));
 });

@@ -1,9 +1,9 @@
-// The tarball's manifest and type declarations, checked by publint, attw and strict consumers.
+// The tarballs' manifests and type declarations, checked by publint, attw and strict consumers.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { emptyProject, npmInstall, pack, run } from './installed-package.js';
+import { emptyProject, npmInstall, run, tarball } from './installed-package.js';
 import { ROOT } from './oracles.js';
 
 const MODULES = join(ROOT, 'node_modules');
@@ -15,6 +15,11 @@ import { EtcdError } from 'etcd-ts';
 import { Raft } from 'etcd-ts/raft';
 import type { Cache, Leadership, Member, ResponseWatch, etcdserverpb } from 'etcd-ts';
 import { Client as WebClient } from 'etcd-ts/web';
+import { Client as OnlyClient } from 'etcd-ts-client';
+import { Client as OnlyWebClient } from 'etcd-ts-client/web';
+export const revisions = [new OnlyClient().kv.put('a', 'b'), new OnlyWebClient().kv.put('a', 'b')];
+// @ts-expect-error: it needs a key
+new OnlyClient().kv.get();
 export type Named = [Leadership, Member, ResponseWatch, etcdserverpb.StatusResponse];
 export async function portOf(): Promise<number | undefined> {
   await using client = new WebClient();
@@ -53,16 +58,18 @@ const CONSUMERS = [
   ['typescript-api', 'typed.ts --module commonjs --moduleResolution node10'],
 ] as const;
 
-test('the package has a valid manifest and types', async (t) => {
+test('the packages have valid manifests and types', async (t) => {
   const project = emptyProject(t);
-  const tarball = pack(project);
-  npmInstall([tarball], project);
-  await t.test('publint', () => {
-    run(join(MODULES, '.bin', 'publint'), ['run', '--strict', tarball], project);
-  });
-  await t.test('attw', () => {
-    run(join(MODULES, '.bin', 'attw'), ['--no-definitely-typed', tarball], project);
-  });
+  const names = ['etcd-ts', 'etcd-ts-client'];
+  npmInstall(names.map(tarball), project);
+  for (const name of names) {
+    await t.test(`publint ${name}`, () => {
+      run(join(MODULES, '.bin', 'publint'), ['run', '--strict', tarball(name)], project);
+    });
+    await t.test(`attw ${name}`, () => {
+      run(join(MODULES, '.bin', 'attw'), ['--no-definitely-typed', tarball(name)], project);
+    });
+  }
   for (const name of ['typed.ts', 'typed.cts']) writeFileSync(join(project, name), TYPED);
   for (const [compiler, flags] of CONSUMERS) {
     await t.test(`${compiler} ${flags}`, () => {

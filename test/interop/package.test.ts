@@ -2,18 +2,19 @@
 // run and its imports work, also when bundled. CI runs this file on every supported version of Node.
 
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { buildSync } from 'esbuild';
+import { startServer } from '../e2e/built-server.js';
 import { temporaryFolder } from './folders.js';
 import {
   assertProgramsWork,
   emptyProject,
   newMember,
   npmInstall,
-  pack,
   run,
+  tarball,
 } from './installed-package.js';
 import { ROOT } from './oracles.js';
 
@@ -88,6 +89,10 @@ process.on('exit', () => {
 });
 `;
 
+function diskBytes(folder: string): number {
+  return 1024 * Number.parseInt(run('du', ['-sk', folder], folder), 10);
+}
+
 function assertBundlesWork(t: TestContext, project: string): void {
   const elsewhere = temporaryFolder(t, 'bundled');
   for (const format of ['esm', 'cjs'] as const) {
@@ -118,7 +123,7 @@ async function assertTracingStarts(t: TestContext, etcd: string): Promise<void> 
 
 test('the package works in an empty project', async (t) => {
   const project = emptyProject(t);
-  npmInstall(['--omit=dev', '--ignore-scripts', pack(project)], project);
+  npmInstall(['--omit=dev', '--ignore-scripts', tarball()], project);
   const modules = join(project, 'node_modules');
   const etcd = join(modules, '.bin', 'etcd');
   const runScript = (name: string, text: string): string => {
@@ -147,12 +152,59 @@ test('the package works in an empty project', async (t) => {
     assert.equal(existsSync(join(modules, '@opentelemetry', 'api')), false);
     return assertTracingStarts(t, etcd);
   });
-  await t.test('dependencies are loaded from node_modules', () => {
-    assert.match(
-      readFileSync(join(modules, 'etcd-ts/dist/bin/yaml-text.cjs'), 'utf8'),
-      /require\("yaml"\)/,
-    );
-    rmSync(join(modules, 'bcryptjs'), { recursive: true });
-    assert.throws(() => runScript('embedded.js', EMBEDDED), /EtcdError/);
+  await t.test('the dependency is loaded from node_modules', () => {
+    for (const bundle of ['etcd.cjs', 'embed.cjs']) {
+      const code = readFileSync(join(modules, 'etcd-ts/dist/bin', bundle), 'utf8');
+      assert.match(code, /(require|import)\("jose"\)/);
+      assert.doesNotMatch(code, /node_modules\/jose/);
+    }
   });
+  await t.test('the installation has at most 20 MB, and no code cache or source map', () => {
+    assert.ok(diskBytes(modules) <= 20e6, `${diskBytes(modules)} bytes`);
+    const files = readdirSync(modules, { recursive: true });
+    assert.deepEqual(
+      files.filter((name) => /\.(cache|map)$/.test(name)),
+      [],
+    );
+  });
+  await t.test('each library ships once, and is in the SBOM with its license', () => {
+    const read = (name) => readFileSync(join(modules, 'etcd-ts/dist/bin', name), 'utf8');
+    const { components } = JSON.parse(read('sbom.cdx.json'));
+    const installed = readdirSync(modules).filter((name) => !/^(\.|etcd-ts$)/.test(name));
+    const licensed = read('LICENSES.txt')
+      .match(/^# .*/gm)
+      .join()
+      .split(/[#, ]+/);
+    const lock = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8'));
+    for (const { name, version, licenses, properties } of components) {
+      const locked = Object.entries(lock.packages).find(
+        ([path, one]) => path.endsWith(`node_modules/${name}`) && one.version === version,
+      );
+      assert.deepEqual(licenses, [{ license: { id: locked[1].license } }]);
+      assert.ok(installed.includes(name) || licensed.includes(name), name);
+      // The server has the parser of `yaml`, and the console's browser code has its writer.
+      const copies = properties.length + Number(installed.includes(name));
+      assert.equal(copies, name === 'yaml' ? 2 : 1, name);
+    }
+    const names = components.map(({ name }) => name);
+    for (const name of [...installed, '@aws-sdk/client-s3', 'bcryptjs', 'preact', 'agent-base'])
+      assert.ok(names.includes(name), name);
+  });
+});
+
+test('the client package works in an empty project', async (t) => {
+  const project = emptyProject(t);
+  npmInstall([tarball('etcd-ts-client')], project);
+  const modules = join(project, 'node_modules');
+  assert.deepEqual(readdirSync(modules), ['.package-lock.json', 'etcd-ts-client']);
+  assert.ok(diskBytes(modules) <= 2e6, `${diskBytes(modules)} bytes`);
+  const { clientUrl } = await startServer(t);
+  const readme = readFileSync(join(modules, 'etcd-ts-client', 'README.md'), 'utf8');
+  const example = /```js\n([^`]+)/.exec(readme)[1].replace('127.0.0.1:2379', clientUrl);
+  writeFileSync(join(project, 'example.js'), example);
+  assert.equal(run('node', ['example.js'], project), 'hello\n');
+  writeFileSync(join(project, 'web.js'), example.replace('etcd-ts-client', '$&/web'));
+  assert.equal(run('node', ['web.js'], project), 'hello\n');
+  const required = "['', '/web'].map((at) => typeof require('etcd-ts-client' + at).Client).join()";
+  assert.equal(run('node', ['-p', required], project), 'function,function\n');
 });

@@ -6,7 +6,7 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startServer } from '../e2e/built-server.js';
-import { emptyProject, npmInstall, pack, run } from './installed-package.js';
+import { emptyProject, npmInstall, run, tarball } from './installed-package.js';
 import { ROOT } from './oracles.js';
 
 const BUN = `@oven/bun-linux-${process.arch === 'x64' ? 'x64-baseline' : 'aarch64'}`;
@@ -61,7 +61,7 @@ const RUNNERS = [
 test('other runtimes and test runners', { skip: process.platform !== 'linux' }, async (t) => {
   const project = emptyProject(t);
   const modules = join(project, 'node_modules');
-  npmInstall(['--ignore-scripts', pack(project), ...TOOLS], project);
+  npmInstall(['--ignore-scripts', tarball(), ...TOOLS], project);
   copyFileSync(join(ROOT, 'test/interop/client-tour.mjs'), join(project, 'tour.mjs'));
   writeFileSync(join(project, 'smoke.mjs'), SMOKE);
   const { clientUrl } = await startServer(t);

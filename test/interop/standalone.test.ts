@@ -1,18 +1,49 @@
-// The executables of `npm run release`, run outside the checkout with no Node on the PATH.
+// The files of `npm run release`. The executables run outside the checkout with no Node on the PATH.
 
 import assert from 'node:assert/strict';
-import { readdirSync, symlinkSync } from 'node:fs';
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startProxy } from '../e2e/proxy-process.js';
+import { findCondaProgram } from './conda-programs.js';
 import { temporaryFolder } from './folders.js';
-import { assertProgramsWork, newMember, run } from './installed-package.js';
+import { assertProgramsWork, MANIFEST, newMember, run, tarball } from './installed-package.js';
 import { ROOT } from './oracles.js';
 
 test('the standalone executables need no Node', async (t) => {
   const bin = temporaryFolder(t, 'standalone');
+  // The release packs too, and must not build the declarations while another test does.
+  tarball();
   run('npm', ['run', 'release', '--', bin], ROOT);
-  assert.deepEqual(readdirSync(bin).sort(), ['LICENSES.txt', 'etcd', 'etcdctl', 'etcdutl']);
+  const [full, chart, client] = ['', '-chart', '-client'].map(
+    (kind) => `etcd-ts${kind}-${MANIFEST.version}.tgz`,
+  );
+  await t.test('the release has the packages, the chart and checksums', () => {
+    const files = [
+      'LICENSES.txt',
+      'etcd',
+      full,
+      chart,
+      client,
+      'etcdctl',
+      'etcdutl',
+      'sbom.cdx.json',
+    ];
+    assert.deepEqual(readdirSync(bin).sort(), [...files, 'SHA256SUMS'].sort());
+    const checked = run('sha256sum', ['--check', '--strict', 'SHA256SUMS'], bin).trim().split('\n');
+    assert.deepEqual(checked.sort(), files.map((name) => `${name}: OK`).sort());
+    const helm = findCondaProgram('helm', 'kubernetes-helm=4.2.0') ?? 'helm';
+    const args = ['template', 'db', chart, '--set=image.repository=etcd-ts'];
+    assert.ok(run(helm, args, bin).includes(`etcd-ts:${MANIFEST.version}`));
+  });
+  await t.test('the executables embed a supported LTS, and no source map', () => {
+    const [, node] = /Node Version: v(.*)/.exec(run('./etcd', ['--version'], bin));
+    assert.match(node, /^24\./);
+    const { components } = JSON.parse(readFileSync(join(bin, 'sbom.cdx.json'), 'utf8'));
+    assert.equal(components.find(({ name }) => name === 'node').version, node);
+    assert.match(readFileSync(join(bin, 'LICENSES.txt'), 'utf8'), /^Node.js is licensed/m);
+    assert.equal(readFileSync(join(bin, 'etcd')).includes('"sourcesContent":['), false);
+  });
   symlinkSync(run('sh', ['-c', 'command -v flock'], bin).trim(), join(bin, 'flock'));
   process.env.PATH = bin;
 

@@ -1,0 +1,58 @@
+// Packs the two npm packages: etcd-ts, and etcd-ts-client with only the client libraries.
+//
+//   node tools/build-packages.mjs FOLDER
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { reachableDeclarations } from './declarations.mjs';
+import { MANIFEST, ROOT } from './install.mjs';
+import { librariesIn, sbomText } from './sbom.mjs';
+
+const { version, license, type, engines, main, types, typesVersions, exports } = MANIFEST;
+const CLIENT = {
+  name: 'etcd-ts-client',
+  description: 'The etcd v3 client of etcd-ts, for Node.js, browsers and edge runtimes.',
+  ...{ version, license, type, engines, main, types },
+  typesVersions: { '*': { client: typesVersions['*'].client, web: typesVersions['*'].web } },
+  exports: Object.fromEntries(
+    ['.', './client', './web', './package.json'].map((name) => [name, exports[name]]),
+  ),
+};
+const output = resolve(process.argv[2]);
+
+function pack(folder) {
+  // npm is a batch file on Windows, which needs a shell. The environment spares us its quoting.
+  const env = { ...process.env, npm_config_pack_destination: output };
+  const options = { cwd: folder, env, shell: true, stdio: ['ignore', 'ignore', 2] };
+  const { status } = spawnSync('npm pack --loglevel=warn --foreground-scripts=false', options);
+  if (status !== 0) throw new Error(`npm pack failed in ${folder}`);
+}
+
+function targetsOf(entry) {
+  return typeof entry === 'string' ? [entry] : Object.values(entry).flatMap(targetsOf);
+}
+
+function stageClient(folder) {
+  const targets = [...new Set(targetsOf(CLIENT.exports))];
+  const bundles = targets.filter((path) => /\.[cm]js$/.test(path));
+  const entries = targets.filter((path) => /\.d\.m?ts$/.test(path));
+  const declarations = [...reachableDeclarations(ROOT, entries), 'dist/types/package.json'];
+  for (const path of [...bundles, ...declarations, 'LICENSE'])
+    cpSync(join(ROOT, path), join(folder, path));
+  cpSync(join(ROOT, 'packaging', 'client-readme.md'), join(folder, 'README.md'));
+  const libraries = librariesIn(bundles.map((path) => basename(path)));
+  writeFileSync(join(folder, 'dist', 'bin', 'sbom.cdx.json'), sbomText(CLIENT, libraries));
+  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(CLIENT, undefined, 2)}\n`);
+}
+
+mkdirSync(output, { recursive: true });
+// Its `prepare` script builds the bundles and the declarations of both packages.
+pack(ROOT);
+const staging = mkdtempSync(join(tmpdir(), 'etcd-ts-client-'));
+try {
+  stageClient(staging);
+  pack(staging);
+} finally {
+  rmSync(staging, { recursive: true });
+}
