@@ -159,23 +159,29 @@ test("a tenant's large list is streamed, and its large deletion is not decoded",
 });
 
 test("a tenant's streamed list is intact at any reading speed, although its buffers are reused", async (t) => {
-  const { a, openUnread } = await start(t);
+  const { root, a, openUnread } = await start(t);
   const values = times(6000, (i) => randomBytes(i % 500 === 0 ? 20_000 + i : i % 1500));
   for (let first = 0; first < values.length; first += 500) {
     const then = times(500, (i) => put(`k${10_000 + first + i}`, values[first + i]));
     await a.kv.txn({ then });
   }
   const open = await openUnread('a');
-  const list = async (pauseEvery: number) => {
+  const list = async (pauseEvery: number, meanwhile = async () => {}) => {
     const chunks = [];
     for await (const chunk of open(RANGE, pb.encodeRangeRequest(pb.newRangeRequest(ALL)))) {
       if (chunks.push(chunk) % pauseEvery === 0) await sleep(5);
+      if (chunks.length === 1) await meanwhile();
     }
     const { kvs } = pb.decodeRangeResponse(Buffer.concat(chunks).subarray(5));
     assert.equal(kvs.length, values.length);
     assert.ok(values.every((value, i) => value.equals(kvs[i].value)));
   };
-  await Promise.all([3, 20, 1e9].map(list));
+  await Promise.all([3, 20, 1e9].map((pauseEvery) => list(pauseEvery)));
+  // A compaction makes the member read all remaining pages while earlier ones still wait.
+  await list(1e9, async () => {
+    const { header } = await root.rpc.kv.put({ key: 'other' });
+    await root.rpc.kv.compact({ revision: header?.revision, physical: true });
+  });
 });
 
 test('a nested transaction that could scan the keys thousands of times is refused', async (t) => {
