@@ -15,7 +15,7 @@ const CASES = [
 
 for (const [name, args, status, output] of CASES) {
   test(`benchmark ${name} ${args.join(' ')}`, () => {
-    const program = fileURLToPath(new URL(`../bench/load/${name}.js`, import.meta.url));
+    const program = fileURLToPath(new URL(`../bench/suites/${name}.js`, import.meta.url));
     const result = spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' });
     assert.match(result.stdout + result.stderr, output);
     assert.equal(result.status, status);

@@ -5,7 +5,7 @@ const SLOW_TESTS = new Set([
   'src/auth/key-ranges',
   'src/console/data/level',
   'src/host/node/node-host',
-  'src/host/node/tls-peer',
+  'src/host/node/tls/tls-peer',
   'src/lease/lessor',
   'src/mvcc/index/key-index',
   'src/storage/wal/wal-replay',

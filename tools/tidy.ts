@@ -42,7 +42,7 @@ const RANKS: Readonly<Record<string, number>> = {
 const BROWSER_ROOM = 'console';
 /** The web client, the client code that etcdctl shares, and the types of the console's routes. */
 const BROWSER_MAY_IMPORT =
-  /^src\/(client\/(web\/web|doctor\/.*|rollback|export-lines|etcd-error)|wire\/console-messages)\.ts$/;
+  /^src\/(client\/(web\/web|admin\/(doctor\/.*|rollback|export-lines)|calls\/etcd-error)|wire\/console-messages)\.ts$/;
 
 /** Rooms that may use promises and Node at their edge. */
 const EDGE_ROOMS = new Set(['cli', 'embed', 'client']);

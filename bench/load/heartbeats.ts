@@ -10,7 +10,7 @@ import net from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { Client } from '../../src/client/client.js';
 import type { ClusterProcesses } from '../../test/e2e/cluster-processes.js';
-import { leaderChanges } from './cluster-loads.js';
+import { leaderChanges } from '../suites/cluster-loads.js';
 import type { Figures } from './figures-table.js';
 import { Load } from './generator.js';
 import type { Leader } from './heartbeat-listener.js';

@@ -1,6 +1,6 @@
 //go:build tools
 
-// Package tools pins etcd's benchmark tool, which generates the load of bench/load/sizes.ts.
+// Package tools pins etcd's benchmark tool, which generates the load of bench/suites/sizes.ts.
 package tools
 
 import _ "go.etcd.io/etcd/v3/tools/benchmark"

@@ -14,16 +14,16 @@ import {
   type WatchCreateRequest,
   WatchCreateRequestDescription,
 } from '../wire/gen/etcdserverpb.js';
-import { authMethods, clusterMethods, maintenanceMethods } from './admin-methods.js';
-import type { BalanceOptions } from './balance.js';
-import { Caller, type Calls, type RequestOptions } from './calls.js';
-import type { ClientPort } from './call-port.js';
-import { Connection } from './connection.js';
-import type { Account } from './credentials.js';
-import { type Endpoint, parseEndpoint, type TlsOptions } from './endpoint.js';
-import { invalidArgument } from './etcd-error.js';
-import { counterMethods, tenantMethods, usageMethods } from './extension-methods.js';
-import { KeySpace } from './keys.js';
+import { authMethods, clusterMethods, maintenanceMethods } from './calls/admin-methods.js';
+import type { BalanceOptions } from './transport/balance.js';
+import { Caller, type Calls, type RequestOptions } from './calls/calls.js';
+import type { ClientPort } from './calls/call-port.js';
+import { Connection } from './transport/connection.js';
+import type { Account } from './transport/credentials.js';
+import { type Endpoint, parseEndpoint, type TlsOptions } from './calls/endpoint.js';
+import { invalidArgument } from './calls/etcd-error.js';
+import { counterMethods, tenantMethods, usageMethods } from './calls/extension-methods.js';
+import { KeySpace } from './calls/keys.js';
 import {
   electionMethods,
   healthMethods,
@@ -31,9 +31,9 @@ import {
   leaseMethods,
   lockMethods,
   watchMethods,
-} from './methods.js';
+} from './calls/methods.js';
 import { Scope } from './scope.js';
-import { ResponseWatch } from './watch.js';
+import { ResponseWatch } from './keyspace/watch.js';
 import { fromUtf8 } from '../base/bytes.js';
 import {
   asAccount,
@@ -50,16 +50,16 @@ import {
   isRecord,
   objectWith,
   rejectArgument,
-} from './arguments.js';
-import { unlessIndex } from './operations.js';
-import { checkedMethods, checkMessage } from './raw-requests.js';
+} from './calls/arguments.js';
+import { unlessIndex } from './calls/operations.js';
+import { checkedMethods, checkMessage } from './calls/raw-requests.js';
 import { connectionChannel } from '../host/node/diagnostics.js';
-import { Auth, Roles, Users } from './auth-admin.js';
-import { Alarms, Members, Snapshots } from './cluster-admin.js';
-import { withDiagnostics } from './diagnostics.js';
-import { memberEndpoints, srvEndpoints } from './endpoint-discovery.js';
-import { backoffMs } from './transient.js';
-import { sleep } from './waits.js';
+import { Auth, Roles, Users } from './admin/auth-admin.js';
+import { Alarms, Members, Snapshots } from './admin/cluster-admin.js';
+import { withDiagnostics } from './transport/diagnostics.js';
+import { memberEndpoints, srvEndpoints } from './transport/endpoint-discovery.js';
+import { backoffMs } from './calls/transient.js';
+import { sleep } from './calls/waits.js';
 
 export * from './core-exports.js';
 export type { WatchCreateRequest, WatchResponse, RangeResponse } from '../wire/gen/etcdserverpb.js';
@@ -70,26 +70,34 @@ export type * as mvccpb from '../wire/gen/mvccpb.js';
 export type * as v3electionpb from '../wire/gen/v3electionpb.js';
 export type * as v3lockpb from '../wire/gen/v3lockpb.js';
 export type { Member } from '../wire/gen/etcdserverpb.js';
-export type { Auth, Permission, PermissionType, Role, Roles, User, Users } from './auth-admin.js';
-export type { ConnectionMessage } from './balance.js';
-export type { Barrier, BarrierParticipant, DoubleBarrier } from './barriers.js';
-export type { Alarm, Alarms, MemberRef, Members, Snapshots } from './cluster-admin.js';
-export type { CallMessage } from './diagnostics.js';
-export type { PriorityQueue, Queue } from './queues.js';
+export type {
+  Auth,
+  Permission,
+  PermissionType,
+  Role,
+  Roles,
+  User,
+  Users,
+} from './admin/auth-admin.js';
+export type { ConnectionMessage } from './transport/balance.js';
+export type { Barrier, BarrierParticipant, DoubleBarrier } from './recipes/barriers.js';
+export type { Alarm, Alarms, MemberRef, Members, Snapshots } from './admin/cluster-admin.js';
+export type { CallMessage } from './transport/diagnostics.js';
+export type { PriorityQueue, Queue } from './recipes/queues.js';
 export type {
   Discovery,
   RegisterOptions,
   Registration,
   Service,
   ServiceEndpoint,
-} from './services.js';
-export type { ReadWriteLock, Semaphore } from './shared-locks.js';
-export type { ClientPort } from './call-port.js';
-export type { Calls, Stream, Unary } from './calls.js';
-export type { Election, Leadership } from './election.js';
-export type { Endpoint, TlsOptions } from './endpoint.js';
-export type { Lock, LockOptions } from './lock.js';
-export type { RawField, RawRequest } from './method.js';
+} from './recipes/services.js';
+export type { ReadWriteLock, Semaphore } from './recipes/shared-locks.js';
+export type { ClientPort } from './calls/call-port.js';
+export type { Calls, Stream, Unary } from './calls/calls.js';
+export type { Election, Leadership } from './recipes/election.js';
+export type { Endpoint, TlsOptions } from './calls/endpoint.js';
+export type { Lock, LockOptions } from './recipes/lock.js';
+export type { RawField, RawRequest } from './calls/method.js';
 export type {
   bytesOf,
   deleteRequest,
@@ -100,12 +108,12 @@ export type {
   listRequest,
   putOf,
   putRequest,
-} from './operations.js';
-import { saslMethods } from './extension-methods.js';
-export type { ResponseStream } from './response-stream.js';
+} from './calls/operations.js';
+import { saslMethods } from './calls/extension-methods.js';
+export type { ResponseStream } from './calls/response-stream.js';
 export type { Scope } from './scope.js';
-export type { Stm, StmOptions, StmResult } from './stm.js';
-export type { ResponseWatch } from './watch.js';
+export type { Stm, StmOptions, StmResult } from './recipes/stm.js';
+export type { ResponseWatch } from './keyspace/watch.js';
 
 export type ClientHost = BalanceOptions['host'];
 

@@ -7,14 +7,19 @@ export type {
   RequestOp,
   ResponseOp,
 } from '../wire/gen/etcdserverpb.js';
-export type { Cache } from './cache.js';
-export type { RequestOptions } from './calls.js';
+export type { Cache } from './keyspace/cache.js';
+export type { RequestOptions } from './calls/calls.js';
 export type { CoreScope } from './core-scope.js';
-export type { Account } from './credentials.js';
-export { type ClientReason, type ClientStatus, EtcdError, type Reason } from './etcd-error.js';
-export type { KeyValue, KeyValueJson } from './key-value.js';
-export type { Key, KeyRange, KeySpace, Keys } from './keys.js';
-export type { Kv, TtlOptions } from './kv.js';
+export type { Account } from './transport/credentials.js';
+export {
+  type ClientReason,
+  type ClientStatus,
+  EtcdError,
+  type Reason,
+} from './calls/etcd-error.js';
+export type { KeyValue, KeyValueJson } from './calls/key-value.js';
+export type { Key, KeyRange, KeySpace, Keys } from './calls/keys.js';
+export type { Kv, TtlOptions } from './keyspace/kv.js';
 export type {
   DeleteOptions,
   Deletion,
@@ -27,9 +32,16 @@ export type {
   RevisionFilters,
   Value,
   ViewOptions,
-} from './operations.js';
-export { del, get, list, put } from './operations.js';
-export type { Lease, LeaseLife, Session, SessionOptions } from './session.js';
-export type { Condition, Operands, Operations, Results, TxnResult, TxnSteps } from './txn.js';
-export { compare, exists, missing, txn } from './txn.js';
-export type { Watch, WatchBatch, WatchEvent, WatchOptions } from './watch.js';
+} from './calls/operations.js';
+export { del, get, list, put } from './calls/operations.js';
+export type { Lease, LeaseLife, Session, SessionOptions } from './keyspace/session.js';
+export type {
+  Condition,
+  Operands,
+  Operations,
+  Results,
+  TxnResult,
+  TxnSteps,
+} from './keyspace/txn.js';
+export { compare, exists, missing, txn } from './keyspace/txn.js';
+export type { Watch, WatchBatch, WatchEvent, WatchOptions } from './keyspace/watch.js';

@@ -1,13 +1,13 @@
 // The API that the gRPC client and the web client share: keys, watches, caches and leases.
 
 import type { LeaseKeepAliveResponse } from '../wire/gen/etcdserverpb.js';
-import { asReference, asSeconds, checkOptions } from './arguments.js';
-import { Cache } from './cache.js';
-import type { Caller, RequestOptions } from './calls.js';
-import { type Key, type Keys, type KeySpace, keyText } from './keys.js';
-import { Kv } from './kv.js';
-import { leaseMethods } from './methods.js';
-import { type LeaseRef, unlessIndex } from './operations.js';
+import { asReference, asSeconds, checkOptions } from './calls/arguments.js';
+import { Cache } from './keyspace/cache.js';
+import type { Caller, RequestOptions } from './calls/calls.js';
+import { type Key, type Keys, type KeySpace, keyText } from './calls/keys.js';
+import { Kv } from './keyspace/kv.js';
+import { leaseMethods } from './calls/methods.js';
+import { type LeaseRef, unlessIndex } from './calls/operations.js';
 import {
   grantLease,
   keepAliveResponses,
@@ -19,9 +19,9 @@ import {
   SESSION_CHECKS,
   type Session,
   type SessionOptions,
-} from './session.js';
-import { Watch, type WatchOptions } from './watch.js';
-import { Printable } from './printable.js';
+} from './keyspace/session.js';
+import { Watch, type WatchOptions } from './keyspace/watch.js';
+import { Printable } from './calls/printable.js';
 
 export class CoreScope extends Printable {
   protected readonly caller: Caller;

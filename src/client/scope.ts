@@ -1,8 +1,8 @@
 // What can be done with the keys behind a prefix: `client` for all keys, `client.within('app/')`
 // for some. Names of locks and elections are keys, too.
 
-import { Election } from './election.js';
-import type { Key, KeySpace } from './keys.js';
+import { Election } from './recipes/election.js';
+import type { Key, KeySpace } from './calls/keys.js';
 import {
   acquireLock,
   LOCK_CHECKS,
@@ -10,16 +10,16 @@ import {
   type LockOptions,
   type LockQueue,
   tryLock,
-} from './lock.js';
-import { runStm, type Stm, type StmOptions, type StmResult } from './stm.js';
-import { asFunction, checkOptions } from './arguments.js';
+} from './recipes/lock.js';
+import { runStm, type Stm, type StmOptions, type StmResult } from './recipes/stm.js';
+import { asFunction, checkOptions } from './calls/arguments.js';
 import { CoreScope } from './core-scope.js';
-import { Barrier, DoubleBarrier } from './barriers.js';
-import { hasReason } from './etcd-error.js';
-import { unlessIndex } from './operations.js';
-import { PriorityQueue, Queue } from './queues.js';
-import { Service } from './services.js';
-import { ReadWriteLock, Semaphore } from './shared-locks.js';
+import { Barrier, DoubleBarrier } from './recipes/barriers.js';
+import { hasReason } from './calls/etcd-error.js';
+import { unlessIndex } from './calls/operations.js';
+import { PriorityQueue, Queue } from './recipes/queues.js';
+import { Service } from './recipes/services.js';
+import { ReadWriteLock, Semaphore } from './recipes/shared-locks.js';
 
 export class Scope extends CoreScope {
   /** Runs `work` until what it read is still true when what it wrote is stored. */

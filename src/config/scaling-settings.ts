@@ -1,6 +1,6 @@
 // Validates and reads the --join and --read-replica flags.
 
-import { parseEndpoint } from '../client/endpoint.js';
+import { parseEndpoint } from '../client/calls/endpoint.js';
 import { accountOf } from './cluster-settings.js';
 import type { JoinOptions, MemberOptions, ReadReplicaOptions } from './member-options.js';
 import type { OptionReader } from './option-reader.js';

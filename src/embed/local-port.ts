@@ -8,9 +8,9 @@
 import { Arena } from '../base/arena.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import { Code, Errors } from '../base/errors.js';
-import type { ClientPort, StreamOptions, Target, UnaryDone } from '../client/call-port.js';
+import type { ClientPort, StreamOptions, Target, UnaryDone } from '../client/calls/call-port.js';
 import { EtcdError } from '../client/client.js';
-import { VERSION } from '../client/credentials.js';
+import { VERSION } from '../client/transport/credentials.js';
 import type {
   CallOptions,
   ClientCall,
@@ -21,7 +21,7 @@ import type {
 import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
 import { callLocally, type LocalCall, type LocalCallEvents } from '../rpc/grpc/local-call.js';
-import { CANCELED, CLOSED } from '../client/statuses.js';
+import { CANCELED, CLOSED } from '../client/calls/statuses.js';
 
 /** A member that runs. */
 export interface ReachableMember {

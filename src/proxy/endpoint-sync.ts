@@ -2,10 +2,10 @@
 // the members that it has now. Source: etcd client/v3/client.go (Sync).
 
 import type { Logger } from '../base/log.js';
-import { clusterMethods } from '../client/admin-methods.js';
-import { callWith } from '../client/call-port.js';
-import type { Connection } from '../client/connection.js';
-import type { Endpoint } from '../client/endpoint.js';
+import { clusterMethods } from '../client/calls/admin-methods.js';
+import { callWith } from '../client/calls/call-port.js';
+import type { Connection } from '../client/transport/connection.js';
+import type { Endpoint } from '../client/calls/endpoint.js';
 import type { TimerHandle } from '../host/host.js';
 import type { MemberListResponse } from '../wire/gen/etcdserverpb.js';
 

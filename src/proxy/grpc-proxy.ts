@@ -19,10 +19,10 @@ import {
 } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import type { Registry } from '../base/metrics.js';
-import type { AccessOptions } from '../client/access.js';
-import { Caller } from '../client/calls.js';
-import { Connection } from '../client/connection.js';
-import type { Endpoint } from '../client/endpoint.js';
+import type { AccessOptions } from '../client/transport/access.js';
+import { Caller } from '../client/calls/calls.js';
+import { Connection } from '../client/transport/connection.js';
+import type { Endpoint } from '../client/calls/endpoint.js';
 import type { Address, Host, NetworkError } from '../host/host.js';
 import { bindError } from '../rpc/bind-error.js';
 import { CallMetrics } from '../rpc/grpc/call-metrics.js';

@@ -10,8 +10,8 @@ import { registerServerStream, registerUnary } from '../api/grpc/answers.js';
 import { latin1 } from '../base/bytes.js';
 import { Code } from '../base/errors.js';
 import type { Revision } from '../base/units.js';
-import { decodeFor } from '../client/call-port.js';
-import { kvMethods } from '../client/methods.js';
+import { decodeFor } from '../client/calls/call-port.js';
+import { kvMethods } from '../client/calls/methods.js';
 import type { CallOptions, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import {

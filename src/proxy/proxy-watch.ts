@@ -23,8 +23,8 @@ import {
   WATCHERS_BYTES_MAX,
 } from '../base/limits.js';
 import type { Revision } from '../base/units.js';
-import { decodeFor } from '../client/call-port.js';
-import { statusOfText } from '../client/status-text.js';
+import { decodeFor } from '../client/calls/call-port.js';
+import { statusOfText } from '../client/calls/status-text.js';
 import { batchFrom, type EventBatch } from '../mvcc/watch/watch-events.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../rpc/server-call.js';

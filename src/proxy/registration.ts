@@ -2,11 +2,11 @@
 // ended.
 
 import type { Logger } from '../base/log.js';
-import type { Caller, RequestOptions } from '../client/calls.js';
-import { EtcdError } from '../client/etcd-error.js';
-import type { KeySpace } from '../client/keys.js';
-import { Kv } from '../client/kv.js';
-import { openSession, type Session } from '../client/session.js';
+import type { Caller, RequestOptions } from '../client/calls/calls.js';
+import { EtcdError } from '../client/calls/etcd-error.js';
+import type { KeySpace } from '../client/calls/keys.js';
+import { Kv } from '../client/keyspace/kv.js';
+import { openSession, type Session } from '../client/keyspace/session.js';
 import type { TimerHandle } from '../host/host.js';
 import { type Advertised, registryValue } from './proxy-cluster.js';
 

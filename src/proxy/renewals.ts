@@ -13,8 +13,8 @@ import {
   PROXY_RENEWALS_PER_STREAM_MAX,
 } from '../base/limits.js';
 import type { LeaseId } from '../base/units.js';
-import type { CallPort, Tried } from '../client/call-port.js';
-import { isTransient } from '../client/transient.js';
+import type { CallPort, Tried } from '../client/calls/call-port.js';
+import { isTransient } from '../client/calls/transient.js';
 import type { TimerHandle } from '../host/host.js';
 import type { ClientStream, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import { encodeLeaseKeepAliveRequest } from '../wire/gen/etcdserverpb.js';

@@ -2,7 +2,7 @@
 // last client that waits for it.
 
 import { Code } from '../base/errors.js';
-import type { UnaryDone } from '../client/call-port.js';
+import type { UnaryDone } from '../client/calls/call-port.js';
 import type { ClientCall, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { ServerCall } from '../rpc/server-call.js';
 import { answerWith } from './upstream.js';

@@ -5,7 +5,7 @@
 
 import { EMPTY_BYTES } from '../base/bytes.js';
 import type { Revision } from '../base/units.js';
-import type { WatchAnswer } from '../client/watcher.js';
+import type { WatchAnswer } from '../client/streams/watcher.js';
 import { type EventBatch, addEvent, newBatch } from '../mvcc/watch/watch-events.js';
 import { decodeResponseHeader } from '../wire/gen/etcdserverpb.js';
 import { decodeEvent, encodeEvent, type KeyValue } from '../wire/gen/mvccpb.js';

@@ -6,7 +6,12 @@
 
 import { EMPTY_BYTES } from '../base/bytes.js';
 import { Code, isEtcdError } from '../base/errors.js';
-import { type CallPort, decodeFor, type Target, type UnaryDone } from '../client/call-port.js';
+import {
+  type CallPort,
+  decodeFor,
+  type Target,
+  type UnaryDone,
+} from '../client/calls/call-port.js';
 import type {
   CallOptions,
   ClientCall,

@@ -11,8 +11,8 @@ import { Code, codeName } from '../base/errors.js';
 import { CLIENT_RETRY_PAUSE_MS } from '../base/limits.js';
 import type { Registry } from '../base/metrics.js';
 import type { Revision } from '../base/units.js';
-import { callWith } from '../client/call-port.js';
-import { isRateLimited } from '../client/transient.js';
+import { callWith } from '../client/calls/call-port.js';
+import { isRateLimited } from '../client/calls/transient.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeTxnResponse,

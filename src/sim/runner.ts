@@ -25,16 +25,16 @@ import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { nodeClock } from '../host/node/node-clock.js';
-import { simulateClusterLeases } from './cluster-leases.js';
-import { simulateCluster } from './cluster-simulation.js';
-import { simulateDisasters } from './disaster-simulation.js';
-import { simulateLeases } from './lease-simulation.js';
-import { simulateMigration } from './migration-simulation.js';
-import { simulateScaling } from './scaling-simulation.js';
-import { simulateBackup } from './backup-simulation.js';
-import { simulateSessions } from './session-simulation.js';
+import { simulateClusterLeases } from './suites/cluster-leases.js';
+import { simulateCluster } from './suites/cluster-simulation.js';
+import { simulateDisasters } from './suites/disaster-simulation.js';
+import { simulateLeases } from './suites/lease-simulation.js';
+import { simulateMigration } from './suites/migration-simulation.js';
+import { simulateScaling } from './suites/scaling-simulation.js';
+import { simulateBackup } from './suites/backup-simulation.js';
+import { simulateSessions } from './suites/session-simulation.js';
 import { type SimulationResult, simulate } from './simulation.js';
-import { simulateTenants } from './tenant-simulation.js';
+import { simulateTenants } from './suites/tenant-simulation.js';
 import type { Seam } from './simulated-member.js';
 
 /** The first argument of a process that runs the seeds of another one. */

@@ -1,7 +1,7 @@
 // Decides whether evidence or the operator's flags justify what a synchronization would delete and
 // overwrite. It only reads, so a refusal leaves both clusters as they were.
 
-import { prefixRange } from '../client/keys.js';
+import { prefixRange } from '../client/calls/keys.js';
 import type { Plan } from './comparison.js';
 import type { Continuity } from './continuity.js';
 import { horizonOf, type Position } from './position.js';

@@ -15,7 +15,7 @@ import {
   newRequestOp,
   type RequestOp,
 } from '../wire/gen/etcdserverpb.js';
-import { prefixRange } from '../client/keys.js';
+import { prefixRange } from '../client/calls/keys.js';
 import type { Change } from './batch-writer.js';
 import { scanKeys } from './key-scan.js';
 import type { Position } from './position.js';

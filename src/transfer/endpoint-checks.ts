@@ -3,7 +3,7 @@
 
 import { bytesEqual, fromUtf8 } from '../base/bytes.js';
 import { hex } from '../base/units.js';
-import { prefixRange } from '../client/keys.js';
+import { prefixRange } from '../client/calls/keys.js';
 import type { RangeResponse } from '../wire/gen/etcdserverpb.js';
 import { STATE_PREFIX } from './checkpoint.js';
 import type { MirrorOptions } from './mirror.js';

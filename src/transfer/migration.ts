@@ -7,7 +7,7 @@
 import { Code } from '../base/errors.js';
 import { hex } from '../base/units.js';
 import { EtcdError } from '../client/client.js';
-import { prefixRange } from '../client/keys.js';
+import { prefixRange } from '../client/calls/keys.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
 import {
   type AuthorizationOptions,

@@ -1,10 +1,10 @@
 // Copies the keys under a prefix to another cluster and follows their changes. `make-mirror` runs
 // it directly, and `migrate` adds a stored position.
 
-import type { ResponseWatch } from '../client/watch.js';
+import type { ResponseWatch } from '../client/keyspace/watch.js';
 import type { WatchResponse } from '../wire/gen/etcdserverpb.js';
 import { EventType, type KeyValue } from '../wire/gen/mvccpb.js';
-import { prefixRange } from '../client/keys.js';
+import { prefixRange } from '../client/calls/keys.js';
 import { BatchWriter, type Change, type ChangeSet, type Commit, sizeOf } from './batch-writer.js';
 import { scanKeys } from './key-scan.js';
 import { discontinuityOf, sampleRaft } from './raft-mark.js';

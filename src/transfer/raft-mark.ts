@@ -6,8 +6,8 @@
 
 import { hex } from '../base/units.js';
 import { EtcdError } from '../client/client.js';
-import { prefixRange } from '../client/keys.js';
-import { isTemporary } from '../client/transient.js';
+import { prefixRange } from '../client/calls/keys.js';
+import { isTemporary } from '../client/calls/transient.js';
 import type { Remote } from './remote.js';
 
 interface LogPoint {

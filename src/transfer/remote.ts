@@ -2,7 +2,7 @@
 
 import { Code } from '../base/errors.js';
 import { type Client, EtcdError, type RequestOptions } from '../client/client.js';
-import { backoffMs, isTemporary } from '../client/transient.js';
+import { backoffMs, isTemporary } from '../client/calls/transient.js';
 import type { TxnRequest, TxnResponse } from '../wire/gen/etcdserverpb.js';
 import type { ReadRange } from './key-scan.js';
 

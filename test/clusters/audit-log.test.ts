@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Client, exists, put } from '../../src/client/client.js';
-import { checkMessage } from '../../src/client/raw-requests.js';
+import { checkMessage } from '../../src/client/calls/raw-requests.js';
 import { encodeTxnRequest, TxnRequestDescription } from '../../src/wire/gen/etcdserverpb.js';
 import { startServer } from '../e2e/built-server.js';
 import { GrpcConnection } from '../e2e/grpc-call.js';

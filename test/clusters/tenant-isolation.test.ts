@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Client } from '../../src/client/client.js';
-import { checkMessage } from '../../src/client/raw-requests.js';
+import { checkMessage } from '../../src/client/calls/raw-requests.js';
 import { createPrng } from '../../src/host/prng.js';
 import { EXTENSION_SERVICES, SERVICES } from '../../src/wire/gen/services.js';
 import { MemberProcess } from '../e2e/member-process.js';

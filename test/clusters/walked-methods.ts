@@ -1,7 +1,7 @@
 // What the walk knows about each gRPC method: who may call it, and which requests to send. The
 // access column is written by hand, so that it checks the server's own table.
 
-import { checkMessage } from '../../src/client/raw-requests.js';
+import { checkMessage } from '../../src/client/calls/raw-requests.js';
 import type { MethodDescription } from '../../src/wire/description.js';
 
 /** `valid or no token`: only a token that is sent is checked. */

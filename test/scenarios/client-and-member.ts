@@ -4,11 +4,11 @@
 
 import assert from 'node:assert/strict';
 import { silentLogger } from '../../src/base/log.js';
-import { Connection } from '../../src/client/connection.js';
-import { callWith } from '../../src/client/call-port.js';
-import { parseEndpoint } from '../../src/client/endpoint.js';
-import { kvMethods, leaseMethods } from '../../src/client/methods.js';
-import type { UnaryMethod } from '../../src/client/method.js';
+import { Connection } from '../../src/client/transport/connection.js';
+import { callWith } from '../../src/client/calls/call-port.js';
+import { parseEndpoint } from '../../src/client/calls/endpoint.js';
+import { kvMethods, leaseMethods } from '../../src/client/calls/methods.js';
+import type { UnaryMethod } from '../../src/client/calls/method.js';
 import { Member } from '../../src/embed/member.js';
 import type { Host, Timers } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';

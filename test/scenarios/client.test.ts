@@ -3,11 +3,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LeaderWatch } from '../../src/client/leader-watch.js';
-import { type Place, PlaceInLine } from '../../src/client/line.js';
-import { kvMethods } from '../../src/client/methods.js';
-import { Renewal } from '../../src/client/renewal.js';
-import { Watcher } from '../../src/client/watcher.js';
+import { LeaderWatch } from '../../src/client/streams/leader-watch.js';
+import { type Place, PlaceInLine } from '../../src/client/streams/line.js';
+import { kvMethods } from '../../src/client/calls/methods.js';
+import { Renewal } from '../../src/client/streams/renewal.js';
+import { Watcher } from '../../src/client/streams/watcher.js';
 import type { GrpcStatus } from '../../src/rpc/grpc/grpc-channel.js';
 import { decodeWatchResponse, type WatchCreateRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { ClientAndMember } from './client-and-member.js';

@@ -4,11 +4,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { Caller } from '../../src/client/calls.js';
-import type { EtcdError } from '../../src/client/etcd-error.js';
-import { KeySpace } from '../../src/client/keys.js';
+import { Caller } from '../../src/client/calls/calls.js';
+import type { EtcdError } from '../../src/client/calls/etcd-error.js';
+import { KeySpace } from '../../src/client/calls/keys.js';
 import { Scope } from '../../src/client/scope.js';
-import type { StmOptions } from '../../src/client/stm.js';
+import type { StmOptions } from '../../src/client/recipes/stm.js';
 import { ClientAndMember } from './client-and-member.js';
 
 class StmWorld extends ClientAndMember {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readHistories } from '../../src/restore/archive-reader.js';
 import { verifyArchive } from '../../src/restore/verify.js';
-import { simulateDisasters } from '../../src/sim/disaster-simulation.js';
+import { simulateDisasters } from '../../src/sim/suites/disaster-simulation.js';
 import { metric, scenario } from './backup-scenario.js';
 
 const HOUR_MS = 3_600_000;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulateBackup } from '../../src/sim/backup-simulation.js';
+import { simulateBackup } from '../../src/sim/suites/backup-simulation.js';
 
 import { metric, scenario } from './backup-scenario.js';
 

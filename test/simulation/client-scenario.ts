@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { silentLogger } from '../../src/base/log.js';
 import { Registry } from '../../src/base/metrics.js';
 import type { Client } from '../../src/client/client.js';
-import { parseEndpoint } from '../../src/client/endpoint.js';
+import { parseEndpoint } from '../../src/client/calls/endpoint.js';
 import { GrpcProxy } from '../../src/proxy/grpc-proxy.js';
 import { ClientCluster } from '../../src/sim/client-cluster.js';
 

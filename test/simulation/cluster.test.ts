@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Booted } from '../../src/server/boot/boot.js';
-import { simulateCluster } from '../../src/sim/cluster-simulation.js';
+import { simulateCluster } from '../../src/sim/suites/cluster-simulation.js';
 import { MessageType } from '../../src/wire/gen/raftpb.js';
 import type { Sabotage } from '../../src/sim/simulated-member.js';
 

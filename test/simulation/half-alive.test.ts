@@ -10,7 +10,7 @@ import {
   type ClusterMember,
   ROOT_ACCOUNT,
 } from '../../src/sim/client-cluster.js';
-import { simulateSessions } from '../../src/sim/session-simulation.js';
+import { simulateSessions } from '../../src/sim/suites/session-simulation.js';
 import { connected, proxyClient, scenario, times } from './client-scenario.js';
 
 function lost(sessions: readonly Session[]): string[] {

@@ -9,7 +9,7 @@ import {
   ROOT_ACCOUNT,
 } from '../../src/sim/client-cluster.js';
 import { peerUrlsOf } from '../../src/sim/cluster-profile.js';
-import { simulateScaling } from '../../src/sim/scaling-simulation.js';
+import { simulateScaling } from '../../src/sim/suites/scaling-simulation.js';
 import { scenario } from './client-scenario.js';
 
 const SEEDS = 25;

@@ -9,8 +9,8 @@ import {
   type LeaseStory,
   judgeLeases,
 } from '../../src/sim/checkers/lease-checker.js';
-import { simulateClusterLeases } from '../../src/sim/cluster-leases.js';
-import { simulateLeases } from '../../src/sim/lease-simulation.js';
+import { simulateClusterLeases } from '../../src/sim/suites/cluster-leases.js';
+import { simulateLeases } from '../../src/sim/suites/lease-simulation.js';
 
 const SEEDS_MAX = 8;
 /** A seed whose leases are long, and written down. */

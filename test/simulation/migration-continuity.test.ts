@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '../../src/base/crc32c.js';
 import { type MigrateFlags, MigrationCluster } from '../../src/sim/migration-cluster.js';
-import { simulateMigration } from '../../src/sim/migration-simulation.js';
+import { simulateMigration } from '../../src/sim/suites/migration-simulation.js';
 import type { MirrorOptions } from '../../src/transfer/mirror.js';
 import { Mirror } from '../../src/transfer/mirror.js';
 import { Refusal } from '../../src/transfer/refusal.js';

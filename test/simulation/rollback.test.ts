@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { applyRollback, planRollback } from '../../src/client/rollback.js';
+import { applyRollback, planRollback } from '../../src/client/admin/rollback.js';
 import { ClientCluster } from '../../src/sim/client-cluster.js';
 import { scenario, times } from './client-scenario.js';
 

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { Code } from '../../src/base/errors.js';
 import { type Client, put } from '../../src/client/client.js';
 import { ClientCluster, ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
-import { simulateTenants } from '../../src/sim/tenant-simulation.js';
+import { simulateTenants } from '../../src/sim/suites/tenant-simulation.js';
 import { proxyClient, scenario, times } from './client-scenario.js';
 
 const EXHAUSTED = { code: Code.resourceExhausted };

@@ -12,13 +12,13 @@ const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 
 const MODULES: Readonly<Record<Bug['simulation'], string>> = {
   keys: 'simulation.ts',
-  leases: 'lease-simulation.ts',
-  cluster: 'cluster-simulation.ts',
-  'cluster unrest': 'cluster-simulation.ts',
-  'cluster leases': 'cluster-leases.ts',
-  disasters: 'disaster-simulation.ts',
-  migration: 'migration-simulation.ts',
-  sessions: 'session-simulation.ts',
+  leases: 'suites/lease-simulation.ts',
+  cluster: 'suites/cluster-simulation.ts',
+  'cluster unrest': 'suites/cluster-simulation.ts',
+  'cluster leases': 'suites/cluster-leases.ts',
+  disasters: 'suites/disaster-simulation.ts',
+  migration: 'suites/migration-simulation.ts',
+  sessions: 'suites/session-simulation.ts',
 };
 
 /** What a seed of the bug's simulation finds; undefined: every promise was kept. */
@@ -84,28 +84,32 @@ function edited(source: string, { file, find, replace, times = 1 }: Edit): strin
 async function simulationIn(path: string, kind: Bug['simulation']): Promise<RunSeed> {
   const loaded = await import(pathToFileURL(path).href);
   if (kind === 'disasters') {
-    const { simulateDisasters }: typeof import('../../src/sim/disaster-simulation.js') = loaded;
+    const { simulateDisasters }: typeof import('../../src/sim/suites/disaster-simulation.js') =
+      loaded;
     return async (seed) => (await simulateDisasters({ seed })).failure;
   }
   if (kind === 'migration') {
-    const { simulateMigration }: typeof import('../../src/sim/migration-simulation.js') = loaded;
+    const { simulateMigration }: typeof import('../../src/sim/suites/migration-simulation.js') =
+      loaded;
     return async (seed) => (await simulateMigration({ seed })).failure;
   }
   if (kind === 'sessions') {
-    const { simulateSessions }: typeof import('../../src/sim/session-simulation.js') = loaded;
+    const { simulateSessions }: typeof import('../../src/sim/suites/session-simulation.js') =
+      loaded;
     return async (seed) => (await simulateSessions({ seed })).failure;
   }
   if (kind === 'leases') {
-    const { simulateLeases }: typeof import('../../src/sim/lease-simulation.js') = loaded;
+    const { simulateLeases }: typeof import('../../src/sim/suites/lease-simulation.js') = loaded;
     return (seed) => simulateLeases({ seed }).failure;
   }
   if (kind === 'cluster' || kind === 'cluster unrest') {
-    const { simulateCluster }: typeof import('../../src/sim/cluster-simulation.js') = loaded;
+    const { simulateCluster }: typeof import('../../src/sim/suites/cluster-simulation.js') = loaded;
     const options = kind === 'cluster' ? {} : { isUnrest: true };
     return (seed) => simulateCluster({ seed, ...options }).failure;
   }
   if (kind === 'cluster leases') {
-    const { simulateClusterLeases }: typeof import('../../src/sim/cluster-leases.js') = loaded;
+    const { simulateClusterLeases }: typeof import('../../src/sim/suites/cluster-leases.js') =
+      loaded;
     return (seed) => simulateClusterLeases({ seed }).failure;
   }
   const { simulate }: typeof import('../../src/sim/simulation.js') = loaded;

@@ -10,14 +10,14 @@ export const SESSION_BUGS: readonly Bug[] = [
     simulation: 'sessions',
     edits: [
       {
-        file: 'src/client/renewal.ts',
+        file: 'src/client/streams/renewal.ts',
         find: 'const [first, second] = this.attempts;',
         replace:
           'const [first, second] = this.attempts;\n' +
           'if (first?.sentUs !== undefined) first.stream.cancel();',
       },
       {
-        file: 'src/client/renewal.ts',
+        file: 'src/client/streams/renewal.ts',
         find: 'Math.min(this.ttlUs / 10, longestUs)',
         replace: 'this.ttlUs / 3',
       },
@@ -47,7 +47,7 @@ export const SESSION_BUGS: readonly Bug[] = [
     simulation: 'sessions',
     edits: [
       {
-        file: 'src/client/key-queue.ts',
+        file: 'src/client/recipes/key-queue.ts',
         find: 'if (all.size === 1) start();',
         replace: 'start();',
       },
@@ -61,7 +61,11 @@ export const SESSION_BUGS: readonly Bug[] = [
     row: 'Watches stayed on a member that was cut off',
     simulation: 'sessions',
     edits: [
-      { file: 'src/client/watcher.ts', find: 'failsFast: true', replace: 'failsFast: false' },
+      {
+        file: 'src/client/streams/watcher.ts',
+        find: 'failsFast: true',
+        replace: 'failsFast: false',
+      },
     ],
     says: /^(watch|lock) stuck/,
     seed: 1,

@@ -66,7 +66,7 @@ export function recordedField({ name, kind }: FieldDescription, value: unknown):
   return RECORDED.has(name) ? scalarField(RENAMED[name] ?? name, value, kind === 'key') : '';
 }
 
-/** HOT: bench/load/audit. The same as `RequestFields` of a PutRequest, without decoding its value. */
+/** HOT: bench/suites/audit. The same as `RequestFields` of a PutRequest, without decoding its value. */
 export function addPutFields(buffer: AuditBuffer, request: Uint8Array): void {
   const reader = new Reader(request);
   let key: Uint8Array | undefined;

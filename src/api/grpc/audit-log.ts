@@ -61,7 +61,7 @@ export class AuditLog {
     this.rejected = new RejectionLimit(host, (members) => this.writeSummary(members));
   }
 
-  /** HOT: bench/load/audit. */
+  /** HOT: bench/suites/audit. */
   record(entry: AuditEntry, status: GrpcStatus, isRejected: boolean): void {
     const limit = entry.isAnonymous ? this.anonymous : isRejected ? this.rejected : undefined;
     if (limit?.hasCapacity() === false) {

@@ -1,4 +1,4 @@
-// v3electionpb.Election: elections for clients that cannot keep a line themselves (client/line.ts
+// v3electionpb.Election: elections for clients that cannot keep a line themselves (client/streams/line.ts
 // tells how it works). Campaign answers when the caller leads; Proclaim and Resign change or remove
 // the leader's key as long as it is the one that was won; Observe tells each leader and value.
 //
@@ -7,9 +7,9 @@
 // Source: etcd server/etcdserver/api/v3election.
 
 import { Code, etcdError } from '../../base/errors.js';
-import { callWith } from '../../client/call-port.js';
-import { LeaderWatch } from '../../client/leader-watch.js';
-import { guarded, headRequest, removal } from '../../client/line.js';
+import { callWith } from '../../client/calls/call-port.js';
+import { LeaderWatch } from '../../client/streams/leader-watch.js';
+import { guarded, headRequest, removal } from '../../client/streams/line.js';
 import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import {
   decodeRangeResponse,

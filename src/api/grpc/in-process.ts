@@ -6,7 +6,7 @@
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
-import type { CallPort, Target, UnaryDone } from '../../client/call-port.js';
+import type { CallPort, Target, UnaryDone } from '../../client/calls/call-port.js';
 import type { Host } from '../../host/host.js';
 import type { CallTrace, SpanAttributes } from '../../rpc/call-trace.js';
 import type {

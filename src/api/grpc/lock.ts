@@ -1,9 +1,9 @@
-// v3lockpb.Lock: locks for clients that cannot keep a line themselves (client/line.ts tells how it
+// v3lockpb.Lock: locks for clients that cannot keep a line themselves (client/streams/line.ts tells how it
 // works). Lock answers when the lock is theirs; Unlock removes its key, whoever asks.
 // Source: etcd server/etcdserver/api/v3lock.
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { callWith } from '../../client/call-port.js';
+import { callWith } from '../../client/calls/call-port.js';
 import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import {
   decodeDeleteRangeResponse,

@@ -6,9 +6,9 @@
 // server makes and judges their keys. Source: etcd client/v3/namespace.
 
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
-import { prefixEnd } from '../../client/keys.js';
-import type { Codecs } from '../../client/method.js';
-import { kvMethods, leaseMethods } from '../../client/methods.js';
+import { prefixEnd } from '../../client/calls/keys.js';
+import type { Codecs } from '../../client/calls/method.js';
+import { kvMethods, leaseMethods } from '../../client/calls/methods.js';
 import {
   decodeDeleteRangeRequest,
   decodeLeaseTimeToLiveRequest,

@@ -4,9 +4,9 @@
 
 import type { CallOptions } from '../../rpc/grpc/grpc-channel.js';
 import type { ServerCall } from '../../rpc/server-call.js';
-import { type CallPort, callWith } from '../../client/call-port.js';
-import { type Place, PlaceInLine } from '../../client/line.js';
-import { Renewal } from '../../client/renewal.js';
+import { type CallPort, callWith } from '../../client/calls/call-port.js';
+import { type Place, PlaceInLine } from '../../client/streams/line.js';
+import { Renewal } from '../../client/streams/renewal.js';
 import { decodeLeaseGrantResponse, encodeLeaseGrantRequest } from '../../wire/gen/etcdserverpb.js';
 import type { InProcess } from './in-process.js';
 

@@ -44,7 +44,7 @@ export class EventMessages {
   private id = 0n;
   private message: MessageChunks = { chunks: [], sizeBytes: 0 };
 
-  /** HOT: bench/load/watch. */
+  /** HOT: bench/suites/watch. */
   whole(header: Uint8Array, id: bigint, batch: EventBatch): MessageChunks {
     if (batch === this.batch && header === this.header && id === this.id) return this.message;
     const head = encodeHead(header, id, false);

@@ -227,7 +227,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     return { username: who.username, key, rangeEnd, tenant };
   }
 
-  /** False: a grant was revoked, and the stream has ended. HOT: bench/load/watch. */
+  /** False: a grant was revoked, and the stream has ended. HOT: bench/suites/watch. */
   checkGrants(): boolean {
     if (this.grants === undefined || this.isDenied) return !this.isDenied;
     const { state, host } = this.server;

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromLatin1 } from '../../base/bytes.js';
-import { parseComparison } from '../etcdctl/commands/comparison.js';
+import { parseComparison } from '../etcdctl/commands/keys/comparison.js';
 import { durationText, sizeText } from '../../base/quantities.js';
 import { parseInteger, quote, quoteBytes, unquote } from './go-text.js';
 import { wordsOf } from '../etcdctl/commands/words.js';

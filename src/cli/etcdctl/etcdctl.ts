@@ -4,7 +4,7 @@
 import { runToExit, standardOutputs } from '../command/execution.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import { ROOT } from './commands/commands.js';
-import { COMPLETE } from './commands/commands-tools.js';
+import { COMPLETE } from './commands/tools/commands-tools.js';
 import { Input } from './input.js';
 import { Invocation } from './invocation.js';
 

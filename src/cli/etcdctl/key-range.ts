@@ -3,7 +3,7 @@
 // Keys are bytes, held one a character as everywhere in this program. An empty key cannot be asked
 // for, so with --prefix or --from-key it stands for the whole key space.
 
-import { prefixRange } from '../../client/keys.js';
+import { prefixRange } from '../../client/calls/keys.js';
 import { badArguments } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
 

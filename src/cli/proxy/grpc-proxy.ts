@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { latin1, utf8 } from '../../base/bytes.js';
 import { CLIENT_CONNECT_TIMEOUT_MS } from '../../base/limits.js';
 import { Registry } from '../../base/metrics.js';
-import type { Endpoint } from '../../client/endpoint.js';
+import type { Endpoint } from '../../client/calls/endpoint.js';
 import { createNodeHost } from '../../host/node/node-host.js';
 import { sampleNodeProcess } from '../../host/node/node-process.js';
 import { GrpcProxy, type GrpcProxyOptions } from '../../proxy/grpc-proxy.js';

@@ -3,9 +3,9 @@
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
 import { webHost } from '../../host/web-host.js';
-import type { ClientPort } from '../call-port.js';
-import { clientError, EtcdError, invalidArgument } from '../etcd-error.js';
-import { CANCELED } from '../statuses.js';
+import type { ClientPort } from '../calls/call-port.js';
+import { clientError, EtcdError, invalidArgument } from '../calls/etcd-error.js';
+import { CANCELED } from '../calls/statuses.js';
 import { asEtcdError, type Gateway, parseBody } from './gateway.js';
 import { fromJson, routeOf, toJson } from './json-messages.js';
 import { SocketStream } from './socket-stream.js';

@@ -8,11 +8,11 @@ import { Code, type StatusCode } from '../../base/errors.js';
 import { CLIENT_PROBE_TIMEOUT_MS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
 import { webHost } from '../../host/web-host.js';
-import type { Account } from '../credentials.js';
-import { EtcdError, hasReason } from '../etcd-error.js';
-import { CLOSED, TIMED_OUT, UNHEALTHY } from '../statuses.js';
-import { backoffMs } from '../transient.js';
-import { onAbort } from '../waits.js';
+import type { Account } from '../transport/credentials.js';
+import { EtcdError, hasReason } from '../calls/etcd-error.js';
+import { CLOSED, TIMED_OUT, UNHEALTHY } from '../calls/statuses.js';
+import { backoffMs } from '../calls/transient.js';
+import { onAbort } from '../calls/waits.js';
 import type { GatewayJson } from './json-messages.js';
 
 export interface GatewayCall {

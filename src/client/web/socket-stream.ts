@@ -4,9 +4,9 @@ import { Code } from '../../base/errors.js';
 import { CLIENT_SOCKET_BUFFER_BYTES_MAX } from '../../base/limits.js';
 import { webHost } from '../../host/web-host.js';
 import type { ClientStream, ClientStreamEvents } from '../../rpc/grpc/grpc-channel.js';
-import { clientError, EtcdError } from '../etcd-error.js';
-import { CANCELED } from '../statuses.js';
-import { onAbort } from '../waits.js';
+import { clientError, EtcdError } from '../calls/etcd-error.js';
+import { CANCELED } from '../calls/statuses.js';
+import { onAbort } from '../calls/waits.js';
 import { asEtcdError, type Gateway, parseStreamed } from './gateway.js';
 import { fromJson, type Route, toJson } from './json-messages.js';
 

@@ -12,11 +12,11 @@ import {
   checkOptions,
   isRecord,
   rejectArgument,
-} from '../arguments.js';
-import { Caller, type RequestOptions } from '../calls.js';
+} from '../calls/arguments.js';
+import { Caller, type RequestOptions } from '../calls/calls.js';
 import { CoreScope } from '../core-scope.js';
-import type { Account } from '../credentials.js';
-import { KeySpace } from '../keys.js';
+import type { Account } from '../transport/credentials.js';
+import { KeySpace } from '../calls/keys.js';
 import { gatewayPort } from './gateway-port.js';
 import {
   asEtcdError,

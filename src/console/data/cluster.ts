@@ -2,7 +2,7 @@
 //
 // A Go etcd member has no status route on its peer port, so the browser tries its client URLs.
 
-import type { Finding } from '../../client/doctor/facts.js';
+import type { Finding } from '../../client/admin/doctor/facts.js';
 import type { ClusterReport, MemberReport, MemberStatus } from '../../wire/console-messages.js';
 import { visible } from '../format/bytes.js';
 import { type Gateway, isUnsupported } from './gateway.js';

@@ -6,9 +6,9 @@ import type {
   MemberFacts,
   MemberHash,
   UsageFacts,
-} from '../../client/doctor/facts.js';
-import { collectHashes } from '../../client/doctor/hashes.js';
-import { needsUsage } from '../../client/doctor/space-checks.js';
+} from '../../client/admin/doctor/facts.js';
+import { collectHashes } from '../../client/admin/doctor/hashes.js';
+import { needsUsage } from '../../client/admin/doctor/space-checks.js';
 import type { Cluster } from './cluster.js';
 import { explain, type Gateway } from './gateway.js';
 

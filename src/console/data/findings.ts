@@ -1,8 +1,8 @@
 // Runs the checks of `etcdctl doctor` on a cluster report.
 
-import { diagnose } from '../../client/doctor/diagnose.js';
-import type { Finding, MemberFacts, MemberStatus } from '../../client/doctor/facts.js';
-import { Metrics } from '../../client/doctor/metrics-text.js';
+import { diagnose } from '../../client/admin/doctor/diagnose.js';
+import type { Finding, MemberFacts, MemberStatus } from '../../client/admin/doctor/facts.js';
+import { Metrics } from '../../client/admin/doctor/metrics-text.js';
 import { type Cluster, hexOf, type Member } from './cluster.js';
 import type { Contents } from './contents.js';
 

@@ -3,7 +3,7 @@
 // The token is kept in sessionStorage, so it survives a reload and ends with the tab. The password
 // is not kept.
 
-import { hasReason } from '../../client/etcd-error.js';
+import { hasReason } from '../../client/calls/etcd-error.js';
 import { Client, EtcdError } from '../../client/web/web.js';
 
 /** Above the page: `/v3/` lies beside `/console/`, also behind a proxy that adds a path. */

@@ -1,7 +1,7 @@
 // Export and import in the file format of `etcdctl export`, and snapshots.
 
-import { hasReason } from '../../client/etcd-error.js';
-import { ExportParser, type ExportRecord, exportLines } from '../../client/export-lines.js';
+import { hasReason } from '../../client/calls/etcd-error.js';
+import { ExportParser, type ExportRecord, exportLines } from '../../client/admin/export-lines.js';
 import { fromBase64, latin1Of, toBase64 } from '../format/bytes.js';
 import { countText, sizeText } from '../format/quantities.js';
 import { hexOf } from './cluster.js';

@@ -2,7 +2,7 @@
 
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { Metrics } from '../../client/doctor/metrics-text.js';
+import { Metrics } from '../../client/admin/doctor/metrics-text.js';
 import { explain, type Gateway } from '../data/gateway.js';
 import type { Monitor } from '../data/monitor.js';
 import { Badge, ErrorText, Field } from '../ui/controls.js';

@@ -24,11 +24,11 @@ import {
   type TlsServerOptions,
 } from '../host.js';
 import type { Reader, ReadingTurns } from './reading-turns.js';
-import type { TlsContexts } from './tls-contexts.js';
-import { startHandshake } from './tls-intermediates.js';
-import { ignoreLeftoverErrors } from './tls-leftover-errors.js';
-import { tlsError, tlsErrorOf } from './tls-words.js';
-import type { TlsPeers } from './tls-peer.js';
+import type { TlsContexts } from './tls/tls-contexts.js';
+import { startHandshake } from './tls/tls-intermediates.js';
+import { ignoreLeftoverErrors } from './tls/tls-leftover-errors.js';
+import { tlsError, tlsErrorOf } from './tls/tls-words.js';
+import type { TlsPeers } from './tls/tls-peer.js';
 import { setImmediate } from './real-timers.js';
 
 /** What the connections of a listener share. */

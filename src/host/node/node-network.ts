@@ -29,15 +29,15 @@ import {
 } from '../host.js';
 import { type ConnectionPorts, NodeConnection, networkErrorOf } from './node-connection.js';
 import { ReadingTurns } from './reading-turns.js';
-import { type TlsContext, TlsContexts } from './tls-contexts.js';
-import { tlsError } from './tls-words.js';
+import { type TlsContext, TlsContexts } from './tls/tls-contexts.js';
+import { tlsError } from './tls/tls-words.js';
 import { FILES_RESERVED } from '../../base/limits.js';
 import { nodeLimits } from './node-limits.js';
 import { countSocket, socketsOpen } from './socket-count.js';
 import { lookupHost, socketLookup } from './host-lookup.js';
 import { lookupSrv } from './srv-lookup.js';
-import { type Handshake, startHandshake } from './tls-intermediates.js';
-import { TlsPeers } from './tls-peer.js';
+import { type Handshake, startHandshake } from './tls/tls-intermediates.js';
+import { TlsPeers } from './tls/tls-peer.js';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.js';
 
 const KEEP_ALIVE_MS = 30_000;

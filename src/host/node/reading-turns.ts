@@ -4,7 +4,7 @@
 // them: a thousand clients that speak at once would hold up heartbeats and lease renewals for as
 // long as their requests take. So after READING_MS what arrives is kept, its socket paused, and
 // handed out in the next turns, with timers in between. Where 100,000 watchers are created in a
-// burst, the longest turn takes 55-76 ms of CPU instead of 102-156 (bench/load/watch idle).
+// burst, the longest turn takes 55-76 ms of CPU instead of 102-156 (bench/suites/watch idle).
 //
 // libuv accepts one connection per loop iteration, so under load the last of 100 new clients would
 // wait for 100 long iterations. Reading therefore pauses while connections arrive back to back, for

@@ -76,7 +76,7 @@ export interface StoredChange {
   readonly record: Uint8Array;
 }
 
-/** The whole field, cut from `arena`. HOT: bench/load/watch. */
+/** The whole field, cut from `arena`. HOT: bench/suites/watch. */
 export function encodeEvent(
   change: StoredChange,
   previous: Uint8Array | undefined,

@@ -51,7 +51,7 @@ export class RangeTree<R extends WatchedRange> {
     return undefined;
   }
 
-  /** Adds the ranges that hold `key` to `found`. HOT: bench/load/watch. */
+  /** Adds the ranges that hold `key` to `found`. HOT: bench/suites/watch. */
   around(key: string, found: R[]): void {
     collect(this.root, key, found);
   }

@@ -175,7 +175,7 @@ export class WatchFeed {
 
   // ------------------------------------------------------------------------------------ live
 
-  /** HOT: bench/load/watch. A new revision, in the turn in which it becomes readable. */
+  /** HOT: bench/suites/watch. A new revision, in the turn in which it becomes readable. */
   publish({ revision, changes }: Publication): void {
     if (this.synced.isEmpty() || this.isClosed) return;
     if (changes.length > this.bounds.changesAtOnce) {

@@ -52,7 +52,7 @@ export class ChangeBuffer {
     return this.blocks.findLast(hasPoint)?.pointIndex ?? 0;
   }
 
-  /** HOT: bench/load/backup. */
+  /** HOT: bench/suites/backup. */
   append(entry: Entry, revision: number, timeMs: number): void {
     this.skipTo(entry.index - 1);
     // A restore replaces the membership, so configuration changes are not archived.

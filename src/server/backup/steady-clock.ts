@@ -44,7 +44,7 @@ export class SteadyClock {
     return this.clock.monotonicUs() / 1000;
   }
 
-  /** HOT: bench/load/backup. */
+  /** HOT: bench/suites/backup. */
   wallMs(): number {
     const wallMs = this.clock.wallUs() / 1000;
     const nowMs = this.monotonicMs();

@@ -2,8 +2,8 @@
 // own. Either way each call ends exactly once, at the latest when its time is up.
 
 import { Code } from '../../base/errors.js';
-import { Connection } from '../../client/connection.js';
-import { kvMethods } from '../../client/methods.js';
+import { Connection } from '../../client/transport/connection.js';
+import { kvMethods } from '../../client/calls/methods.js';
 import type { Prng } from '../../host/prng.js';
 import type { DirectAnswer } from '../world/direct-call.js';
 import type { SimHost } from '../world/sim-host.js';

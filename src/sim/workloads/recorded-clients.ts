@@ -1,10 +1,10 @@
 // gRPC clients that record their requests and watch responses for the linearizability and watch
 // checkers. They need only a host, so they run in the simulator and against real processes.
 
-import { Connection } from '../../client/connection.js';
-import { parseEndpoint } from '../../client/endpoint.js';
-import { isFromLearner } from '../../client/transient.js';
-import { Watcher } from '../../client/watcher.js';
+import { Connection } from '../../client/transport/connection.js';
+import { parseEndpoint } from '../../client/calls/endpoint.js';
+import { isFromLearner } from '../../client/calls/transient.js';
+import { Watcher } from '../../client/streams/watcher.js';
 import type { Host } from '../../host/host.js';
 import type { Prng } from '../../host/prng.js';
 import { decodeWatchResponse, type WatchResponse } from '../../wire/gen/etcdserverpb.js';

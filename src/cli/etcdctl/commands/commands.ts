@@ -2,14 +2,14 @@
 //
 // The order is etcd's order of registration: it decides in which order suggestions are made.
 
-import { ALARM, DEFRAG, DOWNGRADE, ELECT, ENDPOINT } from './commands-cluster.js';
-import { LOCK, MEMBER, MOVE_LEADER } from './commands-cluster.js';
-import { COMMAND_HINTS, DATA_COMMANDS } from './commands-data.js';
-import { AUTH, ROLE, USER } from './commands-access.js';
-import { COMPACTION, DEL, GET, LEASE, PUT, TXN, WATCH } from './commands-keys.js';
-import { CHECK, COMPLETION, HELP, MAKE_MIRROR, OPTIONS } from './commands-tools.js';
-import { SNAPSHOT, VERSION } from './commands-tools.js';
-import { INCR, TENANT } from './commands-tenants.js';
+import { ALARM, DEFRAG, DOWNGRADE, ELECT, ENDPOINT } from './cluster/commands-cluster.js';
+import { LOCK, MEMBER, MOVE_LEADER } from './cluster/commands-cluster.js';
+import { COMMAND_HINTS, DATA_COMMANDS } from './data/commands-data.js';
+import { AUTH, ROLE, USER } from './access/commands-access.js';
+import { COMPACTION, DEL, GET, LEASE, PUT, TXN, WATCH } from './keys/commands-keys.js';
+import { CHECK, COMPLETION, HELP, MAKE_MIRROR, OPTIONS } from './tools/commands-tools.js';
+import { SNAPSHOT, VERSION } from './tools/commands-tools.js';
+import { INCR, TENANT } from './tenants/commands-tenants.js';
 import type { CommandRow } from './command-row.js';
 import { flag } from '../../command/flag-row.js';
 

@@ -1,6 +1,6 @@
 // Reads the newest restorable point of the archive that `doctor --backup-url` names.
 
-import type { ArchiveFacts } from '../../../client/doctor/facts.js';
+import type { ArchiveFacts } from '../../../client/admin/doctor/facts.js';
 import { selectRange } from '../../../restore/selection.js';
 import { Failure } from '../../command/failure.js';
 import { withArchive } from '../../etcdutl/backup-source.js';

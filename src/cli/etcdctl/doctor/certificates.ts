@@ -2,8 +2,8 @@
 
 import { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
-import type { CertificateFacts } from '../../../client/doctor/facts.js';
-import { type Endpoint, parseEndpoint } from '../../../client/endpoint.js';
+import type { CertificateFacts } from '../../../client/admin/doctor/facts.js';
+import { type Endpoint, parseEndpoint } from '../../../client/calls/endpoint.js';
 import { tlsOf } from '../connect.js';
 import type { Invocation } from '../invocation.js';
 

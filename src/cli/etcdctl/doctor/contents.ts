@@ -4,14 +4,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { utf8 } from '../../../base/bytes.js';
 import { hex } from '../../../base/units.js';
 import type { Client } from '../../../client/client.js';
-import { servingVoters } from '../../../client/doctor/commands.js';
+import { servingVoters } from '../../../client/admin/doctor/commands.js';
 import type {
   HashFacts,
   MemberFacts,
   MemberHash,
   UsageFacts,
-} from '../../../client/doctor/facts.js';
-import { collectHashes } from '../../../client/doctor/hashes.js';
+} from '../../../client/admin/doctor/facts.js';
+import { collectHashes } from '../../../client/admin/doctor/hashes.js';
 import { parseHash } from '../../../server/maintenance/peer-hashes.js';
 import type { Invocation } from '../invocation.js';
 import { measure } from '../key-usage.js';

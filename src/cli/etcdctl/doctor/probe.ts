@@ -4,9 +4,9 @@
 import { fromUtf8 } from '../../../base/bytes.js';
 import { hex } from '../../../base/units.js';
 import { type Client, EtcdError } from '../../../client/client.js';
-import { type MemberStatus, statusFromMetrics } from '../../../client/doctor/facts.js';
-import { Metrics } from '../../../client/doctor/metrics-text.js';
-import { parseEndpoint } from '../../../client/endpoint.js';
+import { type MemberStatus, statusFromMetrics } from '../../../client/admin/doctor/facts.js';
+import { Metrics } from '../../../client/admin/doctor/metrics-text.js';
+import { parseEndpoint } from '../../../client/calls/endpoint.js';
 import { createNodeHost } from '../../../host/node/node-host.js';
 import { HttpClient } from '../../../rpc/http/http-client.js';
 import type { Member, StatusResponse } from '../../../wire/gen/etcdserverpb.js';

@@ -3,10 +3,10 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hex } from '../../../base/units.js';
-import type { ClusterFacts, Finding, MemberFacts } from '../../../client/doctor/facts.js';
-import { needsUsage } from '../../../client/doctor/space-checks.js';
-import { shellWord } from '../../../client/doctor/wording.js';
-import { parseEndpoint } from '../../../client/endpoint.js';
+import type { ClusterFacts, Finding, MemberFacts } from '../../../client/admin/doctor/facts.js';
+import { needsUsage } from '../../../client/admin/doctor/space-checks.js';
+import { shellWord } from '../../../client/admin/doctor/wording.js';
+import { parseEndpoint } from '../../../client/calls/endpoint.js';
 import { type Member, newMember } from '../../../wire/gen/etcdserverpb.js';
 import type { Invocation } from '../invocation.js';
 import { readArchive } from './archive.js';

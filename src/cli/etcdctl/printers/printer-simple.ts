@@ -1,7 +1,7 @@
 // The format `simple`: what people read and shell scripts cut apart.
 
 import { fromLatin1 } from '../../../base/bytes.js';
-import { prefixEnd } from '../../../client/keys.js';
+import { prefixEnd } from '../../../client/calls/keys.js';
 import type { KeyValue } from '../../../wire/gen/mvccpb.js';
 import type { Permission } from '../../../wire/gen/authpb.js';
 import { PermissionType } from '../../../wire/gen/authpb.js';

@@ -1,10 +1,10 @@
-// Reads the file of `import` from a byte stream. The format is in client/export-lines.ts.
+// Reads the file of `import` from a byte stream. The format is in client/admin/export-lines.ts.
 
 import { latin1 } from '../../../base/bytes.js';
-import { ExportParser, type ExportRecord } from '../../../client/export-lines.js';
+import { ExportParser, type ExportRecord } from '../../../client/admin/export-lines.js';
 import { ExitCode, Failure } from '../../command/failure.js';
 
-export { bytesField, type ExportRecord, exportLines } from '../../../client/export-lines.js';
+export { bytesField, type ExportRecord, exportLines } from '../../../client/admin/export-lines.js';
 
 /** Validates the whole input. Throws a Failure that names the first invalid line. */
 export async function parseExport(

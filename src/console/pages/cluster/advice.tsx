@@ -1,7 +1,7 @@
 // What a finding of `etcdctl doctor` recommends.
 
 import type { VNode } from 'preact';
-import type { Finding } from '../../../client/doctor/facts.js';
+import type { Finding } from '../../../client/admin/doctor/facts.js';
 import { Command } from '../../ui/copy.js';
 
 export function Advice({ finding: { fix, commands } }: { finding: Finding }): VNode {

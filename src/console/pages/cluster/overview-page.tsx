@@ -2,8 +2,8 @@
 
 import type { VNode } from 'preact';
 import { useRef } from 'preact/hooks';
-import { isProblem } from '../../../client/doctor/diagnose.js';
-import type { Finding } from '../../../client/doctor/facts.js';
+import { isProblem } from '../../../client/admin/doctor/diagnose.js';
+import type { Finding } from '../../../client/admin/doctor/facts.js';
 import type { MetricSample } from '../../../wire/console-messages.js';
 import { type Cluster, healthOf, hexOf } from '../../data/cluster.js';
 import { metricsOf } from '../../data/findings.js';
@@ -16,7 +16,7 @@ import { Command } from '../../ui/copy.js';
 import { useLoad } from '../../ui/hooks.js';
 import { headline, Role } from './cluster-page.js';
 import { contactText, Incidents } from './incidents.js';
-import { uploaderOf } from '../../../client/doctor/backup-checks.js';
+import { uploaderOf } from '../../../client/admin/doctor/backup-checks.js';
 
 const HISTORY_MS = 3_600_000;
 const HISTORY_POLL_MS = 5000;

@@ -8,7 +8,7 @@ import {
   planRollback,
   type RollbackChange,
   type RollbackPlan,
-} from '../../../client/rollback.js';
+} from '../../../client/admin/rollback.js';
 import { explain } from '../../data/gateway.js';
 import { type Header, type RangeAnswer, rangeOfPrefix } from '../../data/store.js';
 import {

@@ -2,7 +2,7 @@
 
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { hasReason } from '../../../client/etcd-error.js';
+import { hasReason } from '../../../client/calls/etcd-error.js';
 import type { ChangeRow } from '../../data/moments.js';
 import { agoText, clockText } from '../../data/revision-times.js';
 import { countOf, countText } from '../../format/quantities.js';

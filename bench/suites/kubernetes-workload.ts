@@ -1,0 +1,177 @@
+// The requests of Kubernetes API servers, one per member: compare-and-swap updates of random
+// objects, a prefix watch with prev_kv per resource, paged lists, leased events and compaction.
+
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { performance } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Client, compare, get, put } from '../../src/client/client.js';
+import { createPrng } from '../../src/host/prng.js';
+import { Latencies } from '../load/latencies.js';
+
+const RESOURCES = ['pods', 'configmaps', 'secrets', 'deployments', 'replicasets', 'endpoints'];
+const OBJECT_BYTES = { min: 2048, max: 20_480 };
+const WRITERS = 96;
+const FILLED_PER_TXN = 20;
+const PAGE_OBJECTS = 500;
+const PAGE_INTERVAL_MS = 500;
+const EVENT_INTERVAL_MS = 50;
+const EVENTS_PER_LEASE = 20;
+const EVENT_TTL_SECONDS = 5;
+const CONTENT = randomBytes(OBJECT_BYTES.max);
+
+export interface Phase {
+  readonly writes: Latencies;
+  /** From the start of an update until a watcher has its event. */
+  readonly watches: Latencies;
+  readonly pages: Latencies;
+}
+
+const prefixOf = (resource: number): string =>
+  `/registry/${RESOURCES[resource % RESOURCES.length]}/`;
+const keyOf = (object: number): string =>
+  `${prefixOf(object)}namespace-${object % 97}/object-${object}`;
+
+/** Sizes are log-uniform, with a mean of 7.8 KiB. The value starts with a timestamp. */
+function objectValue(object: number, startMs: number): Buffer {
+  const { min, max } = OBJECT_BYTES;
+  const value = Buffer.from(CONTENT.subarray(0, min * (max / min) ** ((object * Math.SQRT2) % 1)));
+  value.writeDoubleLE(startMs);
+  return value;
+}
+
+function inParallel(count: number, run: (index: number) => Promise<void>): Promise<unknown> {
+  return Promise.all(Array.from({ length: count }, (_, index) => run(index)));
+}
+
+export class KubernetesWorkload {
+  private readonly clients: readonly Client[];
+  /** By object; 0 while an update is in flight. */
+  private readonly revisions: Float64Array;
+  private readonly random = createPrng(1);
+  private revision = 0;
+  private compactAt = 0;
+  private listFrom = prefixOf(0);
+
+  constructor(clients: readonly Client[], objects: number) {
+    this.clients = clients;
+    this.revisions = new Float64Array(objects);
+  }
+
+  async fill(): Promise<void> {
+    const revisions = this.revisions;
+    let next = 0;
+    await inParallel(12, async (writer) => {
+      while (next < revisions.length) {
+        const first = next;
+        const length = Math.min(FILLED_PER_TXN, revisions.length - first);
+        next += length;
+        const then = Array.from({ length }, (_, i) =>
+          put(keyOf(first + i), objectValue(first + i, 0)),
+        );
+        const { revision } = await this.client(writer).kv.txn({ then });
+        revisions.fill(revision, first, first + length);
+      }
+    });
+  }
+
+  /** Updates as fast as possible, or at a fixed rate with latencies counted from the planned start. */
+  async run(durationMs: number, perSecond?: number): Promise<Phase> {
+    const phase = { writes: new Latencies(), watches: new Latencies(), pages: new Latencies() };
+    const stopWatching = await this.watch(phase);
+    const startMs = performance.now();
+    const endMs = startMs + durationMs;
+    const every = async (
+      intervalMs: number,
+      act: (count: number, dueMs: number) => Promise<void>,
+    ): Promise<void> => {
+      const started: Promise<void>[] = [];
+      for (let dueMs = startMs + intervalMs / 2; dueMs < endMs; dueMs += intervalMs) {
+        if (dueMs > performance.now()) await sleep(dueMs - performance.now());
+        started.push(act(started.length, Math.min(dueMs, performance.now())));
+      }
+      await Promise.all(started);
+    };
+    let lease: Promise<bigint> | undefined;
+    await Promise.all([
+      perSecond === undefined
+        ? inParallel(WRITERS, async (writer) => {
+            while (performance.now() < endMs) await this.update(writer, performance.now(), phase);
+          })
+        : every(1000 / perSecond, (count, dueMs) => this.update(count, dueMs, phase)),
+      every(PAGE_INTERVAL_MS, (count) => this.listPage(count, phase)),
+      every(durationMs, () => this.compact()),
+      every(EVENT_INTERVAL_MS, async (count, dueMs) => {
+        const client = this.client(count);
+        if (count % EVENTS_PER_LEASE === 0) lease = client.grantLease(EVENT_TTL_SECONDS);
+        await client.kv.put(`/registry/events/${dueMs}`, CONTENT.subarray(0, 600), {
+          lease: await lease,
+        });
+      }),
+    ]);
+    await stopWatching();
+    return phase;
+  }
+
+  private client(number: number): Client {
+    return this.clients[number % this.clients.length];
+  }
+
+  private async update(writer: number, startMs: number, phase: Phase): Promise<void> {
+    const revisions = this.revisions;
+    let object: number;
+    do object = this.random.below(revisions.length);
+    while (revisions[object] === 0);
+    const key = keyOf(object);
+    const isUnchanged = compare(key, 'modRevision', '=', revisions[object]);
+    revisions[object] = 0;
+    const then = [put(key, objectValue(object, startMs))];
+    const result = await this.client(writer).kv.txn({ if: [isUnchanged], then, else: [get(key)] });
+    assert.ok(result.succeeded, `${key} has an unexpected revision`);
+    phase.writes.add(performance.now() - startMs);
+    revisions[object] = result.revision;
+    this.revision = Math.max(this.revision, result.revision);
+  }
+
+  /** Returns a function that waits until every API server has seen every update. */
+  private async watch({ writes, watches }: Phase): Promise<() => Promise<void>> {
+    // After a linearizable read, no member has earlier events left to deliver.
+    for (const client of this.clients) await client.kv.get('a');
+    const open = this.clients.flatMap((client) =>
+      RESOURCES.map((_, resource) =>
+        client.watch({ prefix: prefixOf(resource) }, { previous: true }),
+      ),
+    );
+    const readers = open.map(async (watch) => {
+      for await (const { events } of watch) {
+        for (const { kv } of events) {
+          const startMs = new DataView(kv.value.buffer).getFloat64(kv.value.byteOffset, true);
+          watches.add(performance.now() - startMs);
+        }
+      }
+    });
+    for (const watch of open) await watch.begun;
+    return async () => {
+      const expected = writes.count * this.clients.length;
+      for (let tries = 0; watches.count < expected && tries < 1000; tries++) await sleep(20);
+      assert.equal(watches.count, expected, 'events received');
+      for (const watch of open) watch.cancel();
+      await Promise.all(readers);
+    };
+  }
+
+  private async listPage(count: number, phase: Phase): Promise<void> {
+    const startMs = performance.now();
+    const range = { from: this.listFrom, to: `${prefixOf(0)}~` };
+    const { kvs, more } = await this.client(count).kv.list(range, { limit: PAGE_OBJECTS });
+    phase.pages.add(performance.now() - startMs);
+    this.listFrom = more ? `${kvs.at(-1)?.key}\0` : prefixOf(0);
+  }
+
+  /** Compacts to the previous call's revision, and waits so that the next phase starts idle. */
+  private async compact(): Promise<void> {
+    const revision = this.compactAt;
+    this.compactAt = this.revision;
+    if (revision > 0) await this.client(0).kv.compact(revision, { physical: true });
+  }
+}

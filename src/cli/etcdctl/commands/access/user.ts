@@ -1,0 +1,113 @@
+// `user`: names, passwords and the roles that they have.
+
+import { newUserAddOptions } from '../../../../wire/gen/authpb.js';
+import { badArguments } from '../../../command/failure.js';
+import { type Invocation, UNLIMITED } from '../../invocation.js';
+import { askPassword } from '../../password.js';
+
+export async function add(call: Invocation): Promise<void> {
+  const operand = nameOf(call, 'add');
+  const { name, password } = await newUserOf(call, operand);
+  const options = newUserAddOptions({ noPassword: call.flags.boolean('no-password') });
+  const { auth } = (await call.connect('userAdd')).rpc;
+  const response = await auth.userAdd({ name, password, options }, UNLIMITED);
+  call.print('userAdd', { user: name, response });
+}
+
+async function newUserOf(
+  call: Invocation,
+  operand: string,
+): Promise<{ readonly name: string; readonly password: string }> {
+  const { flags } = call;
+  if (flags.boolean('no-password')) return { name: operand, password: '' };
+  const given = flags.text('new-user-password');
+  if (given !== '') return { name: operand, password: given };
+  const colon = operand.indexOf(':');
+  if (colon < 0) return { name: operand, password: await newPassword(call, operand) };
+  if (colon === 0) throw badArguments('empty user name is not allowed');
+  return { name: operand.slice(0, colon), password: operand.slice(colon + 1) };
+}
+
+/** Typed twice, or with --interactive=false the first word of the input. */
+async function newPassword(call: Invocation, name: string): Promise<string> {
+  if (!call.flags.boolean('interactive')) {
+    const line = await call.surroundings.input.password();
+    return line.trim().split(/\s/)[0] ?? '';
+  }
+  const password = await askPassword(call, `Password of ${name}: `);
+  if (password === '') throw badArguments('empty password');
+  const again = await askPassword(call, `Type password of ${name} again for confirmation: `);
+  if (again !== password) throw badArguments('given passwords are different');
+  return password;
+}
+
+export async function remove(call: Invocation): Promise<void> {
+  const name = nameOf(call, 'delete');
+  const client = await call.connect('userDelete');
+  const response = await client.rpc.auth.userDelete({ name }, UNLIMITED);
+  call.print('userDelete', { user: name, response });
+}
+
+export async function get(call: Invocation): Promise<void> {
+  const name = nameOf(call, 'get');
+  const isDetailed = call.flags.boolean('detail');
+  const { auth } = (await call.connect(isDetailed ? 'roleGet' : 'userGet')).rpc;
+  const response = await auth.userGet({ name }, UNLIMITED);
+  if (!isDetailed) {
+    call.print('userGet', { user: name, response });
+    return;
+  }
+  call.say(`User: ${name}`);
+  for (const role of response.roles) {
+    call.say('');
+    call.print('roleGet', { role, response: await auth.roleGet({ role }, UNLIMITED) });
+  }
+}
+
+export async function list(call: Invocation): Promise<void> {
+  if (call.operands.length > 0) throw badArguments('user list command requires no arguments');
+  const client = await call.connect('userList');
+  call.print('userList', { response: await client.rpc.auth.userList({}, UNLIMITED) });
+}
+
+export async function changePassword(call: Invocation): Promise<void> {
+  const name = nameOf(call, 'passwd');
+  const password = await newPassword(call, name);
+  const client = await call.connect('userPassword');
+  const response = await client.rpc.auth.userChangePassword({ name, password }, UNLIMITED);
+  call.print('userPassword', { response });
+}
+
+export async function grantRole(call: Invocation): Promise<void> {
+  const [user, role] = userAndRole(
+    call,
+    'user grant command requires user name and role name as its argument',
+  );
+  const client = await call.connect('userGrant');
+  const response = await client.rpc.auth.userGrantRole({ user, role }, UNLIMITED);
+  call.print('userGrant', { user, role, response });
+}
+
+export async function revokeRole(call: Invocation): Promise<void> {
+  const [user, role] = userAndRole(
+    call,
+    'user revoke-role requires user name and role name as its argument',
+  );
+  const client = await call.connect('userRevoke');
+  const response = await client.rpc.auth.userRevokeRole({ name: user, role }, UNLIMITED);
+  call.print('userRevoke', { user, role, response });
+}
+
+function nameOf(call: Invocation, command: string): string {
+  const [name, ...more] = call.operands;
+  if (name === undefined || more.length > 0) {
+    throw badArguments(`user ${command} command requires user name as its argument`);
+  }
+  return name;
+}
+
+function userAndRole(call: Invocation, complaint: string): readonly [string, string] {
+  const [user, role, ...more] = call.operands;
+  if (user === undefined || role === undefined || more.length > 0) throw badArguments(complaint);
+  return [user, role];
+}

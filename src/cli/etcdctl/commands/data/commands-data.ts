@@ -1,0 +1,155 @@
+// Rows of the etcd-ts commands that browse and move data, and hints for commands that do not exist.
+
+import { flag } from '../../../command/flag-row.js';
+import { POINT_FLAGS } from '../../../etcdutl/backup-rows.js';
+import type { CommandRow } from '../command-row.js';
+import { MAKE_MIRROR } from '../tools/commands-tools.js';
+
+const REVISION = flag('rev', 'uint', 'Read the keys at this revision');
+
+const ROWS: readonly CommandRow[] = [
+  {
+    name: 'ls',
+    operands: '[prefix]',
+    summary: 'Lists the keys and directories under a prefix',
+    flags: [
+      flag('recursive', 'bool', 'List all keys, including those in subdirectories', { short: 'r' }),
+      REVISION,
+    ],
+    load: async () => (await import('./browse.js')).ls,
+  },
+  {
+    name: 'du',
+    operands: '[prefix]',
+    summary: 'Shows the space that keys and their history use, by directory',
+    flags: [
+      flag('depth', 'uint', 'Directory levels to show below the prefix', { standard: '1' }),
+      flag('limit', 'uint', 'Number of directories to show', { standard: '100' }),
+      flag('top', 'uint', 'Number of largest keys to show', { standard: '10' }),
+    ],
+    load: async () => (await import('./du.js')).du,
+  },
+  {
+    name: 'doctor',
+    summary: 'Checks the cluster for problems and prints how to fix them',
+    flags: [
+      flag('backup-url', 'string', 'After a quorum loss, compare the survivors with this backup'),
+      ...POINT_FLAGS.filter(({ name }) => name === 'timeline' || name === 'backup-key-file'),
+    ],
+    load: async () => (await import('./doctor.js')).doctor,
+  },
+  {
+    name: 'history',
+    operands: '<key>',
+    summary: 'Prints the stored versions and deletions of a key, oldest first',
+    load: async () => (await import('./browse.js')).history,
+  },
+  {
+    name: 'rollback',
+    operands: '<prefix>',
+    operandCount: 1,
+    summary: 'Puts the keys under a prefix back to an earlier revision',
+    flags: [
+      ...POINT_FLAGS,
+      flag(
+        'from-backup',
+        'string',
+        "Read the old keys from this backup URL, not from the cluster's history",
+      ),
+      flag('yes', 'bool', 'Write the changes instead of only showing them'),
+      flag('include-leased', 'bool', 'Also change keys on live leases, such as held locks'),
+      flag('skip-leased', 'bool', 'Leave keys on live leases as they are'),
+    ],
+    load: async () => (await import('./rollback.js')).rollback,
+  },
+  {
+    name: 'unlock',
+    operands: '<lockname>',
+    summary: 'Releases the current holder of a lock and prints its key',
+    load: async () => (await import('./unlock.js')).unlock,
+  },
+  {
+    name: 'export',
+    operands: '[file]',
+    summary: 'Writes keys and values as JSON Lines to a file or standard output',
+    flags: [flag('prefix', 'string', 'Export only the keys with this prefix'), REVISION],
+    load: async () => (await import('./export.js')).exportKeys,
+  },
+  {
+    name: 'import',
+    operands: '[file]',
+    summary: 'Checks an export from a file or standard input, then writes its keys',
+    flags: [flag('dry-run', 'bool', 'Check the input, permissions and size limit without writing')],
+    load: async () => (await import('./export.js')).importKeys,
+  },
+  {
+    name: 'migrate',
+    operands: '<destination endpoints>',
+    summary: 'Replicates keys to another cluster, resuming where it stopped',
+    flags: [
+      ...(MAKE_MIRROR.flags ?? []).filter(({ name }) => name !== 'rev'),
+      flag(
+        'dest-sasl-mechanism',
+        'string',
+        'Log in to the destination with SCRAM-SHA-256 or PLAIN',
+      ),
+      flag('once', 'bool', 'Copy, verify and exit'),
+      flag(
+        'delete-extra',
+        'bool',
+        'Delete all keys under the destination prefix that the source lacks',
+      ),
+      flag(
+        'resync',
+        'bool',
+        'Make the destination match the source, even a restored or different one',
+      ),
+      flag('max-deletes', 'uint', 'Let --resync and --delete-extra delete up to this many keys'),
+      flag(
+        'state-key',
+        'string',
+        'Destination key for the position (default: under __etcd-ts/migrate/)',
+      ),
+      flag('progress-interval', 'duration', 'Time between progress and lag reports', {
+        standard: '2s',
+      }),
+    ],
+    load: async () => (await import('../tools/mirror.js')).migrate,
+  },
+];
+
+export const DATA_COMMANDS: readonly CommandRow[] = ROWS.map((row) => ({
+  ...row,
+  isExtension: true,
+}));
+
+const V2 = 'This is an etcd v2 command.';
+const NO_DIRECTORIES = `${V2} Directories exist through their keys: use "etcdctl put DIR/KEY VALUE", then "etcdctl ls DIR".`;
+
+export const COMMAND_HINTS: ReadonlyMap<string, string> = new Map([
+  [
+    'set',
+    `${V2} Use "etcdctl put KEY VALUE"; for a TTL, add --lease with an ID from "etcdctl lease grant TTL".`,
+  ],
+  [
+    'mk',
+    `${V2} Use "etcdctl put KEY VALUE", or "etcdctl txn" with create("KEY") = "0" to keep an existing key.`,
+  ],
+  [
+    'update',
+    `${V2} Use "etcdctl put KEY VALUE --ignore-lease", which fails if the key does not exist.`,
+  ],
+  ['mkdir', NO_DIRECTORIES],
+  ['setdir', NO_DIRECTORIES],
+  ['updatedir', NO_DIRECTORIES],
+  ['rm', `${V2} Use "etcdctl del KEY", or "etcdctl del DIR/ --prefix" for a directory.`],
+  ['rmdir', `${V2} Use "etcdctl del DIR/ --prefix", which deletes every key in the directory.`],
+  ['exec-watch', `${V2} Use "etcdctl watch KEY -- COMMAND".`],
+  ['cluster-health', `${V2} Use "etcdctl endpoint health --cluster".`],
+  ['backup', `${V2} Use "etcdctl snapshot save FILE".`],
+  ['restore', 'Use "etcdctl snapshot restore FILE --data-dir DIR".'],
+  ['delete', 'Use "etcdctl del KEY".'],
+  ['list', 'Use "etcdctl ls PREFIX".'],
+  ['status', 'Use "etcdctl endpoint status".'],
+  ['health', 'Use "etcdctl endpoint health".'],
+]);

@@ -1,0 +1,192 @@
+// `export` and `import`: keys and values as JSON Lines.
+
+import {
+  createReadStream,
+  createWriteStream,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { pipeline } from 'node:stream/promises';
+import { EMPTY_BYTES } from '../../../../base/bytes.js';
+import { EtcdError } from '../../../../client/client.js';
+import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { bytesOf, systemWords } from '../../../command/go-text.js';
+import { Progress } from '../../../command/progress.js';
+import { explain } from '../../explain.js';
+import type { Invocation } from '../../invocation.js';
+import { prefixRange } from '../../key-range.js';
+import { BatchWriter, DEFAULT_TXN_OPS, sizeOf } from '../../../../transfer/batch-writer.js';
+import { type ExportRecord, exportLines, parseExport } from '../../transfer/export-format.js';
+import { scanKeys } from '../../../../transfer/key-scan.js';
+import { TransferError } from '../../../../transfer/transfer-error.js';
+import type { Remote } from '../../../../transfer/remote.js';
+import { remoteOf } from '../remotes.js';
+
+const STANDARD_STREAM = '-';
+
+export async function exportKeys(call: Invocation): Promise<void> {
+  const path = pathOf(call);
+  const remote = remoteOf(call, 'export', await call.connect(undefined));
+  const range = {
+    ...prefixRange(bytesOf(call.flags.text('prefix'))),
+    revision: call.flags.integer('rev'),
+  };
+  const { header, count } = await remote.client.rpc.kv.range(
+    { ...range, countOnly: true },
+    call.limit,
+  );
+  range.revision ||= header?.revision ?? 0;
+  const progress = new Progress('exporting');
+  async function* records(): AsyncGenerator<ExportRecord> {
+    const ttls = new Map<bigint, number>();
+    let done = 0;
+    for await (const { key, value, lease: id } of scanKeys(remote.range, range)) {
+      progress.tell(`${done++} of ${count} keys`);
+      if (id !== 0n && !ttls.has(id)) {
+        const { ttl } = await remote.retry((limit) =>
+          remote.client.rpc.lease.leaseTimeToLive({ id }, limit),
+        );
+        ttls.set(id, Math.max(1, ttl));
+      }
+      const ttl = ttls.get(id);
+      yield ttl === undefined
+        ? { key, value }
+        : { key, value, lease: { id: id.toString(16), ttl } };
+    }
+  }
+  try {
+    await writeLines(path, exportLines(range.revision, records()));
+  } catch (error) {
+    throw failureOf(error, path, 'the export did not complete');
+  } finally {
+    progress.end();
+  }
+  call.warn(`exported ${count} keys at revision ${range.revision}`);
+}
+
+/** Replaces a regular file only once the new one is complete and durable. */
+async function writeLines(path: string, lines: AsyncIterable<string>): Promise<void> {
+  if (path === STANDARD_STREAM) return pipeline(lines, process.stdout, { end: false });
+  const existing = statSync(path, { throwIfNoEntry: false });
+  if (existing?.isFile() === false) return pipeline(lines, createWriteStream(path));
+  const target = existing === undefined ? path : realpathSync(path);
+  const partial = `${target}.${process.pid}.part`;
+  try {
+    await pipeline(lines, createWriteStream(partial, { flags: 'wx', mode: 0o600, flush: true }));
+    renameSync(partial, target);
+  } finally {
+    rmSync(partial, { force: true });
+  }
+}
+
+export async function importKeys(call: Invocation): Promise<void> {
+  const path = pathOf(call);
+  const remote = remoteOf(call, 'import', await call.connect(undefined));
+  const progress = new Progress('importing');
+  let outcome = 'nothing was imported';
+  try {
+    const input =
+      path === STANDARD_STREAM ? call.surroundings.input.chunks() : createReadStream(path);
+    const records = await parseExport(withProgress(input, progress));
+    await rehearse(remote, records, (done) =>
+      progress.tell(`checked ${done} of ${records.length} keys`),
+    );
+    if (call.flags.boolean('dry-run')) outcome = `checked ${records.length} keys; ${outcome}`;
+    else {
+      await writeRecords(remote, records, (done) => {
+        progress.tell(`${done} of ${records.length} keys`);
+        outcome = `at least ${done} of ${records.length} keys were imported, and it is safe to repeat the import`;
+      });
+      outcome = `imported ${records.length} keys`;
+    }
+  } catch (error) {
+    throw failureOf(error, path, outcome);
+  } finally {
+    progress.end();
+  }
+  call.say(outcome);
+}
+
+async function* withProgress(
+  chunks: AsyncIterable<Uint8Array>,
+  progress: Progress,
+): AsyncGenerator<Uint8Array> {
+  let bytes = 0;
+  for await (const chunk of chunks) {
+    bytes += chunk.length;
+    progress.tell(`read ${bytes} bytes`);
+    yield chunk;
+  }
+}
+
+/** etcd checks the permissions and size of both branches, so the branch not taken tests a write. */
+async function rehearse(
+  remote: Remote,
+  records: readonly ExportRecord[],
+  report: (done: number) => void,
+): Promise<void> {
+  if (records.length === 0) return;
+  const writer = new BatchWriter(
+    ({ changes }, pack) => remote.txn({ failure: pack(changes) }),
+    DEFAULT_TXN_OPS,
+  );
+  const largest = records.reduce((a, b) => (sizeOf([b]) > sizeOf([a]) ? b : a));
+  for (const [i, { key, value }] of records.entries()) {
+    await writer.add({ changes: [{ key, value: key === largest.key ? value : EMPTY_BYTES }] });
+    report(i);
+  }
+  await writer.flush();
+}
+
+async function writeRecords(
+  remote: Remote,
+  records: readonly ExportRecord[],
+  report: (done: number) => void,
+): Promise<void> {
+  let done = 0;
+  const writer = new BatchWriter(async ({ changes }, pack) => {
+    report(done);
+    await remote.txn({ success: pack(changes) });
+    done += changes.length;
+  }, DEFAULT_TXN_OPS);
+  const byLease = new Map<string | undefined, ExportRecord[]>([[undefined, []]]);
+  for (const record of records) {
+    const group = byLease.get(record.lease?.id) ?? [];
+    group.push(record);
+    byLease.set(record.lease?.id, group);
+  }
+  // A lease is granted just before its keys are written, so that it does not expire first.
+  for (const group of byLease.values()) {
+    const ttl = group[0]?.lease?.ttl;
+    const granted =
+      ttl === undefined
+        ? undefined
+        : await remote.retry((limit) => remote.client.rpc.lease.leaseGrant({ ttl }, limit));
+    for (const { key, value } of group)
+      await writer.add({ changes: [{ key, value, lease: granted?.id ?? 0n }] });
+    await writer.flush();
+  }
+}
+
+function pathOf({ operands, command }: Invocation): string {
+  if (operands.length > 1)
+    throw badArguments(`${command.name} takes at most one argument, a file name`);
+  return operands[0] ?? STANDARD_STREAM;
+}
+
+function failureOf(error: unknown, path: string, outcome: string): unknown {
+  if (error instanceof TransferError)
+    return new Failure(ExitCode.error, `${error.message} (${outcome})`);
+  if (error instanceof Failure) return new Failure(error.exitCode, `${error.message} (${outcome})`);
+  if (error instanceof EtcdError)
+    return new Failure(ExitCode.error, `${explain(error)} (${outcome})`);
+  const { code, message, syscall } = error as NodeJS.ErrnoException;
+  return syscall === undefined
+    ? error
+    : new Failure(
+        ExitCode.error,
+        `${syscall} file ${path}: ${systemWords(code, message)} (${outcome})`,
+      );
+}

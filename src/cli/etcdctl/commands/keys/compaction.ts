@@ -1,0 +1,23 @@
+// `compaction`: forgets the history of keys before a revision.
+
+import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { parseInteger } from '../../../command/go-text.js';
+import type { Invocation } from '../../invocation.js';
+
+export async function compaction(call: Invocation): Promise<void> {
+  const [operand, ...more] = call.operands;
+  if (operand === undefined || more.length > 0) {
+    throw badArguments('compaction command needs 1 argument');
+  }
+  const revision = parseInteger(operand, { base: 10 });
+  if (typeof revision === 'string') {
+    const hint =
+      'compaction takes a revision number and applies to all keys: type "etcdctl compaction REVISION". ' +
+      '"etcdctl endpoint status -w fields" prints the current revision.';
+    throw new Failure(ExitCode.error, `${revision}\n${hint}`);
+  }
+  const client = await call.connect(undefined);
+  const physical = call.flags.boolean('physical');
+  await client.rpc.kv.compact({ revision: Number(revision), physical }, call.limit);
+  call.say(`compacted revision ${revision}`);
+}

@@ -1,0 +1,90 @@
+// `lease`: grants, ends, shows and renews leases.
+
+import { EtcdError } from '../../../../client/client.js';
+import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { secondsText } from '../../../command/flag-set.js';
+import { explain } from '../../explain.js';
+import { parseInteger } from '../../../command/go-text.js';
+import { type Invocation, UNLIMITED } from '../../invocation.js';
+import { leaseId } from '../../printers/printer-simple.js';
+
+export async function grant(call: Invocation): Promise<void> {
+  const operand = onlyOperand(call, 'lease grant command needs TTL argument');
+  const ttl = parseInteger(secondsText(operand), { base: 10 });
+  if (typeof ttl === 'string') {
+    throw badArguments(`bad TTL (${ttl}); use seconds, or a duration such as 90s, 5m or 24h`);
+  }
+  const client = await call.connect('leaseGrant');
+  const response = await called('failed to grant lease', ExitCode.error, () =>
+    client.rpc.lease.leaseGrant({ ttl: Number(ttl) }, call.limit),
+  );
+  call.print('leaseGrant', { response });
+}
+
+export async function revoke(call: Invocation): Promise<void> {
+  const id = leaseOperand(call, 'lease revoke command needs 1 argument');
+  const client = await call.connect('leaseRevoke');
+  const response = await called('failed to revoke lease', ExitCode.error, () =>
+    client.rpc.lease.leaseRevoke({ id }, call.limit),
+  );
+  call.print('leaseRevoke', { id, response });
+}
+
+export async function timeToLive(call: Invocation): Promise<void> {
+  const id = leaseOperand(call, 'lease timetolive command needs lease ID as argument');
+  const withKeys = call.flags.boolean('keys');
+  const client = await call.connect('leaseTimeToLive');
+  const response = await called('', ExitCode.badConnection, () =>
+    client.rpc.lease.leaseTimeToLive({ id, keys: withKeys }, UNLIMITED),
+  );
+  call.print('leaseTimeToLive', { response, withKeys });
+}
+
+export async function list(call: Invocation): Promise<void> {
+  const client = await call.connect('leaseList');
+  const response = await called('', ExitCode.badConnection, () =>
+    client.rpc.lease.leaseLeases({}, UNLIMITED),
+  );
+  call.print('leaseList', { response });
+}
+
+/** With --once a single renewal; else until the lease ends or the program does. */
+export async function keepAlive(call: Invocation): Promise<void> {
+  const id = leaseOperand(call, 'lease keep-alive command needs lease ID as argument');
+  const client = await call.connect('leaseKeepAlive');
+  const isOnce = call.flags.boolean('once');
+  await called('', ExitCode.badConnection, async () => {
+    try {
+      for await (const response of client.keepAliveResponses(id)) {
+        call.print('leaseKeepAlive', { response });
+        if (isOnce) return;
+      }
+    } catch (error) {
+      if (isOnce || !(error instanceof EtcdError) || error.reason !== 'leaseNotFound') throw error;
+    }
+  });
+  if (!isOnce && call.format === 'simple') call.say(`lease ${leaseId(id)} expired or revoked.`);
+}
+
+function onlyOperand(call: Invocation, complaint: string): string {
+  const [operand, ...more] = call.operands;
+  if (operand === undefined || more.length > 0) throw badArguments(complaint);
+  return operand;
+}
+
+function leaseOperand(call: Invocation, complaint: string): bigint {
+  const id = parseInteger(onlyOperand(call, complaint), { base: 16 });
+  if (typeof id === 'string') throw badArguments(`bad lease ID arg (${id}), expecting ID in Hex`);
+  return id;
+}
+
+/** These commands have exit codes and words of their own for what the server refuses. */
+async function called<T>(prefix: string, exitCode: number, run: () => Promise<T>): Promise<T> {
+  try {
+    return await run();
+  } catch (error) {
+    if (!(error instanceof EtcdError)) throw error;
+    const words = explain(error);
+    throw new Failure(exitCode, prefix === '' ? words : `${prefix} (${words})`);
+  }
+}

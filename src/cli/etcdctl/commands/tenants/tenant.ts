@@ -1,0 +1,100 @@
+// `tenant`: isolated key spaces with their users and limits.
+
+import { Code } from '../../../../base/errors.js';
+import { EtcdError } from '../../../../client/calls/etcd-error.js';
+import type { TenantLimitsRequest } from '../../../../wire/gen/etcdts.js';
+import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { quote } from '../../../command/go-text.js';
+import type { Invocation } from '../../invocation.js';
+
+export async function add(call: Invocation): Promise<void> {
+  const request = limitsOf(call);
+  const { rpc } = await call.connect('tenantChange');
+  const response = await rpc.tenant.tenantAdd(request, call.limit).catch(explain);
+  call.print('tenantChange', { response, summary: `Tenant ${request.name} created` });
+  if (!(await rpc.auth.authStatus({}, call.limit)).enabled) {
+    call.warn('Warning: tenants are not isolated until you run `etcdctl auth enable`');
+  }
+}
+
+export async function update(call: Invocation): Promise<void> {
+  const request = limitsOf(call);
+  if (request.maxBytes === 0 && request.maxKeys === 0 && request.maxRps === 0) {
+    throw badArguments('tenant update command requires --max-bytes, --max-keys or --max-rps');
+  }
+  const { rpc } = await call.connect('tenantChange');
+  const response = await rpc.tenant.tenantUpdate(request, call.limit).catch(explain);
+  call.print('tenantChange', { response, summary: `Tenant ${request.name} updated` });
+}
+
+export async function get(call: Invocation): Promise<void> {
+  const [name] = operandsOf(call, 'a tenant name');
+  const { rpc } = await call.connect('tenantGet');
+  const response = await rpc.tenant.tenantGet({ name }, call.limit).catch(explain);
+  call.print('tenantGet', { response });
+}
+
+export async function list(call: Invocation): Promise<void> {
+  operandsOf(call);
+  const { rpc } = await call.connect('tenantList');
+  const response = await rpc.tenant.tenantList({}, call.limit).catch(explain);
+  call.print('tenantList', { response });
+}
+
+export async function remove(call: Invocation): Promise<void> {
+  const [name] = operandsOf(call, 'a tenant name');
+  const { rpc } = await call.connect('tenantChange');
+  const response = await rpc.tenant.tenantDelete({ name }, call.limit).catch(explain);
+  call.print('tenantChange', { response, summary: `Tenant ${name} deleted` });
+}
+
+export async function addUser(call: Invocation): Promise<void> {
+  const [name, user] = operandsOf(call, 'a tenant name', 'a user name');
+  const { rpc } = await call.connect('tenantChange');
+  const response = await rpc.tenant.tenantAddUser({ name, user }, call.limit).catch(explain);
+  call.print('tenantChange', { response, summary: `User ${user} added to tenant ${name}` });
+}
+
+export async function removeUser(call: Invocation): Promise<void> {
+  const [name, user] = operandsOf(call, 'a tenant name', 'a user name');
+  const { rpc } = await call.connect('tenantChange');
+  const response = await rpc.tenant.tenantRemoveUser({ name, user }, call.limit).catch(explain);
+  call.print('tenantChange', { response, summary: `User ${user} removed from tenant ${name}` });
+}
+
+function operandsOf(call: Invocation, ...expected: string[]): readonly string[] {
+  if (call.operands.length === expected.length) return call.operands;
+  const wanted = expected.join(' and ') || 'no arguments';
+  throw badArguments(`tenant ${call.command.name} command requires ${wanted}`);
+}
+
+/** In the request, 0 leaves a limit as it is and -1 removes it. */
+function limitsOf(call: Invocation): TenantLimitsRequest {
+  const { flags } = call;
+  const limit = (flag: string, read = (): number => flags.integer(flag)): number => {
+    const value = flags.isGiven(flag) ? read() || -1 : 0;
+    if (!Number.isSafeInteger(value)) throw badArguments(`--${flag} must be below 2^53`);
+    return value;
+  };
+  return {
+    name: operandsOf(call, 'a tenant name')[0],
+    maxBytes: limit('max-bytes', () => parseSize(flags.text('max-bytes'))),
+    maxKeys: limit('max-keys'),
+    maxRps: limit('max-rps'),
+  };
+}
+
+function parseSize(text: string): number {
+  const match = /^(\d+)(?:([KMGT])(I)?)?B?$/.exec(text.toUpperCase());
+  if (match === null) {
+    throw badArguments(`--max-bytes ${quote(text)} is not a size such as 1048576, 500MB or 2GiB`);
+  }
+  const [, digits, unit = ' ', binary] = match;
+  return Number(digits) * (binary ? 1024 : 1000) ** ' KMGT'.indexOf(unit);
+}
+
+function explain(error: unknown): never {
+  if (!(error instanceof EtcdError) || error.code !== Code.unimplemented) throw error;
+  const advice = 'this endpoint does not support tenants; set --endpoints to etcd-ts members';
+  throw new Failure(ExitCode.error, advice);
+}

@@ -1,0 +1,168 @@
+// The checks of `diagnose` that concern the members: quorum, lag, versions and certificates.
+
+import { JOIN_CREDENTIALS, servingVoters, startCommand, urlsOf } from './commands.js';
+import {
+  type ClusterFacts,
+  hasLeader as isLed,
+  type MemberFacts,
+  type Observation,
+  releaseOf,
+} from './facts.js';
+import { labelOf, notChecked, orPassed } from './wording.js';
+import { jsonTime } from '../../../wire/http-text.js';
+
+const LAG_ENTRIES = 100;
+/** The default of --read-replica-max-lag. */
+const REPLICA_LAG_SECONDS = 5;
+const DAY_MS = 86_400_000;
+const EXPIRY_WARNING_DAYS = 30;
+const EXPIRY_CRITICAL_DAYS = 7;
+const STATUS = 'etcdctl endpoint status --cluster -w table';
+
+export function quorum({ members }: ClusterFacts): Observation[] {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const hasLeader = isLed(members);
+  return [margin(voters, hasLeader), ...members.flatMap((one) => contact(one, hasLeader))];
+}
+
+function margin(voters: readonly MemberFacts[], hasLeader: boolean): Observation {
+  const up = voters.filter(
+    ({ isUp, status }) => isUp && !(hasLeader && status?.hasLeader === false),
+  );
+  const needed = Math.floor(voters.length / 2) + 1;
+  const spare = up.length - needed;
+  const count = `${up.length} of ${voters.length} voters up, ${needed} needed`;
+  const starts = voters.filter(({ isUp }) => !isUp).map(startCommand);
+  if (!hasLeader && spare < 0) {
+    return {
+      severity: 'critical',
+      message: `No quorum: ${count}.`,
+      fix: 'Start or reconnect the missing members with their data, which loses nothing:',
+      commands: starts,
+    };
+  }
+  if (!hasLeader || spare < 0) {
+    return {
+      severity: 'critical',
+      message: `${hasLeader ? 'The quorum cannot be confirmed' : 'No leader'}: ${count}.`,
+      fix: 'An election may be in progress. If this persists, check the peer network and the disks:',
+      commands: ['etcdctl doctor'],
+    };
+  }
+  if (spare > 0) return { severity: 'ok', message: `${count}; ${spare} more may fail.` };
+  const message = `${count}; the next failure stops the cluster.`;
+  if (up.length < voters.length) {
+    return {
+      severity: 'critical',
+      message,
+      fix: 'Start or reconnect the missing members with their data:',
+      commands: starts.length > 0 ? starts : ['etcdctl member list'],
+    };
+  }
+  return {
+    severity: voters.length === 1 ? 'info' : 'warning',
+    message,
+    fix: `For fault tolerance, run three voters. FLAGS give each new one its own name, URLs and data directory; ${JOIN_CREDENTIALS}:`,
+    commands: Array(3 - voters.length).fill(
+      `etcd FLAGS --join ${urlsOf(servingVoters(voters))}  # on a new host`,
+    ),
+  };
+}
+
+function contact(facts: MemberFacts, hasLeader: boolean): Observation[] {
+  const { id: member, isUp, error, status } = facts;
+  const warn = (text: string, fix: string, command: string): Observation[] => [
+    {
+      severity: 'warning',
+      member,
+      message: `${labelOf(facts)} ${text}.`,
+      fix,
+      commands: [command],
+    },
+  ];
+  if (!isUp) {
+    const text = `is unreachable${error ? `: ${error}` : ''}`;
+    // Silence does not show that its data is lost. A replacement needs a quorum.
+    const replace = hasLeader
+      ? ' If its log says that its data is damaged or of another history, or the data is lost, start it on an empty directory with --join and --join-replace instead.'
+      : '';
+    return warn(text, `Start it, but only with its data.${replace}`, startCommand(facts));
+  }
+  if (error !== undefined) {
+    const fix = 'Check its --advertise-client-urls, or add a reachable URL to --endpoints:';
+    return warn(
+      `is connected to its peers but did not respond: ${error}`,
+      fix,
+      'etcdctl member list',
+    );
+  }
+  if (!hasLeader || status?.hasLeader !== false) return [];
+  return warn(
+    'is cut off from the leader',
+    'Check the network between these peer URLs:',
+    'etcdctl member list',
+  );
+}
+
+export function lag({ members }: ClusterFacts): Observation[] {
+  const problems = members.flatMap((one): Observation[] => {
+    const text = lagText(one);
+    if (text === undefined) return [];
+    return [
+      {
+        severity: 'warning',
+        member: one.id,
+        message: `${labelOf(one)} ${text}.`,
+        fix: 'If it does not catch up, check its disk, CPU and peer network:',
+        commands: [STATUS],
+      },
+    ];
+  });
+  if (problems.length === 0 && members.every(({ lagEntries }) => lagEntries === undefined)) {
+    return notChecked("the members' progress is unknown");
+  }
+  return orPassed(problems, 'The reachable members are up to date.');
+}
+
+function lagText({ lagEntries = 0, metrics }: MemberFacts): string | undefined {
+  const seconds = metrics?.value('etcd_server_read_replica_lag_seconds') ?? 0;
+  if (seconds >= REPLICA_LAG_SECONDS)
+    return `is a read replica that has been cut off or behind for ${Math.floor(seconds)}s`;
+  return lagEntries >= LAG_ENTRIES ? `is ${lagEntries} entries behind` : undefined;
+}
+
+export function versions({ members }: ClusterFacts): Observation[] {
+  const all = members.flatMap(({ status, version }) => status?.version || version || []);
+  const distinct = [...new Set(all)].sort();
+  const releases = [...new Set(members.flatMap(({ metrics }) => releaseOf(metrics) ?? []))].sort();
+  const runners = releases.map((release) => {
+    const named = members.filter(({ metrics }) => releaseOf(metrics) === release);
+    const names = named.length === members.length ? ['all'] : named.map(({ name }) => name);
+    return ` etcd-ts ${release} on ${names.join(', ')}.`;
+  });
+  const message = `Members run ${distinct.join(', ')}.${runners.join('')}`;
+  if (distinct.length === 1) return [{ severity: releases.length > 1 ? 'info' : 'ok', message }];
+  const minors = new Set(all.map((version) => version.split('.', 2).join('.')));
+  const fix = 'Finish the upgrade, one member at a time. To find the older members:';
+  return [{ severity: minors.size > 1 ? 'warning' : 'info', message, fix, commands: [STATUS] }];
+}
+
+export function certificates({ certificates: all, nowMs }: ClusterFacts): Observation[] {
+  if (all === undefined) return notChecked('run etcdctl doctor to inspect certificates');
+  if (all.length === 0) return notChecked('no URL uses TLS');
+  const problems = all.flatMap(({ source, flag, expiresMs }): Observation[] => {
+    if (expiresMs === undefined) return notChecked(`cannot read the certificate of ${source}`);
+    const days = (expiresMs - nowMs) / DAY_MS;
+    if (days > EXPIRY_WARNING_DAYS) return [];
+    const when = `${days < 0 ? 'expired' : 'expires'} at ${jsonTime(expiresMs * 1000)}`;
+    return [
+      {
+        severity: days > EXPIRY_CRITICAL_DAYS ? 'warning' : 'critical',
+        message: `The certificate of ${source} ${when}.`,
+        fix: `Issue a new certificate and replace the file that ${flag} names:`,
+        commands: ['cp NEW_CERTIFICATE FILE'],
+      },
+    ];
+  });
+  return orPassed(problems, `No certificate expires within ${EXPIRY_WARNING_DAYS} days.`);
+}

@@ -1,0 +1,177 @@
+// What to do if a lost quorum cannot be brought back: continue from the survivor or the archive
+// that has the most of the cluster's log. Where they cannot be ordered, the operator must choose.
+
+import { jsonTime } from '../../../wire/http-text.js';
+import {
+  initialClusterOf,
+  JOIN_CREDENTIALS,
+  moveAsideCommand,
+  onHostOf,
+  PLACEHOLDERS,
+  peerUrlsOf,
+  rejoinCommands,
+  stopCommand,
+  urlsOf,
+} from './commands.js';
+import { canShareHistory, consistencyOf, type Position } from './consistency.js';
+import {
+  alarmedIds,
+  type ArchiveFacts,
+  type ClusterFacts,
+  hasLeader,
+  type MemberFacts,
+  type MemberStatus,
+  type Observation,
+} from './facts.js';
+import { namesOf, RECOVERY_PAGE, shellWord } from './wording.js';
+
+type Survivor = MemberFacts & { readonly status: MemberStatus };
+
+const CONDITION =
+  'Only if the missing members are lost for good, and will never start with their data again';
+/** Above any number of writes that watchers may have seen after the archive's end. */
+const REVISION_BUMP = 1_000_000_000;
+
+export function recovery(facts: ClusterFacts): Observation[] {
+  const { members } = facts;
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  if (hasLeader(members) || 2 * voters.filter(({ isUp }) => isUp).length > voters.length) return [];
+  const survivors = members
+    .filter((member): member is Survivor => member.status !== undefined)
+    .sort(
+      (a, b) =>
+        b.status.committedIndex - a.status.committedIndex ||
+        Number(a.isLearner) - Number(b.isLearner),
+    );
+  const archive = facts.archive ?? archiveInMetrics(members);
+  if (survivors.length === 0 && archive === undefined) return [];
+  const message = [
+    ...survivors.map((one) => `Member ${namesOf([one])} has ${positionText(one.status)}.`),
+    archiveText(archive),
+  ].join(' ');
+  const doubt = doubtOf(facts, survivors, archive);
+  if (doubt !== undefined) {
+    const fix = `It is unknown which copy loses least: ${doubt}. ${RECOVERY_PAGE} describes how to choose.`;
+    return [{ severity: 'info', message, fix }];
+  }
+  const [best] = survivors;
+  const isArchiveAhead =
+    typeof archive === 'object' && archive.appliedIndex > best.status.committedIndex;
+  const advice = isArchiveAhead ? restore(survivors, archive) : force(survivors, archive);
+  return [{ severity: 'info', message, ...advice }];
+}
+
+/** A string says why the state of a configured backup is unknown. */
+function archiveInMetrics(members: readonly MemberFacts[]): ArchiveFacts | string | undefined {
+  const known = members.flatMap(({ metrics }): ArchiveFacts[] => {
+    const value = (name: string): number => metrics?.value(`etcd_backup_restorable_${name}`) ?? 0;
+    const [info] = metrics?.active('etcd_backup_restorable_info') ?? [];
+    if (!info?.url || !info.timeline || value('index') === 0) return [];
+    const url = info.url.replace(/\\(.)/g, (_, letter) => (letter === 'n' ? '\n' : letter));
+    const position = { appliedIndex: value('index'), revision: value('revision') };
+    const timeMs = 1000 * value('timestamp_seconds');
+    return [{ url, timeline: info.timeline, ...position, timeMs, isReported: true }];
+  });
+  if (new Set(known.map(({ timeline }) => timeline)).size > 1)
+    return 'the members report different timelines; run doctor with --backup-url';
+  if (known.length > 0) return known.sort((a, b) => b.appliedIndex - a.appliedIndex)[0];
+  const isConfigured = members.some(({ metrics }) => metrics?.samples('etcd_backup_active').length);
+  return isConfigured
+    ? 'no member knows what is restorable; run doctor with --backup-url'
+    : undefined;
+}
+
+function positionText({ revision, appliedIndex }: Position): string {
+  return `revision ${revision} (index ${appliedIndex})`;
+}
+
+function archiveText(archive: ArchiveFacts | string | undefined): string {
+  if (archive === undefined)
+    return 'No survivor reports a backup, but a lost member may have uploaded a newer one.';
+  if (typeof archive === 'string') return `The state of the backup is unknown: ${archive}.`;
+  const source = archive.isReported ? ', as the members last saw it' : '';
+  return `The backup has ${positionText(archive)} of ${jsonTime(archive.timeMs * 1000)}${source}.`;
+}
+
+function doubtOf(
+  facts: ClusterFacts,
+  survivors: readonly Survivor[],
+  archive: ArchiveFacts | string | undefined,
+): string | undefined {
+  const { members, clusterId } = facts;
+  const [best] = survivors;
+  if (best === undefined) return 'no member responded, and their disks may have newer data';
+  const silent = members.filter(({ isUp, status }) => isUp && status === undefined);
+  if (silent.length > 0) return `${namesOf(silent)} is running but reported no status`;
+  const isOrdered = survivors.every(({ status }) => canShareHistory(status, best.status));
+  if (!isOrdered || consistencyOf(facts).conflicts.length > 0)
+    return 'the survivors have different data';
+  if (alarmedIds(members, 'CORRUPT').length > 0) return 'a survivor may be damaged';
+  if (typeof archive === 'string') return 'the backup may be newer than every survivor';
+  if (archive !== undefined) {
+    const isOurs = clusterId === undefined || archive.timeline.split('-')[2] === clusterId;
+    if (!isOurs || !canShareHistory(archive, best.status))
+      return `timeline ${archive.timeline} is of another history; select one with --backup-url and --timeline`;
+    if (archive.appliedIndex > best.status.committedIndex) return undefined;
+  }
+  return best.isLearner && !best.isEtcdTs
+    ? `${namesOf([best])} is the most recent, but Go etcd cannot force a learner; restore its snapshot`
+    : undefined;
+}
+
+function force(
+  survivors: readonly Survivor[],
+  archive: ArchiveFacts | string | undefined,
+): Partial<Observation> {
+  const [best, ...others] = survivors;
+  const known = typeof archive === 'object' ? archive : undefined;
+  let check = 'If there is a backup, first run doctor with --backup-url. ';
+  if (known?.isReported) check = `First confirm this with --backup-url ${shellWord(known.url)}. `;
+  else if (known !== undefined) check = '';
+  return {
+    member: best.id,
+    fix: `${check}${CONDITION}, continue from ${namesOf([best])}, which loses least. Drop --force-new-cluster after this start. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
+    commands: [
+      ...survivors.map(stopCommand),
+      onHostOf(best, `cp -a DATA_DIR DATA_DIR.${best.id}.copy`),
+      onHostOf(best, 'etcd FLAGS --force-new-cluster'),
+      ...rejoinCommands(others, [best], urlsOf([best])),
+    ],
+  };
+}
+
+function restore(survivors: readonly Survivor[], archive: ArchiveFacts): Partial<Observation> {
+  return restoreAdvice(`${CONDITION}, restore the backup, which loses least`, survivors, archive);
+}
+
+/** Replaces the cluster of `survivors` with a restored one. Their data is only moved aside. */
+export function restoreAdvice(
+  introduction: string,
+  survivors: readonly MemberFacts[],
+  archive: Pick<ArchiveFacts, 'url' | 'timeline' | 'keyFile' | 'timeMs'>,
+): Pick<Observation, 'fix' | 'commands'> {
+  const first = survivors.find(({ isLearner }) => !isLearner) ?? survivors[0];
+  const others = survivors.filter((member) => member !== first);
+  const named = { ...first, name: first.name || 'NAME' };
+  const key = archive.keyFile ? ` --backup-key-file ${shellWord(archive.keyFile)}` : '';
+  const source = `${shellWord(archive.url)} --timeline ${shellWord(archive.timeline)}${key}`;
+  const identity = [
+    `--name ${shellWord(named.name)}`,
+    `--initial-cluster ${initialClusterOf([named])}`,
+    `--initial-advertise-peer-urls ${shellWord(peerUrlsOf(first).join())}`,
+    // New IDs keep a returning member out.
+    `--initial-cluster-token restored-${Math.round(archive.timeMs)}`,
+  ].join(' ');
+  const bump = `--bump-revision ${REVISION_BUMP} --mark-compacted`;
+  return {
+    fix: `${introduction}. Stop if it does not verify${key ? '' : '; an encrypted one needs --backup-key-file'}. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
+    commands: [
+      onHostOf(first, `etcdutl backup verify ${source}`),
+      ...survivors.map(stopCommand),
+      moveAsideCommand(first),
+      onHostOf(first, `etcdutl backup restore ${source} --data-dir DATA_DIR ${identity} ${bump}`),
+      onHostOf(first, 'etcd FLAGS'),
+      ...rejoinCommands(others, [named], urlsOf([first])),
+    ],
+  };
+}

@@ -1,0 +1,176 @@
+// The checks of `diagnose` that concern the quota, and the NOSPACE alarm.
+//
+// The remedy is the least destructive one that is known to suffice: defragmentation, then a quota
+// that another member already has, then compaction, and otherwise a higher quota.
+
+import { sizeText } from '../../../base/quantities.js';
+import {
+  defragCommands,
+  disarmCommand,
+  onHostOf,
+  PLACEHOLDERS,
+  servingVoters,
+  stopCommand,
+  urlsOf,
+} from './commands.js';
+import { consistencyOf } from './consistency.js';
+import {
+  alarmedIds,
+  type ClusterFacts,
+  hasLeader,
+  type MemberFacts,
+  type Observation,
+} from './facts.js';
+import { labelOf, labelsOf, namesOf, orPassed } from './wording.js';
+
+const QUOTA_WARNING = 0.8;
+const QUOTA_CRITICAL = 0.95;
+const FRAGMENTED_BYTES = 100_000_000;
+/** The default of --max-request-bytes. A write that does not fit raises the alarm again. */
+const REQUEST_BYTES = 1_572_864;
+/** Upper bounds: the metadata of a record, and file bytes per record byte after defragmentation. */
+const RECORD_BYTES = 100;
+const PAGE_FACTOR = 2;
+
+type Advice = Pick<Observation, 'fix' | 'commands'>;
+
+/** Whether the advice depends on `usage`, which takes a scan of the database. */
+export function needsUsage(members: readonly MemberFacts[]): boolean {
+  return alarmedIds(members, 'NOSPACE').length > 0 && members.some(isFull);
+}
+
+export function noSpaceAlarm(facts: ClusterFacts): Observation[] {
+  const { members } = facts;
+  const ids = alarmedIds(members, 'NOSPACE');
+  if (ids.length === 0) return [];
+  const alarm = {
+    severity: 'critical',
+    ...(ids.length === 1 && { member: ids[0] }),
+    message: `${labelsOf(members, ids)} ${ids.length === 1 ? 'has' : 'have'} a NOSPACE alarm, so the cluster rejects writes.`,
+  } as const;
+  if (!hasLeader(members)) return [{ ...alarm, fix: 'Restore the quorum, then run doctor again.' }];
+  // A compaction would discard what a repair may need, and `alarm disarm` ends every alarm.
+  if (consistencyOf(facts).conflicts.length > 0 || alarmedIds(members, 'CORRUPT').length > 0)
+    return [{ ...alarm, fix: 'Repair the inconsistency, then run doctor again.' }];
+  const { fix, commands = [] } = remedy(facts, ids);
+  const unknown = members.filter(({ status }) => status === undefined);
+  const caveat =
+    unknown.length > 0
+      ? `The size of ${namesOf(unknown)} is unknown; if the alarm returns, run doctor again. `
+      : '';
+  return [{ ...alarm, fix: `${caveat}${fix}`, commands: [...commands, disarmCommand(members)] }];
+}
+
+export function space(facts: ClusterFacts): Observation[] {
+  const { members } = facts;
+  const hasAlarm = alarmedIds(members, 'NOSPACE').length > 0;
+  const problems = members.flatMap((one): Observation[] => {
+    if (one.status === undefined) return [];
+    const { dbBytes, dbInUseBytes, quotaBytes } = one.status;
+    const share = quotaBytes > 0 ? dbBytes / quotaBytes : 0;
+    const freeBytes = dbBytes - dbInUseBytes;
+    if (share < QUOTA_WARNING && freeBytes < Math.max(FRAGMENTED_BYTES, dbBytes / 2)) return [];
+    const ofQuota = share > 0 ? ` (${Math.round(100 * share)}% of its quota)` : '';
+    let advice: Advice = { fix: shrinkText([one]), commands: defragCommands(one) };
+    if (hasAlarm) advice = { fix: 'Follow the alarms finding.' };
+    else if (isFull(one)) advice = raiseQuota(members);
+    return [
+      {
+        severity: share >= QUOTA_CRITICAL ? 'critical' : 'warning',
+        member: one.id,
+        message: `${labelOf(one)} has a ${sizeText(dbBytes)} database${ofQuota}, of which ${sizeText(freeBytes)} is free.`,
+        ...advice,
+      },
+    ];
+  });
+  const largest = Math.max(...members.map(({ status }) => status?.dbBytes ?? 0));
+  return orPassed(problems, `The largest database file is ${sizeText(largest)}.`);
+}
+
+export function compactCommand(members: readonly MemberFacts[]): string {
+  const newest = Math.max(...members.map(({ status }) => status?.revision ?? 0));
+  const urls = urlsOf(servingVoters(members));
+  return `etcdctl compaction --physical ${newest} --endpoints ${urls} --command-timeout 10m`;
+}
+
+function remedy(facts: ClusterFacts, alarmed: readonly string[]): Advice {
+  // Learners come last: they cannot be asked to finish a compaction before they are stopped.
+  const up = facts.members
+    .filter(({ isUp }) => isUp)
+    .sort((a, b) => Number(a.isLearner) - Number(b.isLearner));
+  if (!up.some(isFull)) {
+    const large = up.filter(({ id, status }) =>
+      status ? !fits(status.dbBytes, status.quotaBytes) : alarmed.includes(id),
+    );
+    if (large.length === 0)
+      return { fix: 'The databases are below their quotas. Disarm the alarm:' };
+    return { fix: shrinkText(large), commands: large.flatMap(defragCommands) };
+  }
+  const compacted = compactedBytes(facts);
+  const isEnough = up.every(({ status }) => !status || fits(compacted, status.quotaBytes));
+  if (!isEnough || sufficientQuota(up) !== undefined) {
+    const { fix, commands } = raiseQuota(up);
+    const reason = isEnough
+      ? ''
+      : `Compaction is not known to free enough${facts.usage ? `: the current keys take ${sizeText(facts.usage.liveBytes)}` : ''}. `;
+    return { fix: `${reason}${fix}`, commands };
+  }
+  return {
+    fix: `Old revisions fill the database. Discard them, unless you prefer to raise --quota-backend-bytes. ${shrinkText(up)}`,
+    commands: [compactCommand(up), ...up.flatMap(defragCommands)],
+  };
+}
+
+function shrinkText(members: readonly MemberFacts[]): string {
+  const isOffline = members.some((one) => defragCommands(one).length > 1);
+  const placeholder = isOffline ? ' DATA_DIR is the data directory.' : '';
+  return `Shrink the file.${placeholder} A Go etcd member blocks requests meanwhile:`;
+}
+
+function raiseQuota(members: readonly MemberFacts[]): Advice {
+  const sizes = members.flatMap(({ status }) =>
+    status ? [status.dbBytes, status.quotaBytes] : [],
+  );
+  const quota = sufficientQuota(members) ?? 2 * Math.max(...sizes);
+  const restart = (member: MemberFacts): string[] => {
+    const role = member.isReadReplica ? ' --read-replica' : '';
+    const start = onHostOf(member, `etcd FLAGS --quota-backend-bytes ${quota}${role}`);
+    return [stopCommand(member), start];
+  };
+  const below = members.filter(
+    ({ status }) => status && status.quotaBytes > 0 && status.quotaBytes < quota,
+  );
+  return {
+    fix: `Raise the quota to ${sizeText(quota)} if the disks allow it, and keep the flag on every member. Or find keys to delete with etcdctl du, and compact. ${PLACEHOLDERS}:`,
+    commands: below.flatMap(restart),
+  };
+}
+
+/** The highest quota among the members, if every file fits it. */
+function sufficientQuota(members: readonly MemberFacts[]): number | undefined {
+  const statuses = members.flatMap(({ status }) => status ?? []);
+  const quota = Math.max(...statuses.map(({ quotaBytes }) => quotaBytes));
+  return quota > 0 && statuses.every(({ dbBytes }) => fits(dbBytes, quota)) ? quota : undefined;
+}
+
+/** An upper estimate of the file after a compaction and a defragmentation. */
+function compactedBytes({ members, usage }: ClusterFacts): number {
+  const inUse = Math.max(...members.map(({ status }) => status?.dbInUseBytes ?? 0));
+  const revision = Math.max(...members.map(({ status }) => status?.revision ?? 0));
+  const isCompacted = members.some(
+    ({ metrics }) => metrics?.value('etcd_debugging_mvcc_compact_revision') === revision,
+  );
+  if (usage === undefined || usage.historyBytes === 0 || isCompacted) return inUse;
+  const live = PAGE_FACTOR * (usage.liveBytes + RECORD_BYTES * usage.keys);
+  return Math.min(live, inUse - (usage.historyBytes ?? 0));
+}
+
+/** Defragmentation alone would not help. */
+function isFull({ status }: MemberFacts): boolean {
+  return status !== undefined && !fits(status.dbInUseBytes, status.quotaBytes);
+}
+
+function fits(bytes: number, quotaBytes: number): boolean {
+  const roomForRequest = Math.max(quotaBytes / 2, quotaBytes - REQUEST_BYTES);
+  return quotaBytes <= 0 || bytes < Math.min(QUOTA_WARNING * quotaBytes, roomForRequest);
+}

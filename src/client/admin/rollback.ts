@@ -1,0 +1,210 @@
+// Puts the keys under a prefix back to an earlier state. etcdctl and the console share it.
+//
+// Planning only reads. Applying guards each write with the revision that the plan saw, so a key
+// that changed meanwhile is reported and left alone. A large plan takes several transactions.
+//
+// A key on a live lease belongs to a running client. Deleting a lock's key admits a second holder,
+// and re-creating one queues a client that no longer waits. Such changes need the caller's consent.
+
+import { bytesEqual, latin1 } from '../../base/bytes.js';
+import { Code } from '../../base/errors.js';
+import type { RequestOptions } from '../calls/calls.js';
+import type { CoreScope } from '../core-scope.js';
+import { EtcdError, hasReason, invalidArgument } from '../calls/etcd-error.js';
+import type { KeyValue } from '../calls/key-value.js';
+import type { Key } from '../calls/keys.js';
+import { del, get, put } from '../calls/operations.js';
+import { compare } from '../keyspace/txn.js';
+
+export interface RollbackChange {
+  readonly action: 'create' | 'update' | 'delete';
+  /** For display. */
+  readonly key: string;
+  readonly keyBytes: Uint8Array;
+  readonly current: KeyValue | undefined;
+  readonly target: KeyValue | undefined;
+}
+
+export interface RollbackPlan {
+  /** In key order. */
+  readonly changes: readonly RollbackChange[];
+  /** Left out because the key's lease has ended. Restoring a dead lock would block its waiters. */
+  readonly expired: readonly RollbackChange[];
+  readonly unchanged: number;
+}
+
+export interface RollbackResult {
+  readonly applied: number;
+  /** Not written, because the key changed or its lease ended after planning. */
+  readonly conflicts: readonly RollbackChange[];
+}
+
+export interface RollbackOptions extends RequestOptions {
+  /** Receives the number of keys compared or written so far. */
+  readonly onProgress?: (keys: number) => void;
+}
+
+export interface ApplyRollbackOptions extends RollbackOptions {
+  /** What to do with the changes that `isLeased` selects. Required if the plan has any. */
+  readonly leased?: 'include' | 'skip' | undefined;
+}
+
+type Pages = AsyncIterable<readonly KeyValue[]> | Iterable<readonly KeyValue[]>;
+
+/** The default of --max-txn-ops. */
+const BATCH_KEYS = 128;
+const BATCH_BYTES = 1_048_576;
+
+/** `source` is a revision of the cluster's own history, or the wanted keys in key order. */
+export async function planRollback(
+  scope: CoreScope,
+  prefix: Key,
+  source: number | Pages,
+  { onProgress, ...request }: RollbackOptions = {},
+): Promise<RollbackPlan> {
+  if (typeof source === 'number' && !(Number.isSafeInteger(source) && source > 0)) {
+    throw invalidArgument(`the rollback revision must be a positive integer; received ${source}`);
+  }
+  const wanted =
+    typeof source === 'number'
+      ? scope.kv.scan({ prefix }, { ...request, revision: source })
+      : source;
+  const changes: RollbackChange[] = [];
+  const expired: RollbackChange[] = [];
+  const isAlive = new Map([[0n, true]]);
+  let unchanged = 0;
+  for await (const change of pairs(wanted, scope.kv.scan({ prefix }, request))) {
+    const lease = change.target?.lease ?? 0n;
+    if (isSame(change.current, change.target)) unchanged++;
+    else {
+      if (!isAlive.has(lease)) isAlive.set(lease, await leaseExists(scope, lease, request));
+      (isAlive.get(lease) ? changes : expired).push(change);
+    }
+    onProgress?.(unchanged + changes.length + expired.length);
+  }
+  return { changes, expired, unchanged };
+}
+
+/** Whether a planned change takes a key from a live lease, alters it there, or attaches it to one. */
+export function isLeased({ current, target }: RollbackChange): boolean {
+  return (current?.lease ?? 0n) !== 0n || (target?.lease ?? 0n) !== 0n;
+}
+
+/** After a failure it is safe to apply the same plan again. */
+export async function applyRollback(
+  scope: CoreScope,
+  plan: RollbackPlan,
+  { onProgress, leased, ...request }: ApplyRollbackOptions = {},
+): Promise<RollbackResult> {
+  const changes = plan.changes.filter((change) => leased === 'include' || !isLeased(change));
+  if (changes.length < plan.changes.length && leased !== 'skip') {
+    throw invalidArgument(
+      `the rollback would change ${plan.changes.length - changes.length} keys on live leases; set options.leased to 'include' or 'skip'`,
+    );
+  }
+  const conflicts: RollbackChange[] = [];
+  let done = 0;
+  for (const batch of batches(changes)) {
+    conflicts.push(...(await write(scope, batch, request)));
+    done += batch.length;
+    onProgress?.(done);
+  }
+  return { applied: done - conflicts.length, conflicts };
+}
+
+function isSame(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return a.lease === b.lease && bytesEqual(a.value, b.value);
+}
+
+async function leaseExists(
+  scope: CoreScope,
+  id: bigint,
+  request: RequestOptions,
+): Promise<boolean> {
+  return (await scope.lookUpLease(id, request)).leftSeconds !== undefined;
+}
+
+async function* flatten(pages: Pages): AsyncGenerator<KeyValue, undefined> {
+  for await (const page of pages) yield* page;
+}
+
+/** Merges two sorted sequences by key. */
+async function* pairs(wanted: Pages, present: Pages): AsyncGenerator<RollbackChange> {
+  const targets = flatten(wanted);
+  const currents = flatten(present);
+  try {
+    let target = (await targets.next()).value;
+    let current = (await currents.next()).value;
+    for (;;) {
+      const targetKey = target && latin1(target.keyBytes);
+      const currentKey = current && latin1(current.keyBytes);
+      const isTargetFirst =
+        currentKey === undefined || (targetKey !== undefined && targetKey < currentKey);
+      const first = isTargetFirst ? target : current;
+      if (first === undefined) return;
+      const names = { key: first.key, keyBytes: first.keyBytes };
+      if (targetKey === currentKey) yield { ...names, action: 'update', current, target };
+      else if (isTargetFirst) yield { ...names, action: 'create', current: undefined, target };
+      else yield { ...names, action: 'delete', current, target: undefined };
+      if (isTargetFirst || targetKey === currentKey) target = (await targets.next()).value;
+      if (!isTargetFirst) current = (await currents.next()).value;
+    }
+  } finally {
+    await Promise.all([targets.return(undefined), currents.return(undefined)]);
+  }
+}
+
+function* batches(changes: readonly RollbackChange[]): Generator<RollbackChange[]> {
+  let batch: RollbackChange[] = [];
+  let batchBytes = 0;
+  for (const change of changes) {
+    const sizeBytes = 3 * change.keyBytes.length + (change.target?.value.length ?? 0);
+    if (batch.length === BATCH_KEYS || (batch.length > 0 && batchBytes + sizeBytes > BATCH_BYTES)) {
+      yield batch;
+      batch = [];
+      batchBytes = 0;
+    }
+    batch.push(change);
+    batchBytes += sizeBytes;
+  }
+  if (batch.length > 0) yield batch;
+}
+
+/** Returns the conflicts. Halves a batch to isolate them, or to fit the server's limits. */
+async function write(
+  scope: CoreScope,
+  batch: readonly RollbackChange[],
+  request: RequestOptions,
+): Promise<readonly RollbackChange[]> {
+  const isSingle = batch.length === 1;
+  const steps = {
+    if: batch.map(({ keyBytes, current }) =>
+      compare(keyBytes, 'modRevision', '=', current?.modRevision ?? 0),
+    ),
+    // biome-ignore lint/suspicious/noThenProperty: the name of a transaction's branch
+    then: batch.map(({ keyBytes, target }) =>
+      target === undefined ? del(keyBytes) : put(keyBytes, target.value, { lease: target.lease }),
+    ),
+    else: isSingle ? [get(batch[0].keyBytes)] : [],
+  };
+  try {
+    const result = await scope.kv.txn(steps, request);
+    if (result.succeeded) return [];
+    if (isSingle) return isSame(result.results[0], batch[0].target) ? [] : batch;
+  } catch (error) {
+    const isExpired = hasReason(error, 'leaseNotFound');
+    if (isExpired && isSingle) return batch;
+    if (isSingle || !(isExpired || exceedsLimit(error))) throw error;
+  }
+  const half = batch.length >> 1;
+  const first = await write(scope, batch.slice(0, half), request);
+  return [...first, ...(await write(scope, batch.slice(half), request))];
+}
+
+function exceedsLimit(error: unknown): boolean {
+  if (error instanceof EtcdError && error.code === Code.resourceExhausted) {
+    return error.message.includes('larger than max');
+  }
+  return hasReason(error, 'tooManyOps', 'requestTooLarge');
+}

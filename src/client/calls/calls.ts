@@ -1,0 +1,148 @@
+// From callbacks to promises: one call of a method with its messages, typed by the method.
+//
+// `client.rpc.kv.range({ key: 'a' })` is made here from the table of methods: every service of etcd
+// in its own messages. Keys in these messages are byte strings (latin1: one character a byte), as
+// everywhere inside; the friendlier faces (kv, txn, watch, …) speak text.
+
+import type { CallOptions } from '../../rpc/grpc/grpc-channel.js';
+import { callWith, type ClientPort } from './call-port.js';
+import type {
+  Codecs,
+  RawRequest,
+  ServerStreamMethod,
+  StreamMethod,
+  UnaryMethod,
+} from './method.js';
+import { ResponseStream } from './response-stream.js';
+import { checkOptions } from './arguments.js';
+import { unlessIndex } from './operations.js';
+
+/** What each call may be told. */
+export interface RequestOptions {
+  /** Milliseconds for everything: waiting, connecting, repeating. Infinity: as long as it takes. */
+  readonly timeoutMs?: number;
+  /** Aborts the call; its promise is rejected with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** Fails with `noLeader` where the member asked has no leader, instead of waiting for one. */
+  readonly requireLeader?: boolean;
+}
+
+export type Unary<Request, Response> = (
+  request?: RawRequest<Request>,
+  options?: RequestOptions,
+) => Promise<Response>;
+
+export type Stream<Request, Response> = (
+  request?: RawRequest<Request>,
+  options?: RequestOptions,
+) => ResponseStream<Request, Response>;
+
+/** The functions that a table of methods makes. */
+export type Calls<Table> = {
+  readonly [Name in keyof Table]: Table[Name] extends UnaryMethod<infer Q, infer A>
+    ? Unary<Q, A>
+    : Table[Name] extends ServerStreamMethod<infer Q, infer A> | StreamMethod<infer Q, infer A>
+      ? Stream<Q, A>
+      : never;
+};
+
+type Headed = { readonly header?: { readonly revision: number } } | undefined;
+
+const HAS_LEADER: CallOptions['metadata'] = [['hasleader', 'true']];
+
+export class Caller {
+  readonly connection: ClientPort;
+  /** Of quick calls that name none. */
+  private readonly timeoutMs: number;
+  /** The highest revision of any response; tracked only for monotonic reads. */
+  seenRevision: number | undefined;
+
+  constructor(connection: ClientPort, timeoutMs: number, monotonicReads = false) {
+    this.seenRevision = monotonicReads ? 0 : undefined;
+    this.connection = connection;
+    this.timeoutMs = timeoutMs;
+  }
+
+  observe(revision = 0): void {
+    if (this.seenRevision !== undefined) this.seenRevision = Math.max(this.seenRevision, revision);
+  }
+
+  /** Adds the client's default timeout. */
+  withTimeout<Options extends RequestOptions>(options: Options): Options {
+    return { timeoutMs: this.timeoutMs, ...options };
+  }
+
+  /** Resolves with the decoded response, or rejects with an EtcdError. */
+  unary<Q, A>(method: UnaryMethod<Q, A>, request: Q, options: RequestOptions = {}): Promise<A> {
+    const { signal } = options;
+    if (signal?.aborted === true) return Promise.reject(signal.reason);
+    return new Promise((resolve, reject) => {
+      const settled = this.optionsOf(options, method.isQuick);
+      const call = callWith(
+        this.connection,
+        method,
+        method.encode(request),
+        settled,
+        method.decode,
+        (status, response) => {
+          if (signal !== undefined) signal.removeEventListener('abort', abort);
+          if (this.seenRevision !== undefined) this.observe((response as Headed)?.header?.revision);
+          if (response === undefined) reject(this.connection.errorOf(status));
+          else resolve(response);
+        },
+      );
+      const abort = (): void => {
+        call.cancel();
+        reject(signal?.reason);
+      };
+      if (signal !== undefined) signal.addEventListener('abort', abort, { once: true });
+    });
+  }
+
+  /** A stream that is open until it ends, or is left; without a connection it fails in time. */
+  open<Q, A>(method: Codecs<Q, A>, options: RequestOptions = {}): ResponseStream<Q, A> {
+    const { timeoutMs: readyTimeoutMs = this.timeoutMs, signal } = options;
+    const isPatient = readyTimeoutMs === Number.POSITIVE_INFINITY;
+    const settled = { ...this.optionsOf(options, false), ...(isPatient ? {} : { readyTimeoutMs }) };
+    return new ResponseStream(this.connection, method, settled, signal);
+  }
+
+  /** All methods of a table as functions. */
+  callsOf<Table extends Readonly<Record<string, AnyMethod>>>(table: Table): Calls<Table> {
+    const calls = Object.entries(table).map(([name, method]) => [name, this.callOf(method)]);
+    return Object.fromEntries(calls) as Calls<Table>;
+  }
+
+  private callOf(
+    method: AnyMethod,
+  ): (request?: object, options?: RequestOptions, mapped?: never) => unknown {
+    if (method.kind === 'unary') {
+      return async (request, options, mapped) =>
+        this.unary(method, method.create(request), checkOptions(unlessIndex(options, mapped)));
+    }
+    return (request, options, mapped) => {
+      const first = method.create(request ?? {});
+      const stream = this.open(method, checkOptions(unlessIndex(options, mapped)));
+      if (method.kind === 'server-stream' || request !== undefined) {
+        stream.send(first);
+      }
+      if (method.kind === 'server-stream') stream.halfClose();
+      return stream;
+    };
+  }
+
+  optionsOf(options: RequestOptions, isQuick: boolean): CallOptions {
+    const timeoutMs = options.timeoutMs ?? (isQuick ? this.timeoutMs : Number.POSITIVE_INFINITY);
+    const hasEnd = timeoutMs !== Number.POSITIVE_INFINITY;
+    return {
+      ...(hasEnd ? { timeoutMs } : {}),
+      ...(options.requireLeader === true ? { metadata: HAS_LEADER } : {}),
+    };
+  }
+}
+
+/** A method whose messages are of no interest here. */
+type AnyMethod =
+  | UnaryMethod<object, unknown>
+  | ServerStreamMethod<object, unknown>
+  | StreamMethod<object, unknown>;

@@ -1,0 +1,77 @@
+// What a call of the library fails with: etcd's own words and code, and its own name for the error.
+//
+// The words are what the server sent; nothing is added to them, because programs search for them.
+// Where a connection could not be made, `cause` says why.
+
+import { Code, codeName, Errors, type StatusCode } from '../../base/errors.js';
+import type { GrpcStatus } from '../../wire/grpc.js';
+
+/** etcd's names of its errors: `leaseNotFound`, `compacted`, `permissionDenied`, … */
+export type Reason = keyof typeof Errors | ClientReason;
+
+/** Errors outside etcd's table. Those without a name of their own have that of their gRPC code. */
+export type ClientReason =
+  | keyof typeof Code
+  | 'closed'
+  | 'conflict'
+  | 'keyExists'
+  | 'locked'
+  | 'lockLost'
+  | 'released'
+  | 'restored'
+  | 'sessionClosed'
+  | 'tooManyClients';
+
+export interface ClientStatus extends GrpcStatus {
+  readonly reason?: Reason;
+  readonly compactRevision?: number | undefined;
+}
+
+export class EtcdError extends Error {
+  override readonly name = 'EtcdError';
+  /** gRPC status code: 5 for NotFound. */
+  readonly code: StatusCode;
+  /** Undefined only for an `etcdserver:` error that this version does not know. */
+  readonly reason: Reason | undefined;
+  /** With `compacted`: the oldest revision that can still be read. */
+  declare readonly compactRevision?: number;
+
+  constructor(status: ClientStatus, cause?: unknown) {
+    super(status.message, cause === undefined ? undefined : { cause });
+    this.code = status.code;
+    this.reason = status.reason ?? REASONS.get(status.message) ?? reasonOfCode(status);
+    if (status.compactRevision !== undefined) this.compactRevision = status.compactRevision;
+  }
+
+  /** The code's name as Go prints it: `NotFound`. */
+  get codeName(): string {
+    return codeName(this.code);
+  }
+}
+
+const REASONS: ReadonlyMap<string, Reason> = new Map(
+  (Object.keys(Errors) as (keyof typeof Errors)[]).map((reason) => [
+    Errors[reason].message,
+    reason,
+  ]),
+);
+
+/** A refusal of this library, before anything is sent. */
+export function invalidArgument(message: string): EtcdError {
+  return new EtcdError({ code: Code.invalidArgument, message: `etcdclient: ${message}` });
+}
+
+export function clientError(code: StatusCode, reason: Reason, message: string): EtcdError {
+  return new EtcdError({ code, reason, message: `etcdclient: ${message}` });
+}
+
+export function hasReason(error: unknown, ...reasons: readonly Reason[]): error is EtcdError {
+  return error instanceof EtcdError && reasons.some((reason) => reason === error.reason);
+}
+
+function reasonOfCode({ code, message }: GrpcStatus): Reason | undefined {
+  // The gRPC channel ends the calls in flight with this text.
+  if (message === 'grpc: the client connection is closing') return 'closed';
+  if (message.startsWith('etcdserver: ')) return undefined;
+  return (Object.keys(Code) as (keyof typeof Code)[]).find((name) => Code[name] === code);
+}

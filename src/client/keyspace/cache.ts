@@ -1,0 +1,267 @@
+// A live local copy of a key range: `client.cache`.
+//
+// The copy always equals the range at one revision. It is loaded once and then follows a watch.
+// After a compaction or a restore it is loaded again, and the differences are reported as events.
+
+import { bytesEqual } from '../../base/bytes.js';
+import { Code } from '../../base/errors.js';
+import { CLIENT_CACHE_PROGRESS_MS } from '../../base/limits.js';
+import type { ClientCall } from '../../rpc/grpc/grpc-channel.js';
+import { decodeWatchResponse, newRangeRequest } from '../../wire/gen/etcdserverpb.js';
+import { EventType, type KeyValue as Message, newKeyValue } from '../../wire/gen/mvccpb.js';
+import { asFunction, checkOptions, rejectArgument } from '../calls/arguments.js';
+import type { Caller, RequestOptions } from '../calls/calls.js';
+import { clientError, hasReason } from '../calls/etcd-error.js';
+import { KeyValue } from '../calls/key-value.js';
+import type { Key, KeyRange, Keys, KeySpace } from '../calls/keys.js';
+import { Printable } from '../calls/printable.js';
+import { readRange } from '../streams/read-range.js';
+import { read, readPages } from './reads.js';
+import { persistently, sleep, withDeadline } from '../calls/waits.js';
+import type { WatchEvent } from './watch.js';
+import { Watcher } from '../streams/watcher.js';
+
+interface Change {
+  readonly type: number;
+  readonly kv: Message | undefined;
+}
+
+export class Cache extends Printable implements Iterable<KeyValue> {
+  private readonly caller: Caller;
+  private readonly space: KeySpace;
+  private readonly range: KeyRange;
+  private readonly entries = new Map<string, KeyValue>();
+  private readonly listeners = new Set<(event: WatchEvent) => void>();
+  private readonly waiters = new Set<() => void>();
+  private readonly ended = new AbortController();
+  /** Undefined while the range is being loaded. */
+  private watcher: Watcher | undefined;
+  private verification: ClientCall | undefined;
+  private currentRevision = 0;
+  /** Aborts when the cache is closed or fails permanently. Reads then throw its reason. */
+  readonly signal: AbortSignal = this.ended.signal;
+
+  private constructor(caller: Caller, space: KeySpace, keys: Keys) {
+    super();
+    this.caller = caller;
+    this.space = space;
+    this.range = space.range(keys);
+  }
+
+  static async open(
+    caller: Caller,
+    space: KeySpace,
+    keys: Keys,
+    options: RequestOptions,
+  ): Promise<Cache> {
+    const cache = new Cache(caller, space, keys);
+    await cache.load(options);
+    return cache;
+  }
+
+  /** The store revision that the copy reflects. */
+  get revision(): number {
+    return this.currentRevision;
+  }
+
+  get size(): number {
+    this.signal.throwIfAborted();
+    return this.entries.size;
+  }
+
+  /** Takes the whole key, including the cached prefix. */
+  get(key: Key): KeyValue | undefined {
+    this.signal.throwIfAborted();
+    const bytes = this.space.key(key);
+    const { key: start, rangeEnd } = this.range;
+    const isCached = bytes === start || (bytes > start && (rangeEnd === '\0' || bytes < rangeEnd));
+    return isCached ? this.entries.get(bytes) : rejectArgument('key', 'in the cached range', key);
+  }
+
+  has(key: Key): boolean {
+    return this.get(key) !== undefined;
+  }
+
+  /** In key order. */
+  list(keys?: never): KeyValue[] {
+    if (keys !== undefined) rejectArgument('keys', 'omitted: list() returns the whole cache', keys);
+    this.signal.throwIfAborted();
+    return [...this.entries].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, kv]) => kv);
+  }
+
+  /** Runs `listener` for each change, after its whole revision is applied. Returns an unsubscriber. */
+  onChange(listener: (event: WatchEvent) => void): () => void {
+    asFunction(listener, 'listener');
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  }
+
+  /** Resolves once the copy contains every write that was acknowledged before this call. */
+  async sync(options?: RequestOptions): Promise<void> {
+    const { caller } = this;
+    await withDeadline(
+      caller,
+      caller.withTimeout(checkOptions(options)),
+      this.signal,
+      async (limits) => {
+        const known = this.revision;
+        const request = newRangeRequest({ key: this.range.key, countOnly: true });
+        const { header } = await persistently(caller, limits, () => read(caller, request, limits));
+        const revision = header?.revision ?? 0;
+        if (revision < known) this.reload();
+        while (!this.watcher?.isEstablished || this.verification || this.revision < revision) {
+          // A member ignores the request while the watch is catching up.
+          this.watcher?.askProgressAgain();
+          await sleep(caller, CLIENT_CACHE_PROGRESS_MS, limits.signal, this.waiters);
+        }
+      },
+    );
+  }
+
+  close(): void {
+    this.end(clientError(Code.canceled, 'closed', 'the cache was closed'));
+  }
+
+  toJSON(): object {
+    return { revision: this.revision, kvs: [...this.entries.values()] };
+  }
+
+  [Symbol.iterator](): Iterator<KeyValue> {
+    return this.list().values();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close();
+  }
+
+  private async load(options: RequestOptions): Promise<void> {
+    const stored = new Map<string, Message>();
+    let revision = 0;
+    let newest: Message | undefined;
+    try {
+      for await (const page of readPages(this.caller, newRangeRequest(this.range), options)) {
+        revision ||= page.header?.revision ?? 0;
+        for (const kv of page.kvs) {
+          stored.set(kv.key, kv);
+          if (kv.modRevision > (newest?.modRevision ?? 0)) newest = kv;
+        }
+      }
+    } catch (error) {
+      if (hasReason(error, 'compacted', 'futureRev')) return this.load(options);
+      throw error;
+    }
+    if (this.signal.aborted) return;
+    const changes: Change[] = [];
+    for (const key of this.entries.keys()) {
+      if (stored.has(key)) continue;
+      changes.push({ type: EventType.delete, kv: newKeyValue({ key, modRevision: revision }) });
+    }
+    for (const kv of stored.values()) {
+      if (!isSame(this.entries.get(kv.key), kv)) changes.push({ type: EventType.put, kv });
+    }
+    this.follow(revision, newest);
+    this.apply(changes, revision);
+  }
+
+  private follow(revision: number, knownChange: Message | undefined): void {
+    const { connection } = this.caller;
+    const request = { ...this.range, startRevision: revision + 1 };
+    const advance = (changes: readonly Change[]): void =>
+      this.apply(changes, watcher.nextRevision - 1);
+    const watcher: Watcher = new Watcher(
+      connection,
+      request,
+      {},
+      {
+        decode: decodeWatchResponse,
+        knownChange,
+        onBegin: () => this.wake(),
+        onProgress: () => advance([]),
+        onResponse: ({ events }) => advance(events),
+        onAgain: () => this.verify(watcher),
+        onEnd: (status) => {
+          if (status.code === Code.outOfRange || status.code === Code.dataLoss) this.reload();
+          else this.end(connection.errorOf(status));
+        },
+      },
+    );
+    this.watcher = watcher;
+  }
+
+  /**
+   * A resumed watch misses a restore if its last event is in the backup. The new history then
+   * differs in the number of keys, or in the keys from the newest cached one on.
+   */
+  private verify(watcher: Watcher): void {
+    const { entries, revision } = this;
+    let minModRevision = 0;
+    for (const kv of entries.values()) minModRevision = Math.max(minModRevision, kv.modRevision);
+    watcher.pause();
+    this.verification?.cancel();
+    const request = { ...this.range, revision, minModRevision };
+    this.verification = readRange(this.caller.connection, request, {}, (_status, response) => {
+      this.verification = undefined;
+      const isIntact =
+        response?.count === entries.size &&
+        (entries.size === 0 || response.kvs.length > 0) &&
+        response.kvs.every((kv) => isSame(entries.get(kv.key), kv));
+      if (isIntact) watcher.resume();
+      else this.reload();
+    });
+  }
+
+  private apply(changes: readonly Change[], revision: number): void {
+    const events = changes.map(({ type, kv: message = newKeyValue() }): WatchEvent => {
+      // The value is copied, because a view would keep its whole network buffer alive.
+      const kv = new KeyValue({ ...message, value: message.value.slice() }, this.space.prefix);
+      const previous = this.entries.get(message.key);
+      if (type === EventType.put) this.entries.set(message.key, kv);
+      else this.entries.delete(message.key);
+      return { type: type === EventType.put ? 'put' : 'delete', kv, previous };
+    });
+    if (revision !== this.revision) this.wake();
+    this.currentRevision = revision;
+    this.caller.observe(revision);
+    // An exception in a listener becomes an unhandled rejection, and leaves the cache intact.
+    for (const event of events) {
+      for (const listener of [...this.listeners]) void (async () => listener(event))();
+    }
+  }
+
+  private wake(): void {
+    for (const wake of this.waiters) wake();
+  }
+
+  private reload(): void {
+    if (this.watcher === undefined) return;
+    this.stopWatching();
+    const options = { signal: this.signal };
+    persistently(this.caller, options, () => this.load(options)).catch((error) => this.end(error));
+  }
+
+  private stopWatching(): void {
+    this.watcher?.cancel();
+    this.watcher = undefined;
+    this.verification?.cancel();
+    this.verification = undefined;
+  }
+
+  private end(reason: unknown): void {
+    this.stopWatching();
+    this.listeners.clear();
+    this.ended.abort(reason);
+  }
+}
+
+function isSame(cached: KeyValue | undefined, stored: Message): boolean {
+  return (
+    cached?.modRevision === stored.modRevision &&
+    cached.version === stored.version &&
+    cached.lease === stored.lease &&
+    bytesEqual(cached.value, stored.value)
+  );
+}

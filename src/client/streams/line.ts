@@ -1,0 +1,305 @@
+// A place in a line: what locks and elections are made of, here and in the server's own services.
+//
+// Everybody puts a key `<prefix><lease in hex>` and whoever has the oldest is at the head; the others
+// each wait for the key in front of theirs to go. A key lives as long as its lease, so the line
+// closes over those that died. The key's create revision grows from head to head: it is the fence
+// by which storage can refuse a head that was overtaken.
+//
+// After each wait the own key is looked at again: its lease may have ended meanwhile (etcd's own
+// election forgets that). Joining may be repeated, since it makes the key only where there is none.
+// Source: etcd client/v3/concurrency, whose keys and order these are.
+
+import { bytesEqual } from '../../base/bytes.js';
+import { Code } from '../../base/errors.js';
+import type { CallOptions, ClientCall, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
+import {
+  decodeTxnResponse,
+  encodeTxnRequest,
+  FilterType,
+  newCompare,
+  newDeleteRangeRequest,
+  newPutRequest,
+  newRangeRequest,
+  newRequestOp,
+  newTxnRequest,
+  type RangeRequest,
+  type RangeResponse,
+  type RequestOp,
+  type ResponseHeader,
+  type TxnResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import type { KeyValue } from '../../wire/gen/mvccpb.js';
+import { type CallPort, callWith, type Target } from '../calls/call-port.js';
+import { watchDeletion } from './deletion-watch.js';
+import { prefixEnd } from '../calls/keys.js';
+import { readRange } from './read-range.js';
+import { isTransient, persist } from '../calls/transient.js';
+import type { ClientStatus } from '../calls/etcd-error.js';
+import { watchOnce } from './next-event.js';
+
+const TXN: Target = { path: '/etcdserverpb.KV/Txn', isRepeatable: true };
+/** Repeated here rather than by the connection, to report each attempt of unknown outcome. */
+const JOIN: Target = { path: TXN.path, isRepeatable: false, failsFast: true };
+const CREATE_REVISION = 1;
+const SORT_BY_CREATION = 2;
+const ASCEND = 1;
+const DESCEND = 2;
+
+const OK: GrpcStatus = { code: Code.ok, message: '' };
+const EXPIRED: ClientStatus = {
+  code: Code.unknown,
+  reason: 'lockLost',
+  message: 'mutex: session is expired',
+};
+
+export interface LineOptions {
+  /** With its slash. */
+  readonly prefix: string;
+  /** The own key, if it is not named after the lease. Only keys under `prefix` block it. */
+  readonly key?: string;
+  /** How many contenders may hold at once; 1 by default. */
+  readonly capacity?: number;
+  readonly lease: bigint;
+  readonly value: Uint8Array;
+  /** A key that is there already gets the value, too. */
+  readonly replacesValue: boolean;
+  readonly call: CallOptions;
+}
+
+export interface Place {
+  readonly key: string;
+  /** Create revision of the key: greater than that of every head before. */
+  readonly revision: number;
+  /** Of the answer that joined the line, and of the last look before it was ours. */
+  readonly joined: ResponseHeader | undefined;
+  readonly won: ResponseHeader | undefined;
+}
+
+export interface LineEvents {
+  /** Somebody else is at the head. */
+  onWait?(): void;
+  /** A write got no response, and may create the key at any later time. */
+  onUncertain?(): void;
+  /** At the head, or why not; the last event. */
+  onEnd(status: GrpcStatus, place: Place | undefined): void;
+}
+
+/** The oldest key of a line. */
+export function headRequest(prefix: string): RangeRequest {
+  const rangeEnd = prefixEnd(prefix);
+  const order = { sortTarget: SORT_BY_CREATION, sortOrder: ASCEND, limit: 1 };
+  return newRangeRequest({ key: prefix, rangeEnd, ...order });
+}
+
+/** Does something only while the key is the one that was made at this revision. */
+export function guarded(
+  port: CallPort,
+  place: Pick<Place, 'key' | 'revision'>,
+  operation: RequestOp,
+  options: CallOptions,
+  done: (status: GrpcStatus, response: TxnResponse | undefined) => void,
+): ClientCall {
+  const { key, revision: createRevision } = place;
+  const request = newTxnRequest({
+    compare: [newCompare({ key, target: CREATE_REVISION, createRevision })],
+    success: [operation],
+  });
+  // A put that is sent to a second member could be applied again later, over a newer value.
+  const target = operation.requestPut === undefined ? TXN : { ...TXN, isQuick: false };
+  return callWith(port, target, encodeTxnRequest(request), options, decodeTxnResponse, done);
+}
+
+export function removal(key: string): RequestOp {
+  return newRequestOp({ requestDeleteRange: newDeleteRangeRequest({ key }) });
+}
+
+/** Deletes the key if it is the one created at this revision. Retries while members fail. */
+export function removeKey(
+  port: CallPort,
+  place: Pick<Place, 'key' | 'revision'>,
+  done: (status: GrpcStatus) => void,
+): void {
+  persist(port, (end) => guarded(port, place, removal(place.key), {}, end), done);
+}
+
+export function keyOf({ key, prefix, lease }: LineOptions): string {
+  // As Go prints a signed number: a negative lease has its minus.
+  return key ?? prefix + lease.toString(16);
+}
+
+export class PlaceInLine {
+  private readonly port: CallPort;
+  private readonly options: LineOptions;
+  private readonly events: LineEvents;
+  private readonly key: string;
+  private revision = 0;
+  private joined: ResponseHeader | undefined = undefined;
+  private isOver = false;
+  private pending: { cancel(): void } | undefined = undefined;
+  private ownKeyWatch: ClientCall | undefined = undefined;
+  private isRemoved = false;
+  private onRemoved: (() => void) | undefined = undefined;
+
+  constructor(port: CallPort, options: LineOptions, events: LineEvents) {
+    this.port = port;
+    this.options = options;
+    this.events = events;
+    this.key = keyOf(options);
+    this.join();
+  }
+
+  /** Leaves the wait queue without further events. `done` runs when the key has been removed. */
+  leave(done?: () => void): void {
+    if (this.isRemoved) done?.();
+    else this.onRemoved = done;
+    if (this.isOver) return;
+    this.stop();
+    // While it joins, only the answer can tell which key is ours to remove.
+    if (this.revision !== 0) this.remove();
+  }
+
+  private stop(): void {
+    this.isOver = true;
+    this.pending?.cancel();
+    this.ownKeyWatch?.cancel();
+  }
+
+  private remove(): void {
+    const { key, revision } = this;
+    const done = (): void => {
+      this.isRemoved = true;
+      this.onRemoved?.();
+    };
+    if (revision === 0) done();
+    else removeKey(this.port, { key, revision }, done);
+  }
+
+  private join(): void {
+    const { lease, value, prefix, call } = this.options;
+    const { key } = this;
+    const head = newRequestOp({ requestRange: headRequest(prefix) });
+    const request = newTxnRequest({
+      compare: [newCompare({ key, target: CREATE_REVISION, createRevision: 0 })],
+      success: [newRequestOp({ requestPut: newPutRequest({ key, value, lease }) }), head],
+      failure: [newRequestOp({ requestRange: newRangeRequest({ key }) }), head],
+    });
+    const { port } = this;
+    const bytes = encodeTxnRequest(request);
+    persist<TxnResponse>(
+      port,
+      (end) =>
+        callWith(port, JOIN, bytes, call, decodeTxnResponse, (status, answer) => {
+          if (answer === undefined && isTransient(port, status)) this.events.onUncertain?.();
+          end(this.isOver ? EXPIRED : status, answer);
+        }),
+      (status, answer) => this.onJoined(status, answer),
+    );
+  }
+
+  private onJoined(status: GrpcStatus, answer: TxnResponse | undefined): void {
+    if (answer === undefined) {
+      if (this.isOver) this.remove();
+      else this.end(status, undefined);
+      return;
+    }
+    const [own, head] = answer.responses;
+    const before = own?.responseRange?.kvs[0];
+    this.joined = answer.header;
+    this.revision = before?.createRevision ?? answer.header?.revision ?? 0;
+    if (this.isOver) {
+      this.remove();
+      return;
+    }
+    const first = head?.responseRange?.kvs[0]?.createRevision;
+    const isHead = first === undefined || first === this.revision;
+    const goOn = (): void => (isHead ? this.win(answer.header) : this.wait());
+    const isOld = before !== undefined && !bytesEqual(before.value, this.options.value);
+    if (this.options.replacesValue && isOld) this.replaceValue(goOn);
+    else goOn();
+  }
+
+  private replaceValue(goOn: () => void): void {
+    const { key, revision } = this;
+    const { value, lease, call } = this.options;
+    const put = newRequestOp({ requestPut: newPutRequest({ key, value, lease }) });
+    this.pending = guarded(this.port, { key, revision }, put, call, (status, answer) => {
+      if (this.isOver) return;
+      if (answer === undefined) this.end(status, undefined);
+      else if (answer.succeeded) goOn();
+      else this.end(EXPIRED, undefined);
+    });
+  }
+
+  /** For the youngest of those in front of us. */
+  private wait(): void {
+    const { prefix, capacity = 1 } = this.options;
+    const request = newRangeRequest({
+      ...{ key: prefix, rangeEnd: prefixEnd(prefix), limit: capacity, keysOnly: true },
+      ...{ sortTarget: SORT_BY_CREATION, sortOrder: DESCEND },
+      maxCreateRevision: this.revision - 1,
+    });
+    this.read(request, ({ kvs, header }) => {
+      const [previous] = kvs;
+      if (kvs.length < capacity) {
+        this.checkOwn();
+        return;
+      }
+      this.events.onWait?.();
+      if (!this.isOver) this.watch(previous, header?.revision ?? 0);
+    });
+  }
+
+  /** Waits for the previous key, and fails as soon as the own key is deleted. */
+  private watch({ key, createRevision }: KeyValue, seenAt: number): void {
+    const { port, options } = this;
+    const joinedAt = this.joined?.revision ?? this.revision;
+    const own = { key: this.key, createRevision: this.revision, seenAt: joinedAt };
+    this.ownKeyWatch ??= watchDeletion(port, own, options.call, (failure) =>
+      this.end(failure ?? EXPIRED, undefined),
+    );
+    const done = (failure: GrpcStatus | undefined): void => {
+      if (failure === undefined || failure.code === Code.outOfRange) this.wait();
+      else this.end(failure, undefined);
+    };
+    const { prefix, capacity = 1 } = options;
+    if (capacity === 1) {
+      this.pending = watchDeletion(port, { key, createRevision, seenAt }, options.call, done);
+      return;
+    }
+    // Any of several holders may leave first.
+    const deletions = {
+      key: prefix,
+      rangeEnd: prefixEnd(prefix),
+      startRevision: seenAt + 1,
+      filters: [FilterType.noput],
+    };
+    this.pending = watchOnce(port, deletions, options.call, done);
+  }
+
+  private checkOwn(): void {
+    this.read(newRangeRequest({ key: this.key }), ({ kvs, header }) => {
+      if (kvs[0]?.createRevision === this.revision) this.win(header);
+      else this.end(EXPIRED, undefined);
+    });
+  }
+
+  private read(request: RangeRequest, use: (answer: RangeResponse) => void): void {
+    this.pending = readRange(this.port, request, this.options.call, (status, answer) => {
+      if (answer === undefined) this.end(status, undefined);
+      else use(answer);
+    });
+  }
+
+  private win(won: ResponseHeader | undefined): void {
+    const { key, revision, joined } = this;
+    this.end(OK, { key, revision, joined, won });
+  }
+
+  /** Whoever does not get to the head leaves no key behind. */
+  private end(status: GrpcStatus, place: Place | undefined): void {
+    if (this.isOver) return;
+    this.stop();
+    if (place === undefined) this.remove();
+    this.events.onEnd(status, place);
+  }
+}

@@ -1,0 +1,178 @@
+// Who the client is: the metadata of every call, and the token that goes with a user's name.
+//
+// The token is fetched with the first call that needs it; calls that come meanwhile wait for it. A
+// server that does not know it any more (it restarted, the user changed) makes us fetch another. A
+// server without authentication needs none. Source: etcd client/v3 credentials and auth retries.
+
+import { Code, Errors } from '../../base/errors.js';
+import { CLIENT_LOGIN_HEDGE_MS } from '../../base/limits.js';
+import { SERVER_VERSION } from '../../base/version.js';
+import { latin1, utf8 } from '../../base/bytes.js';
+import type { TimerHandle } from '../../host/host.js';
+import type { ClientCall, GrpcChannel, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
+import { DEADLINE_EXCEEDED } from '../../wire/grpc-request.js';
+import {
+  decodeAuthenticateResponse,
+  encodeAuthenticateRequest,
+  newAuthenticateRequest,
+} from '../../wire/gen/etcdserverpb.js';
+import type { Balance, ChannelDone } from './balance.js';
+import type { Tried, UnaryDone } from '../calls/call-port.js';
+import { isFromLearner } from '../calls/transient.js';
+import { type SaslAccount, SaslLogin } from './sasl-login.js';
+
+/** A user with a password, or a token that was made elsewhere (JWT) and is never renewed. */
+export type Account =
+  | { readonly user: string; readonly password: string }
+  | { readonly token: string }
+  | SaslAccount;
+
+type Metadata = readonly (readonly [name: string, value: string])[];
+
+/** What every call says, whoever makes it. */
+export const VERSION: Metadata = [
+  ['client-api-version', `${SERVER_VERSION.major}.${SERVER_VERSION.minor}`],
+];
+const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate';
+
+export class Credentials {
+  private readonly balance: Balance;
+  private readonly login: { readonly user: string; readonly password: string } | undefined;
+  private readonly sasl: SaslAccount | undefined;
+  private readonly waiting = new Set<ChannelDone>();
+  private readonly hasGivenToken: boolean;
+  private isLoggingIn = false;
+  /** A call waits for a token first. */
+  isMissing: boolean;
+  /** One object as long as it says the same. */
+  metadata: Metadata;
+
+  constructor(balance: Balance, account: Account | undefined) {
+    this.balance = balance;
+    this.login = account !== undefined && 'user' in account ? account : undefined;
+    this.sasl = account !== undefined && 'saslMechanism' in account ? account : undefined;
+    this.isMissing = (this.login ?? this.sasl) !== undefined;
+    this.metadata = VERSION;
+    balance.health.metadata = VERSION;
+    this.hasGivenToken = !this.sasl && account !== undefined && 'token' in account;
+    if (!this.sasl && account !== undefined && 'token' in account) this.setToken(account.token);
+  }
+
+  /** Whether another token may help. */
+  refuses(status: GrpcStatus): boolean {
+    if ((this.login ?? this.sasl) === undefined) return false;
+    const { message } = status;
+    return (
+      message === Errors.invalidAuthToken.message ||
+      message === Errors.authOldRevision.message ||
+      message === Errors.userEmpty.message
+    );
+  }
+
+  /**
+   * Users or roles have changed while the call was under way, and nothing was done. Who is known by
+   * a certificate need only ask again; a token that was given stays as old as it is.
+   */
+  wasOvertaken(status: GrpcStatus): boolean {
+    return !this.hasGivenToken && status.message === Errors.authOldRevision.message;
+  }
+
+  forget(): void {
+    this.isMissing = true;
+  }
+
+  /** As `Balance.wait`, with a token in place when it answers. */
+  wait(deadlineUs: number, done: ChannelDone): { cancel(): void } {
+    let pending: { cancel(): void } = this.balance.wait(deadlineUs, (channel, refusal) => {
+      if (channel === undefined || !this.isMissing) {
+        done(channel, refusal);
+        return;
+      }
+      pending = this.waitForToken(deadlineUs, done);
+      if (!this.isLoggingIn) this.authenticate(channel);
+    });
+    return { cancel: () => pending.cancel() };
+  }
+
+  /** The login goes on without who gives up: the next call needs it, too. */
+  private waitForToken(deadlineUs: number, done: ChannelDone): { cancel(): void } {
+    const { clock, timers } = this.balance.options.host;
+    const leave = (): void => {
+      timer?.cancel();
+      this.waiting.delete(end);
+    };
+    const end: ChannelDone = (channel, refusal) => {
+      leave();
+      done(channel, refusal);
+    };
+    const timer: TimerHandle | undefined =
+      deadlineUs === Number.POSITIVE_INFINITY
+        ? undefined
+        : timers.after(Math.max(0, deadlineUs - clock.monotonicUs()) / 1000, () =>
+            end(undefined, DEADLINE_EXCEEDED),
+          );
+    this.waiting.add(end);
+    return { cancel: leave };
+  }
+
+  /** Every call waits for the login, so a member that is slow to respond is not the only one asked. */
+  private authenticate(first: GrpcChannel): void {
+    const { user: name, password } = this.login ?? { user: '', password: '' };
+    const request = encodeAuthenticateRequest(newAuthenticateRequest({ name, password }));
+    const options = { metadata: VERSION, timeoutMs: this.balance.options.connectTimeoutMs };
+    this.isLoggingIn = true;
+    const { balance } = this;
+    const tried: Tried = new Set();
+    const calls = new Set<ClientCall>();
+    let timer: TimerHandle | undefined;
+    const sendToNext = (): void => {
+      timer?.cancel();
+      timer = balance.options.host.timers.after(CLIENT_LOGIN_HEDGE_MS, sendToNext);
+      const channel = balance.find(tried, true) ?? balance.find(tried, false);
+      if (channel !== undefined) send(channel);
+    };
+    const send = (channel: GrpcChannel): void => {
+      tried.add(channel.address);
+      const done: UnaryDone = (status, message) => {
+        if (!calls.delete(call)) return;
+        if (status.code === Code.unavailable || isFromLearner(status)) {
+          if (isFromLearner(status)) sendToNext();
+          // The member may recover after an election, while the others that were asked hang.
+          else tried.delete(channel.address);
+          if (calls.size > 0) return;
+        }
+        timer?.cancel();
+        for (const other of calls) {
+          calls.delete(other);
+          other.cancel();
+        }
+        this.onLogin(channel, status, message);
+      };
+      const call: ClientCall = this.sasl
+        ? new SaslLogin(channel, this.sasl, options, done)
+        : channel.unary(AUTHENTICATE, request, options, done);
+      calls.add(call);
+    };
+    send(first);
+    if (balance.endpointCount === 1) return;
+    timer = balance.options.host.timers.after(CLIENT_LOGIN_HEDGE_MS, sendToNext);
+  }
+
+  private onLogin(channel: GrpcChannel, status: GrpcStatus, message: Uint8Array): void {
+    this.isLoggingIn = false;
+    const hasNone = status.message === Errors.authNotEnabled.message;
+    const isDone = status.code === Code.ok || hasNone;
+    if (hasNone) this.setToken('');
+    else if (isDone) this.setToken(decodeAuthenticateResponse(message).token);
+    for (const done of [...this.waiting]) {
+      if (isDone) done(channel, status);
+      else done(undefined, { ...status, isUnseen: true });
+    }
+  }
+
+  private setToken(token: string): void {
+    this.isMissing = false;
+    this.metadata = token === '' ? VERSION : [...VERSION, ['token', latin1(utf8(token))]];
+    this.balance.health.metadata = this.metadata;
+  }
+}
