@@ -1,0 +1,110 @@
+// etcd-ts under a real systemd: with the units of Go etcd, with its own, and switching between them.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { bootSystemd, skipWithoutSystemd, UNITS } from '../../harness/systemd.js';
+import { eventually } from '../eventually.js';
+import { ROOT } from '../oracles.js';
+
+/** The settings that etcd's contrib/systemd unit and Debian's etcd-server unit have in common. */
+const goUnit = (dataDir: string, name: string): string => `[Service]
+Type=notify
+User=etcd
+Environment=ETCD_DATA_DIR=${dataDir} ETCD_NAME=${name}
+ExecStart=/usr/bin/etcd
+`;
+const ETCD_UNIT = goUnit('/var/lib/etcd', '%m');
+const DEBIAN_UNIT = goUnit('/var/lib/etcd/default', '%H');
+const OWN_UNIT = readFileSync(join(ROOT, 'packaging', 'etcd.service'), 'utf8');
+const DROP_INS = `${UNITS}/etcd.service.d`;
+const MANUAL = readFileSync(join(ROOT, 'docs', 'SYSTEMD.md'), 'utf8');
+
+test('systemd', { skip: skipWithoutSystemd() }, async (t) => {
+  const sh = await bootSystemd(t);
+  const write = (path: string, text: string): string => sh(`cat > ${path} <<'END'\n${text}\nEND`);
+  const switchTo = (unit: string, timeout = '40s'): void => {
+    sh('systemctl stop etcd || true; systemctl reset-failed; : > /log');
+    write(`${UNITS}/etcd.service`, unit);
+    write(`${DROP_INS}/test.conf`, `[Service]\nTimeoutStartSec=${timeout}\nRestart=no`);
+    sh('systemctl daemon-reload');
+  };
+  const start = (unit: string): void => {
+    switchTo(unit);
+    sh('systemctl start etcd');
+  };
+  const reset = (): void => {
+    sh(`systemctl stop etcd || true; umount /var/lib/etcd || true`);
+    sh(`rm -rf /var/lib/* /etc/default/* ${DROP_INS}; mkdir ${DROP_INS}`);
+  };
+  const put = (): string => sh('etcdctl put key value');
+  const assertHasKey = (): void => assert.equal(sh('etcdctl get key --print-value-only'), 'value');
+  /** The manual's commands below a heading. */
+  const documented = (heading: string): string =>
+    /```sh.*\n([^`]*)```/.exec(MANUAL.split(`# ${heading}\n`)[1])[1];
+
+  await t.test('the own unit takes over from that of 0.2.0, which had a dynamic user', () => {
+    reset();
+    start(`${goUnit('/var/lib/etcd/data', 'default')}DynamicUser=yes\nStateDirectory=etcd`);
+    put();
+    sh('echo etcd:x:500:500::/:/bin/false >> /etc/passwd; echo etcd:x:500: >> /etc/group');
+    start(OWN_UNIT);
+    assertHasKey();
+    assert.equal(sh('pgrep -x etcd'), sh('systemctl show --value -p MainPID etcd'));
+  });
+
+  const install = 'install -d -m 700 -o etcd -g etcd';
+
+  for (const [name, unit] of Object.entries({ "etcd's": ETCD_UNIT, "Debian's": DEBIAN_UNIT })) {
+    await t.test(`${name} unit starts, and the data survives switching units`, () => {
+      reset();
+      // A disk of its own, as etcd's documentation recommends.
+      sh('mkdir /var/lib/etcd; mount -t tmpfs -o uid=500,gid=500,mode=700 disk /var/lib/etcd');
+      start(unit);
+      put();
+      start(OWN_UNIT);
+      assertHasKey();
+      start(unit);
+      assertHasKey();
+    });
+  }
+
+  await t.test("Debian's unit does not start empty beside the data of 0.2.0", () => {
+    sh('systemctl stop etcd; mv /var/lib/etcd/default /var/lib/etcd/data');
+    assert.throws(() => start(DEBIAN_UNIT), /has no data, but there is data in/);
+    start(OWN_UNIT);
+    assertHasKey();
+    sh(`systemctl stop etcd; ${install} /var/lib/etcd/default /var/lib/etcd/default/member`);
+    start(DEBIAN_UNIT);
+    assert.equal(sh('etcdctl get key'), '');
+  });
+
+  await t.test('a WAL directory, backups and a log file, as the manual describes', async () => {
+    reset();
+    switchTo(OWN_UNIT);
+    sh(documented('Allow more directories'));
+    put();
+    sh('ls /srv/etcd-wal/*.wal; grep -q "ready to serve" /var/log/etcd/etcd.log');
+    await eventually(() => assert.notEqual(sh('find /srv/etcd-backup -type f'), ''));
+  });
+
+  await t.test("Debian's DAEMON_ARGS apply", () => {
+    reset();
+    write('/etc/default/etcd', 'DAEMON_ARGS="--name from-args"');
+    start(OWN_UNIT);
+    assert.match(sh('etcdctl member list'), /from-args/);
+  });
+
+  await t.test('without perl and python3, the log names the drop-in that is needed', async () => {
+    reset();
+    sh(`${install} /var/lib/etcd; rm -f /usr/bin/perl /usr/bin/python3 /usr/local/bin/python3`);
+    switchTo(ETCD_UNIT);
+    sh('systemctl start --no-block etcd');
+    await eventually(() => sh('grep -q "notified init daemon" /log'));
+    assert.match(sh('cat /log'), /NotifyAccess=all.*notify-access.conf.*perl: not installed/);
+    assert.equal(sh('systemctl show --value -p ActiveState etcd'), 'activating');
+    sh(`cp /opt/etcd/packaging/etcd.service.d/notify-access.conf ${DROP_INS}`);
+    start(ETCD_UNIT);
+  });
+});
