@@ -1,8 +1,8 @@
 # The container image. It has the user, paths and working directory of Go etcd's image.
 # See docs/CONTAINERS.md.
 #
-#   docker build -f packaging/Dockerfile -t etcd-ts .
-#   docker build -f packaging/Dockerfile -t etcd-ts:nonroot --target nonroot .
+#   docker build -f packaging/Dockerfile -t etcd-ts:VERSION .
+#   docker build -f packaging/Dockerfile -t etcd-ts:VERSION-nonroot --target nonroot .
 
 ARG BASE=docker.io/library/node:24-slim
 

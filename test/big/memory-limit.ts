@@ -14,19 +14,23 @@ const PLACES = [
 
 /**
  * Path of a launcher that runs `binary` with at most `limitBytes`; undefined where that is not
- * allowed. The group goes with the test.
+ * allowed. The group goes with the test. With `child`, the process runs in that child of the group.
  */
 export function limitedLauncher(
   t: TestContext,
   binary: string,
-  options: { readonly limitBytes: number; readonly folder: string },
+  options: { readonly limitBytes: number; readonly folder: string; readonly child?: string },
 ): string | undefined {
   const group = makeGroup(options.limitBytes);
   if (group === undefined) return undefined;
   // A group can be removed once its last process is gone.
-  t.after(() => rmdirSync(group));
+  const own = join(group, options.child ?? '');
+  mkdirSync(own, { recursive: true });
+  t.after(() => {
+    for (const path of new Set([own, group])) rmdirSync(path);
+  });
   const launcher = join(options.folder, 'limited-etcd');
-  const script = `#!/bin/sh\necho $$ > ${join(group, 'cgroup.procs')}\nexec '${binary}' "$@"\n`;
+  const script = `#!/bin/sh\necho $$ > ${join(own, 'cgroup.procs')}\nexec '${binary}' "$@"\n`;
   writeFileSync(launcher, script, { mode: 0o755 });
   return launcher;
 }

@@ -58,7 +58,9 @@ export async function bootSystemd(t: TestContext): Promise<(script: string) => s
   const unshare = ['unshare', ...namespaces, '--fork', '--kill-child'];
   const command = [...unshare, 'sh', '-ec', SETUP, 'sh', ROOT, process.execPath];
   const enter = `echo $$ > ${cgroup}/cgroup.procs && exec "$@"`;
-  const child = spawn('sh', ['-c', enter, 'sh', ...command], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn('sh', ['-c', enter, 'sh', ...command], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
   const exited = once(child, 'exit');
   t.after(async () => {
     child.kill('SIGKILL');
