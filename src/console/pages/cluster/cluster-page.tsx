@@ -1,7 +1,7 @@
 // The Cluster page: every member's role, progress and size, with maintenance and membership actions.
 
 import type { VNode } from 'preact';
-import { releaseOf } from '../../../client/doctor/facts.js';
+import { releaseOf } from '../../../client/admin/doctor/facts.js';
 import { type Cluster, hexOf, type Member } from '../../data/cluster.js';
 import { lagOf, metricsOf } from '../../data/findings.js';
 import { countOf, countText, sizeText } from '../../format/quantities.js';
