@@ -10,12 +10,11 @@ FROM ${BASE} AS build
 WORKDIR /build
 COPY . .
 RUN npm ci --ignore-scripts --no-audit --no-fund \
-  && mkdir -p dist/test dist/bench /opt/etcd/dist /opt/etcd/node_modules \
-  && node tools/build.mjs \
-  && rm -rf dist/bin/*.map dist/bin/console \
+  && node tools/build.mjs --bundles \
+  && rm -r dist/bin/console \
+  && mkdir -p /opt/etcd/dist \
   && mv bin package.json LICENSE packaging/image/* /opt/etcd/ \
   && mv dist/bin /opt/etcd/dist/ \
-  && mv node_modules/bcryptjs node_modules/jose node_modules/yaml /opt/etcd/node_modules/ \
   && chmod -R a+rX /opt/etcd \
   && rm -rf /build/*
 
