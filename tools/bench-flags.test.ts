@@ -10,13 +10,14 @@ const CASES = [
   ['main', ['--peer=missing', '--rows=put-1'], 2, /^cannot run --peer missing: .*\nBuild Go etcd/],
   ['sizes', ['--rows=idle,nope'], 2, /^unknown scenario "nope"; choose from cold, 256B/],
   ['watch', ['--scenes=nope', '--record'], 2, /^--record needs --peer/],
+  ['nope', [], 2, /^unknown benchmark "nope"\nUsage.*micro\/wal/s],
   ['cluster', ['--nope'], 2, /^Unknown option '--nope'.*\nFlags/],
 ];
 
 for (const [name, args, status, output] of CASES) {
   test(`benchmark ${name} ${args.join(' ')}`, () => {
-    const program = fileURLToPath(new URL(`../bench/suites/${name}.js`, import.meta.url));
-    const result = spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' });
+    const program = fileURLToPath(new URL('../bench/main.js', import.meta.url));
+    const result = spawnSync(process.execPath, [program, name, ...args], { encoding: 'utf8' });
     assert.match(result.stdout + result.stderr, output);
     assert.equal(result.status, status);
   });

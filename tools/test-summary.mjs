@@ -1,13 +1,22 @@
 // A reporter for node:test that prints what failed, with its error, and one closing line of counts:
 // `N passed, N failed`. What passes stays silent, but for lines of "ran N of N" and, with
 // TEST_FIGURES=true, all that it prints. TEST_TIMES=true lists the tests that take over 300 ms.
-// Files that take over 15 s are always listed.
+// Files that take over 15 s are always listed. With CI=true, a skip fails unless it is listed here.
 
 import { relative, resolve } from 'node:path';
 
 const LISTED_FILE_MS = 15_000;
 const TOLD = process.env.TEST_FIGURES === 'true' ? /./ : /ran \d+ of \d+|skipped:/;
 const LISTED_MS = process.env.TEST_TIMES === 'true' ? 300 : Number.POSITIVE_INFINITY;
+
+/** Tests that need a newer Node than the oldest supported one, and that run on the others. */
+const ALLOWED_SKIPS = new Set(['two processes may listen on one port if both say so']);
+
+function skipLine(name, reason) {
+  if (process.env.CI !== 'true' || ALLOWED_SKIPS.has(name)) return `skipped: ${name} ${reason}\n`;
+  process.exitCode = 1;
+  return `not ok: ${name} was skipped, which CI does not allow: ${reason}\n`;
+}
 
 export default async function* summary(source) {
   let passed = 0;
@@ -38,10 +47,11 @@ export default async function* summary(source) {
       yield `not ok: ${event.data.file ?? ''} ${event.data.name}\n${cause?.stack ?? cause}\n`;
     }
     if (event.type === 'test:pass' && event.data.details?.type !== 'suite') {
-      if (event.data.skip === undefined) passed += 1;
+      const reason = event.data.skip ?? event.data.todo;
+      if (reason === undefined) passed += 1;
       else {
         skipped += 1;
-        yield `skipped: ${event.data.name} ${event.data.skip}\n`;
+        yield skipLine(event.data.name, reason);
       }
     }
   }

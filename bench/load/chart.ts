@@ -1,4 +1,4 @@
-// Draws docs/benchmarks.svg from the recorded results: one bar per scenario and metric, for how many
+// Draws docs/images/benchmarks.svg from the recorded results: one bar per scenario and metric, for how many
 // times better the winner is, on a logarithmic scale.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -84,11 +84,11 @@ function sectionElements({ title, columns }: Section, results: Results, top: num
   return [text(12, top, title, ' font-weight="bold"'), ...heads, ...lines];
 }
 
-export function writeChart(docs: string): void {
+export function writeChart(root: string): void {
   const elements: string[] = [];
   let height = 2.5 * ROW_HEIGHT;
   for (const [name, section] of Object.entries(SECTIONS)) {
-    const path = join(docs, `benchmarks-${name}.json`);
+    const path = join(root, 'bench', 'results', `benchmarks-${name}.json`);
     const results: Results = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
     elements.push(...sectionElements(section, results, height));
     height += (Object.keys(results).length + 1.5) * ROW_HEIGHT;
@@ -104,5 +104,5 @@ export function writeChart(docs: string): void {
     ...elements,
     '</svg>',
   ];
-  writeFileSync(join(docs, 'benchmarks.svg'), `${lines.join('\n')}\n`);
+  writeFileSync(join(root, 'docs', 'images', 'benchmarks.svg'), `${lines.join('\n')}\n`);
 }

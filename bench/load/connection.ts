@@ -1,23 +1,21 @@
-// One client connection of the load generator: gRPC over HTTP/2 with frames made by hand.
+// One client connection of the load generators: gRPC over HTTP/2 with frames made by hand.
 //
-// Every request of a row is the same few bytes but for its stream number and its key, so a request
-// costs a copy and two patches, and an answer a look at its frames. All answers of a read are
-// followed by one write. That keeps the generator at about a microsecond a request: what is
-// measured is the server.
-//
-// The server's receive windows are not counted: at most `streams` small requests are open, and both
-// servers give credit back before half of their 64 KiB is used.
+// Every request of a row is the same few bytes except for its stream number and its key, so a request
+// costs a copy and two patches. That keeps a generator at about a microsecond a request. Requests that
+// the server's flow control does not admit yet wait here, and their latency counts from when they were due.
 
 import net from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { connect as connectTls } from 'node:tls';
 import {
   CLIENT_PREFACE,
+  DEFAULT_WINDOW_BYTES,
   FRAME_HEADER_BYTES,
   FrameCutter,
   FrameFlag,
   type FrameSink,
   FrameType,
+  readU32,
   SettingId,
   writeFrameHeader,
   writeU32,
@@ -33,77 +31,100 @@ export interface RequestShape {
   readonly vary?: (target: Uint8Array, at: number) => void;
 }
 
-export interface Tally {
-  /** An answer with status OK; `sinceMs` is when its request was written. */
-  answered(sinceMs: number, nowMs: number): void;
-  /** Whether one more request shall follow. */
-  goesOn(): boolean;
-  failed(reason: string): void;
-}
-
 const WINDOW_BYTES = 2 ** 31 - 1;
 /** Credit of the connection is given back in pieces of this size. */
 const CREDIT_BYTES = 2 ** 29;
 const PREFIX_BYTES = 5;
 /** All sockets read into one buffer: it is looked at before the next read. */
 const READ_BUFFER = Buffer.alloc(262_144);
+const GONE = -1;
+
+export interface OpenTally {
+  /** `code` is gRPC's. */
+  answered(code: number, tookMs: number): void;
+  /** Receives the request message of each call that succeeded. */
+  readonly acknowledged?: ((message: Uint8Array) => void) | undefined;
+  /** How many requests to send after a read that had `answeredCount` responses; by default none. */
+  refill?(answeredCount: number): number;
+  lost(reason: string): void;
+}
+
+/** Start times of requests, the oldest first; grows to the next power of two. */
+class TimesRing {
+  private times = new Float64Array(1024);
+  /** Numbers of the first one kept and of the next one. */
+  first = 0;
+  end = 0;
+
+  push(timeMs: number): void {
+    if (this.end - this.first === this.times.length) this.grow();
+    this.times[this.end++ & (this.times.length - 1)] = timeMs;
+  }
+
+  at(number: number): number {
+    return this.times[number & (this.times.length - 1)] as number;
+  }
+
+  /** Answers come in any order. */
+  forget(number: number): void {
+    this.times[number & (this.times.length - 1)] = GONE;
+    while (this.first < this.end && this.at(this.first) === GONE) this.first++;
+  }
+
+  private grow(): void {
+    const wider = new Float64Array(2 * this.times.length);
+    for (let i = this.first; i < this.end; i++) wider[i & (wider.length - 1)] = this.at(i);
+    this.times = wider;
+  }
+}
 
 export class LoadConnection implements FrameSink {
   private readonly shape: RequestShape;
-  private readonly tally: Tally;
+  private readonly tally: OpenTally;
   private readonly socket: net.Socket;
   private readonly cutter = new FrameCutter(this);
   private readonly decoder = new HpackDecoder({ listBytesMax: 65_536 });
   private readonly template: Uint8Array;
   private readonly dataAt: number;
-  /** Stream number and start of each open request. */
-  private readonly openIds: Float64Array;
-  private readonly startsMs: Float64Array;
-  private nextId = 1;
-  private finished = 0;
+  private readonly dataBytes: number;
+  /** When each request was due; request n is stream 2n+1. Those from `sent` on still wait. */
+  private readonly due = new TimesRing();
+  /** In-flight request messages by stream ID; kept only for `tally.acknowledged`. */
+  private readonly messages = new Map<number, Uint8Array>();
+  private sent = 0;
+  private answers = 0;
+  private windowBytes = DEFAULT_WINDOW_BYTES;
   private consumedBytes = 0;
   private isClosed = false;
 
-  constructor(port: number, streams: number, shape: RequestShape, tally: Tally, isSecure: boolean) {
+  constructor(port: number, shape: RequestShape, tally: OpenTally, isSecure = false) {
     this.shape = shape;
     this.tally = tally;
-    this.openIds = new Float64Array(streams);
-    this.startsMs = new Float64Array(streams);
     const { bytes, dataAt } = laterRequest(shape);
     this.template = bytes;
     this.dataAt = dataAt;
-    this.socket = isSecure ? this.connectSecurely(port) : this.connect(port);
-    this.socket.on('error', (error) => this.lost(error.message));
-    this.socket.on('close', () => this.lost('closed by the server'));
-  }
-
-  private connect(port: number): net.Socket {
-    return net.connect({
-      port,
-      host: '127.0.0.1',
-      noDelay: true,
-      onread: {
-        buffer: READ_BUFFER,
-        callback: (count) => this.onRead(READ_BUFFER.subarray(0, count)),
-      },
-    });
-  }
-
-  private connectSecurely(port: number): net.Socket {
-    const options = { port, host: '127.0.0.1', rejectUnauthorized: false, ALPNProtocols: ['h2'] };
-    const socket = connectTls(options);
-    socket.setNoDelay(true);
-    socket.on('data', (bytes: Buffer) => this.onRead(bytes));
-    return socket;
-  }
-
-  /** Sends the preface and the first requests; the socket may still be connecting. */
-  start(): void {
+    this.dataBytes = PREFIX_BYTES + shape.message.length;
+    const host = '127.0.0.1';
+    const callback = (count: number): boolean => this.onRead(READ_BUFFER.subarray(0, count));
+    this.socket = isSecure
+      ? connectTls({ port, host, rejectUnauthorized: false, ALPNProtocols: ['h2'] })
+      : net.connect({ port, host, onread: { buffer: READ_BUFFER, callback } });
+    this.socket.setNoDelay(true);
+    if (isSecure) this.socket.on('data', (bytes: Buffer) => this.onRead(bytes));
+    this.socket.on('error', (error) => this.lose(error.message));
+    this.socket.on('close', () => this.lose('closed by the server'));
     this.socket.write(preface());
-    const nowMs = performance.now();
-    this.writeFirst(nowMs);
-    for (let slot = 1; slot < this.openIds.length; slot++) this.finished++;
-    this.writeNext(nowMs, 1);
+  }
+
+  /** Requests without an answer, those that wait here among them. */
+  get open(): number {
+    return this.due.end - this.answers;
+  }
+
+  /** So many more requests are due now. */
+  add(count: number, nowMs: number): void {
+    for (let i = 0; i < count; i++) this.due.push(nowMs);
+    this.sendOn();
   }
 
   close(): void {
@@ -111,45 +132,47 @@ export class LoadConnection implements FrameSink {
     this.socket.destroy();
   }
 
-  private writeFirst(nowMs: number): void {
+  private sendOn(): void {
+    const waiting = this.due.end - this.sent;
+    const count = Math.min(waiting, Math.floor(this.windowBytes / this.dataBytes));
+    if (count <= 0 || this.isClosed) return;
+    this.windowBytes -= count * this.dataBytes;
+    let left = count;
+    if (this.sent === 0) {
+      this.socket.write(this.firstFrames());
+      left--;
+    }
+    const size = this.template.length;
+    const bytes = Buffer.allocUnsafe(left * size);
+    for (let at = 0; at < bytes.length; at += size) {
+      bytes.set(this.template, at);
+      this.patch(bytes, at, this.dataAt);
+    }
+    if (left > 0) this.socket.write(bytes);
+  }
+
+  private firstFrames(): Uint8Array {
     const { bytes, dataAt } = firstRequest(this.shape);
     this.patch(bytes, 0, dataAt);
-    this.openIds[0] = this.nextId;
-    this.startsMs[0] = nowMs;
-    this.nextId += 2;
-    this.socket.write(bytes);
+    return bytes;
   }
 
   private patch(bytes: Uint8Array, at: number, dataAt: number): void {
-    writeU32(bytes, at + 5, this.nextId);
-    writeU32(bytes, at + dataAt + 5, this.nextId);
-    this.shape.vary?.(bytes, at + dataAt + FRAME_HEADER_BYTES + PREFIX_BYTES);
+    const streamId = 2 * this.sent++ + 1;
+    writeU32(bytes, at + 5, streamId);
+    writeU32(bytes, at + dataAt + 5, streamId);
+    const start = at + dataAt + FRAME_HEADER_BYTES + PREFIX_BYTES;
+    this.shape.vary?.(bytes, start);
+    if (this.tally.acknowledged === undefined) return;
+    this.messages.set(streamId, bytes.subarray(start, start + this.shape.message.length));
   }
 
   private onRead(bytes: Uint8Array): boolean {
     const nowMs = performance.now();
+    const before = this.answers;
     this.cutter.receive(bytes);
-    if (this.finished > 0 && !this.isClosed) this.writeNext(nowMs, 0);
+    if (this.tally.refill !== undefined) this.add(this.tally.refill(this.answers - before), nowMs);
     return true;
-  }
-
-  /** One write with a new request for each that was answered. */
-  private writeNext(nowMs: number, fromSlot: number): void {
-    const sizeBytes = this.template.length;
-    const bytes = Buffer.allocUnsafe(this.finished * sizeBytes);
-    let at = 0;
-    for (let slot = fromSlot; slot < this.openIds.length && this.finished > 0; slot++) {
-      if (this.openIds[slot] !== 0) continue;
-      this.finished--;
-      if (!this.tally.goesOn()) continue;
-      bytes.set(this.template, at);
-      this.patch(bytes, at, this.dataAt);
-      this.openIds[slot] = this.nextId;
-      this.startsMs[slot] = nowMs;
-      this.nextId += 2;
-      at += sizeBytes;
-    }
-    if (at > 0) this.socket.write(bytes.subarray(0, at));
   }
 
   onFrame(
@@ -162,20 +185,32 @@ export class LoadConnection implements FrameSink {
   ): boolean {
     if (type === FrameType.data) this.consumed(end - start);
     else if (type === FrameType.headers) this.onHeaders(flags, streamId, bytes, start, end);
-    else if (type === FrameType.settings && (flags & FrameFlag.ack) === 0) {
+    else if (type === FrameType.windowUpdate && streamId === 0) {
+      this.windowBytes += readU32(bytes, start);
+      this.sendOn();
+    } else if (type === FrameType.settings && (flags & FrameFlag.ack) === 0) {
       this.control(FrameType.settings, FrameFlag.ack, new Uint8Array(0));
     } else if (type === FrameType.ping && (flags & FrameFlag.ack) === 0) {
       this.control(FrameType.ping, FrameFlag.ack, bytes.slice(start, end));
-    } else if (type === FrameType.goAway) this.lost('GOAWAY');
-    // Go's server may reset a stream that it has answered, if it was quicker than its own reader.
-    else if (type === FrameType.rstStream && this.openIds.includes(streamId)) {
-      this.lost('reset without an answer');
+    } else if (
+      type === FrameType.goAway ||
+      (type === FrameType.rstStream && this.isOpen(streamId))
+    ) {
+      this.lose(
+        `frame of type ${type}: ${Buffer.from(bytes.subarray(start, end)).toString('latin1')}`,
+      );
     }
     return !this.isClosed;
   }
 
+  /** Go's server may reset a stream that it has answered, if it was quicker than its own reader. */
+  private isOpen(streamId: number): boolean {
+    const number = (streamId - 1) / 2;
+    return number >= this.due.first && this.due.at(number) !== GONE;
+  }
+
   onOversizedFrame(): void {
-    this.lost('frame too large');
+    this.lose('frame too large');
   }
 
   private onHeaders(
@@ -187,16 +222,15 @@ export class LoadConnection implements FrameSink {
   ): void {
     const headers = this.decoder.decode(bytes, start, end);
     if ((flags & FrameFlag.endStream) === 0) return;
-    // The decoder gives the same object for a repeated block.
-    headers.memo ??= headers.get('grpc-status') ?? 'none';
-    if (headers.memo !== '0') {
-      this.lost(`answered ${headers.fields.join(' ')}`);
-      return;
-    }
-    const slot = this.openIds.indexOf(streamId);
-    this.openIds[slot] = 0;
-    this.finished++;
-    this.tally.answered(this.startsMs[slot] as number, performance.now());
+    headers.memo ??= Number(headers.get('grpc-status') ?? -1);
+    const number = (streamId - 1) / 2;
+    this.answers++;
+    this.tally.answered(headers.memo as number, performance.now() - this.due.at(number));
+    this.due.forget(number);
+    const message = this.messages.get(streamId);
+    if (message === undefined) return;
+    this.messages.delete(streamId);
+    if (headers.memo === 0) this.tally.acknowledged?.(message);
   }
 
   private consumed(sizeBytes: number): void {
@@ -214,15 +248,15 @@ export class LoadConnection implements FrameSink {
     this.socket.write(frame);
   }
 
-  private lost(reason: string): void {
+  private lose(reason: string): void {
     if (this.isClosed) return;
     this.close();
-    this.tally.failed(reason);
+    this.tally.lost(reason);
   }
 }
 
 /** Frames of one request, on stream 0, and where its DATA frame begins. */
-export interface RequestFrames {
+interface RequestFrames {
   readonly bytes: Uint8Array;
   readonly dataAt: number;
 }
@@ -235,7 +269,7 @@ export function firstRequest(shape: RequestShape): RequestFrames {
   return requestFrames(block, shape.message);
 }
 
-export function laterRequest(shape: RequestShape): RequestFrames {
+function laterRequest(shape: RequestShape): RequestFrames {
   const fifth = shape.token === undefined ? [] : [0xc2];
   return requestFrames([0x83, 0x86, ...fifth, 0xc1, 0xc0, 0xbf, 0xbe], shape.message);
 }

@@ -2,7 +2,7 @@
 // and what their answers say about speed.
 
 import { performance } from 'node:perf_hooks';
-import { LoadConnection, type RequestShape, type Tally } from './connection.js';
+import { LoadConnection, type OpenTally, type RequestShape } from './connection.js';
 import { Latencies } from './latencies.js';
 
 export interface LoadShape {
@@ -26,7 +26,7 @@ export interface LoadFigures {
   readonly generatorCpu: number;
 }
 
-export class Load implements Tally {
+export class Load implements OpenTally {
   private readonly connections: LoadConnection[] = [];
   private readonly latencies = new Latencies();
   private sinceMs = performance.now();
@@ -47,13 +47,9 @@ export class Load implements Tally {
     // Who only looks at the figures is told by `figures`.
     this.finished.catch(() => undefined);
     for (let i = 0; i < shape.connections; i++) {
-      const { streams, request, isSecure = false } = shape;
-      this.connections.push(new LoadConnection(port, streams, request, this, isSecure));
+      this.connections.push(new LoadConnection(port, shape.request, this, shape.isSecure));
     }
-    for (const connection of this.connections) {
-      this.left--;
-      connection.start();
-    }
+    for (const one of this.connections) one.add(this.refill(shape.streams), performance.now());
   }
 
   /** Counting starts anew: what came before was warming up. */
@@ -83,18 +79,20 @@ export class Load implements Tally {
     for (const connection of this.connections) connection.close();
   }
 
-  goesOn(): boolean {
-    this.left--;
-    return this.left >= 0;
+  refill(answeredCount: number): number {
+    const count = this.failure === undefined ? Math.min(answeredCount, this.left) : 0;
+    this.left -= count;
+    return count;
   }
 
-  answered(sinceMs: number, nowMs: number): void {
-    this.latencies.add(nowMs - sinceMs);
+  answered(code: number, tookMs: number): void {
+    if (code !== 0) this.lost(`gRPC status ${code}`);
+    this.latencies.add(tookMs);
     this.open--;
     if (this.open === 0) this.settle?.done();
   }
 
-  failed(reason: string): void {
+  lost(reason: string): void {
     this.failure ??= new Error(`a request failed: ${reason}`);
     this.settle?.fail(this.failure);
   }

@@ -4,9 +4,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { COLUMNS, type Mark, type RowResult, serverLabel } from './report.js';
 
-/** What comes before the figures that a script of package.json records. */
+/** What comes before the figures that a benchmark records. */
 const beginOf = (script: string): string =>
-  `<!-- figures: npm run ${script} -- --peer interop/bin/etcd --record -->\n`;
+  `<!-- figures: npm run bench -- ${script} --peer interop/bin/etcd --record -->\n`;
 const END = '<!-- end of figures -->';
 
 export interface RunFacts {
@@ -27,18 +27,18 @@ export function writePage(
     marksTable(run.marks),
     rowsTable(run.results),
   ].join('\n');
-  replaceFigures(path, beginOf('bench'), text);
+  replaceFigures(path, beginOf('main'), text);
 }
 
 /** The benches of scenes. */
 export type SceneScript =
-  | 'bench:watch'
-  | 'bench:cluster'
-  | 'bench:overload'
-  | 'bench:upkeep'
-  | 'bench:sizes'
-  | 'bench:kubernetes'
-  | 'bench:scale';
+  | 'watch'
+  | 'cluster'
+  | 'overload'
+  | 'upkeep'
+  | 'sizes'
+  | 'kubernetes'
+  | 'scale';
 
 /** The table of a bench of scenes: rows of cells, the titles first. */
 export function writeTable(

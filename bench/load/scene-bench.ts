@@ -3,7 +3,7 @@
 //
 //   --peer PATH     the real etcd's binary; without it only our side is measured
 //   --rows a,b      only these scenarios; --scenes is an alias
-//   --record        writes the figures of these scenes into docs/: a file of JSON, and the table of
+//   --record        writes the figures of these scenes into bench/results, and the table of
 //                   BENCHMARKS.md
 //   --dir FOLDER    where the data directories are made (and removed); the system's temporary one
 //   --node FLAGS    for our server's Node, such as "--cpu-prof --cpu-prof-dir=/tmp/profiles"
@@ -45,7 +45,6 @@ export interface SceneValues {
 export type Scene = (kind: ServerKind, folder: string) => Promise<Record<string, Figures>>;
 
 export interface SceneBench {
-  /** Of package.json. */
   readonly script: SceneScript;
   readonly scenes: Readonly<Record<string, Scene>>;
   /** Of the table, in their order; those of the scenes' names otherwise. */
@@ -65,11 +64,11 @@ export function onServer(
   return async (kind, folder) => {
     const server = new ServerProcess(kind, folder, { flags });
     try {
-      await server.start();
+      await server.timedStart();
       return await measure(server);
     } finally {
       // What Node was told to write it writes at the end.
-      await server.stop(kind.isProfiled ? 'SIGTERM' : 'SIGKILL');
+      await (kind.isProfiled ? server.stop() : server.kill9());
     }
   };
 }
@@ -126,7 +125,7 @@ export function kindsOf({ node, peer }: SceneValues, hasProbe: boolean): ServerK
 
 /** Rows that were not measured now stay as they are. */
 function record({ script, scenes, rows, marks }: SceneBench, results: Results): void {
-  const path = join(ROOT, 'docs', `benchmarks-${script.slice('bench:'.length)}.json`);
+  const path = join(ROOT, 'bench', 'results', `benchmarks-${script}.json`);
   const known = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Results) : {};
   for (const [row, measured] of Object.entries(results))
     known[row] = { ...known[row], ...measured };
@@ -137,5 +136,5 @@ function record({ script, scenes, rows, marks }: SceneBench, results: Results): 
   const facts = { when: new Date().toISOString(), node: process.version, machine };
   const table = tableOf(order, known, marks);
   writeTable(join(ROOT, 'docs', 'BENCHMARKS.md'), script, facts, table);
-  writeChart(join(ROOT, 'docs'));
+  writeChart(ROOT);
 }

@@ -1,7 +1,7 @@
 // What authentication costs a request: one look at who may do what, for a user with many
 // permissions and for root, and recognizing a token of either kind. A whole put takes some 30 µs.
 //
-//   node dist/bench/micro/auth.js
+//   npm run bench -- micro/auth
 
 import { performance } from 'node:perf_hooks';
 import { AuthStore } from '../../src/auth/auth-store.js';

@@ -1,7 +1,7 @@
 // Times of the storage engine on a real file: load, commit, boot, random and sequential reads,
 // seals.
 //
-//   node tools/build.mjs --quiet src bench && node dist/bench/micro/bolt.js [records] [folder]
+//   npm run bench -- micro/bolt [records] [folder]
 //
 // 1,000,000 records of 256 bytes by default, in a temporary folder. Figures are of this machine and
 // moment; compare lines of one run. Goals: random get 1.6 µs, sequential 0.22 µs a key, a seal of

@@ -6,7 +6,7 @@
 //   sockets  the same over loopback TCP, client (our channel) and server in one process, so the
 //            figure holds both sides.
 //
-//   node dist/bench/micro/grpc.js [--calls N]
+//   npm run bench -- micro/grpc [--calls N]
 
 import { concatBytes, fromLatin1 } from '../../src/base/bytes.js';
 import { createBorder } from '../../src/host/node/border.js';

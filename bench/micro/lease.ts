@@ -3,7 +3,7 @@
 // and when a new start gives them their time. Heartbeats must not wait 50 ms for what goes on by
 // itself. One renewal costs what is shown for all of them, divided by their number.
 //
-//   node dist/bench/micro/lease.js
+//   npm run bench -- micro/lease
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

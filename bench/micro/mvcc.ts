@@ -1,6 +1,6 @@
 // The key index and the store: bytes a key, nanoseconds an operation, garbage collector pauses.
 //
-//   node tools/build.mjs --quiet src bench && node --expose-gc dist/bench/micro/mvcc.js [keys]
+//   npm run bench -- micro/mvcc [keys]
 //   [part…]
 //
 // Parts: index (1,000,000 random 8-byte keys), restore (the same from records), store (the store on

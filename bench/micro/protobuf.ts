@@ -1,6 +1,6 @@
 // ns per operation of the codec on the messages of the hot path.
 //
-//   node tools/build.mjs --quiet src bench && node dist/bench/micro/protobuf.js [name…]
+//   npm run bench -- micro/protobuf [name…]
 //
 // Each case runs in batches until half a second is used; the fastest batch counts, because what
 // disturbs a batch only ever makes it slower.

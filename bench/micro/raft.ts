@@ -4,7 +4,7 @@
 // and apply. Turns of different sizes, because what is paid per turn is shared by its entries; and
 // a leader of three whose followers answer at once. HOT comments in src/raft name this file.
 //
-//   node tools/build.mjs src bench && node dist/bench/micro/raft.js
+//   npm run bench -- micro/raft
 
 import { MemoryStableLog, Raft } from '../../src/raft/raft.js';
 import {

@@ -3,7 +3,7 @@
 // microtask after each event, and in the event itself. Prints batches per round and round-trip
 // time.
 //
-//   node dist/bench/micro/turn.js
+//   npm run bench -- micro/turn
 
 import { createServer, connect, type Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';

@@ -1,6 +1,6 @@
 // The write-ahead log on a real disk: time of one group, entries per second, boot, checksum.
 //
-//   node tools/build.mjs --quiet src bench && node dist/bench/micro/wal.js [DIRECTORY]
+//   npm run bench -- micro/wal [DIRECTORY]
 //
 // DIRECTORY must be on the disk to be measured (default: the system's temporary folder). Figures of
 // one run compare with each other; a disk drifts by a third from run to run.

@@ -1,4 +1,4 @@
-// `npm run bench:audit`: put throughput with and without --audit-log, on fresh servers in alternating
+// `npm run bench -- audit`: put throughput with and without --audit-log, on fresh servers in alternating
 // order, with etcd's benchmark tool as the load generator. Needs Go.
 //
 //   --rounds N   3      --total N   puts in each run; 60000

@@ -1,4 +1,4 @@
-// `npm run bench:backup`: the cost and speed of an encrypted backup of one member. The archive is a
+// `npm run bench -- backup`: the cost and speed of an encrypted backup of one member. The archive is a
 // directory on the member's own disk.
 //
 //   --rounds N   3      --seconds N   of each load; 4      --mebibytes N   database size; 2048
@@ -48,10 +48,10 @@ async function withServer<Result>(
   ];
   const server = new ServerProcess(kindsOf({}, false)[0], folder, { flags });
   try {
-    await server.start();
+    await server.timedStart();
     return await use(server);
   } finally {
-    await server.stop('SIGKILL');
+    await server.kill9();
   }
 }
 

@@ -1,4 +1,4 @@
-// `npm run bench:churn [-- --minutes 15]`: three members with automatic compaction and defragmentation,
+// `npm run bench -- churn [--minutes 15]`: three members with automatic compaction and defragmentation,
 // and no operator. Writes never pause, and every 45 s one request deletes those of the last 45 s.
 // Fails if a write fails, or a member's file does not shrink after a deletion.
 
@@ -8,7 +8,7 @@ import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/client/client.js';
-import { ClusterProcesses } from '../../test/interop/cluster-processes.js';
+import { threeMembersIn } from '../../test/e2e/cluster-processes.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { sendAt } from '../load/paced-requests.js';
@@ -22,7 +22,7 @@ const { values } = parseFlags({ options: { minutes: { type: 'string', default: '
 const intervals = (Number(values.minutes) * 60_000) / BURST_INTERVAL_MS;
 
 const folder = dataFolder();
-const cluster = new ClusterProcesses(OUR_ETCD, folder);
+const cluster = await threeMembersIn(folder, OUR_ETCD);
 const fileMebibytes = (): number[] =>
   cluster.members.map(({ dataDir }) =>
     Math.round(statSync(join(dataDir, 'member', 'snap', 'db')).size / MIB),
@@ -74,6 +74,6 @@ try {
   const client = new Client({ endpoints: cluster.endpoints.split(',') });
   await churn(client).finally(() => client.close());
 } finally {
-  await cluster.kill();
+  await cluster.kill9();
   rmSync(folder, { recursive: true });
 }

@@ -1,7 +1,7 @@
 // The client library beside `etcd3` of npm: the same puts and gets on one server of ours, in turn,
 // each turn in a process of its own, so that its CPU time is that of the library.
 //
-//   npm run bench:client [-- --seconds 3 --rounds 2]
+//   npm run bench -- client [--seconds 3 --rounds 2]
 //
 // A hundred requests are always open, on the one connection that each library makes by itself.
 // Ratios of one run count.
@@ -106,7 +106,7 @@ async function compare(measuredMs: number, rounds: number): Promise<void> {
   const command = [process.execPath, '--max-semi-space-size=16', join(ROOT, 'bin', 'etcd')];
   const server = new ServerProcess({ name: 'ours', command, hasProbe: false }, folder);
   try {
-    await server.start();
+    await server.timedStart();
     const url = `http://127.0.0.1:${server.clientPort}`;
     await fill(url);
     console.log('| Row | Library | ops/s | client CPU µs |\n|---|---|---|---|');
@@ -124,7 +124,7 @@ async function compare(measuredMs: number, rounds: number): Promise<void> {
       }
     }
   } finally {
-    await server.stop('SIGKILL');
+    await server.kill9();
     rmSync(folder, { recursive: true, force: true });
   }
 }

@@ -1,4 +1,4 @@
-// `npm run bench:cluster -- --peer PATH_OF_ETCD`: three of our members beside three of the real
+// `npm run bench -- cluster --peer PATH_OF_ETCD`: three of our members beside three of the real
 // etcd on this machine, in turn: loads (cluster-loads.ts), heartbeats under the heaviest of them
 // (heartbeats.ts), and how soon a cluster recovers (recovery.ts). Ratios of one run count; nothing
 // here fails on time. Each load has a new cluster for each round.
@@ -11,7 +11,7 @@
 //   --restarts N    of members in turn, for `restarts`, in ten minutes at most; 100
 //   --keys N        that who comes back has missed, for `catch-up`; 1,000,000
 //   --server PATH   another launcher of our server (to compare two builds, give one as --peer)
-//   --record        writes the figures of these rows into docs/: benchmarks-cluster.json, and the
+//   --record        writes the figures of these rows into bench/results, and the
 //                   table of BENCHMARKS.md
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ import { catchUp, failovers } from '../load/recovery.js';
 import { restarts } from '../load/restarts.js';
 
 const DOCS = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..', 'docs');
-const RECORD = join(DOCS, 'benchmarks-cluster.json');
+const RECORD = join(DOCS, '..', 'bench', 'results', 'benchmarks-cluster.json');
 const LOADS = Object.keys(CLUSTER_LOADS);
 const ROWS = [...LOADS, 'heartbeats', 'failover', 'restarts', 'catch-up'];
 
@@ -161,5 +161,5 @@ if (values.record === true) {
   writeFileSync(RECORD, `${JSON.stringify(all, undefined, 2)}\n`);
   const machine = `${cpus().length} cores, ${process.platform} ${process.arch}`;
   const facts = { when: new Date().toISOString(), node: process.version, machine };
-  writeTable(join(DOCS, 'BENCHMARKS.md'), 'bench:cluster', facts, tableOf(ROWS, all, MARKS));
+  writeTable(join(DOCS, 'BENCHMARKS.md'), 'cluster', facts, tableOf(ROWS, all, MARKS));
 }

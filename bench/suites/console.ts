@@ -1,4 +1,4 @@
-// `npm run bench:console -- [--keys 1000000]`: the time from navigation until the console shows its
+// `npm run bench -- console [--keys 1000000]`: the time from navigation until the console shows its
 // first view, in Chromium with an empty cache, on a single member with that many keys.
 
 import { test } from 'node:test';

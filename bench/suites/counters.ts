@@ -1,4 +1,4 @@
-// `npm run bench:counters -- --peer PATH_OF_ETCD [--seconds 8]`: 200 clients, each with its own
+// `npm run bench -- counters --peer PATH_OF_ETCD [--seconds 8]`: 200 clients, each with its own
 // connection, increment one key over three members. Go etcd runs two STM loops: that of clientv3,
 // through etcd's benchmark tool, and that of etcd-ts/client, which backs off after a conflict.
 
@@ -7,7 +7,7 @@ import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { Client } from '../../src/client/client.js';
-import { ClusterProcesses } from '../../test/interop/cluster-processes.js';
+import { threeMembersIn } from '../../test/e2e/cluster-processes.js';
 import { built, OUR_ETCD } from '../../test/interop/oracles.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { Latencies } from '../load/latencies.js';
@@ -20,12 +20,12 @@ const seconds = Number(flags.seconds);
 
 async function onCluster(binary: string, run: (urls: string[]) => Promise<void>): Promise<void> {
   const folder = dataFolder();
-  const cluster = new ClusterProcesses(binary, folder);
+  const cluster = await threeMembersIn(folder, binary);
   try {
     await cluster.start();
     await run(cluster.endpoints.split(','));
   } finally {
-    await cluster.kill();
+    await cluster.kill9();
     rmSync(folder, { recursive: true });
   }
 }

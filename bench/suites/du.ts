@@ -1,4 +1,4 @@
-// `npm run bench:du`: the latency of 500 puts per second while a member computes `du` over a million
+// `npm run bench -- du`: the latency of 500 puts per second while a member computes `du` over a million
 // keys. At depth 3 there are more directories than it tracks.
 
 import assert from 'node:assert/strict';

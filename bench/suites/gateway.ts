@@ -1,6 +1,6 @@
 // The JSON gateway beside that of the real etcd: the same requests over HTTP to each in turn.
 //
-//   npm run bench:gateway -- --peer PATH_OF_ETCD [--seconds 4 --rounds 2]
+//   npm run bench -- gateway --peer PATH_OF_ETCD [--seconds 4 --rounds 2]
 //
 // Each of 50 connections asks for the next answer when it has the last one. The client shares the
 // machine with the server, so the CPU time of a call says more than the calls a second.
@@ -111,13 +111,13 @@ for (let round = 0; round < Number(values.rounds); round++) {
     const kind = name as keyof typeof COMMANDS;
     const server = new ServerProcess({ name: kind, command, hasProbe: false }, folder);
     try {
-      await server.start();
+      await server.timedStart();
       for (const scene of Object.keys(SCENES)) {
         results[scene] ??= {};
         results[scene][kind] = await load(server, scene, Number(values.seconds) * 1000);
       }
     } finally {
-      await server.stop('SIGKILL');
+      await server.kill9();
       rmSync(folder, { recursive: true, force: true });
     }
   }

@@ -1,4 +1,4 @@
-// `npm run bench:kubernetes -- --peer PATH_OF_ETCD`: three members with mutual TLS under
+// `npm run bench -- kubernetes --peer PATH_OF_ETCD`: three members with mutual TLS under
 // kubernetes-workload.ts. Each cluster is filled once, and idles while the other is measured. Other
 // flags are in scene-bench.ts.
 //
@@ -113,7 +113,7 @@ const kubernetes: Scene = async (kind) => {
 
 await runScenes(
   {
-    script: 'bench:kubernetes',
+    script: 'kubernetes',
     scenes: { kubernetes },
     rows: [SATURATED, STEADY],
     marks: {

@@ -5,7 +5,7 @@
 //   --peer PATH     the real etcd's binary; without it only our side is measured
 //   --rows a,b      only these rows (names as in the table); `sizes` stands for those of sizes.ts
 //   --json FILE     where the figures go; bench-results.json
-//   --record        writes them into docs/: benchmarks.json, and the tables of BENCHMARKS.md
+//   --record        writes them into bench/results, and the tables of BENCHMARKS.md
 //   --dir FOLDER    where the data directories are made (and removed); the system's temporary one
 //   --seconds N     measured seconds of each row; 6
 //   --rounds N      how often each side has its turn; 2
@@ -34,7 +34,7 @@ import { type ServerKind, ServerProcess } from '../load/server-process.js';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 const PROBE = join(ROOT, 'dist', 'bench', 'load', 'probe.js');
-const RECORD = join(ROOT, 'docs', 'benchmarks.json');
+const RECORD = join(ROOT, 'bench', 'results', 'benchmarks.json');
 
 interface Plan {
   readonly kinds: readonly ServerKind[];
@@ -54,7 +54,7 @@ async function smallRows(plan: Plan, results: RowResult[]): Promise<void> {
   );
   try {
     for (const server of servers) {
-      await server.start();
+      await server.timedStart();
       await fillRows(server);
     }
     for (const row of rows) {
@@ -62,7 +62,7 @@ async function smallRows(plan: Plan, results: RowResult[]): Promise<void> {
       results.push(printRow({ row, samples }));
     }
   } finally {
-    for (const server of servers) await server.stop('SIGKILL');
+    for (const server of servers) await server.kill9();
   }
 }
 
@@ -89,7 +89,7 @@ async function bigRows(plan: Plan, results: RowResult[]): Promise<void> {
   );
   try {
     const emptyBytes = new Map<string, number>();
-    for (const server of servers) await server.start();
+    for (const server of servers) await server.timedStart();
     await pause(Math.min(5000, durations.idleMs));
     for (const server of servers) emptyBytes.set(server.name, server.residentBytes());
     const grown = await inTurn({ ...plan, rounds: 1 }, servers, (server) =>
@@ -108,12 +108,12 @@ async function bigRows(plan: Plan, results: RowResult[]): Promise<void> {
     if (plan.rows.has('restart')) {
       const restarts = await inTurn(plan, servers, async (server) => {
         await server.stop();
-        return { restartMs: await server.start() };
+        return { restartMs: await server.timedStart() };
       });
       results.push(printRow({ row: 'restart', samples: restarts }));
     }
   } finally {
-    for (const server of servers) await server.stop('SIGKILL');
+    for (const server of servers) await server.kill9();
   }
 }
 

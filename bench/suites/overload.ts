@@ -1,4 +1,4 @@
-// `npm run bench:overload -- --peer PATH_OF_ETCD`: what happens to everybody's writes while clients
+// `npm run bench -- overload --peer PATH_OF_ETCD`: what happens to everybody's writes while clients
 // ask for more than a server can do; ours, then the real etcd. Other flags are in scene-bench.ts.
 //
 //   --seconds N     of the overload; 120
@@ -25,7 +25,7 @@ const { values } = parseFlags({
 });
 await runScenes(
   {
-    script: 'bench:overload',
+    script: 'overload',
     scenes: {
       overload: overload(Number(values.seconds)),
       logins: onServer([], logins),

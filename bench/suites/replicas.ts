@@ -1,4 +1,4 @@
-// `npm run bench:replicas -- [--seconds 6] [--reads 10000] [--writes 20] [--batch 20ms]`: the CPU of the
+// `npm run bench -- replicas [--seconds 6] [--reads 10000] [--writes 20] [--batch 20ms]`: the CPU of the
 // leader of three voters while it serves 10,000 watchers and linearizable reads itself, and while 1, 2
 // and 4 read replicas serve them. Requests arrive at fixed rates, and the writes always go to the leader.
 
@@ -9,7 +9,7 @@ import { Client } from '../../src/client/client.js';
 import { createNodeHost } from '../../src/host/node/node-host.js';
 import { statusOf } from '../../test/e2e/cluster-processes.js';
 import type { MemberProcess } from '../../test/e2e/member-process.js';
-import { ClusterProcesses } from '../../test/interop/cluster-processes.js';
+import { type ClusterProcesses, threeMembersIn } from '../../test/e2e/cluster-processes.js';
 import { eventually } from '../../test/interop/eventually.js';
 import { OUR_ETCD } from '../../test/interop/oracles.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
@@ -149,12 +149,12 @@ async function run(cluster: ClusterProcesses): Promise<void> {
 }
 
 const folder = dataFolder();
-const cluster = new ClusterProcesses(OUR_ETCD, folder);
+const cluster = await threeMembersIn(folder, OUR_ETCD);
 // A failed check in a socket callback ends the process without unwinding.
 process.on('exit', () => {
-  void cluster.kill();
+  void cluster.kill9();
   rmSync(folder, { recursive: true, maxRetries: 10 });
 });
 await run(cluster);
-await cluster.kill();
+await cluster.kill9();
 host.close();

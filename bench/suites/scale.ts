@@ -1,4 +1,4 @@
-// `npm run bench:scale -- --peer PATH_OF_ETCD`: one member with a large database or many keys.
+// `npm run bench -- scale --peer PATH_OF_ETCD`: one member with a large database or many keys.
 // Needs 30 GB of disk. Flags are in scene-bench.ts.
 
 import assert from 'node:assert/strict';
@@ -57,7 +57,7 @@ function fill(client: Client, keys: number, value: Uint8Array): Promise<Latencie
 
 async function restartSeconds(server: ServerProcess): Promise<number> {
   await server.stop();
-  return (await server.start()) / 1000;
+  return (await server.timedStart()) / 1000;
 }
 
 /** From the start of an empty learner until it serves all keys. */
@@ -152,7 +152,7 @@ const manyKeys = scene('3M-keys', async (server, client) => {
 
 await runScenes(
   {
-    script: 'bench:scale',
+    script: 'scale',
     scenes: Object.fromEntries([ofSize(0.8), ofSize(8), manyKeys]),
     marks: { '3M-keys: restart, s': { ratio: 0.5 } },
     isUnprobed: true,

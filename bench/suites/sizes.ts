@@ -1,4 +1,4 @@
-// `npm run bench:sizes -- --peer PATH_OF_ETCD`: puts and lists across value sizes, with etcd's own
+// `npm run bench -- sizes --peer PATH_OF_ETCD`: puts and lists across value sizes, with etcd's own
 // benchmark tool as the load generator. Needs Go. Other flags are in scene-bench.ts.
 //
 //   --rounds N   runs of each scenario on each server, each on a fresh one; 3
@@ -82,12 +82,12 @@ function sceneOf(rows: Readonly<Record<string, Workload>>): Scene {
 const idle: Scene = async (kind, folder) => {
   const server = new ServerProcess(kind, folder);
   try {
-    await server.start();
+    await server.timedStart();
     const cpuMs = server.cpuMs();
     await sleep(1000);
     return { idle: { 'CPU to start, ms': cpuMs, 'RSS, MiB': server.residentBytes() / 2 ** 20 } };
   } finally {
-    await server.stop('SIGKILL');
+    await server.kill9();
   }
 };
 
@@ -96,7 +96,7 @@ const { values } = parseFlags({
 });
 await runScenes(
   {
-    script: 'bench:sizes',
+    script: 'sizes',
     scenes: Object.fromEntries([
       ...Object.entries(SCENARIOS).map(([name, rows]) => [name, sceneOf(rows)]),
       ['idle', idle],

@@ -1,4 +1,4 @@
-// `npm run bench:tenants [-- --seconds 3 --rounds 15 --max-rps 500 --keys 50000 --list-ms 1000]`: the
+// `npm run bench -- tenants [--seconds 3 --rounds 15 --max-rps 500 --keys 50000 --list-ms 1000]`: the
 // put latency of one tenant beside two others. One sends puts at ten times its rate limit. The other
 // lists all its keys once per --list-ms, and has 100 watchers on a key that it writes 20 times a
 // second. Idle and noisy phases alternate on one member. The noisy tenants run in their own process,

@@ -22,12 +22,12 @@ import {
   newHashKVRequest,
   newRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { firstRequest, preface, type RequestShape } from '../load/connection.js';
+import { firstRequest, type OpenTally, preface, type RequestShape } from '../load/connection.js';
 import type { Figures } from '../load/figures-table.js';
 import { Load } from '../load/generator.js';
 import { Latencies } from '../load/latencies.js';
 import { countLostKeys } from '../load/lost-keys.js';
-import { OpenLoad, type OpenTally } from '../load/open-load.js';
+import { OpenLoad } from '../load/open-load.js';
 import { FILL_ROWS, PUT_RANDOM, putMany, rangeOne } from '../load/requests.js';
 import { pause } from '../load/rows.js';
 import type { ServerProcess } from '../load/server-process.js';

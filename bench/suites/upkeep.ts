@@ -1,4 +1,4 @@
-// `npm run bench:upkeep -- --peer PATH_OF_ETCD`: how long puts take while a member looks after its
+// `npm run bench -- upkeep --peer PATH_OF_ETCD`: how long puts take while a member looks after its
 // data, or somebody asks it for all of it; ours, then the real etcd. Other flags are in
 // scene-bench.ts.
 //
@@ -37,7 +37,7 @@ const acts = actsOn({ keys: Number(values.keys), unreadSeconds: Number(values.se
 const large = defragmentLarge(Number(values.mebibytes));
 await runScenes(
   {
-    script: 'bench:upkeep',
+    script: 'upkeep',
     scenes: { acts: onServer(FLAGS, acts), 'defragment-large': onServer(FLAGS, large) },
     rows: [...ACTS, 'defragment-large'],
     marks: MARKS,

@@ -1,4 +1,4 @@
-// `npm run bench:watch -- --peer PATH_OF_ETCD`: many watchers and leases on our server and on the
+// `npm run bench -- watch --peer PATH_OF_ETCD`: many watchers and leases on our server and on the
 // real etcd in turn, each scene on a server of its own. Nothing here fails on time, but a lost, a
 // doubled or a misplaced event ends the bench.
 
@@ -43,8 +43,5 @@ const scenes = Object.entries(SCENES).map(([name, scene]) => [
   onServer(FLAGS, async (server) => ({ [name]: await scene(server, host) })),
 ]);
 const { values } = parseFlags({ options: SCENE_OPTIONS });
-await runScenes(
-  { script: 'bench:watch', scenes: Object.fromEntries(scenes), marks: MARKS },
-  values,
-);
+await runScenes({ script: 'watch', scenes: Object.fromEntries(scenes), marks: MARKS }, values);
 host.close();

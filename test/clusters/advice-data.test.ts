@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { ClusterProcesses, statusOf } from '../e2e/cluster-processes.js';
-import { until } from '../e2e/etcdctl-process.js';
 import { World } from './advice-world.js';
+import { until } from '../interop/eventually.js';
 
 const DESTRUCTIVE = /member remove|force-new|compaction --|mv DATA_DIR|alarm disarm/;
 const commandsOf = (findings) => findings.flatMap(({ commands = [] }) => commands).join('\n');

@@ -4,10 +4,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { delayCalls, hasStrace, skipWithoutProgram } from '../e2e/disk-fault.js';
+import { delayCalls } from '../e2e/disk-fault.js';
 import { freePort } from '../e2e/member-process.js';
 import { Authority } from '../interop/authority.js';
 import { World } from './advice-world.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const FAST = '--command-timeout=2s --dial-timeout=1s';
 
@@ -99,7 +100,7 @@ describe('advice on hosts', { concurrency: 3 }, () => {
     await world.assertRecovered();
   });
 
-  test('a disk is slow', { skip: skipWithoutProgram('strace', hasStrace()) }, async (t) => {
+  test('a disk is slow', { skip: requireTool('strace') }, async (t) => {
     const world = await World.start(t, 1);
     const { operator, members } = world;
     const [{ pid, dataDir }] = members;

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { until } from '../e2e/etcdctl-process.js';
 import { World } from './advice-world.js';
+import { until } from '../interop/eventually.js';
 
 const QUOTA = '--quota-backend-bytes=4000000';
 const VALUE = 'x'.repeat(100_000);

@@ -7,10 +7,10 @@ import type { TestContext } from 'node:test';
 import { Client } from '../../src/client/client.js';
 import { OUR_ETCD } from '../e2e/built-server.js';
 import { foundersIn, statusOf } from '../e2e/cluster-processes.js';
-import { until } from '../e2e/etcdctl-process.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { Operator } from '../e2e/operator.js';
 import { temporaryFolder } from '../interop/folders.js';
+import { until } from '../interop/eventually.js';
 
 const FLAGS = ['--election-timeout=800', '--bcrypt-cost=4'];
 const SECRET = 'the value as it was written';

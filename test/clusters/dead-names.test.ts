@@ -10,18 +10,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Client } from '../../src/client/client.js';
-import { until } from '../e2e/etcdctl-process.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { serveNames } from '../e2e/name-server.js';
 import { temporaryFolder } from '../interop/folders.js';
 import { OUR_ETCD, ROOT } from '../interop/oracles.js';
+import { until } from '../interop/eventually.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const run = promisify(execFile);
 const NAMES = ['first', 'second', 'third'];
 /** Far less than the minute that one call of getaddrinfo takes with the test's resolv.conf. */
 const PROMPT_MS = 25_000;
 const mayUnshare = spawnSync('unshare', ['--net', '--mount', 'true']).status === 0;
-const skip = !mayUnshare && process.env.CI !== 'true' && 'namespaces are unavailable';
+const skip = requireTool('namespaces', mayUnshare);
 
 async function runInNamespaces(t): Promise<void> {
   const resolver = join(temporaryFolder(t, 'resolver'), 'resolv.conf');

@@ -11,9 +11,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, type Session } from '../../src/client/client.js';
 import { startServer } from '../e2e/built-server.js';
 import { startCluster, statusOf } from '../e2e/cluster-processes.js';
-import { delayCalls, hasStrace, skipWithoutProgram } from '../e2e/disk-fault.js';
+import { delayCalls } from '../e2e/disk-fault.js';
 import type { MemberProcess } from '../e2e/member-process.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../interop/oracles.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const TTL_SECONDS = 10;
 const timeout = 90_000;
@@ -69,7 +70,7 @@ async function hangLeaderWal(t: TestContext): Promise<void> {
 
 test('no session is lost', { concurrency: 2 }, async (t) => {
   const go = findOracles();
-  const withStrace = { timeout, skip: skipWithoutProgram('strace', hasStrace()) };
+  const withStrace = { timeout, skip: requireTool('strace') };
   await Promise.all([
     t.test("when the leader's WAL hangs", withStrace, hangLeaderWal),
     t.test('when a follower is frozen', { timeout }, (t) => freeze(t, OUR_ETCD, 'follower')),

@@ -3,12 +3,13 @@
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { failCalls, hasStrace, skipWithoutProgram } from '../e2e/disk-fault.js';
+import { failCalls } from '../e2e/disk-fault.js';
 import { newMember, run } from '../interop/installed-package.js';
 import { OUR_ETCD, ROOT } from '../interop/oracles.js';
 import { exerciseStorage } from './platform-scenario.js';
+import { requireTool } from '../harness/required-tools.js';
 
-const skip = skipWithoutProgram('strace', hasStrace());
+const skip = requireTool('strace');
 
 /** Applies to the child processes of this test. */
 function imitate(t: TestContext, platform: 'darwin' | 'win32'): void {

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { etcdutlBackup } from '../e2e/backup-archive.js';
 import { startServer } from '../e2e/built-server.js';
-import { EtcdctlProcess, until } from '../e2e/etcdctl-process.js';
+import { EtcdctlProcess } from '../e2e/etcdctl-process.js';
 import { temporaryFolder } from '../interop/folders.js';
 import {
   etcdctl,
@@ -19,6 +19,7 @@ import {
   tenantsOf,
   unpack,
 } from './stored-data.js';
+import { until } from '../interop/eventually.js';
 
 for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) {
   const recorded = JSON.parse(readFileSync(join(RELEASES, release, 'features.json'), 'utf8'));

@@ -3,8 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { until } from '../e2e/etcdctl-process.js';
 import { keysOf, MIGRATED_PREFIXES, ROOT_USER, TENANT_USERS, tenantsOf } from './stored-data.js';
+import { until } from '../interop/eventually.js';
 
 export async function recordFeatures(recording) {
   writeFileSync(recording.path('backup.key'), randomBytes(32).toString('hex'));

@@ -5,7 +5,6 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RELEASE } from '../../src/base/version.js';
-import { until } from '../e2e/etcdctl-process.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { OUR_ETCD } from '../interop/oracles.js';
 import { ConsolePage } from './console-page.js';
@@ -17,6 +16,7 @@ import {
   type Stage,
   VIEWS,
 } from './stage.js';
+import { until } from '../interop/eventually.js';
 
 async function moveLeaderTo({ page, cluster, ids, client }: Stage, index: number): Promise<void> {
   const { name } = cluster.member(index);

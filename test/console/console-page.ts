@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { TestContext } from 'node:test';
-import { until } from '../e2e/etcdctl-process.js';
 import { Browser, type BrowserPage, findBrowser, type View } from '../interop/browser.js';
+import { until } from '../interop/eventually.js';
 
 const program = findBrowser();
 /** The `skip` option of tests that need a browser. */

@@ -8,7 +8,7 @@ import { createNodeBackups } from '../../src/host/node/backup/node-backups.js';
 import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
 import { type Archive, readHistories } from '../../src/restore/archive-reader.js';
 import { ROOT } from '../interop/oracles.js';
-import { until } from './etcdctl-process.js';
+import { until } from '../interop/eventually.js';
 
 export function archiveAt(url: string, keyFile?: string): Archive {
   const { openStore, readKeys, cipher } = createNodeBackups();

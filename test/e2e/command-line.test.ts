@@ -12,11 +12,11 @@ import { type TestContext, test } from 'node:test';
 import { temporaryFolder } from '../interop/folders.js';
 import { assertServes, imageOf, OUR_ETCD, runToEnd, startServer } from './built-server.js';
 import { copyOf, makeTemplate } from './data-directory.js';
-import { skipWithoutProgram } from './disk-fault.js';
 import { GrpcConnection } from './grpc-call.js';
 import { freePort, MemberProcess } from './member-process.js';
 import { RawConnection } from './raw-http2.js';
 import { flagsOf } from './refusals.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const PRLIMIT = spawnSync('prlimit', ['--version'], { stdio: 'ignore' }).status === 0;
 
@@ -246,7 +246,7 @@ test('directories as they may be written', async (t) => {
   assert.deepEqual(made, ['a b', 'plain', 'wal']);
 });
 
-test('a limit of open files', { skip: skipWithoutProgram('prlimit', PRLIMIT) }, async (t) => {
+test('a limit of open files', { skip: requireTool('prlimit', PRLIMIT) }, async (t) => {
   const low = spawnSync('prlimit', ['--nofile=150:150', OUR_ETCD, ...flagsOf('nowhere')], {
     encoding: 'utf8',
     cwd: temporaryFolder(t, 'nofile'),

@@ -6,18 +6,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import type { TestContext } from 'node:test';
 
-export function hasStrace(): boolean {
-  return spawnSync('strace', ['-V'], { stdio: 'ignore' }).status === 0;
-}
-
-/** The `skip` option of a test that needs this program. */
-export function skipWithoutProgram(name: string, found: boolean): false | string {
-  if (found) return false;
-  if (process.env.CI === 'true') throw new Error(`CI needs ${name}: it makes the disk fail`);
-  console.log(`skipped: ${name} is not installed`);
-  return `${name} is not installed`;
-}
-
 const ATTACH_TIMEOUT_MS = 60_000;
 
 export interface Fault {

@@ -3,18 +3,9 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ROOT } from '../interop/oracles.js';
 
 const DEADLINE_MS = 90_000;
-
-export async function until(isDone: () => boolean | Promise<boolean>): Promise<void> {
-  const endMs = Date.now() + DEADLINE_MS;
-  while (!(await isDone())) {
-    assert.ok(Date.now() < endMs, `timed out waiting for ${isDone}`);
-    await sleep(50);
-  }
-}
 
 export class EtcdctlProcess {
   stdout = '';

@@ -22,13 +22,14 @@ import {
 import { temporaryFolder } from '../interop/folders.js';
 import { assertServes, get, OUR_ETCD, put, startServer } from './built-server.js';
 import { databasePath, segmentPaths, walDir } from './data-directory.js';
-import { failCalls, type Fault, hasStrace, skipWithoutProgram } from './disk-fault.js';
+import { failCalls, type Fault } from './disk-fault.js';
 import { assertDocumented, namesOf } from './documented.js';
-import { until } from './etcdctl-process.js';
 import { GrpcConnection } from './grpc-call.js';
 import { MemberProcess } from './member-process.js';
 import { SmallDisk } from './small-disk.js';
 import { Writers } from './writers.js';
+import { until } from '../interop/eventually.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const RANGE = '/etcdserverpb.KV/Range';
 const PUT = '/etcdserverpb.KV/Put';
@@ -78,7 +79,7 @@ async function writesUntil(
 
 const PRLIMIT = spawnSync('prlimit', ['--version'], { stdio: 'ignore' }).status === 0;
 
-test('a file that may not grow', { skip: skipWithoutProgram('prlimit', PRLIMIT) }, (t) =>
+test('a file that may not grow', { skip: requireTool('prlimit', PRLIMIT) }, (t) =>
   writesUntil(t, {
     valueBytes: 20_000,
     words: /^(write|ftruncate) .*: EFBIG$/,
@@ -136,7 +137,7 @@ const FAULTS: readonly Row[] = [
 ];
 
 test('writes and syncs that fail', {
-  skip: skipWithoutProgram('strace', hasStrace()),
+  skip: requireTool('strace'),
   concurrency: 2,
 }, async (t) => {
   const one = (subtest: TestContext, row: Row): Promise<void> =>

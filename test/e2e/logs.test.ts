@@ -10,12 +10,7 @@ import { temporaryFolder } from '../interop/folders.js';
 import { assertServes, startServer } from './built-server.js';
 import { freePort, MemberProcess } from './member-process.js';
 import { OUR_ETCD } from '../interop/oracles.js';
-
-const POLL_MS = 10;
-
-async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await sleep(POLL_MS);
-}
+import { until } from '../interop/eventually.js';
 
 function textOf(path: string): string {
   return existsSync(path) ? readFileSync(path, 'utf8') : '';
@@ -62,6 +57,6 @@ test('a member outlives who reads its log', async (t) => {
   };
   while (!(await isUp())) {
     assert.equal(child.exitCode, null);
-    await sleep(POLL_MS);
+    await sleep(10);
   }
 });

@@ -11,11 +11,16 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, statSync } from 'node:fs';
 import http2 from 'node:http2';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from './free-port.js';
 
 export interface MemberOptions {
   /** Path of an etcd server binary; may be changed between stops with `useBinary`. */
   readonly binary: string;
+  /** Arguments before the server's flags, when `binary` is Node. */
+  readonly leadingArgs?: readonly string[];
+  /** Opens an IPC channel to the process. */
+  readonly hasIpc?: boolean;
   readonly dataDir: string;
   readonly name?: string;
   readonly flags?: readonly string[];
@@ -58,9 +63,11 @@ export class MemberProcess {
   readonly dataDir: string;
   clientPort: number;
   peerPort: number;
+  binary: string;
+  /** Passed at every start, after the flags of the options. */
+  readonly lastingFlags: string[] = [];
   private readonly options: MemberOptions;
-  private binary: string;
-  private child: ChildProcess | undefined;
+  protected child: ChildProcess | undefined;
   private exit: Promise<Exit> | undefined;
   private failure = '';
 
@@ -133,8 +140,9 @@ export class MemberProcess {
     mkdirSync(this.dataDir, { recursive: true, mode: 0o700 });
     const log = openSync(this.logPath, 'a');
     const flags = this.flags().filter((flag) => !omitted?.test(flag));
-    const child = spawn(this.binary, [...flags, ...extraFlags], {
-      stdio: ['ignore', log, log],
+    const { leadingArgs = [], hasIpc } = this.options;
+    const child = spawn(this.binary, [...leadingArgs, ...flags, ...extraFlags], {
+      stdio: hasIpc ? ['ignore', log, log, 'ipc'] : ['ignore', log, log],
       env: { ...process.env, ...this.options.env },
       ...(this.options.cwd === undefined ? {} : { cwd: this.options.cwd }),
     });
@@ -192,13 +200,13 @@ export class MemberProcess {
     return readFileSync(this.logPath).subarray(fromBytes).toString('utf8');
   }
 
-  async untilServing(timeoutMs = START_TIMEOUT_MS): Promise<void> {
+  async untilServing(timeoutMs = START_TIMEOUT_MS, pauseMs = PROBE_PAUSE_MS): Promise<void> {
     const deadlineMs = Date.now() + timeoutMs;
     for (;;) {
       if (this.child === undefined) throw new Error(`${this.name} ended\n${this.tail()}`);
       if (await answersRead(this.clientUrl)) return;
       if (Date.now() > deadlineMs) throw new Error(`${this.name} never served\n${this.tail()}`);
-      await pause(PROBE_PAUSE_MS);
+      await pause(pauseMs);
     }
   }
 
@@ -234,6 +242,7 @@ export class MemberProcess {
       `--initial-advertise-peer-urls=${this.peerUrl}`,
       ...(this.options.discovery ?? [`--initial-cluster=${initialCluster}`]),
       ...(this.options.flags ?? []),
+      ...this.lastingFlags,
     ];
   }
 
@@ -279,10 +288,6 @@ function answersRead(url: string): Promise<boolean> {
     stream.resume();
     stream.end(Buffer.from([0, 0, 0, 0, 3, 0x0a, 1, 0x61]));
   });
-}
-
-function pause(delayMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, delayMs));
 }
 
 function withTimeout<T>(work: Promise<T>, timeoutMs: number, complaint: () => string): Promise<T> {

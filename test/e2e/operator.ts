@@ -7,8 +7,8 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../interop/oracles.js';
-import { until } from './etcdctl-process.js';
 import type { MemberProcess } from './member-process.js';
+import { until } from '../interop/eventually.js';
 
 const TIMEOUT_MS = 90_000;
 const LINE = /^(.*?)(?: +# on (?:member (\S+)|(a new host)))?$/;

@@ -7,13 +7,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../interop/folders.js';
 import { OUR_ETCD, ROOT } from '../interop/oracles.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const PACKAGING = join(ROOT, 'packaging');
-const hasSystemd = spawnSync('systemd-analyze', ['--version']).status === 0;
 /** systemd's own measure: 10 is everything open; a service without any of its lines has 9.6. */
 const EXPOSURE_MAX = 1.8;
 
-test('the unit', { skip: !hasSystemd && 'systemd-analyze is not there' }, (t) => {
+test('the unit', { skip: requireTool('systemd-analyze') }, (t) => {
   const unit = join(temporaryFolder(t, 'unit'), 'etcd.service');
   const text = readFileSync(join(PACKAGING, 'etcd.service'), 'utf8');
   assert.match(text, /^ExecStart=\/usr\/local\/bin\/etcd /m);

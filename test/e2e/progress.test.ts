@@ -9,15 +9,15 @@ import { promisify } from 'node:util';
 import { temporaryFolder } from '../interop/folders.js';
 import { ROOT } from '../interop/oracles.js';
 import { put, startServer } from './built-server.js';
-import { skipWithoutProgram } from './disk-fault.js';
 import { GrpcConnection } from './grpc-call.js';
 import { passSome } from './slow-passage.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const HELD_MS = 1500;
 const CLEAR_LINE = '\r\u001b[K';
 const execute = promisify(execFile);
 const hasScript = spawnSync('script', ['--version'], { stdio: 'ignore' }).status === 0;
-const skip = skipWithoutProgram('script', hasScript);
+const skip = requireTool('script', hasScript);
 
 /** What a command prints whose answer is held up after so many bytes. */
 async function printed(

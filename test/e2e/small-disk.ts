@@ -21,7 +21,6 @@ export class SmallDisk {
     const args = ['-t', 'tmpfs', '-o', `size=${sizeBytes}`, 'tmpfs', path];
     if (spawnSync('mount', args).status !== 0) {
       const words = 'mounting a small file system is not allowed here';
-      console.log(`skipped: ${words}`);
       t.skip(words);
       rmdirSync(path);
       return undefined;

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { World } from '../clusters/advice-world.js';
-import { until } from '../e2e/etcdctl-process.js';
 import { findInteropProgram, findOracles, OUR_ETCD, skipWithout } from './oracles.js';
+import { until } from './eventually.js';
 
 const oracles = findOracles();
 const skip = skipWithout(oracles);

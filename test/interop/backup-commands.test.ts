@@ -1,7 +1,7 @@
 // `etcdutl backup` and `etcdctl rollback` on a directory archive, with Go etcd on the result.
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
@@ -22,6 +22,7 @@ import { MemberProcess } from '../e2e/member-process.js';
 import { SmallDisk } from '../e2e/small-disk.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const oracles = findOracles();
 const FIXTURES = join(ROOT, 'test', 'compatibility', 'archives');
@@ -214,7 +215,7 @@ test('the backup catches up after its disk was full', async (t) => {
 });
 
 test('the alert rules fire on lag, an old base, a stale restorable point and an unrelated timeline', {
-  skip: spawnSync('promtool').error !== undefined,
+  skip: requireTool('promtool'),
 }, (t) => {
   const path = join(temporaryFolder(t, 'alerts'), 'test.yml');
   const firing = (time: string, names: string[]) => ({

@@ -20,9 +20,9 @@ import { readHistories, resultOf } from '../../src/restore/archive-reader.js';
 import { rebuild } from '../../src/restore/replay.js';
 import { archiveAt, etcdutlBackup, untilArchived } from '../e2e/backup-archive.js';
 import { startCluster } from '../e2e/cluster-processes.js';
-import { until } from '../e2e/etcdctl-process.js';
 import { OUR_ETCD } from './oracles.js';
 import { MINIO, type S3Server, startS3 } from './s3-server.js';
+import { until } from './eventually.js';
 
 const skip = MINIO === undefined && 'MinIO is not installed';
 const folder = mkdtempSync(join(tmpdir(), 'etcd-backup-'));

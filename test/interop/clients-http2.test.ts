@@ -3,7 +3,7 @@
 // knowledge and gets, byte for byte, what the real etcd answers.
 
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -18,8 +18,8 @@ import { framed } from '../e2e/grpc-call.js';
 import { freePort, MemberProcess } from '../e2e/member-process.js';
 import { AnswerTap } from './answer-tap.js';
 import { temporaryFolder } from './folders.js';
-import { skipUnless } from './foreign-program.js';
 import { findOracles, OUR_ETCD, skipWithout } from './oracles.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const run = promisify(execFile);
 const oracles = findOracles();
@@ -34,11 +34,7 @@ const REQUESTS = 20_000;
 const CONNECTIONS = 10;
 const STREAMS = 20;
 
-function skipWithoutCommand(command: string): false | string {
-  return skipUnless(spawnSync(command, ['--version']).status === 0, command);
-}
-
-test('h2load posts Range bodies', { skip: skipWithoutCommand('h2load') }, async (t) => {
+test('h2load posts Range bodies', { skip: requireTool('h2load') }, async (t) => {
   const folder = temporaryFolder(t, 'h2load');
   const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data') });
   t.after(() => member.kill9());
@@ -117,7 +113,7 @@ async function answersOf(
   return answers;
 }
 
-const skipCurl = skipWithoutCommand('curl') || skipWithout(oracles);
+const skipCurl = requireTool('curl') || skipWithout(oracles);
 
 test('curl gets the bytes of etcd', { skip: skipCurl }, async (t) => {
   // One after the other on the same ports: the ids of cluster and member follow from them.

@@ -8,9 +8,10 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { MemberProcess } from '../e2e/member-process.js';
 import { temporaryFolder } from './folders.js';
-import { runBeside, skipUnless } from './foreign-program.js';
+import { runBeside } from './foreign-program.js';
 import { findInteropProgram, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
 import { findPythonPackages } from './python-packages.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const goProgram = findInteropProgram('clientv3');
 const pythonPackages = findPythonPackages('etcd3-python');
@@ -37,13 +38,13 @@ test('clientv3, etcd’s client for Go', { skip: skipWithout(goProgram) }, async
   await runBeside(member, { name: 'clientv3', command: goProgram ?? '', args, steps: 15 });
 });
 
-test('etcd3 of npm', { skip: skipUnless(hasNpmClient, 'etcd3 of npm') }, async (t) => {
+test('etcd3 of npm', { skip: requireTool('etcd3 of npm', hasNpmClient) }, async (t) => {
   const member = await startMember(t, 'etcd3-node');
   const args = [join(ROOT, 'interop', 'etcd3-node', 'main.mjs'), member.clientUrl];
   await runBeside(member, { name: 'etcd3 of npm', command: process.execPath, args, steps: 9 });
 });
 
-test('etcd3 of PyPI', { skip: skipUnless(pythonPackages !== undefined, 'pip') }, async (t) => {
+test('etcd3 of PyPI', { skip: requireTool('pip', pythonPackages !== undefined) }, async (t) => {
   const member = await startMember(t, 'etcd3-python');
   await runBeside(member, {
     name: 'etcd3 of PyPI',

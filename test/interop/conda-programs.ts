@@ -3,15 +3,15 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, renameSync, rmSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { buildAlone, ROOT } from './oracles.js';
+import { requireTool, findTool } from '../harness/required-tools.js';
 
 const INSTALL_TIMEOUT_MS = 600_000;
 
 /** Path of the program; undefined (with one line) where it is not to be had. */
 export function findCondaProgram(name: string, spec: string): string | undefined {
-  const folders = (process.env.PATH ?? '').split(delimiter);
-  const found = folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
+  const found = findTool(name);
   if (found !== undefined) return found;
   const folder = join(ROOT, 'interop', 'bin', `conda-${spec.replace('=', '-')}`);
   const program = join(folder, 'bin', name);
@@ -30,6 +30,6 @@ function installed(name: string, spec: string, folder: string): string | undefin
   rmSync(fresh, { recursive: true, force: true });
   if (existsSync(program)) return program;
   const why = (error?.message ?? stderr).trim().split('\n').at(-1);
-  console.log(`skipped: ${name} is neither installed nor to be had from conda-forge (${why})`);
+  console.log(`skipped: ${requireTool(`${name} from conda-forge (${why})`, false)}`);
   return undefined;
 }

@@ -4,10 +4,11 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Client, put } from '../../src/client/client.js';
-import { EtcdctlProcess, until } from '../e2e/etcdctl-process.js';
+import { EtcdctlProcess } from '../e2e/etcdctl-process.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, skipWithout } from './oracles.js';
+import { until } from './eventually.js';
 
 const oracles = findOracles();
 const skip = skipWithout(oracles);

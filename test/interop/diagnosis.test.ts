@@ -5,12 +5,13 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Client } from '../../src/client/client.js';
-import { EtcdctlProcess, until } from '../e2e/etcdctl-process.js';
+import { EtcdctlProcess } from '../e2e/etcdctl-process.js';
 import { freePort, MemberProcess } from '../e2e/member-process.js';
 import { Authority } from './authority.js';
-import { ClusterProcesses } from './cluster-processes.js';
+import { threeMembersIn } from '../e2e/cluster-processes.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, skipWithout } from './oracles.js';
+import { until } from './eventually.js';
 
 const oracles = findOracles();
 const skip = skipWithout(oracles);
@@ -34,11 +35,12 @@ async function doctorFinds(endpoints, flags, ...patterns) {
 }
 
 test('diagnosis of a mixed cluster', { skip }, async (t) => {
-  const cluster = new ClusterProcesses(
-    [OUR_ETCD, oracles.etcd, oracles.etcd],
-    temporaryFolder(t, 'diagnosis'),
-  );
-  t.after(() => cluster.kill());
+  const cluster = await threeMembersIn(temporaryFolder(t, 'diagnosis'), [
+    OUR_ETCD,
+    oracles.etcd,
+    oracles.etcd,
+  ]);
+  t.after(() => cluster.kill9());
   await cluster.start(
     ['--election-timeout=4000', '--bcrypt-cost=4'],
     [['--auto-defrag-ratio=0.5', '--quota-backend-bytes=3000000']],

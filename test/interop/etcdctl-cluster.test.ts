@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { ClusterProcesses } from './cluster-processes.js';
+import { type ClusterProcesses, threeMembersIn } from '../e2e/cluster-processes.js';
 import { type Command, inFormats, run } from './etcdctl-commands.js';
 import { type Printed, runEtcdctl } from './etcdctl-run.js';
 import { temporaryFolder } from './folders.js';
@@ -155,10 +155,12 @@ async function joinAndLeave(
 
 async function startBoth(t: TestContext): Promise<readonly ClusterProcesses[]> {
   const folder = temporaryFolder(t, 'etcdctl-cluster');
-  const clusters = [oracles?.etcd ?? '', OUR_ETCD].map(
-    (binary, i) => new ClusterProcesses(binary, join(folder, `${i}`)),
+  const clusters = await Promise.all(
+    [oracles?.etcd ?? '', OUR_ETCD].map((binary, i) =>
+      threeMembersIn(join(folder, `${i}`), binary),
+    ),
   );
-  t.after(() => Promise.all(clusters.map((cluster) => cluster.kill())));
+  t.after(() => Promise.all(clusters.map((cluster) => cluster.kill9())));
   await Promise.all(clusters.map((cluster) => cluster.start()));
   return clusters;
 }

@@ -1,19 +1,27 @@
 // Waits for a state of real processes, with a deadline that holds on a loaded machine.
 
+import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 
 const TIMEOUT_MS = 120_000;
-const POLL_MS = 200;
 
 /** Repeats `attempt` until it does not throw. */
-export async function eventually<Result>(attempt: () => Result | Promise<Result>): Promise<Result> {
-  const deadlineMs = Date.now() + TIMEOUT_MS;
-  for (;;) {
+export async function eventually<Result>(
+  attempt: () => Result | Promise<Result>,
+  pollMs = 200,
+): Promise<Result> {
+  for (const deadlineMs = Date.now() + TIMEOUT_MS; ; await pause(pollMs)) {
     try {
       return await attempt();
     } catch (error) {
       if (Date.now() > deadlineMs) throw error;
     }
-    await pause(POLL_MS);
+  }
+}
+
+/** Repeats `isDone` until it returns true. An error ends the wait at once. */
+export async function until(isDone: () => boolean | Promise<boolean>, pollMs = 50): Promise<void> {
+  for (const deadlineMs = Date.now() + TIMEOUT_MS; !(await isDone()); await pause(pollMs)) {
+    assert.ok(Date.now() < deadlineMs, `timed out waiting for ${isDone}`);
   }
 }

@@ -10,7 +10,7 @@ import { Code } from '../../src/base/errors.js';
 import { Client } from '../../src/client/client.js';
 import { EtcdctlProcess } from '../e2e/etcdctl-process.js';
 import { freePort, MemberProcess } from '../e2e/member-process.js';
-import { ClusterProcesses, etcdctlAt } from './cluster-processes.js';
+import { threeMembersIn, etcdctlAt } from '../e2e/cluster-processes.js';
 import { temporaryFolder } from './folders.js';
 import { IdentityProvider } from './identity-provider.js';
 import { findOracles, OUR_ETCD, skipWithout } from './oracles.js';
@@ -108,8 +108,8 @@ async function transfers({ go, ours, connect }: Mixed): Promise<void> {
 test('extensions in a cluster with a Go member', { skip }, async (t) => {
   const { etcd, etcdutl } = oracles ?? assert.fail();
   const folder = temporaryFolder(t, 'extensions');
-  const cluster = new ClusterProcesses([etcd, OUR_ETCD, OUR_ETCD], folder);
-  t.after(() => cluster.kill());
+  const cluster = await threeMembersIn(folder, [etcd, OUR_ETCD, OUR_ETCD]);
+  t.after(() => cluster.kill9());
   const provider = new IdentityProvider(await freePort());
   t.after(() => provider.stop());
   await provider.start();

@@ -57,11 +57,3 @@ export async function runBeside(member: MemberProcess, program: ForeignProgram):
   const seconds = ((Date.now() - startedMs) / 1000).toFixed(1);
   console.log(`${program.name}: ran ${done} of ${program.steps} steps in ${seconds} s`);
 }
-
-/** The `skip` option of a test that needs `tool`: false, or the reason. */
-export function skipUnless(isThere: boolean, tool: string): false | string {
-  if (isThere) return false;
-  if (process.env.CI === 'true') throw new Error(`CI needs ${tool}`);
-  console.log(`skipped: ${tool} is not installed`);
-  return `${tool} is not installed`;
-}

@@ -5,7 +5,6 @@ import { spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { silentLogger } from '../../src/base/log.js';
 import { parseFlags } from '../../src/cli/etcd/flags.js';
 import { createNodeHost } from '../../src/host/node/node-host.js';
@@ -40,11 +39,6 @@ async function swap(member, binary, flags = []) {
   await assertServes(member, `the swap to ${binary}`);
 }
 
-async function untilLogged(member, pattern) {
-  for (let i = 0; i < 600 && !pattern.test(member.logText); i++) await pause(100);
-  assert.match(member.logText, pattern);
-}
-
 function migrate(dataDir, version) {
   const args = ['migrate', `--data-dir=${dataDir}`, `--target-version=${version}`];
   const { status, stderr } = spawnSync(join(ROOT, 'bin', 'etcdutl'), args, { encoding: 'utf8' });
@@ -54,7 +48,7 @@ function migrate(dataDir, version) {
 test('a live 3.5 cluster rolls to etcd-ts, back, and on to Go etcd 3.7', { skip }, async (t) => {
   const cluster = await startCluster(t, { binaries: [GO_35, GO_35, GO_35] });
   const [a, b, c] = cluster.members;
-  await untilLogged(a, /"cluster-version":"3\.5"/);
+  await a.untilLogged(/"cluster-version":"3\.5"/, 60_000);
   etcdctl(a, 'put', 'from', '3.5');
   await swap(a, OUR_ETCD, ['--snapshot-count=2']);
   await swap(b, OUR_ETCD);
@@ -64,7 +58,7 @@ test('a live 3.5 cluster rolls to etcd-ts, back, and on to Go etcd 3.7', { skip 
   await swap(a, OUR_ETCD);
   await swap(c, OUR_ETCD);
   for (const member of cluster.members)
-    await untilLogged(member, /"new-storage-version":"3\.7\.0"/);
+    await member.untilLogged(/"new-storage-version":"3\.7\.0"/, 60_000);
   await swap(b, GO_37);
   assert.equal(etcdctl(b, 'get', 'from'), 'from\n3.5\n');
   await cluster.assertEqualHashes();
@@ -96,7 +90,7 @@ for (const [name, binary] of [
     await member.stop();
     migrate(member.dataDir, '3.6');
     await swap(member, OUR_ETCD);
-    await untilLogged(member, /saved snapshot to disk/);
+    await member.untilLogged(/saved snapshot to disk/, 60_000);
     const added = new MemberProcess({ binary, name: 'new', dataDir: `${member.dataDir}.new` });
     t.after(() => added.kill9());
     await added.choosePorts();
@@ -114,7 +108,7 @@ for (const [name, binary] of [
       /"applied incoming Raft snapshot","snapshot-index":\d/,
       /"applied snapshot","current-snapshot-index":(\d+),"current-applied-index":\1,/,
     ]) {
-      await untilLogged(added, line);
+      await added.untilLogged(line, 60_000);
     }
   });
 }
@@ -139,7 +133,7 @@ test('a removed member that 3.5 left in the database is refused until repaired',
   skip,
 }, async (t) => {
   const member = await start35(t, ['--snapshot-count=2']);
-  await untilLogged(member, /saved snapshot/);
+  await member.untilLogged(/saved snapshot/, 60_000);
   await member.stop();
   const host = createNodeHost({ onFatal: assert.ifError });
   t.after(() => host.close());

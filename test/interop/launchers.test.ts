@@ -1,7 +1,7 @@
 // The launchers in bin/, `npm start` and `npm run cluster`: portability, signals and terminal output.
 
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority } from 'node:os';
@@ -12,6 +12,7 @@ import { freePort, type MemberProcess } from '../e2e/member-process.js';
 import { temporaryFolder } from './folders.js';
 import { newMember, run } from './installed-package.js';
 import { ROOT } from './oracles.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const ETCD = join(ROOT, 'bin', 'etcd');
 const VERSION_ARGUMENTS = { etcd: '--version', etcdctl: 'version', etcdutl: 'version' };
@@ -52,9 +53,7 @@ function flagsOf({ dataDir, clientUrl, peerUrl }: MemberProcess): string {
   return `--data-dir=${dataDir} ${client} --listen-peer-urls=${peerUrl}`;
 }
 
-const withoutBusyBox = spawnSync('busybox').error !== undefined && 'busybox is not installed';
-
-test("the #! lines work with BusyBox's env", { skip: withoutBusyBox }, () => {
+test("the #! lines work with BusyBox's env", { skip: requireTool('busybox') }, () => {
   for (const [name, argument] of Object.entries(VERSION_ARGUMENTS)) {
     const path = join(ROOT, 'bin', name);
     // Linux passes the rest of the line as one argument.

@@ -8,7 +8,7 @@ import { type CallResult, framed, GrpcConnection } from '../e2e/grpc-call.js';
 import * as rpc from '../../src/wire/gen/etcdserverpb.js';
 import { encodeCampaignRequest, encodeLeaderRequest } from '../../src/wire/gen/v3electionpb.js';
 import { encodeLockRequest } from '../../src/wire/gen/v3lockpb.js';
-import { ClusterProcesses } from './cluster-processes.js';
+import { type ClusterProcesses, threeMembersIn } from '../e2e/cluster-processes.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, skipWithout } from './oracles.js';
 
@@ -143,8 +143,10 @@ async function answersOf(cluster: ClusterProcesses, survivor: number): Promise<s
 async function compare(t: TestContext, leader: 'a' | 'b'): Promise<void> {
   const folder = temporaryFolder(t, 'leaderless');
   const binaries = [oracles?.etcd ?? '', OUR_ETCD];
-  const clusters = binaries.map((one, i) => new ClusterProcesses(one, join(folder, `${i}`)));
-  t.after(() => Promise.all(clusters.map((cluster) => cluster.kill())));
+  const clusters = await Promise.all(
+    binaries.map((one, i) => threeMembersIn(join(folder, `${i}`), one)),
+  );
+  t.after(() => Promise.all(clusters.map((cluster) => cluster.kill9())));
   const [theirs, ours] = await Promise.all(
     clusters.map(async (cluster) => {
       await cluster.start();

@@ -15,13 +15,14 @@ import { clientFinal, clientFirst, parseServerFirst, scramKeys } from '../../src
 import { tell } from '../doubles/told-server.js';
 import { startServer } from '../e2e/built-server.js';
 import { foundersIn } from '../e2e/cluster-processes.js';
-import { EtcdctlProcess, until } from '../e2e/etcdctl-process.js';
+import { EtcdctlProcess } from '../e2e/etcdctl-process.js';
 import { freePort, type MemberProcess } from '../e2e/member-process.js';
 import { startSecurely } from '../e2e/secure-server.js';
 import { temporaryFolder } from './folders.js';
 import { IdentityProvider } from './identity-provider.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
 import { findPythonPackages } from './python-packages.js';
+import { until } from './eventually.js';
 
 const oracles = findOracles();
 const skip = skipWithout(oracles);

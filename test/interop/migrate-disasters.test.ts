@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Client } from '../../src/client/client.js';
-import { EtcdctlProcess, until } from '../e2e/etcdctl-process.js';
+import { EtcdctlProcess } from '../e2e/etcdctl-process.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
+import { until } from './eventually.js';
 
 const oracles = findOracles();
 const run = promisify(execFile);

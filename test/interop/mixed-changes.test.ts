@@ -3,26 +3,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClusterProcesses, etcdctlAt } from './cluster-processes.js';
+import { threeMembersIn, etcdctlAt } from '../e2e/cluster-processes.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, skipWithout } from './oracles.js';
+import { eventually } from './eventually.js';
 
 const oracles = findOracles();
 const skip = skipWithout(oracles);
-const PATIENCE_MS = 40_000;
-const POLL_MS = 100;
-
-/** Until it succeeds: learners are ready, and members healthy, only after a while. */
-async function until<T>(attempt: () => Promise<T>): Promise<T> {
-  for (const deadlineMs = Date.now() + PATIENCE_MS; ; ) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (Date.now() > deadlineMs) throw error;
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    }
-  }
-}
 
 for (const [leader, asked] of [
   ['a', 'b'],
@@ -32,8 +19,8 @@ for (const [leader, asked] of [
   test(`${kind} leads, and the other kind asks and follows`, { skip }, async (t) => {
     // a and c are real, b and the learner d ours.
     const binaries = [oracles?.etcd ?? '', OUR_ETCD];
-    const cluster = new ClusterProcesses(binaries, temporaryFolder(t, 'mixed-changes'));
-    t.after(() => cluster.kill());
+    const cluster = await threeMembersIn(temporaryFolder(t, 'mixed-changes'), binaries);
+    t.after(() => cluster.kill9());
     await cluster.start();
     await cluster.lead(leader);
     const endpoint = cluster.members.find((member) => member.name === asked)?.clientUrl ?? '';
@@ -41,13 +28,13 @@ for (const [leader, asked] of [
 
     const joining = await cluster.joining('d');
     const urls = `--peer-urls=${joining.peerUrl}`;
-    await until(() => etcdctl('member', 'add', 'd', urls, '--learner'));
+    await eventually(() => etcdctl('member', 'add', 'd', urls, '--learner'));
     joining.spawn();
-    const id = await until(async () => {
+    const id = await eventually(async () => {
       const found = await cluster.idOf('d');
       return found === 'none' ? assert.fail('d has not started') : found;
     });
-    await until(() => etcdctl('member', 'promote', id));
+    await eventually(() => etcdctl('member', 'promote', id));
     assert.match(await etcdctl('member', 'list'), /started, d, .*, false/);
 
     for (const [args, version] of [
@@ -55,7 +42,7 @@ for (const [leader, asked] of [
       [['cancel'], '3.7.0'],
     ] as const) {
       await etcdctl('downgrade', ...args);
-      await until(async () => {
+      await eventually(async () => {
         const status = await etcdctlAt(cluster.endpoints, 'endpoint', 'status', '-w', 'json');
         const versions = [...status.matchAll(/"storageVersion":"([^"]*)"/g)].map((one) => one[1]);
         assert.deepEqual(versions, Array(4).fill(version));

@@ -12,6 +12,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } fr
 import { renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { requireTool } from '../harness/required-tools.js';
 
 export interface Oracles {
   readonly etcd: string;
@@ -91,13 +92,9 @@ export function skipWithout(oracle: unknown): false | string {
   return oracle === undefined ? 'Go is not installed: no oracle to compare with' : false;
 }
 
-/** False (with one line) where Go is missing; under CI that is a failure. */
+/** False where Go is missing; under CI that is a failure. */
 export function hasGo(): boolean {
-  const found = spawnSync('go', ['version'], { stdio: 'ignore' }).status === 0;
-  if (found) return true;
-  if (process.env.CI === 'true') throw new Error('CI needs Go: the real etcd is the judge');
-  console.log('skipped: Go is not installed, so the real etcd cannot be built');
-  return false;
+  return requireTool('go') === false;
 }
 
 /** The path of interop/bin/`name`, which is built if it is not what its source makes today. */

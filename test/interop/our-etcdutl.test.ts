@@ -6,7 +6,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { MemberProcess } from '../e2e/member-process.js';
-import { etcdctlAt } from './cluster-processes.js';
+import { etcdctlAt } from '../e2e/cluster-processes.js';
 import type { Command } from './etcdctl-commands.js';
 import { ETCDUTL_COMMANDS } from './etcdutl-commands.js';
 import { runEtcdutl } from './etcdutl-run.js';

@@ -12,7 +12,7 @@ import type { History } from '../../src/sim/checkers/history.js';
 import { RecordedClients, type RecordedWatch } from '../../src/sim/workloads/recorded-clients.js';
 import { encodeKeyValue } from '../../src/wire/gen/mvccpb.js';
 import { MemberProcess } from '../e2e/member-process.js';
-import { ClusterProcesses, etcdctlAt } from './cluster-processes.js';
+import { type ClusterProcesses, etcdctlAt, threeMembersIn } from '../e2e/cluster-processes.js';
 import { eventually } from './eventually.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, ROOT, skipWithout } from './oracles.js';
@@ -23,10 +23,10 @@ const SEED = Number(process.env.INTEROP_SEED ?? 1);
 const REQUESTS_PER_PHASE = 200;
 
 async function goCluster(t: TestContext, flags: readonly string[] = []): Promise<ClusterProcesses> {
-  t.after(() => cluster.kill());
-  const cluster: ClusterProcesses = new ClusterProcesses(
-    oracles?.etcd ?? '',
+  t.after(() => cluster.kill9());
+  const cluster: ClusterProcesses = await threeMembersIn(
     temporaryFolder(t, 'replica'),
+    oracles?.etcd ?? '',
   );
   await cluster.start(flags);
   return cluster;

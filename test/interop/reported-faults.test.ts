@@ -6,20 +6,20 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Client } from '../../src/client/client.js';
-import { until } from '../e2e/etcdctl-process.js';
 import { freePort } from '../e2e/member-process.js';
 import { Authority } from './authority.js';
-import { ClusterProcesses } from './cluster-processes.js';
+import { threeMembersIn } from '../e2e/cluster-processes.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
+import { until } from './eventually.js';
 
 const oracles = findOracles();
 const skip = skipWithout(oracles);
 
 test('a Txn that would corrupt a Go etcd member is refused', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'open-delete');
-  const cluster = new ClusterProcesses([OUR_ETCD, oracles.etcd, OUR_ETCD], folder);
-  t.after(() => cluster.kill());
+  const cluster = await threeMembersIn(folder, [OUR_ETCD, oracles.etcd, OUR_ETCD]);
+  t.after(() => cluster.kill9());
   await cluster.start();
   const [ours, go] = cluster.members;
   const clients = [ours, go].map(({ clientUrl }) => new Client({ endpoints: clientUrl }));
@@ -45,8 +45,8 @@ test('a promotion by certificate through a follower says what to do', { skip }, 
   const extensions = ['subjectAltName=IP:127.0.0.1'];
   const { cert, key } = authority.issue('root', { subject: '/CN=root', extensions });
   const ca = join(folder, 'ca.pem');
-  const cluster = new ClusterProcesses(OUR_ETCD, folder);
-  t.after(() => cluster.kill());
+  const cluster = await threeMembersIn(folder, OUR_ETCD);
+  t.after(() => cluster.kill9());
   await cluster.start([`--cert-file=${cert}`, `--key-file=${key}`, `--trusted-ca-file=${ca}`]);
   const [leader, follower] = cluster.members;
   const secureUrl = `https://127.0.0.1:${await freePort()}`;

@@ -1,6 +1,6 @@
 // Members that are restarted one after the other while clients write: ours and the real ones.
 // Nothing acknowledged is lost, and with ours next to no call fails. RESTARTS says how many, 6
-// without; `npm run bench:cluster -- --rows restarts` measures a hundred.
+// without; `npm run bench -- cluster --rows restarts` measures a hundred.
 
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';

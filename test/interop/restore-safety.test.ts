@@ -7,10 +7,11 @@ import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { readHistories } from '../../src/restore/archive-reader.js';
 import { archiveAt, etcdutlBackup, untilArchived } from '../e2e/backup-archive.js';
-import { EtcdctlProcess, until } from '../e2e/etcdctl-process.js';
+import { EtcdctlProcess } from '../e2e/etcdctl-process.js';
 import { MemberProcess } from '../e2e/member-process.js';
 import { temporaryFolder } from './folders.js';
 import { OUR_ETCD, ROOT } from './oracles.js';
+import { until } from './eventually.js';
 
 const WAIT_MS = 60_000;
 

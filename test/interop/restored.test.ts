@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { MemberProcess } from '../e2e/member-process.js';
-import { etcdctlAt } from './cluster-processes.js';
+import { etcdctlAt } from '../e2e/cluster-processes.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from './oracles.js';
 

@@ -5,9 +5,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../e2e/etcdctl-process.js';
 import { freePort } from '../e2e/free-port.js';
 import { findCondaProgram } from './conda-programs.js';
+import { until } from './eventually.js';
 
 export interface S3Server {
   readonly port: number;

@@ -12,15 +12,15 @@ import {
   newCompactionRequest,
   newDeleteRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { hasStrace, skipWithoutProgram } from '../e2e/disk-fault.js';
 import { GrpcConnection } from '../e2e/grpc-call.js';
 import { OUR_ETCD, ROOT } from '../interop/oracles.js';
 import type { Lie } from './lying-disk.js';
 import { type Acknowledged, PutLoad } from './put-load.js';
 import { type Judgement, judge, type Rule } from './sync-judge.js';
 import { TracedMember } from './traced-member.js';
+import { requireTool } from '../harness/required-tools.js';
 
-const skip = skipWithoutProgram('strace', hasStrace());
+const skip = requireTool('strace');
 
 interface Load {
   readonly name: string;

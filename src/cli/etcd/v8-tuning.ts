@@ -28,7 +28,7 @@ export function tuneV8(): void {
 
 /**
  * During warm-up, four compiler threads compete with the main thread for the cores. Letting the main
- * thread go first cuts the p99 of the first seconds by a third on two cores (bench:sizes).
+ * thread go first cuts the p99 of the first seconds by a third on two cores (the sizes benchmark).
  */
 function deprioritizeV8Workers(): void {
   if (/v8.pool.size/.test(`${process.execArgv} ${process.env.NODE_OPTIONS}`)) return;

@@ -207,7 +207,7 @@ export class ReplicatedLog {
 
   /**
    * Entries that leave memory early are freed by a young collection, and their memory is reused. That
-   * saves 70 MiB and a tenth of the CPU time with values of 8 KiB and more (bench:sizes).
+   * saves 70 MiB and a tenth of the CPU time with values of 8 KiB and more (the sizes benchmark).
    */
   private evictReplicated(applied: Index): void {
     let index = applied;

@@ -10,13 +10,13 @@ import { test } from 'node:test';
 import { Client } from '../../../src/client/client.js';
 import { tell } from '../../doubles/told-server.js';
 import { startServer } from '../../e2e/built-server.js';
-import { until } from '../../e2e/etcdctl-process.js';
 import { freePort } from '../../e2e/member-process.js';
 import { Authority } from '../authority.js';
 import { temporaryFolder } from '../folders.js';
 import { newMember } from '../installed-package.js';
 import { ApiServer, findApiServer } from '../kube-apiserver.js';
 import { OUR_ETCD, ROOT } from '../oracles.js';
+import { until } from '../eventually.js';
 
 const INVALID = { reason: 'invalidAuthToken' };
 

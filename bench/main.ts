@@ -1,0 +1,53 @@
+// `npm run bench -- NAME [flags]`: runs one benchmark in a process of its own. See docs/BENCHMARKS.md.
+
+import { spawn } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+const SUITES: Readonly<Record<string, string>> = {
+  main: 'reads and writes of one member (the default)',
+  cluster: 'three members',
+  kubernetes: 'the requests of kube-apiserver',
+  sizes: 'value sizes, and a cold start',
+  watch: 'watch delivery',
+  overload: 'more requests than a cluster can serve',
+  upkeep: 'latency during compaction, defragmentation and snapshots',
+  scale: 'large databases',
+  churn: 'database size under constant rewriting',
+  replicas: 'read replicas',
+  tenants: 'latency beside a noisy tenant',
+  counters: 'increments of one key',
+  backup: 'continuous backup',
+  audit: 'the cost of the audit log',
+  du: 'key usage scans',
+  console: 'the web console on a large database',
+  client: 'the client library',
+  gateway: 'the JSON gateway',
+};
+
+const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+const MICRO = readdirSync(pathOf('micro')).flatMap((file) =>
+  file.endsWith('.js') ? [`micro/${file.slice(0, -3)}`] : [],
+);
+const USAGE = [
+  'Usage: npm run bench -- NAME [flags]; NAME --help lists the flags.',
+  ...Object.entries(SUITES).map(([name, subject]) => `  ${name.padEnd(12)}${subject}`),
+  `Without a server: ${MICRO.join(', ')}`,
+].join('\n');
+
+const args = process.argv.slice(2);
+const name = args.length === 0 || args[0].startsWith('-') ? 'main' : (args.shift() as string);
+if (process.argv[2] === '--help') console.log(USAGE);
+else if (!Object.hasOwn(SUITES, name) && !MICRO.includes(name)) {
+  console.error(`unknown benchmark "${name}"\n${USAGE}`);
+  process.exitCode = 2;
+} else {
+  const program = MICRO.includes(name)
+    ? ['--expose-gc', pathOf(`${name}.js`)]
+    : [pathOf(`suites/${name}.js`)];
+  // The terminal sends SIGINT to the benchmark too, which removes its data first.
+  process.on('SIGINT', () => undefined);
+  spawn(process.execPath, [...program, ...args], { stdio: 'inherit' }).on('exit', (code) => {
+    process.exitCode = code ?? 1;
+  });
+}

@@ -1,0 +1,38 @@
+// A run in CI cannot pass by skipping.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { temporaryFolder } from '../test/interop/folders.js';
+import { ROOT } from '../test/interop/oracles.js';
+
+const TOOLS = JSON.stringify(join(ROOT, 'dist/test/harness/required-tools.js'));
+const CASES = [
+  ['a skip option', `test('a', { skip: true }, () => {})`, /a was skipped/],
+  [
+    'a skipped subtest',
+    `test('a', (t) => t.test('b', (s) => s.skip('why')))`,
+    /b was skipped.*why/,
+  ],
+  [
+    'a missing tool',
+    `(await import(${TOOLS})).requireTool('no-such-tool')`,
+    /CI needs no-such-tool/,
+  ],
+];
+
+for (const [name, body, message] of CASES) {
+  test(`${name} fails in CI only`, (t) => {
+    const file = join(temporaryFolder(t, 'skip'), 'a.test.mjs');
+    writeFileSync(file, `import { test } from 'node:test';\n${body}`);
+    const reporter = `--test-reporter=${join(ROOT, 'tools/test-summary.mjs')}`;
+    const run = (CI) =>
+      spawnSync(process.execPath, ['--test', reporter, file], { env: { CI }, encoding: 'utf8' });
+    assert.equal(run('').status, 0);
+    const { status, stdout } = run('true');
+    assert.equal(status, 1);
+    assert.match(stdout, message);
+  });
+}
