@@ -79,7 +79,7 @@ const HEAD = `\
 
 This page lists every method, route, flag, metric and command of etcd 3.7.3 and whether etcd-ts
 supports it. It is generated from the Go binaries and the etcd-ts source, and checked by
-\`test/interop/compatibility.test.ts\`. \`npm run etcd-tests\` also runs etcd's own end-to-end tests
+\`test/interop/etcd/compatibility.test.ts\`. \`npm run etcd-tests\` also runs etcd's own end-to-end tests
 against etcd-ts ([CONTRIBUTING.md](../CONTRIBUTING.md)).
 
 Data directories, snapshots and the peer protocol are compatible too, so you can switch servers in

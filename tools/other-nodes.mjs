@@ -10,9 +10,9 @@ import { binOf, HAS_PACKAGES, installNodes, VERSIONS } from './nodes.mjs';
 import { runSuite, scenarioTests, slowUnitTests, testArguments, unitTests } from './suites.mjs';
 
 const PROGRAM_TESTS = [
-  join('dist', 'test', 'e2e', 'quiet-start.test.js'),
-  join('dist', 'test', 'e2e', 'code-cache.test.js'),
-  join('dist', 'test', 'interop', 'package.test.js'),
+  join('dist', 'test', 'e2e', 'programs', 'quiet-start.test.js'),
+  join('dist', 'test', 'e2e', 'programs', 'code-cache.test.js'),
+  join('dist', 'test', 'interop', 'package', 'package.test.js'),
 ];
 
 /**

@@ -13,7 +13,7 @@ import {
   isScenarioKind,
   runScenarioFile,
   scenarioKinds,
-} from '../test/scenarios/raft-golden.js';
+} from '../test/harness/raft/raft-golden.js';
 
 function usage(complaint: string): never {
   console.error(complaint);

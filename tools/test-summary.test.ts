@@ -5,8 +5,8 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryFolder } from '../test/interop/folders.js';
-import { ROOT } from '../test/interop/oracles.js';
+import { temporaryFolder } from '../test/harness/folders.js';
+import { ROOT } from '../test/harness/oracles.js';
 
 const TOOLS = JSON.stringify(join(ROOT, 'dist/test/harness/required-tools.js'));
 const CASES = [

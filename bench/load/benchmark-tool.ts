@@ -2,7 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { built } from '../../test/interop/oracles.js';
+import { built } from '../../test/harness/oracles.js';
 import type { Figures } from './figures-table.js';
 import type { ServerProcess } from './server-process.js';
 

@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { Client } from '../../src/client/client.js';
-import type { ClusterProcesses } from '../../test/e2e/cluster-processes.js';
+import type { ClusterProcesses } from '../../test/harness/cluster-processes.js';
 import { leaderChanges } from '../suites/cluster-loads.js';
 import type { Figures } from './figures-table.js';
 import { Load } from './generator.js';

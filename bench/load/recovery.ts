@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict';
 import { performance } from 'node:perf_hooks';
 import { Client } from '../../src/client/client.js';
-import type { ClusterProcesses } from '../../test/e2e/cluster-processes.js';
-import type { MemberProcess } from '../../test/e2e/member-process.js';
+import type { ClusterProcesses } from '../../test/harness/cluster-processes.js';
+import type { MemberProcess } from '../../test/harness/member-process.js';
 import type { Figures } from './figures-table.js';
 import { Load } from './generator.js';
 import { processCpuMs } from './process-figures.js';

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { performance } from 'node:perf_hooks';
 import { Client } from '../../src/client/client.js';
-import type { ClusterProcesses } from '../../test/e2e/cluster-processes.js';
-import { FireClients } from '../../test/proof/fire-clients.js';
+import type { ClusterProcesses } from '../../test/harness/cluster-processes.js';
+import { FireClients } from '../../test/harness/fire-clients.js';
 import type { Figures } from './figures-table.js';
 
 /** Each knows all members, and has patience. */

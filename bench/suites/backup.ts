@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { Client } from '../../src/client/client.js';
-import { etcdutlBackup, untilArchived } from '../../test/e2e/backup-archive.js';
+import { etcdutlBackup, untilArchived } from '../../test/harness/backup-archive.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import type { Figures } from '../load/figures-table.js';
 import { Load } from '../load/generator.js';

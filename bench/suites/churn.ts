@@ -8,8 +8,8 @@ import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/client/client.js';
-import { threeMembersIn } from '../../test/e2e/cluster-processes.js';
-import { OUR_ETCD } from '../../test/interop/oracles.js';
+import { threeMembersIn } from '../../test/harness/cluster-processes.js';
+import { OUR_ETCD } from '../../test/harness/oracles.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { sendAt } from '../load/paced-requests.js';
 

@@ -2,7 +2,7 @@
 // The CPU is that of all members together: what a cluster needs of one machine.
 
 import assert from 'node:assert/strict';
-import { type ClusterProcesses, statusOf } from '../../test/e2e/cluster-processes.js';
+import { type ClusterProcesses, statusOf } from '../../test/harness/cluster-processes.js';
 import type { Figures } from '../load/figures-table.js';
 import { Load } from '../load/generator.js';
 import { processCpuMs } from '../load/process-figures.js';

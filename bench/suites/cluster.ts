@@ -18,8 +18,8 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type ClusterProcesses, foundersIn } from '../../test/e2e/cluster-processes.js';
-import { OUR_ETCD } from '../../test/interop/oracles.js';
+import { type ClusterProcesses, foundersIn } from '../../test/harness/cluster-processes.js';
+import { OUR_ETCD } from '../../test/harness/oracles.js';
 import { CLUSTER_LOADS, measureLoad } from './cluster-loads.js';
 import { dataFolder, parseFlags, selectScenarios } from '../load/command-line.js';
 import {

@@ -2,9 +2,9 @@
 // first view, in Chromium with an empty cache, on a single member with that many keys.
 
 import { test } from 'node:test';
-import { ConsolePage, openBrowser } from '../../test/console/console-page.js';
-import { ask, base64 } from '../../test/console/demo-store.js';
-import { startServer } from '../../test/e2e/built-server.js';
+import { ConsolePage, openBrowser } from '../../test/harness/browser/console-page.js';
+import { ask, base64 } from '../../test/harness/browser/demo-store.js';
+import { startServer } from '../../test/harness/built-server.js';
 import { parseFlags } from '../load/command-line.js';
 
 const BATCH_KEYS = 10_000;

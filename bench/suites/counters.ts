@@ -7,8 +7,8 @@ import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { Client } from '../../src/client/client.js';
-import { threeMembersIn } from '../../test/e2e/cluster-processes.js';
-import { built, OUR_ETCD } from '../../test/interop/oracles.js';
+import { threeMembersIn } from '../../test/harness/cluster-processes.js';
+import { built, OUR_ETCD } from '../../test/harness/oracles.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { Latencies } from '../load/latencies.js';
 

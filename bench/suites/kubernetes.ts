@@ -10,9 +10,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from '../../src/client/client.js';
-import { foundersIn } from '../../test/e2e/cluster-processes.js';
-import type { MemberProcess } from '../../test/e2e/member-process.js';
-import { Authority } from '../../test/interop/authority.js';
+import { foundersIn } from '../../test/harness/cluster-processes.js';
+import type { MemberProcess } from '../../test/harness/member-process.js';
+import { Authority } from '../../test/harness/authority.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { KubernetesWorkload } from './kubernetes-workload.js';
 import { memoryBytes, processCpuMs } from '../load/process-figures.js';

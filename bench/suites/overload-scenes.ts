@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { performance } from 'node:perf_hooks';
 import { Client } from '../../src/client/client.js';
-import { foundersIn } from '../../test/e2e/cluster-processes.js';
+import { foundersIn } from '../../test/harness/cluster-processes.js';
 import { leaderChanges } from './cluster-loads.js';
 import type { Figures } from '../load/figures-table.js';
 import { Load } from '../load/generator.js';

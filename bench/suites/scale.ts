@@ -8,7 +8,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, put } from '../../src/client/client.js';
 import { createPrng } from '../../src/host/prng.js';
-import { freePort, MemberProcess } from '../../test/e2e/member-process.js';
+import { freePort, MemberProcess } from '../../test/harness/member-process.js';
 import { parseFlags } from '../load/command-line.js';
 import type { Figures } from '../load/figures-table.js';
 import { Latencies } from '../load/latencies.js';

@@ -8,7 +8,7 @@ import net from 'node:net';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { Client } from '../../src/client/client.js';
-import { ROOT } from '../../test/interop/oracles.js';
+import { ROOT } from '../../test/harness/oracles.js';
 import {
   decodePutRequest,
   encodeCompactionRequest,

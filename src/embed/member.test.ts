@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClientAndMember } from '../../test/scenarios/client-and-member.js';
+import { ClientAndMember } from '../../test/harness/virtual/client-and-member.js';
 
 test('a member that is stopped twice, by its cluster and by a signal, stops once', () => {
   const world = new ClientAndMember();

@@ -13,7 +13,7 @@ import {
   openMember,
   settle,
   turn,
-} from '../../test/scenarios/raft-member.js';
+} from '../../test/harness/raft/raft-member.js';
 import {
   type Message,
   newConfState,

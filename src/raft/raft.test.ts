@@ -16,7 +16,7 @@ import {
   settle,
   text,
   turn,
-} from '../../test/scenarios/raft-member.js';
+} from '../../test/harness/raft/raft-member.js';
 import { decodeMessage, type Message, newConfChange } from '../wire/gen/raftpb.js';
 import { entry, Kind, kindName, message } from './messages.js';
 import {

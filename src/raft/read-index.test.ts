@@ -12,7 +12,7 @@ import {
   openMember,
   settle,
   turn,
-} from '../../test/scenarios/raft-member.js';
+} from '../../test/harness/raft/raft-member.js';
 import { ConfChangeType, newConfChange } from '../wire/gen/raftpb.js';
 import { Kind, message } from './messages.js';
 

@@ -24,10 +24,10 @@ import {
   type RangeRequest,
   type RangeResponse,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { GrpcConnection } from '../e2e/grpc-call.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { OUR_ETCD } from '../interop/oracles.js';
+import { GrpcConnection } from '../harness/protocols/grpc-call.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { OUR_ETCD } from '../harness/oracles.js';
 import { limitedLauncher } from './memory-limit.js';
 
 const MB = 1_000_000;

@@ -12,10 +12,10 @@ import { connect as connectTls } from 'node:tls';
 import { chmodSync } from 'node:fs';
 import { Client } from '../../src/client/client.js';
 import { caPem, serverKeyPem, serverPem } from '../doubles/certificates.js';
-import { assertServes, OUR_ETCD, startServer } from '../e2e/built-server.js';
-import { freePort, MemberProcess } from '../e2e/member-process.js';
-import { writeFiles } from '../e2e/secure-server.js';
-import { temporaryFolder } from '../interop/folders.js';
+import { assertServes, OUR_ETCD, startServer } from '../harness/built-server.js';
+import { freePort, MemberProcess } from '../harness/member-process.js';
+import { writeFiles } from '../harness/secure-server.js';
+import { temporaryFolder } from '../harness/folders.js';
 
 async function startLimited(t, limit) {
   const folder = temporaryFolder(t, 'descriptors');

@@ -9,9 +9,9 @@ import { test } from 'node:test';
 import { Load } from '../../bench/load/generator.js';
 import { Client, put } from '../../src/client/client.js';
 import { encodeLeaseGrantRequest, newLeaseGrantRequest } from '../../src/wire/gen/etcdserverpb.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { OUR_ETCD, ROOT } from '../interop/oracles.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { OUR_ETCD, ROOT } from '../harness/oracles.js';
 
 const KEYS = Number(process.env.LEASED_KEYS ?? 600_000);
 const LEASES = 300_000;

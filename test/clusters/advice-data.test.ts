@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ClusterProcesses, statusOf } from '../e2e/cluster-processes.js';
-import { World } from './advice-world.js';
-import { until } from '../interop/eventually.js';
+import { ClusterProcesses, statusOf } from '../harness/cluster-processes.js';
+import { World } from '../harness/advice-world.js';
+import { until } from '../harness/eventually.js';
 
 const DESTRUCTIVE = /member remove|force-new|compaction --|mv DATA_DIR|alarm disarm/;
 const commandsOf = (findings) => findings.flatMap(({ commands = [] }) => commands).join('\n');

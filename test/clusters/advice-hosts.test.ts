@@ -4,10 +4,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { delayCalls } from '../e2e/disk-fault.js';
-import { freePort } from '../e2e/member-process.js';
-import { Authority } from '../interop/authority.js';
-import { World } from './advice-world.js';
+import { delayCalls } from '../harness/disks/disk-fault.js';
+import { freePort } from '../harness/member-process.js';
+import { Authority } from '../harness/authority.js';
+import { World } from '../harness/advice-world.js';
 import { requireTool } from '../harness/required-tools.js';
 
 const FAST = '--command-timeout=2s --dial-timeout=1s';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { World } from './advice-world.js';
-import { until } from '../interop/eventually.js';
+import { World } from '../harness/advice-world.js';
+import { until } from '../harness/eventually.js';
 
 const FAST = '--command-timeout=2s --dial-timeout=1s';
 const BACKUP = '--backup-url=file://FOLDER/archive';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { World } from './advice-world.js';
-import { until } from '../interop/eventually.js';
+import { World } from '../harness/advice-world.js';
+import { until } from '../harness/eventually.js';
 
 const QUOTA = '--quota-backend-bytes=4000000';
 const VALUE = 'x'.repeat(100_000);

@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { Client, exists, put } from '../../src/client/client.js';
 import { checkMessage } from '../../src/client/calls/raw-requests.js';
 import { encodeTxnRequest, TxnRequestDescription } from '../../src/wire/gen/etcdserverpb.js';
-import { startServer } from '../e2e/built-server.js';
-import { GrpcConnection } from '../e2e/grpc-call.js';
-import { temporaryFolder } from '../interop/folders.js';
+import { startServer } from '../harness/built-server.js';
+import { GrpcConnection } from '../harness/protocols/grpc-call.js';
+import { temporaryFolder } from '../harness/folders.js';
 
 const SECRET = 'never-logged';
 

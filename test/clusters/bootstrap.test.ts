@@ -8,11 +8,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Client } from '../../src/client/client.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { OUR_ETCD, ROOT } from '../interop/oracles.js';
-import { startServer } from '../e2e/built-server.js';
-import { freePort, type MemberOptions, MemberProcess } from '../e2e/member-process.js';
-import { serveNames } from '../e2e/name-server.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { OUR_ETCD, ROOT } from '../harness/oracles.js';
+import { startServer } from '../harness/built-server.js';
+import { freePort, type MemberOptions, MemberProcess } from '../harness/member-process.js';
+import { serveNames } from '../harness/name-server.js';
 
 const REFUSAL_MS = 30_000;
 

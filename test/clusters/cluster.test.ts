@@ -3,11 +3,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { get, OUR_ETCD, put } from '../e2e/built-server.js';
-import { startCluster } from '../e2e/cluster-processes.js';
-import { GrpcConnection } from '../e2e/grpc-call.js';
-import type { MemberProcess } from '../e2e/member-process.js';
-import { Writers } from '../e2e/writers.js';
+import { get, OUR_ETCD, put } from '../harness/built-server.js';
+import { startCluster } from '../harness/cluster-processes.js';
+import { GrpcConnection } from '../harness/protocols/grpc-call.js';
+import type { MemberProcess } from '../harness/member-process.js';
+import { Writers } from '../harness/writers.js';
 
 async function putThrough(member: MemberProcess, key: string): Promise<void> {
   const connection = new GrpcConnection(member.clientUrl);

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Client } from '../../src/client/client.js';
 import { AlarmAction, AlarmType } from '../../src/wire/gen/etcdserverpb.js';
-import { OUR_ETCD } from '../e2e/built-server.js';
-import { type ClusterProcesses, startCluster, statusOf } from '../e2e/cluster-processes.js';
-import type { MemberProcess } from '../e2e/member-process.js';
+import { OUR_ETCD } from '../harness/built-server.js';
+import { type ClusterProcesses, startCluster, statusOf } from '../harness/cluster-processes.js';
+import type { MemberProcess } from '../harness/member-process.js';
 
 const PATIENCE_MS = 30_000;
 const SECRET = 'the value as it was written';

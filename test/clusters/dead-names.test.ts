@@ -10,11 +10,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Client } from '../../src/client/client.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { serveNames } from '../e2e/name-server.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { OUR_ETCD, ROOT } from '../interop/oracles.js';
-import { until } from '../interop/eventually.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { serveNames } from '../harness/name-server.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { OUR_ETCD, ROOT } from '../harness/oracles.js';
+import { until } from '../harness/eventually.js';
 import { requireTool } from '../harness/required-tools.js';
 
 const run = promisify(execFile);

@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 import { createInterface } from 'node:readline';
 import { GATEWAY_METHODS } from '../../src/api/gateway/gateway.js';
 import type { MethodDescription } from '../../src/wire/description.js';
-import { jsonOf } from '../contract/json-texts.js';
+import { jsonOf } from '../harness/inputs/json-texts.js';
 import { serverFrames } from '../doubles/websocket-client.js';
 
 export interface Outcome {

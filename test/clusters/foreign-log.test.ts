@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { World } from './advice-world.js';
+import { World } from '../harness/advice-world.js';
 
 test('a member that bootstrapped again stops when the leader reaches it', async (t) => {
   const world = await World.start(t, 1, ['--strict-reconfig-check=false']);

@@ -9,11 +9,11 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, type Session } from '../../src/client/client.js';
-import { startServer } from '../e2e/built-server.js';
-import { startCluster, statusOf } from '../e2e/cluster-processes.js';
-import { delayCalls } from '../e2e/disk-fault.js';
-import type { MemberProcess } from '../e2e/member-process.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../interop/oracles.js';
+import { startServer } from '../harness/built-server.js';
+import { startCluster, statusOf } from '../harness/cluster-processes.js';
+import { delayCalls } from '../harness/disks/disk-fault.js';
+import type { MemberProcess } from '../harness/member-process.js';
+import { findOracles, OUR_ETCD, skipWithout } from '../harness/oracles.js';
 import { requireTool } from '../harness/required-tools.js';
 
 const TTL_SECONDS = 10;

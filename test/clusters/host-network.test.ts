@@ -8,11 +8,11 @@ import { networkInterfaces } from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { createNodeHost } from '../../src/host/node/node-host.js';
-import { freePort, MemberProcess } from '../e2e/member-process.js';
-import { serveNames } from '../e2e/name-server.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { newMember } from '../interop/installed-package.js';
-import { OUR_ETCD } from '../interop/oracles.js';
+import { freePort, MemberProcess } from '../harness/member-process.js';
+import { serveNames } from '../harness/name-server.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { newMember } from '../harness/installed-package.js';
+import { OUR_ETCD } from '../harness/oracles.js';
 
 const hasIpv6 = Object.values(networkInterfaces())
   .flat()

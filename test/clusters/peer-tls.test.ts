@@ -7,10 +7,10 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Client } from '../../src/client/client.js';
-import { OUR_ETCD } from '../e2e/built-server.js';
-import { foundersIn, statusOf } from '../e2e/cluster-processes.js';
-import { Authority } from '../interop/authority.js';
-import { temporaryFolder } from '../interop/folders.js';
+import { OUR_ETCD } from '../harness/built-server.js';
+import { foundersIn, statusOf } from '../harness/cluster-processes.js';
+import { Authority } from '../harness/authority.js';
+import { temporaryFolder } from '../harness/folders.js';
 
 const EXTENSIONS = ['subjectAltName=IP:127.0.0.1', 'extendedKeyUsage=serverAuth,clientAuth'];
 const OUT_OF_DATE = /"the certificate has expired; [^"]*","path":"[^"]*shown\.pem"/;

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { startCluster } from '../e2e/cluster-processes.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { run } from '../interop/installed-package.js';
+import { startCluster } from '../harness/cluster-processes.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { run } from '../harness/installed-package.js';
 
 const TIMEOUT_MS = 60_000;
 

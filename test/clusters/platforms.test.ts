@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { failCalls } from '../e2e/disk-fault.js';
-import { newMember, run } from '../interop/installed-package.js';
-import { OUR_ETCD, ROOT } from '../interop/oracles.js';
+import { failCalls } from '../harness/disks/disk-fault.js';
+import { newMember, run } from '../harness/installed-package.js';
+import { OUR_ETCD, ROOT } from '../harness/oracles.js';
 import { exerciseStorage } from './platform-scenario.js';
 import { requireTool } from '../harness/required-tools.js';
 

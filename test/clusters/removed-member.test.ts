@@ -8,9 +8,9 @@ import {
   encodeMemberRemoveRequest,
   newMemberRemoveRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { OUR_ETCD } from '../interop/oracles.js';
-import { startCluster, statusOf } from '../e2e/cluster-processes.js';
-import { GrpcConnection } from '../e2e/grpc-call.js';
+import { OUR_ETCD } from '../harness/oracles.js';
+import { startCluster, statusOf } from '../harness/cluster-processes.js';
+import { GrpcConnection } from '../harness/protocols/grpc-call.js';
 
 const REMOVED = /the member has been permanently removed from the cluster/;
 const PATIENCE_MS = 20_000;

@@ -11,9 +11,9 @@ import { Client } from '../../src/client/client.js';
 import { checkMessage } from '../../src/client/calls/raw-requests.js';
 import { createPrng } from '../../src/host/prng.js';
 import { EXTENSION_SERVICES, SERVICES } from '../../src/wire/gen/services.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { OUR_ETCD } from '../interop/oracles.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { OUR_ETCD } from '../harness/oracles.js';
 import { DescribedCalls, type Outcome } from './described-calls.js';
 
 const SEED = Number(process.env.TENANT_SEED ?? 1);

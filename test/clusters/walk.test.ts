@@ -9,8 +9,8 @@ import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 import type { MethodDescription } from '../../src/wire/description.js';
 import { EXTENSION_SERVICES, SERVICES } from '../../src/wire/gen/services.js';
-import { jsonOf } from '../contract/json-texts.js';
-import { framed } from '../e2e/grpc-call.js';
+import { jsonOf } from '../harness/inputs/json-texts.js';
+import { framed } from '../harness/protocols/grpc-call.js';
 import {
   END_STREAM,
   FrameType,
@@ -20,7 +20,7 @@ import {
   requestHeaders,
   settings,
   u32,
-} from '../e2e/raw-http2.js';
+} from '../harness/protocols/raw-http2.js';
 import {
   DescribedCalls,
   type Outcome,

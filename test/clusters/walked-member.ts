@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/client/client.js';
-import { freePort, MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { IdentityProvider } from '../interop/identity-provider.js';
-import { OUR_ETCD } from '../interop/oracles.js';
+import { freePort, MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { IdentityProvider } from '../harness/identity-provider.js';
+import { OUR_ETCD } from '../harness/oracles.js';
 import { STORED, WIDE } from './walked-methods.js';
 
 export interface Caller {

@@ -9,9 +9,9 @@ import { newHost } from '../../src/cli/etcdutl/database-file.js';
 import { readHistories } from '../../src/restore/archive-reader.js';
 import { rebuild } from '../../src/restore/replay.js';
 import { selectRange } from '../../src/restore/selection.js';
-import { archiveAt } from '../e2e/backup-archive.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { ROOT } from '../interop/oracles.js';
+import { archiveAt } from '../harness/backup-archive.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { ROOT } from '../harness/oracles.js';
 
 const FIXTURES = join(ROOT, 'test', 'compatibility', 'archives');
 const STATES = ['', 'k=first', 'k=second', 'k=second leased=v', 'leased=v'];

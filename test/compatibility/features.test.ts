@@ -5,10 +5,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { etcdutlBackup } from '../e2e/backup-archive.js';
-import { startServer } from '../e2e/built-server.js';
-import { EtcdctlProcess } from '../e2e/etcdctl-process.js';
-import { temporaryFolder } from '../interop/folders.js';
+import { etcdutlBackup } from '../harness/backup-archive.js';
+import { startServer } from '../harness/built-server.js';
+import { EtcdctlProcess } from '../harness/etcdctl-process.js';
+import { temporaryFolder } from '../harness/folders.js';
 import {
   etcdctl,
   keysOf,
@@ -18,8 +18,8 @@ import {
   TENANT_USERS,
   tenantsOf,
   unpack,
-} from './stored-data.js';
-import { until } from '../interop/eventually.js';
+} from '../harness/stored-data.js';
+import { until } from '../harness/eventually.js';
 
 for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) {
   const recorded = JSON.parse(readFileSync(join(RELEASES, release, 'features.json'), 'utf8'));

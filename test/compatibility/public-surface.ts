@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import ts from 'typescript-api';
 import { parse } from 'yaml';
 import { namesBelow, servedNames } from '../../tools/compatibility/states.js';
-import { ROOT } from '../interop/oracles.js';
+import { ROOT } from '../harness/oracles.js';
 
 const LIBRARIES = {
   'etcd-ts/client': 'src/client/client.ts',

@@ -3,8 +3,14 @@
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { keysOf, MIGRATED_PREFIXES, ROOT_USER, TENANT_USERS, tenantsOf } from './stored-data.js';
-import { until } from '../interop/eventually.js';
+import {
+  keysOf,
+  MIGRATED_PREFIXES,
+  ROOT_USER,
+  TENANT_USERS,
+  tenantsOf,
+} from '../harness/stored-data.js';
+import { until } from '../harness/eventually.js';
 
 export async function recordFeatures(recording) {
   writeFileSync(recording.path('backup.key'), randomBytes(32).toString('hex'));

@@ -7,11 +7,17 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { ROOT } from '../interop/oracles.js';
+import { ROOT } from '../harness/oracles.js';
 import { publicSurface } from './public-surface.js';
 import { recordFeatures } from './record-features.js';
 import { Recording } from './recording.js';
-import { COMPACTED_REVISION, contentsOf, READER, RELEASES, ROOT_USER } from './stored-data.js';
+import {
+  COMPACTED_REVISION,
+  contentsOf,
+  READER,
+  RELEASES,
+  ROOT_USER,
+} from '../harness/stored-data.js';
 
 const [version = '', checkout = ROOT] = process.argv.slice(2);
 assert.match(version, /^\d+\.\d+\.\d+$/, 'usage: record-release.js VERSION [CHECKOUT]');

@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MemberProcess } from '../e2e/member-process.js';
-import { etcdctl, pack } from './stored-data.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { etcdctl, pack } from '../harness/stored-data.js';
 
 export class Recording {
   folder = mkdtempSync(join(tmpdir(), 'release-'));

@@ -6,11 +6,18 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { startServer } from '../e2e/built-server.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { ROOT } from '../interop/oracles.js';
+import { startServer } from '../harness/built-server.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { ROOT } from '../harness/oracles.js';
 import { publicSurface } from './public-surface.js';
-import { contentsOf, etcdctl, READER, RELEASES, ROOT_USER, unpack } from './stored-data.js';
+import {
+  contentsOf,
+  etcdctl,
+  READER,
+  RELEASES,
+  ROOT_USER,
+  unpack,
+} from '../harness/stored-data.js';
 
 for (const release of readdirSync(RELEASES)) {
   const recorded = (name) => readFileSync(join(RELEASES, release, name), 'utf8');

@@ -1,7 +1,7 @@
 // Test cases for the Access page, logins and limited users.
 
 import assert from 'node:assert/strict';
-import { base64 } from './demo-store.js';
+import { base64 } from '../harness/browser/demo-store.js';
 import { type Cases, MARKUP, NETWORK_ERRORS, openTab, PASSWORD } from './stage.js';
 
 const [USERS, ROLES, TENANTS] = ['Users', 'Roles', 'Tenants'].map((name) => `[aria-label=${name}]`);

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { World } from '../clusters/advice-world.js';
-import { ConsolePage, openBrowser, skip } from './console-page.js';
+import { World } from '../harness/advice-world.js';
+import { ConsolePage, openBrowser, skip } from '../harness/browser/console-page.js';
 import { NETWORK_ERRORS } from './stage.js';
 
 test('the console names a damaged member without an alarm', { skip }, async (t) => {

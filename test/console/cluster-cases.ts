@@ -5,9 +5,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RELEASE } from '../../src/base/version.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { OUR_ETCD } from '../interop/oracles.js';
-import { ConsolePage } from './console-page.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { OUR_ETCD } from '../harness/oracles.js';
+import { ConsolePage } from '../harness/browser/console-page.js';
 import {
   type Cases,
   hexOf,
@@ -16,7 +16,7 @@ import {
   type Stage,
   VIEWS,
 } from './stage.js';
-import { until } from '../interop/eventually.js';
+import { until } from '../harness/eventually.js';
 
 async function moveLeaderTo({ page, cluster, ids, client }: Stage, index: number): Promise<void> {
   const { name } = cluster.member(index);

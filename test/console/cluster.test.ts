@@ -4,7 +4,7 @@
 import { test } from 'node:test';
 import { ACCESS_CASES, LOGIN_CASES } from './access-cases.js';
 import { CLUSTER_CASES } from './cluster-cases.js';
-import { openBrowser, skip } from './console-page.js';
+import { openBrowser, skip } from '../harness/browser/console-page.js';
 import { KEY_CASES } from './key-cases.js';
 import { PROXY_CASES } from './proxy-cases.js';
 import { ROUTE_CASES } from './route-cases.js';

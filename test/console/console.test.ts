@@ -4,12 +4,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { OUR_ETCD, startServer } from '../e2e/built-server.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import type { Browser } from '../interop/browser.js';
-import { ConsolePage, openBrowser, skip } from './console-page.js';
-import { ask, base64, fillStore, put, remove } from './demo-store.js';
+import { OUR_ETCD, startServer } from '../harness/built-server.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import type { Browser } from '../harness/browser/browser.js';
+import { ConsolePage, openBrowser, skip } from '../harness/browser/console-page.js';
+import { ask, base64, fillStore, put, remove } from '../harness/browser/demo-store.js';
 
 type Scene = (t: TestContext, browser: Browser) => Promise<void>;
 

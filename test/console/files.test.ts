@@ -3,8 +3,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startServer } from '../e2e/built-server.js';
-import { put } from './demo-store.js';
+import { startServer } from '../harness/built-server.js';
+import { put } from '../harness/browser/demo-store.js';
 
 const FILES = ['', 'console.js', 'console.css', 'icon.svg'];
 /** As transferred, with gzip. */

@@ -8,12 +8,12 @@ import http from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { startCluster } from '../e2e/cluster-processes.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../interop/oracles.js';
-import { ConsolePage, openBrowser, skip } from './console-page.js';
-import { fillStore, put } from './demo-store.js';
+import { startCluster } from '../harness/cluster-processes.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../harness/oracles.js';
+import { ConsolePage, openBrowser, skip } from '../harness/browser/console-page.js';
+import { fillStore, put } from '../harness/browser/demo-store.js';
 import { PATIENT_ELECTIONS } from './stage.js';
 
 const TYPES: Readonly<Record<string, string>> = {

@@ -6,10 +6,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
-import { ROOT } from '../interop/oracles.js';
-import { base64 } from './demo-store.js';
+import { ROOT } from '../harness/oracles.js';
+import { base64 } from '../harness/browser/demo-store.js';
 import { type Cases, MARKUP, PASSWORD, type Stage } from './stage.js';
-import { until } from '../interop/eventually.js';
+import { until } from '../harness/eventually.js';
 
 const CTRL = 2;
 

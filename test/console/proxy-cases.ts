@@ -5,9 +5,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort } from '../e2e/member-process.js';
+import { freePort } from '../harness/member-process.js';
 import { type Cases, NETWORK_ERRORS, openTab, type Stage } from './stage.js';
-import { until } from '../interop/eventually.js';
+import { until } from '../harness/eventually.js';
 
 const NGINX = '/usr/sbin/nginx';
 

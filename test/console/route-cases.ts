@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { Client } from '../../src/client/web/web.js';
-import { base64 } from './demo-store.js';
+import { base64 } from '../harness/browser/demo-store.js';
 import { type Cases, hexOf, PASSWORD } from './stage.js';
 
 type Headers = Record<string, string>;

@@ -5,7 +5,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openBrowser } from './console-page.js';
+import { openBrowser } from '../harness/browser/console-page.js';
 import { populate, startStage, VIEWS } from './stage.js';
 
 const [folder = 'screenshots', loadSeconds = '60'] = process.argv.slice(2);

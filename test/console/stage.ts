@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Client } from '../../src/client/web/web.js';
-import { type ClusterProcesses, startCluster } from '../e2e/cluster-processes.js';
-import type { Browser } from '../interop/browser.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { OUR_ETCD } from '../interop/oracles.js';
-import { ConsolePage } from './console-page.js';
-import { base64, fillStore } from './demo-store.js';
+import { type ClusterProcesses, startCluster } from '../harness/cluster-processes.js';
+import type { Browser } from '../harness/browser/browser.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { OUR_ETCD } from '../harness/oracles.js';
+import { ConsolePage } from '../harness/browser/console-page.js';
+import { base64, fillStore } from '../harness/browser/demo-store.js';
 
 /** A stall of the machine must not cause an election. */
 export const PATIENT_ELECTIONS = ['--heartbeat-interval=100', '--election-timeout=4000'];

@@ -12,7 +12,7 @@ import fc from 'fast-check';
 import type { FieldDescription, MessageDescription } from '../../src/wire/description.js';
 import { readSchema } from '../../tools/gen-proto.js';
 import { oracleMessage, oracleRegistry } from './protobuf-oracle.js';
-import { MESSAGES, messageValues, type Values } from './protobuf-values.js';
+import { MESSAGES, messageValues, type Values } from '../harness/inputs/protobuf-values.js';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 const registry = oracleRegistry(readSchema(ROOT));

@@ -7,7 +7,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { temporaryFolder } from '../interop/folders.js';
+import { temporaryFolder } from '../harness/folders.js';
 import { createBorder } from '../../src/host/node/border.js';
 import { WindowsDisk } from '../../src/host/node/windows-disk.js';
 

@@ -12,7 +12,7 @@ import { ROOT as ETCDCTL } from '../../src/cli/etcdctl/commands/commands.js';
 import { ROOT as ETCDUTL } from '../../src/cli/etcdutl/commands.js';
 import { ROOT as PROXIES } from '../../src/cli/proxy/commands.js';
 import { parseFlags as parseServerFlags } from '../../src/cli/etcd/flags.js';
-import { ROOT } from '../interop/oracles.js';
+import { ROOT } from '../harness/oracles.js';
 import type { Block } from './blocks.js';
 
 type Judge = (words: readonly string[]) => string | undefined;

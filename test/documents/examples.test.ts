@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startEtcd } from '../../src/embed/etcd.js';
-import { ROOT } from '../interop/oracles.js';
+import { ROOT } from '../harness/oracles.js';
 
 test('examples', { timeout: 180_000 }, async (t) => {
   const etcd = await startEtcd();

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
-import { ROOT } from '../interop/oracles.js';
+import { ROOT } from '../harness/oracles.js';
 
 const PAGES = ['.', 'docs', 'test', 'test/e2e'].flatMap((folder) =>
   readdirSync(join(ROOT, folder))

@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROOT } from '../interop/oracles.js';
+import { ROOT } from '../harness/oracles.js';
 import { type Block, blocksOf } from './blocks.js';
 import { complaintsAbout } from './command-words.js';
 import { checkTypes, isProgram, writeProgram } from './program.js';

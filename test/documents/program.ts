@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
-import { ROOT } from '../interop/oracles.js';
+import { ROOT } from '../harness/oracles.js';
 import type { Block } from './blocks.js';
 import { MARK } from './shell.js';
 

@@ -5,8 +5,8 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '../interop/oracles.js';
-import { cover, enterOwnNamespaces, run } from '../proof/own-namespaces.js';
+import { ROOT } from '../harness/oracles.js';
+import { cover, enterOwnNamespaces, run } from '../harness/own-namespaces.js';
 import { PageRun } from './page-run.js';
 
 const ADDRESS = /\b10\.\d+\.\d+\.\d+\b/g;

@@ -13,8 +13,8 @@ import {
 import { requestReader, unwrapInternalRaftRequest } from '../../src/wire/internal-raft-request.js';
 import { ProtobufError } from '../../src/wire/protobuf.js';
 import { uint64Of } from '../../src/wire/varint.js';
-import { mutate, randomFrom } from '../contract/protobuf-mutants.js';
-import { messageValues } from '../contract/protobuf-values.js';
+import { mutate, randomFrom } from '../harness/inputs/protobuf-mutants.js';
+import { messageValues } from '../harness/inputs/protobuf-values.js';
 
 const SEED = Number(process.env.SEED ?? Date.now() % 2 ** 31);
 const RUNS = Number(process.env.PROTOBUF_RUNS ?? 200);

@@ -22,9 +22,9 @@ import {
   newRequestOp,
   newTxnRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { assertServes, residentBytes, startServer } from '../e2e/built-server.js';
-import { framed } from '../e2e/grpc-call.js';
-import type { MemberProcess } from '../e2e/member-process.js';
+import { assertServes, residentBytes, startServer } from '../harness/built-server.js';
+import { framed } from '../harness/protocols/grpc-call.js';
+import type { MemberProcess } from '../harness/member-process.js';
 import {
   END_HEADERS,
   END_STREAM,
@@ -36,7 +36,7 @@ import {
   requestHeaders,
   settings,
   u32,
-} from '../e2e/raw-http2.js';
+} from '../harness/protocols/raw-http2.js';
 
 const SEED = Number(process.env.SERVER_BYTES_SEED ?? Date.now() % 1_000_000);
 const ROUNDS = Number(process.env.SERVER_BYTES_ROUNDS ?? 3_000);

@@ -15,7 +15,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
-import { buildAlone, ROOT } from '../interop/oracles.js';
+import { buildAlone, ROOT } from './oracles.js';
 import { createStandInBase, npmVolumes } from './stand-in-base.js';
 
 export type Variant = 'root' | 'nonroot';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ROOT } from '../interop/oracles.js';
+import { ROOT } from './oracles.js';
 
 const PROGRAMS = (
   'bash cat chmod chown cp cut date env find flock getent grep head hostname id install ln ls mkdir mv ' +

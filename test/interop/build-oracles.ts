@@ -3,9 +3,9 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { findTestProgram } from './etcd-tests/programs.js';
-import { findInteropProgram, findOracles, ROOT } from './oracles.js';
-import { findPythonPackages } from './python-packages.js';
+import { findTestProgram } from './etcd/etcd-tests/programs.js';
+import { findInteropProgram, findOracles, ROOT } from '../harness/oracles.js';
+import { findPythonPackages } from './clients/python-packages.js';
 import { spawnSync } from 'node:child_process';
 
 findOracles();

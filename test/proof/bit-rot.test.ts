@@ -13,17 +13,17 @@ import {
   encodeRangeRequest,
   newRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { imageOf, OUR_ETCD } from '../e2e/built-server.js';
+import { imageOf, OUR_ETCD } from '../harness/built-server.js';
 import {
   copyOf,
   databasePath,
   editFile,
   makeTemplate,
   segmentPaths,
-} from '../e2e/data-directory.js';
-import { GrpcConnection } from '../e2e/grpc-call.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { CONCURRENCY } from '../e2e/refusals.js';
+} from '../harness/disks/data-directory.js';
+import { GrpcConnection } from '../harness/protocols/grpc-call.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { CONCURRENCY } from '../harness/disks/refusals.js';
 import { mapDatabase } from './database-map.js';
 import { makeRotFiles, type RotFile, RotWorld, type Verdict } from './rot-world.js';
 

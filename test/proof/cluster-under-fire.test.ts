@@ -15,11 +15,11 @@ import {
   newMemberAddRequest,
   newMemberRemoveRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { statusOf } from '../e2e/cluster-processes.js';
-import { type CallResult, GrpcConnection } from '../e2e/grpc-call.js';
-import type { MemberProcess } from '../e2e/member-process.js';
+import { statusOf } from '../harness/cluster-processes.js';
+import { type CallResult, GrpcConnection } from '../harness/protocols/grpc-call.js';
+import type { MemberProcess } from '../harness/member-process.js';
 import { FireWorld, fillDisk, makeRoom } from './fire-world.js';
-import { enterOwnNamespaces } from './own-namespaces.js';
+import { enterOwnNamespaces } from '../harness/own-namespaces.js';
 
 const hasNamespaces = enterOwnNamespaces();
 /** Acknowledged in each situation before the next. */

@@ -6,11 +6,11 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, statfsSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { OUR_ETCD } from '../e2e/built-server.js';
-import { type ClusterProcesses, foundersIn } from '../e2e/cluster-processes.js';
-import type { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { FireClients } from './fire-clients.js';
+import { OUR_ETCD } from '../harness/built-server.js';
+import { type ClusterProcesses, foundersIn } from '../harness/cluster-processes.js';
+import type { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { FireClients } from '../harness/fire-clients.js';
 import { FIRST_KEY, Follower, historyOf, LAST_KEY } from './follower.js';
 import { SeveredNetwork } from './severed-network.js';
 

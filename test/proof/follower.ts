@@ -11,8 +11,8 @@ import {
   newRangeRequest,
   type WatchResponse,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { GrpcConnection } from '../e2e/grpc-call.js';
-import { WatchStream } from '../e2e/watch-stream.js';
+import { GrpcConnection } from '../harness/protocols/grpc-call.js';
+import { WatchStream } from '../harness/protocols/watch-stream.js';
 
 /** Everything that writers put lies between these two. */
 export const FIRST_KEY = 'w/';

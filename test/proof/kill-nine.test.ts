@@ -15,10 +15,10 @@ import {
   encodeRangeRequest,
   newRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { GrpcConnection } from '../e2e/grpc-call.js';
-import { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { OUR_ETCD } from '../interop/oracles.js';
+import { GrpcConnection } from '../harness/protocols/grpc-call.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { OUR_ETCD } from '../harness/oracles.js';
 import { type Acknowledged, PutLoad, valueOf } from './put-load.js';
 
 const SEED = Number(process.env.KILL_SEED ?? Date.now() % 1_000_000);

@@ -12,7 +12,7 @@ import {
   newTxnRequest,
   type RequestOp,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { GrpcConnection } from '../e2e/grpc-call.js';
+import { GrpcConnection } from '../harness/protocols/grpc-call.js';
 
 /** Keys of one transaction in each rhythm of writes. */
 const SIZES = [1, 1, 3, 1, 2, 1, 4];

@@ -12,8 +12,8 @@ import {
   newCompactionRequest,
   newDeleteRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { GrpcConnection } from '../e2e/grpc-call.js';
-import { OUR_ETCD, ROOT } from '../interop/oracles.js';
+import { GrpcConnection } from '../harness/protocols/grpc-call.js';
+import { OUR_ETCD, ROOT } from '../harness/oracles.js';
 import type { Lie } from './lying-disk.js';
 import { type Acknowledged, PutLoad } from './put-load.js';
 import { type Judgement, judge, type Rule } from './sync-judge.js';

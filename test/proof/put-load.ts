@@ -12,7 +12,7 @@ import {
   encodePutRequest,
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { framed } from '../e2e/grpc-call.js';
+import { framed } from '../harness/protocols/grpc-call.js';
 
 export interface Acknowledged {
   readonly key: string;

@@ -18,7 +18,7 @@ import { type Backend, BUCKETS } from '../../src/storage/backend/backend.js';
 import { openBackend } from '../../src/storage/backend/backend-open.js';
 import { decodeSnapshotFile } from '../../src/storage/snapshot-file.js';
 import { checkLogEnd, replayWal, type WalReplay } from '../../src/storage/wal/wal-replay.js';
-import { MemberOnVirtualTime } from '../scenarios/member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const MEMBER_OPTIONS = {
   walSegmentBytes: 16_384,

@@ -14,8 +14,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
 import type { Life } from './sync-judge.js';
 
 const CALLS = [

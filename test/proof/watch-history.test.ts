@@ -8,9 +8,9 @@
 
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../e2e/member-process.js';
-import { temporaryFolder } from '../interop/folders.js';
-import { OUR_ETCD } from '../interop/oracles.js';
+import { MemberProcess } from '../harness/member-process.js';
+import { temporaryFolder } from '../harness/folders.js';
+import { OUR_ETCD } from '../harness/oracles.js';
 import { FIRST_KEY, Follower, historyOf, LAST_KEY } from './follower.js';
 import { OnceWriter } from './once-writer.js';
 

@@ -26,9 +26,9 @@ import {
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { Caller, type Token } from './auth-world.js';
-import { ClusterOnVirtualTime } from './cluster-on-virtual-time.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
 import type { Call } from './grpc-of-member.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const NAMES = ['ann', 'bob', 'cleo'];
 const DURATION_MS = 12_000;

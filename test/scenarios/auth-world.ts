@@ -14,7 +14,7 @@ import {
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { GrpcOfMember } from './grpc-of-member.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 export type Token = Readonly<Record<string, string>>;
 

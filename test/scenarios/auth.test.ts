@@ -39,10 +39,10 @@ import { encodeLockRequest } from '../../src/wire/gen/v3lockpb.js';
 import { SERVICES } from '../../src/wire/gen/services.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { type Token, Caller } from './auth-world.js';
-import { ClusterOnVirtualTime } from './cluster-on-virtual-time.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
 import type { Call } from './grpc-of-member.js';
 import { healthyCluster, join, promote } from './member-changes.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const WHOLE_WATCH = newWatchCreateRequest({ key: '\0', rangeEnd: '\0' });
 const OK = '0 ';

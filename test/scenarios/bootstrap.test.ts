@@ -14,9 +14,9 @@ import {
 } from '../../src/wire/gen/membershippb.js';
 import { type Message, MessageType } from '../../src/wire/gen/raftpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { assertDocumented, namesOf } from '../e2e/documented.js';
-import { ClusterOnVirtualTime, urlOf } from './cluster-on-virtual-time.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { assertDocumented, namesOf } from '../harness/documented.js';
+import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 /** Voters must have answered for 5 s before they are counted on. */
 const HEALTHY_MS = 5100;

@@ -10,7 +10,7 @@ import { Renewal } from '../../src/client/streams/renewal.js';
 import { Watcher } from '../../src/client/streams/watcher.js';
 import type { GrpcStatus } from '../../src/rpc/grpc/grpc-channel.js';
 import { decodeWatchResponse, type WatchCreateRequest } from '../../src/wire/gen/etcdserverpb.js';
-import { ClientAndMember } from './client-and-member.js';
+import { ClientAndMember } from '../harness/virtual/client-and-member.js';
 
 const SECOND_MS = 1000;
 

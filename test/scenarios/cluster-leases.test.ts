@@ -11,8 +11,8 @@ import {
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime } from './cluster-on-virtual-time.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const ID = 7n;
 

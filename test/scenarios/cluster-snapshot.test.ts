@@ -6,8 +6,8 @@ import { isEtcdError } from '../../src/base/errors.js';
 import { DiskError } from '../../src/host/host.js';
 import type { WatchSink } from '../../src/mvcc/watch/watchers.js';
 import type { MemberOptions } from '../../src/config/member-options.js';
-import { ClusterOnVirtualTime, urlOf } from './cluster-on-virtual-time.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 /** The log keeps little, so that little is missed too much. */
 const SHORT_LOG = { snapshotCatchupEntries: 10, snapshotCount: 500 };

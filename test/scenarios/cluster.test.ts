@@ -6,8 +6,8 @@ import { Errors } from '../../src/base/errors.js';
 import type { Outcome } from '../../src/server/state/applied.js';
 import { AlarmType, encodePutRequest, newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime, urlOf } from './cluster-on-virtual-time.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 test('three founders elect a leader, and each serves what another has written', () => {
   const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);

@@ -18,8 +18,8 @@ import {
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime } from './cluster-on-virtual-time.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const SEED = Number(process.env.CORRUPTION_SEED ?? Date.now() % 1_000_000);
 const STEPS = 150;

@@ -12,9 +12,9 @@ import { SimDisk } from '../../src/sim/world/sim-disk.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { decodeHealthCheckResponse, ServingStatus } from '../../src/wire/gen/health.js';
-import { ClusterOnVirtualTime } from './cluster-on-virtual-time.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
 import { GrpcOfMember } from './grpc-of-member.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const DEFRAGMENT = 'etcdserverpb.Maintenance/Defragment';
 const isTemporary = (name: string): boolean => name.includes('tmp');

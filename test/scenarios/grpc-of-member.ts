@@ -8,7 +8,7 @@ import { GrpcServer } from '../../src/rpc/grpc/grpc-server.js';
 import { callLocally, type LocalCall } from '../../src/rpc/grpc/local-call.js';
 import { GrpcMethods } from '../../src/rpc/server-call.js';
 import type { GrpcStatus } from '../../src/wire/grpc.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const PEER = {
   address: { kind: 'unix', path: '' },

@@ -9,7 +9,7 @@ import {
   newKeyUsageRequest,
 } from '../../src/wire/gen/etcdts.js';
 import { GrpcOfMember } from './grpc-of-member.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 function filled() {
   const member = new MemberOnVirtualTime();

@@ -14,9 +14,9 @@ import {
 } from '../../src/wire/gen/etcdserverpb.js';
 import { encodeLeaderRequest } from '../../src/wire/gen/v3electionpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime } from './cluster-on-virtual-time.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
 import { GrpcOfMember } from './grpc-of-member.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 function started(): ClusterOnVirtualTime {
   const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { isEtcdError } from '../../src/base/errors.js';
 import { encodeLeaseGrantRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const LEASES = 100_000;
 const SHORT = 20_000;

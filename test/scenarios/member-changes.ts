@@ -5,8 +5,8 @@ import { isEtcdError } from '../../src/base/errors.js';
 import type { MemberId } from '../../src/base/units.js';
 import type { MemberRecord } from '../../src/cluster/member-record.js';
 import type { Outcome } from '../../src/server/state/applied.js';
-import { ClusterOnVirtualTime, urlOf } from './cluster-on-virtual-time.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 /** Voters must have answered for 5 s before they are counted on. */
 const HEALTHY_MS = 5100;

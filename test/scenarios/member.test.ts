@@ -7,7 +7,7 @@ import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import type { DiskOperation } from '../../src/sim/world/disk-faults.js';
 import { SimDisk } from '../../src/sim/world/sim-disk.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 test('a new member founds its cluster and serves what was written', () => {
   const member = new MemberOnVirtualTime();

@@ -1,5 +1,5 @@
 // What etcd's alert rules and dashboards read moves when it should. The way between members has its
-// own figures (src/peer/raft-http.test.ts), as have calls (test/interop/metrics.test.ts).
+// own figures (src/peer/raft-http.test.ts), as have calls (test/interop/etcd/observability/metrics.test.ts).
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -7,8 +7,8 @@ import { sampleState } from '../../src/api/http/state-metrics.js';
 import { EMPTY_BYTES } from '../../src/base/bytes.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { metricValues } from '../doubles/metric-values.js';
-import { ClusterOnVirtualTime } from './cluster-on-virtual-time.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 /** Members that have nothing to write by themselves any more. */
 function settled(): ClusterOnVirtualTime {

@@ -10,7 +10,7 @@ import {
   newWatchRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { Caller } from './auth-world.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const OIDC = {
   ...{ issuer: 'https://id.invalid', audience: 'etcd', algorithms: ['RS256'] },

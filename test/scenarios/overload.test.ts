@@ -10,7 +10,7 @@ import { SimDisk } from '../../src/sim/world/sim-disk.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { encodePutRequest, newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const VALUE_BYTES = 1000;
 /** The log's disk, in writes of that size. */

@@ -20,7 +20,7 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { ClientAndMember, figureOn } from './client-and-member.js';
+import { ClientAndMember, figureOn } from '../harness/virtual/client-and-member.js';
 
 const PROXY_PORT = 23_790;
 

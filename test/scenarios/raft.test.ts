@@ -1,12 +1,12 @@
-// The runner of Raft scenario files. The golden files run in test/interop/raft-golden.test.ts.
+// The runner of Raft scenario files. The golden files run in test/interop/etcd/raft-golden.test.ts.
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { parseDirective, parseDirectives } from './raft-datadriven.js';
-import { runScenarioFile, runScenarioText } from './raft-golden.js';
+import { parseDirective, parseDirectives } from '../harness/raft/raft-datadriven.js';
+import { runScenarioFile, runScenarioText } from '../harness/raft/raft-golden.js';
 
 test('a difference is found and shown', () => {
   const folder = mkdtempSync(join(tmpdir(), 'scenario-'));

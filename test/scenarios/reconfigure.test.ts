@@ -5,9 +5,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../src/base/errors.js';
 import type { Outcome } from '../../src/server/state/applied.js';
-import { urlOf } from './cluster-on-virtual-time.js';
+import { urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
 import { add, healthyCluster, join, membersOf, promote, remove } from './member-changes.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 function urls(outcome: Outcome): string[] {
   return membersOf(outcome)

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isEtcdError } from '../../src/base/errors.js';
-import { ClusterOnVirtualTime } from './cluster-on-virtual-time.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const REMOVED = 'the member has been permanently removed from the cluster';
 /** Voters must have answered for 5 s before they are counted on. */

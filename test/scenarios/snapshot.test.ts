@@ -8,7 +8,7 @@ import { SNAPSHOT_STALL_MS, SNAPSHOTS_READ_MAX } from '../../src/base/limits.js'
 import { checkFile } from '../../src/storage/bolt/check.js';
 import { decodeHashResponse, decodeSnapshotResponse } from '../../src/wire/gen/etcdserverpb.js';
 import { type Call, GrpcOfMember } from './grpc-of-member.js';
-import { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const SNAPSHOT = 'etcdserverpb.Maintenance/Snapshot';
 const EMPTY = new Uint8Array(0);

@@ -9,7 +9,7 @@ import type { EtcdError } from '../../src/client/calls/etcd-error.js';
 import { KeySpace } from '../../src/client/calls/keys.js';
 import { Scope } from '../../src/client/scope.js';
 import type { StmOptions } from '../../src/client/recipes/stm.js';
-import { ClientAndMember } from './client-and-member.js';
+import { ClientAndMember } from '../harness/virtual/client-and-member.js';
 
 class StmWorld extends ClientAndMember {
   readonly scope = new Scope(new Caller(this.connection, 10_000), new KeySpace('s/'));

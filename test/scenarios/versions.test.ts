@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type EtcdError, Errors } from '../../src/base/errors.js';
-import { ClusterOnVirtualTime } from './cluster-on-virtual-time.js';
-import type { MemberOnVirtualTime } from './member-on-virtual-time.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 function versionsOf(member: MemberOnVirtualTime): string {
   const server = member.running();

@@ -3,7 +3,7 @@
 
 import { test } from 'node:test';
 import { ClientCluster, MEMBER_FAULTS } from '../../src/sim/client-cluster.js';
-import { RecipeWorkload } from './recipe-workload.js';
+import { RecipeWorkload } from '../harness/virtual/recipe-workload.js';
 
 const first = Number(process.env.RECIPE_SEED ?? 1);
 const count = Number(process.env.RECIPE_SEEDS ?? MEMBER_FAULTS.length);

@@ -3,9 +3,9 @@
 // at.
 
 import { test } from 'node:test';
-import { assertSwept, sweepCrashes } from './crash-sweep.js';
+import { assertSwept, sweepCrashes } from '../harness/crashes/crash-sweep.js';
 import { assertFaultsSwept, sweepFaults } from './fault-sweep.js';
-import { completeSeed } from './script.js';
+import { completeSeed } from '../harness/crashes/script.js';
 
 const FIRST_START_OPERATIONS = 48;
 

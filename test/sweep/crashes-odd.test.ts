@@ -2,8 +2,8 @@
 // are beside it.
 
 import { test } from 'node:test';
-import { assertSwept, sweepCrashes } from './crash-sweep.js';
-import { completeSeed } from './script.js';
+import { assertSwept, sweepCrashes } from '../harness/crashes/crash-sweep.js';
+import { completeSeed } from '../harness/crashes/script.js';
 
 test('a crash at each odd disk operation, and within one start in twenty', () => {
   const isStop = (operation: number): boolean => operation % 2 === 1;

@@ -17,10 +17,10 @@ import type {
 import { decodeResponse } from '../../src/sim/checkers/history.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { newCompactionRequest, newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
-import { crash, nameOf, REMAINDERS } from './crash-sweep.js';
-import { Ledger } from './ledger.js';
-import { judgeRemains } from './remains.js';
-import { PATHS, Session } from './session.js';
+import { crash, nameOf, REMAINDERS } from '../harness/crashes/crash-sweep.js';
+import { Ledger } from '../harness/crashes/ledger.js';
+import { judgeRemains } from '../harness/crashes/remains.js';
+import { PATHS, Session } from '../harness/crashes/session.js';
 
 const DEFRAGMENT = {
   path: '/etcdserverpb.Maintenance/Defragment',

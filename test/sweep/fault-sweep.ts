@@ -7,9 +7,9 @@ import { createPrng } from '../../src/host/prng.js';
 import type { DiskOperation, DiskVerdict } from '../../src/sim/world/disk-faults.js';
 import { violation } from '../../src/sim/violation.js';
 import { fillPieceBytes } from '../../src/storage/wal/wal-spare.js';
-import { judgeRemains } from './remains.js';
-import { completeSeed, Script } from './script.js';
-import { SEGMENT_BYTES } from './session.js';
+import { judgeRemains } from '../harness/crashes/remains.js';
+import { completeSeed, Script } from '../harness/crashes/script.js';
+import { SEGMENT_BYTES } from '../harness/crashes/session.js';
 
 export type DiskFault = 'EIO' | 'ENOSPC' | 'short write';
 

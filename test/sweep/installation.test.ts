@@ -2,7 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sweepInstallation, sweepInstallationFaults } from './installation-sweep.js';
+import {
+  sweepInstallation,
+  sweepInstallationFaults,
+} from '../harness/crashes/installation-sweep.js';
 
 test('crashes at all disk operations of an installation', () => {
   sweepInstallation({ seed: 2, isStop: () => true });

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WAL_SEGMENT_BYTES } from '../../src/base/limits.js';
-import { assertSwept, sweepCrashes } from './crash-sweep.js';
+import { assertSwept, sweepCrashes } from '../harness/crashes/crash-sweep.js';
 
 const STOPS = 50;
 /** Of some 1200 operations. */

@@ -16,8 +16,8 @@ import type { DiskFaults, DiskMoment, DiskOperation } from '../../src/sim/world/
 import { SimDisk } from '../../src/sim/world/sim-disk.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { readMeta } from '../../src/storage/bolt/meta.js';
-import { MemberOnVirtualTime } from '../scenarios/member-on-virtual-time.js';
-import { crash, nameOf, REMAINDERS } from './crash-sweep.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { crash, nameOf, REMAINDERS } from '../harness/crashes/crash-sweep.js';
 
 const SNAPSHOT_PATH = '/backup/s.db';
 const DATA_DIR = '/new';

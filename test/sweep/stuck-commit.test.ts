@@ -12,9 +12,9 @@ import { NO_DISK_FAULTS } from '../../src/sim/world/disk-faults.js';
 import { decodeResponse } from '../../src/sim/checkers/history.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
-import { Ledger } from './ledger.js';
-import { judgeRemains } from './remains.js';
-import { nameOf, PATHS, Session } from './session.js';
+import { Ledger } from '../harness/crashes/ledger.js';
+import { judgeRemains } from '../harness/crashes/remains.js';
+import { nameOf, PATHS, Session } from '../harness/crashes/session.js';
 
 const STUCK_US = 10_000_000;
 const LARGE_BYTES = 1_000_000;

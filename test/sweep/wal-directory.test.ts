@@ -6,8 +6,8 @@ import { createPrng } from '../../src/host/prng.js';
 import { type DiskFaults, NO_DISK_FAULTS } from '../../src/sim/world/disk-faults.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
-import { crash, nameOf, REMAINDERS } from './crash-sweep.js';
-import { Session } from './session.js';
+import { crash, nameOf, REMAINDERS } from '../harness/crashes/crash-sweep.js';
+import { Session } from '../harness/crashes/session.js';
 
 /** Starts a member, writes a key and returns the revision. */
 function startAndPut(drive: SimDrive, where: string, faults = NO_DISK_FAULTS): number {

@@ -1,7 +1,7 @@
 // Everything that etcd 3.7.3 has, one item a line: inventory.txt.
 //
 // The real programs have told it themselves (their help, their pages, their Go module), and a test
-// asks them again and compares: test/interop/compatibility.test.ts.
+// asks them again and compares: test/interop/etcd/compatibility.test.ts.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

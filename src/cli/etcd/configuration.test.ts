@@ -1,5 +1,5 @@
 // What the server is told wrongly, and what it says to it; what it takes from where. That etcd says
-// the same is looked at in test/interop/options.test.ts.
+// the same is looked at in test/interop/etcd/commands/options.test.ts.
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { tell } from '../../../test/doubles/told-server.js';
-import { assertDocumented } from '../../../test/e2e/documented.js';
+import { assertDocumented } from '../../../test/harness/documented.js';
 import type { Settings } from '../../config/settings.js';
 
 interface Row {

@@ -5,7 +5,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { tell } from '../../../test/doubles/told-server.js';
-import { temporaryFolder } from '../../../test/interop/folders.js';
+import { temporaryFolder } from '../../../test/harness/folders.js';
 
 const BOTH = /^found data in "R\/default.etcd" and "R\/data"; set --data-dir/;
 const beside = (empty: string, full: string): RegExp =>

@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { tell } from '../../../test/doubles/told-server.js';
-import { temporaryFolder } from '../../../test/interop/folders.js';
+import { temporaryFolder } from '../../../test/harness/folders.js';
 import { parseYaml } from './yaml-text.js';
 
 test('plain scalars are numbers only where Go parses one', () => {

@@ -14,7 +14,7 @@ test('a displayed value keeps its white space, and shows every hidden character'
 });
 
 test('an object of Kubernetes is YAML, and tells who wrote it', () => {
-  const lines = readFileSync('test/console/kubernetes.jsonl', 'utf8').trimEnd().split('\n');
+  const lines = readFileSync('test/harness/browser/kubernetes.jsonl', 'utf8').trimEnd().split('\n');
   const written = lines.map((line) => JSON.parse(line) as { key: string; value?: string });
   const last = (key: string): Uint8Array =>
     Buffer.from(written.findLast((one) => one.key === key)?.value ?? '', 'base64');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { at, BOOT_INDEX, kinds, openMember } from '../../../test/scenarios/raft-member.js';
+import { at, BOOT_INDEX, kinds, openMember } from '../../../test/harness/raft/raft-member.js';
 import { PROPOSALS_PASSED_ON_TICKS_MAX } from '../../base/limits.js';
 import { message } from '../../raft/messages.js';
 import { ConfChangeType, type Message, MessageType, newConfChange } from '../../wire/gen/raftpb.js';

@@ -1,5 +1,5 @@
 // Protobuf's JSON both ways: values out of a body that comes in pieces, messages out of values, and
-// text out of messages. test/interop/json.test.ts asks Go's own decoder and encoder the same.
+// text out of messages. test/interop/clients/json.test.ts asks Go's own decoder and encoder the same.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

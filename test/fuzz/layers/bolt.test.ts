@@ -23,7 +23,7 @@ import {
 } from '../../../src/storage/bolt/page.js';
 import { Cursor } from '../../../src/storage/bolt/tree.js';
 import { RecordingFile } from '../../doubles/recording-file.js';
-import { fuzz, pick, SEED } from './inputs.js';
+import { fuzz, pick, SEED } from '../../harness/inputs/inputs.js';
 
 const PAGE_BYTES = 1024;
 const ELEMENT_BYTES = 16;

@@ -13,7 +13,7 @@ import {
 } from '../../../src/wire/x509/x509.js';
 import { addressPem, caPem, serverPem, twoNamesPem } from '../../doubles/certificates.js';
 import { revocationListPem } from '../../doubles/revoked-certificate.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from './inputs.js';
+import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
 
 const SAMPLES = [addressPem, caPem, serverPem, twoNamesPem, revocationListPem].map((pem) =>
   Uint8Array.from(decodePem(pem)[0].bytes),

@@ -16,11 +16,11 @@ import { GrpcServer } from '../../../src/rpc/grpc/grpc-server.js';
 import { GrpcMethods } from '../../../src/rpc/server-call.js';
 import { SERVICES } from '../../../src/wire/gen/services.js';
 import { FrameType } from '../../../src/wire/http2/frames.js';
-import { messageValues } from '../../contract/protobuf-values.js';
+import { messageValues } from '../../harness/inputs/protobuf-values.js';
 import { grpcFields, RawHttp2 } from '../../doubles/raw-http2.js';
-import { MemberOnVirtualTime } from '../../scenarios/member-on-virtual-time.js';
-import { fuzz, joined, pick, SEED, wound } from './inputs.js';
-import { brokenMessage } from './messages.js';
+import { MemberOnVirtualTime } from '../../harness/virtual/member-on-virtual-time.js';
+import { fuzz, joined, pick, SEED, wound } from '../../harness/inputs/inputs.js';
+import { brokenMessage } from '../../harness/inputs/messages.js';
 import { Socket } from './socket.js';
 
 const INPUTS_PER_MEMBER = 10_000;

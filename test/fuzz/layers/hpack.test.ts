@@ -7,7 +7,7 @@ import { fromLatin1 } from '../../../src/base/bytes.js';
 import type { Prng } from '../../../src/host/prng.js';
 import { HpackDecoder, HpackEncoder, HpackError } from '../../../src/wire/http2/hpack.js';
 import { grpcFields } from '../../doubles/raw-http2.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from './inputs.js';
+import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
 import { PlainHpack } from './plain-hpack.js';
 
 const LIST_BYTES_MAX = 20_000;

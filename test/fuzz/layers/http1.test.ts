@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromLatin1, latin1 } from '../../../src/base/bytes.js';
 import { Http1Reader } from '../../../src/wire/http1.js';
-import { fuzz, pick, SEED, wound } from './inputs.js';
+import { fuzz, pick, SEED, wound } from '../../harness/inputs/inputs.js';
 
 const START_LINES = {
   request: ['GET /health?a=%20 HTTP/1.1', 'POST http://h/v3/kv/put HTTP/1.1', 'OPTIONS * HTTP/1.0'],

@@ -16,7 +16,7 @@ import { GrpcMethods } from '../../../src/rpc/server-call.js';
 import { FrameType, writeFrameHeader, writeU32 } from '../../../src/wire/http2/frames.js';
 import { HpackEncoder } from '../../../src/wire/http2/hpack.js';
 import { grpcFields, grpcMessage } from '../../doubles/raw-http2.js';
-import { fuzz, pick, SEED, shuffle, wound } from './inputs.js';
+import { fuzz, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
 import { Socket } from './socket.js';
 
 const ECHO = '/test.Test/Echo';

@@ -7,8 +7,8 @@ import { test } from 'node:test';
 import type { MessageDescription } from '../../../src/wire/description.js';
 import { parseJson } from '../../../src/wire/json/json-read.js';
 import { JsonValues } from '../../../src/wire/json/json-values.js';
-import { goodTexts, jsonOf, REQUESTS, woundTokens } from '../../contract/json-texts.js';
-import { fuzz, pick, SEED, wound } from './inputs.js';
+import { goodTexts, jsonOf, REQUESTS, woundTokens } from '../../harness/inputs/json-texts.js';
+import { fuzz, pick, SEED, wound } from '../../harness/inputs/inputs.js';
 
 const SAMPLES = 12;
 const BODY_BYTES_MAX = 1_048_576;

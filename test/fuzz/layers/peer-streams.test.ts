@@ -17,7 +17,7 @@ import {
   type StreamKind,
 } from '../../../src/peer/stream-kinds.js';
 import { type Entry, type Message, MessageType, newMessage } from '../../../src/wire/gen/raftpb.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from './inputs.js';
+import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
 
 const ENDS = { from: 7n, to: 8n };
 const STREAMS = 64;

@@ -8,9 +8,9 @@ import fc from 'fast-check';
 import type { MessageDescription } from '../../../src/wire/description.js';
 import { ProtobufError } from '../../../src/wire/protobuf.js';
 import { textOf } from '../../../src/wire/text.js';
-import { MESSAGES, messageValues } from '../../contract/protobuf-values.js';
-import { fuzz, pick, SEED } from './inputs.js';
-import { brokenMessage } from './messages.js';
+import { MESSAGES, messageValues } from '../../harness/inputs/protobuf-values.js';
+import { fuzz, pick, SEED } from '../../harness/inputs/inputs.js';
+import { brokenMessage } from '../../harness/inputs/messages.js';
 
 const SAMPLES = 12;
 

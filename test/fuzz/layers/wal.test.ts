@@ -20,7 +20,7 @@ import {
 } from '../../../src/storage/wal/wal-record.js';
 import { sizeVarint, writeVarint } from '../../../src/wire/varint.js';
 import { append, entries, entry, snapshotAt, WAL_DIR, WalWorld } from '../../doubles/wal-world.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from './inputs.js';
+import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
 
 const LOGS = 24;
 /** Head, metadata and first snapshot: wounded now and then only, or nothing else would be seen. */

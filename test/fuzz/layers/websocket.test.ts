@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import type { Prng } from '../../../src/host/prng.js';
 import { Opcode, WebSocketReader } from '../../../src/wire/websocket.js';
 import { clientFrame } from '../../doubles/websocket-client.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from './inputs.js';
+import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
 
 const LENGTHS = [0, 1, 5, 125, 126, 127, 300, 65_535, 65_536];
 const CODES = [

@@ -10,11 +10,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { buildImage, Container, type ContainerOptions } from '../../harness/image.js';
 import { skipWithoutImages } from '../../harness/image.js';
-import { enterOwnNamespaces, run } from '../../proof/own-namespaces.js';
-import { Authority } from '../authority.js';
-import { eventually } from '../eventually.js';
-import { temporaryFolder } from '../folders.js';
-import { findOracles, skipWithout } from '../oracles.js';
+import { enterOwnNamespaces, run } from '../../harness/own-namespaces.js';
+import { Authority } from '../../harness/authority.js';
+import { eventually } from '../../harness/eventually.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import { findOracles, skipWithout } from '../../harness/oracles.js';
 
 /** The container's address, where a published port leads. */
 const ADDRESS = '10.0.0.2';

@@ -9,14 +9,14 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Client } from '../../../src/client/client.js';
 import { tell } from '../../doubles/told-server.js';
-import { startServer } from '../../e2e/built-server.js';
-import { freePort } from '../../e2e/member-process.js';
-import { Authority } from '../authority.js';
-import { temporaryFolder } from '../folders.js';
-import { newMember } from '../installed-package.js';
-import { ApiServer, findApiServer } from '../kube-apiserver.js';
-import { OUR_ETCD, ROOT } from '../oracles.js';
-import { until } from '../eventually.js';
+import { startServer } from '../../harness/built-server.js';
+import { freePort } from '../../harness/member-process.js';
+import { Authority } from '../../harness/authority.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import { newMember } from '../../harness/installed-package.js';
+import { ApiServer, findApiServer } from './kube-apiserver.js';
+import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
+import { until } from '../../harness/eventually.js';
 
 const INVALID = { reason: 'invalidAuthToken' };
 

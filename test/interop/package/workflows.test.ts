@@ -5,9 +5,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { findCondaProgram } from '../conda-programs.js';
-import { MANIFEST, run } from '../installed-package.js';
-import { ROOT } from '../oracles.js';
+import { findCondaProgram } from '../../harness/conda-programs.js';
+import { MANIFEST, run } from '../../harness/installed-package.js';
+import { ROOT } from '../../harness/oracles.js';
 
 const actionlint = findCondaProgram('actionlint', 'actionlint=1.7.12');
 const skip = actionlint === undefined && process.env.CI !== 'true' && 'no actionlint';

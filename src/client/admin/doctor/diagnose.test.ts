@@ -1,4 +1,4 @@
-// Each check on both sides of its threshold. test/interop/diagnosis.test.ts uses real clusters.
+// Each check on both sides of its threshold. test/interop/etcd/commands/diagnosis.test.ts uses real clusters.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryFolder } from '../../../../test/interop/folders.js';
+import { temporaryFolder } from '../../../../test/harness/folders.js';
 import { createNodeBackups } from './node-backups.js';
 
 const { openStore, readKeys } = createNodeBackups();

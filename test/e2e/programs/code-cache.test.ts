@@ -1,0 +1,81 @@
+// The programs start from the bytecode that their first run saved, and never from bytecode of other
+// source code or of another user.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { temporaryFolder } from '../../harness/folders.js';
+import { ROOT } from '../../harness/oracles.js';
+
+/** Preloaded. Prints what V8 did with the cache: `false` means that it accepted it. */
+const PROBE = `const vm = require('node:vm');
+vm.Script = class extends vm.Script {
+  runInThisContext() {
+    console.log('rejected:', this.cachedDataRejected);
+    return super.runInThisContext();
+  }
+};`;
+const [HIT, WRITTEN, UNCACHED] = [/^rejected: false/, /^rejected: undefined/, /^etcdctl version/];
+
+test('the code cache', async (t) => {
+  const root = temporaryFolder(t, 'code-cache');
+  for (const path of ['bin', 'dist/bin/etcdctl.cjs'])
+    fs.cpSync(join(ROOT, path), join(root, path), { recursive: true });
+  fs.writeFileSync(join(root, 'probe.cjs'), PROBE);
+  const folder = join(root, `etcd-ts-cache-${process.geteuid()}`);
+  const files = () => fs.readdirSync(folder).map((name) => join(folder, name));
+  const start = async (env = {}) => {
+    const args = ['--require=./probe.cjs', 'bin/etcdctl', 'version'];
+    const options = { cwd: root, env: { TMPDIR: root, ...env } };
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, args, options);
+    assert.equal(stderr, '');
+    assert.match(stdout, /etcdctl version: 3/);
+    return stdout;
+  };
+
+  await t.test('concurrent first runs leave one file, which V8 accepts', async () => {
+    await Promise.all([start(), start(), start()]);
+    assert.equal(files().length, 1);
+    assert.match(await start(), HIT);
+    assert.deepEqual(fs.readdirSync(join(root, 'dist/bin')), ['etcdctl.cjs']);
+  });
+  await t.test('a truncated file is replaced', async () => {
+    fs.truncateSync(files()[0], fs.statSync(files()[0]).size - 100_000);
+    assert.match(await start(), /^rejected: true/);
+    assert.match(await start(), WRITTEN);
+  });
+  await t.test('a file or folder that other users can change is not used', async () => {
+    fs.chmodSync(files()[0], 0o666);
+    assert.match(await start(), WRITTEN);
+    fs.chmodSync(folder, 0o777);
+    assert.match(await start(), UNCACHED);
+    fs.chmodSync(folder, 0o700);
+    // Only root can give a folder away.
+    if (process.geteuid() !== 0) return;
+    fs.chownSync(folder, 1, 1);
+    assert.match(await start(), UNCACHED);
+    fs.chownSync(folder, 0, 0);
+  });
+  await t.test('a program starts where no cache can or may be written', async () => {
+    assert.match(await start({ TMPDIR: join(root, 'probe.cjs') }), UNCACHED);
+    assert.match(await start({ NODE_DISABLE_COMPILE_CACHE: '1' }), UNCACHED);
+  });
+  await t.test('other V8 flags have their own file, and the oldest files are deleted', async () => {
+    for (let at = 0; at < 20; at++) {
+      fs.writeFileSync(join(folder, `old-${at}`), '');
+      fs.utimesSync(join(folder, `old-${at}`), at, at);
+    }
+    assert.match(await start({ NODE_OPTIONS: '--max-old-space-size=512' }), WRITTEN);
+    assert.equal(files().length, 16);
+    assert.match(await start(), HIT);
+  });
+  await t.test('changed source code of the same length runs', async () => {
+    const bundle = join(root, 'dist/bin/etcdctl.cjs');
+    const source = fs.readFileSync(bundle, 'utf8');
+    fs.writeFileSync(bundle, source.replaceAll('API version', 'API VERSION'));
+    assert.match(await start(), /API VERSION/);
+  });
+});

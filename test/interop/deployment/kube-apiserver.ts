@@ -1,0 +1,178 @@
+// A real kube-apiserver on loopback, with a minimal client.
+
+import assert from 'node:assert/strict';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import https from 'node:https';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { freePort } from '../../harness/member-process.js';
+import { findCondaProgram } from '../../harness/conda-programs.js';
+
+export const TOKEN = 'token-of-the-test';
+export const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
+const PAGE = 70;
+export const WAIT_MS = 120_000;
+
+export function findApiServer(): string | undefined {
+  return findCondaProgram('kube-apiserver', 'kubernetes-server=1.34.3');
+}
+
+interface ConfigMap {
+  readonly metadata: { readonly name: string; readonly resourceVersion: string };
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+interface Reply {
+  readonly status: number;
+  readonly text: string;
+}
+
+export class ApiServer {
+  private readonly agent = new https.Agent({ keepAlive: true, rejectUnauthorized: false });
+  readonly port: number;
+  private readonly logPath: string;
+  private readonly child: ChildProcess;
+
+  static async start(
+    t: TestContext,
+    folder: string,
+    etcd: string,
+    moreFlags = {},
+  ): Promise<ApiServer> {
+    const server = new ApiServer(folder, etcd, await freePort(), moreFlags);
+    t.after(() => server.kill());
+    await server.until(
+      'it is ready',
+      async () => (await server.call('GET', '/readyz')).status === 200,
+    );
+    await server.until(
+      'its namespace exists',
+      async () => (await server.call('GET', '/api/v1/namespaces/default')).status === 200,
+    );
+    return server;
+  }
+
+  private constructor(folder: string, etcd: string, port: number, moreFlags: object) {
+    const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+    const write = (name: string, text: string | Buffer): string => {
+      writeFileSync(join(folder, name), text);
+      return join(folder, name);
+    };
+    const flags = {
+      'etcd-servers': etcd,
+      'etcd-compaction-interval': '2s',
+      'service-account-key-file': write(
+        'public.pem',
+        publicKey.export({ type: 'spki', format: 'pem' }),
+      ),
+      'service-account-signing-key-file': write(
+        'private.pem',
+        privateKey.export({ type: 'pkcs8', format: 'pem' }),
+      ),
+      'service-account-issuer': 'https://issuer.test',
+      'service-cluster-ip-range': '10.0.0.0/24',
+      'token-auth-file': write('tokens.csv', `${TOKEN},admin,admin,system:masters\n`),
+      'cert-dir': join(folder, 'certificates'),
+      'bind-address': '127.0.0.1',
+      'secure-port': String(port),
+      ...moreFlags,
+    };
+    this.port = Number(flags['secure-port']);
+    this.logPath = join(folder, 'apiserver.log');
+    const log = openSync(this.logPath, 'a');
+    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+    this.child = spawn(findApiServer() ?? '', args, { stdio: ['ignore', log, log] });
+    closeSync(log);
+  }
+
+  async kill(): Promise<void> {
+    this.agent.destroy();
+    if (this.child.exitCode !== null || this.child.signalCode !== null) return;
+    const ended = new Promise((resolve) => this.child.once('exit', resolve));
+    this.child.kill('SIGKILL');
+    await ended;
+  }
+
+  /** Status 0: nobody answered. */
+  call(method: string, path: string, body?: object): Promise<Reply> {
+    return new Promise((resolve) => {
+      const request = https.request(this.target(method, path), (response) => {
+        const chunks: Buffer[] = [];
+        response.on('data', (chunk: Buffer) => chunks.push(chunk));
+        response.on('error', () => resolve({ status: 0, text: '' }));
+        response.on('end', () => {
+          resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() });
+        });
+      });
+      request.on('error', () => resolve({ status: 0, text: '' }));
+      request.end(body === undefined ? undefined : JSON.stringify(body));
+    });
+  }
+
+  private target(method: string, path: string): https.RequestOptions {
+    const headers = { authorization: `Bearer ${TOKEN}`, 'content-type': 'application/json' };
+    return { host: '127.0.0.1', port: this.port, method, path, headers, agent: this.agent };
+  }
+
+  async until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
+    const deadlineMs = Date.now() + WAIT_MS;
+    while (!(await isSo())) {
+      if (Date.now() > deadlineMs) {
+        assert.fail(`${what}: not in time\n${readFileSync(this.logPath, 'utf8').slice(-4000)}`);
+      }
+      await pause(50);
+    }
+  }
+
+  /** All objects, page by page, with the revision that they were read at. */
+  async list(): Promise<{ readonly names: Map<string, string>; readonly revision: string }> {
+    const names = new Map<string, string>();
+    const deadlineMs = Date.now() + WAIT_MS;
+    for (let token = ''; ; ) {
+      const path = `${CONFIG_MAPS}?limit=${PAGE}&continue=${encodeURIComponent(token)}`;
+      const { status, text } = await this.call('GET', path);
+      // A compaction, every two seconds here, expires the token. The API then requires a new list.
+      if (status === 410 && token !== '' && Date.now() < deadlineMs) {
+        token = '';
+        names.clear();
+        continue;
+      }
+      assert.equal(status, 200, text);
+      const page = JSON.parse(text) as {
+        readonly metadata: { readonly continue?: string; readonly resourceVersion: string };
+        readonly items: readonly ConfigMap[];
+      };
+      for (const { metadata } of page.items) names.set(metadata.name, metadata.resourceVersion);
+      if (page.metadata.continue === undefined) {
+        return { names, revision: page.metadata.resourceVersion };
+      }
+      token = page.metadata.continue;
+    }
+  }
+
+  /** Names that are told as added behind a revision, until the returned function is called. */
+  watch(revision: string, added: Set<string>): () => void {
+    const path = `${CONFIG_MAPS}?watch=1&resourceVersion=${revision}`;
+    const request = https.request(
+      { ...this.target('GET', path), agent: undefined, rejectUnauthorized: false },
+      (response) => {
+        let rest = '';
+        response.on('error', () => undefined);
+        response.on('data', (chunk: Buffer) => {
+          const lines = `${rest}${chunk.toString()}`.split('\n');
+          rest = lines.pop() ?? '';
+          for (const line of lines) {
+            const event = JSON.parse(line) as { readonly type: string; readonly object: ConfigMap };
+            if (event.type === 'ADDED') added.add(event.object.metadata.name);
+          }
+        });
+      },
+    );
+    request.on('error', () => undefined);
+    request.end();
+    return () => request.destroy();
+  }
+}

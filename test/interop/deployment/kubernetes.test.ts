@@ -1,0 +1,158 @@
+// A real kube-apiserver keeps its objects in etcd, then in our server on the same data directory,
+// then in etcd again: lists, watches and writes go on over every change of hands, a kill -9 in the
+// middle of writing included. Where there is no kube-apiserver the test is skipped with one line.
+
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { test } from 'node:test';
+import { Client } from '../../../src/client/client.js';
+import { MemberProcess } from '../../harness/member-process.js';
+import { Authority } from '../../harness/authority.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import { ApiServer, CONFIG_MAPS, findApiServer, WAIT_MS } from './kube-apiserver.js';
+import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+
+const oracles = findOracles();
+const apiserver = oracles === undefined ? undefined : findApiServer();
+const noProgram = apiserver === undefined ? 'there is no kube-apiserver' : false;
+const skip = skipWithout(oracles) || noProgram;
+
+const OBJECTS = 200;
+const WRITERS = 10;
+
+/** Creates objects; those that the server has acknowledged. */
+async function create(api: ApiServer, prefix: string, count: number): Promise<string[]> {
+  const done: string[] = [];
+  let next = 0;
+  const writer = async (): Promise<void> => {
+    while (next < count) {
+      const name = `${prefix}-${next++}`;
+      const object = { metadata: { name }, data: { text: 'x'.repeat(next) } };
+      if ((await api.call('POST', CONFIG_MAPS, object)).status === 201) done.push(name);
+    }
+  };
+  await Promise.all(Array.from({ length: WRITERS }, writer));
+  return done;
+}
+
+async function isCompacted(member: MemberProcess): Promise<boolean> {
+  const client = new Client({ endpoints: [member.clientUrl] });
+  try {
+    await client.kv.get('a', { revision: 2 });
+    return false;
+  } catch (error) {
+    return /compacted/.test(String(error));
+  } finally {
+    client.close();
+  }
+}
+
+test('kube-apiserver goes on from etcd to ours and back', { skip }, async (t) => {
+  const folder = temporaryFolder(t, 'kubernetes');
+  const dataDir = join(folder, 'data');
+  const member = new MemberProcess({ binary: oracles?.etcd ?? '', dataDir });
+  t.after(() => member.kill9());
+  const takeOver = async (binary: string): Promise<void> => {
+    await member.kill9();
+    member.useBinary(binary);
+    await member.start();
+  };
+  await member.start();
+  const api = await ApiServer.start(t, folder, member.clientUrl);
+  const written = await create(api, 'theirs', OBJECTS);
+  assert.equal(written.length, OBJECTS);
+  const before = await api.list();
+
+  await takeOver(OUR_ETCD);
+  await api.until(
+    'it answers again',
+    async () => (await api.call('GET', CONFIG_MAPS)).status === 200,
+  );
+  const after = await api.list();
+  for (const [name, revision] of before.names) assert.equal(after.names.get(name), revision);
+
+  const added = new Set<string>();
+  const stop = api.watch(after.revision, added);
+  t.after(stop);
+  const ours = await create(api, 'ours', OBJECTS);
+  assert.equal(ours.length, OBJECTS);
+  await api.until('the watch tells of all', () => ours.every((name) => added.has(name)));
+  await api.until('old revisions go', () => isCompacted(member));
+
+  const writing = create(api, 'killed', 5 * OBJECTS);
+  await pause(200);
+  await takeOver(OUR_ETCD);
+  const acknowledged = await writing;
+  const all = await api.list();
+  const lost = [...written, ...ours, ...acknowledged].filter((name) => !all.names.has(name));
+  assert.deepEqual(lost, []);
+
+  await takeOver(oracles?.etcd ?? '');
+  await api.until(
+    'it answers again',
+    async () => (await api.call('GET', CONFIG_MAPS)).status === 200,
+  );
+  assert.deepEqual((await api.list()).names, all.names);
+  console.log(`kube-apiserver: ran 3 of 3 changes of hands, ${all.names.size} objects`);
+});
+
+test('two kube-apiservers run as two tenants of one cluster', { skip }, async (t) => {
+  const folder = temporaryFolder(t, 'kubernetes-tenants');
+  const ca = new Authority(join(folder, 'ca'));
+  const own = ca.issue('etcd', {
+    subject: '/CN=etcd',
+    extensions: ['subjectAltName=IP:127.0.0.1'],
+  });
+  const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data') });
+  t.after(() => member.kill9());
+  await member.choosePorts();
+  const url = member.clientUrl.replace('http', 'https');
+  await member.start([
+    `--listen-client-urls=${member.clientUrl},${url}`,
+    `--cert-file=${own.cert}`,
+    `--key-file=${own.key}`,
+    `--trusted-ca-file=${ca.cert}`,
+    '--client-cert-auth',
+  ]);
+  const account = { user: 'root', password: 'root' };
+  const root = new Client({ endpoints: member.clientUrl, account, timeoutMs: WAIT_MS });
+  t.after(() => root.close());
+  const { auth, tenant } = root.rpc;
+  await auth.userAdd({ name: 'root', password: 'root' });
+  await auth.userGrantRole({ user: 'root', role: 'root' });
+  await auth.authEnable();
+  const start = async (name: string): Promise<ApiServer> => {
+    await auth.userAdd({ name, options: { noPassword: true } });
+    await tenant.tenantAdd({ name, maxBytes: 64 << 20 });
+    await tenant.tenantAddUser({ name, user: name });
+    const { cert, key } = ca.issue(name, { subject: `/CN=${name}` });
+    const tls = { 'etcd-cafile': ca.cert, 'etcd-certfile': cert, 'etcd-keyfile': key };
+    return ApiServer.start(t, temporaryFolder(t, name), url, tls);
+  };
+  const [red, blue] = [await start('red'), await start('blue')];
+
+  const added = new Set<string>();
+  t.after(blue.watch((await blue.list()).revision, added));
+  const ofRed = [...(await create(red, 'same', 50)), ...(await create(red, 'red', 50))];
+  const ofBlue = [...(await create(blue, 'same', 50)), ...(await create(blue, 'blue', 50))];
+  assert.deepEqual([ofRed.length, ofBlue.length], [100, 100]);
+  assert.deepEqual(new Set((await red.list()).names.keys()), new Set(ofRed));
+  await blue.until('the watch reports all', () => ofBlue.every((name) => added.has(name)));
+  assert.deepEqual(added, new Set(ofBlue));
+
+  await tenant.tenantUpdate({ name: 'red', maxKeys: 1 });
+  const rejected = await red.call('POST', CONFIG_MAPS, { metadata: { name: 'more' } });
+  assert.match(rejected.text, /tenant red exceeded its quota/);
+  assert.equal((await red.call('DELETE', CONFIG_MAPS)).status, 200);
+  assert.equal((await red.list()).names.size, 0);
+  ofBlue.push(...(await create(blue, 'more', 1)));
+  assert.deepEqual(new Set((await blue.list()).names.keys()), new Set([...ofBlue, 'more-0']));
+
+  const metrics = async () => (await fetch(`${member.clientUrl}/metrics`)).text();
+  await blue.until('a compactor has run', async () =>
+    /grpc_code="OK",grpc_method="Compact".* [1-9]/.test(await metrics()),
+  );
+  assert.equal(await root.kv.count({ prefix: '' }, { revision: 2 }), 1);
+  assert.equal(await root.kv.count({ prefix: '/registry' }), 0);
+});

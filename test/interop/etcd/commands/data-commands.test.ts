@@ -1,0 +1,175 @@
+// The commands that etcd-ts adds to etcdctl, against etcd-ts and Go etcd.
+
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { Client, put } from '../../../../src/client/client.js';
+import { EtcdctlProcess } from '../../../harness/etcdctl-process.js';
+import { MemberProcess } from '../../../harness/member-process.js';
+import { temporaryFolder } from '../../../harness/folders.js';
+import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
+import { until } from '../../../harness/eventually.js';
+
+const oracles = findOracles();
+const skip = skipWithout(oracles);
+const BINARY = Uint8Array.of(0xff, 0, 10, 0xc3);
+
+async function start(t: TestContext, binary = '') {
+  const member = new MemberProcess({
+    binary,
+    dataDir: join(temporaryFolder(t, 'data'), 'data'),
+    flags: ['--bcrypt-cost=4'],
+  });
+  t.after(() => member.kill9());
+  await member.start();
+  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
+  t.after(() => client.close());
+  const ctl = (line: string, input = ''): EtcdctlProcess => {
+    const run = new EtcdctlProcess(member.clientUrl, line, input);
+    t.after(() => run.child.kill('SIGKILL'));
+    return run;
+  };
+  const fill = (prefix: string) => {
+    const then = Array.from({ length: 128 }, (_, i) => put(`${prefix}${i}`, `${i}`));
+    return client.kv.txn({ then });
+  };
+  const all = async () =>
+    (await client.rpc.kv.range({ key: '\0', rangeEnd: '\0' })).kvs.filter(
+      ({ key }) => !key.startsWith('__etcd-ts/'),
+    );
+  const contents = async () =>
+    (await all()).map(({ key, value }) => [key, Buffer.from(value).toString('hex')]);
+  return { url: member.clientUrl, client, kv: client.kv, ctl, fill, all, contents };
+}
+
+test("etcd-ts's own commands escape bidirectional, format and control characters", async (t) => {
+  const { client, kv, ctl } = await start(t, OUR_ETCD);
+  const names = ['\u202e', '\u2066', '\u200b', '\u2028', '\u009b', '\x7f', '\u{e0041}'].map(
+    (character) => `a${character}b`,
+  );
+  await client.rpc.tenant.tenantAdd({ name: 'team' });
+  for (const name of names) {
+    await kv.put(`/${name}/${name}`, name);
+    await kv.put('h', name);
+    await client.rpc.auth.userAdd({ name, password: 'p' });
+    await client.rpc.tenant.tenantAddUser({ name: 'team', user: name });
+  }
+  const { id } = await client.rpc.lease.leaseGrant({ ttl: 600 });
+  await client.rpc.kv.put({ key: Buffer.from(`job/${names[0]}/${id.toString(16)}`), lease: id });
+  const lines = ['ls -r /', 'du --top 20', 'history h', 'tenant get team']
+    .flatMap((line) => [line, `${line} -w json`])
+    .concat('tenant list -w table', 'export', 'unlock job');
+  for (const line of lines) {
+    const output = await ctl(line).output();
+    assert.match(output, /a\\u202eb/, line);
+    assert.doesNotMatch(output.replaceAll('\n', ''), /[\p{Cc}\p{Cf}\p{Zl}]/u, line);
+  }
+  const listed = (await ctl('ls -r / -w json').output()).trimEnd().split('\n');
+  assert.deepEqual(
+    listed.map((line) => JSON.parse(line).key).sort(),
+    names.map((name) => `/${name}/${name}`).sort(),
+  );
+});
+
+for (const [name, first, second] of [
+  ['etcd-ts', OUR_ETCD, oracles?.etcd],
+  ['Go etcd', oracles?.etcd, OUR_ETCD],
+]) {
+  test(`ls, history and unlock on ${name}`, { skip }, async (t) => {
+    const { client, kv, ctl, fill } = await start(t, first);
+    await kv.put('h', 'one');
+    await kv.put('h', BINARY);
+    await kv.delete('h');
+    await fill('/d/big/');
+    for (const key of ['/d/big', '/d/big0', '/d/x\ny', '/d2']) await kv.put(key, '');
+    assert.equal(await ctl('ls /d').output(), '/d/big\n/d/big/\n/d/big0\n"/d/x\\ny"\n');
+    assert.equal((await ctl('ls -r').output()).split('\n').length, 133);
+    const rest = 'revision 3 PUT "\\xff\\x00\\n\\xc3"\nrevision 4 DELETE\n';
+    assert.equal(await ctl('history h').output(), `revision 2 PUT one\n${rest}`);
+    await client.rpc.kv.compact({ revision: 3 });
+    assert.equal(await ctl('history h').output(), rest);
+    await client.rpc.kv.compact({ revision: 9, physical: true });
+    assert.equal(await ctl('history h').output(), '');
+    assert.equal(await ctl('history /d/big/7').output(), 'revision 5 PUT 7\n');
+    await ctl('unlock /d').fails(/not a lock key/);
+    const holder = ctl('lock job --ttl 5m');
+    await until(() => holder.stdout !== '');
+    const waiter = ctl('lock job --ttl 5m');
+    assert.equal((await ctl('unlock job').output()).trim(), holder.stdout.trim());
+    await until(() => waiter.stdout !== '');
+  });
+
+  test(`export from ${name}, and import nothing from a file that cannot be written`, {
+    skip,
+  }, async (t) => {
+    const [from, to] = await Promise.all([start(t, first), start(t, second)]);
+    await from.fill('é/');
+    await from.kv.put(BINARY, BINARY, { lease: await from.client.grantLease(600) });
+    const file = await from.ctl('export').output();
+    await to
+      .ctl('import', `${file}{"key":"z","value":"${'x'.repeat(1_700_000)}"}`)
+      .fails(/"z" is too large.*nothing was imported/);
+    assert.deepEqual(await to.all(), []);
+    assert.equal(await to.ctl('import -', file).output(), 'imported 129 keys\n');
+    assert.deepEqual(await to.contents(), await from.contents());
+    assert.notEqual((await to.kv.get(BINARY))?.lease, 0n);
+    const { auth } = to.client.rpc;
+    await auth.roleAdd({ name: 'app' });
+    await auth.roleGrantPermission({
+      name: 'app',
+      perm: { permType: 2, key: 'a', rangeEnd: '\xf0' },
+    });
+    for (const user of ['root', 'app']) {
+      await auth.userAdd({ name: user, password: 'p' });
+      await auth.userGrantRole({ user, role: user });
+    }
+    await auth.authEnable();
+    await to.ctl('import --user=app:p', file).fails(/permission denied \(nothing was imported/);
+  });
+
+  test(`migrate from ${name} resumes after kill -9 and a compaction`, { skip }, async (t) => {
+    const [from, to] = await Promise.all([start(t, first), start(t, second)]);
+    await from.fill('a/');
+    await from.kv.put(BINARY, BINARY);
+    await to.kv.put('foreign', '');
+    const running = from.ctl(`migrate ${to.url} --progress-interval=200ms`);
+    await until(() => running.stdout.includes('lag 0'));
+    await from.fill('b/');
+    await until(async () => (await to.all()).length === 258);
+    assert.equal((await to.kv.get('b/0'))?.modRevision, (await to.kv.get('b/127'))?.modRevision);
+    running.child.kill('SIGKILL');
+    await running.fails(/kept 1 destination keys/);
+    await from.kv.delete({ prefix: 'a/' });
+    await from.client.rpc.kv.compact({ revision: (await from.kv.put('b/0', 'new')).revision });
+    const resumed = from.ctl(`migrate ${to.url}`);
+    await until(() =>
+      /resuming.*resynchronizing.*\(1 written, 128 deleted\)/s.test(resumed.stdout),
+    );
+    assert.ok(await to.kv.get('foreign'));
+    assert.match(
+      await from.ctl(`migrate ${to.url} --once --delete-extra`).output(),
+      /\(0 written, 1 deleted\)\n(verified 129 keys|verifying)/,
+    );
+    await from
+      .ctl(`migrate ${to.url} --once --delete-extra --prefix typo/ --dest-prefix b/`)
+      .fails(/the source has no keys under "typo\/"/);
+    assert.deepEqual(await to.contents(), await from.contents());
+    const other = await start(t, first);
+    await other.ctl(`migrate ${to.url} --once`).fails(/cluster ID.*--resync/);
+    await to.ctl(`migrate ${to.url} --dest-prefix=copy/`).fails(/same cluster/);
+  });
+}
+
+test('tx takes flag values as separate words, and tenant limits have a maximum', async (t) => {
+  const { client, kv, ctl } = await start(t, OUR_ETCD);
+  const { id } = await client.rpc.lease.leaseGrant({ ttl: 600 });
+  await ctl(`tx -- put a 1 --lease ${id.toString(16)} put b 2 --prev-kv put c 3`).output();
+  assert.deepEqual(
+    (await client.rpc.kv.range({ key: 'a', rangeEnd: 'z' })).kvs.map(({ lease }) => lease),
+    [id, 0n, 0n],
+  );
+  await ctl('tx -- put d 1 --lease').fails(/flag needs an argument: --lease/);
+  assert.equal(await kv.get('d'), undefined);
+  for (const flag of ['max-keys 18446744073709551615', 'max-bytes 99999999999TiB'])
+    await ctl(`tenant add t --${flag}`).fails(/^Error: --max-\w+ must be below 2\^53\n$/);
+});

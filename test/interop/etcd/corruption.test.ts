@@ -1,0 +1,38 @@
+// Members of both kinds compare what they hold: ours asks the real ones, and is asked by them.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Client } from '../../../src/client/client.js';
+import { AlarmAction } from '../../../src/wire/gen/etcdserverpb.js';
+import { startCluster, statusOf } from '../../harness/cluster-processes.js';
+import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+
+const oracles = findOracles();
+const skip = skipWithout(oracles);
+const PATIENCE_MS = 30_000;
+const FLAGS = [
+  '--feature-gates=CompactHashCheck=true',
+  '--compact-hash-check-time=500ms',
+  '--corrupt-check-time=500ms',
+];
+
+test('a leader of either kind finds the others equal', { skip }, async (t) => {
+  const real = oracles?.etcd ?? '';
+  const cluster = await startCluster(t, { binaries: [OUR_ETCD, real, real], flags: FLAGS });
+  const client = new Client({ endpoints: cluster.members.map((member) => member.clientUrl) });
+  t.after(() => client.close());
+  for (const at of [0, 1]) {
+    const leader = await cluster.leader();
+    const next = cluster.member(at);
+    const targetId = (await statusOf(next)).header?.memberId ?? 0n;
+    const ofLeader = new Client({ endpoints: [leader.clientUrl] });
+    await ofLeader.rpc.maintenance.moveLeader({ targetId }).finally(() => ofLeader.close());
+    const fromBytes = next.logBytes;
+    for (let i = 0; i < 20; i++) await client.kv.put(`k${i % 5}`, `${at} ${i}`);
+    await client.rpc.kv.compact({ revision: 10 + 20 * at, physical: true });
+    const all = /finished peer corruption check.*"number-of-peers-checked":2/;
+    await next.untilLogged(all, PATIENCE_MS, fromBytes);
+    await next.untilLogged(/successfully checked hash on whole cluster/, PATIENCE_MS, fromBytes);
+  }
+  assert.deepEqual((await client.rpc.maintenance.alarm({ action: AlarmAction.get })).alarms, []);
+});

@@ -1,0 +1,142 @@
+// Our server and the real one get the same requests and must give the same answers; the differences
+// that we want are rows of docs/DIFFERENCES.md. The judge itself is judged first: two real servers
+// must show no difference at all, and a planted one must be found. The tables need no two real
+// ones: a false alarm in them would show where ours is compared.
+
+import assert from 'node:assert/strict';
+import { spawn, spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { SIGNED_TOKENS_SECRET } from '../../../tools/differential/tables/signed-tokens.js';
+import { MemberProcess } from '../../harness/member-process.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import {
+  findInteropProgram,
+  findOracles,
+  OUR_ETCD,
+  ROOT,
+  skipWithout,
+} from '../../harness/oracles.js';
+
+const oracles = findOracles();
+const skip = skipWithout(oracles);
+const TOOL = join(ROOT, 'dist', 'tools', 'differential', 'main.js');
+const SEED = process.env.DIFFERENTIAL_SEED ?? '20240607';
+const RANDOM = process.env.DIFFERENTIAL_RANDOM ?? '10000';
+const TOOL_TIMEOUT_MS = 600_000;
+/** The real member's disk is not under test here, and its fsync is most of the time. */
+const REAL_FLAGS = ['--unsafe-no-fsync'];
+/** Rows wait for the progress that a watcher is told of by the clock, and log in all the time. */
+const BOTH_FLAGS = ['--watch-progress-notify-interval', '1s', '--bcrypt-cost', '4'];
+
+/** Two fresh members of one name: theirs is real, ours is `binary`. */
+async function startPair(
+  t: TestContext,
+  binary: string,
+  flags: readonly string[],
+  shared: readonly string[] = [],
+) {
+  const folder = temporaryFolder(t, 'differential');
+  const both = [...BOTH_FLAGS, ...shared];
+  const theirs = new MemberProcess({
+    binary: oracles?.etcd ?? '',
+    dataDir: join(folder, 'theirs'),
+    flags: [...REAL_FLAGS, ...both],
+  });
+  const ours = new MemberProcess({
+    binary,
+    dataDir: join(folder, 'ours'),
+    flags: [...flags, ...both],
+  });
+  t.after(() => Promise.all([theirs.kill9(), ours.kill9()]));
+  await Promise.all([theirs.start(), ours.start()]);
+  for (const member of [theirs, ours]) await member.untilStorageVersion();
+  return { theirs, ours };
+}
+
+interface ToolRun {
+  readonly status: number | null;
+  readonly output: string;
+}
+
+function runTool(
+  pair: { readonly theirs: MemberProcess; readonly ours: MemberProcess },
+  flags: readonly string[],
+): Promise<ToolRun> {
+  return new Promise((resolve) => {
+    const { theirs, ours } = pair;
+    const urls = ['--theirs', theirs.clientUrl, '--ours', ours.clientUrl];
+    const tool = spawn(process.execPath, ['--enable-source-maps', TOOL, ...urls, ...flags], {
+      timeout: TOOL_TIMEOUT_MS,
+    });
+    let output = '';
+    const append = (text: Buffer): void => {
+      output += text.toString();
+    };
+    tool.stdout.on('data', append);
+    tool.stderr.on('data', append);
+    tool.on('close', (status) => resolve({ status, output }));
+  });
+}
+
+test('the schema of the tool is what the real etcd registers', { skip }, () => {
+  const program = findInteropProgram('schema') ?? '';
+  const printed = spawnSync(program, { encoding: 'utf8' }).stdout;
+  const carried = readFileSync(join(ROOT, 'tools', 'differential', 'schema.txt'), 'utf8');
+  assert.equal(carried, printed, 'print it anew: go run ./schema > tools/differential/schema.txt');
+});
+
+test('two real servers do not differ', { skip }, async (t) => {
+  const pair = await startPair(t, oracles?.etcd ?? '', REAL_FLAGS);
+  const { status, output } = await runTool(pair, ['--identical', '--random', '1000']);
+  console.log(output);
+  assert.equal(status, 0);
+});
+
+test('a planted difference is found', { skip }, async (t) => {
+  const pair = await startPair(t, oracles?.etcd ?? '', REAL_FLAGS);
+  const flags = ['put', 'r/a', 'planted', '--endpoints', pair.ours.clientUrl];
+  assert.equal(spawnSync(oracles?.etcdctl ?? '', flags).status, 0);
+  const { status, output } = await runTool(pair, ['--identical', '--tables', '--only', 'range']);
+  assert.equal(status, 1);
+  assert.match(output, /^DIFFERENT range: set up: first version of a/m);
+  assert.match(output, /header\.revision/);
+});
+
+const RUNS = {
+  all: ['--tables', '--random', RANDOM],
+  signed: ['--tables', '--only', 'signed-tokens'],
+  expired: ['--tables', '--only', 'expired-tokens'],
+  zero: ['--tables', '--only', 'compact-zero'],
+};
+
+async function compare(
+  t: TestContext,
+  flags: readonly string[],
+  shared: readonly string[] = [],
+): Promise<void> {
+  const isReal = OUR_ETCD === oracles?.etcd;
+  const pair = await startPair(t, OUR_ETCD, isReal ? REAL_FLAGS : [], shared);
+  const own = ['--seed', SEED, ...(isReal ? ['--identical'] : [])];
+  const { status, output } = await runTool(pair, [...flags, ...own]);
+  assert.equal(status, 0, output);
+  console.log(output);
+}
+
+test('our server answers as the real one does', { skip }, (t) => compare(t, RUNS.all));
+
+test('our server answers as the real one does: signed tokens', { skip }, (t) => {
+  const path = join(temporaryFolder(t, 'secret'), 'secret');
+  writeFileSync(path, SIGNED_TOKENS_SECRET);
+  const flags = ['--auth-token', `jwt,sign-method=HS256,priv-key=${path},ttl=1h`];
+  return compare(t, RUNS.signed, flags);
+});
+
+test('our server answers as the real one does: expired tokens', { skip }, (t) =>
+  compare(t, RUNS.expired, ['--auth-token-ttl', '1']),
+);
+
+test('our server answers as the real one does: compaction 0', { skip }, (t) =>
+  compare(t, RUNS.zero),
+);

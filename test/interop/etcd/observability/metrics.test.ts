@@ -1,0 +1,126 @@
+// The page of metrics beside the real server's: the same families with types, labels, bounds and
+// help texts, and after the same requests the same counts. What may differ stands in a table.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { metricValues } from '../../../doubles/metric-values.js';
+import { MemberProcess } from '../../../harness/member-process.js';
+import { temporaryFolder } from '../../../harness/folders.js';
+import { runWorkload } from './metrics-workload.js';
+import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
+
+const oracles = findOracles();
+
+/** Counts that the same requests do not determine, or that we mean to have otherwise. */
+const DIFFERENT: readonly (readonly [series: RegExp, why: string])[] = [
+  [/_seconds_(sum|bucket)|_milliseconds_(sum|bucket)/, 'time'],
+  [/^(process|os_fd|go|nodejs)_/, 'each process has its own'],
+  [/^etcd_debugging_server_watch_send_loop_/, 'no loop sends events here'],
+  [/^etcd_debugging_mvcc_db_compaction_last/, 'time'],
+  [/^etcd_(debugging_)?disk_backend_commit_/, 'commits come by time'],
+  [/^etcd_disk_wal_/, 'what comes together is written together'],
+  [/^etcd_mvcc_db_|^etcd_debugging_mvcc_db_total/, 'pages are filled in other ways'],
+  [/^etcd_network_client_grpc_sent_bytes_total/, 'ids in the header are longer or shorter'],
+  [/^etcd_mvcc_range_total/, 'a compaction reads a key there'],
+  [/^etcd_server_range_duration|type="Range"/, 'there, health checks are Range requests, too'],
+  [/^etcd_server_apply_duration.*"(unknown|AuthStatus)"/, 'AuthStatus has no name there'],
+];
+
+interface Family {
+  readonly type: string;
+  readonly help: string;
+  /** Names of labels, with bounds of buckets and quantiles, as they stand on the page. */
+  readonly shapes: Set<string>;
+}
+
+function familiesOn(page: string): Map<string, Family> {
+  const families = new Map<string, Family>();
+  let last: Family | undefined;
+  let help = '';
+  for (const line of page.split('\n')) {
+    const [, kind, name = '', text = ''] = /^# (HELP|TYPE) (\S+) (.*)$/.exec(line) ?? [];
+    if (kind === 'HELP') help = text;
+    else if (kind === 'TYPE') families.set(name, (last = { type: text, help, shapes: new Set() }));
+    else
+      last?.shapes.add(line.replace(/ \S+$/, '').replace(/(?<!\b(?:le|quantile))="[^"]*"/g, '='));
+  }
+  return families;
+}
+
+interface Side {
+  readonly page: string;
+  /** What the requests have added. */
+  readonly added: ReadonlyMap<string, number>;
+}
+
+async function measure(t: TestContext, binary: string, name: string): Promise<Side> {
+  const dataDir = join(temporaryFolder(t, `metrics-${name}`), 'data');
+  const member = new MemberProcess({ binary, dataDir, flags: ['--metrics', 'extensive'] });
+  t.after(() => member.kill9());
+  await member.start();
+  const read = async (): Promise<string> => (await fetch(`${member.clientUrl}/metrics`)).text();
+  // The version of the cluster is the last thing that a new member writes by itself.
+  while (!(await read()).includes('etcd_cluster_version{cluster_version="3.7"} 1'));
+  const before = metricValues(await read());
+  await runWorkload(member.clientUrl);
+  let page = await read();
+  // The server hears of the end of a stream a little later than the client has ended it.
+  while (!page.includes('\netcd_debugging_mvcc_watch_stream_total 0\n')) page = await read();
+  await member.kill9();
+  const added = [...metricValues(page)].map(
+    ([series, value]) => [series, value - (before.get(series) ?? 0)] as const,
+  );
+  return { page, added: new Map(added) };
+}
+
+test('metrics are those of 3.7.3', { skip: skipWithout(oracles) }, async (t) => {
+  const [theirs, ours] = await Promise.all([
+    measure(t, oracles?.etcd ?? '', 'real'),
+    measure(t, OUR_ETCD, 'ours'),
+  ]);
+
+  await t.test('families, types, labels, bounds, help texts', () => {
+    const [real, own] = [familiesOn(theirs.page), familiesOn(ours.page)];
+    for (const name of own.keys()) if (name.startsWith('nodejs_')) own.delete(name);
+    assert.ok(own.delete('etcd_server_release'));
+    assert.deepEqual(own, real);
+  });
+
+  await t.test('counts after the same requests', () => {
+    const wrong: string[] = [];
+    let count = 0;
+    for (const series of new Set([...theirs.added.keys(), ...ours.added.keys()])) {
+      if (DIFFERENT.some(([one]) => one.test(series))) continue;
+      count++;
+      const [real, own] = [theirs.added.get(series) ?? 0, ours.added.get(series) ?? 0];
+      if (real !== own) wrong.push(`${series}: theirs ${real}, ours ${own}`);
+    }
+    assert.deepEqual(wrong, []);
+    assert.ok(count > 1000, `${count} series were compared`);
+  });
+
+  await t.test('promtool has nothing to say that it does not say of theirs', (one) => {
+    const [real, own] = [promtool(theirs.page), promtool(ours.page)];
+    if (real === undefined || own === undefined) {
+      assert.ok(process.env.CI !== 'true', 'CI needs promtool: Debian has it in `prometheus`');
+      one.skip('promtool is not installed (Debian: prometheus)');
+      return;
+    }
+    assert.deepEqual(
+      own.filter((line) => !real.includes(line)),
+      [],
+    );
+  });
+});
+
+/** Its complaints; undefined: there is none. */
+function promtool(page: string): readonly string[] | undefined {
+  const { error, stdout, stderr } = spawnSync('promtool', ['check', 'metrics'], {
+    input: page,
+    encoding: 'utf8',
+  });
+  if (error !== undefined) return undefined;
+  return `${stdout}${stderr}`.split('\n').filter((line) => line !== '');
+}

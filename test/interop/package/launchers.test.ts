@@ -1,0 +1,180 @@
+// The launchers in bin/, `npm start` and `npm run cluster`: portability, signals and terminal output.
+
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { getPriority } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort, type MemberProcess } from '../../harness/member-process.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import { newMember, run } from '../../harness/installed-package.js';
+import { ROOT } from '../../harness/oracles.js';
+import { requireTool } from '../../harness/required-tools.js';
+
+const ETCD = join(ROOT, 'bin', 'etcd');
+const VERSION_ARGUMENTS = { etcd: '--version', etcdctl: 'version', etcdutl: 'version' };
+const READY = /"ready to serve client requests"/;
+const TIMEOUT_MS = 120_000;
+
+/** Runs a shell command in the checkout, optionally on a pseudo-terminal. */
+function launch(t: TestContext, command: string, { terminal = false, cwd = ROOT } = {}) {
+  const script = `echo pid $$; exec ${command}`;
+  const child = terminal
+    ? spawn('script', ['-qec', script, '/dev/null'], { cwd })
+    : spawn('sh', ['-c', script], { cwd });
+  const closed = once(child, 'close', { signal: AbortSignal.timeout(TIMEOUT_MS) });
+  t.after(() => child.kill());
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (part) => {
+      output += part;
+    });
+  }
+  return {
+    closed,
+    output: () => output,
+    pressCtrlC: () => child.stdin.write('\x03'),
+    signal: (name: string) => process.kill(Number(/pid (\d+)/.exec(output)?.[1]), name),
+    async until(pattern: RegExp): Promise<void> {
+      const deadlineMs = Date.now() + TIMEOUT_MS;
+      while (!pattern.test(output)) {
+        assert.ok(Date.now() < deadlineMs && child.stdout.readable, `no ${pattern} in ${output}`);
+        await sleep(20);
+      }
+    },
+  };
+}
+
+function flagsOf({ dataDir, clientUrl, peerUrl }: MemberProcess): string {
+  const client = `--listen-client-urls=${clientUrl} --advertise-client-urls=${clientUrl}`;
+  return `--data-dir=${dataDir} ${client} --listen-peer-urls=${peerUrl}`;
+}
+
+test("the #! lines work with BusyBox's env", { skip: requireTool('busybox') }, () => {
+  for (const [name, argument] of Object.entries(VERSION_ARGUMENTS)) {
+    const path = join(ROOT, 'bin', name);
+    // Linux passes the rest of the line as one argument.
+    const [, rest = ''] = /^#!\/usr\/bin\/env (.*)/.exec(readFileSync(path, 'utf8')) ?? [];
+    assert.match(run('busybox', ['env', rest, path, argument], ROOT), /ersion: 3\.7/);
+  }
+});
+
+test('a launcher that is copied alone names the command that builds an executable', (t) => {
+  const folder = temporaryFolder(t, 'copied');
+  for (const [name, argument] of Object.entries(VERSION_ARGUMENTS)) {
+    cpSync(join(ROOT, 'bin', name), join(folder, name));
+    assert.throws(() => run(join(folder, name), [argument], folder), /npm run release/);
+  }
+});
+
+test("the server's thread pool has 8 threads unless UV_THREADPOOL_SIZE is set", async (t) => {
+  const threads = async (env: Record<string, string>): Promise<number> => {
+    const member = await newMember(t, ETCD, env);
+    await member.start();
+    return readdirSync(`/proc/${member.pid}/task`).length;
+  };
+  assert.equal((await threads({})) - (await threads({ UV_THREADPOOL_SIZE: '3' })), 5);
+});
+
+test("V8's workers have a lower priority than the main thread and the thread pool", async (t) => {
+  const niceness = async (env) => {
+    const member = await newMember(t, ETCD, env);
+    await member.start();
+    const ids = run('ls', ['-U', `/proc/${member.pid}/task`], ROOT)
+      .trim()
+      .split('\n');
+    return ids.map((id) => getPriority(Number(id)) - getPriority());
+  };
+  const lowered = Math.min(10, 19 - getPriority());
+  const threads = await niceness({});
+  assert.deepEqual(threads.splice(2, 4), [lowered, lowered, lowered, lowered]);
+  assert.deepEqual(new Set(threads), new Set([0]));
+  assert.deepEqual(new Set(await niceness({ NODE_OPTIONS: '--v8-pool-size=2' })), new Set([0]));
+});
+
+test('SIGUSR1 opens no debugger and SIGUSR2 ends no program', (t) => {
+  const probe = join(temporaryFolder(t, 'probe'), 'probe.cjs');
+  // Sends the signals when the program is about to exit, and gives them time to take effect.
+  const source = `const { exit } = process;
+    process.exit = () => {
+      process.kill(process.pid, 'SIGUSR1');
+      process.kill(process.pid, 'SIGUSR2');
+      setTimeout(() => exit(require('node:inspector').url() ? 9 : 0), 200);
+    };`;
+  writeFileSync(probe, source);
+  for (const command of ['etcd gateway', 'etcd grpc-proxy', 'etcdctl', 'etcdutl']) {
+    const args = ['--inspect-port=0', '--require', probe, ...`bin/${command} --help`.split(' ')];
+    assert.match(run('node', args, ROOT), /usage/i);
+  }
+});
+
+test('SIGHUP ends a server on a terminal, except under nohup', async (t) => {
+  const member = await newMember(t, ETCD);
+  const options = { terminal: true, cwd: temporaryFolder(t, 'nohup') };
+  const plain = launch(t, `'${ETCD}' ${flagsOf(member)}`, options);
+  await plain.until(READY);
+  plain.signal('SIGHUP');
+  assert.deepEqual(await plain.closed, [129, null]);
+
+  const detached = launch(t, `nohup '${ETCD}' ${flagsOf(member)} > ${member.logPath}`, options);
+  await member.untilLogged(READY, TIMEOUT_MS);
+  detached.signal('SIGHUP');
+  assert.equal((await fetch(`${member.clientUrl}/livez`)).status, 200);
+  detached.signal('SIGTERM');
+  assert.deepEqual(await detached.closed, [143, null]);
+});
+
+test('on a terminal, npm start prints a summary and errors', async (t) => {
+  const member = await newMember(t, ETCD);
+  const start = (flags = '') =>
+    launch(t, `npm start -s -- ${flagsOf(member)} ${flags}`, { terminal: true });
+  const server = start();
+  await server.until(/Full log/);
+  const row = (name: string): string =>
+    new RegExp(`${name}  +(.*)`).exec(server.output())?.[1] ?? '';
+  assert.equal(row('Endpoint'), member.clientUrl);
+  assert.equal(row('Data directory'), member.dataDir);
+  assert.equal((await fetch(row('Console'))).status, 200);
+  assert.equal(run('sh', ['-c', row('Try')], ROOT), 'OK\n');
+  assert.doesNotMatch(server.output(), /"level"|recommended|simple token/);
+
+  const portInUse = start(`--data-dir=${member.dataDir}2`);
+  const badFlag = start('--no-such-flag');
+  assert.deepEqual(await portInUse.closed, [1, null]);
+  assert.match(portInUse.output(), /fatal: .*address already in use/);
+  assert.deepEqual(await badFlag.closed, [2, null]);
+  assert.match(badFlag.output(), /not defined: -no-such-flag/);
+
+  server.pressCtrlC();
+  await server.closed;
+  assert.equal(await member.isServing(), false);
+});
+
+for (const signal of ['SIGTERM', 'SIGINT']) {
+  test(`piped, npm start prints the JSON log and stops on ${signal}`, async (t) => {
+    const server = launch(t, `npm start -- ${flagsOf(await newMember(t, ETCD))}`);
+    await server.until(READY);
+    server.signal(signal);
+    await server.closed;
+    assert.match(server.output(), /"closed etcd server"/);
+  });
+}
+
+for (const stop of ['SIGTERM', 'SIGINT', 'Ctrl-C']) {
+  test(`npm run cluster stops its members gracefully on ${stop}`, async (t) => {
+    const options = { terminal: stop === 'Ctrl-C', cwd: temporaryFolder(t, 'cluster') };
+    const cluster = launch(
+      t,
+      `npm --prefix '${ROOT}' run cluster -- --ports=${await freePort()}`,
+      options,
+    );
+    await cluster.until(/Try: /);
+    if (options.terminal) cluster.pressCtrlC();
+    else cluster.signal(stop);
+    await cluster.closed;
+    assert.match(cluster.output(), /"closed etcd server"/);
+  });
+}

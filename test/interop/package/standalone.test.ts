@@ -1,0 +1,97 @@
+// The files of `npm run release`. The executables run outside the checkout with no Node on the PATH.
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { startProxy } from '../../harness/proxy-process.js';
+import { findCondaProgram } from '../../harness/conda-programs.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import {
+  assertProgramsWork,
+  MANIFEST,
+  newMember,
+  run,
+  tarball,
+} from '../../harness/installed-package.js';
+import { ROOT } from '../../harness/oracles.js';
+
+test('the standalone executables need no Node', async (t) => {
+  const bin = temporaryFolder(t, 'standalone');
+  // The release packs too, and must not build the declarations while another test does.
+  tarball();
+  run('npm', ['run', 'release', '--', bin], ROOT);
+  const [full, chart, client] = ['', '-chart', '-client'].map(
+    (kind) => `etcd-ts${kind}-${MANIFEST.version}.tgz`,
+  );
+  await t.test('the release has the packages, the chart and checksums', () => {
+    const files = [
+      'LICENSES.txt',
+      'etcd',
+      full,
+      chart,
+      client,
+      'etcdctl',
+      'etcdutl',
+      'sbom.cdx.json',
+    ];
+    assert.deepEqual(readdirSync(bin).sort(), [...files, 'SHA256SUMS'].sort());
+    const checked = run('sha256sum', ['--check', '--strict', 'SHA256SUMS'], bin).trim().split('\n');
+    assert.deepEqual(checked.sort(), files.map((name) => `${name}: OK`).sort());
+    const helm = findCondaProgram('helm', 'kubernetes-helm=4.2.0') ?? 'helm';
+    const args = ['template', 'db', chart, '--set=image.repository=etcd-ts'];
+    assert.ok(run(helm, args, bin).includes(`etcd-ts:${MANIFEST.version}`));
+  });
+  await t.test('the executables embed a supported LTS, and no source map', () => {
+    const [, node] = /Node Version: v(.*)/.exec(run('./etcd', ['--version'], bin));
+    assert.match(node, /^24\./);
+    const { components } = JSON.parse(readFileSync(join(bin, 'sbom.cdx.json'), 'utf8'));
+    assert.equal(components.find(({ name }) => name === 'node').version, node);
+    assert.match(readFileSync(join(bin, 'LICENSES.txt'), 'utf8'), /^Node.js is licensed/m);
+    assert.equal(readFileSync(join(bin, 'etcd')).includes('"sourcesContent":['), false);
+  });
+  symlinkSync(run('sh', ['-c', 'command -v flock'], bin).trim(), join(bin, 'flock'));
+  process.env.PATH = bin;
+
+  const member = await assertProgramsWork(t, bin);
+  const etcdctl = (endpoint: string, ...args: string[]): string =>
+    run(
+      'etcdctl',
+      [`--endpoints=${endpoint}`, '--dial-timeout=60s', '--command-timeout=60s', ...args],
+      bin,
+    );
+
+  for (const kind of ['gateway', 'grpc-proxy'] as const) {
+    await t.test(kind, async (t) => {
+      const endpoints = [`127.0.0.1:${member.clientPort}`];
+      const proxy = await startProxy(t, 'etcd', { kind, endpoints });
+      process.kill(proxy.pid, 'SIGHUP');
+      assert.equal(etcdctl(proxy.address, 'get', 'a'), 'a\nb\n');
+    });
+  }
+  await t.test('the data directory is locked', async (t) => {
+    const second = await newMember(t, 'etcd');
+    second.spawn([`--data-dir=${member.dataDir}`]);
+    await second.untilLogged(/locked by another process/, 60_000);
+  });
+  await t.test('a snapshot is saved, restored and served with tracing', async (t) => {
+    const restored = await newMember(t, 'etcd');
+    etcdctl(member.clientUrl, 'snapshot', 'save', 'backup.db');
+    run('etcdutl', ['snapshot', 'restore', 'backup.db', `--data-dir=${restored.dataDir}`], bin);
+    await restored.start([
+      '--enable-distributed-tracing',
+      `--distributed-tracing-address=unix:${bin}/none`,
+    ]);
+    assert.equal(etcdctl(restored.clientUrl, 'get', 'a'), 'a\nb\n');
+  });
+  await t.test('authentication', () => {
+    etcdctl(member.clientUrl, 'auth', 'enable');
+    const get = (user: string): string => etcdctl(member.clientUrl, `--user=${user}`, 'get', 'a');
+    assert.equal(get('root:secret'), 'a\nb\n');
+    assert.throws(() => get('root:wrong'), /authentication failed/);
+  });
+  assert.deepEqual(await member.stop(), { code: null, signal: 'SIGTERM' });
+  for (const line of member.logText.trim().split('\n')) {
+    assert.match(JSON.parse(line).caller, /^\S+:\d+$/);
+  }
+});
