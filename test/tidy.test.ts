@@ -44,6 +44,9 @@ test('a file that breaks a rule is named with the rule', () => {
   put('src/rpc/b/three.ts', "// Head.\nimport '../a/one.js';\n");
   put('src/server/state/early.ts', "// Head.\nimport '../boot/late.js';\n");
   put('src/server/leases/fine.ts', "// Head.\nimport '../state/early.js';\n");
+  put('src/client/calls/low.ts', "// Head.\nimport '../recipes/high.js';\n");
+  put('test/e2e/a.test.ts', "// Head.\nimport '../interop/b.js';\nimport '../harness/fine.js';\n");
+  for (let i = 0; i <= 40; i++) put(`docs/${i}.md`, '');
   const complaints = tidy(root).complaints.join('\n');
   rmSync(root, { recursive: true });
   for (const expected of [
@@ -59,6 +62,9 @@ test('a file that breaks a rule is named with the rule', () => {
     'import cycle: src/cli/handler.ts -> src/cli/table.ts -> src/cli/handler.ts',
     'import cycle: src/rpc/a/ -> src/rpc/b/ -> src/rpc/a/',
     'src/server/state/early.ts: imports src/server/boot/late.ts: not an earlier server folder',
+    'src/client/calls/low.ts: imports src/client/recipes/high.ts: not an earlier client folder',
+    'test/e2e/a.test.ts: imports test/interop/b.ts: shared test code belongs in test/harness',
+    'docs: 41 files, more than 40',
   ]) {
     assert.ok(complaints.includes(expected), `missing: ${expected}\nin:\n${complaints}`);
   }

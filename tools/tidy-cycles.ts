@@ -1,23 +1,16 @@
 // Checks the direction of imports for tidy.ts: no cycle among files, none among sibling folders of
-// src/, and a fixed order among the folders of src/server/. Type imports and import() count.
+// src/, and a fixed order among the folders of src/server/ and src/client/.
+// Type imports and import() count.
 
 /** Maps each file or folder to those that it imports. */
 type Graph = ReadonlyMap<string, Iterable<string>>;
 
-/** A folder imports only folders before it in this list. */
-const SERVER_FOLDERS = [
-  'metrics',
-  'state',
-  'requests',
-  'consensus',
-  'leases',
-  'membership',
-  'maintenance',
-  'boot',
-  'snapshots',
-  'replication',
-  'backup',
-].map((name) => `src/server/${name}/`);
+/** A folder imports only folders before it in its list. */
+const FOLDER_ORDERS: Readonly<Record<string, string>> = {
+  server:
+    'metrics state requests consensus leases membership maintenance boot snapshots replication backup',
+  client: 'calls transport streams keyspace recipes admin web',
+};
 
 export function importOrderViolations(files: Graph): string[] {
   const violations: string[] = [];
@@ -28,10 +21,12 @@ export function importOrderViolations(files: Graph): string[] {
       const [from, to] = siblingsOf(path, target);
       if (!from.endsWith('/')) continue;
       if (to.endsWith('/')) folders.set(from, (folders.get(from) ?? new Set()).add(to));
-      if (!/^src\/server\/[^/]+\/$/.test(from)) continue;
-      const allowed = SERVER_FOLDERS.slice(0, SERVER_FOLDERS.indexOf(from) + 1);
-      if (!allowed.includes(to))
-        violations.push(`${path}: imports ${target}: not an earlier server folder`);
+      const [, module, folder, rest] = from.split('/');
+      const order = rest === '' ? FOLDER_ORDERS[module]?.split(' ') : undefined;
+      // The client's entry points are above its folders, except for those that build on them.
+      if (order === undefined || (!to.endsWith('/') && /^(admin|web)$/.test(folder))) continue;
+      if (!order.slice(0, order.indexOf(folder) + 1).includes(to.split('/')[2]))
+        violations.push(`${path}: imports ${target}: not an earlier ${module} folder`);
     }
   }
   const cycles = [...cyclesOf(files), ...cyclesOf(folders)];

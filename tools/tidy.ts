@@ -8,6 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import ts from 'typescript-api';
 import { type FileLinks, linksOf, unusedExports } from './tidy-links.js';
 import { importOrderViolations } from './tidy-cycles.js';
+import { crowdedFolders, suiteImports } from './tidy-layout.js';
 
 const LARGEST_LISTED = 10;
 
@@ -77,11 +78,12 @@ export interface TidyResult {
 /** Reads every TypeScript file under `root`/src, tools, test, bench and judges it. */
 export function tidy(root: string): TidyResult {
   const files: FileReport[] = [];
-  const complaints: string[] = [];
+  const complaints = crowdedFolders(root);
   for (const path of sourceFiles(root)) {
     const text = readFileSync(join(root, path), 'utf8');
     const report = reportOf(path, text);
     files.push(report);
+    complaints.push(...suiteImports(path, report.imports));
     for (const complaint of complaintsOf(report, text)) complaints.push(`${path}: ${complaint}`);
   }
   complaints.push(

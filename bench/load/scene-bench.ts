@@ -10,15 +10,14 @@
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { dataFolder, selectScenarios } from './command-line.js';
 import { type Figures, type Marks, printTable, type Results, tableOf } from './figures-table.js';
 import { type SceneScript, writeTable } from './page.js';
 import { type ServerKind, ServerProcess } from './server-process.js';
 import { writeChart } from './chart.js';
+import { ROOT } from '../../test/harness/oracles.js';
 
-const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 const PROBE = join(ROOT, 'dist', 'bench', 'load', 'probe.js');
 
 const text = { type: 'string' } as const;

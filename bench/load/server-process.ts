@@ -4,7 +4,7 @@
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { serverKeyPem, serverPem } from '../../test/doubles/certificates.js';
+import { serverKeyPem, serverPem } from '../../test/harness/certificates.js';
 import { MemberProcess } from '../../test/harness/member-process.js';
 import type { Longest } from './probe.js';
 import { memoryBytes, processCpuMs } from './process-figures.js';

@@ -12,7 +12,7 @@ import { silentLogger } from '../../src/base/log.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
 import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
 import { VirtualTime } from '../../src/host/memory/virtual-time.js';
-import { memoryBackends } from '../../test/doubles/memory-backend.js';
+import { memoryBackends } from '../../test/harness/memory-backend.js';
 
 const PERMISSIONS = 100;
 const ROUNDS = 1_000_000;

@@ -8,7 +8,7 @@
 
 import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -17,9 +17,9 @@ import { Client } from '../../src/client/client.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { pause } from '../load/rows.js';
 import { ServerProcess } from '../load/server-process.js';
+import { ROOT } from '../../test/harness/oracles.js';
 
 const PROGRAM = fileURLToPath(import.meta.url);
-const ROOT = join(dirname(PROGRAM), '..', '..', '..');
 const OPEN_REQUESTS = 100;
 const KEYS = 10_000;
 const VALUE = Buffer.alloc(256, 'v');

@@ -7,15 +7,14 @@
 
 import { rmSync } from 'node:fs';
 import net from 'node:net';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { fileURLToPath } from 'node:url';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { type Figures, printTable, type Results, tableOf } from '../load/figures-table.js';
 import { pause } from '../load/rows.js';
 import { ServerProcess } from '../load/server-process.js';
+import { ROOT } from '../../test/harness/oracles.js';
 
-const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 const CONNECTIONS = 50;
 const KEYS = 1000;
 const WARM_UP_MS = 1000;

@@ -15,8 +15,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { dataFolder, parseFlags, selectScenarios } from '../load/command-line.js';
 import { writePage } from '../load/page.js';
 import { marksOf, printMarks, printRow, printTitle, type RowResult } from '../load/report.js';
@@ -31,8 +30,8 @@ import {
   type Sample,
 } from '../load/rows.js';
 import { type ServerKind, ServerProcess } from '../load/server-process.js';
+import { ROOT } from '../../test/harness/oracles.js';
 
-const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 const PROBE = join(ROOT, 'dist', 'bench', 'load', 'probe.js');
 const RECORD = join(ROOT, 'bench', 'results', 'benchmarks.json');
 

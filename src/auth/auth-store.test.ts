@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memoryBackends } from '../../test/doubles/memory-backend.js';
+import { memoryBackends } from '../../test/harness/memory-backend.js';
 import { fromLatin1 } from '../base/bytes.js';
 import { type EtcdError, Errors } from '../base/errors.js';
 import { silentLogger } from '../base/log.js';

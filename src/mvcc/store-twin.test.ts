@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memoryBackends } from '../../test/doubles/memory-backend.js';
+import { memoryBackends } from '../../test/harness/memory-backend.js';
 import { boltBackends } from '../../test/doubles/bolt-backends.js';
 import { type BackendMaker, MvccWorld } from '../../test/doubles/mvcc-world.js';
 import { LEASES, RandomRequests } from '../../test/doubles/random-requests.js';

@@ -11,7 +11,7 @@ import { test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
 import { chmodSync } from 'node:fs';
 import { Client } from '../../src/client/client.js';
-import { caPem, serverKeyPem, serverPem } from '../doubles/certificates.js';
+import { caPem, serverKeyPem, serverPem } from '../harness/certificates.js';
 import { assertServes, OUR_ETCD, startServer } from '../harness/built-server.js';
 import { freePort, MemberProcess } from '../harness/member-process.js';
 import { writeFiles } from '../harness/secure-server.js';

@@ -31,7 +31,7 @@ import {
   clientPem,
   serverKeyPem,
   serverPem,
-} from '../doubles/certificates.js';
+} from '../harness/certificates.js';
 
 const ECHO = '/test.Test/Echo';
 

@@ -19,7 +19,7 @@ import {
   clientPem,
   serverKeyPem,
   serverPem,
-} from '../doubles/certificates.js';
+} from '../harness/certificates.js';
 
 export interface NetworkUnderTest {
   readonly network: Network;

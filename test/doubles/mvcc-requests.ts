@@ -17,7 +17,7 @@ import {
   type RequestOp,
   type TxnRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { memoryBackends } from './memory-backend.js';
+import { memoryBackends } from '../harness/memory-backend.js';
 import { MvccWorld } from './mvcc-world.js';
 
 export function world(options: { batchLimit?: number; lookUs?: number } = {}): MvccWorld {

@@ -11,7 +11,7 @@ import { RaftHttp } from '../../src/peer/raft-http.js';
 import { HttpServer } from '../../src/rpc/http/http-server.js';
 import { listenPort, type Port, type PortTls } from '../../src/rpc/port-sharing.js';
 import type { Message } from '../../src/wire/gen/raftpb.js';
-import { serverKeyPem, serverPem } from './certificates.js';
+import { serverKeyPem, serverPem } from '../harness/certificates.js';
 import { metricValues } from './metric-values.js';
 import { SlowNetwork } from './slow-network.js';
 

@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers/promises';
 import { connect, createServer, type SecureContextOptions } from 'node:tls';
 import type { Connection, Listener } from '../../src/host/host.js';
 import { createNodeHost } from '../../src/host/node/node-host.js';
-import { serverKeyPem, serverPem } from './certificates.js';
+import { serverKeyPem, serverPem } from '../harness/certificates.js';
 
 export interface Attempt {
   readonly caPem: string;

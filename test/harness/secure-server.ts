@@ -4,7 +4,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { caPem, serverKeyPem, serverPem } from '../doubles/certificates.js';
+import { caPem, serverKeyPem, serverPem } from './certificates.js';
 import { temporaryFolder } from './folders.js';
 import { OUR_ETCD } from './built-server.js';
 import { MemberProcess } from './member-process.js';

@@ -10,7 +10,7 @@ import {
   addressPem,
   twoNamesKeyPem,
   twoNamesPem,
-} from '../../../test/doubles/certificates.js';
+} from '../../../test/harness/certificates.js';
 import type { Address, TlsClientOptions } from '../host.js';
 import { createNodeHost } from './node-host.js';
 import { canReusePorts } from './node-network.js';

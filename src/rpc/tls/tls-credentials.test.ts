@@ -10,7 +10,7 @@ import {
   clientPem,
   serverKeyPem,
   serverPem,
-} from '../../../test/doubles/certificates.js';
+} from '../../../test/harness/certificates.js';
 import { revocationListPem, revokedPem } from '../../../test/doubles/revoked-certificate.js';
 import { fromLatin1, latin1 } from '../../base/bytes.js';
 import { loggerTo } from '../../base/log.js';

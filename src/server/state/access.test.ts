@@ -9,7 +9,7 @@ import { Errors } from '../../base/errors.js';
 import { silentLogger } from '../../base/log.js';
 import { createNodeCrypto } from '../../host/node/node-crypto.js';
 import { VirtualTime } from '../../host/memory/virtual-time.js';
-import { memoryBackends } from '../../../test/doubles/memory-backend.js';
+import { memoryBackends } from '../../../test/harness/memory-backend.js';
 import { newPutRequest, newRequestOp, newTxnRequest } from '../../wire/gen/etcdserverpb.js';
 import { txnRefusal } from './access.js';
 import type { State } from './state.js';

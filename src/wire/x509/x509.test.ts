@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { createPrivateKey, createPublicKey, sign, X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
-import { clientPem, serverPem } from '../../../test/doubles/certificates.js';
+import { clientPem, serverPem } from '../../../test/harness/certificates.js';
 import { revocationListPem, revokedPem } from '../../../test/doubles/revoked-certificate.js';
 import { fromLatin1 } from '../../base/bytes.js';
 import { decodePem, encodePem } from '../../base/pem.js';

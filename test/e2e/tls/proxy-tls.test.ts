@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { request } from 'node:https';
 import { test } from 'node:test';
 import { Client } from '../../../src/client/client.js';
-import { caPem, clientKeyPem, clientPem } from '../../doubles/certificates.js';
+import { caPem, clientKeyPem, clientPem } from '../../harness/certificates.js';
 import { OUR_ETCD } from '../../harness/built-server.js';
 import { freePort } from '../../harness/member-process.js';
 import { startProxy } from '../../harness/proxy-process.js';

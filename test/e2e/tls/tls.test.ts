@@ -16,7 +16,7 @@ import {
   caPem,
   clientKeyPem,
   clientPem,
-} from '../../doubles/certificates.js';
+} from '../../harness/certificates.js';
 import { ROOT } from '../../harness/oracles.js';
 import { assertServes } from '../../harness/built-server.js';
 import { type SecureServer, startSecurely, writeFiles } from '../../harness/secure-server.js';

@@ -11,7 +11,7 @@ import {
   parseCertificate,
   parseRevocationList,
 } from '../../../src/wire/x509/x509.js';
-import { addressPem, caPem, serverPem, twoNamesPem } from '../../doubles/certificates.js';
+import { addressPem, caPem, serverPem, twoNamesPem } from '../../harness/certificates.js';
 import { revocationListPem } from '../../doubles/revoked-certificate.js';
 import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
 

@@ -8,7 +8,7 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Client } from '../../../src/client/client.js';
-import { caPem, serverKeyPem, serverPem } from '../../doubles/certificates.js';
+import { caPem, serverKeyPem, serverPem } from '../../harness/certificates.js';
 import { freePort, type MemberOptions, MemberProcess } from '../../harness/member-process.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';

@@ -11,7 +11,7 @@ import { silentLogger } from '../../../src/base/log.js';
 import { createNodeCrypto } from '../../../src/host/node/node-crypto.js';
 import { createPrng } from '../../../src/host/prng.js';
 import { VirtualTime } from '../../../src/host/memory/virtual-time.js';
-import { memoryBackends } from '../../doubles/memory-backend.js';
+import { memoryBackends } from '../../harness/memory-backend.js';
 import { findInteropProgram, skipWithout } from '../../harness/oracles.js';
 
 interface Span {

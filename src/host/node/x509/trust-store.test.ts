@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
-import { caPem, clientPem } from '../../../../test/doubles/certificates.js';
+import { caPem, clientPem } from '../../../../test/harness/certificates.js';
 import { TrustStore } from './trust-store.js';
 
 test('a certificate that is changed or truncated at any byte is rejected', () => {

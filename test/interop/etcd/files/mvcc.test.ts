@@ -31,7 +31,7 @@ import {
   encodeTxnRequest,
   newResponseHeader,
 } from '../../../../src/wire/gen/etcdserverpb.js';
-import { memoryBackends } from '../../../doubles/memory-backend.js';
+import { memoryBackends } from '../../../harness/memory-backend.js';
 import { MvccWorld } from '../../../doubles/mvcc-world.js';
 import { LEASES, RandomRequests } from '../../../doubles/random-requests.js';
 import { findInteropProgram, skipWithout } from '../../../harness/oracles.js';
