@@ -6,6 +6,7 @@
 import { relative, resolve } from 'node:path';
 
 const LISTED_FILE_MS = 15_000;
+const STDERR_CHARACTERS = 4000;
 const TOLD = process.env.TEST_FIGURES === 'true' ? /./ : /ran \d+ of \d+|skipped:/;
 const LISTED_MS = process.env.TEST_TIMES === 'true' ? 300 : Number.POSITIVE_INFINITY;
 
@@ -22,7 +23,15 @@ export default async function* summary(source) {
   let passed = 0;
   let failed = 0;
   let skipped = 0;
+  const stderrOf = new Map();
   for await (const event of source) {
+    if (event.type === 'test:stderr') {
+      const file = resolve(event.data.file);
+      stderrOf.set(
+        file,
+        `${stderrOf.get(file) ?? ''}${event.data.message}`.slice(-STDERR_CHARACTERS),
+      );
+    }
     if (event.type === 'test:diagnostic' && /ran \d+ of \d+/.test(event.data.message)) {
       yield `${event.data.message}\n`;
     }
@@ -45,6 +54,8 @@ export default async function* summary(source) {
       const error = event.data.details?.error;
       const cause = error?.cause ?? error;
       yield `not ok: ${event.data.file ?? ''} ${event.data.name}\n${cause?.stack ?? cause}\n`;
+      // A file that throws while it loads says why only there.
+      yield stderrOf.get(resolve(event.data.name)) ?? '';
     }
     if (event.type === 'test:pass' && event.data.details?.type !== 'suite') {
       const reason = event.data.skip ?? event.data.todo;

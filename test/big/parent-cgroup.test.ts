@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { temporaryFolder } from '../interop/folders.js';
+import { temporaryFolder } from '../harness/folders.js';
 import { limitedLauncher } from './memory-limit.js';
 
 test('a limit on the parent cgroup', (t) => {

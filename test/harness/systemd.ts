@@ -9,9 +9,9 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { eventually } from '../interop/eventually.js';
-import { ROOT } from '../interop/oracles.js';
-import { run } from '../proof/own-namespaces.js';
+import { eventually } from './eventually.js';
+import { ROOT } from './oracles.js';
+import { run } from './own-namespaces.js';
 
 const SYSTEMD = '/lib/systemd/systemd';
 export const UNITS = '/etc/systemd/system';

@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { bootSystemd, skipWithoutSystemd, UNITS } from '../../harness/systemd.js';
-import { eventually } from '../eventually.js';
-import { ROOT } from '../oracles.js';
+import { eventually } from '../../harness/eventually.js';
+import { ROOT } from '../../harness/oracles.js';
 
 /** The settings that etcd's contrib/systemd unit and Debian's etcd-server unit have in common. */
 const goUnit = (dataDir: string, name: string): string => `[Service]
