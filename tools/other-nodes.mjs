@@ -16,12 +16,13 @@ const PROGRAM_TESTS = [
 ];
 
 /**
- * Most slow tests compute on virtual time and use no API of Node. To save time, the newest version
- * runs only those of the host.
+ * The scenarios and most slow unit tests compute on virtual time and use no API of Node. To save
+ * time, the newest version runs only those of the host.
  */
-function slowTestsOn(version) {
+function longTestsOn(version) {
+  const all = [...scenarioTests(), ...slowUnitTests()];
   const isOfHost = (file) => file.startsWith(join('dist', 'src', 'host'));
-  return version === VERSIONS.at(-1) ? slowUnitTests().filter(isOfHost) : slowUnitTests();
+  return version === VERSIONS.at(-1) ? all.filter(isOfHost) : all;
 }
 
 /** One file after the other: all versions run at the same time. */
@@ -29,7 +30,7 @@ function runOn(version) {
   const bin = binOf(version);
   // First in the path, so that whatever a test starts by the name `node` is this one, too.
   const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
-  const files = [...unitTests(), ...scenarioTests(), ...slowTestsOn(version), ...PROGRAM_TESTS];
+  const files = [...unitTests(), ...longTestsOn(version), ...PROGRAM_TESTS];
   const args = testArguments(files, { atOnce: 1 });
   return runSuite({ name: `Node ${version}`, command: join(bin, 'node'), args, env });
 }
