@@ -57,7 +57,7 @@ function program(words: readonly string[]): string | undefined {
   return unknown === undefined ? undefined : `${path} reads no ${unknown}`;
 }
 
-const OF_NPM = new Set(['ci', 'install', 'pack']);
+const OF_NPM = new Set(['audit', 'ci', 'install', 'pack']);
 /** They hand all flags to the server. */
 const SERVERS = new Set(['start', 'cluster']);
 
@@ -75,7 +75,7 @@ function npm([verb = '', ...rest]: readonly string[]): string | undefined {
 function docker(words: readonly string[]): string | undefined {
   const file = words[words.indexOf('-f') + 1] ?? '';
   if (words[0] === 'build') return existsSync(join(ROOT, file)) ? undefined : `there is no ${file}`;
-  const inside = words.slice(words.indexOf('etcd-ts') + 1);
+  const inside = words.slice(words.findIndex((word) => /^etcd-ts(:|$)/.test(word)) + 1);
   return inside.length === 0 ? undefined : complaintAbout(inside.join(' '));
 }
 

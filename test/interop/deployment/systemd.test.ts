@@ -40,9 +40,6 @@ test('systemd', { skip: skipWithoutSystemd() }, async (t) => {
   };
   const put = (): string => sh('etcdctl put key value');
   const assertHasKey = (): void => assert.equal(sh('etcdctl get key --print-value-only'), 'value');
-  /** The manual's commands below a heading. */
-  const documented = (heading: string): string =>
-    /```sh.*\n([^`]*)```/.exec(MANUAL.split(`# ${heading}\n`)[1])[1];
 
   await t.test('the own unit takes over from that of 0.2.0, which had a dynamic user', () => {
     reset();
@@ -82,8 +79,9 @@ test('systemd', { skip: skipWithoutSystemd() }, async (t) => {
 
   await t.test('a WAL directory, backups and a log file, as the manual describes', async () => {
     reset();
-    switchTo(OWN_UNIT);
-    sh(documented('Allow more directories'));
+    sh(/`(install -d [^`]*)`/.exec(MANUAL)[1]);
+    write(`${DROP_INS}/override.conf`, /```ini\n([^`]*)```/.exec(MANUAL)[1]);
+    start(OWN_UNIT);
     put();
     sh('ls /srv/etcd-wal/*.wal; grep -q "ready to serve" /var/log/etcd/etcd.log');
     await eventually(() => assert.notEqual(sh('find /srv/etcd-backup -type f'), ''));
