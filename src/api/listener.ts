@@ -13,6 +13,7 @@ import {
   GRPC_OVERHEAD_BYTES,
   METRICS_CONNECTIONS_MAX,
 } from '../base/limits.js';
+import { BOOTSTRAPPING } from '../peer/ports.js';
 import type { Logger } from '../base/log.js';
 import type { Registry } from '../base/metrics.js';
 import { type Address, type Host, NetworkError } from '../host/host.js';
@@ -154,6 +155,7 @@ export class Listener {
   private routes: Record<'client' | 'metrics' | 'peer', HttpRoutes> | undefined;
   private services: Services | undefined;
   private isStopping = false;
+  private startingText = STARTING;
 
   constructor(options: ListenerOptions) {
     this.options = options;
@@ -279,6 +281,11 @@ export class Listener {
     return places.flatMap(([all, rest]) => all.map((address) => ({ address, ...rest })));
   }
 
+  /** Until `serve`, peers are notified that this member has no data. */
+  announceBootstrap(): void {
+    this.startingText = BOOTSTRAPPING;
+  }
+
   /** The member exists: peers are answered from now on. */
   serve(server: ApiServer): void {
     const { grpc, audit } = this;
@@ -371,7 +378,7 @@ export class Listener {
   }
 
   private answerPeer(exchange: HttpExchange): void {
-    if (this.routes === undefined) plainError(exchange, 503, STARTING);
+    if (this.routes === undefined) plainError(exchange, 503, this.startingText);
     else if (!this.isServing()) exchange.abort();
     else if (!this.options.handleRaft(exchange)) this.routes.peer.answer(exchange);
   }

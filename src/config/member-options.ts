@@ -65,6 +65,7 @@ export interface MemberOptions {
   readonly discovery: DiscoveryOptions | undefined;
   /** The others are lost: go on without them. */
   readonly forceNewCluster: boolean;
+  readonly waitsForInitialMembers?: boolean;
   readonly join?: JoinOptions;
   readonly readReplica?: ReadReplicaOptions;
 

@@ -5,6 +5,12 @@ import type { OptionRow, OptionType } from './option-row.js';
 const ROWS: readonly (readonly [name: string, type: OptionType, standard: string, help: string])[] =
   [
     [
+      'initial-cluster-wait',
+      'bool',
+      'false',
+      'Bootstrap only after all other initial members confirm that this member has never run.',
+    ],
+    [
       'join',
       'string',
       '',

@@ -1,4 +1,4 @@
-// Validates and reads the --join and --read-replica flags.
+// Validates and reads --initial-cluster-wait, and the --join and --read-replica flags.
 
 import { parseEndpoint } from '../client/calls/endpoint.js';
 import { accountOf } from './cluster-settings.js';
@@ -9,13 +9,14 @@ import { SCALING_OPTIONS } from './options-scaling.js';
 /** In election timeouts. A smaller limit would disconnect clients during every election. */
 const LAG_DEFAULT = 5;
 const LAG_MIN = 3;
+const FEATURES = ['join', 'read-replica'] as const;
 
 export function scalingError(read: OptionReader): string | undefined {
   const isOn = { join: read.text('join') !== '', 'read-replica': read.boolean('read-replica') };
   for (const { name, type, standard } of SCALING_OPTIONS) {
-    const feature = name.startsWith('join') ? 'join' : 'read-replica';
+    const feature = FEATURES.find((prefix) => name.startsWith(prefix));
     const isSet = type === 'bool' ? read.boolean(name) : read.text(name) !== standard;
-    if (isSet && !isOn[feature]) return `--${name} requires --${feature}`;
+    if (isSet && feature && !isOn[feature]) return `--${name} requires --${feature}`;
     if (type === 'duration' && read.durationMs(name) < 0) return `--${name} must not be negative`;
   }
   return (
@@ -58,8 +59,11 @@ function replicaError(read: OptionReader): string | undefined {
   return undefined;
 }
 
-export function scalingOptions(read: OptionReader): Pick<MemberOptions, 'join' | 'readReplica'> {
+export function scalingOptions(
+  read: OptionReader,
+): Pick<MemberOptions, 'join' | 'readReplica' | 'waitsForInitialMembers'> {
   return {
+    ...(read.boolean('initial-cluster-wait') && { waitsForInitialMembers: true }),
     ...(read.text('join') !== '' && { join: joinOptions(read) }),
     ...(read.boolean('read-replica') && { readReplica: replicaOptions(read) }),
   };

@@ -118,6 +118,11 @@ export interface FlagOptions {
   readonly autoCompactionRetention?: string;
   /** Interpret 'auto-compaction-retention' one of: periodic|revision. Default: `periodic`. */
   readonly autoCompactionMode?: string;
+  /**
+   * Bootstrap only after all other initial members confirm that this member has never run. Default:
+   * `false`.
+   */
+  readonly initialClusterWait?: boolean;
   /** Comma-separated client URLs of a running cluster that this member adds itself to. */
   readonly join?: string;
   /**

@@ -212,6 +212,7 @@ export class Member {
         member: options,
         metrics: this.metrics,
         askPeer: this.raftHttp.ask,
+        onBootstrapWait: () => this.listener.announceBootstrap(),
         onFatal: (error) => this.crash(error),
         onLogLoaded: () => this.startedServer?.logLoaded(),
       },

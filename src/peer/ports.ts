@@ -74,6 +74,9 @@ export interface PeerQuestion {
   readonly timeoutMs: number;
 }
 
+/** The body of the 503 from a member that has no data and runs with --initial-cluster-wait. */
+export const BOOTSTRAPPING = 'the member has no data and waits for the other initial members\n';
+
 export interface PeerAnswer {
   readonly status: number;
   /** By its lower-case name. */

@@ -57,6 +57,7 @@ export interface BootOptions {
   readonly metrics: MemberMetrics;
   /** A member without a log asks the others who it is. */
   readonly askPeer: AskPeer;
+  readonly onBootstrapWait?: () => void;
   /** A disk failed while the member runs: it must stop before any further answer. */
   readonly onFatal: (error: Error) => void;
   /** Older entries were read back from the log: raft may go on. */

@@ -26,6 +26,7 @@ import type { MemberRecord } from '../../cluster/member-record.js';
 import { foundersFromSrv } from '../../cluster/srv-founders.js';
 import { areAlike } from '../../cluster/url-match.js';
 import type { RegistryDiscovery } from '../../config/discovery-options.js';
+import { awaitInitialMembers } from './initial-members.js';
 import { type BootstrapPorts, joinCluster } from './join.js';
 import { askCluster } from './other-members.js';
 import { openRegistry } from './registry.js';
@@ -177,6 +178,12 @@ class Bootstrap {
     let open = urls.length;
     if (open === 0 || localId === this.ports.startedAs) {
       this.end(founding);
+      return;
+    }
+    if (this.ports.member.waitsForInitialMembers) {
+      this.pending.push(
+        awaitInitialMembers(this.ports, founding, (error) => this.end(error ?? founding)),
+      );
       return;
     }
     for (const url of urls) {

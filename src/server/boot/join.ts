@@ -24,6 +24,8 @@ export interface BootstrapPorts {
   readonly askPeer: AskPeer;
   /** Our log names us already: that the cluster knows us as started is right then. */
   readonly startedAs?: MemberId;
+  /** The member has no data and waits for the other initial members, which need to know that. */
+  readonly onBootstrapWait?: () => void;
 }
 
 /** `told`: everybody in the flags, us included. `done` once, later; a text says why not. */

@@ -105,7 +105,7 @@ function versionComplaint(
   return found.length > 0 ? undefined : `${words}: no other member reported a cluster version`;
 }
 
-function clusterOf(answer: PeerAnswer): RunningCluster | undefined {
+export function clusterOf(answer: PeerAnswer): RunningCluster | undefined {
   const id = answer.header('x-etcd-cluster-id') ?? '';
   const members = parseMembers(fromUtf8(answer.body));
   if (members === undefined || !/^[0-9a-f]{1,16}$/i.test(id)) return undefined;

@@ -14,6 +14,7 @@ import type {
   PeerTransport,
   SnapshotSource,
 } from '../../../src/peer/ports.js';
+import { BOOTSTRAPPING } from '../../../src/peer/ports.js';
 import type { HttpExchange } from '../../../src/rpc/http/http-exchange.js';
 import type { MemberOptions } from '../../../src/config/member-options.js';
 import { decodeMessage, encodeMessage, type Message } from '../../../src/wire/gen/raftpb.js';
@@ -186,6 +187,10 @@ export class ClusterOnVirtualTime {
     const late = this.time.after(question.timeoutMs, () => done(undefined));
     this.time.after(DELAY_MS, () => {
       const server = asked?.server;
+      if (server === undefined && asked?.isAwaitingBootstrap) {
+        late.cancel();
+        done({ status: 503, header: () => undefined, body: Buffer.from(BOOTSTRAPPING) });
+      }
       // Who asks before it has a server hears everybody.
       const askingId = asking.server?.localId ?? 0n;
       if (server === undefined || this.areApart(askingId, server.localId)) return;

@@ -50,6 +50,7 @@ export class MemberOnVirtualTime {
   askPeer: AskPeer | undefined;
   /** The others have removed it: a process would end now. */
   isRemoved = false;
+  isAwaitingBootstrap = false;
   private readonly options: Partial<MemberOptions>;
   private booting: { cancel(): void } | undefined;
 
@@ -83,7 +84,10 @@ export class MemberOnVirtualTime {
     const askPeer = this.askPeer ?? askNobody(this.time);
     const metrics = newMemberMetrics();
     const ports = { host, log, member: options, metrics, askPeer, onFatal, onLogLoaded };
-    this.booting = boot(ports, (refusal, booted) => {
+    const onBootstrapWait = (): void => {
+      this.isAwaitingBootstrap = true;
+    };
+    this.booting = boot({ ...ports, onBootstrapWait }, (refusal, booted) => {
       this.refusal = refusal?.message;
       if (booted === undefined) return;
       this.logFirstIndex = () => booted.raftLog.firstIndex();

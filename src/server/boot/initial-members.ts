@@ -1,0 +1,92 @@
+// --initial-cluster-wait: a member without data bootstraps only on evidence that it has never run.
+//
+// Every other initial member must either wait in the same way, or run this cluster and list this
+// member as unstarted. No response proves nothing, and neither does a plain 503: that peer may be
+// loading the data of a cluster that relies on this member's earlier votes and acknowledgements.
+
+import { fromUtf8 } from '../../base/bytes.js';
+import { FOUNDER_QUESTION_MS, JOIN_RETRY_MS } from '../../base/limits.js';
+import { hex } from '../../base/units.js';
+import type { Founding } from '../../cluster/founding.js';
+import type { RunningCluster } from '../../cluster/joining.js';
+import { BOOTSTRAPPING, type PeerAnswer } from '../../peer/ports.js';
+import { askMember, type Question } from '../consensus/ask-member.js';
+import type { BootstrapPorts } from './join.js';
+import { clusterOf } from './other-members.js';
+
+type Verdict =
+  | { readonly kind: 'unstarted' }
+  | { readonly kind: 'unknown' | 'refused'; readonly reason: string };
+
+/** Calls `done` once, later, with the reason if the member must not bootstrap. */
+export function awaitInitialMembers(
+  ports: BootstrapPorts,
+  founding: Founding,
+  done: (error: string | undefined) => void,
+): Question {
+  const { host, log, member } = ports;
+  const asking = { ...ports, timeoutMs: FOUNDER_QUESTION_MS + member.electionTimeoutMs };
+  const pending = new Map<string, Question>();
+  const cancel = (): void => {
+    for (const request of pending.values()) request.cancel();
+  };
+  const parse = (response: PeerAnswer): Verdict | undefined =>
+    verdictOf(response, founding, member.advertisePeerUrls);
+
+  const ask = (name: string, urls: readonly string[], lastReason: string): void => {
+    const request = askMember(asking, { urls, path: '/members' }, parse, (parsed, error) => {
+      const verdict = parsed ?? { kind: 'unknown', reason: error };
+      if (verdict.kind === 'unstarted') {
+        pending.delete(name);
+        if (pending.size === 0) done(undefined);
+      } else if (verdict.kind === 'refused') {
+        cancel();
+        done(verdict.reason);
+      } else {
+        const { reason } = verdict;
+        if (reason !== lastReason) log.warn('waiting for an initial member', { name, reason });
+        const retry = host.timers.after(JOIN_RETRY_MS, () => ask(name, urls, reason));
+        pending.set(name, retry);
+      }
+    });
+    pending.set(name, request);
+  };
+
+  ports.onBootstrapWait?.();
+  for (const { id, name, peerUrls } of founding.members) {
+    if (id !== founding.localId) ask(name, peerUrls, '');
+  }
+  return { cancel };
+}
+
+function verdictOf(
+  response: PeerAnswer,
+  founding: Founding,
+  ownUrls: readonly string[],
+): Verdict | undefined {
+  if (fromUtf8(response.body) === BOOTSTRAPPING) return { kind: 'unstarted' };
+  const running = clusterOf(response);
+  return running && runningVerdict(running, founding, ownUrls);
+}
+
+function runningVerdict(
+  { clusterId, members }: RunningCluster,
+  founding: Founding,
+  ownUrls: readonly string[],
+): Verdict {
+  const own = members.filter(
+    ({ id, peerUrls }) => id === founding.localId || peerUrls.some((url) => ownUrls.includes(url)),
+  );
+  const started = own.find(({ clientUrls }) => clientUrls.length > 0);
+  if (started !== undefined) {
+    const reason = `member ${hex(started.id)} has already been bootstrapped: its data is missing; check the data directory, or replace the member`;
+    return { kind: 'refused', reason };
+  }
+  if (clusterId !== founding.clusterId) {
+    const reason = `another initial member runs cluster ${hex(clusterId)}, but these flags would bootstrap cluster ${hex(founding.clusterId)}; correct --initial-cluster, or use --join`;
+    return { kind: 'refused', reason };
+  }
+  if (own.some(({ id }) => id === founding.localId)) return { kind: 'unstarted' };
+  // A peer that has only just bootstrapped has not applied the initial membership yet.
+  return { kind: 'unknown', reason: 'it does not list this member; use --join if it was removed' };
+}
