@@ -36,7 +36,25 @@ export async function serveNames(
   return { NODE_OPTIONS: `--require=${preload}` };
 }
 
+/** The response of a server that has only IPv4 addresses. */
+export function addressResponse(
+  query: Buffer,
+  addressOf: (name: string) => string | undefined,
+): Buffer {
+  return responseTo(query, (name) => ({ targets: [], address: addressOf(name) }));
+}
+
 function answerTo(query: Buffer, records: Readonly<Record<string, readonly SrvTarget[]>>): Buffer {
+  return responseTo(query, (name) => {
+    const isHost = Object.values(records).some((list) => list.some((one) => one.name === name));
+    return { targets: records[name] ?? [], address: isHost ? '127.0.0.1' : undefined };
+  });
+}
+
+function responseTo(
+  query: Buffer,
+  lookUp: (name: string) => { targets: readonly SrvTarget[]; address: string | undefined },
+): Buffer {
   const labels: string[] = [];
   let at = HEADER_BYTES;
   for (let length = query[at] ?? 0; length > 0; length = query[at] ?? 0) {
@@ -45,11 +63,12 @@ function answerTo(query: Buffer, records: Readonly<Record<string, readonly SrvTa
   }
   const name = labels.join('.').toLowerCase();
   const type = query.readUInt16BE(at + 1);
-  const targets = records[name] ?? [];
-  const isHost = Object.values(records).some((list) => list.some((one) => one.name === name));
+  const { targets, address } = lookUp(name);
+  const isHost = address !== undefined;
   const answers: Buffer[] = [];
   if (type === TYPE_SRV) answers.push(...targets.map((one) => recordOf(type, srvData(one))));
-  if (type === TYPE_A && isHost) answers.push(recordOf(type, Buffer.from([127, 0, 0, 1])));
+  if (type === TYPE_A && isHost)
+    answers.push(recordOf(type, Buffer.from(address.split('.').map(Number))));
   const header = Buffer.from(query.subarray(0, HEADER_BYTES));
   const isKnown = targets.length > 0 || isHost;
   header.writeUInt16BE(0x8180 | (isKnown ? 0 : NO_SUCH_NAME), 2);

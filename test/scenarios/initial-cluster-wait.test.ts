@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClusterOnVirtualTime, urlOf } from './cluster-on-virtual-time.js';
+import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
 
 const NAMES = ['a', 'b', 'c'];
 const WAITS = { waitsForInitialMembers: true };

@@ -3,8 +3,10 @@
 image:
   # Required. Build it with packaging/Dockerfile and push it to your registry.
   repository: ''
-  # Defaults to the chart's appVersion.
+  # Defaults to the chart's appVersion plus "-nonroot".
   tag: ''
+  # sha256:…, which takes precedence over the tag.
+  digest: ''
   pullPolicy: IfNotPresent
   pullSecrets: []
 
@@ -14,6 +16,8 @@ voters:
   initial: 3
   # Ordinals of voters that lost their volume and may replace their old member.
   replace: []
+  # The pause after each pod of a rolling update. It must exceed the time for which DNS caches a pod's old address.
+  minReadySeconds: 35
   cpu: 500m
   # Request and limit. The heap and the value cache are sized from it.
   memoryMiB: 2048
@@ -62,10 +66,25 @@ backup:
   # A secret whose entry "key" encrypts the archive.
   keySecret: ''
 
+# Restores a new installation from a backup, with the claim and the secrets of the section above.
+restore:
+  # The first voter then waits for a confirmation whenever its volume is empty.
+  enabled: false
+  # Defaults to backup.url.
+  url: ''
+  # The point to restore, as in etcdutl backup restore. The default is the latest state.
+  revision: ''
+  time: ''
+  timeline: ''
+  # Moves the revision past any that clients have seen, and marks the history as compacted. 0 disables both.
+  bumpRevision: 1000000000
+
 # A PodMonitor and a PrometheusRule. Requires the Prometheus Operator.
 monitoring:
   enabled: false
   labels: {}
+  # The job label of the voters. Defaults to NAMESPACE/RELEASE, with "/etcd" added unless that contains "etcd".
+  job: ''
 
 ports:
   client: 2379
@@ -76,4 +95,15 @@ clusterDomain: cluster.local
 serviceAccountName: ''
 priorityClassName: ''
 podAnnotations: {}
+podLabels: {}
+# Fields that override the defaults, which meet the restricted Pod Security Standard. null removes a field.
+podSecurityContext: {}
+securityContext: {}
 extraArgs: []
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Skips the upgrade checks for the one release revision with this number.
+skipChecksForRevision: 0

@@ -108,7 +108,9 @@ export class ApiServer {
         });
       });
       request.on('error', () => resolve({ status: 0, text: '' }));
-      request.end(body === undefined ? undefined : JSON.stringify(body));
+      const text = body === undefined ? '' : JSON.stringify(body);
+      // Node adds no length to a DELETE by itself.
+      request.setHeader('content-length', Buffer.byteLength(text)).end(text);
     });
   }
 

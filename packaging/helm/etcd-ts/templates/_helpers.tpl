@@ -1,3 +1,8 @@
+{{/*
+`helm upgrade --reuse-values` ignores values.yaml. A value that chart 0.2.0 lacks can therefore be
+absent, and the templates repeat its default.
+*/}}
+
 {{- define "etcd-ts.selector" -}}
 app.kubernetes.io/name: etcd-ts
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -19,6 +24,47 @@ http{{ if (first .).Values.tls.serverSecret }}s{{ end }}://{{ last . }}:{{ (firs
 
 {{- define "etcd-ts.peerUrl" -}}
 http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first .).Values.ports.peer }}
+{{- end }}
+
+{{/* A scalar as text. YAML numbers arrive as floats, which would print as 2.026e+07. */}}
+{{- define "etcd-ts.text" -}}
+{{ if kindIs "float64" . }}{{ toJson . }}{{ else }}{{ . }}{{ end }}
+{{- end }}
+
+{{/* A map whose values must be strings, as JSON. */}}
+{{- define "etcd-ts.strings" -}}
+{{- $strings := dict }}
+{{- range $key, $value := . }}
+  {{- if not (kindIs "invalid" $value) }}
+    {{- $_ := set $strings $key (include "etcd-ts.text" $value) }}
+  {{- end }}
+{{- end }}
+{{- toJson $strings }}
+{{- end }}
+
+{{/* Takes a list of the defaults and the overrides. Unlike mergeOverwrite, it lets null remove a field. */}}
+{{- define "etcd-ts.override" -}}
+{{- $fields := first . }}
+{{- range $key, $value := last . }}
+  {{- $_ := set $fields $key $value }}
+  {{- if kindIs "invalid" $value }}
+    {{- $_ := unset $fields $key }}
+  {{- end }}
+{{- end }}
+{{- toJson $fields }}
+{{- end }}
+
+{{- define "etcd-ts.image" -}}
+{{- $image := .Values.image }}
+{{- required "image.repository is required: build packaging/Dockerfile and push it to your registry" $image.repository }}
+{{- if $image.digest }}@{{ $image.digest }}
+{{- else if eq (toString (dig "tag" "" $image)) "" }}:{{ .Chart.AppVersion }}-nonroot
+{{- else }}:{{ include "etcd-ts.text" $image.tag }}
+{{- end }}
+{{- end }}
+
+{{- define "etcd-ts.minReadySeconds" -}}
+{{ dig "minReadySeconds" 35 .Values.voters | int }}
 {{- end }}
 
 {{/* The rules that values.schema.json cannot express. */}}
@@ -50,5 +96,26 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{- end }}
 {{- if and (hasPrefix "file:" .Values.backup.url) (not .Values.backup.claimName) }}
   {{- fail "a file: backup.url requires backup.claimName" }}
+{{- end }}
+{{- if and (kindIs "float64" .Values.image.tag) (contains "." (toJson .Values.image.tag)) }}
+  {{- fail (printf "put image.tag in quotes: YAML reads it as the number %v, and drops trailing zeros" .Values.image.tag) }}
+{{- end }}
+{{- range list "name" "instance" "component" }}
+  {{- if hasKey ($.Values.podLabels | default dict) (print "app.kubernetes.io/" .) }}
+    {{- fail (printf "podLabels cannot set app.kubernetes.io/%s, by which the chart selects its pods" .) }}
+  {{- end }}
+{{- end }}
+{{- $restore := .Values.restore | default dict }}
+{{- if $restore.enabled }}
+  {{- $url := $restore.url | default .Values.backup.url | required "restore.enabled requires restore.url or backup.url" }}
+  {{- if $initial }}
+    {{- fail "restore.enabled requires voters.initial=0, so that the other voters join the restored one" }}
+  {{- end }}
+  {{- if and (hasPrefix "file:" $url) (not .Values.backup.claimName) }}
+    {{- fail "a file: restore.url requires backup.claimName" }}
+  {{- end }}
+  {{- if and $restore.revision $restore.time }}
+    {{- fail "restore.revision and restore.time cannot be combined" }}
+  {{- end }}
 {{- end }}
 {{- end }}

@@ -20,3 +20,11 @@ data:
   INITIAL_CLUSTER: {{ join "," $initial | quote }}
   JOIN_ENDPOINTS: {{ join "," $endpoints | quote }}
   REPLACE_VOTERS: {{ join "," .Values.voters.replace | quote }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-scripts
+  labels: {{- include "etcd-ts.labels" . | nindent 4 }}
+data:
+  etcdctl: | {{- .Files.Get "scripts/etcdctl.sh" | trim | nindent 4 }}

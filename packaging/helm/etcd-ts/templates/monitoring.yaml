@@ -1,5 +1,8 @@
 {{- if .Values.monitoring.enabled }}
-{{- $job := printf "{job=\"%s/%s\"}" .Release.Namespace .Release.Name }}
+{{- /* etcd's dashboard and alerts select job=~".*etcd.*". */}}
+{{- $name := printf "%s/%s" .Release.Namespace .Release.Name }}
+{{- $name = .Values.monitoring.job | default (contains "etcd" $name | ternary $name (print $name "/etcd")) }}
+{{- $job := printf "{job=~\"%s(/replicas)?\"}" $name }}
 {{- $labels := merge (include "etcd-ts.labels" . | fromYaml) .Values.monitoring.labels }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -13,7 +16,16 @@ spec:
     - port: metrics
       relabelings:
         - targetLabel: job
-          replacement: {{ .Release.Namespace }}/{{ .Release.Name }}
+          replacement: {{ quote $name }}
+        # etcd's alerts take all targets of a job for voters, and group them by every label but instance.
+        - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
+          regex: replica
+          targetLabel: job
+          replacement: {{ print $name "/replicas" | quote }}
+        - sourceLabels: [__meta_kubernetes_pod_name]
+          targetLabel: instance
+        - action: labeldrop
+          regex: pod
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

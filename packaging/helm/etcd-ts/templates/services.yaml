@@ -27,5 +27,7 @@ spec:
   ports:
     - name: client
       port: {{ $.Values.ports.client }}
+      # By name, so that it reaches all pods while ports.client changes.
+      targetPort: client
 {{- end }}
 {{- end }}

@@ -1,0 +1,94 @@
+{{/* The fields that the member's container shares with the one that restores it. */}}
+{{- define "etcd-ts.container" -}}
+{{- $role := .role }}
+{{- $group := .group }}
+{{- $host := .host }}
+{{- $backup := .backup }}
+{{- $secrets := .secrets }}
+{{- $ := .root }}
+{{- $values := $.Values -}}
+image: {{ include "etcd-ts.image" $ | quote }}
+imagePullPolicy: {{ $values.image.pullPolicy }}
+envFrom:
+  - configMapRef:
+      name: {{ $.Release.Name }}-membership
+  {{- with $backup.envSecret }}
+  - secretRef:
+      name: {{ quote . }}
+  {{- end }}
+  {{- range $values.extraEnvFrom }}
+  - {{ toJson . }}
+  {{- end }}
+env:
+  - name: POD_NAME
+    valueFrom:
+      fieldRef:
+        fieldPath: metadata.name
+  - name: ROLE
+    value: {{ $role }}
+  - name: NAMESPACE
+    value: {{ quote $.Release.Namespace }}
+  - name: CLIENT_URL
+    value: {{ include "etcd-ts.clientUrl" (list $ $host) }}
+  - name: METRICS_PORT
+    value: {{ int $values.ports.metrics | quote }}
+  {{- $heap := dict "name" "NODE_OPTIONS" "value" (printf "--max-old-space-size=%d" (div $group.memoryMiB 2)) }}
+  {{- range $variable := $values.extraEnv }}
+  {{- $variable = merge (pick . "value" | include "etcd-ts.strings" | fromJson) (omit . "value") }}
+  {{- if ne .name "NODE_OPTIONS" }}
+  - {{ toJson $variable }}
+  {{- else if hasKey . "value" }}
+    {{- $_ := set $heap "value" (printf "%s %s" $heap.value $variable.value) }}
+  {{- else }}
+    {{- $heap = $variable }}
+  {{- end }}
+  {{- end }}
+  - {{ toJson $heap }}
+  {{- if $values.tls.serverSecret }}
+  {{- range $name, $file := dict "CACERT" "ca.crt" "CERT" "tls.crt" "KEY" "tls.key" }}
+  - name: ETCD_JOIN_{{ $name }}
+    value: /etc/etcd/server-tls/{{ $file }}
+  {{- end }}
+  {{- end }}
+  {{- if $values.auth.joinSecret }}
+  {{- range $name, $key := dict "USER" "username" "PASSWORD" "password" }}
+  - name: ETCD_JOIN_{{ $name }}
+    valueFrom:
+      secretKeyRef:
+        name: {{ quote $values.auth.joinSecret }}
+        key: {{ $key }}
+  {{- end }}
+  {{- end }}
+# No CPU limit: throttling delays heartbeats.
+resources:
+  requests:
+    cpu: {{ quote $group.cpu }}
+    memory: {{ int $group.memoryMiB }}Mi
+  limits:
+    memory: {{ int $group.memoryMiB }}Mi
+{{- $defaults := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
+securityContext: {{ include "etcd-ts.override" (list $defaults $values.securityContext) }}
+volumeMounts:
+  - name: data
+    mountPath: /var/lib/etcd
+  - name: tmp
+    mountPath: /tmp
+  # This directory precedes the image's etcdctl on the PATH.
+  - name: scripts
+    mountPath: /usr/local/sbin
+    readOnly: true
+  {{- range $values.extraVolumeMounts }}
+  - {{ toJson . }}
+  {{- end }}
+  {{- range $name, $secret := $secrets }}
+  {{- if $secret }}
+  - name: {{ $name }}
+    mountPath: /etc/etcd/{{ $name }}
+    readOnly: true
+  {{- end }}
+  {{- end }}
+  {{- if $backup.claimName }}
+  - name: backup
+    mountPath: /backup
+  {{- end }}
+{{- end }}

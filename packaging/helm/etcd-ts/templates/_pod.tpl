@@ -1,0 +1,176 @@
+{{/* The pod template. Takes a list of the root context, the role and the values of its group. */}}
+{{- define "etcd-ts.pod" -}}
+{{- $role := index . 1 }}
+{{- $group := index . 2 }}
+{{- $ := first . }}
+{{- $values := $.Values }}
+{{- $host := printf "$(POD_NAME).%s" (include "etcd-ts.domain" $) }}
+{{- $restore := eq $role "voter" | ternary ($values.restore | default dict) dict }}
+{{- $backup := and (eq $role "voter") (not (empty (or $values.backup.url $restore.enabled))) | ternary $values.backup dict }}
+{{- $secrets := dict "server-tls" $values.tls.serverSecret "peer-tls" $values.tls.peerSecret "backup-key" $backup.keySecret }}
+{{- $selector := printf "%s\napp.kubernetes.io/component: %s" (include "etcd-ts.selector" $) $role }}
+{{- $member := dict "root" $ "role" $role "group" $group "host" $host "backup" $backup "secrets" $secrets -}}
+metadata:
+  labels: {{ include "etcd-ts.strings" (merge (fromYaml $selector) ($values.podLabels | default dict)) }}
+  annotations: {{ include "etcd-ts.strings" $values.podAnnotations }}
+spec:
+  # A Service named etcd would add ETCD_ variables.
+  enableServiceLinks: false
+  automountServiceAccountToken: false
+  serviceAccountName: {{ quote $values.serviceAccountName }}
+  priorityClassName: {{ quote $values.priorityClassName }}
+  terminationGracePeriodSeconds: 60
+  {{- with $values.image.pullSecrets }}
+  imagePullSecrets:
+    {{- range . }}
+    - name: {{ quote . }}
+    {{- end }}
+  {{- end }}
+  {{- $defaults := dict "runAsNonRoot" true "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000 "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+  securityContext: {{ include "etcd-ts.override" (list $defaults $values.podSecurityContext) }}
+  nodeSelector: {{ toJson $group.nodeSelector }}
+  tolerations: {{ toJson $group.tolerations }}
+  affinity:
+    podAntiAffinity:
+      {{- if eq $group.antiAffinity "required" }}
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels: {{- $selector | nindent 14 }}
+      {{- end }}
+      preferredDuringSchedulingIgnoredDuringExecution:
+        {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+        - weight: 100
+          podAffinityTerm:
+            topologyKey: {{ . }}
+            labelSelector:
+              matchLabels: {{- $selector | nindent 16 }}
+        {{- end }}
+  {{- if $restore.enabled }}
+  initContainers:
+    - name: restore
+      {{- include "etcd-ts.container" $member | nindent 6 }}
+      command:
+        - /bin/sh
+        - -euc
+        - | {{- $.Files.Get "scripts/restore.sh" | trim | nindent 10 }}
+        - restore
+      args:
+        - {{ $restore.url | default $backup.url | quote }}
+        - --data-dir=/var/lib/etcd/data
+        - --name=$(POD_NAME)
+        - --initial-cluster=$(POD_NAME)={{ include "etcd-ts.peerUrl" (list $ $host) }}
+        - --initial-advertise-peer-urls={{ include "etcd-ts.peerUrl" (list $ $host) }}
+        {{- range $name, $value := pick $restore "revision" "time" "timeline" }}
+        {{- if $value }}
+        - {{ printf "--%s=%s" $name (include "etcd-ts.text" $value) | quote }}
+        {{- end }}
+        {{- end }}
+        {{- with dig "bumpRevision" 1000000000 $restore | int64 }}
+        - --bump-revision={{ . }}
+        - --mark-compacted
+        {{- end }}
+        {{- if $backup.keySecret }}
+        - --backup-key-file=/etc/etcd/backup-key/key
+        {{- end }}
+  {{- end }}
+  containers:
+    - name: etcd
+      {{- include "etcd-ts.container" $member | nindent 6 }}
+      command:
+        - /bin/sh
+        - -euc
+        - | {{- $.Files.Get "scripts/start.sh" | trim | nindent 10 }}
+        - start
+      args:
+        - --name=$(POD_NAME)
+        - --data-dir=/var/lib/etcd/data
+        - --listen-client-urls={{ include "etcd-ts.clientUrl" (list $ "0.0.0.0") }}
+        - --advertise-client-urls={{ include "etcd-ts.clientUrl" (list $ $host) }}
+        - --listen-peer-urls={{ include "etcd-ts.peerUrl" (list $ "0.0.0.0") }}
+        - --initial-advertise-peer-urls={{ include "etcd-ts.peerUrl" (list $ $host) }}
+        - --listen-metrics-urls=http://0.0.0.0:{{ $values.ports.metrics }}
+        - --max-learners={{ int $values.maxLearners }}
+        - --quota-backend-bytes={{ mul $values.quotaMiB 1048576 }}
+        {{- if eq $role "replica" }}
+        - --read-replica
+        {{- end }}
+        {{- with $values.autoCompactionRetention }}
+        - {{ printf "--auto-compaction-retention=%s" . | quote }}
+        {{- end }}
+        {{- with $values.autoDefragRatio }}
+        - --auto-defrag-ratio={{ . }}
+        {{- end }}
+        {{- if $values.tls.serverSecret }}
+        - --cert-file=/etc/etcd/server-tls/tls.crt
+        - --key-file=/etc/etcd/server-tls/tls.key
+        - --trusted-ca-file=/etc/etcd/server-tls/ca.crt
+        - --client-cert-auth
+        {{- end }}
+        {{- if $values.tls.peerSecret }}
+        - --peer-cert-file=/etc/etcd/peer-tls/tls.crt
+        - --peer-key-file=/etc/etcd/peer-tls/tls.key
+        - --peer-trusted-ca-file=/etc/etcd/peer-tls/ca.crt
+        - --peer-client-cert-auth
+        # A new pod's address is not yet in DNS, so check the certificate's name instead.
+        - --peer-skip-client-san-verification
+        - --peer-cert-allowed-hostname={{ $host }}
+        {{- end }}
+        {{- with $backup.url }}
+        - {{ printf "--backup-url=%s" . | quote }}
+        {{- end }}
+        {{- if and $backup.url $backup.keySecret }}
+        - --backup-key-file=/etc/etcd/backup-key/key
+        {{- end }}
+        {{- range $values.extraArgs }}
+        - {{ quote . }}
+        {{- end }}
+      ports:
+        {{- range $name, $port := $values.ports }}
+        - name: {{ $name }}
+          containerPort: {{ $port }}
+        {{- end }}
+      # Allows 15 minutes for joining or loading the database.
+      startupProbe:
+        httpGet: {path: /livez, port: metrics}
+        periodSeconds: 3
+        timeoutSeconds: 3
+        failureThreshold: 300
+      # Does not depend on a quorum, which restarts cannot restore.
+      livenessProbe:
+        httpGet: {path: /livez, port: metrics}
+        periodSeconds: 10
+        timeoutSeconds: 10
+        failureThreshold: 6
+      readinessProbe:
+        httpGet: {path: /readyz, port: metrics}
+        {{- /* Older StatefulSet controllers ignore minReadySeconds under the Parallel policy. */}}
+        {{- if and (eq $role "voter") (gt (int $group.count) 1) (semverCompare "<1.34.0-0" $.Capabilities.KubeVersion.Version) }}
+        initialDelaySeconds: {{ include "etcd-ts.minReadySeconds" $ }}
+        {{- end }}
+        periodSeconds: 3
+        timeoutSeconds: 3
+        failureThreshold: 2
+  volumes:
+    - name: tmp
+      emptyDir: {}
+    - name: scripts
+      configMap:
+        name: {{ $.Release.Name }}-scripts
+        defaultMode: 0555
+    {{- range $values.extraVolumes }}
+    - {{ toJson . }}
+    {{- end }}
+    {{- range $name, $secret := $secrets }}
+    {{- if $secret }}
+    - name: {{ $name }}
+      secret:
+        secretName: {{ quote $secret }}
+    {{- end }}
+    {{- end }}
+    {{- with $backup.claimName }}
+    - name: backup
+      persistentVolumeClaim:
+        claimName: {{ quote . }}
+    {{- end }}
+{{- end }}

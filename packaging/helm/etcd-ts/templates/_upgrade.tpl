@@ -1,0 +1,118 @@
+{{/*
+Refuses an upgrade that would stop the running cluster. Takes a list of the root context and the
+checksum of the voters' new pod template. Without a cluster, as in `helm template`, lookup finds nothing.
+*/}}
+{{- define "etcd-ts.checkUpgrade" -}}
+{{- $checksum := last . }}
+{{- $ := first . }}
+{{- $live := dict }}
+{{- if and $.Release.IsUpgrade (ne (int $.Values.skipChecksForRevision) (int $.Release.Revision)) }}
+  {{- $live = lookup "apps/v1" "StatefulSet" $.Release.Namespace $.Release.Name }}
+{{- end }}
+{{- if $live }}
+  {{- $state := dict "root" $ "live" $live "ready" list "flags" dict }}
+  {{- $_ := set $state "restarts" (ne $checksum (dig "annotations" "checksum/pod-template" "" $live.metadata)) }}
+  {{- range $ordinal := until (int $live.spec.replicas) }}
+    {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $.Release.Name $ordinal) }}
+    {{- range dig "status" "conditions" list $pod }}
+      {{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) }}
+        {{- $_ := set $state "ready" (append $state.ready $ordinal) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- range $live.spec.template.spec.containers }}
+    {{- range eq .name "etcd" | ternary .args list }}
+      {{- $flag := splitn "=" 2 . }}
+      {{- if not (hasKey $state.flags $flag._0) }}
+        {{- $_ := set $state.flags $flag._0 $flag._1 }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- $checks := list "peerUrl" }}
+  {{- /* Without a ready voter there is no quorum to lose, and the upgrade may be the repair. */}}
+  {{- if $state.ready }}
+    {{- $checks = concat $checks (list "peerCa" "bootstrap" "scale" "restart") }}
+  {{- end }}
+  {{- range $checks }}
+    {{- with include (print "etcd-ts.check." .) $state | trim }}
+      {{- fail (printf "refusing to upgrade %s: %s To skip the checks for this upgrade only, set skipChecksForRevision=%d." $.Release.Name (regexReplaceAll "\\s+" . " ") (int $.Release.Revision)) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Each check prints the reason for a refusal, or nothing. */}}
+
+{{- define "etcd-ts.check.peerUrl" }}
+{{- $old := get .flags "--initial-advertise-peer-urls" }}
+{{- $new := include "etcd-ts.peerUrl" (list .root (printf "$(POD_NAME).%s" (include "etcd-ts.domain" .root))) }}
+{{- if ne $old $new }}
+  the peer URLs would change from {{ $old }} to {{ $new }}, but the members keep using the stored ones.
+  Keep tls.peerSecret, ports.peer and clusterDomain. To change them, install a second release and copy the
+  data with etcdctl migrate, or reinstall this one from a backup with restore.enabled.
+{{- end }}
+{{- end }}
+
+{{- define "etcd-ts.check.peerCa" }}
+{{- $ := .root }}
+{{- $new := $.Values.tls.peerSecret }}
+{{- range .live.spec.template.spec.volumes }}
+{{- if and (eq .name "peer-tls") (ne (dig "secret" "secretName" "" .) $new) }}
+  {{- $bundles := list }}
+  {{- range list .secret.secretName $new }}
+    {{- $pem := lookup "v1" "Secret" $.Release.Namespace . | dig "data" "ca.crt" "" | b64dec | nospace }}
+    {{- $bundles = append $bundles (regexFindAll "BEGINCERTIFICATE-+[^-]+" $pem -1) }}
+  {{- end }}
+  {{- $both := concat (first $bundles | uniq) (last $bundles | uniq) }}
+  {{- if eq (len $both) (len (uniq $both)) }}
+    the secrets {{ .secret.secretName }} and {{ $new }} have no CA in common, so restarted members could not reach the others.
+    Change tls.peerSecret in three upgrades: add the new CA to ca.crt, then replace tls.crt and tls.key, then drop the old CA.
+  {{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "etcd-ts.check.bootstrap" }}
+{{- $ := .root }}
+{{- $old := lookup "v1" "ConfigMap" $.Release.Namespace (print $.Release.Name "-membership") | dig "data" "INITIAL_VOTERS" "0" }}
+{{- if and $.Values.voters.initial (ne (int $old) (int $.Values.voters.initial)) }}
+  voters.initial would change from {{ $old }} to {{ $.Values.voters.initial }}, but the cluster has already been bootstrapped.
+  Set voters.initial=0, and scale with voters.count.
+{{- else if and ($.Values.restore | default dict).enabled (not (contains "/tmp/confirm-restore" (toJson .live.spec.template))) }}
+  the cluster is running, and a restore never overwrites data.
+  Install a second release with restore.enabled, or uninstall this one and delete its claims first.
+{{- end }}
+{{- end }}
+
+{{- define "etcd-ts.check.scale" }}
+{{- $ := .root }}
+{{- $count := int $.Values.voters.count }}
+{{- $old := int .live.spec.replicas }}
+{{- /* A removed member exits, so the pods that remain must be exactly the ready ones. */}}
+{{- if and (lt $count $old) (ne (toJson .ready) (toJson (until $count))) }}
+  voters.count would drop from {{ $old }} to {{ $count }}, but a voter without a pod still counts towards the quorum.
+  First run etcdctl member remove for each voter with an ordinal of {{ $count }} or more, one at a time, and wait until
+  only the others are ready. The ready ordinals are {{ join ", " .ready }}.
+{{- end }}
+{{- $replicas := lookup "apps/v1" "StatefulSet" $.Release.Namespace (print $.Release.Name "-replica") | dig "spec" "replicas" 0 }}
+{{- if and (ne (int (get .flags "--max-learners")) (int $.Values.maxLearners)) (or (gt $count $old) (gt (int $.Values.replicas.count) (int $replicas))) }}
+  members would join while they disagree on the learner limit. Change maxLearners first, and the count after that rollout.
+{{- end }}
+{{- end }}
+
+{{- define "etcd-ts.check.restart" }}
+{{- $ := .root }}
+{{- $count := int (min $.Values.voters.count .live.spec.replicas) }}
+{{- /* The controller deletes the highest ordinal first, whatever the state of the lower ones. */}}
+{{- $down := list }}
+{{- $ready := .ready }}
+{{- range until (int (sub $count 1)) }}
+  {{- if not (has . $ready) }}
+    {{- $down = append $down (printf "%s-%d" $.Release.Name .) }}
+  {{- end }}
+{{- end }}
+{{- if and .restarts $down (le (sub $count (add1 (len $down))) (div $count 2)) }}
+  it restarts the voters while {{ join " and " $down }} {{ if eq (len $down) 1 }}is{{ else }}are{{ end }} not ready, which would lose the quorum.
+  Repair or replace that voter first: an upgrade that changes only voters.replace restarts nothing.
+{{- end }}
+{{- end }}

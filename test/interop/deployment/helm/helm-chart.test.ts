@@ -1,0 +1,243 @@
+// What the Helm chart renders, checked by helm and promtool. helm-cluster.test.ts runs it.
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { parse, parseAllDocuments } from 'yaml';
+import { CHART, CHART_0_2_0, helm, skipWithoutHelm as skip } from './helm.js';
+import type { Manifest } from './running-pod.js';
+import { findCondaProgram } from '../../../harness/conda-programs.js';
+import { temporaryFolder } from '../../../harness/folders.js';
+import { ROOT } from '../../../harness/oracles.js';
+import { requireTool } from '../../../harness/required-tools.js';
+
+const PROMTOOL = findCondaProgram('promtool', 'prometheus');
+const withPromtool = { skip: skip || requireTool('promtool', PROMTOOL !== undefined) };
+const IMAGE = 'image.repository=etcd-ts';
+const RESTORE = 'restore.enabled=true,voters.initial=0';
+/** Only values that chart 0.2.0 has too. */
+const EVERYTHING = [
+  'tls.serverSecret=server,tls.peerSecret=peer,auth.joinSecret=account,autoCompactionRetention=1h',
+  'backup.url=file:///backup,backup.claimName=archive,backup.keySecret=archive-key',
+  'replicas.count=2,backup.envSecret=aws,image.pullSecrets={registry},voters.storageClass=fast',
+  'voters.nodeSelector.disk=ssd,voters.tolerations[0].operator=Exists,podAnnotations.team=storage',
+  'monitoring.enabled=true',
+];
+
+async function render(values: readonly string[], chart = CHART): Promise<Manifest[]> {
+  const text = await helm(['template', 'db', chart], [IMAGE, ...values]);
+  return parseAllDocuments(text).flatMap((document) => document.toJS() ?? []);
+}
+
+function specsOf(manifests: readonly Manifest[], kind: string): Manifest[] {
+  return manifests.filter((manifest) => manifest.kind === kind).map(({ spec }) => spec);
+}
+
+async function voters(...values: string[]): Promise<Manifest> {
+  return specsOf(await render(values), 'StatefulSet').at(-1);
+}
+
+test('the chart passes helm lint and rejects unsafe values', { skip }, async () => {
+  for (const values of [[], [...EVERYTHING, RESTORE]]) {
+    assert.match(
+      await helm(['lint', '--strict', CHART], [IMAGE, ...values]),
+      /0 chart\(s\) failed/,
+    );
+  }
+  for (const [value, stderr] of [
+    ['image.repository=', /image.repository is required/],
+    ['image.digest=sha256:abc', /digest/],
+    ['--set-json=image.tag=1.10', /put image.tag in quotes/],
+    ['voters.count=1', /voters.initial exceeds voters.count/],
+    ['voters.initial=1', /would bootstrap a second cluster/],
+    ['replicas.count=64', /maxLearners must exceed/],
+    ['backup.url=file:///backup', /requires backup.claimName/],
+    ['voters.replace={0,3}', /voters.replace has 3, .* 0 to 2/],
+    ['voters.count=1,voters.initial=1,voters.replace={0}', /needs other voters/],
+    ['ports.metrics=2379', /must differ/],
+    ['voters.memoryMiB=64', /memoryMiB/],
+    ['voters.cuont=5', /cuont/],
+    ['podLabels.app\\.kubernetes\\.io/name=x', /podLabels cannot set/],
+    [RESTORE, /requires restore.url or backup.url/],
+    ['restore.enabled=true,restore.url=s3://b', /requires voters.initial=0/],
+    [`${RESTORE},restore.url=file:///backup`, /requires backup.claimName/],
+    [`${RESTORE},restore.url=s3://b,restore.revision=5,restore.time=t`, /cannot be combined/],
+  ] as const) {
+    await assert.rejects(render([value]), { stderr });
+  }
+});
+
+test('scaling and replacing do not restart the running members', { skip }, async () => {
+  const templates = async (values: string) =>
+    specsOf(await render([values]), 'StatefulSet').map(({ template }) => template);
+  const before = await templates('replicas.count=1');
+  assert.equal(before.length, 2);
+  assert.deepEqual(
+    await templates('replicas.count=4,voters.count=5,voters.initial=0,voters.replace={1}'),
+    before,
+  );
+});
+
+test('a release of chart 0.2.0 keeps its immutable fields', { skip }, async () => {
+  const immutable = async (chart: string) =>
+    specsOf(await render(EVERYTHING, chart), 'StatefulSet').map(
+      ({ replicas: _replicas, template: _template, minReadySeconds: _seconds, ...rest }) => rest,
+    );
+  assert.deepEqual(await immutable(CHART), await immutable(CHART_0_2_0));
+});
+
+test('--reuse-values from chart 0.2.0 gets the defaults of the new values', { skip }, async (t) => {
+  const reused = temporaryFolder(t, 'chart');
+  cpSync(CHART, reused, { recursive: true });
+  writeFileSync(join(reused, 'values.yaml'), await helm(['show', 'values', CHART_0_2_0]));
+  for (const values of [EVERYTHING, [...EVERYTHING, RESTORE]]) {
+    assert.deepEqual(await render(values, reused), await render(values));
+  }
+});
+
+test('a rolling update outlasts a 30 s DNS cache on old Kubernetes too', { skip }, async () => {
+  const delays = async (version: string) => {
+    const { minReadySeconds, template } = await voters(`--kube-version=${version}`);
+    return [minReadySeconds, template.spec.containers[0].readinessProbe.initialDelaySeconds];
+  };
+  assert.deepEqual(await delays('1.34.3'), [35, undefined]);
+  assert.deepEqual(await delays('1.27.4-eks-1'), [35, 35]);
+});
+
+test('the image is named by its tag, a number or a digest', { skip }, async () => {
+  const { appVersion } = parse(readFileSync(join(CHART, 'Chart.yaml'), 'utf8'));
+  const digest = `sha256:${'5a'.repeat(32)}`;
+  for (const [value, image] of [
+    ['image.tag=', `etcd-ts:${appVersion}-nonroot`],
+    ['image.tag=0.2.0', 'etcd-ts:0.2.0'],
+    ['image.tag=20261226', 'etcd-ts:20261226'],
+    ['--set-json=image.tag=20261226', 'etcd-ts:20261226'],
+    [`image.tag=1,image.digest=${digest}`, `etcd-ts@${digest}`],
+  ]) {
+    assert.equal((await voters(value)).template.spec.containers[0].image, image);
+  }
+});
+
+test('labels, variables and security contexts extend the defaults', { skip }, async () => {
+  const { metadata, spec } = (
+    await voters(
+      'podLabels.tier=1,podAnnotations.scrape=true,extraEnv[0].name=PORT,extraEnv[0].value=80',
+      'extraEnvFrom[0].secretRef.name=more,securityContext.readOnlyRootFilesystem=false',
+      'podSecurityContext.runAsUser=null,podSecurityContext.runAsGroup=null',
+      'podSecurityContext.fsGroup=0',
+    )
+  ).template;
+  const [{ env, envFrom, securityContext }] = spec.containers;
+  assert.deepEqual([metadata.labels.tier, metadata.annotations.scrape], ['1', 'true']);
+  assert.equal(env.find(({ name }) => name === 'PORT').value, '80');
+  assert.deepEqual(envFrom.at(-1), { secretRef: { name: 'more' } });
+  assert.deepEqual(securityContext, {
+    allowPrivilegeEscalation: false,
+    readOnlyRootFilesystem: false,
+    capabilities: { drop: ['ALL'] },
+  });
+  assert.deepEqual(spec.securityContext, {
+    runAsNonRoot: true,
+    fsGroup: 0,
+    fsGroupChangePolicy: 'OnRootMismatch',
+    seccompProfile: { type: 'RuntimeDefault' },
+  });
+});
+
+test('a restore from another archive does not back up to it', { skip }, async () => {
+  const { initContainers, containers } = (
+    await voters(
+      `${RESTORE},restore.url=s3://production,backup.keySecret=key,backup.envSecret=aws`,
+      '--set-json=restore.revision=1234567890,restore.timeline=2,restore.bumpRevision=0',
+    )
+  ).template.spec;
+  const [{ args, envFrom }] = initContainers;
+  assert.equal(args[0], 's3://production');
+  assert.deepEqual(args.slice(5), [
+    '--revision=1234567890',
+    '--timeline=2',
+    '--backup-key-file=/etc/etcd/backup-key/key',
+  ]);
+  assert.deepEqual(envFrom.at(-1), { secretRef: { name: 'aws' } });
+  assert.doesNotMatch(containers[0].args.join(' '), /--backup/);
+});
+
+test('the alert rules are valid and use documented metrics', withPromtool, async (t) => {
+  const rules = JSON.stringify(specsOf(await render(EVERYTHING), 'PrometheusRule')[0]);
+  const documented = readFileSync(join(ROOT, 'docs', 'METRICS.md'), 'utf8');
+  for (const name of rules.match(/etcd_\w+/g) ?? assert.fail()) {
+    assert.ok(documented.includes(`\`${name.replace(/_bucket$/, '')}\``), name);
+  }
+  const path = join(temporaryFolder(t, 'rules'), 'rules.yaml');
+  writeFileSync(path, rules);
+  assert.match(execFileSync(PROMTOOL, ['check', 'rules', path]).toString(), /7 rules found/);
+});
+
+test(
+  "etcd's dashboard and alerts find the members and count the voters",
+  withPromtool,
+  async (t) => {
+    const folder = temporaryFolder(t, 'targets');
+    const promtool = (args: readonly string[], file: object, ...more: string[]): string => {
+      writeFileSync(join(folder, 'file.yaml'), JSON.stringify(file));
+      return execFileSync(PROMTOOL, [...args, 'file.yaml', ...more], { cwd: folder }).toString();
+    };
+    const manifests = await render(EVERYTHING);
+    const discovery = ['check', 'service-discovery', '--timeout=6s'];
+    const scrape = scrapeConfigOf(specsOf(manifests, 'PodMonitor')[0]);
+    const targets = JSON.parse(promtool(discovery, { scrape_configs: [scrape] }, scrape.job_name));
+    assert.equal(targets.length, 5);
+
+    // Pod db-0 is down from the first minute on, and db-1 from the second.
+    const series = targets.flatMap(({ labels, discoveredLabels }) => {
+      const pod = discoveredLabels.__meta_kubernetes_pod_name;
+      const pairs = Object.entries(labels).filter(([name]) => !name.startsWith('__'));
+      const selector = `{${pairs.map(([name, value]) => `${name}="${value}"`)}}`;
+      return [
+        { series: `up${selector}`, values: { 'db-0': '1 0 0', 'db-1': '1 1 0' }[pod] ?? '1 1 1' },
+        {
+          series: `etcd_server_is_learner${selector}`,
+          values: pod.includes('replica') ? '1' : '0',
+        },
+      ];
+    });
+    // The condition of etcdInsufficientMembers in etcd's contrib/mixin, with its default settings.
+    const up = 'up{job=~".*etcd.*"}';
+    const noQuorum = `sum without (instance) (${up} == bool 1) < (count without (instance) (${up}) + 1) / 2`;
+    const [voterDown] = specsOf(manifests, 'PrometheusRule')[0].groups[0].rules;
+    const counts = [
+      [up, '0m', 5],
+      [voterDown.expr, '0m', 0],
+      [noQuorum, '1m', 0],
+      [noQuorum, '2m', 1],
+    ].map(([expr, time, value]) => ({
+      expr: `count(${expr}) or vector(0)`,
+      eval_time: time,
+      exp_samples: [{ labels: '{}', value }],
+    }));
+    const tests = [{ interval: '1m', input_series: series, promql_expr_test: counts }];
+    assert.match(promtool(['test', 'rules'], { tests }), /SUCCESS/);
+  },
+);
+
+/** What the Prometheus Operator makes of a PodMonitor, with static targets. */
+function scrapeConfigOf({ podMetricsEndpoints: [{ relabelings }] }: Manifest): Manifest {
+  return {
+    job_name: 'default/db',
+    static_configs: ['db-0', 'db-1', 'db-2', 'db-replica-0', 'db-replica-1'].map((pod, i) => ({
+      targets: [`127.0.0.${i + 1}:2381`],
+      labels: {
+        ...{ namespace: 'default', container: 'etcd', endpoint: 'metrics', pod },
+        __meta_kubernetes_pod_name: pod,
+        __meta_kubernetes_pod_label_app_kubernetes_io_component: i < 3 ? 'voter' : 'replica',
+      },
+    })),
+    relabel_configs: relabelings.map(({ sourceLabels, targetLabel, ...rest }) => ({
+      source_labels: sourceLabels,
+      target_label: targetLabel,
+      ...rest,
+    })),
+  };
+}

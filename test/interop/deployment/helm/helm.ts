@@ -1,0 +1,22 @@
+// Runs helm without the developer's kubeconfig.
+
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { findCondaProgram } from '../../../harness/conda-programs.js';
+import { ROOT } from '../../../harness/oracles.js';
+import { requireTool } from '../../../harness/required-tools.js';
+
+export const CHART = join(ROOT, 'packaging/helm/etcd-ts');
+export const CHART_0_2_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.2.0.tgz');
+
+const HELM = findCondaProgram('helm', 'kubernetes-helm=4.2.0');
+
+export const skipWithoutHelm = requireTool('helm', HELM !== undefined);
+
+/** Each of `values` is the argument of a --set, or a flag of its own. Rejects with `stderr`. */
+export async function helm(args: readonly string[], values: readonly string[] = []) {
+  const flags = values.map((value) => (value.startsWith('--') ? value : `--set=${value}`));
+  const env = { HOME: '/nonexistent' };
+  return (await promisify(execFile)(HELM ?? '', [...args, ...flags], { env })).stdout;
+}
