@@ -19,12 +19,23 @@ function skipLine(name, reason) {
   return `not ok: ${name} was skipped, which CI does not allow: ${reason}\n`;
 }
 
+function* coverageLines({ files, totals }) {
+  const row = (name, { coveredLinePercent, coveredBranchPercent, coveredFunctionPercent }) => {
+    const percents = [coveredLinePercent, coveredBranchPercent, coveredFunctionPercent];
+    return `${percents.map((percent) => percent.toFixed(0).padStart(9)).join('')}  ${name}\n`;
+  };
+  yield '  lines % branches functions\n';
+  for (const file of files) yield row(relative('.', file.path), file);
+  yield row('all files', totals);
+}
+
 export default async function* summary(source) {
   let passed = 0;
   let failed = 0;
   let skipped = 0;
   const stderrOf = new Map();
   for await (const event of source) {
+    if (event.type === 'test:coverage') yield* coverageLines(event.data.summary);
     if (event.type === 'test:stderr') {
       const file = resolve(event.data.file);
       stderrOf.set(
