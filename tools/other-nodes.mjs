@@ -17,12 +17,11 @@ const PROGRAM_TESTS = [
 
 /**
  * The scenarios and most slow unit tests compute on virtual time and use no API of Node. To save
- * time, the newest version runs only those of the host.
+ * time, only the host's slow tests run here, and the newest version omits the scenarios.
  */
 function longTestsOn(version) {
-  const all = [...scenarioTests(), ...slowUnitTests()];
-  const isOfHost = (file) => file.startsWith(join('dist', 'src', 'host'));
-  return version === VERSIONS.at(-1) ? all.filter(isOfHost) : all;
+  const ofHost = slowUnitTests().filter((file) => file.startsWith(join('dist', 'src', 'host')));
+  return version === VERSIONS.at(-1) ? ofHost : [...scenarioTests(), ...ofHost];
 }
 
 /** One file after the other: all versions run at the same time. */

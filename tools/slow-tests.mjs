@@ -46,6 +46,15 @@ const SLOW_TESTS = new Set([
   'test/scenarios/proxy-watch',
   'test/scenarios/raft-safety',
   'test/scenarios/stm',
+  'test/simulation/backup-disasters',
+  'test/simulation/cluster',
+  'test/simulation/half-alive',
+  'test/simulation/leases',
+  'test/simulation/migration-continuity',
+  'test/simulation/one-member',
+  'test/simulation/proxy-watches',
+  'test/simulation/recipes',
+  'test/simulation/seed-blocks',
 ]);
 
 /** @param {string} file A built test file, relative to the checkout. */

@@ -56,7 +56,11 @@ export function scenarioTests() {
   return [together('test/scenarios')];
 }
 
-/** The unit and scenario tests that the two functions above leave out. */
+export function featureSimulations() {
+  return [together('test/simulation')];
+}
+
+/** The unit and scenario tests that the functions above leave out. */
 export function slowUnitTests() {
   return testFiles('src', 'test/scenarios').filter(isSlow);
 }

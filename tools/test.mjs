@@ -27,6 +27,7 @@ import { installMissing } from './install.mjs';
 import { binOf, HAS_PACKAGES, installNodes, RELEASE_VERSION } from './nodes.mjs';
 import { isQuick, isSlow } from './slow-tests.mjs';
 import {
+  featureSimulations,
   ROOT,
   runSuite,
   scenarioTests,
@@ -105,7 +106,11 @@ function quickSuites() {
       program('types', TSC, '-p', '.'),
       program('types of the console', TSC, '-p', join('src', 'console')),
       tests('unit', [...unitTests(), ...testFiles('tools'), ...top]),
-      tests('contract and scenarios', [...testFiles('test/contract'), ...scenarioTests()]),
+      tests('contract, scenarios and simulated features', [
+        ...featureSimulations(),
+        ...scenarioTests(),
+        ...testFiles('test/contract'),
+      ]),
       tests('fuzz, briefly', testFiles('test/fuzz/layers'), { env: { FUZZ_INPUTS } }),
       seeds({ count: 40, from: 1, seconds: 10 }),
     ],
@@ -117,6 +122,9 @@ function quickSuites() {
 const SLOW_SEEDS =
   process.env.CI === 'true' ? { count: 66, seconds: 3600 } : { count: 900, seconds: 300 };
 
+/** With fixed seeds, CI repeats the same inputs on every run. Other runs draw 200,000 new ones. */
+const SLOW_FUZZ = process.env.CI === 'true' ? { FUZZ_INPUTS: '50000' } : {};
+
 function slowSuites() {
   const mutants = join('dist', 'tools', 'mutants', 'main.js');
   const fuzz = testFiles('test/fuzz').filter((file) => file !== FUZZ_OF_SERVER);
@@ -127,8 +135,8 @@ function slowSuites() {
       onReleaseNode(seeds({ from: 1001, ...SLOW_SEEDS })),
       onReleaseNode(tests('sweep', testFiles('test/sweep'), { figures: true })),
       tests('unit and scenarios, slow', slowUnitTests()),
-      onReleaseNode(tests('fuzz', fuzz)),
-      onReleaseNode(tests('simulation of broken members', testFiles('test/simulation'))),
+      onReleaseNode(tests('fuzz', fuzz, { env: SLOW_FUZZ })),
+      onReleaseNode(tests('simulation tests, slow', testFiles('test/simulation').filter(isSlow))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
       onReleaseNode(program('mutants', '--single-threaded-gc', mutants, '--known')),
     ],

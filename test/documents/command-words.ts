@@ -68,6 +68,11 @@ function npm([verb = '', ...rest]: readonly string[]): string | undefined {
   const script: string | undefined = scripts[name];
   if (script === undefined) return `there is no script ${name}`;
   if (SERVERS.has(name)) return server(args.slice(1));
+  if (name === 'bench') {
+    const [suite = 'main', ...flags] = args[1]?.startsWith('-') ? ['main', ...args] : args.slice(1);
+    const path = suite.startsWith('micro/') ? suite : `suites/${suite === 'NAME' ? 'main' : suite}`;
+    return program([`dist/bench/${path}.js`, ...flags]);
+  }
   const last = script.split(' && ').at(-1)?.split(' ') ?? [];
   return last[0] === 'node' ? program([...last.slice(1), ...args]) : undefined;
 }

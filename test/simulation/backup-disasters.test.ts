@@ -4,19 +4,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readHistories } from '../../src/restore/archive-reader.js';
 import { verifyArchive } from '../../src/restore/verify.js';
-import { simulateDisasters } from '../../src/sim/suites/disaster-simulation.js';
 import { metric, scenario } from './backup-scenario.js';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const SHORT = { snapshotIntervalMs: 5000, retentionMs: 20_000 };
-
-test('restores and retention are right under operator and environment faults', async () => {
-  const first = Number(process.env.SEED ?? 1);
-  for (let seed = first; seed < first + 8; seed++) {
-    assert.equal((await simulateDisasters({ seed })).failure, undefined, `seed ${seed}`);
-  }
-});
 
 const namesOf = (cluster, part = '') =>
   [...cluster.bucket.objects.keys()].filter((name) => name.includes(part));

@@ -1,17 +1,8 @@
 // Continuous backup on a simulated cluster: failover, timelines, retention and damaged archives.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { simulateBackup } from '../../src/sim/suites/backup-simulation.js';
 
 import { metric, scenario } from './backup-scenario.js';
-
-test('restores equal the recorded state under leader and target faults', async () => {
-  const first = Number(process.env.SEED ?? 1);
-  for (let seed = first; seed < first + 2; seed++) {
-    assert.equal((await simulateBackup({ seed })).failure, undefined, `seed ${seed}`);
-  }
-});
 
 scenario(
   'a new leader closes the gap, and a late upload of the old one is harmless',

@@ -1,7 +1,6 @@
-// --join and --join-replace on virtual time: a block of seeds, and each case that must be refused.
+// --join and --join-replace on virtual time: each case that must be refused.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import type { Client } from '../../src/client/client.js';
 import {
   type ClientCluster,
@@ -9,10 +8,8 @@ import {
   ROOT_ACCOUNT,
 } from '../../src/sim/client-cluster.js';
 import { peerUrlsOf } from '../../src/sim/cluster-profile.js';
-import { simulateScaling } from '../../src/sim/suites/scaling-simulation.js';
 import { scenario } from './client-scenario.js';
 
-const SEEDS = 25;
 const REPLICA = { readReplica: { lagMsMax: 5000, batchIntervalMs: 5 } };
 
 /** Returns 'serving', or the message with which the member exits. */
@@ -33,15 +30,6 @@ async function roles(client: Client): Promise<string> {
     .sort()
     .join(' ');
 }
-
-test('joins and read replicas pass the checkers under faults', async () => {
-  const first = Number(process.env.SEED ?? 1);
-  for (let seed = first; seed < first + SEEDS; seed++) {
-    const { failure, operations } = await simulateScaling({ seed });
-    assert.equal(failure, undefined, `${failure}: npm run sim -- --scaling --seed ${seed} --trace`);
-    assert.ok(operations > 0);
-  }
-});
 
 scenario('four members join at once through one learner slot', 1, async (cluster, client) => {
   const members = ['a', 'b', 'c', 'd'].map((name) => cluster.join(name));

@@ -5,7 +5,6 @@ import { test } from 'node:test';
 import { Code } from '../../src/base/errors.js';
 import { type Client, put } from '../../src/client/client.js';
 import { ClientCluster, ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
-import { simulateTenants } from '../../src/sim/suites/tenant-simulation.js';
 import { proxyClient, scenario, times } from './client-scenario.js';
 
 const EXHAUSTED = { code: Code.resourceExhausted };
@@ -46,13 +45,6 @@ async function openWatch(client: Client, key: string) {
   assert.equal((await stream.next()).value?.canceled, false);
   return async () => String(Buffer.from((await stream.next()).value?.events[0].kv?.value ?? []));
 }
-
-test('seeds of the tenant simulation pass and repeat', async () => {
-  const results = [];
-  for (const seed of [3, 1, 3]) results.push(await simulateTenants({ seed }));
-  for (const { seed, failure } of results) assert.equal(failure, undefined, `seed ${seed}`);
-  assert.equal(results.at(-1)?.traceHash, results[0].traceHash);
-});
 
 scenario(
   'concurrent writes through one member fill the quota exactly',

@@ -28,6 +28,7 @@ function worldWithTails() {
         resume: () => {
           while (pages.length > 0 && write([pages.shift()]));
         },
+        reclaim: () => {},
         cancel: () => {
           tail.isCancelled = true;
         },

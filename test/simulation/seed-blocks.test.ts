@@ -1,0 +1,37 @@
+// Blocks of seeds of the backup, disaster, scaling and tenant simulations. SEED sets the first one.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { simulateBackup } from '../../src/sim/suites/backup-simulation.js';
+import { simulateDisasters } from '../../src/sim/suites/disaster-simulation.js';
+import { simulateScaling } from '../../src/sim/suites/scaling-simulation.js';
+import { simulateTenants } from '../../src/sim/suites/tenant-simulation.js';
+
+const first = Number(process.env.SEED ?? 1);
+
+test('restores equal the recorded state under leader and target faults', async () => {
+  for (let seed = first; seed < first + 2; seed++) {
+    assert.equal((await simulateBackup({ seed })).failure, undefined, `seed ${seed}`);
+  }
+});
+
+test('restores and retention are right under operator and environment faults', async () => {
+  for (let seed = first; seed < first + 8; seed++) {
+    assert.equal((await simulateDisasters({ seed })).failure, undefined, `seed ${seed}`);
+  }
+});
+
+test('joins and read replicas pass the checkers under faults', async () => {
+  for (let seed = first; seed < first + 25; seed++) {
+    const { failure, operations } = await simulateScaling({ seed });
+    assert.equal(failure, undefined, `${failure}: npm run sim -- --scaling --seed ${seed} --trace`);
+    assert.ok(operations > 0);
+  }
+});
+
+test('seeds of the tenant simulation pass and repeat', async () => {
+  const results = [];
+  for (const seed of [3, 1, 3]) results.push(await simulateTenants({ seed }));
+  for (const { seed, failure } of results) assert.equal(failure, undefined, `seed ${seed}`);
+  assert.equal(results.at(-1)?.traceHash, results[0].traceHash);
+});
