@@ -1,7 +1,6 @@
 // Continuous backup in disasters: wrong clocks, drills, lost disks, damaged objects and wrong keys.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { readHistories } from '../../src/restore/archive-reader.js';
 import { verifyArchive } from '../../src/restore/verify.js';
 import { metric, scenario } from './backup-scenario.js';
