@@ -15,7 +15,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(u\d may(,| not,) and|entry \d+ changes keys, and u\d may not)/,
-    seed: 1,
   },
   {
     name: 'a write has the rights of the moment in which it came',
@@ -30,7 +29,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^entry \d+ changes keys, and revision \d+ of the users/,
-    seed: 3,
   },
   {
     name: 'a token outlives its password',
@@ -44,7 +42,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^u\d may not, and does/,
-    seed: 8,
   },
   {
     name: 'a login with a password that was changed meanwhile',
@@ -58,7 +55,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^u\d logs in at entry/,
-    seed: 49,
   },
   {
     name: 'a defragmentation loses what came meanwhile',
@@ -73,7 +69,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 4: a database of entry \d+ is defragmented/,
-    seed: 15,
   },
   {
     name: 'a defragmented database takes its place before it is durable',
@@ -87,7 +82,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 4: a defragmented database/,
-    seed: 2,
   },
   {
     name: 'an alarm closes the member that has raised it',
@@ -101,7 +95,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(entry \d+ changes keys, and there is no space|the alarms behind|the users or alarms)/,
-    seed: 11,
   },
   {
     name: 'a start forgets an alarm',
@@ -115,6 +108,5 @@ export const ACCESS_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(entry \d+ changes keys, and there is no space|the alarms behind|the users or alarms)/,
-    seed: 65,
   },
 ];

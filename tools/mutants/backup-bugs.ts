@@ -20,7 +20,6 @@ export const BACKUP_BUGS: readonly Bug[] = [
       },
     ],
     says: /^retention removed a needed point/,
-    seed: 2,
   },
   {
     name: 'backup: the timeline with the highest number is the current one',
@@ -34,7 +33,6 @@ export const BACKUP_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(the restore of the latest state gave|a restore passed over)/,
-    seed: 1,
   },
   {
     name: 'backup: a hole stays open',
@@ -48,6 +46,5 @@ export const BACKUP_BUGS: readonly Bug[] = [
       },
     ],
     says: /^the latest state is lost/,
-    seed: 32,
   },
 ];

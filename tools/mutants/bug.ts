@@ -31,6 +31,4 @@ export interface Bug {
    * count as caught.
    */
   readonly says: RegExp;
-  /** A seed that finds it, for a quick look. */
-  readonly seed: number;
 }

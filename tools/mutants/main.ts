@@ -3,10 +3,15 @@
 // unrelated start seeds; the program as it is must pass the seed that found it.
 //
 //   npm run mutants [-- --only WORDS] [--from S,S,…] [--seeds N]    N: the most for each start
-//   npm run mutants -- --known                                      from a known seed each
+//   npm run mutants -- --known [--record]                           one search each, as in CI
+//
+// --known starts at the seed that found a mutant last, which only saves time: any change to the order of
+// events gives every seed another run, so the search goes far enough to succeed from any start. --record
+// updates those seeds.
 //
 // Prints a table; exit 1 if a bug is not found. Runs on all cores, one thread each.
 
+import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
@@ -16,8 +21,10 @@ import { copyWith, type RunSeed, runnerWithout } from './mutated-copy.js';
 
 const STARTS = '1,20001,7000001';
 const SEEDS_MAX = 40;
-/** A seed that is known may not find it any more: what it draws has changed, or the program. */
-const KNOWN_SEEDS_MAX = 60;
+/** A mutant that one seed in a hundred finds is missed once in 20,000 searches. */
+const KNOWN_SEEDS_MAX = 1000;
+const FIRST_SEEDS_PATH = new URL('../../../tools/mutants/first-seeds.json', import.meta.url);
+const firstSeeds: Record<string, number> = JSON.parse(readFileSync(FIRST_SEEDS_PATH, 'utf8'));
 const SHOWN_COLUMNS = 150;
 /** Short-lived objects are most of a run. */
 const YOUNG_GENERATION_MB = 96;
@@ -39,6 +46,8 @@ interface Found {
 interface Verdict {
   readonly lines: readonly string[];
   readonly isGood: boolean;
+  /** The mutant's name, and the last seed that found it. */
+  readonly found: Readonly<Record<string, number>>;
 }
 
 async function search(run: RunSeed, says: RegExp, { from, seedsMax }: Search): Promise<Found> {
@@ -56,6 +65,7 @@ async function search(run: RunSeed, says: RegExp, { from, seedsMax }: Search): P
 async function judgeBug(bug: Bug, searches: readonly Search[]): Promise<Verdict> {
   const copy = await copyWith(bug);
   const lines: string[] = [];
+  const found: Record<string, number> = {};
   let isGood = true;
   try {
     for (const each of searches) {
@@ -63,6 +73,7 @@ async function judgeBug(bug: Bug, searches: readonly Search[]): Promise<Verdict>
       const without =
         words === undefined ? undefined : await runWithout(bug, each.from + seeds - 1);
       isGood &&= words !== undefined && without === undefined;
+      if (words !== undefined) found[bug.name] = each.from + seeds - 1;
       const text = words?.slice(0, SHOWN_COLUMNS) ?? 'NOT FOUND';
       lines.push(`| ${bug.name} | ${each.from} | ${seeds} | ${text} |`);
       if (others.length > 0) lines.push(`  ${others.length} seeds failed otherwise: ${others[0]}`);
@@ -71,7 +82,7 @@ async function judgeBug(bug: Bug, searches: readonly Search[]): Promise<Verdict>
   } finally {
     copy.remove();
   }
-  return { lines, isGood };
+  return { lines, isGood, found };
 }
 
 /** Many bugs are found by the same seeds. */
@@ -85,6 +96,7 @@ async function runWithout(bug: Bug, seed: number): Promise<string | undefined> {
 
 interface Settings {
   readonly bugs: readonly Bug[];
+  readonly isRecording: boolean;
   searchesFor(bug: Bug): readonly Search[];
 }
 
@@ -94,19 +106,25 @@ function settings(): Settings {
       only: { type: 'string', default: '' },
       from: { type: 'string', default: STARTS },
       seeds: { type: 'string', default: String(SEEDS_MAX) },
+      record: { type: 'boolean', default: false },
       known: { type: 'boolean', default: false },
     },
   });
   const starts = values.from.split(',').map(Number);
   const searches = starts.map((from) => ({ from, seedsMax: Number(values.seeds) }));
   const searchesFor = (bug: Bug): readonly Search[] =>
-    values.known ? [{ from: bug.seed, seedsMax: KNOWN_SEEDS_MAX }] : searches;
-  return { bugs: BUGS.filter((bug) => bug.name.includes(values.only)), searchesFor };
+    values.known ? [{ from: firstSeeds[bug.name] ?? 1, seedsMax: KNOWN_SEEDS_MAX }] : searches;
+  return {
+    bugs: BUGS.filter((bug) => bug.name.includes(values.only)),
+    isRecording: values.record,
+    searchesFor,
+  };
 }
 
 /** Each thread gets its next bug when it has judged the last one. */
 function main(): void {
-  const waiting = settings().bugs.keys();
+  const { bugs, isRecording } = settings();
+  const waiting = bugs.keys();
   console.log('| Bug | Start seed | Seeds until found | What the checker said |');
   console.log('|-----|-----------:|------------------:|-----------------------|');
   for (let i = 0; i < availableParallelism(); i++) {
@@ -119,8 +137,13 @@ function main(): void {
       if (next.done === true) void thread.terminate();
       else thread.postMessage(next.value);
     };
-    thread.on('message', ({ lines, isGood }: Verdict) => {
+    thread.on('message', ({ lines, isGood, found }: Verdict) => {
       for (const line of lines) console.log(line);
+      if (isRecording)
+        writeFileSync(
+          FIRST_SEEDS_PATH,
+          `${JSON.stringify(Object.assign(firstSeeds, found), undefined, 2)}\n`,
+        );
       if (!isGood) process.exitCode = 1;
       goOn();
     });

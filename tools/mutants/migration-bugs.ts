@@ -15,7 +15,6 @@ export const MIGRATION_BUGS: readonly Bug[] = [
       },
     ],
     says: /^migrate destroyed/,
-    seed: 2,
   },
   {
     name: 'migration: the Raft relations alone prove continuity',
@@ -29,6 +28,5 @@ export const MIGRATION_BUGS: readonly Bug[] = [
       },
     ],
     says: /^migrate (destroyed|neither)/,
-    seed: 3,
   },
 ];

@@ -15,7 +15,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 1: .* tells a vote/,
-    seed: 3,
   },
   {
     name: 'an append is acknowledged before it is durable',
@@ -29,7 +28,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 1: .* acknowledges entry/,
-    seed: 3,
   },
   {
     name: 'a leader counts its own entries before they are durable',
@@ -54,7 +52,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^entry \d+ is committed, and durable on m\d only/,
-    seed: 5,
   },
   {
     name: 'a candidate asks for votes before its own is durable',
@@ -69,7 +66,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 1: .* tells a vote/,
-    seed: 9,
   },
   {
     name: 'a restart forgets the vote',
@@ -77,7 +73,6 @@ export const RAFT_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [{ file: 'src/raft/raft.ts', find: 'core.vote = state.vote;', replace: '' }],
     says: /^rule 1: a vote .* is taken back/,
-    seed: 4,
   },
   {
     name: 'a vote for a log that is too short',
@@ -91,7 +86,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^leader completeness/,
-    seed: 15,
   },
   {
     name: 'entries of an earlier term commit by counting',
@@ -105,7 +99,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ leads .* by counting$/,
-    seed: 47,
   },
   {
     name: 'a heartbeat commits what does not match',
@@ -124,7 +117,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^committed entry .* is another one/,
-    seed: 5,
   },
   {
     name: 'a change of the members takes effect when it is proposed',
@@ -145,7 +137,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ has other members/,
-    seed: 13,
   },
   {
     name: 'a leader answers reads without asking the others',
@@ -159,7 +150,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ answers a read, and \d+ others/,
-    seed: 9,
   },
   {
     name: 'a read joins the round under way',
@@ -175,7 +165,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^an answer is older/,
-    seed: 37,
   },
   {
     name: 'a follower reads before it has applied',
@@ -189,7 +178,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^an answer is older/,
-    seed: 6,
   },
   {
     name: 'an append commits entries behind its own',
@@ -209,7 +197,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^committed entry .* is another one/,
-    seed: 6,
   },
   {
     name: 'an append goes on top of an entry that differs',
@@ -223,7 +210,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(committed entry .* is another one|log matching)/,
-    seed: 27,
   },
   {
     name: 'an old append cuts off newer entries',
@@ -237,7 +223,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ writes entry \d+ again, and takes back/,
-    seed: 1,
   },
   {
     name: 'a learner counts in a quorum',
@@ -253,7 +238,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^entry \d+ is committed, and durable on .* only/,
-    seed: 31,
   },
   {
     name: 'two changes of the members at once',
@@ -272,7 +256,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ proposes a change of the members .* is not applied/,
-    seed: 24,
   },
   {
     name: 'a new leader answers reads before its first commit',
@@ -287,7 +270,6 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ answers a read before it has committed/,
-    seed: 3,
   },
   {
     name: 'a proposal that was passed on comes back as a forgery',
@@ -302,6 +284,5 @@ export const RAFT_BUGS: readonly Bug[] = [
       },
     ],
     says: /^a member sends what none may send: sender is the local member/,
-    seed: 5,
   },
 ];

@@ -23,7 +23,6 @@ export const SESSION_BUGS: readonly Bug[] = [
       },
     ],
     says: /^session lost: .*context canceled/,
-    seed: 3,
   },
   {
     name: 'sessions: a leader with a hung disk stays leader',
@@ -38,7 +37,6 @@ export const SESSION_BUGS: readonly Bug[] = [
       },
     ],
     says: /^session (lost|not opened)/,
-    seed: 1,
   },
   {
     name: 'sessions: contenders of one session share the lock',
@@ -53,7 +51,6 @@ export const SESSION_BUGS: readonly Bug[] = [
       },
     ],
     says: /^two holders/,
-    seed: 1,
   },
   {
     name: 'sessions: a watch stays on a member that is cut off',
@@ -68,6 +65,5 @@ export const SESSION_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(watch|lock) stuck/,
-    seed: 1,
   },
 ];

@@ -16,7 +16,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 3/,
-    seed: 3,
   },
   {
     name: 'the consistent index is saved apart from its change',
@@ -49,7 +48,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule [45]: /,
-    seed: 3,
   },
   {
     name: 'a snapshot is recorded before the database is durable',
@@ -72,7 +70,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 5/,
-    seed: 3,
   },
   {
     name: 'watchers miss what a snapshot brings',
@@ -86,7 +83,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: behind .* came/,
-    seed: 63,
   },
   {
     name: 'a start trusts a log in the page cache',
@@ -101,7 +97,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 3/,
-    seed: 1023,
   },
   {
     name: 'a new log whose names are not durable',
@@ -116,7 +111,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 3/,
-    seed: 1,
   },
   {
     name: 'a deletion at the revision of a compaction is never told',
@@ -131,7 +125,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: behind .* came/,
-    seed: 25,
   },
   {
     name: 'a slow reader loses events',
@@ -146,7 +139,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: behind .* came/,
-    seed: 1,
   },
   {
     name: 'a new leader does not renew the leases',
@@ -160,7 +152,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^lease .*: early$/,
-    seed: 1,
   },
   {
     name: 'a leader that comes back knows the old ends of leases',
@@ -176,7 +167,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^lease .*: early$/,
-    seed: 1,
   },
   {
     name: 'a start trusts a database in the page cache',
@@ -191,7 +181,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 4: a start takes/,
-    seed: 1,
   },
   {
     name: 'a transaction reads what is compacted',
@@ -206,7 +195,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(read what was compacted|a write answers what it cannot)/,
-    seed: 2,
   },
   {
     name: 'a restart goes back behind a compaction',
@@ -227,7 +215,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 4: the database is at index/,
-    seed: 2,
   },
   {
     name: 'names of requests begin anew with each start',
@@ -241,7 +228,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^request .* is in the log at/,
-    seed: 1,
   },
   {
     name: 'a leader that was replaced revokes leases',
@@ -261,7 +247,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^lease .*: early$/,
-    seed: 1,
   },
   {
     name: 'a first start that was broken off waits for ever',
@@ -276,7 +261,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^none of \d+ starts has come to serve/,
-    seed: 4,
   },
   {
     name: 'a request without an answer is proposed again',
@@ -302,7 +286,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(request .* is in the log at|nobody can have written)/,
-    seed: 7,
   },
   {
     name: 'an answer for the request of another member',
@@ -316,7 +299,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(two writes have one revision|an answer is older)/,
-    seed: 20,
   },
   {
     name: 'nobody hears of a failing disk behind a snapshot',
@@ -331,7 +313,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 6/,
-    seed: 16,
   },
   {
     name: 'watchers are told again what they had before a snapshot',
@@ -350,7 +331,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^watcher \d: behind .* came/,
-    seed: 25,
   },
   {
     name: 'a removed member is back after a restart',
@@ -365,7 +345,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ starts at entry \d+ with voters/,
-    seed: 3,
   },
   {
     name: 'a received database takes its place before the log knows',
@@ -391,7 +370,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 5: the database of snapshot \d+ is in place/,
-    seed: 1,
   },
   {
     name: 'entries go into the state that a snapshot has replaced',
@@ -411,7 +389,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^(behind entry|revision \d+ is published|entry \d+ made)/,
-    seed: 1,
   },
   {
     name: 'a snapshot names the members of now',
@@ -436,7 +413,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^m\d+ sends a snapshot of entry/,
-    seed: 121,
   },
   {
     name: 'an older snapshot is recorded behind a received one',
@@ -450,7 +426,6 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^rule 5: snapshot \d+ is recorded behind/,
-    seed: 35,
   },
   {
     name: 'a new member that died early is refused for ever',
@@ -471,6 +446,5 @@ export const STATE_BUGS: readonly Bug[] = [
       },
     ],
     says: /^it does not start: member [0-9a-f]+ has already been bootstrapped/,
-    seed: 43,
   },
 ];
