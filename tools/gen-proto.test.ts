@@ -53,6 +53,7 @@ test('a mistake in a schema is refused with its line', () => {
     ],
     ['syntax = "proto3"; package p; message M { Missing a = 1; }', /unknown type/],
     ['syntax = "proto2"; package p; message M { string a = 1; }', /needs a label/],
+    ['package p; service S { rpc A(M) returns (M); // REPEATIBLE\n}', /unknown mark REPEATIBLE/],
     ['syntax = "proto4";', /unknown syntax/],
     ['syntax = "proto3"; package p; message M { string a = 1;', /unexpected end of file/],
     ['syntax = "proto3"; package p; message M { bool a = 1; // INDEX\n}', /64-bit/],

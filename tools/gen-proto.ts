@@ -1,7 +1,7 @@
 // Makes src/wire/gen/*.ts from proto/*.proto:   npm run gen   [-- --check]
 //
 // One module per package with the messages' straight-line codecs, their descriptions (for the JSON
-// gateway, text form and comparisons) and enums; one module with all services. A test makes the
+// gateway, text form and comparisons) and enums; three modules about services. A test makes the
 // same texts in memory and compares, so the committed modules never lag behind the schemas.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

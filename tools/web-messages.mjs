@@ -70,10 +70,12 @@ export const WEB_MESSAGES = {
   name: 'web-messages',
   setup({ onResolve, onLoad }) {
     const namespace = 'web-messages';
-    onResolve({ filter: /\/gen\/(etcdserverpb|mvccpb|etcdts)\.js$/ }, () => ({
-      path: 'messages',
-      namespace,
-    }));
+    // The other packages' codecs need the real modules to link, and are then dropped as unused.
+    onResolve({ filter: /\/(etcdserverpb|mvccpb|etcdts)\.js$/ }, ({ importer }) =>
+      /[\\/]gen[\\/](?!methods|services)/.test(importer)
+        ? undefined
+        : { path: 'messages', namespace },
+    );
     onLoad({ filter: /^/, namespace }, async () => {
       text ??= moduleText();
       return { contents: await text };

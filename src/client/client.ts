@@ -14,7 +14,21 @@ import {
   type WatchCreateRequest,
   WatchCreateRequestDescription,
 } from '../wire/gen/etcdserverpb.js';
-import { authMethods, clusterMethods, maintenanceMethods } from './calls/admin-methods.js';
+import {
+  authMethods,
+  clusterMethods,
+  counterMethods,
+  electionMethods,
+  healthMethods,
+  kvMethods,
+  leaseMethods,
+  lockMethods,
+  maintenanceMethods,
+  saslMethods,
+  tenantMethods,
+  usageMethods,
+  watchMethods,
+} from '../wire/gen/methods.js';
 import type { BalanceOptions } from './transport/balance.js';
 import { Caller, type Calls, type RequestOptions } from './calls/calls.js';
 import type { ClientPort } from './calls/call-port.js';
@@ -22,16 +36,7 @@ import { Connection } from './transport/connection.js';
 import type { Account } from './transport/credentials.js';
 import { type Endpoint, parseEndpoint, type TlsOptions } from './calls/endpoint.js';
 import { invalidArgument } from './calls/etcd-error.js';
-import { counterMethods, tenantMethods, usageMethods } from './calls/extension-methods.js';
 import { KeySpace } from './calls/keys.js';
-import {
-  electionMethods,
-  healthMethods,
-  kvMethods,
-  leaseMethods,
-  lockMethods,
-  watchMethods,
-} from './calls/methods.js';
 import { Scope } from './scope.js';
 import { ResponseWatch } from './keyspace/watch.js';
 import { fromUtf8 } from '../base/bytes.js';
@@ -97,7 +102,7 @@ export type { Calls, Stream, Unary } from './calls/calls.js';
 export type { Election, Leadership } from './recipes/election.js';
 export type { Endpoint, TlsOptions } from './calls/endpoint.js';
 export type { Lock, LockOptions } from './recipes/lock.js';
-export type { RawField, RawRequest } from './calls/method.js';
+export type { RawField, RawRequest } from './calls/raw-requests.js';
 export type {
   bytesOf,
   deleteRequest,
@@ -109,7 +114,6 @@ export type {
   putOf,
   putRequest,
 } from './calls/operations.js';
-import { saslMethods } from './calls/extension-methods.js';
 export type { ResponseStream } from './calls/response-stream.js';
 export type { Scope } from './scope.js';
 export type { Stm, StmOptions, StmResult } from './recipes/stm.js';

@@ -6,7 +6,7 @@ import { Cache } from './keyspace/cache.js';
 import type { Caller, RequestOptions } from './calls/calls.js';
 import { type Key, type Keys, type KeySpace, keyText } from './calls/keys.js';
 import { Kv } from './keyspace/kv.js';
-import { leaseMethods } from './calls/methods.js';
+import { leaseMethods } from '../wire/gen/methods.js';
 import { type LeaseRef, unlessIndex } from './calls/operations.js';
 import {
   grantLease,

@@ -2,7 +2,7 @@
 // the members that it has now. Source: etcd client/v3/client.go (Sync).
 
 import type { Logger } from '../base/log.js';
-import { clusterMethods } from '../client/calls/admin-methods.js';
+import { clusterMethods } from '../wire/gen/methods.js';
 import { callWith } from '../client/calls/call-port.js';
 import type { Connection } from '../client/transport/connection.js';
 import type { Endpoint } from '../client/calls/endpoint.js';

@@ -9,9 +9,8 @@
 import { registerUnary } from '../api/grpc/answers.js';
 import { fromUtf8 } from '../base/bytes.js';
 import { callWith } from '../client/calls/call-port.js';
-import { clusterMethods } from '../client/calls/admin-methods.js';
+import { clusterMethods, kvMethods } from '../wire/gen/methods.js';
 import { KeySpace } from '../client/calls/keys.js';
-import { kvMethods } from '../client/calls/methods.js';
 import type { GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import {
   decodeRangeResponse,

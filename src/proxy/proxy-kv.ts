@@ -11,7 +11,7 @@ import { latin1 } from '../base/bytes.js';
 import { Code } from '../base/errors.js';
 import type { Revision } from '../base/units.js';
 import { decodeFor } from '../client/calls/call-port.js';
-import { kvMethods } from '../client/calls/methods.js';
+import { kvMethods } from '../wire/gen/methods.js';
 import type { CallOptions, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import {

@@ -3,10 +3,8 @@
 import { registerServerStream, registerUnary } from '../api/grpc/answers.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import type { Registry } from '../base/metrics.js';
-import { authMethods, maintenanceMethods } from '../client/calls/admin-methods.js';
+import { authMethods, electionMethods, leaseMethods, lockMethods, maintenanceMethods, tenantMethods } from '../wire/gen/methods.js';
 import type { CallPort } from '../client/calls/call-port.js';
-import { tenantMethods } from '../client/calls/extension-methods.js';
-import { electionMethods, leaseMethods, lockMethods } from '../client/calls/methods.js';
 import type { GrpcMethods } from '../rpc/server-call.js';
 import { AnswerCache } from './answer-cache.js';
 import { CallerMetadata } from './caller-metadata.js';

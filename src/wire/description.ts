@@ -80,6 +80,8 @@ export interface MethodDescription {
   readonly serverStreaming: boolean;
   /** Paths under which the JSON gateway serves it; none: not served. */
   readonly rest: readonly string[];
+  /** Further paths, which Go etcd's gateway lacks. */
+  readonly extensionRest: readonly string[];
 }
 
 export interface ServiceDescription {

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LeaderWatch } from '../../src/client/streams/leader-watch.js';
 import { type Place, PlaceInLine } from '../../src/client/streams/line.js';
-import { kvMethods } from '../../src/client/calls/methods.js';
+import { kvMethods } from '../../src/wire/gen/methods.js';
 import { Renewal } from '../../src/client/streams/renewal.js';
 import { Watcher } from '../../src/client/streams/watcher.js';
 import type { GrpcStatus } from '../../src/rpc/grpc/grpc-channel.js';

@@ -7,7 +7,7 @@ import { Registry } from '../../src/base/metrics.js';
 import { callWith } from '../../src/client/calls/call-port.js';
 import { Connection } from '../../src/client/transport/connection.js';
 import { type Endpoint, parseEndpoint } from '../../src/client/calls/endpoint.js';
-import type { UnaryMethod } from '../../src/client/calls/method.js';
+import type { UnaryMethod } from '../../src/wire/method.js';
 import { GrpcProxy, type GrpcProxyOptions } from '../../src/proxy/grpc-proxy.js';
 import type { CallOptions, ClientStream, GrpcStatus } from '../../src/rpc/grpc/grpc-channel.js';
 import {

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { kvMethods } from '../../src/client/calls/methods.js';
+import { kvMethods } from '../../src/wire/gen/methods.js';
 import { createPrng } from '../../src/host/prng.js';
 import { ProxyAndMember, type SeenWatch, WatchStream } from './proxy-and-member.js';
 

@@ -1,7 +1,8 @@
-// Puts the generated modules together: one per package, and services.ts over all of them.
+// Puts the generated modules together: one per package, and three about the services of all.
 
 import { emitDescription, emitEnum } from './emit-description.js';
 import { emitMessage, localName } from './emit-message.js';
+import { emitMarkedPaths, emitMethods } from './emit-methods.js';
 import { EXTENSION_PACKAGE, moduleName, typeName } from './names.js';
 import type { MessageSchema, Schema, ServiceSchema } from './schema.js';
 
@@ -13,6 +14,8 @@ export function emitModules(schema: Schema): Map<string, string> {
   const modules = new Map<string, string>();
   for (const name of packages) modules.set(`${moduleName(name)}.ts`, emitPackage(schema, name));
   modules.set('services.ts', emitServices(schema));
+  modules.set('methods.ts', emitMethods(schema));
+  modules.set('marked-paths.ts', emitMarkedPaths(schema));
   return modules;
 }
 
@@ -83,7 +86,7 @@ function emitServices(schema: Schema): string {
     '// Every gRPC method: its path, its messages, which sides stream, and the paths that the JSON',
     '// gateway serves it under.',
     '',
-    "import type { ServiceDescription } from '../description.js';",
+    "import type { MethodDescription, ServiceDescription } from '../description.js';",
     ...[...modules]
       .sort()
       .map(
@@ -100,6 +103,10 @@ function emitServices(schema: Schema): string {
     'export const EXTENSION_SERVICES: readonly ServiceDescription[] = [',
     ...rows(true),
     '];',
+    '',
+    '/** The methods of all services. */',
+    'export const METHODS: readonly MethodDescription[] = /* @__PURE__ */ (() =>',
+    '  [...SERVICES, ...EXTENSION_SERVICES].flatMap(({ methods }) => methods))();',
     '',
   ].join('\n');
 }
@@ -122,7 +129,9 @@ function emitService(service: ServiceSchema, modules: Map<string, Set<string>>):
       `      response: ${use(method.response)},`,
       `      clientStreaming: ${method.clientStreaming},`,
       `      serverStreaming: ${method.serverStreaming},`,
-      `      rest: [${method.rest.map((path) => `'${path}'`).join(', ')}],`,
+      ...(['rest', 'extensionRest'] as const).map(
+        (list) => `      ${list}: [${method[list].map((word) => `'${word}'`).join(', ')}],`,
+      ),
       '    },',
     ].join('\n'),
   );

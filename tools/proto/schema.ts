@@ -47,7 +47,9 @@ export interface MethodSchema {
   readonly response: string;
   readonly clientStreaming: boolean;
   readonly serverStreaming: boolean;
+  readonly marks: string[];
   readonly rest: string[];
+  readonly extensionRest: string[];
 }
 
 export interface ServiceSchema {
@@ -61,6 +63,10 @@ export interface Schema {
   readonly enums: EnumSchema[];
   readonly services: ServiceSchema[];
 }
+
+/** The head of proto/etcdserverpb.proto explains them. */
+export const SERVER_MARKS = ['FINITE', 'LEARNER', 'DIAGNOSTIC', 'GO_RETRIES'];
+const METHOD_MARKS = ['REPEATABLE', 'SLOW', ...SERVER_MARKS];
 
 const INTEGERS = ['int32', 'int64', 'uint32', 'uint64', 'fixed32', 'fixed64'];
 const SCALARS = new Set([...INTEGERS, 'bool', 'string', 'bytes']);
@@ -246,7 +252,7 @@ class FileParser {
       const request = this.parseMethodType();
       this.expect('returns');
       const response = this.parseMethodType();
-      const words = this.marks().words;
+      const marks = this.methodMarks();
       this.expect(';');
       methods.push({
         name: method,
@@ -254,10 +260,24 @@ class FileParser {
         response: response.type,
         clientStreaming: request.streaming,
         serverStreaming: response.streaming,
-        rest: words[0] === 'REST' ? words.slice(1) : [],
+        ...marks,
       });
     }
     this.schema.services.push({ package: this.packageName, name, methods });
+  }
+
+  private methodMarks(): Pick<MethodSchema, 'marks' | 'rest' | 'extensionRest'> {
+    const words = this.marks().words.filter((word) => word !== '');
+    const [marks, rest, extensionRest]: string[][] = [[], [], []];
+    let paths: string[] | undefined;
+    for (const word of words) {
+      if (word === 'REST') paths = rest;
+      else if (word === 'EXTENSION_REST') paths = extensionRest;
+      else if (METHOD_MARKS.includes(word)) marks.push(word);
+      else if (paths !== undefined && word.startsWith('/')) paths.push(word);
+      else this.refuse(`unknown mark ${word}; the head of proto/etcdserverpb.proto lists them`);
+    }
+    return { marks, rest, extensionRest };
   }
 
   private parseMethodType(): { type: string; streaming: boolean } {

@@ -13,7 +13,7 @@ import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import { wantsWebSocket } from '../../rpc/http/websocket-connection.js';
 import type { MethodDescription } from '../../wire/description.js';
-import { EXTENSION_SERVICES, SERVICES } from '../../wire/gen/services.js';
+import { METHODS } from '../../wire/gen/services.js';
 import { BodyBudget } from './body-budget.js';
 import { GatewayCall } from './call.js';
 import { CatchUpClient } from './catch-up-client.js';
@@ -23,18 +23,11 @@ import { PlainClient } from './plain-client.js';
 import { SocketClient, socketToken } from './socket-client.js';
 import type { MemberView } from '../server-views.js';
 
-/** Of our own making: etcd serves these over gRPC only. */
-const MORE_PATHS = new Map([['/etcdserverpb.KV/RangeStream', '/v3/kv/rangestream']]);
-
 /** By path. */
 export const GATEWAY_METHODS: ReadonlyMap<string, MethodDescription> = new Map(
-  [...SERVICES, ...EXTENSION_SERVICES]
-    .flatMap((service) => service.methods)
-    .flatMap((method) => {
-      const own = MORE_PATHS.get(method.path);
-      const paths = own === undefined ? method.rest : [...method.rest, own];
-      return paths.map((path) => [path, method] as const);
-    }),
+  METHODS.flatMap((method) =>
+    [...method.rest, ...method.extensionRest].map((path) => [path, method] as const),
+  ),
 );
 
 const CERTIFICATE_WORDS =

@@ -16,6 +16,7 @@ import type { TimerHandle } from '../../host/host.js';
 import type { CallKind, RunningCall } from '../../rpc/server-call.js';
 import { electionTicks } from '../../config/member-options.js';
 import { decodeRangeRequest } from '../../wire/gen/etcdserverpb.js';
+import { DIAGNOSTIC_PATHS, GO_RETRIES_PATHS, LEARNER_PATHS } from '../../wire/gen/marked-paths.js';
 import { isUtf8 as isUtf8Bytes, ProtobufError } from '../../wire/protobuf.js';
 import { EndlessStreams } from './endless-streams.js';
 import type { MemberView } from '../server-views.js';
@@ -114,27 +115,14 @@ export class Interceptor {
   }
 }
 
-/** What a stale read replica still serves, for diagnosis and recovery. */
-const DIAGNOSTIC_PATHS: readonly string[] = [
-  '/etcdserverpb.Maintenance/Status',
-  '/etcdserverpb.Maintenance/Snapshot',
-  '/etcdserverpb.Cluster/MemberList',
-];
-
-/** clientv3 logs in each time it reopens a stream, and gives the stream the login's error. */
-const RETRIED_PATHS: readonly string[] = [
-  '/etcdserverpb.KV/Range',
-  '/etcdserverpb.Auth/Authenticate',
-  '/etcdserverpb.Lease/LeaseTimeToLive',
-];
-
 /**
  * Chooses the error that makes clientv3 try another endpoint. It retries reads and streams after
  * Unavailable, but writes only after a learner's rejection, which in turn would cancel a watch.
+ * It logs in each time it reopens a stream, and gives the stream the login's error.
  */
 function staleReplicaError(call: RunningCall, kind: CallKind): EtcdError | undefined {
-  if (DIAGNOSTIC_PATHS.includes(call.path)) return undefined;
-  if (kind !== 'stream' && !RETRIED_PATHS.includes(call.path)) {
+  if (DIAGNOSTIC_PATHS.has(call.path)) return undefined;
+  if (kind !== 'stream' && !GO_RETRIES_PATHS.has(call.path)) {
     return Errors.notSupportedForLearner;
   }
   return call.metadata('hasleader') === 'true' ? Errors.noLeader : STALE_REPLICA;
@@ -142,8 +130,7 @@ function staleReplicaError(call: RunningCall, kind: CallKind): EtcdError | undef
 
 /** Whether a member without a vote, which may be far behind, serves this call. */
 function isForLearners(path: string, request: Uint8Array | undefined): boolean {
-  if (path === '/etcdserverpb.Maintenance/Status') return true;
-  if (path === '/etcdserverpb.Maintenance/Snapshot') return true;
+  if (LEARNER_PATHS.has(path)) return true;
   if (path !== '/etcdserverpb.KV/Range' || request === undefined) return false;
   try {
     return decodeRangeRequest(request).serializable;

@@ -7,8 +7,8 @@
 
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { prefixEnd } from '../../client/calls/keys.js';
-import type { Codecs } from '../../client/calls/method.js';
-import { kvMethods, leaseMethods } from '../../client/calls/methods.js';
+import type { Codecs } from '../../wire/method.js';
+import { kvMethods, leaseMethods } from '../../wire/gen/methods.js';
 import {
   decodeDeleteRangeRequest,
   decodeLeaseTimeToLiveRequest,

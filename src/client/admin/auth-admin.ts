@@ -2,7 +2,7 @@
 
 import { fromLatin1 } from '../../base/bytes.js';
 import { isUtf8 } from '../../wire/utf8.js';
-import type { authMethods } from '../calls/admin-methods.js';
+import type { authMethods } from '../../wire/gen/methods.js';
 import { asName, asString, oneOf } from '../calls/arguments.js';
 import type { Calls, RequestOptions } from '../calls/calls.js';
 import { type Key, type KeyRange, type Keys, KeySpace, keyText, prefixEnd } from '../calls/keys.js';

@@ -5,7 +5,7 @@ import { Code } from '../../base/errors.js';
 import { createNodeCrypto } from '../../host/node/node-crypto.js';
 import { saveFile } from '../../host/node/save-file.js';
 import { AlarmAction, type Member, newMember } from '../../wire/gen/etcdserverpb.js';
-import type { clusterMethods, maintenanceMethods } from '../calls/admin-methods.js';
+import type { clusterMethods, maintenanceMethods } from '../../wire/gen/methods.js';
 import {
   asBoolean,
   asEndpoints,

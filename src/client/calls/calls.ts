@@ -6,13 +6,8 @@
 
 import type { CallOptions } from '../../rpc/grpc/grpc-channel.js';
 import { callWith, type ClientPort } from './call-port.js';
-import type {
-  Codecs,
-  RawRequest,
-  ServerStreamMethod,
-  StreamMethod,
-  UnaryMethod,
-} from './method.js';
+import type { Codecs, ServerStreamMethod, StreamMethod, UnaryMethod } from '../../wire/method.js';
+import type { RawRequest } from './raw-requests.js';
 import { ResponseStream } from './response-stream.js';
 import { checkOptions } from './arguments.js';
 import { unlessIndex } from './operations.js';

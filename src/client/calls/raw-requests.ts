@@ -2,7 +2,7 @@
 
 import { latin1 } from '../../base/bytes.js';
 import type { FieldDescription, MessageDescription } from '../../wire/description.js';
-import { EXTENSION_SERVICES, SERVICES } from '../../wire/gen/services.js';
+import { METHODS } from '../../wire/gen/services.js';
 import {
   arrayOf,
   asBoolean,
@@ -17,7 +17,22 @@ import {
   rejectArgument,
   warnUnknown,
 } from './arguments.js';
-import type { Codecs } from './method.js';
+import type { Codecs } from '../../wire/method.js';
+
+/** A request as programs write it: fields are optional at every depth, and bytes may be text. */
+export type RawRequest<Message> = {
+  [Name in keyof Message]?: Name extends 'key' | 'rangeEnd'
+    ? string | Uint8Array
+    : RawField<Message[Name]>;
+};
+
+export type RawField<Field> = Field extends Uint8Array
+  ? Uint8Array | string
+  : Field extends readonly (infer Item)[]
+    ? readonly RawField<Item>[]
+    : Field extends object
+      ? RawRequest<Field>
+      : Field;
 
 const NOT_A_BYTE = /[\u0100-\uffff]/;
 const asEnumNumber = numberWhere('an enum name or number', (value) => (value | 0) === value);
@@ -26,9 +41,8 @@ const asEnumNumber = numberWhere('an enum name or number', (value) => (value | 0
 export function checkedMethods<Table extends Record<string, Codecs<object, unknown>>>(
   table: Table,
 ): Table {
-  const described = [...SERVICES, ...EXTENSION_SERVICES].flatMap(({ methods }) => methods);
   const entries = Object.entries(table).map(([name, method]) => {
-    const type = described.find(({ path }) => path === method.path)?.request;
+    const type = METHODS.find(({ path }) => path === method.path)?.request;
     if (type === undefined) return [name, method];
     return [
       name,

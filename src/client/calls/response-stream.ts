@@ -5,7 +5,8 @@ import { Code } from '../../base/errors.js';
 import type { ClientStream } from '../../rpc/grpc/grpc-channel.js';
 import { type ClientPort, decodeFor, type StreamOptions } from './call-port.js';
 import { Inbox } from './inbox.js';
-import type { Codecs, RawRequest } from './method.js';
+import type { Codecs } from '../../wire/method.js';
+import type { RawRequest } from './raw-requests.js';
 
 export class ResponseStream<Request, Response> implements AsyncIterable<Response> {
   private readonly connection: ClientPort;

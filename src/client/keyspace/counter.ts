@@ -9,8 +9,7 @@ import { newRangeRequest } from '../../wire/gen/etcdserverpb.js';
 import { rejectArgument } from '../calls/arguments.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { EtcdError } from '../calls/etcd-error.js';
-import { counterMethods } from '../calls/extension-methods.js';
-import { kvMethods } from '../calls/methods.js';
+import { counterMethods, kvMethods } from '../../wire/gen/methods.js';
 import { bounded, remaining, sleep, withDeadline } from '../calls/waits.js';
 
 /** The latest fallback of each client and key. They run in order, since they would only conflict. */

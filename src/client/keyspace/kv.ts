@@ -8,7 +8,7 @@ import { asDelta, increment } from './counter.js';
 import { EtcdError, hasReason } from '../calls/etcd-error.js';
 import { KeyValue, keyValueOf } from '../calls/key-value.js';
 import type { Key, Keys, KeySpace } from '../calls/keys.js';
-import { kvMethods } from '../calls/methods.js';
+import { kvMethods } from '../../wire/gen/methods.js';
 import {
   checkPutOptions,
   DELETE_CHECKS,

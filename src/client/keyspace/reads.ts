@@ -4,7 +4,7 @@ import { CLIENT_COMPACT_LOOKUP_MS, CLIENT_PAGE_KEYS } from '../../base/limits.js
 import type { RangeRequest, RangeResponse, ResponseHeader } from '../../wire/gen/etcdserverpb.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { EtcdError, hasReason } from '../calls/etcd-error.js';
-import { kvMethods } from '../calls/methods.js';
+import { kvMethods } from '../../wire/gen/methods.js';
 import { nextEvent } from '../streams/next-event.js';
 import { remaining } from '../calls/waits.js';
 

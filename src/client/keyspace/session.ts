@@ -9,7 +9,7 @@ import type { LeaseKeepAliveResponse } from '../../wire/gen/etcdserverpb.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { EtcdError } from '../calls/etcd-error.js';
 import { Inbox } from '../calls/inbox.js';
-import { leaseMethods } from '../calls/methods.js';
+import { leaseMethods } from '../../wire/gen/methods.js';
 import { type LeaseRef, leaseIdOf } from '../calls/operations.js';
 import { Renewal } from '../streams/renewal.js';
 import { bounded, remaining } from '../calls/waits.js';

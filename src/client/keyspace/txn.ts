@@ -12,7 +12,7 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import type { Key, Keys, KeySpace } from '../calls/keys.js';
-import { kvMethods } from '../calls/methods.js';
+import { kvMethods } from '../../wire/gen/methods.js';
 import type { LeaseRef, Operation, Value } from '../calls/operations.js';
 import {
   arrayOf,

@@ -17,7 +17,7 @@ import type { Key, KeySpace } from '../calls/keys.js';
 import { LeaderWatch } from '../streams/leader-watch.js';
 import { headRequest, type Place } from '../streams/line.js';
 import { changePlace, isStanding } from './lock.js';
-import { kvMethods } from '../calls/methods.js';
+import { kvMethods } from '../../wire/gen/methods.js';
 import { bytesOf, unlessIndex, type Value } from '../calls/operations.js';
 import { asSession, type Session } from '../keyspace/session.js';
 import type { Condition } from '../keyspace/txn.js';

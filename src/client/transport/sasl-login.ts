@@ -15,7 +15,7 @@ import {
   preparePassword,
 } from '../../wire/sasl.js';
 import { decodeFor, type UnaryDone } from '../calls/call-port.js';
-import { saslMethods } from '../calls/extension-methods.js';
+import { saslMethods } from '../../wire/gen/methods.js';
 
 export type SaslAccount =
   | {

@@ -4,11 +4,7 @@
 
 import { fromLatin1, latin1 } from '../../base/bytes.js';
 import type { FieldDescription, MessageDescription } from '../../wire/description.js';
-import * as pb from '../../wire/gen/etcdserverpb.js';
-import {
-  IncrementRequestDescription,
-  IncrementResponseDescription,
-} from '../../wire/gen/etcdts.js';
+import { CounterService, KVService, LeaseService, WatchService } from '../../wire/gen/services.js';
 
 /** A message in the protobuf JSON mapping. */
 export type GatewayJson = Record<string, unknown>;
@@ -19,44 +15,12 @@ export type Route = readonly [
   response: MessageDescription,
 ];
 
-/** By method name. RangeStream is missing because Go etcd's gateway does not serve it. */
-const ROUTES: Readonly<Record<string, Route>> = {
-  Range: ['kv/range', pb.RangeRequestDescription, pb.RangeResponseDescription],
-  Put: ['kv/put', pb.PutRequestDescription, pb.PutResponseDescription],
-  DeleteRange: [
-    'kv/deleterange',
-    pb.DeleteRangeRequestDescription,
-    pb.DeleteRangeResponseDescription,
-  ],
-  Txn: ['kv/txn', pb.TxnRequestDescription, pb.TxnResponseDescription],
-  Compact: ['kv/compaction', pb.CompactionRequestDescription, pb.CompactionResponseDescription],
-  Increment: ['counter/increment', IncrementRequestDescription, IncrementResponseDescription],
-  Watch: ['watch', pb.WatchRequestDescription, pb.WatchResponseDescription],
-  LeaseGrant: ['lease/grant', pb.LeaseGrantRequestDescription, pb.LeaseGrantResponseDescription],
-  LeaseRevoke: [
-    'lease/revoke',
-    pb.LeaseRevokeRequestDescription,
-    pb.LeaseRevokeResponseDescription,
-  ],
-  LeaseKeepAlive: [
-    'lease/keepalive',
-    pb.LeaseKeepAliveRequestDescription,
-    pb.LeaseKeepAliveResponseDescription,
-  ],
-  LeaseTimeToLive: [
-    'lease/timetolive',
-    pb.LeaseTimeToLiveRequestDescription,
-    pb.LeaseTimeToLiveResponseDescription,
-  ],
-  LeaseLeases: [
-    'lease/leases',
-    pb.LeaseLeasesRequestDescription,
-    pb.LeaseLeasesResponseDescription,
-  ],
-};
-
+/** RangeStream has no route, because Go etcd's gateway does not serve it. */
 export function routeOf(grpcPath: string): Route | undefined {
-  return ROUTES[grpcPath.split('/')[2]];
+  const method = [KVService, WatchService, LeaseService, CounterService]
+    .flatMap(({ methods }) => methods)
+    .find(({ path, rest }) => path === grpcPath && rest.length > 0);
+  return method && [method.rest[0].slice('/v3/'.length), method.request, method.response];
 }
 
 export function toJson(type: MessageDescription, message: object): GatewayJson {

@@ -11,10 +11,10 @@
 import { Errors } from '../../base/errors.js';
 import { JOIN_CALL_MS_MIN, JOIN_RETRY_MS, JOINER_QUESTION_MS } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
-import { clusterMethods } from '../../client/calls/admin-methods.js';
+import { clusterMethods } from '../../wire/gen/methods.js';
 import { callWith } from '../../client/calls/call-port.js';
 import type { Connection } from '../../client/transport/connection.js';
-import type { UnaryMethod } from '../../client/calls/method.js';
+import type { UnaryMethod } from '../../wire/method.js';
 import type { Founding } from '../../cluster/founding.js';
 import type { RunningCluster } from '../../cluster/joining.js';
 import type { MemberRecord } from '../../cluster/member-record.js';

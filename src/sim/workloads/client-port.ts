@@ -3,7 +3,7 @@
 
 import { Code } from '../../base/errors.js';
 import { Connection } from '../../client/transport/connection.js';
-import { kvMethods } from '../../client/calls/methods.js';
+import { kvMethods } from '../../wire/gen/methods.js';
 import type { Prng } from '../../host/prng.js';
 import type { DirectAnswer } from '../world/direct-call.js';
 import type { SimHost } from '../world/sim-host.js';

@@ -3,7 +3,7 @@
 // Every gRPC method: its path, its messages, which sides stream, and the paths that the JSON
 // gateway serves it under.
 
-import type { ServiceDescription } from '../description.js';
+import type { MethodDescription, ServiceDescription } from '../description.js';
 import { AlarmRequestDescription, AlarmResponseDescription, AuthDisableRequestDescription, AuthDisableResponseDescription, AuthEnableRequestDescription, AuthEnableResponseDescription, AuthRoleAddRequestDescription, AuthRoleAddResponseDescription, AuthRoleDeleteRequestDescription, AuthRoleDeleteResponseDescription, AuthRoleGetRequestDescription, AuthRoleGetResponseDescription, AuthRoleGrantPermissionRequestDescription, AuthRoleGrantPermissionResponseDescription, AuthRoleListRequestDescription, AuthRoleListResponseDescription, AuthRoleRevokePermissionRequestDescription, AuthRoleRevokePermissionResponseDescription, AuthStatusRequestDescription, AuthStatusResponseDescription, AuthUserAddRequestDescription, AuthUserAddResponseDescription, AuthUserChangePasswordRequestDescription, AuthUserChangePasswordResponseDescription, AuthUserDeleteRequestDescription, AuthUserDeleteResponseDescription, AuthUserGetRequestDescription, AuthUserGetResponseDescription, AuthUserGrantRoleRequestDescription, AuthUserGrantRoleResponseDescription, AuthUserListRequestDescription, AuthUserListResponseDescription, AuthUserRevokeRoleRequestDescription, AuthUserRevokeRoleResponseDescription, AuthenticateRequestDescription, AuthenticateResponseDescription, CompactionRequestDescription, CompactionResponseDescription, DefragmentRequestDescription, DefragmentResponseDescription, DeleteRangeRequestDescription, DeleteRangeResponseDescription, DowngradeRequestDescription, DowngradeResponseDescription, HashKVRequestDescription, HashKVResponseDescription, HashRequestDescription, HashResponseDescription, LeaseGrantRequestDescription, LeaseGrantResponseDescription, LeaseKeepAliveRequestDescription, LeaseKeepAliveResponseDescription, LeaseLeasesRequestDescription, LeaseLeasesResponseDescription, LeaseRevokeRequestDescription, LeaseRevokeResponseDescription, LeaseTimeToLiveRequestDescription, LeaseTimeToLiveResponseDescription, MemberAddRequestDescription, MemberAddResponseDescription, MemberListRequestDescription, MemberListResponseDescription, MemberPromoteRequestDescription, MemberPromoteResponseDescription, MemberRemoveRequestDescription, MemberRemoveResponseDescription, MemberUpdateRequestDescription, MemberUpdateResponseDescription, MoveLeaderRequestDescription, MoveLeaderResponseDescription, PutRequestDescription, PutResponseDescription, RangeRequestDescription, RangeResponseDescription, RangeStreamResponseDescription, SnapshotRequestDescription, SnapshotResponseDescription, StatusRequestDescription, StatusResponseDescription, TxnRequestDescription, TxnResponseDescription, WatchRequestDescription, WatchResponseDescription } from './etcdserverpb.js';
 import { IncrementRequestDescription, IncrementResponseDescription, KeyUsageRequestDescription, KeyUsageResponseDescription, SaslMechanismsRequestDescription, SaslMechanismsResponseDescription, SaslStepRequestDescription, SaslStepResponseDescription, TenantLimitsRequestDescription, TenantListRequestDescription, TenantListResponseDescription, TenantRequestDescription, TenantResponseDescription, TenantUserRequestDescription } from './etcdts.js';
 import { HealthCheckRequestDescription, HealthCheckResponseDescription, HealthListRequestDescription, HealthListResponseDescription } from './health.js';
@@ -21,6 +21,7 @@ export const KVService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/kv/range'],
+      extensionRest: [],
     },
     {
       name: 'RangeStream',
@@ -30,6 +31,7 @@ export const KVService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: true,
       rest: [],
+      extensionRest: ['/v3/kv/rangestream'],
     },
     {
       name: 'Put',
@@ -39,6 +41,7 @@ export const KVService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/kv/put'],
+      extensionRest: [],
     },
     {
       name: 'DeleteRange',
@@ -48,6 +51,7 @@ export const KVService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/kv/deleterange'],
+      extensionRest: [],
     },
     {
       name: 'Txn',
@@ -57,6 +61,7 @@ export const KVService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/kv/txn'],
+      extensionRest: [],
     },
     {
       name: 'Compact',
@@ -66,6 +71,7 @@ export const KVService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/kv/compaction'],
+      extensionRest: [],
     },
   ],
 };
@@ -81,6 +87,7 @@ export const WatchService: ServiceDescription = {
       clientStreaming: true,
       serverStreaming: true,
       rest: ['/v3/watch'],
+      extensionRest: [],
     },
   ],
 };
@@ -96,6 +103,7 @@ export const LeaseService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/lease/grant'],
+      extensionRest: [],
     },
     {
       name: 'LeaseRevoke',
@@ -105,6 +113,7 @@ export const LeaseService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/lease/revoke', '/v3/kv/lease/revoke'],
+      extensionRest: [],
     },
     {
       name: 'LeaseKeepAlive',
@@ -114,6 +123,7 @@ export const LeaseService: ServiceDescription = {
       clientStreaming: true,
       serverStreaming: true,
       rest: ['/v3/lease/keepalive'],
+      extensionRest: [],
     },
     {
       name: 'LeaseTimeToLive',
@@ -123,6 +133,7 @@ export const LeaseService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/lease/timetolive', '/v3/kv/lease/timetolive'],
+      extensionRest: [],
     },
     {
       name: 'LeaseLeases',
@@ -132,6 +143,7 @@ export const LeaseService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/lease/leases', '/v3/kv/lease/leases'],
+      extensionRest: [],
     },
   ],
 };
@@ -147,6 +159,7 @@ export const ClusterService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/cluster/member/add'],
+      extensionRest: [],
     },
     {
       name: 'MemberRemove',
@@ -156,6 +169,7 @@ export const ClusterService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/cluster/member/remove'],
+      extensionRest: [],
     },
     {
       name: 'MemberUpdate',
@@ -165,6 +179,7 @@ export const ClusterService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/cluster/member/update'],
+      extensionRest: [],
     },
     {
       name: 'MemberList',
@@ -174,6 +189,7 @@ export const ClusterService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/cluster/member/list'],
+      extensionRest: [],
     },
     {
       name: 'MemberPromote',
@@ -183,6 +199,7 @@ export const ClusterService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/cluster/member/promote'],
+      extensionRest: [],
     },
   ],
 };
@@ -198,6 +215,7 @@ export const MaintenanceService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/maintenance/alarm'],
+      extensionRest: [],
     },
     {
       name: 'Status',
@@ -207,6 +225,7 @@ export const MaintenanceService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/maintenance/status'],
+      extensionRest: [],
     },
     {
       name: 'Defragment',
@@ -216,6 +235,7 @@ export const MaintenanceService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/maintenance/defragment'],
+      extensionRest: [],
     },
     {
       name: 'Hash',
@@ -225,6 +245,7 @@ export const MaintenanceService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/maintenance/hash'],
+      extensionRest: [],
     },
     {
       name: 'HashKV',
@@ -234,6 +255,7 @@ export const MaintenanceService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/maintenance/hashkv'],
+      extensionRest: [],
     },
     {
       name: 'Snapshot',
@@ -243,6 +265,7 @@ export const MaintenanceService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: true,
       rest: ['/v3/maintenance/snapshot'],
+      extensionRest: [],
     },
     {
       name: 'MoveLeader',
@@ -252,6 +275,7 @@ export const MaintenanceService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/maintenance/transfer-leadership'],
+      extensionRest: [],
     },
     {
       name: 'Downgrade',
@@ -261,6 +285,7 @@ export const MaintenanceService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/maintenance/downgrade'],
+      extensionRest: [],
     },
   ],
 };
@@ -276,6 +301,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/enable'],
+      extensionRest: [],
     },
     {
       name: 'AuthDisable',
@@ -285,6 +311,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/disable'],
+      extensionRest: [],
     },
     {
       name: 'AuthStatus',
@@ -294,6 +321,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/status'],
+      extensionRest: [],
     },
     {
       name: 'Authenticate',
@@ -303,6 +331,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/authenticate'],
+      extensionRest: [],
     },
     {
       name: 'UserAdd',
@@ -312,6 +341,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/user/add'],
+      extensionRest: [],
     },
     {
       name: 'UserGet',
@@ -321,6 +351,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/user/get'],
+      extensionRest: [],
     },
     {
       name: 'UserList',
@@ -330,6 +361,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/user/list'],
+      extensionRest: [],
     },
     {
       name: 'UserDelete',
@@ -339,6 +371,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/user/delete'],
+      extensionRest: [],
     },
     {
       name: 'UserChangePassword',
@@ -348,6 +381,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/user/changepw'],
+      extensionRest: [],
     },
     {
       name: 'UserGrantRole',
@@ -357,6 +391,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/user/grant'],
+      extensionRest: [],
     },
     {
       name: 'UserRevokeRole',
@@ -366,6 +401,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/user/revoke'],
+      extensionRest: [],
     },
     {
       name: 'RoleAdd',
@@ -375,6 +411,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/role/add'],
+      extensionRest: [],
     },
     {
       name: 'RoleGet',
@@ -384,6 +421,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/role/get'],
+      extensionRest: [],
     },
     {
       name: 'RoleList',
@@ -393,6 +431,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/role/list'],
+      extensionRest: [],
     },
     {
       name: 'RoleDelete',
@@ -402,6 +441,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/role/delete'],
+      extensionRest: [],
     },
     {
       name: 'RoleGrantPermission',
@@ -411,6 +451,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/role/grant'],
+      extensionRest: [],
     },
     {
       name: 'RoleRevokePermission',
@@ -420,6 +461,7 @@ export const AuthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/auth/role/revoke'],
+      extensionRest: [],
     },
   ],
 };
@@ -435,6 +477,7 @@ export const CounterService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/counter/increment'],
+      extensionRest: [],
     },
   ],
 };
@@ -450,6 +493,7 @@ export const SaslService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/sasl/mechanisms'],
+      extensionRest: [],
     },
     {
       name: 'Step',
@@ -459,6 +503,7 @@ export const SaslService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/sasl/step'],
+      extensionRest: [],
     },
   ],
 };
@@ -474,6 +519,7 @@ export const TenantService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/tenant/add'],
+      extensionRest: [],
     },
     {
       name: 'TenantUpdate',
@@ -483,6 +529,7 @@ export const TenantService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/tenant/update'],
+      extensionRest: [],
     },
     {
       name: 'TenantGet',
@@ -492,6 +539,7 @@ export const TenantService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/tenant/get'],
+      extensionRest: [],
     },
     {
       name: 'TenantList',
@@ -501,6 +549,7 @@ export const TenantService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/tenant/list'],
+      extensionRest: [],
     },
     {
       name: 'TenantDelete',
@@ -510,6 +559,7 @@ export const TenantService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/tenant/delete'],
+      extensionRest: [],
     },
     {
       name: 'TenantAddUser',
@@ -519,6 +569,7 @@ export const TenantService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/tenant/user/add'],
+      extensionRest: [],
     },
     {
       name: 'TenantRemoveUser',
@@ -528,6 +579,7 @@ export const TenantService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/tenant/user/remove'],
+      extensionRest: [],
     },
   ],
 };
@@ -543,6 +595,7 @@ export const UsageService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/usage/keys'],
+      extensionRest: [],
     },
   ],
 };
@@ -558,6 +611,7 @@ export const HealthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: [],
+      extensionRest: [],
     },
     {
       name: 'Watch',
@@ -567,6 +621,7 @@ export const HealthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: true,
       rest: [],
+      extensionRest: [],
     },
     {
       name: 'List',
@@ -576,6 +631,7 @@ export const HealthService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: [],
+      extensionRest: [],
     },
   ],
 };
@@ -591,6 +647,7 @@ export const ElectionService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/election/campaign'],
+      extensionRest: [],
     },
     {
       name: 'Proclaim',
@@ -600,6 +657,7 @@ export const ElectionService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/election/proclaim'],
+      extensionRest: [],
     },
     {
       name: 'Leader',
@@ -609,6 +667,7 @@ export const ElectionService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/election/leader'],
+      extensionRest: [],
     },
     {
       name: 'Observe',
@@ -618,6 +677,7 @@ export const ElectionService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: true,
       rest: ['/v3/election/observe'],
+      extensionRest: [],
     },
     {
       name: 'Resign',
@@ -627,6 +687,7 @@ export const ElectionService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/election/resign'],
+      extensionRest: [],
     },
   ],
 };
@@ -642,6 +703,7 @@ export const LockService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/lock/lock'],
+      extensionRest: [],
     },
     {
       name: 'Unlock',
@@ -651,6 +713,7 @@ export const LockService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/lock/unlock'],
+      extensionRest: [],
     },
   ],
 };
@@ -674,3 +737,7 @@ export const EXTENSION_SERVICES: readonly ServiceDescription[] = [
   TenantService,
   UsageService,
 ];
+
+/** The methods of all services. */
+export const METHODS: readonly MethodDescription[] = /* @__PURE__ */ (() =>
+  [...SERVICES, ...EXTENSION_SERVICES].flatMap(({ methods }) => methods))();

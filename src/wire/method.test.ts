@@ -3,22 +3,17 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SERVICES } from '../../wire/gen/services.js';
-import * as admin from './admin-methods.js';
-import * as usual from './methods.js';
+import * as tables from './gen/methods.js';
+import { METHODS } from './gen/services.js';
 
-const KNOWN = [...Object.values(usual), ...Object.values(admin)].flatMap((table) =>
-  Object.entries(table),
-);
+const KNOWN = Object.values(tables).flatMap((table) => Object.entries(table));
 
 test('every method of every service', () => {
-  const expected = SERVICES.flatMap(({ methods }) =>
-    methods.map(({ path, request, response, clientStreaming, serverStreaming }) => ({
-      path,
-      kind: clientStreaming ? 'stream' : serverStreaming ? 'server-stream' : 'unary',
-      codecs: [request.create, request.encode, response.decode],
-    })),
-  );
+  const expected = METHODS.map(({ path, request, response, clientStreaming, serverStreaming }) => ({
+    path,
+    kind: clientStreaming ? 'stream' : serverStreaming ? 'server-stream' : 'unary',
+    codecs: [request.create, request.encode, response.decode],
+  }));
   const found = KNOWN.map(([, { path, kind, create, encode, decode }]) => ({
     path,
     kind,
@@ -35,7 +30,16 @@ test('what is repeated after Unavailable', () => {
     [
       ...['range', 'leaseGrant', 'leaseRevoke', 'leaseTimeToLive', 'leaseLeases', 'check', 'list'],
       ...['leader', 'memberList', 'alarm', 'status', 'hash', 'hashKv', 'moveLeader', 'authStatus'],
-      ...['userGet', 'userList', 'roleGet', 'roleList'],
+      ...[
+        'userGet',
+        'userList',
+        'roleGet',
+        'roleList',
+        'tenantGet',
+        'tenantList',
+        'mechanisms',
+        'keyUsage',
+      ],
     ].sort(),
   );
 });

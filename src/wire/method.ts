@@ -5,21 +5,6 @@
 // answer is due soon, so the client's usual timeout holds; the others take as long as there is work
 // or somebody else holds the lock.
 
-/** A request as programs write it: fields are optional at every depth, and bytes may be text. */
-export type RawRequest<Message> = {
-  [Name in keyof Message]?: Name extends 'key' | 'rangeEnd'
-    ? string | Uint8Array
-    : RawField<Message[Name]>;
-};
-
-export type RawField<Field> = Field extends Uint8Array
-  ? Uint8Array | string
-  : Field extends readonly (infer Item)[]
-    ? readonly RawField<Item>[]
-    : Field extends object
-      ? RawRequest<Field>
-      : Field;
-
 export interface Codecs<Request, Response> {
   readonly path: string;
   create(init?: Partial<Request>): Request;
@@ -45,11 +30,6 @@ export interface ServerStreamMethod<Request, Response> extends Codecs<Request, R
 export interface StreamMethod<Request, Response> extends Codecs<Request, Response> {
   readonly kind: 'stream';
 }
-
-export const READ: Treatment = { isRepeatable: true, isQuick: true };
-export const SLOW_READ: Treatment = { isRepeatable: true, isQuick: false };
-export const ONCE: Treatment = { isRepeatable: false, isQuick: true };
-export const SLOW: Treatment = { isRepeatable: false, isQuick: false };
 
 export function unary<Q, A>(
   path: string,
