@@ -2,7 +2,7 @@
 // the cluster: equal reads that come together are made once, and an answer serves for a second.
 //
 // - Each caller with a token has answers of his own: rights are the server's to judge.
-// - After a put, deletion or transaction through this proxy nobody gets an answer from before it.
+// - After a write through this proxy nobody gets an answer from before it.
 //   What changes otherwise (by other ways to the cluster, by leases that end) is seen when the
 //   answer is too old.
 

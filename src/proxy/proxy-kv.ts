@@ -1,17 +1,17 @@
-// etcdserverpb.KV for clients of the proxy. Nearly everything goes on as it is; serializable reads
-// may be answered here, and writes tell which of those answers are old.
+// etcdserverpb.KV and increments for clients of the proxy. Serializable reads may be served from the
+// cache, and writes invalidate it.
 //
 // With `ordersReads` (`--experimental-serializable-ordering`) such a read never shows an older
 // revision than any answer before it: what comes from a member that is behind is read again,
 // through the leader. So is the first, since a proxy that was started anew knows of none.
 // Source: etcd server/proxy/grpcproxy/kv.go, client/v3/ordering.
 
-import { registerServerStream, registerUnary } from '../api/grpc/answers.js';
+import { registerUnary } from '../api/grpc/answers.js';
 import { latin1 } from '../base/bytes.js';
 import { Code } from '../base/errors.js';
 import type { Revision } from '../base/units.js';
 import { decodeFor } from '../client/calls/call-port.js';
-import { kvMethods } from '../wire/gen/methods.js';
+import { counterMethods, kvMethods } from '../wire/gen/methods.js';
 import type { CallOptions, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import {
@@ -24,6 +24,7 @@ import {
   type ResponseHeader,
   type TxnRequest,
 } from '../wire/gen/etcdserverpb.js';
+import { decodeIncrementRequest } from '../wire/gen/etcdts.js';
 import { Reader } from '../wire/protobuf.js';
 import type { AnswerCache, CachedRead, KeyRange } from './answer-cache.js';
 import { SharedRead } from './shared-read.js';
@@ -48,13 +49,14 @@ export class ProxyKv {
   register(methods: GrpcMethods): void {
     const { upstream, cache } = this;
     registerUnary(methods, RANGE.path, (call, request) => this.range(call, request));
-    registerServerStream(methods, kvMethods.rangeStream.path, (call, request) => {
-      upstream.forwardMany(call, kvMethods.rangeStream.path, request);
-    });
     const writes = [
       [PUT, (request: Uint8Array) => [keyAlone(decodePutRequest(request))]],
       [DELETE, (request: Uint8Array) => [decodeDeleteRangeRequest(request)]],
       [TXN, (request: Uint8Array) => writtenBy(decodeTxnRequest(request))],
+      [
+        counterMethods.increment,
+        (request: Uint8Array) => [keyAlone(decodeIncrementRequest(request))],
+      ],
     ] as const;
     for (const [method, writtenOf] of writes) {
       registerUnary(methods, method.path, (call, request) => {

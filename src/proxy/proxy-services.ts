@@ -1,24 +1,25 @@
-// Every gRPC method of the proxy, and who serves it.
+// Registers the proxy's gRPC methods. A method without a handler of its own is forwarded as it is.
 
 import { registerServerStream, registerUnary } from '../api/grpc/answers.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import type { Registry } from '../base/metrics.js';
-import { authMethods, electionMethods, leaseMethods, lockMethods, maintenanceMethods, tenantMethods } from '../wire/gen/methods.js';
-import type { CallPort } from '../client/calls/call-port.js';
+import type { Connection } from '../client/transport/connection.js';
 import type { GrpcMethods } from '../rpc/server-call.js';
+import * as tables from '../wire/gen/methods.js';
 import { AnswerCache } from './answer-cache.js';
 import { CallerMetadata } from './caller-metadata.js';
 import { Namespace } from '../api/grpc/namespace.js';
 import { type ClusterOptions, registerCluster } from './proxy-cluster.js';
 import { ProxyKv } from './proxy-kv.js';
 import { registerKeepAlive } from './proxy-lease.js';
+import { ProxySasl } from './proxy-sasl.js';
 import { ProxyWatch } from './proxy-watch.js';
 import { Renewals } from './renewals.js';
 import { Upstream } from './upstream.js';
 import { WatchHub } from './watch-hub.js';
 
 export interface ServiceOptions {
-  readonly port: CallPort;
+  readonly port: Connection;
   readonly registry: Registry;
   readonly endpointCount: () => number;
   /** Bytes of the prefix, one a character. */
@@ -27,15 +28,8 @@ export interface ServiceOptions {
   readonly cluster: ClusterOptions;
 }
 
-/** Served as they are. */
-const PASSED_ON = [
-  leaseMethods,
-  maintenanceMethods,
-  authMethods,
-  electionMethods,
-  lockMethods,
-  tenantMethods,
-];
+/** The member's health is not the proxy's. */
+const { healthMethods: _, ...FORWARDED } = tables;
 
 export function registerServices(methods: GrpcMethods, options: ServiceOptions): void {
   const { port, registry, endpointCount, ordersReads, cluster } = options;
@@ -47,8 +41,11 @@ export function registerServices(methods: GrpcMethods, options: ServiceOptions):
   const hub = new WatchHub({ port, prefix: namespace.prefix, endpointCount, newest }, registry);
   new ProxyWatch({ hub, callers, namespace, newest }).register(methods);
   registerCluster(methods, upstream, cluster);
-  for (const method of PASSED_ON.flatMap((table) => Object.values(table))) {
+  registerKeepAlive(methods, new Renewals(port), callers);
+  new ProxySasl(port, upstream).register(methods);
+  for (const method of Object.values(FORWARDED).flatMap((table) => Object.values(table))) {
     const { path, kind } = method;
+    if (methods.find(path) !== undefined) continue;
     if (kind === 'unary') {
       registerUnary(methods, path, (call, request) => upstream.forward(call, method, request));
     } else if (kind === 'server-stream') {
@@ -57,5 +54,4 @@ export function registerServices(methods: GrpcMethods, options: ServiceOptions):
       });
     }
   }
-  registerKeepAlive(methods, new Renewals(port), callers);
 }

@@ -40,7 +40,11 @@ export function times<Result>(
 }
 
 /** A client of a gRPC proxy in front of all members. */
-export async function proxyClient(cluster: ClientCluster, options = {}): Promise<Client> {
+export async function proxyClient(
+  cluster: ClientCluster,
+  options = {},
+  namespace = '',
+): Promise<Client> {
   const proxy = new GrpcProxy({
     host: cluster.newHost('proxy'),
     log: silentLogger,
@@ -50,7 +54,7 @@ export async function proxyClient(cluster: ClientCluster, options = {}): Promise
     pages: undefined,
     own: undefined,
     resolver: undefined,
-    namespace: '',
+    namespace,
     ordersReads: false,
     syncIntervalMs: 0,
     access: {

@@ -2,14 +2,25 @@
 
 import assert from 'node:assert/strict';
 import { Code } from '../../src/base/errors.js';
+import type { Caller } from '../../src/client/calls/calls.js';
+import type { Client } from '../../src/client/client.js';
 import { proxyClient, scenario, times } from './client-scenario.js';
 
 const MAX = 2n ** 63n - 1n;
 
-// The gRPC proxy has no Counter service, so its clients use the fallback.
-for (const path of ['server', 'fallback']) {
+/** Calls a service that the member lacks instead of Counter, and so gets Go etcd's response. */
+function withoutCounter(client: Client): Client {
+  const { connection } = Reflect.get(client, 'caller') as Caller;
+  const unary = connection.unary.bind(connection);
+  connection.unary = (target, ...rest) =>
+    unary({ ...target, path: target.path.replace('Counter', 'Unknown') }, ...rest);
+  return client;
+}
+
+for (const path of ['server', 'proxy', 'fallback']) {
   scenario(`${path}: values, errors, leases and namespaces`, 1, async (cluster, direct) => {
-    const client = path === 'server' ? direct : await proxyClient(cluster);
+    let client = path === 'proxy' ? await proxyClient(cluster) : direct;
+    if (path === 'fallback') client = withoutCounter(cluster.newClient('fallback'));
     const { kv } = client;
     assert.equal(await kv.increment('n'), 1n);
     assert.equal(await kv.increment('n', -5), -4n);

@@ -8,7 +8,7 @@
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { prefixEnd } from '../../client/calls/keys.js';
 import type { Codecs } from '../../wire/method.js';
-import { kvMethods, leaseMethods } from '../../wire/gen/methods.js';
+import { counterMethods, kvMethods, leaseMethods, usageMethods } from '../../wire/gen/methods.js';
 import {
   decodeDeleteRangeRequest,
   decodeLeaseTimeToLiveRequest,
@@ -28,6 +28,13 @@ import {
   type TxnRequest,
   type WatchCreateRequest,
 } from '../../wire/gen/etcdserverpb.js';
+import {
+  decodeIncrementRequest,
+  decodeKeyUsageRequest,
+  encodeIncrementResponse,
+  encodeKeyUsageResponse,
+  type PrefixUsage,
+} from '../../wire/gen/etcdts.js';
 import type { KeyValue } from '../../wire/gen/mvccpb.js';
 
 type WatchedKeys = Pick<WatchCreateRequest, 'key' | 'rangeEnd' | 'prevKv' | 'filters'>;
@@ -202,5 +209,29 @@ const TRANSLATIONS = new Map([
     encodeAnswer: encodeLeaseTimeToLiveResponse,
     request: (_space, request) => request,
     answer: (space, answer) => ({ ...answer, keys: space.ownOf(answer.keys) }),
+  }),
+  translation(counterMethods.increment, {
+    decodeRequest: decodeIncrementRequest,
+    encodeAnswer: encodeIncrementResponse,
+    request: ({ prefix }, { key, delta }) =>
+      key === '' ? Errors.emptyKey : { key: prefix + key, delta },
+    answer: (_space, answer) => answer,
+  }),
+  translation(usageMethods.keyUsage, {
+    decodeRequest: decodeKeyUsageRequest,
+    encodeAnswer: encodeKeyUsageResponse,
+    request: ({ prefix }, query) => ({ ...query, prefix: prefix + query.prefix }),
+    answer: ({ prefix: { length } }, answer) => {
+      const without = (usage: PrefixUsage): PrefixUsage => ({
+        ...usage,
+        prefix: usage.prefix.slice(length),
+      });
+      return {
+        ...answer,
+        total: answer.total && without(answer.total),
+        prefixes: answer.prefixes.map(without),
+        largestKeys: answer.largestKeys.map((size) => ({ ...size, key: size.key.slice(length) })),
+      };
+    },
   }),
 ]);

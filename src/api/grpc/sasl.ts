@@ -6,6 +6,7 @@
 import { decoyParameters, verifierOf } from '../../auth/scram-verifier.js';
 import { fromUtf8, utf8 } from '../../base/bytes.js';
 import { Code, Errors, type EtcdError, etcdError, isEtcdError } from '../../base/errors.js';
+import { SASL_SESSIONS_MAX } from '../../base/limits.js';
 import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import type { LoginRequest } from '../../server/requests/authentication.js';
 import type { Answer } from '../../server/state/applied.js';
@@ -40,7 +41,6 @@ type Step = (call: ServerCall, message: string) => void;
 const MESSAGE_BYTES_MAX = 20_000;
 /** A session retains the first SCRAM message. */
 const CLIENT_FIRST_CHARS_MAX = 2048;
-const SESSIONS_MAX = 10_000;
 const SESSION_US = 60_000_000;
 const NO_SESSION = etcdError(
   Code.unavailable,
@@ -190,7 +190,7 @@ export class SaslService {
   private challenge(call: ServerCall, message: string, next: Step): void {
     const { clock, crypto } = this.server.host;
     for (const [id, { endUs }] of this.sessions) {
-      if (endUs > clock.monotonicUs() && this.sessions.size < SESSIONS_MAX) break;
+      if (endUs > clock.monotonicUs() && this.sessions.size < SASL_SESSIONS_MAX) break;
       this.sessions.delete(id);
     }
     const session = newNonce(crypto);

@@ -15,6 +15,7 @@ import type {
   GrpcStatus,
 } from '../../rpc/grpc/grpc-channel.js';
 import { Access, type AccessOptions } from './access.js';
+import type { ChannelDone } from './balance.js';
 import type { ClientPort, StreamOptions, Target, UnaryDone } from '../calls/call-port.js';
 import type { Endpoint } from '../calls/endpoint.js';
 import { EtcdError } from '../calls/etcd-error.js';
@@ -49,6 +50,11 @@ export class Connection implements ClientPort {
     const call = new LaterStream(this.access, path, options, events);
     call.begin();
     return call;
+  }
+
+  /** Waits for a ready channel, for calls that must all reach one member. */
+  channel(done: ChannelDone): { cancel(): void } {
+    return this.access.wait(Number.POSITIVE_INFINITY, undefined, done);
   }
 
   /** The ports that the connection lives on. */

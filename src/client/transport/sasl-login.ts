@@ -99,7 +99,7 @@ export class SaslLogin implements ClientCall {
     this.call = this.channel.unary(path, request, this.options, (status, bytes) => {
       if (status.code === Code.unimplemented) {
         return this.fail(
-          'this endpoint does not support SASL; connect directly to an etcd-ts member',
+          'this endpoint does not support SASL; connect to an etcd-ts member or proxy',
           status.code,
         );
       }
