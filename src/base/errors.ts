@@ -39,6 +39,8 @@ export interface EtcdError {
   readonly kind: 'etcd-error';
   readonly code: StatusCode;
   readonly message: string;
+  /** Only from a rate limit: the time after which a request is admitted again. */
+  readonly retryAfterMs?: number | undefined;
 }
 
 export function etcdError(code: StatusCode, message: string): EtcdError {

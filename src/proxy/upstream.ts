@@ -79,7 +79,7 @@ export class Upstream {
           } else if (!call.send(outside)) upstream.pause();
         });
       },
-      onStatus: ({ code, message }) => call.finish(code, message),
+      onStatus: ({ code, message, retryAfterMs }) => call.finish(code, message, retryAfterMs),
     });
     call.onDrain(() => upstream.resume());
     call.onCancel(() => upstream.cancel());
@@ -95,5 +95,5 @@ export class Upstream {
 
 export function answerWith(call: ServerCall, status: GrpcStatus, answer: Uint8Array): void {
   if (status.code === Code.ok) call.respond(answer);
-  else call.finish(status.code, status.message);
+  else call.finish(status.code, status.message, status.retryAfterMs);
 }

@@ -78,7 +78,7 @@ export interface ServerCall {
   respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void;
   readonly acceptsTail?: boolean;
   /** Ends the call with a status. */
-  finish(code: StatusCode, message: string): void;
+  finish(code: StatusCode, message: string, retryAfterMs?: number): void;
   fail(error: EtcdError): void;
 
   /** Streams: who gets the messages. Called in the handler (or later, if it paused the call). */

@@ -2,7 +2,7 @@
 
 import { Code } from '../base/errors.js';
 import { type Client, EtcdError, type RequestOptions } from '../client/client.js';
-import { backoffMs, isTemporary } from '../client/calls/transient.js';
+import { backoffMs, isRateLimited, isTemporary } from '../client/calls/transient.js';
 import type { TxnRequest, TxnResponse } from '../wire/gen/etcdserverpb.js';
 import type { ReadRange } from './key-scan.js';
 
@@ -30,10 +30,7 @@ export function isTooLarge(error: unknown): boolean {
 }
 
 function isRetryable(error: EtcdError): boolean {
-  return (
-    isTemporary(error) ||
-    (error.code === Code.resourceExhausted && error.message.includes('rate limit'))
-  );
+  return isTemporary(error) || isRateLimited(error);
 }
 
 export class Remote {

@@ -17,7 +17,12 @@ export interface GrpcStatus {
   readonly message: string;
   /** Client side: the server has surely done nothing for this call, so it may be made again. */
   readonly isUnseen?: boolean;
+  /** Only from a rate limit: the time after which a request is admitted again. */
+  readonly retryAfterMs?: number | undefined;
 }
+
+/** The trailer with `retryAfterMs`. Source: gRPC proposal A6, "Pushback". */
+export const RETRY_PUSHBACK = 'grpc-retry-pushback-ms';
 
 const CONTENT_TYPE = 'application/grpc';
 /** First byte of a message: as it is, or compressed. */
@@ -66,8 +71,10 @@ function contentTypeOf(subtype: string): string {
   return subtype === '' ? CONTENT_TYPE : `${CONTENT_TYPE}+${subtype}`;
 }
 
-function statusFields(status: GrpcStatus): string[] {
-  return ['grpc-status', String(status.code), 'grpc-message', encodeMessageText(status.message)];
+function statusFields({ code, message, retryAfterMs }: GrpcStatus): string[] {
+  const fields = ['grpc-status', String(code), 'grpc-message', encodeMessageText(message)];
+  if (retryAfterMs !== undefined) fields.push(RETRY_PUSHBACK, String(retryAfterMs));
+  return fields;
 }
 
 /** Percent-encodes the UTF-8 bytes outside of ' ' to '~', and '%'. */

@@ -162,6 +162,17 @@ scenario('a client that retries rejections at once is slowed down', 1, async (cl
   assert.ok(cluster.nowMs - startMs >= 200, `${cluster.nowMs - startMs} ms`);
 });
 
+scenario('a rate limit says when to retry, also through the proxy', 1, async (cluster, admin) => {
+  await proxyClient(cluster);
+  const { a } = await setUp(cluster, admin, { maxRps: 2 });
+  for (const { kv } of [a, connect(cluster, 'a', 'proxy:2379')]) {
+    await assert.rejects(
+      times(5, () => kv.put('k', 'v')),
+      { retryAfterMs: 500 },
+    );
+  }
+});
+
 scenario('a burst within the rate limit is paced', 1, async (cluster, admin) => {
   const { a } = await setUp(cluster, admin, { maxRps: 200 });
   await a.kv.get('k');

@@ -32,6 +32,8 @@ export interface GatewayClient {
   resume(): void;
 }
 
+const RETRY_INFO = 'type.googleapis.com/google.rpc.RetryInfo';
+
 const HTTP_STATUSES: Readonly<Record<StatusCode, number>> = {
   [Code.ok]: 200,
   [Code.canceled]: 499,
@@ -57,7 +59,12 @@ export function httpStatusOf(code: StatusCode): number {
 }
 
 /** `isOfStream`: of a call that answers with many messages, once it was made. */
-export function refusalText({ code, message }: GrpcStatus, isOfStream: boolean): string {
-  const text = `{"code":${code},"message":${quotedForPages(message)}}`;
+export function refusalText(status: GrpcStatus, isOfStream: boolean): string {
+  const { code, message, retryAfterMs } = status;
+  const details =
+    retryAfterMs === undefined
+      ? ''
+      : `,"details":[{"@type":"${RETRY_INFO}","retryDelay":"${(retryAfterMs / 1000).toFixed(3)}s"}]`;
+  const text = `{"code":${code},"message":${quotedForPages(message)}${details}}`;
   return isOfStream ? `{"error":${text}}` : text;
 }

@@ -125,8 +125,12 @@ class Router {
   }
 
   private rejectSoon({ name, maxRps }: Tenant, calls: ServerCall[]): void {
+    // Clients of 0.2.0 recognize this error by `(max-rps)`.
     const limit = `its rate limit (max-rps) of ${maxRps} requests per second`;
-    const error = etcdError(Code.resourceExhausted, `etcdserver: tenant ${name} exceeded ${limit}`);
+    const error = {
+      ...etcdError(Code.resourceExhausted, `etcdserver: tenant ${name} exceeded ${limit}`),
+      retryAfterMs: Math.ceil(1000 / maxRps),
+    };
     this.server.host.timers.after(TENANT_BATCH_MS, () => {
       for (const call of calls.splice(0)) if (!call.isOver()) call.fail(error);
     });

@@ -74,13 +74,13 @@ export class TranslatedCall implements ServerCall {
     return this.send(concatBytes(chunks));
   }
 
-  finish(code: StatusCode, message: string): void {
+  finish(code: StatusCode, message: string, retryAfterMs?: number): void {
     this.handled(code);
-    this.call.finish(code, message);
+    this.call.finish(code, message, retryAfterMs);
   }
 
   fail(error: EtcdError): void {
-    this.finish(error.code, error.message);
+    this.finish(error.code, error.message, error.retryAfterMs);
   }
 
   onCancel(run: (reason: CancelReason) => void): void {

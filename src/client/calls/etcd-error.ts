@@ -35,12 +35,15 @@ export class EtcdError extends Error {
   readonly reason: Reason | undefined;
   /** With `compacted`: the oldest revision that can still be read. */
   declare readonly compactRevision?: number;
+  /** From a tenant's rate limit: the time after which a request is admitted again. */
+  declare readonly retryAfterMs?: number;
 
   constructor(status: ClientStatus, cause?: unknown) {
     super(status.message, cause === undefined ? undefined : { cause });
     this.code = status.code;
     this.reason = status.reason ?? REASONS.get(status.message) ?? reasonOfCode(status);
     if (status.compactRevision !== undefined) this.compactRevision = status.compactRevision;
+    if (status.retryAfterMs !== undefined) this.retryAfterMs = status.retryAfterMs;
   }
 
   /** The code's name as Go prints it: `NotFound`. */

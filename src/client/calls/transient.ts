@@ -20,9 +20,10 @@ export function isFromLearner(status: GrpcStatus): boolean {
   return status.message === Errors.notSupportedForLearner.message;
 }
 
-/** Rejected by the rate limit of a tenant. */
-export function isRateLimited(status: GrpcStatus): boolean {
-  return status.code === Code.resourceExhausted && status.message.includes('(max-rps)');
+/** Rejected by the rate limit of a tenant. Members and proxies of 0.2.0 send only the message. */
+export function isRateLimited({ code, message, retryAfterMs }: GrpcStatus): boolean {
+  if (code !== Code.resourceExhausted) return false;
+  return retryAfterMs !== undefined || message.includes('(max-rps)');
 }
 
 /** Whether the same request may succeed later, or on another endpoint. */

@@ -256,7 +256,11 @@ export function parseStreamed(text: string): GatewayJson {
 function errorIn(json: GatewayJson | undefined): EtcdError | undefined {
   const status = (typeof json?.error === 'object' ? json.error : json) as GatewayJson | undefined;
   const code = (status?.code ?? status?.grpc_code) as StatusCode;
-  return code > 0 ? new EtcdError({ code, message: String(status?.message) }) : undefined;
+  const delay = (status?.details as { retryDelay?: string }[] | undefined)?.[0]?.retryDelay;
+  const retryAfterMs = delay ? Math.round(Number.parseFloat(delay) * 1000) : undefined;
+  return code > 0
+    ? new EtcdError({ code, message: String(status?.message), retryAfterMs })
+    : undefined;
 }
 
 export function asEtcdError(cause: unknown): EtcdError {

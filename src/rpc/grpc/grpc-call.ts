@@ -265,14 +265,14 @@ export class Http2ServerCall
     this.end(Code.ok, '');
   }
 
-  finish(code: StatusCode, message: string): void {
+  finish(code: StatusCode, message: string, retryAfterMs?: number): void {
     if (this.over) return;
-    this.writeStatus({ code, message });
+    this.writeStatus({ code, message, retryAfterMs });
     this.end(code, message);
   }
 
   fail(error: EtcdError): void {
-    this.finish(error.code, error.message);
+    this.finish(error.code, error.message, error.retryAfterMs);
   }
 
   abort(error: EtcdError): void {

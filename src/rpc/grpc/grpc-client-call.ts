@@ -15,6 +15,7 @@ import {
   type GrpcStatus,
   MessageFlag,
   quoteGo,
+  RETRY_PUSHBACK,
 } from '../../wire/grpc.js';
 import { type MessageGrants, MessageReader, type MessageSink } from '../../wire/grpc-message.js';
 import { DEADLINE_EXCEEDED } from '../../wire/grpc-request.js';
@@ -204,7 +205,7 @@ export class GrpcClientCall implements ClientStream, StreamEvents, MessageSink, 
       this.isGzip = headers.get('grpc-encoding') === 'gzip';
     }
     const code = headers.get('grpc-status');
-    if (code !== undefined) this.trailerStatus = statusOf(code, headers.get('grpc-message') ?? '');
+    if (code !== undefined) this.trailerStatus = statusOf(code, headers);
   }
 
   onData(bytes: Uint8Array, start: number, end: number): void {
@@ -293,10 +294,14 @@ function responseProblem(httpStatus: number, contentType: string): GrpcStatus | 
   };
 }
 
-function statusOf(code: string, message: string): GrpcStatus {
+function statusOf(code: string, trailers: HeaderList): GrpcStatus {
   const number = /^\d{1,2}$/.test(code) ? Number(code) : -1;
   const known = KNOWN_CODES.find((each) => each === number) ?? Code.unknown;
-  return { code: known, message: fromUtf8(fromLatin1(decodeMessageText(message))) };
+  const message = fromUtf8(fromLatin1(decodeMessageText(trailers.get('grpc-message') ?? '')));
+  const pushback = known === Code.resourceExhausted ? trailers.get(RETRY_PUSHBACK) : undefined;
+  // A negative pushback means that the call must not be retried.
+  if (pushback === undefined || !/^\d{1,9}$/.test(pushback)) return { code: known, message };
+  return { code: known, message, retryAfterMs: Number(pushback) };
 }
 
 const KNOWN_CODES: readonly StatusCode[] = Object.values(Code);

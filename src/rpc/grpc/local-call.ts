@@ -381,9 +381,9 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     this.finish(Code.ok, '');
   }
 
-  finish(code: StatusCode, message: string): void {
+  finish(code: StatusCode, message: string, retryAfterMs?: number): void {
     if (this.over) return;
-    this.status = { code, message };
+    this.status = retryAfterMs === undefined ? { code, message } : { code, message, retryAfterMs };
     this.arrangeDelivery();
     this.end(code, message);
   }
@@ -395,7 +395,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
   }
 
   fail(error: EtcdError): void {
-    this.finish(error.code, error.message);
+    this.finish(error.code, error.message, error.retryAfterMs);
   }
 
   receive(events: CallEvents): void {
