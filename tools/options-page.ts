@@ -61,7 +61,7 @@ function code(text: string): string {
 }
 
 function rowText(row: OptionRow): string {
-  const refused = row.served ? '' : '**Unsupported.** ';
+  const refused = row.isUnsupported ? '**Unsupported.** ' : '';
   const words = `${refused}${cell(row.help)}${placeText(row)}`;
   return `| \`--${row.name}\` | ${code(row.standard)} | \`${variableOf(row.name)}\` | ${words} |\n`;
 }

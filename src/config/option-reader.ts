@@ -1,7 +1,8 @@
 // The options of one start by name and type: what was given, or else the default.
 
+import { fail } from '../base/assert.js';
 import { type FeatureGates, GATES_STANDARD } from './feature-gates.js';
-import { OPTIONS } from './options.js';
+import { type OptionName, OPTIONS } from './options.js';
 import { parseBoolean, parseDurationMs, parseInteger, splitUrls } from './flag-values.js';
 import { parseGates } from './gate-values.js';
 
@@ -19,34 +20,39 @@ export class OptionReader {
     this.isFile = isFile;
   }
 
-  with(name: string, value: string): OptionReader {
+  with(name: OptionName, value: string): OptionReader {
     return new OptionReader(new Map([...this.values, [name, value]]), this.isFile);
   }
 
-  isGiven(name: string): boolean {
+  isGiven(name: OptionName): boolean {
     return this.values.has(name);
   }
 
-  text(name: string): string {
-    return this.values.get(name) ?? STANDARD.get(name) ?? '';
+  text(name: OptionName): string {
+    return this.values.get(name) ?? STANDARD.get(name) ?? fail(`there is no option --${name}`);
   }
 
-  boolean(name: string): boolean {
+  boolean(name: OptionName): boolean {
     return parseBoolean(this.text(name));
   }
 
   /** Values beyond 2^53 mean "very many" and saturate. */
-  integer(name: string): number {
+  integer(name: OptionName): number {
     return Number(parseInteger(this.text(name)) ?? 0n);
   }
 
   /** 0 stands for the default. */
-  integerOr(name: string, standard: number): number {
+  integerOr(name: OptionName, standard = Number(STANDARD.get(name))): number {
     return this.integer(name) || standard;
   }
 
-  durationMs(name: string): number {
+  durationMs(name: OptionName): number {
     return parseDurationMs(this.text(name)) ?? 0;
+  }
+
+  /** 0 stands for the default. */
+  durationMsOrDefault(name: OptionName): number {
+    return this.durationMs(name) || new OptionReader(new Map()).durationMs(name);
   }
 
   gates(): FeatureGates {
@@ -55,19 +61,19 @@ export class OptionReader {
   }
 
   /** Empty leaves the default, as with etcd. */
-  urls(name: string): string[] {
+  urls(name: OptionName): string[] {
     const text = this.text(name) || (STANDARD.get(name) ?? '');
     return text === '' ? [] : splitUrls(text);
   }
 
   /** In the order given. An empty text may be among them. */
-  list(name: string): string[] {
+  list(name: OptionName): string[] {
     const text = this.text(name);
     return text === '' && !this.isGiven(name) ? [] : text.split(',');
   }
 
   /** Sorted, without duplicates. */
-  set(name: string): string[] {
+  set(name: OptionName): string[] {
     return [...new Set(this.list(name))].sort();
   }
 }

@@ -23,15 +23,15 @@ export type OptionType =
   | 'choice'
   | 'choices';
 
-export interface OptionRow {
-  readonly name: string;
+export interface OptionRow<Name extends string = string> {
+  readonly name: Name;
   readonly type: OptionType;
   /** As it would be given on the command line. */
   readonly standard: string;
   /** Its place in a configuration file if that is not its name: `a.b` is b in a; empty: none. */
   readonly inFile?: string;
-  /** Has an effect in this version. */
-  readonly served: boolean;
+  /** Has no effect in this version. */
+  readonly isUnsupported?: boolean;
   readonly help: string;
   /** Go etcd lacks the flag, so its errors need not match Go's. */
   readonly isExtension?: boolean;
@@ -42,4 +42,21 @@ export interface OptionRow {
 export interface OptionGroup {
   readonly title: string;
   readonly rows: readonly OptionRow[];
+}
+
+/** Keeps the names in the type of a table, so that the compiler rejects a misspelt one. */
+export function optionRows<const Name extends string>(
+  rows: readonly OptionRow<Name>[],
+): readonly OptionRow<Name>[] {
+  return rows;
+}
+
+/** The row of a flag that Go etcd lacks. */
+export function extension<const Name extends string>(
+  name: Name,
+  type: OptionType,
+  standard: string,
+  help: string,
+): OptionRow<Name> {
+  return { name, type, standard, isExtension: true, help };
 }

@@ -1,14 +1,13 @@
 // The flags of continuous backup. Go etcd has none of them.
 
-import type { OptionRow } from './option-row.js';
+import { optionRows } from './option-row.js';
 
-export const BACKUP_OPTIONS: readonly OptionRow[] = [
+export const BACKUP_OPTIONS = optionRows([
   {
     name: 'backup-url',
     isExtension: true,
     type: 'string',
     standard: '',
-    served: true,
     help: 'Back up continuously to file:///dir or s3://bucket/prefix.',
   },
   {
@@ -16,7 +15,6 @@ export const BACKUP_OPTIONS: readonly OptionRow[] = [
     isExtension: true,
     type: 'string',
     standard: '',
-    served: true,
     help: 'File with one 256-bit key per line. The first key encrypts the backup.',
   },
   {
@@ -24,7 +22,6 @@ export const BACKUP_OPTIONS: readonly OptionRow[] = [
     isExtension: true,
     type: 'duration',
     standard: '6h0m0s',
-    served: true,
     help: 'Time between base snapshots in the backup.',
   },
   {
@@ -32,7 +29,6 @@ export const BACKUP_OPTIONS: readonly OptionRow[] = [
     isExtension: true,
     type: 'duration',
     standard: '72h0m0s',
-    served: true,
     help: 'How far back the backup can be restored (0 keeps everything).',
   },
-];
+]);

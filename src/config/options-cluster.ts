@@ -1,43 +1,39 @@
 // Flags about the cluster: who founds it, how members find each other, compaction.
 // Rows of the table in options.ts, where the rules for them stand; in the order of `etcd --help`.
 
-import type { OptionRow } from './option-row.js';
+import { MEMBER_DEFAULTS } from './member-options.js';
+import { optionRows } from './option-row.js';
 
-export const CLUSTER_OPTIONS: readonly OptionRow[] = [
+export const CLUSTER_OPTIONS = optionRows([
   {
     name: 'initial-advertise-peer-urls',
     type: 'urls',
     standard: 'http://localhost:2380',
-    served: true,
     help: "List of this member's peer URLs to advertise to the rest of the cluster.",
   },
   {
     name: 'initial-cluster',
     type: 'string',
     standard: 'default=http://localhost:2380',
-    served: true,
     help: 'Initial cluster configuration for bootstrapping.',
   },
   {
     name: 'initial-cluster-state',
     type: 'choice',
-    standard: 'new',
-    served: true,
+    standard: MEMBER_DEFAULTS.initialClusterState,
     help: "Initial cluster state ('new' or 'existing').",
     choices: ['new', 'existing'],
   },
   {
     name: 'initial-cluster-token',
     type: 'string',
-    standard: 'etcd-cluster',
-    served: true,
+    standard: MEMBER_DEFAULTS.initialClusterToken,
     help: 'Initial cluster token for the etcd cluster during bootstrap.',
   },
   {
     name: 'advertise-client-urls',
     type: 'urls',
     standard: 'http://localhost:2379',
-    served: true,
     help: "List of this member's client URLs to advertise to the public.",
   },
   {
@@ -45,7 +41,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'set',
     standard: '',
     inFile: 'discovery-config.client.endpoints',
-    served: true,
     help: 'V3 discovery: endpoints of the discovery service.',
   },
   {
@@ -53,7 +48,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'discovery-config.token',
-    served: true,
     help: 'V3 discovery: discovery token for the etcd cluster to be bootstrapped.',
   },
   {
@@ -61,7 +55,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'duration',
     standard: '2s',
     inFile: 'discovery-config.client.dial-timeout',
-    served: true,
     help: 'V3 discovery: dial timeout.',
   },
   {
@@ -69,7 +62,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'duration',
     standard: '5s',
     inFile: 'discovery-config.client.request-timeout',
-    served: true,
     help: 'V3 discovery: request timeout.',
   },
   {
@@ -77,7 +69,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'duration',
     standard: '2s',
     inFile: 'discovery-config.client.keepalive-time',
-    served: true,
     help: 'V3 discovery: keepalive time.',
   },
   {
@@ -85,7 +76,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'duration',
     standard: '6s',
     inFile: 'discovery-config.client.keepalive-timeout',
-    served: true,
     help: 'V3 discovery: keepalive timeout.',
   },
   {
@@ -93,7 +83,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'bool',
     standard: 'true',
     inFile: 'discovery-config.client.secure.insecure-transport',
-    served: true,
     help: 'V3 discovery: disable transport security.',
   },
   {
@@ -101,7 +90,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'bool',
     standard: 'false',
     inFile: 'discovery-config.client.secure.insecure-skip-tls-verify',
-    served: true,
     help: 'V3 discovery: skip server certificate verification.',
   },
   {
@@ -109,7 +97,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'discovery-config.client.secure.cert',
-    served: true,
     help: 'V3 discovery: client certificate file.',
   },
   {
@@ -117,7 +104,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'discovery-config.client.secure.key',
-    served: true,
     help: 'V3 discovery: client key file.',
   },
   {
@@ -125,7 +111,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'discovery-config.client.secure.cacert',
-    served: true,
     help: 'V3 discovery: CA bundle to verify servers.',
   },
   {
@@ -133,7 +118,6 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'discovery-config.client.auth.username',
-    served: true,
     help: 'V3 discovery: user name for authentication.',
   },
   {
@@ -141,21 +125,18 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'discovery-config.client.auth.password',
-    served: true,
     help: 'V3 discovery: password for authentication.',
   },
   {
     name: 'discovery-srv',
     type: 'string',
     standard: '',
-    served: true,
     help: 'DNS srv domain used to bootstrap the cluster.',
   },
   {
     name: 'discovery-srv-name',
     type: 'string',
     standard: '',
-    served: true,
     help: 'Suffix to the dns srv name queried when bootstrapping.',
   },
   {
@@ -163,44 +144,38 @@ export const CLUSTER_OPTIONS: readonly OptionRow[] = [
     type: 'choice',
     standard: 'exit',
     inFile: '',
-    served: true,
     help: 'Expected behavior when discovery services fails.',
     choices: ['exit', 'proxy'],
   },
   {
     name: 'strict-reconfig-check',
     type: 'bool',
-    standard: 'true',
-    served: true,
+    standard: String(MEMBER_DEFAULTS.strictReconfigCheck),
     help: 'Reject reconfiguration requests that would cause quorum loss.',
   },
   {
     name: 'pre-vote',
     type: 'bool',
-    standard: 'true',
-    served: true,
+    standard: String(MEMBER_DEFAULTS.preVote),
     help: 'Enable the raft Pre-Vote algorithm.',
   },
   {
     name: 'auto-compaction-retention',
     type: 'string',
     standard: '0',
-    served: true,
     help: 'Auto compaction retention length. 0 means disable auto compaction.',
   },
   {
     name: 'auto-compaction-mode',
     type: 'string',
     standard: 'periodic',
-    served: true,
     help: "Interpret 'auto-compaction-retention' one of: periodic|revision.",
   },
   {
     name: 'v2-deprecation',
     type: 'choices',
     standard: 'write-only',
-    served: true,
     help: 'Phase of v2store deprecation.',
     choices: ['write-only', 'write-only-skip-check', 'write-only-drop-data', 'gone'],
   },
-];
+]);

@@ -1,15 +1,15 @@
 // Flags about who may connect and who may do what.
 // Rows of the table in options.ts, where the rules for them stand; in the order of `etcd --help`.
 
-import type { OptionRow } from './option-row.js';
+import { MEMBER_DEFAULTS } from './member-options.js';
+import { optionRows } from './option-row.js';
 
-export const SECURITY_OPTIONS: readonly OptionRow[] = [
+export const SECURITY_OPTIONS = optionRows([
   {
     name: 'cert-file',
     type: 'string',
     standard: '',
     inFile: 'client-transport-security.cert-file',
-    served: true,
     help: 'Path to the client server TLS cert file.',
   },
   {
@@ -17,7 +17,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'client-transport-security.key-file',
-    served: true,
     help: 'Path to the client server TLS key file.',
   },
   {
@@ -25,7 +24,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'client-transport-security.client-cert-file',
-    served: true,
     help: 'Path to the cert file used for outgoing client TLS connections.',
   },
   {
@@ -33,7 +31,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'client-transport-security.client-key-file',
-    served: true,
     help: 'Path to the key file used for outgoing client TLS connections.',
   },
   {
@@ -41,22 +38,19 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'client-transport-security.trusted-ca-file',
-    served: true,
     help: 'Path to the client server TLS trusted CA cert file.',
   },
   {
     name: 'client-cert-auth',
     type: 'bool',
-    standard: 'false',
+    standard: String(MEMBER_DEFAULTS.clientCertAuth),
     inFile: 'client-transport-security.client-cert-auth',
-    served: true,
     help: 'Enable client cert authentication.',
   },
   {
     name: 'client-crl-file',
     type: 'string',
     standard: '',
-    served: true,
     help: 'Path to the client certificate revocation list file.',
   },
   {
@@ -64,7 +58,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'list',
     standard: '',
     inFile: 'client-transport-security.allowed-hostname',
-    served: true,
     help: 'Comma-separated list of SAN hostnames for client cert authentication.',
   },
   {
@@ -72,7 +65,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'bool',
     standard: 'false',
     inFile: 'client-transport-security.auto-tls',
-    served: true,
     help: 'Client TLS using generated certificates.',
   },
   {
@@ -80,7 +72,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'peer-transport-security.cert-file',
-    served: true,
     help: 'Path to the peer server TLS cert file.',
   },
   {
@@ -88,7 +79,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'peer-transport-security.key-file',
-    served: true,
     help: 'Path to the peer server TLS key file.',
   },
   {
@@ -96,7 +86,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'peer-transport-security.client-cert-file',
-    served: true,
     help: 'Path to the cert file used for outgoing peer TLS connections.',
   },
   {
@@ -104,7 +93,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'peer-transport-security.client-key-file',
-    served: true,
     help: 'Path to the key file used for outgoing peer TLS connections.',
   },
   {
@@ -112,7 +100,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'string',
     standard: '',
     inFile: 'peer-transport-security.trusted-ca-file',
-    served: true,
     help: 'Path to the peer server TLS trusted CA file.',
   },
   {
@@ -120,7 +107,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'bool',
     standard: 'false',
     inFile: 'peer-transport-security.client-cert-auth',
-    served: true,
     help: 'Enable peer client cert authentication.',
   },
   {
@@ -128,21 +114,18 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'bool',
     standard: 'false',
     inFile: 'peer-transport-security.auto-tls',
-    served: true,
     help: 'Peer TLS using self-generated certificates.',
   },
   {
     name: 'self-signed-cert-validity',
     type: 'uint',
     standard: '1',
-    served: true,
     help: 'The validity period of self-signed certificates, in years.',
   },
   {
     name: 'peer-crl-file',
     type: 'string',
     standard: '',
-    served: true,
     help: 'Path to the peer certificate revocation list file.',
   },
   {
@@ -150,7 +133,6 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'list',
     standard: '',
     inFile: 'peer-transport-security.allowed-cn',
-    served: true,
     help: 'Comma-separated list of allowed CNs for inter-peer TLS.',
   },
   {
@@ -158,66 +140,57 @@ export const SECURITY_OPTIONS: readonly OptionRow[] = [
     type: 'list',
     standard: '',
     inFile: 'peer-transport-security.allowed-hostname',
-    served: true,
     help: 'Comma-separated list of allowed SAN hostnames for inter-peer TLS.',
   },
   {
     name: 'cipher-suites',
     type: 'list',
     standard: '',
-    served: true,
     help: 'Comma-separated list of supported TLS cipher suites.',
   },
   {
     name: 'tls-min-version',
     type: 'string',
     standard: 'TLS1.2',
-    served: true,
     help: 'Minimum TLS version supported by etcd.',
   },
   {
     name: 'tls-max-version',
     type: 'string',
     standard: '',
-    served: true,
     help: 'Maximum TLS version supported by etcd.',
   },
   {
     name: 'cors',
     type: 'origins',
     standard: '*',
-    served: true,
     help: 'Comma-separated whitelist of origins for CORS.',
   },
   {
     name: 'host-whitelist',
     type: 'set',
     standard: '*',
-    served: true,
     help: 'Acceptable hostnames from HTTP client requests.',
   },
-];
+]);
 
-export const AUTH_OPTIONS: readonly OptionRow[] = [
+export const AUTH_OPTIONS = optionRows([
   {
     name: 'auth-token',
     type: 'string',
-    standard: 'simple',
-    served: true,
+    standard: MEMBER_DEFAULTS.tokens.kind,
     help: 'Specify a v3 authentication token type and its options.',
   },
   {
     name: 'bcrypt-cost',
     type: 'uint',
-    standard: '10',
-    served: true,
+    standard: String(MEMBER_DEFAULTS.bcryptCost),
     help: 'Cost of the bcrypt algorithm for hashing auth passwords.',
   },
   {
     name: 'auth-token-ttl',
     type: 'uint',
-    standard: '300',
-    served: true,
+    standard: String(MEMBER_DEFAULTS.tokens.ttlSeconds),
     help: 'Time (in seconds) of the auth-token-ttl.',
   },
-];
+]);

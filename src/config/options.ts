@@ -1,7 +1,7 @@
 // The one table of everything a server can be told: each flag with its type, default and whether it
 // has an effect in this version. Parsing, environment, help and the documentation are made from it.
 //
-// Rows are grouped as `etcd --help` groups them. A row that is not `served` is parsed like any
+// Rows are grouped as `etcd --help` groups them. A row that `isUnsupported` is parsed like any
 // other; a value other than the default is refused in one line, so that nobody believes in a
 // protection or a limit that is not there. Source: etcd server/embed/config.go,
 // server/etcdmain/help.go.
@@ -22,7 +22,7 @@ import {
 } from './options-tuning.js';
 import { LOGIN_OPTIONS } from './options-logins.js';
 
-export const OPTION_GROUPS: readonly OptionGroup[] = [
+export const OPTION_GROUPS = [
   { title: 'Member', rows: MEMBER_OPTIONS },
   { title: 'Clustering', rows: CLUSTER_OPTIONS },
   { title: 'Joining and read replicas', rows: SCALING_OPTIONS },
@@ -36,9 +36,11 @@ export const OPTION_GROUPS: readonly OptionGroup[] = [
   { title: 'Features', rows: FEATURE_OPTIONS },
   { title: 'Unsafe feature', rows: UNSAFE_OPTIONS },
   { title: 'Program', rows: PROGRAM_OPTIONS },
-];
+] satisfies readonly OptionGroup[];
 
-export const OPTIONS: readonly OptionRow[] = OPTION_GROUPS.flatMap(({ rows }) => rows);
+export type OptionName = (typeof OPTION_GROUPS)[number]['rows'][number]['name'];
+
+export const OPTIONS = OPTION_GROUPS.flatMap(({ rows }): readonly OptionRow<OptionName>[] => rows);
 
 /** Boolean flags of long ago: any value is accepted and nothing happens. */
 export const IGNORED_OPTIONS: readonly string[] = [

@@ -9,9 +9,14 @@ import { hasFiles, namesIn, sideTls } from './tls-settings.js';
 
 /** With a certificate of its own making a member verifies nobody, and is verified by nobody. */
 const USELESS_WITH_AUTO_TLS = [
-  ...['peer-client-cert-file', 'peer-client-key-file', 'peer-trusted-ca-file', 'peer-crl-file'],
-  ...['peer-client-cert-auth', 'peer-cert-allowed-cn', 'peer-cert-allowed-hostname'],
-];
+  'peer-client-cert-file',
+  'peer-client-key-file',
+  'peer-trusted-ca-file',
+  'peer-crl-file',
+  'peer-client-cert-auth',
+  'peer-cert-allowed-cn',
+  'peer-cert-allowed-hostname',
+] as const;
 
 export function peerTlsComplaint(read: OptionReader, log: Logger): string | undefined {
   const isGiven = hasFiles(read, 'peer-');

@@ -26,7 +26,7 @@ export function scalingError(read: OptionReader): string | undefined {
 }
 
 function joinError(read: OptionReader): string | undefined {
-  const conflict = ['initial-cluster', 'discovery-srv', 'discovery-endpoints'].find(
+  const conflict = (['initial-cluster', 'discovery-srv', 'discovery-endpoints'] as const).find(
     (name) => read.isGiven(name) && read.text(name) !== '',
   );
   if (conflict !== undefined) return `--join cannot be combined with --${conflict}`;

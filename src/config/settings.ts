@@ -42,7 +42,9 @@ export function settle(read: OptionReader): Settings | string {
 function unservedComplaint(read: OptionReader): string | undefined {
   const row = OPTIONS.find(
     (option) =>
-      !option.served && read.isGiven(option.name) && !isStandard(option, read.text(option.name)),
+      option.isUnsupported &&
+      read.isGiven(option.name) &&
+      !isStandard(option, read.text(option.name)),
   );
   if (row === undefined) return undefined;
   return `--${row.name} has no effect in this version; remove it`;
@@ -82,11 +84,8 @@ function memberOptions(read: OptionReader): MemberOptions {
     strictReconfigCheck: read.boolean('strict-reconfig-check'),
     initialElectionTickAdvance: read.boolean('initial-election-tick-advance'),
     downgradeCheckMs: read.durationMs('downgrade-check-time'),
-    snapshotCount: read.integerOr('snapshot-count', MEMBER_DEFAULTS.snapshotCount),
-    snapshotCatchupEntries: read.integerOr(
-      'snapshot-catchup-entries',
-      MEMBER_DEFAULTS.snapshotCatchupEntries,
-    ),
+    snapshotCount: read.integerOr('snapshot-count'),
+    snapshotCatchupEntries: read.integerOr('snapshot-catchup-entries'),
     snapshotsMax: read.integer('max-snapshots'),
     walsMax: read.integer('max-wals'),
     quotaBackendBytes: read.integer('quota-backend-bytes'),
@@ -96,33 +95,24 @@ function memberOptions(read: OptionReader): MemberOptions {
     ),
     requestBytesMax: read.integer('max-request-bytes'),
     txnOpsMax: read.integer('max-txn-ops'),
-    backendBatchIntervalMs:
-      read.durationMs('backend-batch-interval') || MEMBER_DEFAULTS.backendBatchIntervalMs,
-    backendBatchOperationsMax: read.integerOr(
-      'backend-batch-limit',
-      MEMBER_DEFAULTS.backendBatchOperationsMax,
-    ),
+    backendBatchIntervalMs: read.durationMsOrDefault('backend-batch-interval'),
+    backendBatchOperationsMax: read.integerOr('backend-batch-limit'),
     retention: retentionOf(read),
     corruptCheckMs: read.durationMs('corrupt-check-time'),
     compactHashCheckMs: read.durationMs('compact-hash-check-time'),
     bootstrapDefragMebibytes: read.integer('bootstrap-defrag-threshold-megabytes'),
     autoDefragRatio: Number(read.text('auto-defrag-ratio')),
     autoDefragMinBytes: read.integer('auto-defrag-min-bytes'),
-    compactionBatchEntries: read.integerOr(
-      'compaction-batch-limit',
-      MEMBER_DEFAULTS.compactionBatchEntries,
-    ),
-    compactionSleepMs:
-      read.durationMs('compaction-sleep-interval') || MEMBER_DEFAULTS.compactionSleepMs,
+    compactionBatchEntries: read.integerOr('compaction-batch-limit'),
+    compactionSleepMs: read.durationMsOrDefault('compaction-sleep-interval'),
     watchProgressIntervalMs: Math.max(
       WATCH_PROGRESS_INTERVAL_MS_MIN,
-      read.durationMs('watch-progress-notify-interval') || MEMBER_DEFAULTS.watchProgressIntervalMs,
+      read.durationMsOrDefault('watch-progress-notify-interval'),
     ),
     // Any other word is taken for `basic`, as by etcd.
     hasExtensiveMetrics: read.text('metrics') === 'extensive',
     warningApplyMs: read.durationMs('warning-apply-duration'),
-    warningCallMs:
-      read.durationMs('warning-unary-request-duration') || MEMBER_DEFAULTS.warningCallMs,
+    warningCallMs: read.durationMsOrDefault('warning-unary-request-duration'),
     ...userOptions(read),
     backup: backupOptions(read),
     clientCertAuth: read.boolean('client-cert-auth'),

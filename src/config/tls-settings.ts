@@ -10,6 +10,7 @@ import { isCipherSuite } from '../rpc/tls/tls-ciphers.js';
 import { quote } from '../wire/quote.js';
 import { listenHosts, secureUrl } from './listen-addresses.js';
 import type { OptionReader } from './option-reader.js';
+import type { OptionName } from './options.js';
 
 const VERSIONS = ['', 'TLS1.2', 'TLS1.3'];
 const ONLY_NEWEST = 'TLS1.3';
@@ -106,7 +107,7 @@ export function sideTls(
   { prefix, revoked, urls, folder }: Side,
 ): Omit<TlsFileOptions, 'allowedCommonNames' | 'allowedHostnames'> {
   const makesOwn = read.boolean(`${prefix}auto-tls`) && !hasFiles(read, prefix);
-  const path = (name: string): string => (makesOwn ? '' : read.text(name));
+  const path = (name: OptionName): string => (makesOwn ? '' : read.text(name));
   // A file that says 0 means the default, for Go cannot tell the two apart.
   const validityYears = read.integer('self-signed-cert-validity') || (read.isFile ? 1 : 0);
   return {
@@ -125,7 +126,7 @@ export function sideTls(
 }
 
 /** An empty text allows nobody; Go passes over it, too. */
-export function namesIn(read: OptionReader, name: string): readonly string[] {
+export function namesIn(read: OptionReader, name: OptionName): readonly string[] {
   return read.list(name).filter((item) => item !== '');
 }
 

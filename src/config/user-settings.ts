@@ -111,7 +111,7 @@ function tokenOptions(read: OptionReader): TokenOptions | string {
   }
   if (kind === '') return { kind: 'none' };
   if (kind === 'simple') {
-    const ttlSeconds = read.integerOr('auth-token-ttl', MEMBER_DEFAULTS.tokens.ttlSeconds);
+    const ttlSeconds = read.integerOr('auth-token-ttl');
     return { kind: 'simple', ttlSeconds };
   }
   const algorithm = ALGORITHMS.find((name) => name === settings.get('sign-method'));

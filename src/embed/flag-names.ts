@@ -33,8 +33,11 @@ const WITHOUT_EFFECT = new Set([
 /** In the order of the table. */
 export const FLAGS: ReadonlyMap<string, OptionRow> = new Map(
   OPTION_GROUPS.filter(({ title }) => title !== 'Distributed tracing')
-    .flatMap(({ rows }) => rows)
-    .filter(({ served, name }) => served && !OF_THE_PROCESS.has(name) && !WITHOUT_EFFECT.has(name))
+    .flatMap(({ rows }): readonly OptionRow[] => rows)
+    .filter(
+      ({ isUnsupported, name }) =>
+        !isUnsupported && !OF_THE_PROCESS.has(name) && !WITHOUT_EFFECT.has(name),
+    )
     .map((row) => [optionName(row), row]),
 );
 

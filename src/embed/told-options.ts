@@ -39,9 +39,11 @@ const FLAGS_ABOUT_OTHERS = [
   ...['discovery-srv', 'discovery-endpoints'],
 ];
 const FLAGS_OF_PORTS = [
-  ...['listen-client-urls', 'listen-client-http-urls'],
-  ...['listen-metrics-urls', 'listen-peer-urls'],
-];
+  'listen-client-urls',
+  'listen-client-http-urls',
+  'listen-metrics-urls',
+  'listen-peer-urls',
+] as const;
 /** Reached from anywhere, and by no name of its own. */
 const WILDCARD = /\/\/(0\.0\.0\.0|\[::\]):/;
 

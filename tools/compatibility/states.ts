@@ -81,7 +81,7 @@ export function servedNames(): Readonly<Record<Kind, ReadonlySet<string>>> {
     client: new Set(paths.client),
     metrics: new Set(paths.metrics),
     peer: new Set(paths.peer),
-    flag: new Set(OPTIONS.filter((row) => row.served).map((row) => row.name)),
+    flag: new Set(OPTIONS.filter((row) => !row.isUnsupported).map((row) => row.name)),
     gate: new Set(Object.keys(GATES)),
     family: new Set(families.map((family) => family.name)),
     program: new Set(programs),

@@ -173,7 +173,7 @@ function warnOfStrayCharacters(log: Logger, option: string, value: string): void
 
 /** An error if stray characters would start an empty store beside the member's data. */
 function missedDataDirectory(around: Surroundings, read: OptionReader): string | undefined {
-  const directory = (text: (name: string) => string): string =>
+  const directory = (text: (name: 'data-dir' | 'name') => string): string =>
     text('data-dir') || `${text('name')}.etcd`;
   const given = directory((name) => read.text(name));
   const meant = directory((name) => withoutStrayCharacters(read.text(name)));

@@ -26,7 +26,7 @@ export type FlagResult =
   | { readonly refusal: FlagRefusal }
   | { readonly refusal: undefined; readonly given: GivenOptions };
 
-const BY_NAME = new Map(OPTIONS.map((row) => [row.name, row]));
+const BY_NAME = new Map<string, OptionRow>(OPTIONS.map((row) => [row.name, row]));
 const IGNORED = new Set(IGNORED_OPTIONS);
 /** Flags of long ago take no argument behind a blank, and any behind `=`. */
 const IGNORED_ROW: Pick<OptionRow, 'type'> = { type: 'string' };

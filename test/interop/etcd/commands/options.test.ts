@@ -106,7 +106,7 @@ async function decisionOf({ args, env, yaml }: Telling): Promise<Answer> {
 /** The row of docs/DIFFERENCES.md that covers the difference. */
 function explanationOf({ option, yaml }: Row, ours: Answer, theirs: Answer): string | undefined {
   const isRefused = ours.words === `--${option.name} has no effect in this version; remove it`;
-  if (isRefused && !option.served) return 'O1';
+  if (isRefused && option.isUnsupported) return 'O1';
   if (['unsafe-no-lock', 'value-cache-bytes'].includes(option.name)) return 'O2';
   // A panic, with the same words.
   const cause = ours.words.replace(/^unexpected error setting up cors: /, '');
