@@ -14,21 +14,7 @@ import {
   type WatchCreateRequest,
   WatchCreateRequestDescription,
 } from '../wire/gen/etcdserverpb.js';
-import {
-  authMethods,
-  clusterMethods,
-  counterMethods,
-  electionMethods,
-  healthMethods,
-  kvMethods,
-  leaseMethods,
-  lockMethods,
-  maintenanceMethods,
-  saslMethods,
-  tenantMethods,
-  usageMethods,
-  watchMethods,
-} from '../wire/gen/methods.js';
+import { METHOD_TABLES } from '../wire/gen/methods.js';
 import type { BalanceOptions } from './transport/balance.js';
 import { Caller, type Calls, type RequestOptions } from './calls/calls.js';
 import type { ClientPort } from './calls/call-port.js';
@@ -209,19 +195,7 @@ export class Client extends Scope {
   readonly snapshots: Snapshots;
   /** Every method of etcd, in its own messages. */
   readonly rpc: {
-    readonly kv: Calls<typeof kvMethods>;
-    readonly watch: Calls<typeof watchMethods>;
-    readonly lease: Calls<typeof leaseMethods>;
-    readonly cluster: Calls<typeof clusterMethods>;
-    readonly maintenance: Calls<typeof maintenanceMethods>;
-    readonly auth: Calls<typeof authMethods>;
-    readonly sasl: Calls<typeof saslMethods>;
-    readonly health: Calls<typeof healthMethods>;
-    readonly counter: Calls<typeof counterMethods>;
-    readonly usage: Calls<typeof usageMethods>;
-    readonly tenant: Calls<typeof tenantMethods>;
-    readonly lock: Calls<typeof lockMethods>;
-    readonly election: Calls<typeof electionMethods>;
+    readonly [Service in keyof typeof METHOD_TABLES]: Calls<(typeof METHOD_TABLES)[Service]>;
   };
 
   constructor(given: ClientOptions = {}) {
@@ -240,21 +214,11 @@ export class Client extends Scope {
     super(caller, new KeySpace(''));
     this.tls = options.tls;
     this.connection = connection;
-    this.rpc = {
-      kv: caller.callsOf(checkedMethods(kvMethods)),
-      watch: caller.callsOf(checkedMethods(watchMethods)),
-      lease: caller.callsOf(checkedMethods(leaseMethods)),
-      cluster: caller.callsOf(checkedMethods(clusterMethods)),
-      maintenance: caller.callsOf(checkedMethods(maintenanceMethods)),
-      auth: caller.callsOf(checkedMethods(authMethods)),
-      sasl: caller.callsOf(saslMethods),
-      health: caller.callsOf(checkedMethods(healthMethods)),
-      counter: caller.callsOf(checkedMethods(counterMethods)),
-      usage: caller.callsOf(checkedMethods(usageMethods)),
-      tenant: caller.callsOf(checkedMethods(tenantMethods)),
-      lock: caller.callsOf(checkedMethods(lockMethods)),
-      election: caller.callsOf(checkedMethods(electionMethods)),
-    };
+    const services = Object.entries(METHOD_TABLES).map(([service, table]) => [
+      service,
+      caller.callsOf(checkedMethods(table)),
+    ]);
+    this.rpc = Object.fromEntries(services);
     this.auth = new Auth(this.rpc.auth);
     this.users = new Users(this.rpc.auth);
     this.roles = new Roles(this.rpc.auth);

@@ -5,7 +5,7 @@ import { EMPTY_BYTES } from '../base/bytes.js';
 import type { Registry } from '../base/metrics.js';
 import type { Connection } from '../client/transport/connection.js';
 import type { GrpcMethods } from '../rpc/server-call.js';
-import * as tables from '../wire/gen/methods.js';
+import { METHOD_TABLES } from '../wire/gen/methods.js';
 import { AnswerCache } from './answer-cache.js';
 import { CallerMetadata } from './caller-metadata.js';
 import { Namespace } from '../api/grpc/namespace.js';
@@ -29,7 +29,7 @@ export interface ServiceOptions {
 }
 
 /** The member's health is not the proxy's. */
-const { healthMethods: _, ...FORWARDED } = tables;
+const { health: _, ...FORWARDED } = METHOD_TABLES;
 
 export function registerServices(methods: GrpcMethods, options: ServiceOptions): void {
   const { port, registry, endpointCount, ordersReads, cluster } = options;

@@ -3,10 +3,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as tables from './gen/methods.js';
+import { METHOD_TABLES } from './gen/methods.js';
 import { METHODS } from './gen/services.js';
 
-const KNOWN = Object.values(tables).flatMap((table) => Object.entries(table));
+const KNOWN = Object.values(METHOD_TABLES).flatMap((table) => Object.entries(table));
 
 test('every method of every service', () => {
   const expected = METHODS.map(({ path, request, response, clientStreaming, serverStreaming }) => ({

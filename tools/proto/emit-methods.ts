@@ -33,6 +33,11 @@ export function emitMethods({ services }: Schema): string {
     ),
     '',
     ...tables,
+    '/** By the name that the service has in `client.rpc`. */',
+    'export const METHOD_TABLES = {',
+    ...services.map(({ name }) => `  ${camel(name)}: ${camel(name)}Methods,`),
+    '};',
+    '',
   ].join('\n');
 }
 

@@ -108,3 +108,20 @@ export const lockMethods = {
   lock: /* @__PURE__ */ unary('/v3lockpb.Lock/Lock', newLockRequest, encodeLockRequest, decodeLockResponse, { isRepeatable: false, isQuick: false }),
   unlock: /* @__PURE__ */ unary('/v3lockpb.Lock/Unlock', newUnlockRequest, encodeUnlockRequest, decodeUnlockResponse, { isRepeatable: false, isQuick: true }),
 };
+
+/** By the name that the service has in `client.rpc`. */
+export const METHOD_TABLES = {
+  kv: kvMethods,
+  watch: watchMethods,
+  lease: leaseMethods,
+  cluster: clusterMethods,
+  maintenance: maintenanceMethods,
+  auth: authMethods,
+  counter: counterMethods,
+  sasl: saslMethods,
+  tenant: tenantMethods,
+  usage: usageMethods,
+  health: healthMethods,
+  election: electionMethods,
+  lock: lockMethods,
+};
