@@ -1,4 +1,4 @@
-// docs/COMPATIBILITY.md is what the inventory of etcd and the code say.
+// docs/reference/COMPATIBILITY.md is what the inventory of etcd and the code say.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { ROOT } from './differential/root.js';
 import { compatibilityPage } from './compatibility-page.js';
 
-test('docs/COMPATIBILITY.md is what `npm run gen` would write', () => {
-  const page = readFileSync(join(ROOT, 'docs', 'COMPATIBILITY.md'), 'utf8');
+test('docs/reference/COMPATIBILITY.md is what `npm run gen` would write', () => {
+  const page = readFileSync(join(ROOT, 'docs', 'reference', 'COMPATIBILITY.md'), 'utf8');
   assert.equal(page, compatibilityPage());
 });

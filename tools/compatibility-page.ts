@@ -1,4 +1,4 @@
-// Makes docs/COMPATIBILITY.md: everything that etcd 3.7 has, and what became of it here
+// Makes docs/reference/COMPATIBILITY.md: everything that etcd 3.7 has, and what became of it here
 // (npm run gen).
 //
 // A test makes the same text in memory and compares; another one asks the real etcd and ours.
@@ -39,13 +39,13 @@ const CHAPTERS: readonly Chapter[] = [
   {
     title: 'JSON gateway',
     kinds: ['route'],
-    more: '[GATEWAY.md](GATEWAY.md) shows how to use them.',
+    more: '[JSON_GATEWAY.md](../developing/JSON_GATEWAY.md) shows how to use them.',
     groupOf: ({ name }) => name.split('/')[2] ?? '',
   },
   {
     title: 'HTTP endpoints',
     kinds: ['client', 'metrics', 'peer'],
-    more: '[OPERATIONS.md](OPERATIONS.md#ports) describes ports and health checks.',
+    more: '[OPERATIONS.md](../operating/OPERATIONS.md#ports) describes ports and health checks.',
     groupOf: ({ kind }) => PORTS[kind] ?? '',
   },
   {
@@ -80,10 +80,10 @@ const HEAD = `\
 This page lists every method, route, flag, metric and command of etcd 3.7.3 and whether etcd-ts
 supports it. It is generated from the Go binaries and the etcd-ts source, and checked by
 \`test/interop/etcd/compatibility.test.ts\`. \`npm run etcd-tests\` also runs etcd's own end-to-end tests
-against etcd-ts ([CONTRIBUTING.md](../CONTRIBUTING.md)).
+against etcd-ts ([CONTRIBUTING.md](../../CONTRIBUTING.md)).
 
 Data directories, snapshots and the peer protocol are compatible too, so you can switch servers in
-either direction, one member at a time ([MIGRATION.md](MIGRATION.md)).
+either direction, one member at a time ([SWITCH_FROM_GO.md](../start/SWITCH_FROM_GO.md)).
 `;
 
 const DIFFERENCES_WORDS = `
@@ -233,5 +233,5 @@ export function compatibilityPage(): string {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  writeFileSync(join(ROOT, 'docs', 'COMPATIBILITY.md'), compatibilityPage());
+  writeFileSync(join(ROOT, 'docs', 'reference', 'COMPATIBILITY.md'), compatibilityPage());
 }

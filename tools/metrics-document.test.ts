@@ -1,4 +1,4 @@
-// docs/METRICS.md is what the code declares.
+// docs/reference/METRICS.md is what the code declares.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -7,7 +7,14 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { metricsDocument } from './metrics-document.js';
 
-test('docs/METRICS.md is what `npm run gen` would write', () => {
-  const path = join(dirname(fileURLToPath(import.meta.url)), '..', '..', 'docs', 'METRICS.md');
+test('docs/reference/METRICS.md is what `npm run gen` would write', () => {
+  const path = join(
+    dirname(fileURLToPath(import.meta.url)),
+    '..',
+    '..',
+    'docs',
+    'reference',
+    'METRICS.md',
+  );
   assert.equal(readFileSync(path, 'utf8'), metricsDocument());
 });

@@ -1,4 +1,4 @@
-// Makes docs/METRICS.md from the families that a member declares:   npm run gen
+// Makes docs/reference/METRICS.md from the families that a member declares:   npm run gen
 //
 // A test makes the same text in memory and compares, so the page never lags behind the code.
 
@@ -86,7 +86,7 @@ export const GROUPS: readonly (readonly [title: string, prefix: RegExp, words?: 
   [
     'gRPC proxy',
     /^etcd_grpc_proxy_/,
-    'As in Go etcd, members export these as 0. Read them from `/proxy/metrics` ([PROXIES.md](PROXIES.md)).',
+    'As in Go etcd, members export these as 0. Read them from `/proxy/metrics` ([PROXIES.md](../operating/PROXIES.md)).',
   ],
   ['Debugging (unstable)', /^etcd_debugging_/],
 ];
@@ -106,7 +106,7 @@ const HEAD = [
   '',
   '`/metrics` serves the Prometheus text format and needs no login. Names, types, labels and help',
   'texts match etcd 3.7, so its alert rules and dashboards (`contrib/mixin`) work unchanged. See',
-  '[what to alert on](OPERATIONS.md#what-to-alert-on). Counters reset when the process restarts. A',
+  '[what to alert on](../operating/OPERATIONS.md#what-to-alert-on). Counters reset when the process restarts. A',
   'labelled series appears on first use, except for `grpc_server_*` series, which always exist.',
   '',
 ].join('\n');
@@ -133,5 +133,5 @@ export function metricsDocument(): string {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
-  writeFileSync(join(root, 'docs', 'METRICS.md'), metricsDocument());
+  writeFileSync(join(root, 'docs', 'reference', 'METRICS.md'), metricsDocument());
 }

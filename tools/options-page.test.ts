@@ -1,4 +1,4 @@
-// docs/OPTIONS.md is what the option table says.
+// docs/reference/OPTIONS.md is what the option table says.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -7,7 +7,14 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { optionsPage } from './options-page.js';
 
-test('docs/OPTIONS.md is what `npm run gen` would write', () => {
-  const path = join(dirname(fileURLToPath(import.meta.url)), '..', '..', 'docs', 'OPTIONS.md');
+test('docs/reference/OPTIONS.md is what `npm run gen` would write', () => {
+  const path = join(
+    dirname(fileURLToPath(import.meta.url)),
+    '..',
+    '..',
+    'docs',
+    'reference',
+    'OPTIONS.md',
+  );
   assert.equal(readFileSync(path, 'utf8'), optionsPage());
 });

@@ -1,4 +1,4 @@
-// Makes docs/OPTIONS.md from the option table:   npm run gen
+// Makes docs/reference/OPTIONS.md from the option table:   npm run gen
 //
 // A test makes the same text in memory and compares, so the page never lags behind the table.
 
@@ -86,5 +86,5 @@ export function optionsPage(): string {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
-  writeFileSync(join(root, 'docs', 'OPTIONS.md'), optionsPage());
+  writeFileSync(join(root, 'docs', 'reference', 'OPTIONS.md'), optionsPage());
 }

@@ -1,4 +1,4 @@
-// The figures of a run as tables of docs/BENCHMARKS.md, between two marks; the prose around them is
+// The figures of a run as tables of docs/reference/BENCHMARKS.md, between two marks; the prose around them is
 // written by hand and stays.
 
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -134,6 +134,6 @@ function record({ script, scenes, rows, marks }: SceneBench, results: Results): 
   const machine = `${cpus().length} cores, ${process.platform} ${process.arch}`;
   const facts = { when: new Date().toISOString(), node: process.version, machine };
   const table = tableOf(order, known, marks);
-  writeTable(join(ROOT, 'docs', 'BENCHMARKS.md'), script, facts, table);
+  writeTable(join(ROOT, 'docs', 'reference', 'BENCHMARKS.md'), script, facts, table);
   writeChart(ROOT);
 }

@@ -161,5 +161,5 @@ if (values.record === true) {
   writeFileSync(RECORD, `${JSON.stringify(all, undefined, 2)}\n`);
   const machine = `${cpus().length} cores, ${process.platform} ${process.arch}`;
   const facts = { when: new Date().toISOString(), node: process.version, machine };
-  writeTable(join(DOCS, 'BENCHMARKS.md'), 'cluster', facts, tableOf(ROWS, all, MARKS));
+  writeTable(join(DOCS, 'reference', 'BENCHMARKS.md'), 'cluster', facts, tableOf(ROWS, all, MARKS));
 }

@@ -187,7 +187,7 @@ try {
     file ?? 'bench-results.json',
     `${JSON.stringify({ ...facts, ...run }, undefined, 2)}\n`,
   );
-  if (isRecord) writePage(join(ROOT, 'docs', 'BENCHMARKS.md'), facts, run);
+  if (isRecord) writePage(join(ROOT, 'docs', 'reference', 'BENCHMARKS.md'), facts, run);
   console.log(`\n${seconds} s in all; results in ${file ?? 'bench-results.json'}`);
 } finally {
   rmSync(plan.folder, { recursive: true, force: true });

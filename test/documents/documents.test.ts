@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -14,18 +14,15 @@ import { findOracles, ROOT, skipWithout } from '../harness/oracles.js';
 import { hasNamespaces } from '../harness/own-namespaces.js';
 import { blocksOf } from './blocks.js';
 import { complaintsAboutText } from './command-words.js';
+import { MANUAL, pagesIn } from './pages.js';
 import { CoreScope } from '../../src/client/core-scope.js';
 import { Scope } from '../../src/client/scope.js';
 
 const RUN = join(dirname(fileURLToPath(import.meta.url)), 'run-page.js');
 /** They mostly wait for servers. */
 const PAGES_AT_ONCE = 4;
-const pagesIn = (folder: string): string[] =>
-  readdirSync(join(ROOT, folder))
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => join(folder, name));
 const read = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
-const PAGES = [...pagesIn('.'), ...pagesIn('docs')];
+const PAGES = [...pagesIn('.'), ...MANUAL];
 
 const oracles = findOracles();
 const skip = hasNamespaces() ? skipWithout(oracles) : 'namespaces cannot be made here';
@@ -50,9 +47,9 @@ test('commands between the blocks have flags that there are', () => {
 });
 
 test('figures to alert on are there', () => {
-  const [, figures = ''] = read('docs/OPERATIONS.md').split('## What to alert on');
+  const [, figures = ''] = read('docs/operating/OPERATIONS.md').split('## What to alert on');
   const names = figures.match(/\b(?:etcd|grpc|nodejs)_[a-z_]+/g) ?? [];
-  const page = read('docs/METRICS.md');
+  const page = read('docs/reference/METRICS.md');
   assert.ok(names.length > 5);
   assert.deepEqual(
     names.filter((name) => !page.includes(`\`${name}\``)),
@@ -61,7 +58,7 @@ test('figures to alert on are there', () => {
 });
 
 test('the page of the gateway names every route', () => {
-  const page = read('docs/GATEWAY.md');
+  const page = read('docs/developing/JSON_GATEWAY.md');
   const paths = SERVICES.flatMap(({ methods }) => methods.flatMap(({ rest }) => rest));
   const missing = paths.filter((path) => !page.includes(`\`${path.replace('/v3/', '')}\``));
   assert.deepEqual(missing, []);

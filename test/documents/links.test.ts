@@ -1,15 +1,14 @@
 // Relative links in the manual point to files and headings that exist.
 
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from '../harness/oracles.js';
+import { MANUAL, pagesIn } from './pages.js';
 
-const PAGES = ['.', 'docs', 'test', 'test/e2e'].flatMap((folder) =>
-  readdirSync(join(ROOT, folder))
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => join(ROOT, folder, name)),
+const PAGES = [...MANUAL, ...['.', 'test', 'test/e2e'].flatMap((folder) => pagesIn(folder))].map(
+  (name) => join(ROOT, name),
 );
 
 function proseOf(page: string): string {
@@ -38,4 +37,10 @@ test('relative links resolve', () => {
       .map(([, link]) => `${relative(ROOT, page)}: ${link}`),
   );
   assert.deepEqual(broken, []);
+});
+
+test('the index links to every page of the manual', () => {
+  const index = readFileSync(join(ROOT, 'docs', 'README.md'), 'utf8');
+  const missing = MANUAL.filter((name) => !index.includes(`](${relative('docs', name)})`));
+  assert.deepEqual(missing, [join('docs', 'README.md')]);
 });

@@ -1,4 +1,4 @@
-// Runs the commands of a page:   node dist/test/documents/run-page.js docs/GATEWAY.md
+// Runs the commands of a page:   node dist/test/documents/run-page.js docs/developing/JSON_GATEWAY.md
 //
 // In namespaces of its own. There the ports and addresses of the examples are free, the folders of
 // the system that they write to are empty and nobody else's, and all that was started ends.

@@ -1,4 +1,4 @@
-// What docs/DIFFERENCES.md says about an item of etcd: where that is served, and answers otherwise
+// What docs/reference/DIFFERENCES.md says about an item of etcd: where that is served, and answers otherwise
 // on purpose.
 //
 // A row or a point of that page is about what stands in code there before its reason begins:
@@ -57,7 +57,7 @@ export class Differences {
 }
 
 function readRemarks(): readonly Remark[] {
-  const page = readFileSync(join(ROOT, 'docs', 'DIFFERENCES.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
   return page.split(/^## /m).flatMap((text) => {
     const section = text.slice(0, text.indexOf('\n'));
     const anchor = section

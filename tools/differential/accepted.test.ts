@@ -1,4 +1,4 @@
-// The rows of docs/DIFFERENCES.md: which differences they cover, and which not.
+// The rows of docs/reference/DIFFERENCES.md: which differences they cover, and which not.
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -88,6 +88,6 @@ test('rows are read from a page for people', (t) => {
 });
 
 test('the rows of this project can be read', () => {
-  const rows = readAccepted(join(ROOT, 'docs', 'DIFFERENCES.md'));
+  const rows = readAccepted(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'));
   console.log(`ran ${rows.length} of ${rows.length} rows`);
 });

@@ -1,4 +1,4 @@
-// The differences that we want: the rows of docs/DIFFERENCES.md, read by machine.
+// The differences that we want: the rows of docs/reference/DIFFERENCES.md, read by machine.
 //
 // A row says for which requests, in which field, what the real server says and what ours says
 // instead, and why. A difference that no row covers fails the run, and so does a row that a full
@@ -108,7 +108,7 @@ function someMessage(value: PlainValue, conditions: readonly string[]): boolean 
 /** An absent field counts as proto3's default. */
 function meets(message: Plain, condition: string): boolean {
   const [, field = '', operator = '', wanted = ''] = CONDITION.exec(condition) ?? [];
-  if (field === '') throw new Error(`docs/DIFFERENCES.md: bad condition ${condition}`);
+  if (field === '') throw new Error(`docs/reference/DIFFERENCES.md: bad condition ${condition}`);
   const value = message[field] ?? (/^-?\d+$/.test(wanted) ? 0 : wanted === 'false' ? false : '');
   const text = String(value);
   if (operator === '=') return text === wanted;

@@ -1,5 +1,5 @@
 // The file format of `export` and `import`: JSON Lines with a header, one line per key, and a
-// trailer that exposes truncation. docs/COMMANDS.md specifies it. etcdctl and the console share it.
+// trailer that exposes truncation. docs/reference/COMMANDS.md specifies it. etcdctl and the console share it.
 
 import { decodeAnyBase64, encodeBase64 } from '../../base/base64.js';
 import { fromLatin1, latin1, utf8 } from '../../base/bytes.js';

@@ -5,7 +5,7 @@
 //   a refusal writes nothing, and --resync with the reported number of deletions converges.
 //
 // Each history starts with a key that is never deleted, and a bump that passes the lost revisions is
-// larger than the number of later elections. docs/REPLICATION.md describes the limit outside that.
+// larger than the number of later elections. docs/operating/COPY_KEYS.md describes the limit outside that.
 
 import { fromUtf8 } from '../../base/bytes.js';
 import { del, put } from '../../client/client.js';

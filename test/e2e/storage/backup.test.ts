@@ -1,4 +1,4 @@
-// A backup with our own three programs, as docs/BACKUP.md has it: saved from a server that goes
+// A backup with our own three programs, as docs/operating/BACKUP.md has it: saved from a server that goes
 // on, looked at, restored, served.
 
 import assert from 'node:assert/strict';

@@ -9,7 +9,7 @@ export interface GatewayRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** Lines of an answer that does not end by itself. */
   readonly lines?: number;
-  /** Row of docs/DIFFERENCES.md. */
+  /** Row of docs/reference/DIFFERENCES.md. */
   readonly differs?: string;
 }
 

@@ -1,5 +1,5 @@
 // The JSON gateway answers as the real one does: the same requests to both, and status, headers and
-// bodies compared. Differences that we want are rows of docs/DIFFERENCES.md, and each must show.
+// bodies compared. Differences that we want are rows of docs/reference/DIFFERENCES.md, and each must show.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { AFTER_LOGIN, BEFORE_LOGIN, type GatewayRequest } from './gateway-reques
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
 
 const oracles = findOracles();
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
 const ANSWER_TIMEOUT_MS = 30_000;
 
 interface Answer {

@@ -1,5 +1,5 @@
 // The ports of a member answer plain HTTP as the real one's do: the same requests to both, and
-// status, headers and bodies compared. Differences that we want are rows of docs/DIFFERENCES.md,
+// status, headers and bodies compared. Differences that we want are rows of docs/reference/DIFFERENCES.md,
 // and each must show.
 
 import assert from 'node:assert/strict';
@@ -23,7 +23,7 @@ import { askPlainly, type Place } from './plain-http.js';
 
 const oracles = findOracles();
 const options = { skip: skipWithout(oracles) };
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
 const BINARIES = [oracles?.etcd ?? '', OUR_ETCD];
 
 type Places = Partial<Record<PortName, Place>>;

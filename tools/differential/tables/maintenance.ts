@@ -1,5 +1,5 @@
 // Maintenance, Cluster and Health of a single member: status, alarms, hashes, downgrade, members.
-// Two rows that would end the real server's process are missing on purpose (docs/DIFFERENCES.md).
+// Two rows that would end the real server's process are missing on purpose (docs/reference/DIFFERENCES.md).
 
 import type { Row, SessionRow, Table } from '../rows.js';
 

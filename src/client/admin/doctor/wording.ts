@@ -17,7 +17,7 @@ export function namesOf(members: readonly MemberFacts[]): string {
   return members.map(({ id, name }) => name || id).join(', ');
 }
 
-export const RECOVERY_PAGE = 'docs/DISASTER_RECOVERY.md';
+export const RECOVERY_PAGE = 'docs/operating/DISASTER_RECOVERY.md';
 
 /** Members choose their own URLs, so a command must not paste one unquoted. */
 export function shellWord(text: string): string {

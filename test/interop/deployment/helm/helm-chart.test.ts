@@ -166,7 +166,7 @@ test('a restore from another archive does not back up to it', { skip }, async ()
 
 test('the alert rules are valid and use documented metrics', withPromtool, async (t) => {
   const rules = JSON.stringify(specsOf(await render(EVERYTHING), 'PrometheusRule')[0]);
-  const documented = readFileSync(join(ROOT, 'docs', 'METRICS.md'), 'utf8');
+  const documented = readFileSync(join(ROOT, 'docs', 'reference', 'METRICS.md'), 'utf8');
   for (const name of rules.match(/etcd_\w+/g) ?? assert.fail()) {
     assert.ok(documented.includes(`\`${name.replace(/_bucket$/, '')}\``), name);
   }

@@ -20,7 +20,7 @@ import { LOGIN_OPTIONS } from '../../../../src/config/options-logins.js';
 const oracles = findOracles();
 const REAL_ETCD = oracles?.etcd ?? '';
 const options = { skip: skipWithout(oracles) };
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
 /** Most of the time they wait for disks and for each other. */
 const PROGRAMS_AT_ONCE = 8;
 
@@ -103,7 +103,7 @@ async function decisionOf({ args, env, yaml }: Telling): Promise<Answer> {
   return complaint === undefined ? STARTS : { code: 1, words: complaint };
 }
 
-/** The row of docs/DIFFERENCES.md that covers the difference. */
+/** The row of docs/reference/DIFFERENCES.md that covers the difference. */
 function explanationOf({ option, yaml }: Row, ours: Answer, theirs: Answer): string | undefined {
   const isRefused = ours.words === `--${option.name} has no effect in this version; remove it`;
   if (isRefused && option.isUnsupported) return 'O1';
@@ -157,7 +157,10 @@ test('mistakes are told as the real etcd tells them', options, async () => {
   assert.equal(wrong.length, 0, wrong.join('\n'));
   for (const id of ['O1', 'O2', 'O3', 'O4', 'O5', 'O6']) {
     assert.ok(explained.has(id), `${id} does not occur any more`);
-    assert.ok(DIFFERENCES.includes(`\n| ${id} |`), `docs/DIFFERENCES.md has no row ${id}`);
+    assert.ok(
+      DIFFERENCES.includes(`\n| ${id} |`),
+      `docs/reference/DIFFERENCES.md has no row ${id}`,
+    );
   }
   const counts = [...explained].sort().map(([id, count]) => `${id}: ${count}`);
   console.log(`options: ran ${rows.length} of ${rows.length}; differences ${counts.join(', ')}`);

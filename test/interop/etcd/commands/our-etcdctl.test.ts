@@ -1,6 +1,6 @@
 // Our etcdctl prints what the real one prints: the same command lines, each binary on a server of
 // its own that has seen the same commands, first two real servers, then two of ours. Output, errors
-// and exit codes are compared; docs/DIFFERENCES.md has the exceptions.
+// and exit codes are compared; docs/reference/DIFFERENCES.md has the exceptions.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -23,7 +23,7 @@ import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../../harness/oracl
 const oracles = findOracles();
 const skip = skipWithout(oracles);
 const REAL_ETCDCTL = oracles?.etcdctl ?? '';
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
 const OUR_ETCDCTL = join(ROOT, 'bin', 'etcdctl');
 
 interface Endpoints {
@@ -81,7 +81,7 @@ async function complaintsOf(command: Command, endpoints: Endpoints): Promise<str
   if (differs === undefined) return differences;
   if (differences.length === 0) return [`${line}: no difference ${differs}`];
   const isExplained = DIFFERENCES.includes(`\n| ${differs} |`);
-  return isExplained ? [] : [`${line}: docs/DIFFERENCES.md has no row ${differs}`];
+  return isExplained ? [] : [`${line}: docs/reference/DIFFERENCES.md has no row ${differs}`];
 }
 
 function differencesOf(line: string, expected: Printed, got: Printed): string[] {

@@ -1,5 +1,5 @@
 // Our etcdutl does to files what the real one does, and says the same: the same command lines, each
-// binary on copies of the same files. docs/DIFFERENCES.md has the exceptions.
+// binary on copies of the same files. docs/reference/DIFFERENCES.md has the exceptions.
 
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { findOracles, ROOT, skipWithout } from '../../../harness/oracles.js';
 
 const oracles = findOracles();
 const skip = skipWithout(oracles);
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
 const BINARIES = { theirs: oracles?.etcdutl ?? '', ours: join(ROOT, 'bin', 'etcdutl') };
 
 test('our etcdutl prints what the real one prints', { skip }, async (t) => {
@@ -48,7 +48,7 @@ async function complaintsOf(folder: string, command: Command): Promise<string[]>
   if (differs === undefined) return differences;
   if (differences.length === 0) return [`${line}: no difference ${differs}`];
   const isExplained = DIFFERENCES.includes(`\n| ${differs} |`);
-  return isExplained ? [] : [`${line}: docs/DIFFERENCES.md has no row ${differs}`];
+  return isExplained ? [] : [`${line}: docs/reference/DIFFERENCES.md has no row ${differs}`];
 }
 
 /** What etcdutl-commands.ts names: by the real server, with some of everything in it. */
