@@ -41,9 +41,9 @@ const RANKS: Readonly<Record<string, number>> = {
 
 /** A page in a browser: clocks and promises are its own, and the server is far away. */
 const BROWSER_ROOM = 'console';
-/** The web client, the client code that etcdctl shares, and the types of the console's routes. */
+/** The web client and its messages, the client code that etcdctl shares, and the types of the console's routes. */
 const BROWSER_MAY_IMPORT =
-  /^src\/(client\/(web\/web|admin\/(doctor\/.*|rollback|export-lines)|calls\/etcd-error)|wire\/console-messages)\.ts$/;
+  /^src\/(client\/(web\/(web|json-messages)|admin\/(doctor\/.*|rollback|export-lines|batches)|calls\/(etcd-error|response-stream))|wire\/(console-messages|method|gen\/.*))\.ts$/;
 
 /** Rooms that may use promises and Node at their edge. */
 const EDGE_ROOMS = new Set(['cli', 'embed', 'client']);

@@ -10,7 +10,7 @@ import { scanKeys } from './key-scan.js';
 import type { MirrorOptions } from './mirror.js';
 import type { RaftSample } from './raft-mark.js';
 import { needsConsent, Refusal } from './refusal.js';
-import { hasReason } from './remote.js';
+import { hasReason } from '../client/calls/etcd-error.js';
 import { quoteKey } from './transfer-error.js';
 import { wasWrittenAt } from './witnesses.js';
 

@@ -3,6 +3,8 @@
 // The changes of one source revision stay in one transaction if at all possible. etcd allows a
 // nested Txn as many operations as its parent leaves unused, so a limit of 128 admits 64 x 64.
 
+import { isTooLarge, writeInHalves } from '../client/admin/batches.js';
+import { hasReason } from '../client/calls/etcd-error.js';
 import {
   newDeleteRangeRequest,
   newPutRequest,
@@ -12,7 +14,6 @@ import {
 } from '../wire/gen/etcdserverpb.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
 import { quoteKey, TransferError } from './transfer-error.js';
-import { hasReason, isTooLarge } from './remote.js';
 
 export interface Change {
   readonly key: string;
@@ -53,10 +54,6 @@ function operationOf({ key, value, lease = 0n }: Change): RequestOp {
     : newRequestOp({ requestPut: newPutRequest({ key, value, lease }) });
 }
 
-function halves<T>(items: readonly T[]): [T[], T[]] {
-  return [items.slice(0, items.length >> 1), items.slice(items.length >> 1)];
-}
-
 export class BatchWriter {
   /** Called when the changes of a revision do not fit one transaction. */
   onSplit: (revision: number) => void = () => undefined;
@@ -88,21 +85,22 @@ export class BatchWriter {
     this.sets = [];
     this.keys.clear();
     this.bytes = 0;
-    if (sets.length > 0) await this.write(sets);
+    if (sets.length > 0) await writeInHalves(sets, (part) => this.tryWrite(part));
   }
 
-  private async write(sets: readonly ChangeSet[]): Promise<void> {
-    const changes = sets.flatMap((set) => set.changes);
+  /** Returns false if there are several sets, and they do not fit one transaction. */
+  private async tryWrite(sets: readonly ChangeSet[]): Promise<boolean> {
+    const all = sets.flatMap((set) => set.changes);
     const { revision, partOf } = sets[sets.length - 1];
-    if (await this.tryCommit({ changes, revision, partOf })) return;
-    if (sets.length > 1) {
-      for (const half of halves(sets)) await this.write(half);
-      return;
-    }
+    if (await this.tryCommit({ changes: all, revision, partOf })) return true;
+    if (sets.length > 1) return false;
     if (partOf === undefined && revision !== undefined) this.onSplit(revision);
-    const [first, second] = halves(changes);
-    await this.write([{ changes: first, partOf: partOf ?? revision }]);
-    await this.write([{ changes: second, revision, partOf: partOf ?? revision }]);
+    await writeInHalves(all, async (changes) => {
+      if (changes === all) return false;
+      const completed = changes.at(-1) === all.at(-1) ? revision : undefined;
+      return this.tryCommit({ changes, revision: completed, partOf: partOf ?? revision });
+    });
+    return true;
   }
 
   /** Returns false if the changes must be split. */

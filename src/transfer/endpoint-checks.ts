@@ -7,7 +7,8 @@ import { prefixRange } from '../client/calls/keys.js';
 import type { RangeResponse } from '../wire/gen/etcdserverpb.js';
 import { STATE_PREFIX } from './checkpoint.js';
 import type { MirrorOptions } from './mirror.js';
-import { hasReason, type Remote } from './remote.js';
+import { hasReason } from '../client/calls/etcd-error.js';
+import type { Remote } from './remote.js';
 
 /** Unusual, so that an unrelated lease with the same ID is not mistaken for the probe. */
 const PROBE_TTL_SECONDS = 127;

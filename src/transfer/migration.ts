@@ -25,7 +25,7 @@ import { scanKeys } from './key-scan.js';
 import { Mirror } from './mirror.js';
 import { discontinuityOf, mayBeForced, sampleRaft } from './raft-mark.js';
 import { Refusal } from './refusal.js';
-import { hasReason } from './remote.js';
+import { hasReason } from '../client/calls/etcd-error.js';
 import { InvalidTransfer, quoteKey, TransferError } from './transfer-error.js';
 
 export interface MigrationOptions extends AuthorizationOptions {

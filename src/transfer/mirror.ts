@@ -8,7 +8,8 @@ import { prefixRange } from '../client/calls/keys.js';
 import { BatchWriter, type Change, type ChangeSet, type Commit, sizeOf } from './batch-writer.js';
 import { scanKeys } from './key-scan.js';
 import { discontinuityOf, sampleRaft } from './raft-mark.js';
-import { hasReason, type Remote } from './remote.js';
+import { hasReason } from '../client/calls/etcd-error.js';
+import type { Remote } from './remote.js';
 import { TransferError } from './transfer-error.js';
 
 export interface MirrorOptions {

@@ -1,6 +1,5 @@
 // One cluster of a transfer: retries temporary failures and names the cluster in permanent ones.
 
-import { Code } from '../base/errors.js';
 import { type Client, EtcdError, type RequestOptions } from '../client/client.js';
 import { backoffMs, isRateLimited, isTemporary } from '../client/calls/transient.js';
 import type { TxnRequest, TxnResponse } from '../wire/gen/etcdserverpb.js';
@@ -17,17 +16,6 @@ export interface RetryOptions {
 }
 
 const TIMEOUT_FACTOR_MAX = 6;
-
-export function hasReason(error: unknown, reason: EtcdError['reason']): boolean {
-  return error instanceof EtcdError && error.reason === reason;
-}
-
-export function isTooLarge(error: unknown): boolean {
-  if (!(error instanceof EtcdError)) return false;
-  const isGrpcLimit =
-    error.code === Code.resourceExhausted && error.message.includes('larger than max');
-  return isGrpcLimit || error.reason === 'requestTooLarge';
-}
 
 function isRetryable(error: EtcdError): boolean {
   return isTemporary(error) || isRateLimited(error);

@@ -7,14 +7,14 @@
 // and re-creating one queues a client that no longer waits. Such changes need the caller's consent.
 
 import { bytesEqual, latin1 } from '../../base/bytes.js';
-import { Code } from '../../base/errors.js';
 import type { RequestOptions } from '../calls/calls.js';
 import type { CoreScope } from '../core-scope.js';
-import { EtcdError, hasReason, invalidArgument } from '../calls/etcd-error.js';
+import { hasReason, invalidArgument } from '../calls/etcd-error.js';
 import type { KeyValue } from '../calls/key-value.js';
 import type { Key } from '../calls/keys.js';
 import { del, get, put } from '../calls/operations.js';
 import { compare } from '../keyspace/txn.js';
+import { batches, exceedsLimit, writeInHalves } from './batches.js';
 
 export interface RollbackChange {
   readonly action: 'create' | 'update' | 'delete';
@@ -51,9 +51,8 @@ export interface ApplyRollbackOptions extends RollbackOptions {
 
 type Pages = AsyncIterable<readonly KeyValue[]> | Iterable<readonly KeyValue[]>;
 
-/** The default of --max-txn-ops. */
-const BATCH_KEYS = 128;
-const BATCH_BYTES = 1_048_576;
+/** `keys` is the default of --max-txn-ops. */
+const BATCH = { keys: 128, bytes: 1_048_576 };
 
 /** `source` is a revision of the cluster's own history, or the wanted keys in key order. */
 export async function planRollback(
@@ -104,8 +103,12 @@ export async function applyRollback(
   }
   const conflicts: RollbackChange[] = [];
   let done = 0;
-  for (const batch of batches(changes)) {
-    conflicts.push(...(await write(scope, batch, request)));
+  for (const batch of batches(changes, BATCH, sizeOf)) {
+    await writeInHalves(batch, async (part) => {
+      const found = await tryWrite(scope, part, request);
+      conflicts.push(...(found ?? []));
+      return found !== undefined;
+    });
     done += batch.length;
     onProgress?.(done);
   }
@@ -155,28 +158,16 @@ async function* pairs(wanted: Pages, present: Pages): AsyncGenerator<RollbackCha
   }
 }
 
-function* batches(changes: readonly RollbackChange[]): Generator<RollbackChange[]> {
-  let batch: RollbackChange[] = [];
-  let batchBytes = 0;
-  for (const change of changes) {
-    const sizeBytes = 3 * change.keyBytes.length + (change.target?.value.length ?? 0);
-    if (batch.length === BATCH_KEYS || (batch.length > 0 && batchBytes + sizeBytes > BATCH_BYTES)) {
-      yield batch;
-      batch = [];
-      batchBytes = 0;
-    }
-    batch.push(change);
-    batchBytes += sizeBytes;
-  }
-  if (batch.length > 0) yield batch;
+function sizeOf({ keyBytes, target }: RollbackChange): number {
+  return 3 * keyBytes.length + (target?.value.length ?? 0);
 }
 
-/** Returns the conflicts. Halves a batch to isolate them, or to fit the server's limits. */
-async function write(
+/** Returns the conflicts, or undefined if the batch must be split to isolate them or to fit. */
+async function tryWrite(
   scope: CoreScope,
   batch: readonly RollbackChange[],
   request: RequestOptions,
-): Promise<readonly RollbackChange[]> {
+): Promise<readonly RollbackChange[] | undefined> {
   const isSingle = batch.length === 1;
   const steps = {
     if: batch.map(({ keyBytes, current }) =>
@@ -197,14 +188,5 @@ async function write(
     if (isExpired && isSingle) return batch;
     if (isSingle || !(isExpired || exceedsLimit(error))) throw error;
   }
-  const half = batch.length >> 1;
-  const first = await write(scope, batch.slice(0, half), request);
-  return [...first, ...(await write(scope, batch.slice(half), request))];
-}
-
-function exceedsLimit(error: unknown): boolean {
-  if (error instanceof EtcdError && error.code === Code.resourceExhausted) {
-    return error.message.includes('larger than max');
-  }
-  return hasReason(error, 'tooManyOps', 'requestTooLarge');
+  return undefined;
 }

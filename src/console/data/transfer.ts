@@ -1,6 +1,6 @@
 // Export and import in the file format of `etcdctl export`, and snapshots.
 
-import { hasReason } from '../../client/calls/etcd-error.js';
+import { batches, exceedsLimit, writeInHalves } from '../../client/admin/batches.js';
 import { ExportParser, type ExportRecord, exportLines } from '../../client/admin/export-lines.js';
 import { fromBase64, latin1Of, toBase64 } from '../format/bytes.js';
 import { countText, sizeText } from '../format/quantities.js';
@@ -22,8 +22,7 @@ export interface PlannedChange {
   readonly after?: Uint8Array;
 }
 
-const BATCH_KEYS = 100;
-const BATCH_BYTES = 524_288;
+const BATCH = { keys: 100, bytes: 524_288 };
 const BLOB_BYTES = 4_194_304;
 
 export async function exportKeys(
@@ -108,10 +107,10 @@ export async function parseExportFile(
   const decoder = encoding === undefined ? undefined : new TextDecoder(encoding, { fatal: true });
   const parser = new ExportParser((message) => new Error(`Invalid file: ${message}`));
   parser.isUtf16 = decoder !== undefined;
-  for (let start = 0; start < file.size; start += BATCH_BYTES) {
+  for (let start = 0; start < file.size; start += BATCH.bytes) {
     signal.throwIfAborted();
     report(`Read ${sizeText(start)} of ${sizeText(file.size)}`);
-    const bytes = await read(start, BATCH_BYTES);
+    const bytes = await read(start, BATCH.bytes);
     parser.write(decoder?.decode(bytes, { stream: true }) ?? latin1Of(bytes));
   }
   parser.write(`${decoder?.decode() ?? ''}\n`);
@@ -126,7 +125,7 @@ export async function planImport(
 ): Promise<(PlannedChange & ExportRecord)[]> {
   const changes: (PlannedChange & ExportRecord)[] = [];
   let done = 0;
-  for (const batch of batches(records)) {
+  for (const batch of batches(records, BATCH, sizeOf)) {
     report(`Compared ${countText(done)} of ${countText(records.length)} keys`);
     const found = await store.ranges(
       batch.map(({ key }) => ({ from: key })),
@@ -161,7 +160,7 @@ export async function importKeys(
   }
   let done = 0;
   const progress = (): string => `${countText(done)} of ${countText(records.length)} keys`;
-  const write = async (batch: readonly ExportRecord[], lease?: string): Promise<void> => {
+  const tryWrite = async (batch: readonly ExportRecord[], lease?: string): Promise<boolean> => {
     report(`Imported ${progress()}`);
     const success = batch.map(({ key, value }) => ({
       request_put: { key: btoa(key), value: toBase64(value), lease },
@@ -169,11 +168,10 @@ export async function importKeys(
     try {
       await gateway.call('kv/txn', { success }, signal);
       done += batch.length;
+      return true;
     } catch (error) {
-      const isTooLarge = hasReason(error, 'tooManyOps', 'requestTooLarge', 'resourceExhausted');
-      if (batch.length === 1 || !isTooLarge) throw error;
-      await write(batch.slice(0, batch.length >> 1), lease);
-      await write(batch.slice(batch.length >> 1), lease);
+      if (batch.length === 1 || !exceedsLimit(error)) throw error;
+      return false;
     }
   };
   try {
@@ -181,7 +179,8 @@ export async function importKeys(
     for (const group of byLease.values()) {
       const ttl = group[0]?.lease?.ttl;
       const lease = ttl === undefined ? undefined : await grantLease(gateway, ttl);
-      for (const batch of batches(group)) await write(batch, lease);
+      for (const batch of batches(group, BATCH, sizeOf))
+        await writeInHalves(batch, (part) => tryWrite(part, lease));
     }
   } catch (error) {
     throw new Error(
@@ -190,14 +189,6 @@ export async function importKeys(
   }
 }
 
-function* batches(records: readonly ExportRecord[]): Generator<ExportRecord[]> {
-  const batch: ExportRecord[] = [];
-  let bytes = 0;
-  for (const record of records) {
-    bytes += record.key.length + record.value.length;
-    if (batch.push(record) < BATCH_KEYS && bytes < BATCH_BYTES) continue;
-    yield batch.splice(0);
-    bytes = 0;
-  }
-  if (batch.length > 0) yield batch;
+function sizeOf({ key, value }: ExportRecord): number {
+  return key.length + value.length;
 }
