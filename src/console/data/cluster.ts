@@ -6,7 +6,6 @@ import type { Finding } from '../../client/admin/doctor/facts.js';
 import type { ClusterReport, MemberReport, MemberStatus } from '../../wire/console-messages.js';
 import { visible } from '../format/bytes.js';
 import { type Gateway, isUnsupported } from './gateway.js';
-import type { Header } from './store.js';
 
 export interface Member extends MemberReport {
   /** The name, or the ID of a member that has not started. */
@@ -37,7 +36,10 @@ export interface MemberMessage {
   readonly isLearner?: boolean;
 }
 
-type StatusMessage = Header & { readonly errors?: string[] } & Partial<Record<string, string>>;
+type StatusMessage = {
+  readonly header: { readonly revision?: string; readonly member_id?: string };
+  readonly errors?: string[];
+} & Partial<Record<string, string>>;
 
 const DIRECT_TIMEOUT_MS = 2500;
 

@@ -5,6 +5,7 @@
 
 import { hasReason } from '../../client/calls/etcd-error.js';
 import { Client, EtcdError } from '../../client/web/web.js';
+import { ConsoleClient } from './console-client.js';
 
 /** Above the page: `/v3/` lies beside `/console/`, also behind a proxy that adds a path. */
 const SERVER = new URL('../', document.baseURI).href;
@@ -61,7 +62,7 @@ interface Login {
 
 export class Gateway {
   login: Login | undefined = JSON.parse(storage()?.getItem(LOGIN_ITEM) ?? 'null') ?? undefined;
-  client: Client = this.connect(SERVER);
+  client = this.connect(SERVER);
   /** False once the server has responded to a request but not to a WebSocket. */
   hasSockets = true;
 
@@ -110,15 +111,9 @@ export class Gateway {
     else storage()?.setItem(LOGIN_ITEM, JSON.stringify(login));
   }
 
-  /** Where several requests and answers go to and fro: the token is told as its protocol. */
-  openSocket(path: string): WebSocket {
-    const url = `${SERVER.replace('http', 'ws')}v3/${path}`;
-    return new WebSocket(url, this.login === undefined ? [] : ['Bearer', this.login.token]);
-  }
-
-  private connect(endpoints: string): Client {
+  private connect(endpoints: string): ConsoleClient {
     const account = this.login && { token: this.login.token };
-    return new Client({ endpoints, account, timeoutMs: TIMEOUT_MS });
+    return new ConsoleClient({ endpoints, account, timeoutMs: TIMEOUT_MS });
   }
 }
 

@@ -1,5 +1,6 @@
 // Leases, with a remaining time that counts down between two reads.
 
+import { leaseMethods } from '../../wire/gen/methods.js';
 import { durationText } from '../format/quantities.js';
 import type { Gateway } from './gateway.js';
 
@@ -11,12 +12,6 @@ export interface Lease {
   readonly keys: readonly string[];
 }
 
-interface LeaseMessage {
-  readonly TTL?: string;
-  readonly grantedTTL?: string;
-  readonly keys?: readonly string[];
-}
-
 /** Undefined if the lease has expired or was revoked. */
 export async function readLease(
   gateway: Gateway,
@@ -24,19 +19,18 @@ export async function readLease(
   signal: AbortSignal,
   keys = false,
 ): Promise<Lease | undefined> {
-  const message = await gateway.call<LeaseMessage>('lease/timetolive', { ID: id, keys }, signal);
-  const seconds = Number(message.TTL ?? 0);
-  if (seconds < 0) return undefined;
-  return {
-    id,
-    expiresMs: performance.now() + seconds * 1000,
-    grantedSeconds: Number(message.grantedTTL ?? 0),
-    keys: (message.keys ?? []).map((key) => atob(key)).sort(),
-  };
+  const lease = await gateway.client.once(
+    leaseMethods.leaseTimeToLive,
+    { id: BigInt(id), keys },
+    signal,
+  );
+  if (lease.ttl < 0) return undefined;
+  const expiresMs = performance.now() + lease.ttl * 1000;
+  return { id, expiresMs, grantedSeconds: lease.grantedTtl, keys: lease.keys.sort() };
 }
 
-export async function grantLease(gateway: Gateway, seconds: number): Promise<string> {
-  return (await gateway.call<{ ID: string }>('lease/grant', { TTL: seconds })).ID;
+export async function grantLease(gateway: Gateway, ttl: number): Promise<string> {
+  return String((await gateway.client.once(leaseMethods.leaseGrant, { ttl })).id);
 }
 
 export function secondsLeft({ expiresMs }: Lease): number {

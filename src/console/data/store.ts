@@ -1,6 +1,18 @@
 // Keys and their values as the page reads and writes them, at any revision.
 
-import { endOfPrefix, fromBase64, toBase64 } from '../format/bytes.js';
+import {
+  CompareTarget,
+  newCompare,
+  newDeleteRangeRequest,
+  newPutRequest,
+  newRangeRequest,
+  newRequestOp,
+  type RangeRequest,
+  type RangeResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import { kvMethods } from '../../wire/gen/methods.js';
+import type { KeyValue as KeyValueMessage } from '../../wire/gen/mvccpb.js';
+import { endOfPrefix } from '../format/bytes.js';
 import type { Gateway } from './gateway.js';
 import { KeySet } from './key-set.js';
 
@@ -10,34 +22,9 @@ const SCAN_KEYS_FIRST = 32;
 const SCAN_KEYS_MAX = 8192;
 const SCAN_PAGE_BYTES = 2_097_152;
 
-export interface KeyValue {
-  readonly key: string;
-  readonly value: Uint8Array;
-  readonly createRevision: number;
-  readonly modRevision: number;
-  /** How often it was put since it was created. */
-  readonly version: number;
+export interface KeyValue extends Readonly<Omit<KeyValueMessage, 'lease'>> {
   /** In decimal; undefined: none. */
   readonly lease: string | undefined;
-}
-
-/** As the gateway writes one: what is 0 or empty is missing. */
-export interface KeyValueMessage {
-  readonly key?: string;
-  readonly value?: string;
-  readonly create_revision?: string;
-  readonly mod_revision?: string;
-  readonly version?: string;
-  readonly lease?: string;
-}
-
-export interface Header {
-  readonly header: { readonly revision?: string; readonly member_id?: string };
-}
-
-interface RangeMessage extends Header {
-  readonly kvs?: readonly KeyValueMessage[];
-  readonly count?: string;
 }
 
 export interface RangeOptions {
@@ -76,11 +63,6 @@ export type WriteResult =
   | { readonly kind: 'written' }
   | { readonly kind: 'conflict'; readonly current: KeyValue | undefined };
 
-interface TxnMessage extends Header {
-  readonly succeeded?: boolean;
-  readonly responses?: readonly { readonly response_range?: Omit<RangeMessage, 'header'> }[];
-}
-
 /** Where keys are listed from. */
 export interface KeySource {
   /** Several at once, all at one revision. */
@@ -90,15 +72,8 @@ export interface KeySource {
   ): Promise<readonly RangeAnswer[]>;
 }
 
-export function parseKeyValue(message: KeyValueMessage): KeyValue {
-  return {
-    key: atob(message.key ?? ''),
-    value: fromBase64(message.value),
-    createRevision: Number(message.create_revision ?? 0),
-    modRevision: Number(message.mod_revision ?? 0),
-    version: Number(message.version ?? 0),
-    lease: message.lease,
-  };
+export function keyValueOf(message: KeyValueMessage): KeyValue {
+  return { ...message, lease: message.lease === 0n ? undefined : String(message.lease) };
 }
 
 /** Zero bytes begin every range; '' would be no key at all. */
@@ -108,25 +83,14 @@ export function rangeOfPrefix(prefix: string): { readonly from: string; readonly
 
 function rangeRequest(
   { from, end, limit, keysOnly }: RangeOptions,
-  at: number | undefined,
+  revision: number | undefined,
   serializable: boolean,
-): object {
-  return {
-    serializable,
-    key: btoa(from),
-    range_end: btoa(end ?? ''),
-    limit: limit ?? 0,
-    revision: at ?? 0,
-    keys_only: keysOnly === true,
-  };
+): RangeRequest {
+  return newRangeRequest({ key: from, rangeEnd: end, limit, keysOnly, revision, serializable });
 }
 
-function parseRange({ kvs = [], count, header }: RangeMessage): RangeAnswer {
-  return {
-    keyValues: kvs.map(parseKeyValue),
-    count: Number(count ?? 0),
-    revision: Number(header.revision ?? 0),
-  };
+function answerOf({ kvs = [], count = 0, header }: Partial<RangeResponse>): RangeAnswer {
+  return { keyValues: kvs.map(keyValueOf), count, revision: header?.revision ?? 0 };
 }
 
 export class Store implements KeySource {
@@ -145,7 +109,7 @@ export class Store implements KeySource {
       return (await this.ranges([range], { at, signal }))[0];
     }
     const request = rangeRequest(range, at, this.isStale);
-    return parseRange(await this.gateway.call<RangeMessage>('kv/range', request, signal));
+    return answerOf(await this.gateway.client.once(kvMethods.range, request, signal));
   }
 
   async ranges(
@@ -158,16 +122,18 @@ export class Store implements KeySource {
     const pending = parts.flat();
     const found: RangeAnswer[] = [];
     while (pending.length > 0) {
-      const success = pending.splice(0, TXN_OPS_MAX).map((part) => ({
-        request_range: rangeRequest(part, at ?? found[0]?.revision, this.isStale),
-      }));
-      const { responses = [], header } = await this.gateway.call<TxnMessage>(
-        'kv/txn',
+      const success = pending.splice(0, TXN_OPS_MAX).map((part) =>
+        newRequestOp({
+          requestRange: rangeRequest(part, at ?? found[0]?.revision, this.isStale),
+        }),
+      );
+      const { responses, header } = await this.gateway.client.once(
+        kvMethods.txn,
         { success },
         signal,
       );
       // Only the transaction itself says where the store stands.
-      found.push(...responses.map((one) => parseRange({ ...one.response_range, header })));
+      found.push(...responses.map((one) => answerOf({ ...one.responseRange, header })));
     }
     const revision = found[0]?.revision ?? 0;
     return ranges.map(({ limit }, i) => {
@@ -198,22 +164,21 @@ export class Store implements KeySource {
 
   /** Only if nobody has changed the key since it was seen. Its lease stays. */
   async write({ key, value, seen, lease }: Write): Promise<WriteResult> {
-    const at = { key: btoa(key) };
-    const put = {
-      ...at,
-      value: toBase64(value ?? new Uint8Array()),
-      lease,
-      ignore_lease: seen !== undefined && lease === undefined,
-    };
-    const request = {
-      compare: [{ ...at, target: 'MOD', mod_revision: seen?.modRevision ?? 0 }],
-      success: [value === undefined ? { request_delete_range: at } : { request_put: put }],
-      failure: [{ request_range: at }],
-    };
-    const answer = await this.gateway.call<TxnMessage>('kv/txn', request);
-    if (answer.succeeded === true) return { kind: 'written' };
-    const found = answer.responses?.[0]?.response_range?.kvs?.[0];
-    return { kind: 'conflict', current: found && parseKeyValue(found) };
+    const ignoreLease = seen !== undefined && lease === undefined;
+    const change =
+      value === undefined
+        ? { requestDeleteRange: newDeleteRangeRequest({ key }) }
+        : { requestPut: newPutRequest({ key, value, lease: BigInt(lease ?? 0), ignoreLease }) };
+    const { succeeded, responses } = await this.gateway.client.once(kvMethods.txn, {
+      compare: [
+        newCompare({ key, target: CompareTarget.mod, modRevision: seen?.modRevision ?? 0 }),
+      ],
+      success: [newRequestOp(change)],
+      failure: [newRequestOp({ requestRange: newRangeRequest({ key }) })],
+    });
+    if (succeeded) return { kind: 'written' };
+    const found = responses[0]?.responseRange?.kvs[0];
+    return { kind: 'conflict', current: found && keyValueOf(found) };
   }
 
   /** undefined: there is no such key (then). */

@@ -2,7 +2,9 @@
 
 import { batches, exceedsLimit, writeInHalves } from '../../client/admin/batches.js';
 import { ExportParser, type ExportRecord, exportLines } from '../../client/admin/export-lines.js';
-import { fromBase64, latin1Of, toBase64 } from '../format/bytes.js';
+import { newPutRequest, newRequestOp } from '../../wire/gen/etcdserverpb.js';
+import { kvMethods } from '../../wire/gen/methods.js';
+import { fromBase64, latin1Of } from '../format/bytes.js';
 import { countText, sizeText } from '../format/quantities.js';
 import { hexOf } from './cluster.js';
 import { explain, type Gateway } from './gateway.js';
@@ -162,11 +164,11 @@ export async function importKeys(
   const progress = (): string => `${countText(done)} of ${countText(records.length)} keys`;
   const tryWrite = async (batch: readonly ExportRecord[], lease?: string): Promise<boolean> => {
     report(`Imported ${progress()}`);
-    const success = batch.map(({ key, value }) => ({
-      request_put: { key: btoa(key), value: toBase64(value), lease },
-    }));
+    const success = batch.map(({ key, value }) =>
+      newRequestOp({ requestPut: newPutRequest({ key, value, lease: BigInt(lease ?? 0) }) }),
+    );
     try {
-      await gateway.call('kv/txn', { success }, signal);
+      await gateway.client.once(kvMethods.txn, { success }, signal);
       done += batch.length;
       return true;
     } catch (error) {

@@ -5,8 +5,18 @@
 //
 // Behind a proxy that does not forward WebSockets, it polls /v3/watch/catchup instead.
 
+import { EtcdError } from '../../client/web/web.js';
+import {
+  newWatchCreateRequest,
+  newWatchRequest,
+  newWatchResponse,
+  type WatchRequest,
+  type WatchResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import { kvMethods } from '../../wire/gen/methods.js';
+import { type Event, EventType, newKeyValue } from '../../wire/gen/mvccpb.js';
 import { explain, type Gateway } from './gateway.js';
-import { type Header, type KeyValue, type KeyValueMessage, parseKeyValue } from './store.js';
+import { type KeyValue, keyValueOf } from './store.js';
 
 export interface Change {
   readonly kind: 'created' | 'changed' | 'deleted';
@@ -37,26 +47,7 @@ export interface WatchOptions {
   readonly startRevision: number;
 }
 
-interface EventMessage {
-  readonly type?: 'DELETE';
-  readonly kv: KeyValueMessage;
-  readonly prev_kv?: KeyValueMessage;
-}
-
-interface WatchMessage {
-  readonly result?: {
-    readonly watch_id?: string;
-    readonly header?: Header['header'];
-    readonly created?: boolean;
-    readonly canceled?: boolean;
-    readonly cancel_reason?: string;
-    readonly compact_revision?: string;
-    readonly events?: readonly EventMessage[];
-  };
-  readonly error?: { readonly message?: string };
-}
-
-const NO_WATCH = '-1';
+const NO_WATCH = -1n;
 const PROGRESS_PAUSE_MS = 50;
 const POLL_PAUSE_MS = 1000;
 const CONNECT_TIMEOUT_MS = 10_000;
@@ -65,17 +56,15 @@ const CONNECT_TIMEOUT_MS = 10_000;
 export function watch(gateway: Gateway, options: WatchOptions, events: WatchEvents): () => void {
   const ended = new AbortController();
   const { signal } = ended;
-  const take = ({ result, error }: WatchMessage): void => {
+  const take = (response: WatchResponse): void => {
     if (signal.aborted) return;
-    if (result === undefined || result.canceled === true) {
+    if (response.canceled) {
       ended.abort();
-      const compacted = Number(result?.compact_revision ?? 0);
-      if (compacted > 0) events.onCompacted(compacted);
-      else
-        events.onFailure(new Error(result?.cancel_reason ?? error?.message ?? 'the watch ended'));
-    } else if (result.events !== undefined) events.onChanges(result.events.map(parseChange));
-    else if (result.created) events.onOpen?.();
-    else if (result.watch_id === NO_WATCH) events.onLevel?.();
+      if (response.compactRevision > 0) events.onCompacted(response.compactRevision);
+      else events.onFailure(new Error(response.cancelReason || 'the watch ended'));
+    } else if (response.events.length > 0) events.onChanges(response.events.map(changeOf));
+    else if (response.created) events.onOpen?.();
+    else if (response.watchId === NO_WATCH) events.onLevel?.();
   };
   const run = { gateway, options, signal, take };
   const start = async (): Promise<void> => {
@@ -85,7 +74,7 @@ export function watch(gateway: Gateway, options: WatchOptions, events: WatchEven
   start().catch((error) => {
     // The member may have been down, so the next watch tries a WebSocket again.
     if (!signal.aborted) gateway.hasSockets = true;
-    take({ error: { message: explain(error) } });
+    take(newWatchResponse({ canceled: true, cancelReason: explain(error) }));
   });
   return () => ended.abort();
 }
@@ -94,82 +83,79 @@ interface Run {
   readonly gateway: Gateway;
   readonly options: WatchOptions;
   readonly signal: AbortSignal;
-  readonly take: (message: WatchMessage) => void;
+  readonly take: (response: WatchResponse) => void;
 }
 
-/** Resolves if the socket does not open, and rejects if it closes later. */
-function overSocket(
+/** Resolves if the socket does not open or the watch is ended, and rejects if the socket fails later. */
+async function overSocket(
   { gateway, options, signal, take }: Run,
   wantsProgress: boolean,
 ): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const socket = gateway.openSocket('watch');
-    let timer = setTimeout(() => socket.close(), CONNECT_TIMEOUT_MS);
-    const askProgress = (): void => {
-      if (socket.readyState !== WebSocket.OPEN) return;
-      socket.send('{"progress_request":{}}');
-      timer = setTimeout(askProgress, PROGRESS_PAUSE_MS);
-    };
-    socket.onclose = () => resolve();
-    socket.onmessage = ({ data }) => take(JSON.parse(String(data)) as WatchMessage);
-    // Browsers complain of one that is closed before it is open.
-    socket.onopen = () => {
-      clearTimeout(timer);
-      socket.onclose = () => reject(new Error('The connection to the server was lost.'));
-      signal.addEventListener('abort', () => socket.close());
-      if (signal.aborted) socket.close();
-      else
-        socket.send(
-          JSON.stringify({ create_request: { ...createRequest(options), fragment: true } }),
-        );
-      if (wantsProgress) askProgress();
-    };
-  });
+  const stream = gateway.client.openWatch();
+  let timer = setTimeout(() => stream.cancel(), CONNECT_TIMEOUT_MS);
+  let isOpen = false;
+  stream.send(createRequest(options, true));
+  const askProgress = (): void => {
+    stream.send({ progressRequest: {} });
+    timer = setTimeout(askProgress, PROGRESS_PAUSE_MS);
+  };
+  // Browsers log an error for a socket that is closed before it is open.
+  signal.addEventListener('abort', () => isOpen && stream.cancel());
+  try {
+    for await (const response of stream) {
+      if (!isOpen) {
+        isOpen = true;
+        clearTimeout(timer);
+        if (wantsProgress) askProgress();
+      }
+      if (signal.aborted) return;
+      take(response);
+    }
+  } catch (error) {
+    if (!(error instanceof EtcdError) || error.codeName !== 'Unavailable') throw error;
+    if (isOpen) throw new Error('The connection to the server was lost.');
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 async function byPolling({ gateway, options, signal, take }: Run): Promise<void> {
-  const probe = { key: btoa(options.from), count_only: true, serializable: true };
+  const probe = { key: options.from, countOnly: true, serializable: true };
   let { startRevision } = options;
   for (;;) {
-    const { header } = await gateway.call<Header>('kv/range', probe, signal);
+    const { header } = await gateway.client.once(kvMethods.range, probe, signal);
     gateway.hasSockets = false;
-    if (Number(header.revision) < startRevision) take({ result: { created: true } });
+    if ((header?.revision ?? 0) < startRevision) take(newWatchResponse({ created: true }));
     else {
-      const request = { create_request: createRequest({ ...options, startRevision }) };
-      const results = gateway.client.stream<WatchMessage['result']>('watch/catchup', request, {
-        signal,
-      });
-      for await (const result of results) {
+      const request = createRequest({ ...options, startRevision }, false);
+      for await (const response of gateway.client.catchUp(request, signal)) {
         const reached =
-          result?.watch_id === NO_WATCH
-            ? result.header?.revision
-            : result?.events?.at(-1)?.kv.mod_revision;
-        if (reached !== undefined) startRevision = Number(reached) + 1;
-        take({ result });
+          response.watchId === NO_WATCH
+            ? response.header?.revision
+            : response.events.at(-1)?.kv?.modRevision;
+        if (reached !== undefined) startRevision = reached + 1;
+        take(response);
       }
     }
     await new Promise((resolve) => setTimeout(resolve, POLL_PAUSE_MS));
   }
 }
 
-function createRequest({ from, end, startRevision }: WatchOptions): object {
-  return {
-    key: btoa(from),
-    range_end: btoa(end ?? ''),
-    start_revision: startRevision,
-    prev_kv: true,
-  };
+function createRequest(
+  { from, end, startRevision }: WatchOptions,
+  fragment: boolean,
+): WatchRequest {
+  const request = { key: from, rangeEnd: end, startRevision, prevKv: true, fragment };
+  return newWatchRequest({ createRequest: newWatchCreateRequest(request) });
 }
 
-function parseChange({ type, kv, prev_kv: before }: EventMessage): Change {
-  const keyValue = parseKeyValue(kv);
-  const isDeletion = type === 'DELETE';
-  const isCreation = keyValue.createRevision === keyValue.modRevision;
+function changeOf({ type, kv = newKeyValue(), prevKv }: Event): Change {
+  const isDeletion = type === EventType.delete;
   return {
-    kind: isDeletion ? 'deleted' : isCreation ? 'created' : 'changed',
-    key: keyValue.key,
-    revision: keyValue.modRevision,
-    current: isDeletion ? undefined : keyValue,
-    previous: before === undefined ? undefined : parseKeyValue(before),
+    kind: isDeletion ? 'deleted' : kv.createRevision === kv.modRevision ? 'created' : 'changed',
+    key: kv.key,
+    revision: kv.modRevision,
+    current: isDeletion ? undefined : keyValueOf(kv),
+    previous: prevKv && keyValueOf(prevKv),
   };
 }

@@ -9,8 +9,16 @@ import {
   type RollbackChange,
   type RollbackPlan,
 } from '../../../client/admin/rollback.js';
+import {
+  CompareResult,
+  CompareTarget,
+  newCompare,
+  newDeleteRangeRequest,
+  newRequestOp,
+} from '../../../wire/gen/etcdserverpb.js';
+import { kvMethods } from '../../../wire/gen/methods.js';
 import { explain } from '../../data/gateway.js';
-import { type Header, type RangeAnswer, rangeOfPrefix } from '../../data/store.js';
+import { type RangeAnswer, rangeOfPrefix } from '../../data/store.js';
 import {
   exportKeys,
   importKeys,
@@ -25,11 +33,6 @@ import type { App, Dialog } from '../../ui/context.js';
 import { Badge, Button, Field, Table } from '../../ui/controls.js';
 import { download } from '../../ui/copy.js';
 import { typedKey } from './key-editor.js';
-
-interface DeletionMessage extends Header {
-  readonly succeeded?: boolean;
-  readonly responses: readonly { readonly response_delete_range: { readonly deleted?: string } }[];
-}
 
 const PREVIEW_KEYS = 100;
 const TONES = { create: 'good', update: 'warn', delete: 'bad' } as const;
@@ -204,8 +207,13 @@ function confirmDeletion(
   { keyValues, count, revision }: RangeAnswer,
 ): Dialog {
   const { from, end } = rangeOfPrefix(prefix);
-  const range = { key: btoa(from), range_end: btoa(end) };
-  const isUnchanged = { ...range, target: 'MOD', result: 'LESS', mod_revision: revision + 1 };
+  const range = { key: from, rangeEnd: end };
+  const isUnchanged = newCompare({
+    ...range,
+    target: CompareTarget.mod,
+    result: CompareResult.less,
+    modRevision: revision + 1,
+  });
   return {
     title: `Delete ${countOf(count, 'key')} ${scopeText(prefix)}`,
     body: (
@@ -225,10 +233,10 @@ function confirmDeletion(
     run: async (form, { signal }) => {
       const request = {
         compare: form.text('force') ? [] : [isUnchanged],
-        success: [{ request_delete_range: range }],
+        success: [newRequestOp({ requestDeleteRange: newDeleteRangeRequest(range) })],
       };
-      const { succeeded, responses, header } = await app.gateway.call<DeletionMessage>(
-        'kv/txn',
+      const { succeeded, responses, header } = await app.gateway.client.once(
+        kvMethods.txn,
         request,
         signal,
       );
@@ -236,11 +244,11 @@ function confirmDeletion(
         throw new Error(
           'Keys were written under this prefix after the preview. Nothing was deleted. Cancel and preview again.',
         );
-      const deleted = Number(responses[0].response_delete_range.deleted ?? 0);
+      const deleted = responses[0].responseDeleteRange?.deleted ?? 0;
       if (deleted === 0) return 'The keys were already deleted.';
       return {
         title: `Deleted ${countOf(deleted, 'key')}`,
-        body: `To undo this before the next compaction, roll the prefix back to revision ${Number(header.revision) - 1}.`,
+        body: `To undo this before the next compaction, roll the prefix back to revision ${(header?.revision ?? 0) - 1}.`,
       };
     },
   };
