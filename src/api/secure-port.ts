@@ -12,6 +12,7 @@ import type { PortTls } from '../rpc/port-sharing.js';
 import { refusedByOther } from '../rpc/http/refused-handshakes.js';
 import type { Peer } from '../rpc/server-call.js';
 import type { TlsCredentials } from '../rpc/tls/tls-credentials.js';
+import { hostAndPort } from '../wire/ip-address.js';
 import { parseCertificate } from '../wire/x509/x509.js';
 
 export interface SecurePortOptions {
@@ -71,7 +72,5 @@ function peerFields({ address, certificate }: Peer): LogFields {
 }
 
 function textOf(address: Address): string {
-  if (address.kind === 'unix') return '@';
-  const host = address.host.includes(':') ? `[${address.host}]` : address.host;
-  return `${host}:${address.port}`;
+  return address.kind === 'unix' ? '@' : hostAndPort(address);
 }

@@ -19,3 +19,8 @@ export function assert(condition: boolean, message: string): asserts condition {
 export function fail(message: string): never {
   throw new AssertionError(message);
 }
+
+/** For an error boundary inside an application's process, which must not swallow a bug. */
+export function rethrow(error: unknown): never {
+  throw error;
+}

@@ -4,6 +4,7 @@
 // promises. Errors are EtcdErrors with etcd's own words. `close` ends everything that is open, and
 // lets the program end.
 
+import { rethrow } from '../base/assert.js';
 import {
   CLIENT_CONNECT_TIMEOUT_MS,
   CLIENT_TIMEOUT_MS,
@@ -336,9 +337,4 @@ function endpointsOf(texts: string | readonly string[], tls: TlsOptions | undefi
     if (endpoint === undefined) throw invalidArgument(`invalid endpoint: ${JSON.stringify(text)}`);
     return endpoint;
   });
-}
-
-/** A fault of this library: nobody else may swallow it. */
-function rethrow(error: unknown): never {
-  throw error;
 }

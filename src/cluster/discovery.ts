@@ -18,6 +18,7 @@ import { DISCOVERY_BACKOFF_POWER_MAX } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import { hex, type MemberId, type Revision } from '../base/units.js';
 import type { TimerHandle, Timers } from '../host/host.js';
+import { cleanPath } from '../wire/http-target.js';
 import { type InitialCluster, initialClusterText, parseInitialCluster } from './initial-cluster.js';
 
 /** What the discovery needs of another cluster. Answers come later; a `failure` says why not. */
@@ -83,6 +84,7 @@ class Discovery {
     this.ports = ports;
     this.done = done;
     const { token, localId, own } = question;
+    // A token that was pasted with slashes means the same keys on every member.
     const home = cleanPath(`/_etcd/registry/${token}`);
     this.sizeKey = `${home}/_config/size`;
     this.membersPrefix = `${home}/members`;
@@ -186,14 +188,4 @@ class Discovery {
     this.cancel();
     this.done(complaint);
   }
-}
-
-/** As Go's path.Join: a token that was pasted with slashes means the same keys on every member. */
-function cleanPath(path: string): string {
-  const parts: string[] = [];
-  for (const part of path.split('/')) {
-    if (part === '..') parts.pop();
-    else if (part !== '' && part !== '.') parts.push(part);
-  }
-  return `/${parts.join('/')}`;
 }

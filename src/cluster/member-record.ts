@@ -9,6 +9,7 @@
 // Source: etcd server/etcdserver/api/membership/member.go.
 
 import type { MemberId } from '../base/units.js';
+import { quotedForPages } from '../wire/json/json-write.js';
 
 export interface MemberRecord {
   readonly id: MemberId;
@@ -29,7 +30,7 @@ export interface MemberChange {
 export function memberJson(member: MemberRecord): string {
   const parts = [`"id":${member.id}`, `"peerURLs":${urlsJson(member.peerUrls)}`];
   if (member.isLearner) parts.push('"isLearner":true');
-  if (member.name !== '') parts.push(`"name":${goString(member.name)}`);
+  if (member.name !== '') parts.push(`"name":${quotedForPages(member.name)}`);
   if (member.clientUrls.length > 0) parts.push(`"clientURLs":${urlsJson(member.clientUrls)}`);
   return `{${parts.join(',')}}`;
 }
@@ -57,17 +58,9 @@ export function parseMember(json: string): MemberRecord | undefined {
   return parseMemberChange(json)?.member;
 }
 
-/** A JSON string as Go's encoder writes it. */
-export function goString(text: string): string {
-  return JSON.stringify(text).replace(
-    /[<>&\u2028\u2029]/g,
-    (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
-}
-
 /** A list of strings as Go's encoder writes it; an empty list is a nil slice there. */
 export function urlsJson(urls: readonly string[]): string {
-  return urls.length === 0 ? 'null' : `[${urls.map(goString).join(',')}]`;
+  return urls.length === 0 ? 'null' : `[${urls.map(quotedForPages).join(',')}]`;
 }
 
 function parseJson(json: string): unknown {

@@ -1,9 +1,9 @@
 // The value of --feature-gates: `A=true,B=false`, in the words of etcd's parser where it is none.
 // Source: etcd pkg/featuregate/feature_gate.go.
 
+import { quote } from '../base/quote.js';
 import { type FeatureGate, type FeatureGates, GATES, GATES_STANDARD } from './feature-gates.js';
 import type { Logger } from '../base/log.js';
-import { quote } from '../wire/quote.js';
 import { isBoolean, parseBoolean } from './flag-values.js';
 
 /** A text says why it is no list of gates. */

@@ -2,9 +2,9 @@
 // command line and from the environment.
 // Source: Go strconv; etcd pkg/flags, client/pkg/types/urls.go.
 
+import { quote } from '../base/quote.js';
 import { urlsComplaint } from '../cluster/peer-urls.js';
 import type { OptionRow } from './option-row.js';
-import { quote } from '../wire/quote.js';
 import { isBoolean, parseDurationMs, parseInteger } from './flag-values.js';
 import { parseGates } from './gate-values.js';
 

@@ -4,10 +4,10 @@
 // crypto/tls.
 
 import type { Logger } from '../base/log.js';
+import { quote } from '../base/quote.js';
 import type { TlsVersion } from '../host/host.js';
 import type { TlsFileOptions } from '../rpc/tls/tls-credentials.js';
 import { isCipherSuite } from '../rpc/tls/tls-ciphers.js';
-import { quote } from '../wire/quote.js';
 import { listenHosts, secureUrl } from './listen-addresses.js';
 import type { OptionReader } from './option-reader.js';
 import type { OptionName } from './options.js';

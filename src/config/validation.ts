@@ -7,11 +7,11 @@
 
 import { WATCH_PROGRESS_INTERVAL_MS_MIN } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
+import { quote } from '../base/quote.js';
 import { backupFlagsError } from './backup-settings.js';
 import { discoveryComplaint } from './cluster-settings.js';
 import { durationText, sizeText } from '../base/quantities.js';
 import { canReusePorts } from '../host/node/node-network.js';
-import { quote } from '../wire/quote.js';
 import { gatesComplaint } from './gate-values.js';
 import { bindComplaint, hostComplaint, portComplaint } from './listen-addresses.js';
 import { splitComplaint } from './listen-settings.js';

@@ -1,6 +1,7 @@
 // Several members of one cluster in one program, for tests of what happens when one of them fails:
 // what `startCluster` gives.
 
+import { rethrow } from '../base/assert.js';
 import { Client } from '../client/client.js';
 import { createNodeHost } from '../host/node/node-host.js';
 import { EmbeddedMember } from './embedded-member.js';
@@ -82,9 +83,4 @@ export class EmbeddedCluster implements EtcdCluster {
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
-}
-
-/** A fault of the client library: nobody else may swallow it. */
-function rethrow(error: unknown): never {
-  throw error;
 }

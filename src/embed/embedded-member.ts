@@ -3,6 +3,7 @@
 // It may live several times. Then its addresses are those of the first time, and what was stored is
 // there again, also without a directory; `client` goes on, too.
 
+import { rethrow } from '../base/assert.js';
 import { type Logger, loggerTo, silentLogger } from '../base/log.js';
 import { Client } from '../client/client.js';
 import type { Disk, Host } from '../host/host.js';
@@ -161,9 +162,4 @@ function loggerOf(log: (entry: LogEntry) => void): Logger {
       void Promise.reject(error);
     }
   });
-}
-
-/** A fault of the client library: nobody else may swallow it. */
-function rethrow(error: unknown): never {
-  throw error;
 }

@@ -1,8 +1,8 @@
 // The options of a program as texts of flags: so they pass the checks that the command line passes,
 // and everything behind those does not care where they came from.
 
+import { quote } from '../base/quote.js';
 import type { OptionRow } from '../config/option-row.js';
-import { quote } from '../wire/quote.js';
 import { FLAGS } from './flag-names.js';
 import { valueComplaint } from '../config/option-values.js';
 

@@ -153,11 +153,6 @@ export class Store {
     return this.compactions.isBusy;
   }
 
-  /** Memory of the key index. */
-  indexBytes(): number {
-    return this.source.index.sizeBytes();
-  }
-
   /** Keeps what is readable at `revision` (not compacted yet) from the passes of compactions. */
   pin(revision: Revision): Pin {
     assert(revision >= this.compactRevision, 'only what is readable is pinned');

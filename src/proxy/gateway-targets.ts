@@ -13,6 +13,7 @@ import { CLIENT_CONNECT_TIMEOUT_MS } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import { durationText } from '../base/quantities.js';
 import type { Host, Network, NetworkError, TimerHandle } from '../host/host.js';
+import { hostAndPort } from '../wire/ip-address.js';
 
 export interface GatewayEndpoint {
   readonly host: string;
@@ -45,7 +46,7 @@ export class Target {
   constructor(endpoint: GatewayEndpoint) {
     this.endpoint = endpoint;
     const { host, port } = endpoint;
-    this.text = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+    this.text = hostAndPort({ host, port });
   }
 }
 

@@ -5,6 +5,7 @@
 // quorum/.
 
 import { EMPTY_BYTES } from '../base/bytes.js';
+import { quoteBytes } from '../base/quote.js';
 import { hex } from '../base/units.js';
 import {
   type ConfChangeSingle,
@@ -33,7 +34,6 @@ import {
 } from './messages.js';
 import type { Progress } from './progress.js';
 import type { AckedBy } from './quorum.js';
-import { quote } from './quote.js';
 import type { Configuration } from './tracker.js';
 
 /** An enumeration of the schema, as the generated modules describe it. */
@@ -140,7 +140,7 @@ export function describeConfChange(change: ConfChangeV2): string {
     text += ` changes:{type:${kind} node_id:${single.nodeId}}`;
   }
   const context = change.context ?? EMPTY_BYTES;
-  return context.length === 0 ? text : `${text} context:${quote(context)}`;
+  return context.length === 0 ? text : `${text} context:${quoteBytes(context)}`;
 }
 
 /** `v1 l2 r3 u4` */
@@ -175,7 +175,7 @@ export function describeQuorum(voters: readonly bigint[], ackedBy: AckedBy): str
 }
 
 function entryContent(kind: number, data: Uint8Array): string {
-  if (kind === EntryKind.normal) return quote(data);
+  if (kind === EntryKind.normal) return quoteBytes(data);
   if (kind === EntryKind.confChange) {
     return describeChanges(changeAsV2(decodeConfChange(data)).changes);
   }

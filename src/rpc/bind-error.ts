@@ -1,6 +1,7 @@
 // A port that cannot be opened, in the words of Go, which operators search for.
 
 import { type Address, NetworkError } from '../host/host.js';
+import { hostAndPort } from '../wire/ip-address.js';
 
 const BIND_WORDS: Readonly<Record<string, string>> = {
   EADDRINUSE: 'address already in use',
@@ -16,11 +17,6 @@ export function bindError(error: NetworkError, address: Address): NetworkError {
   }
   const words = BIND_WORDS[error.code];
   if (words === undefined) return error;
-  const place = address.kind === 'tcp' ? tcpText(address) : `unix ${address.path}`;
+  const place = address.kind === 'tcp' ? `tcp ${hostAndPort(address)}` : `unix ${address.path}`;
   return new NetworkError(error.code, `listen ${place}: bind: ${words}`);
-}
-
-function tcpText(address: { readonly host: string; readonly port: number }): string {
-  const host = address.host.includes(':') ? `[${address.host}]` : address.host;
-  return `tcp ${host}:${address.port}`;
 }

@@ -81,15 +81,8 @@ export function drawWideMix(config: Prng): RequestMix {
 }
 
 export function drawMemberOptions(config: Prng): MemberOptions {
-  const peerUrls = [`http://${HOST_NAME}:${PEER_PORT}`];
   return {
-    ...MEMBER_DEFAULTS,
-    name: 'm1',
-    dataDir: DATA_DIR,
-    advertisePeerUrls: peerUrls,
-    advertiseClientUrls: [`http://${HOST_NAME}:${CLIENT_PORT}`],
-    initialCluster: new Map([['m1', peerUrls]]),
-    walSegmentBytes: 131_072,
+    ...singleMemberOptions(),
     snapshotCount: config.chance(1, 4) ? config.between(500, 2000) : config.between(50, 300),
     snapshotCatchupEntries: config.between(5, 200),
     snapshotsMax: config.between(1, 3),
@@ -104,5 +97,19 @@ export function drawMemberOptions(config: Prng): MemberOptions {
     tokens: { kind: 'simple', ttlSeconds: config.between(5, 300) },
     // Now and then the space quota is soon used up; then only reads and deletions go on.
     quotaBackendBytes: config.chance(1, 8) ? config.between(100, 2000) * 1024 : 0,
+  };
+}
+
+/** The options that all runs with a single member share. */
+export function singleMemberOptions(): MemberOptions {
+  const peerUrls = [`http://${HOST_NAME}:${PEER_PORT}`];
+  return {
+    ...MEMBER_DEFAULTS,
+    name: 'm1',
+    dataDir: DATA_DIR,
+    advertisePeerUrls: peerUrls,
+    advertiseClientUrls: [`http://${HOST_NAME}:${CLIENT_PORT}`],
+    initialCluster: new Map([['m1', peerUrls]]),
+    walSegmentBytes: 131_072,
   };
 }

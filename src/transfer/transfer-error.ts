@@ -1,7 +1,7 @@
 // The errors that end a transfer with a message for the operator.
 
 import { fromLatin1 } from '../base/bytes.js';
-import { quoteBytes } from '../wire/quote-bytes.js';
+import { quoteBytes } from '../base/quote.js';
 
 const QUOTED_BYTES_MAX = 200;
 

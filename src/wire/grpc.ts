@@ -8,6 +8,7 @@
 import { utf8 } from '../base/bytes.js';
 import type { StatusCode } from '../base/errors.js';
 import { QUOTED_CHARACTERS_MAX } from '../base/limits.js';
+import { quotedByte } from '../base/quote.js';
 import type { GunzipFailure } from '../host/host.js';
 import type { OutgoingHeaders } from './headers.js';
 
@@ -188,19 +189,6 @@ export function gunzipComplaint(
   return `grpc: failed to decompress the message: ${words}`;
 }
 
-/** strconv.Quote. */
-const ESCAPES: Readonly<Record<number, string>> = {
-  7: '\\a',
-  8: '\\b',
-  9: '\\t',
-  10: '\\n',
-  11: '\\v',
-  12: '\\f',
-  13: '\\r',
-  34: '\\"',
-  92: '\\\\',
-};
-
 /** As much of a text as anybody reads in a complaint; etcd repeats all of it. */
 export function excerptOf(text: string): string {
   const isLong = text.length > QUOTED_CHARACTERS_MAX;
@@ -213,10 +201,7 @@ export function quoteGo(text: string): string {
   let quoted = '"';
   for (let i = 0; i < end; i++) {
     const code = text.charCodeAt(i);
-    const escape = ESCAPES[code];
-    if (escape !== undefined) quoted += escape;
-    else if (code >= 0x20 && code < 0x7f) quoted += text[i];
-    else quoted += `\\x${HEX[code >> 4]}${HEX[code & 15]}`.toLowerCase();
+    quoted += quotedByte(code);
   }
   return end < text.length ? `${quoted}…"` : `${quoted}"`;
 }

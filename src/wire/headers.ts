@@ -99,7 +99,7 @@ function isFieldName(name: string): boolean {
   return true;
 }
 
-function isFieldValue(value: string): boolean {
+export function isFieldValue(value: string): boolean {
   for (let i = 0; i < value.length; i++) {
     const code = value.charCodeAt(i);
     if (code < 32 ? code !== 9 : code === 127) return false;

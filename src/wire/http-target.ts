@@ -61,3 +61,13 @@ export function decodeParts(encodedPath: string): string {
 function characterOf(digits: string): string {
   return String.fromCharCode(Number.parseInt(digits, 16));
 }
+
+/** Resolves `.`, `..` and repeated slashes, as Go's path.Clean does for an absolute path. */
+export function cleanPath(path: string): string {
+  const parts: string[] = [];
+  for (const part of path.split('/')) {
+    if (part === '..') parts.pop();
+    else if (part !== '' && part !== '.') parts.push(part);
+  }
+  return `/${parts.join('/')}`;
+}

@@ -15,7 +15,7 @@ import {
   HTTP1_FIELDS_MAX,
   HTTP_HEAD_BYTES_MAX,
 } from '../base/limits.js';
-import { fieldValue, fieldValues } from './headers.js';
+import { fieldValue, fieldValues, isFieldValue } from './headers.js';
 import { type HttpTarget, NO_TARGET, parseTarget } from './http-target.js';
 
 export interface Http1Head {
@@ -417,15 +417,6 @@ function chunkBytes(line: string): number {
 /** RFC 9110 §5.6.2. */
 function isToken(text: string): boolean {
   return /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/.test(text);
-}
-
-/** Visible characters, blanks, tabs, and whatever is above ASCII. */
-function isFieldValue(value: string): boolean {
-  for (let i = 0; i < value.length; i++) {
-    const code = value.charCodeAt(i);
-    if (code < 32 ? code !== 9 : code === 127) return false;
-  }
-  return true;
 }
 
 export type HttpHeader = readonly [name: string, value: string];

@@ -63,3 +63,9 @@ export function ipAddressText(bytes: Uint8Array): string {
   const end = run.start + run.length;
   return `${words.slice(0, run.start).join(':')}::${words.slice(end).join(':')}`;
 }
+
+/** `host:port`, with an IPv6 address in brackets. */
+export function hostAndPort(address: { readonly host: string; readonly port: number }): string {
+  const host = address.host.includes(':') ? `[${address.host}]` : address.host;
+  return `${host}:${address.port}`;
+}

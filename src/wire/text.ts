@@ -8,8 +8,8 @@
 // Source: protobuf-go encoding/prototext/encode.go, internal/encoding/text/encode.go.
 
 import { fromLatin1, latin1, utf8 as toUtf8 } from '../base/bytes.js';
+import { characterBytes, hexEscape } from '../base/quote.js';
 import type { FieldDescription, MessageDescription } from './description.js';
-import { isUtf8 } from './utf8.js';
 
 const SEPARATOR = '  ';
 
@@ -94,15 +94,11 @@ function escaped(character: string): string {
   return code >= 0x80 && code <= 0x9f ? `\\u${code.toString(16).padStart(4, '0')}` : character;
 }
 
-function hexEscape(byte: number): string {
-  return `\\x${byte.toString(16).padStart(2, '0')}`;
-}
-
 /** Bytes are printed as the UTF-8 text that they are; each byte that is none becomes `\xNN`. */
 function quotedBytes(bytes: Uint8Array): string {
   let quoted = '"';
   for (let at = 0; at < bytes.length; ) {
-    const sizeBytes = runeSize(bytes, at);
+    const sizeBytes = characterBytes(bytes, at);
     if (sizeBytes === 0) {
       // At: at < length.
       quoted += hexEscape(bytes[at] as number);
@@ -116,12 +112,3 @@ function quotedBytes(bytes: Uint8Array): string {
 }
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
-
-/** Bytes of the valid UTF-8 character at `at`, or 0. */
-function runeSize(bytes: Uint8Array, at: number): number {
-  const longest = Math.min(4, bytes.length - at);
-  for (let sizeBytes = 1; sizeBytes <= longest; sizeBytes++) {
-    if (isUtf8(bytes, at, at + sizeBytes)) return sizeBytes;
-  }
-  return 0;
-}

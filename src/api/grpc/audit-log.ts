@@ -9,6 +9,7 @@ import type { Peer } from '../../rpc/server-call.js';
 import type { MessageDescription } from '../../wire/description.js';
 import { PutRequestDescription } from '../../wire/gen/etcdserverpb.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
+import { hostAndPort } from '../../wire/ip-address.js';
 import { ProtobufError } from '../../wire/protobuf.js';
 import type { AuditSink } from './audit-buffer.js';
 import { addPutFields, textField } from './audit-fields.js';
@@ -161,8 +162,7 @@ function groupOf({ user, peer, path }: AuditEntry, { code }: GrpcStatus): string
 }
 
 function addressOf({ address }: Peer): string {
-  if (address.kind === 'unix') return `unix:${address.path}`;
-  return `${address.host.includes(':') ? `[${address.host}]` : address.host}:${address.port}`;
+  return address.kind === 'unix' ? `unix:${address.path}` : hostAndPort(address);
 }
 
 function resultOf({ code, message }: GrpcStatus): Uint8Array {

@@ -23,7 +23,7 @@ import {
   WatchCreateRequestDescription,
   WatchRequestDescription,
 } from '../../wire/gen/etcdserverpb.js';
-import { EXTENSION_SERVICES, SERVICES } from '../../wire/gen/services.js';
+import { METHODS } from '../../wire/gen/services.js';
 import { ProtobufError } from '../../wire/protobuf.js';
 import type { MemberView } from '../server-views.js';
 import { revisionOf } from './audit-fields.js';
@@ -46,15 +46,13 @@ const OK = { code: Code.ok, message: '' };
 export class AuditedCalls implements GrpcObserver {
   private readonly observer: GrpcObserver;
   private readonly ports: AuditPorts;
-  private readonly methods = new Map<string, MethodDescription>();
+  private readonly methods = new Map(
+    METHODS.filter(({ path }) => !path.includes('.Health/')).map((method) => [method.path, method]),
+  );
 
   constructor(observer: GrpcObserver, ports: AuditPorts) {
     this.observer = observer;
     this.ports = ports;
-    for (const { name, methods } of [...SERVICES, ...EXTENSION_SERVICES]) {
-      if (!name.endsWith('Health'))
-        for (const method of methods) this.methods.set(method.path, method);
-    }
   }
 
   started(call: ServerCall, kind: CallKind): CallObserver {

@@ -26,3 +26,12 @@ export class Failure extends Error {
 export function badArguments(message: string): Failure {
   return new Failure(ExitCode.badArguments, message);
 }
+
+/** The operand of a command that takes exactly one. */
+export function onlyOperand(
+  { operands }: { readonly operands: readonly string[] },
+  message: string,
+): string {
+  if (operands.length !== 1) throw badArguments(message);
+  return operands[0];
+}

@@ -3,9 +3,8 @@
 // and sizes are in base/quantities.
 
 import { isUtf8 } from 'node:buffer';
+import { characterBytes, quote, quoteBytes } from '../../base/quote.js';
 import { hasUnprintable } from '../../base/unprintable.js';
-import { quote } from '../../wire/quote.js';
-import { characterBytes, quoteBytes } from '../../wire/quote-bytes.js';
 
 export { quote, quoteBytes };
 

@@ -6,7 +6,7 @@
 import type { Logger } from '../../base/log.js';
 import { silentLogger } from '../../base/log.js';
 import { fromLatin1 } from '../../base/bytes.js';
-import { compareVersions, parseVersion, versionText } from '../../base/version.js';
+import { compareVersions, minorText, parseVersion, versionText } from '../../base/version.js';
 import type { SemanticVersion } from '../../base/version.js';
 import type { Host } from '../../host/host.js';
 import { logVersion } from '../../server/boot/log-version.js';
@@ -40,7 +40,7 @@ export async function migrate(call: Call): Promise<void> {
   }
   const current = storageVersion(backend);
   if (compareVersions(current, target) === 0) {
-    log.info('storage version up-to-date', { 'storage-version': shortText(current) });
+    log.info('storage version up-to-date', { 'storage-version': minorText(current) });
     return;
   }
   const newest = newestInLog(host, paths.walDir);
@@ -80,11 +80,7 @@ function targetOf(text: string): SemanticVersion {
   }
   const target = parseVersion(`${text}.0`) ?? { major: 0, minor: 0, patch: 0 };
   if (compareVersions(target, OLDEST) >= 0) return target;
-  throw badArguments(`target version "${shortText(target)}" not supported. Minimal "3.5"`);
-}
-
-function shortText({ major, minor }: SemanticVersion): string {
-  return `${major}.${minor}`;
+  throw badArguments(`target version "${minorText(target)}" not supported. Minimal "3.5"`);
 }
 
 function migrationComplaint(
@@ -127,7 +123,7 @@ function force(backend: Backend, target: SemanticVersion, log: Logger): void {
     return;
   }
   backend.put('meta', 'storageVersion', fromLatin1(versionText(target)));
-  log.warn('forcefully set storage version', { 'storage-version': shortText(target) });
+  log.warn('forcefully set storage version', { 'storage-version': minorText(target) });
 }
 
 function failed(complaint: string): Failure {

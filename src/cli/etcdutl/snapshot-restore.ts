@@ -23,7 +23,7 @@ import {
   type RestorationPorts,
   restoreSnapshot,
 } from '../../server/snapshots/snapshot-restoration.js';
-import { badArguments, ExitCode, Failure } from '../command/failure.js';
+import { badArguments, ExitCode, Failure, onlyOperand } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
 import { Progress } from '../command/progress.js';
 import type { Call } from './call.js';
@@ -31,10 +31,7 @@ import { diskWords, loggerOf, newHost } from './database-file.js';
 import { isVerificationWanted, verifyMember } from './verification.js';
 
 export async function restore(call: Call): Promise<void> {
-  const [snapshotPath, ...more] = call.operands;
-  if (snapshotPath === undefined || more.length > 0) {
-    throw badArguments('snapshot restore requires exactly one argument');
-  }
+  const snapshotPath = onlyOperand(call, 'snapshot restore requires exactly one argument');
   await restoreFrom(call, snapshotPath);
 }
 

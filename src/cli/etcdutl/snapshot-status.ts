@@ -4,7 +4,7 @@
 // all the same, and then refused, as `snapshot restore` would refuse it.
 
 import { checksumComplaint } from '../../server/snapshots/snapshot-copy.js';
-import { badArguments, ExitCode, Failure } from '../command/failure.js';
+import { ExitCode, Failure, onlyOperand } from '../command/failure.js';
 import { sizeText } from '../../base/quantities.js';
 import { Progress } from '../command/progress.js';
 import type { Call } from './call.js';
@@ -14,10 +14,7 @@ import { WatchedFile } from './watched-file.js';
 import { type Fact, printerOf } from './record.js';
 
 export async function status(call: Call): Promise<void> {
-  const [path, ...more] = call.operands;
-  if (path === undefined || more.length > 0) {
-    throw badArguments('snapshot status requires exactly one argument');
-  }
+  const path = onlyOperand(call, 'snapshot status requires exactly one argument');
   const host = newHost();
   assertExists(host, path);
   const print = printerOf(call);

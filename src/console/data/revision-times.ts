@@ -49,12 +49,6 @@ export class RevisionTimes {
     return found && { wallMs: found[1] + this.shiftMs, isEarlier: low === 0 };
   }
 
-  /** The last revision that was there so long ago; undefined: that was before the memory begins. */
-  revisionAgo(ageMs: number): number | undefined {
-    const limitMs = Date.now() - ageMs - this.shiftMs;
-    return this.times.findLast(([, wallMs]) => wallMs <= limitMs)?.[0];
-  }
-
   private ask(): void {
     const now = performance.now();
     if (!this.isThere || now - this.askedMs < PAUSE_MS) return;

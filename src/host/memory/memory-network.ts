@@ -132,11 +132,11 @@ function builtIn(kind: 'address' | 'srv' | 'ptr', name: string): readonly string
   return /^[\d.]+$/.test(name) || name.includes(':') ? [name] : undefined;
 }
 
-function keyOf(address: Address): string {
+export function keyOf(address: Address): string {
   return address.kind === 'unix' ? `unix:${address.path}` : `${address.host}:${address.port}`;
 }
 
-function errorOf(code: string, what: string): NetworkError {
+export function errorOf(code: string, what: string): NetworkError {
   return new NetworkError(code, `${what}: ${code}`);
 }
 

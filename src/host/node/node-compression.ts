@@ -3,6 +3,7 @@
 
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Compression, GunzipFailure } from '../host.js';
+import { viewOf } from './node-crypto.js';
 
 export const nodeCompression: Compression = {
   gzip: (bytes) => viewOf(gzipSync(bytes)),
@@ -32,8 +33,4 @@ function failureOf(error: unknown): GunzipFailure {
 
 function isTooLarge(error: unknown): boolean {
   return error instanceof RangeError && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE';
-}
-
-function viewOf(buffer: Buffer): Uint8Array {
-  return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length);
 }

@@ -63,6 +63,6 @@ class NodeHash implements IncrementalHash {
 }
 
 /** A plain Uint8Array over the same bytes: a Buffer's `slice` would share, and surprise. */
-function viewOf(buffer: Buffer): Uint8Array {
+export function viewOf(buffer: Buffer): Uint8Array {
   return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length);
 }

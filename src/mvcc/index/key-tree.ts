@@ -81,16 +81,6 @@ export class KeyTree {
     return cursor.position < this.leaves.word(node, LEAF_COUNT) || this.nextLeaf(cursor);
   }
 
-  /** To the first record of all. */
-  seekFirst(cursor: TreeCursor): boolean {
-    let node = this.root;
-    for (let level = this.height; level > 0; level--) node = this.inners.word(node, INNER_CHILD);
-    cursor.leaf = node;
-    cursor.position = 0;
-    cursor.stamp = this.stamp;
-    return this.leaves.word(node, LEAF_COUNT) > 0;
-  }
-
   /** To the first record of the next leaf; false (and behind the end) if this was the last. */
   nextLeaf(cursor: TreeCursor): boolean {
     const next = this.leaves.word(cursor.leaf, LEAF_NEXT);

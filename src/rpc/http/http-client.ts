@@ -30,6 +30,7 @@ import {
   type HttpHeader,
   LAST_CHUNK,
 } from '../../wire/http1.js';
+import { hostAndPort } from '../../wire/ip-address.js';
 import { BodyCollector } from './http-exchange.js';
 import { RefusedHandshakes } from './refused-handshakes.js';
 
@@ -513,11 +514,6 @@ class WholeAnswer implements HttpStreamEvents {
 function keyOf({ address, serverName }: HttpRequest): string {
   const where = address.kind === 'tcp' ? hostAndPort(address) : address.path;
   return serverName === undefined ? where : `${where} ${serverName}`;
-}
-
-function hostAndPort(address: { readonly host: string; readonly port: number }): string {
-  const host = address.host.includes(':') ? `[${address.host}]` : address.host;
-  return `${host}:${address.port}`;
 }
 
 function lost(): NetworkError {

@@ -5,7 +5,7 @@
 // words of Go's net/http: scripts and probes compare them.
 
 import { EMPTY_BYTES, fromLatin1 } from '../../base/bytes.js';
-import { decodeParts } from '../../wire/http-target.js';
+import { cleanPath, decodeParts } from '../../wire/http-target.js';
 import type { HttpExchange, HttpHeader } from './http-exchange.js';
 import { plainError } from './plain-error.js';
 
@@ -84,13 +84,8 @@ export class HttpRoutes {
 }
 
 function withoutDetours(path: string): string {
-  const parts: string[] = [];
-  for (const part of path.split('/')) {
-    if (part === '..') parts.pop();
-    else if (part !== '' && part !== '.') parts.push(part);
-  }
-  const end = parts.length > 0 && path.endsWith('/') ? '/' : '';
-  return `/${parts.join('/')}${end}`;
+  const clean = cleanPath(path);
+  return clean !== '/' && path.endsWith('/') ? `${clean}/` : clean;
 }
 
 /** What Go writes as a code wherever a path is made, and in any header. */

@@ -10,7 +10,8 @@
 
 import { utf8 } from '../../base/bytes.js';
 import { hex } from '../../base/units.js';
-import { goString, type MemberRecord, urlsJson } from '../../cluster/member-record.js';
+import { type MemberRecord, urlsJson } from '../../cluster/member-record.js';
+import { quotedForPages } from '../../wire/json/json-write.js';
 
 const HISTORY_PLACES = 1000;
 const NEVER = '0001-01-01T00:00:00Z';
@@ -59,7 +60,7 @@ function memberNodes(writer: TreeWriter, member: MemberRecord): Node[] {
   const nodes = [{ name: 'raftAttributes', json: writer.leaf(`${path}/raftAttributes`, raft) }];
   if (member.name !== '' || member.clientUrls.length > 0) {
     const urls = member.clientUrls.length > 0 ? `,"clientURLs":${urlsJson(member.clientUrls)}` : '';
-    const attributes = `{"name":${goString(member.name)}${urls}}`;
+    const attributes = `{"name":${quotedForPages(member.name)}${urls}}`;
     nodes.unshift({ name: 'attributes', json: writer.leaf(`${path}/attributes`, attributes) });
   }
   return nodes;
@@ -75,7 +76,7 @@ class TreeWriter {
   }
 
   directory(path: string, children: readonly Node[]): string {
-    const list = children.map((child) => `${goString(child.name)}:${child.json}`).join(',');
+    const list = children.map((child) => `${quotedForPages(child.name)}:${child.json}`).join(',');
     return nodeJson({ path, index: 0, value: '', children: `{${list}}` });
   }
 }
@@ -87,8 +88,8 @@ function nodeJson(node: {
   readonly children: string;
 }): string {
   return (
-    `{"Path":${goString(node.path)},"CreatedIndex":${node.index},"ModifiedIndex":${node.index},` +
-    `"ExpireTime":"${NEVER}","Value":${goString(node.value)},"Children":${node.children}}`
+    `{"Path":${quotedForPages(node.path)},"CreatedIndex":${node.index},"ModifiedIndex":${node.index},` +
+    `"ExpireTime":"${NEVER}","Value":${quotedForPages(node.value)},"Children":${node.children}}`
   );
 }
 

@@ -92,10 +92,6 @@ export class RaftRules {
     return this.committed.length - 1;
   }
 
-  leaderOf(term: number): MemberId | undefined {
-    return this.leaders.get(term);
-  }
-
   // ------------------------------------------------------------------------------- the drives
 
   add(replica: Replica): void {

@@ -11,7 +11,7 @@ import { ClusterNode } from '../cluster-node.js';
 import { clusterOptions, nameOf, optionsOf } from '../cluster-profile.js';
 import { History } from '../checkers/history.js';
 import { judgeLeases, type MemberLife } from '../checkers/lease-checker.js';
-import type { LeaseSimulationResult } from './lease-simulation.js';
+import { leaseResult, type LeaseSimulationResult } from './lease-simulation.js';
 import { LeaseWorkload } from '../workloads/lease-workload.js';
 import { PeerLinks } from '../world/peer-links.js';
 import { PeerNetwork } from '../world/peer-network.js';
@@ -99,17 +99,8 @@ class ClusterLeases {
     } catch (error) {
       failure = error instanceof Error ? error.message : String(error);
     }
-    const { leases } = workload;
-    return {
-      seed: world.seed,
-      failure,
-      virtualSeconds: world.nowUs / SECOND_US,
-      leases: leases.length,
-      expired: leases.filter((one) => one.goneUs !== undefined && !one.revokeAskedUs).length,
-      renewals: leases.reduce((sum, lease) => sum + lease.calls.length - 1, 0),
-      boots: this.nodes.reduce((sum, { member }) => sum + member.boots, 0),
-      traceHash: world.trace.digest(),
-    };
+    const boots = this.nodes.reduce((sum, { member }) => sum + member.boots, 0);
+    return leaseResult({ world, workload, failure, boots });
   }
 
   private elected(): void {

@@ -6,11 +6,11 @@
 
 import { createPrng, type Prng } from '../../host/prng.js';
 import { GATES_STANDARD } from '../../config/feature-gates.js';
-import { MEMBER_DEFAULTS, type MemberOptions } from '../../config/member-options.js';
+import { type MemberOptions } from '../../config/member-options.js';
 import { usualDiskLatency } from '../world/disk-latency.js';
 import { judgeLeases, type MemberLife } from '../checkers/lease-checker.js';
 import { LeaseWorkload } from '../workloads/lease-workload.js';
-import { CLIENT_PORT, DATA_DIR, HOST_NAME, PEER_PORT } from '../profile.js';
+import { CLIENT_PORT, HOST_NAME, PEER_PORT, singleMemberOptions } from '../profile.js';
 import { SimDrive } from '../world/sim-drive.js';
 import { SimNetwork } from '../world/sim-network.js';
 import { type Gone, type Sabotage, SimulatedMember } from '../simulated-member.js';
@@ -80,17 +80,7 @@ class LeaseSimulation {
     } catch (error) {
       failure = error instanceof Error ? error.message : String(error);
     }
-    const { leases } = workload;
-    return {
-      seed: world.seed,
-      failure,
-      virtualSeconds: world.nowUs / SECOND_US,
-      leases: leases.length,
-      expired: leases.filter((one) => one.goneUs !== undefined && !one.revokeAskedUs).length,
-      renewals: leases.reduce((sum, lease) => sum + lease.calls.length - 1, 0),
-      boots: this.member.boots,
-      traceHash: world.trace.digest(),
-    };
+    return leaseResult({ world, workload, failure, boots: this.member.boots });
   }
 
   private boot(): void {
@@ -153,20 +143,33 @@ class LeaseSimulation {
 }
 
 function memberOptions(hasCheckpoints: boolean): MemberOptions {
-  const peerUrls = [`http://${HOST_NAME}:${PEER_PORT}`];
   return {
-    ...MEMBER_DEFAULTS,
-    name: 'm1',
-    dataDir: DATA_DIR,
-    advertisePeerUrls: peerUrls,
-    advertiseClientUrls: [`http://${HOST_NAME}:${CLIENT_PORT}`],
-    initialCluster: new Map([['m1', peerUrls]]),
-    walSegmentBytes: 131_072,
+    ...singleMemberOptions(),
     snapshotCount: 500,
     featureGates: {
       ...GATES_STANDARD,
       LeaseCheckpoint: hasCheckpoints,
       LeaseCheckpointPersist: hasCheckpoints,
     },
+  };
+}
+
+export function leaseResult(run: {
+  readonly world: World;
+  readonly workload: LeaseWorkload;
+  readonly failure: string | undefined;
+  readonly boots: number;
+}): LeaseSimulationResult {
+  const { world, workload, failure, boots } = run;
+  const { leases } = workload;
+  return {
+    seed: world.seed,
+    failure,
+    virtualSeconds: world.nowUs / SECOND_US,
+    leases: leases.length,
+    expired: leases.filter((one) => one.goneUs !== undefined && !one.revokeAskedUs).length,
+    renewals: leases.reduce((sum, lease) => sum + lease.calls.length - 1, 0),
+    boots,
+    traceHash: world.trace.digest(),
   };
 }

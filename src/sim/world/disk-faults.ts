@@ -3,7 +3,6 @@
 // scenario, and the simulation can draw errors from its own stream of chance.
 
 import { DiskError } from '../../host/host.js';
-import type { Prng } from '../../host/prng.js';
 
 export type DiskOperationKind =
   | 'open'
@@ -80,23 +79,6 @@ export function faultAt(
       if (kinds !== undefined && !kinds.includes(operation.kind)) return undefined;
       seen++;
       return seen === number ? verdict : undefined;
-    },
-  };
-}
-
-export interface DiskFaultRates {
-  /** Failures in a million operations of the kind; not given: none. */
-  readonly perMillion: Partial<Readonly<Record<DiskOperationKind, number>>>;
-  readonly code: 'EIO' | 'ENOSPC';
-}
-
-export function randomFaults(prng: Prng, rates: readonly DiskFaultRates[]): DiskFaults {
-  return {
-    judge({ kind }) {
-      for (const { perMillion, code } of rates) {
-        if (prng.chance(perMillion[kind] ?? 0, 1_000_000)) return { kind: 'error', code };
-      }
-      return undefined;
     },
   };
 }

@@ -6,6 +6,7 @@
 // (bbolt refuses it ever after: `invalid database`) is recognised: it holds nothing but sectors
 // of the four pages of a new file, or zeros, so it can be made again without losing anything.
 
+import { isZero } from '../../base/bytes.js';
 import type { DiskFile } from '../../host/host.js';
 import {
   DamagedFile,
@@ -152,11 +153,6 @@ export function isUnborn(file: DiskFile, pageSizeBytes: number): boolean {
     if (!isZero(bytes, at, end) && !isSame(bytes, image, at, end)) return false;
   }
   return sizeBytes < image.length || !isSame(bytes, image, 0, sizeBytes);
-}
-
-function isZero(bytes: Uint8Array, from: number, end: number): boolean {
-  for (let i = from; i < end; i++) if (bytes[i] !== 0) return false;
-  return true;
 }
 
 function isSame(a: Uint8Array, b: Uint8Array, from: number, end: number): boolean {

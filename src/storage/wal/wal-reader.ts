@@ -17,7 +17,7 @@
 // Source: etcd server/storage/wal/decoder.go.
 
 import { assert } from '../../base/assert.js';
-import { EMPTY_BYTES } from '../../base/bytes.js';
+import { EMPTY_BYTES, isZero } from '../../base/bytes.js';
 import { crc32c } from '../../base/crc32c.js';
 import { WAL_READ_BYTES } from '../../base/limits.js';
 import type { DiskFile } from '../../host/host.js';
@@ -174,11 +174,6 @@ export class SegmentReader {
     this.bytes = target;
     this.bytesAt = this.position;
   }
-}
-
-function isZero(bytes: Uint8Array, start: number, end: number): boolean {
-  for (let i = start; i < end; i++) if (bytes[i] !== 0) return false;
-  return true;
 }
 
 /** Is one sector's part of bytes [start, end), which lie at file position `position`, all zero? */

@@ -20,6 +20,7 @@ import {
 } from '../../../wire/gen/etcdserverpb.js';
 import { TenantInfoDescription } from '../../../wire/gen/etcdts.js';
 import { EventDescription } from '../../../wire/gen/mvccpb.js';
+import { quotedForPages } from '../../../wire/json/json-write.js';
 import { messagePrinter } from './messages.js';
 import type { OfEndpoint, Printer, PrintOptions } from './results.js';
 import type { Output } from '../../command/output.js';
@@ -63,16 +64,6 @@ function list<Item>(items: readonly Item[], jsonOf: (item: Item) => Json): Json 
     }
     out.write(']');
   };
-}
-
-const HTML = /[<>&\u2028\u2029]/g;
-
-/** Go escapes what could end a script element. */
-function quoted(text: string): string {
-  return JSON.stringify(text).replace(
-    HTML,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
 }
 
 function base64(bytes: Uint8Array): string {
@@ -139,8 +130,8 @@ function valueJson(field: FieldDescription, value: unknown, hexIds: boolean): Js
   if (message !== undefined) return messageJson(message, value as object, hexIds);
   if (value instanceof Uint8Array) return base64(value);
   if (field.kind === 'key') return base64(fromLatin1(String(value)));
-  if (field.type === 'string') return quoted(String(value));
-  if (hexIds && typeof value === 'bigint') return quoted(value.toString(16));
+  if (field.type === 'string') return quotedForPages(String(value));
+  if (hexIds && typeof value === 'bigint') return quotedForPages(value.toString(16));
   return String(value);
 }
 
@@ -154,7 +145,7 @@ function endpoints<M extends object>(
 ): (results: readonly OfEndpoint<M>[], options: PrintOptions) => void {
   return (results, { out }) => {
     const shown = orNull(results, ({ endpoint, response }) =>
-      object({ Endpoint: quoted(endpoint), [name]: messageJson(description, response) }),
+      object({ Endpoint: quotedForPages(endpoint), [name]: messageJson(description, response) }),
     );
     writeLine(out, shown);
   };
@@ -178,13 +169,18 @@ export const jsonPrinter: Printer = {
         CompactRevision: String(response.compactRevision),
         Canceled: String(response.canceled),
         Created: String(response.created),
-        CancelReason: quoted(response.cancelReason),
+        CancelReason: quotedForPages(response.cancelReason),
       }),
     ),
   leaseGrant: ({ response: { header, id, ttl, error } }, { out }) =>
     writeLine(
       out,
-      object({ ...headerFields(header), ID: String(id), TTL: String(ttl), Error: quoted(error) }),
+      object({
+        ...headerFields(header),
+        ID: String(id),
+        TTL: String(ttl),
+        Error: quotedForPages(error),
+      }),
     ),
   leaseKeepAlive: ({ response: { header, id, ttl } }, { out }) =>
     writeLine(out, object({ ...headerFields(header), ID: String(id), TTL: String(ttl) })),
@@ -210,10 +206,10 @@ export const jsonPrinter: Printer = {
   endpointHealth: (results, { out }) => {
     const shown = orNull(results, ({ endpoint, isHealthy, took, error }) =>
       object({
-        endpoint: quoted(endpoint),
+        endpoint: quotedForPages(endpoint),
         health: String(isHealthy),
-        took: quoted(took),
-        error: error === '' ? undefined : quoted(error),
+        took: quotedForPages(took),
+        error: error === '' ? undefined : quotedForPages(error),
       }),
     );
     writeLine(out, shown);

@@ -2,7 +2,7 @@
 
 import { prefixEnd } from '../../../../client/calls/keys.js';
 import { newPermission, PermissionType } from '../../../../wire/gen/authpb.js';
-import { badArguments } from '../../../command/failure.js';
+import { badArguments, onlyOperand } from '../../../command/failure.js';
 import { type Invocation, UNLIMITED } from '../../invocation.js';
 import { type KeyRange, OPEN_END } from '../../key-range.js';
 
@@ -85,9 +85,5 @@ function rangeOf(call: Invocation, operands: readonly string[]): KeyRange {
 }
 
 function nameOf(call: Invocation, command: string): string {
-  const [name, ...more] = call.operands;
-  if (name === undefined || more.length > 0) {
-    throw badArguments(`role ${command} command requires role name as its argument`);
-  }
-  return name;
+  return onlyOperand(call, `role ${command} command requires role name as its argument`);
 }

@@ -1,7 +1,7 @@
 // `user`: names, passwords and the roles that they have.
 
 import { newUserAddOptions } from '../../../../wire/gen/authpb.js';
-import { badArguments } from '../../../command/failure.js';
+import { badArguments, onlyOperand } from '../../../command/failure.js';
 import { type Invocation, UNLIMITED } from '../../invocation.js';
 import { askPassword } from '../../password.js';
 
@@ -99,11 +99,7 @@ export async function revokeRole(call: Invocation): Promise<void> {
 }
 
 function nameOf(call: Invocation, command: string): string {
-  const [name, ...more] = call.operands;
-  if (name === undefined || more.length > 0) {
-    throw badArguments(`user ${command} command requires user name as its argument`);
-  }
-  return name;
+  return onlyOperand(call, `user ${command} command requires user name as its argument`);
 }
 
 function userAndRole(call: Invocation, complaint: string): readonly [string, string] {

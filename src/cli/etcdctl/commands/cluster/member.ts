@@ -2,7 +2,7 @@
 
 import type { MemberAddResponse } from '../../../../wire/gen/etcdserverpb.js';
 import { urlsComplaint } from '../../../../cluster/peer-urls.js';
-import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { badArguments, ExitCode, Failure, onlyOperand } from '../../../command/failure.js';
 import { isSerializable } from '../keys/get.js';
 import { parseInteger, quote } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
@@ -51,8 +51,7 @@ function printSettings(call: Invocation, name: string, response: MemberAddRespon
 }
 
 function memberOperand(call: Invocation): bigint {
-  const [operand, ...more] = call.operands;
-  if (operand === undefined || more.length > 0) throw badArguments('member ID is not provided');
+  const operand = onlyOperand(call, 'member ID is not provided');
   const id = parseInteger(operand, { base: 16, unsigned: true });
   if (typeof id === 'string') throw badArguments(`bad member ID arg (${id}), expecting ID in Hex`);
   return id;

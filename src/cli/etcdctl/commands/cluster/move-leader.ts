@@ -1,14 +1,11 @@
 // `move-leader`: finds the leader among the endpoints and asks it to hand over.
 
-import { badArguments } from '../../../command/failure.js';
+import { badArguments, onlyOperand } from '../../../command/failure.js';
 import { parseInteger } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
 
 export async function moveLeader(call: Invocation): Promise<void> {
-  const [operand, ...more] = call.operands;
-  if (operand === undefined || more.length > 0) {
-    throw badArguments('move-leader command needs 1 argument');
-  }
+  const operand = onlyOperand(call, 'move-leader command needs 1 argument');
   const target = parseInteger(operand, { base: 16, unsigned: true });
   if (typeof target === 'string') throw badArguments(target);
   await call.prepare('moveLeader');

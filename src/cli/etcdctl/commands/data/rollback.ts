@@ -1,6 +1,7 @@
 // `rollback`: puts a prefix back to an earlier state, from the cluster's history or a backup.
 
 import { fromLatin1 } from '../../../../base/bytes.js';
+import { quote } from '../../../../base/quote.js';
 import { hex } from '../../../../base/units.js';
 import { type Client, EtcdError } from '../../../../client/client.js';
 import { hasReason } from '../../../../client/calls/etcd-error.js';
@@ -12,7 +13,6 @@ import {
   type RollbackPlan,
   type RollbackResult,
 } from '../../../../client/admin/rollback.js';
-import { quote } from '../../../../wire/quote.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';

@@ -1,14 +1,11 @@
 // `compaction`: forgets the history of keys before a revision.
 
-import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { ExitCode, Failure, onlyOperand } from '../../../command/failure.js';
 import { parseInteger } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
 
 export async function compaction(call: Invocation): Promise<void> {
-  const [operand, ...more] = call.operands;
-  if (operand === undefined || more.length > 0) {
-    throw badArguments('compaction command needs 1 argument');
-  }
+  const operand = onlyOperand(call, 'compaction command needs 1 argument');
   const revision = parseInteger(operand, { base: 10 });
   if (typeof revision === 'string') {
     const hint =

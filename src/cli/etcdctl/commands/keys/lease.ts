@@ -1,7 +1,7 @@
 // `lease`: grants, ends, shows and renews leases.
 
 import { EtcdError } from '../../../../client/client.js';
-import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { badArguments, ExitCode, Failure, onlyOperand } from '../../../command/failure.js';
 import { secondsText } from '../../../command/flag-set.js';
 import { explain } from '../../explain.js';
 import { parseInteger } from '../../../command/go-text.js';
@@ -64,12 +64,6 @@ export async function keepAlive(call: Invocation): Promise<void> {
     }
   });
   if (!isOnce && call.format === 'simple') call.say(`lease ${leaseId(id)} expired or revoked.`);
-}
-
-function onlyOperand(call: Invocation, complaint: string): string {
-  const [operand, ...more] = call.operands;
-  if (operand === undefined || more.length > 0) throw badArguments(complaint);
-  return operand;
 }
 
 function leaseOperand(call: Invocation, complaint: string): bigint {

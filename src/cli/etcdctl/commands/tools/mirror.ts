@@ -4,7 +4,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EtcdError } from '../../../../client/client.js';
-import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { badArguments, ExitCode, Failure, onlyOperand } from '../../../command/failure.js';
 import { bytesOf } from '../../../command/go-text.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
@@ -92,10 +92,7 @@ async function reportProgress(
 }
 
 async function connectBoth(call: Invocation): Promise<MirrorOptions> {
-  const [destination, ...more] = call.operands;
-  if (destination === undefined || more.length > 0) {
-    throw badArguments(`${call.command.name} takes one destination argument`);
-  }
+  const destination = onlyOperand(call, `${call.command.name} takes one destination argument`);
   const { flags } = call;
   const prefix = bytesOf(flags.text('prefix'));
   const destinationPrefix = bytesOf(flags.text('dest-prefix'));

@@ -14,7 +14,7 @@ import { syncDirectoryNow } from '../../../../host/node/directory-sync.js';
 import { nodeClock } from '../../../../host/node/node-clock.js';
 import { zapLogger } from '../../../log/zap-log.js';
 import { explain } from '../../explain.js';
-import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { ExitCode, Failure, onlyOperand } from '../../../command/failure.js';
 import { durationText, sizeText } from '../../../../base/quantities.js';
 import { systemWords } from '../../../command/go-text.js';
 import { Progress } from '../../../command/progress.js';
@@ -26,10 +26,7 @@ const SECTOR_BYTES = 512;
 const PRIVATE_FILE = 0o600;
 
 export async function save(call: Invocation): Promise<void> {
-  const [path, ...more] = call.operands;
-  if (path === undefined || more.length > 0) {
-    throw badArguments('snapshot save expects one argument <filename>');
-  }
+  const path = onlyOperand(call, 'snapshot save expects one argument <filename>');
   const client = await call.connect(undefined);
   const endpoints = await call.endpoints();
   if (endpoints.length !== 1) {

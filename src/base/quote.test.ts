@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { quote } from './quote.js';
+import { quoteBytes } from './quote.js';
 
 test('bytes are quoted as Go quotes them', () => {
   const table: [string, string][] = [
@@ -29,6 +29,6 @@ test('bytes are quoted as Go quotes them', () => {
     ['efbfbd', '"\ufffd"'],
   ];
   for (const [hex, expected] of table) {
-    assert.equal(quote(new Uint8Array(Buffer.from(hex, 'hex'))), expected, hex);
+    assert.equal(quoteBytes(new Uint8Array(Buffer.from(hex, 'hex'))), expected, hex);
   }
 });
