@@ -636,8 +636,10 @@ export const MVCC_VALUES_AT_ONCE = 32;
 /** Values that a job has brought into the page cache together. */
 export const MVCC_FETCH_VALUES = 256;
 export const MVCC_FETCH_BYTES = 8 * 1_048_576;
-/** Range operations of a nested transaction, times the keys in the store: seconds to apply. */
+/** Keys that a nested transaction may scan while it is applied. */
 export const TXN_SCANNED_KEYS_MAX = 50_000_000;
+/** The same for any transaction of a tenant. 128 lists of a few thousand keys must fit. */
+export const TENANT_TXN_SCANNED_KEYS_MAX = 1_000_000;
 /** A Range response may hold this much memory. The rest is read as the client consumes it. */
 export const RANGE_HEAD_BYTES = 16 * 1_048_576;
 export const RANGE_TAIL_PAGE_BYTES = 1_048_576;

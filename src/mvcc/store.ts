@@ -56,7 +56,8 @@ import { RangeTail } from './range-tail.js';
 import type { Restore } from './restore.js';
 import { SortedRangeStream } from './sorted-range-stream.js';
 import { isReadOnlyTxn, type TxnView, TxnWork } from './transaction.js';
-import { type Pending, runAsJob, tryNow, type Work } from './work.js';
+import { KeyWalk, keyEndOf } from './index/key-walk.js';
+import { type Pending, runAsJob, Slice, tryNow, type Work } from './work.js';
 import { Writer } from './writer.js';
 import type { LeasedKeys } from './index/leased-keys.js';
 import { SizeScan, type SizeVisitor } from './size-scan.js';
@@ -141,6 +142,13 @@ export class Store {
   /** Keys that are live now. */
   get keysCount(): number {
     return this.source.index.liveCount;
+  }
+
+  /** The live keys of a range. It takes a few steps, however many there are. */
+  countKeys(key: string, rangeEnd: string): number {
+    const walk = new KeyWalk(this.source.index, key, keyEndOf(rangeEnd), this.currentRevision);
+    walk.count(new Slice(() => false));
+    return walk.counted;
   }
 
   /** A write that takes several turns is under way: the next one must wait for its `done`. */

@@ -35,9 +35,13 @@ import { EndpointSync } from './endpoint-sync.js';
 import { type Advertised, registryOf } from './proxy-cluster.js';
 import { addProxyPages } from './proxy-pages.js';
 import { registerServices } from './proxy-services.js';
+import type { ProxyWatch } from './proxy-watch.js';
 import { Registration } from './registration.js';
 import { descriptorBudget } from '../rpc/descriptor-budget.js';
 
+/** How long a stop waits for the cluster to report the progress of watches. */
+const PROGRESS_WAIT_MS = 1000;
+const PROGRESS_POLL_MS = 10;
 export interface GrpcProxyOptions {
   readonly host: Host;
   readonly log: Logger;
@@ -63,6 +67,7 @@ export interface GrpcProxyOptions {
 const HEADER_TIMEOUT_MS = 300_000;
 
 export class GrpcProxy {
+  private watch: ProxyWatch | undefined;
   private readonly options: GrpcProxyOptions;
   private readonly connection: Connection;
   private readonly sync: EndpointSync;
@@ -97,7 +102,7 @@ export class GrpcProxy {
     const { clock, timers, compression } = host;
     const methods = new GrpcMethods();
     const calls = new CallMetrics(registry, { clock, methods, areTimed: false });
-    registerServices(methods, {
+    this.watch = registerServices(methods, {
       ...{ port: this.connection, registry, namespace, ordersReads },
       endpointCount: () => this.sync.endpoints.length,
       cluster: { own, registry: resolver && registryOf(resolver.prefix) },
@@ -173,6 +178,15 @@ export class GrpcProxy {
 
   /** Streams end, calls may finish for a while, and nobody finds this proxy any more. */
   stop(done: () => void): void {
+    this.watch?.askProgress();
+    const poll = (leftMs: number): void => {
+      if (leftMs <= 0 || !this.watch?.awaitsProgress) this.close(done);
+      else this.options.host.timers.after(PROGRESS_POLL_MS, () => poll(leftMs - PROGRESS_POLL_MS));
+    };
+    poll(PROGRESS_WAIT_MS);
+  }
+
+  private close(done: () => void): void {
     let open = 4;
     const one = (): void => {
       open -= 1;

@@ -31,7 +31,7 @@ export interface ServiceOptions {
 /** The member's health is not the proxy's. */
 const { health: _, ...FORWARDED } = METHOD_TABLES;
 
-export function registerServices(methods: GrpcMethods, options: ServiceOptions): void {
+export function registerServices(methods: GrpcMethods, options: ServiceOptions): ProxyWatch {
   const { port, registry, endpointCount, ordersReads, cluster } = options;
   const callers = new CallerMetadata();
   const namespace = new Namespace(options.namespace);
@@ -39,7 +39,8 @@ export function registerServices(methods: GrpcMethods, options: ServiceOptions):
   new ProxyKv(upstream, new AnswerCache(port.host.clock, registry), ordersReads).register(methods);
   const newest = { revision: 0, bytes: EMPTY_BYTES };
   const hub = new WatchHub({ port, prefix: namespace.prefix, endpointCount, newest }, registry);
-  new ProxyWatch({ hub, callers, namespace, newest }).register(methods);
+  const watch = new ProxyWatch({ hub, callers, namespace, newest });
+  watch.register(methods);
   registerCluster(methods, upstream, cluster);
   registerKeepAlive(methods, new Renewals(port), callers);
   new ProxySasl(port, upstream).register(methods);
@@ -54,4 +55,5 @@ export function registerServices(methods: GrpcMethods, options: ServiceOptions):
       });
     }
   }
+  return watch;
 }

@@ -67,9 +67,19 @@ export class ProxyWatch {
   readonly messages = new EventMessages();
   /** What all watches take together, as WATCHERS_BYTES_MAX counts. */
   bytes = 0;
+  readonly streams = new Set<ClientStream>();
 
   constructor(ports: ProxyWatchPorts) {
     this.ports = ports;
+  }
+
+  /** Before a graceful stop, so that an idle watch does not resume from a compacted revision. */
+  askProgress(): void {
+    for (const stream of this.streams) stream.askProgress();
+  }
+
+  get awaitsProgress(): boolean {
+    return [...this.streams].some((stream) => stream.progress !== undefined);
   }
 
   register(methods: GrpcMethods): void {
@@ -103,7 +113,7 @@ class ClientStream implements CallEvents {
   /** Left out until there is room. */
   private readonly stalled = new Set<ClientWatch>();
   private nextId = 0n;
-  private progress: Progress | undefined;
+  progress: Progress | undefined;
   private asksAgain = false;
   private isFull = false;
   /** Others of the connection have left no room; the call tells when there is some. */
@@ -115,6 +125,7 @@ class ClientStream implements CallEvents {
     this.call = call;
     this.caller = service.ports.callers.identityOf(call);
     this.requiresLeader = service.ports.callers.requiresLeader(call);
+    service.streams.add(this);
     call.onCancel(() => this.end());
     call.onDrain(() => {
       this.isFull = false;
@@ -195,7 +206,7 @@ class ClientStream implements CallEvents {
   // ------------------------------------------------------------------------------------ progress
 
   /** Answered only if nobody lacks anything, as a member does. */
-  private askProgress(): void {
+  askProgress(): void {
     if (this.progress !== undefined) {
       this.asksAgain = true;
       return;
@@ -280,6 +291,7 @@ class ClientStream implements CallEvents {
   private end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
+    this.service.streams.delete(this);
     for (const watch of [...this.watches.values()]) this.forget(watch);
   }
 }

@@ -39,12 +39,8 @@ export function times<Result>(
   return Promise.all(Array.from({ length: count }, (_, i) => run(i)));
 }
 
-/** A client of a gRPC proxy in front of all members. */
-export async function proxyClient(
-  cluster: ClientCluster,
-  options = {},
-  namespace = '',
-): Promise<Client> {
+/** A gRPC proxy in front of all members, at proxy:2379. */
+export async function startProxy(cluster: ClientCluster, namespace = ''): Promise<GrpcProxy> {
   const proxy = new GrpcProxy({
     host: cluster.newHost('proxy'),
     log: silentLogger,
@@ -73,6 +69,15 @@ export async function proxyClient(
     process: { commandLine: [], memory: () => ({}), openProfiler: undefined },
   });
   assert.equal(await new Promise((resolve) => proxy.open(resolve)), undefined);
+  return proxy;
+}
+
+export async function proxyClient(
+  cluster: ClientCluster,
+  options = {},
+  namespace = '',
+): Promise<Client> {
+  await startProxy(cluster, namespace);
   return connected(
     cluster,
     cluster.newClient('proxy client', { endpoints: 'proxy:2379', ...options }),

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ClientCluster } from '../../src/sim/client-cluster.js';
-import { scenario, times } from './client-scenario.js';
+import { scenario, startProxy, times } from './client-scenario.js';
 
 const NOSPACE = 1;
 const CORRUPT = 2;
@@ -91,6 +91,24 @@ scenario('an idle watch resumes after a compaction and a restart', 1, async (clu
   const { value } = await watch[Symbol.asyncIterator]().next();
   assert.equal(value.events[0].kv.modRevision, revision + 1);
 });
+
+scenario(
+  'an idle watch resumes after a compaction and a restart of the proxy',
+  1,
+  async (cluster, client) => {
+    const proxy = await startProxy(cluster);
+    const watch = cluster.newClient('watcher', { endpoints: 'proxy:2379' }).watch('idle');
+    await watch.begun;
+    let revision = 0;
+    for (let i = 0; i < 5; i++) ({ revision } = await client.kv.put('other', 'v'));
+    await client.kv.compact(revision);
+    await new Promise((resolve) => proxy.stop(resolve));
+    await startProxy(cluster);
+    await client.kv.put('idle', 'v');
+    const { value } = await watch[Symbol.asyncIterator]().next();
+    assert.equal(value.events[0].kv.modRevision, revision + 1);
+  },
+);
 
 test('the cluster version is decided soon after a member has missed the first probe', () => {
   const cluster = new ClientCluster(1);

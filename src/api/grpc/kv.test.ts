@@ -32,7 +32,6 @@ class LongReads {
       return { cancel: () => this.cancelled.push(name) };
     };
     const store = {
-      keysCount: 0,
       range: long('Range'),
       readOnlyTxn: long('Txn'),
       hashNewest: long('HashKV'),

@@ -225,9 +225,10 @@ class KvService {
       return;
     }
     const { txnOpsMax } = this.server.options;
-    const refusal =
-      validateTxn(request, txnOpsMax) ??
-      scanRefusal(request, txnOpsMax, this.server.state.store.keysCount);
+    let refusal = validateTxn(request, txnOpsMax);
+    if (refusal === undefined && !isReadOnlyTxn(request)) {
+      refusal = scanRefusal(request, this.server.state.store, txnOpsMax, call.space !== undefined);
+    }
     if (refusal !== undefined) {
       call.fail(refusal);
       return;

@@ -1,38 +1,68 @@
-// Bounds the time that applying a transaction can take. Every later write waits for it, and nesting
-// multiplies --max-txn-ops into tens of thousands of operations that may each scan all keys.
+// Bounds the time that applying a transaction takes, because every later write waits for it. Each of its
+// operations may scan all keys, and nesting multiplies --max-txn-ops into tens of thousands.
 
 import { Code, type EtcdError, etcdError } from '../../base/errors.js';
-import { TXN_SCANNED_KEYS_MAX } from '../../base/limits.js';
-import type { RequestOp, TxnRequest } from '../../wire/gen/etcdserverpb.js';
+import { TENANT_TXN_SCANNED_KEYS_MAX, TXN_SCANNED_KEYS_MAX } from '../../base/limits.js';
+import { hasRevisionFilters, isInKeyOrder } from '../../mvcc/range.js';
+import type { RangeRequest, RequestOp, TxnRequest } from '../../wire/gen/etcdserverpb.js';
 
-/** Never refuses a transaction without nesting. The request must have passed `validateTxn`. */
+interface Scan {
+  readonly key: string;
+  readonly rangeEnd: string;
+}
+
+interface KeyCounter {
+  countKeys(key: string, rangeEnd: string): number;
+}
+
+/** For a transaction that goes through Raft. Only a tenant's is limited without nesting. */
 export function scanRefusal(
   request: TxnRequest,
+  store: KeyCounter,
   txnOpsMax: number,
-  keysCount: number,
+  isTenant: boolean,
 ): EtcdError | undefined {
-  const allowed = Math.max(2 * txnOpsMax, Math.floor(TXN_SCANNED_KEYS_MAX / keysCount));
-  const count = scansOf(request);
-  if (count <= allowed) return undefined;
+  if (weigh(request, () => 1) <= (isTenant ? 1 : 2 * txnOpsMax)) return undefined;
+  let largest = 0;
+  const total = weigh(request, ({ key, rangeEnd }, keysMax) => {
+    const count = Math.min(store.countKeys(key, rangeEnd), keysMax);
+    largest = Math.max(largest, count);
+    return count;
+  });
+  const limit = isTenant ? TENANT_TXN_SCANNED_KEYS_MAX : TXN_SCANNED_KEYS_MAX;
+  if (total - largest <= limit) return undefined;
   return etcdError(
     Code.invalidArgument,
-    `etcdserver: the nested txn has ${count} operations on key ranges, and the limit at this ` +
-      `database size is ${allowed}; split it into several transactions`,
+    `etcdserver: the txn would scan ${total} keys while other writes wait, and the limit is ${limit} ` +
+      'besides its largest operation; split it, or read in separate requests',
   );
 }
 
-/** The comparisons and operations with a range end, on the branches that have the most. */
-function scansOf({ compare, success, failure }: TxnRequest): number {
-  let count = Math.max(scansOfBranch(success), scansOfBranch(failure));
-  for (const { rangeEnd } of compare) if (rangeEnd !== '') count++;
-  return count;
+type Weight = (scan: Scan, keysMax: number) => number;
+
+/** Adds up the comparisons and operations on key ranges, along the heaviest branches. */
+function weigh({ compare, success, failure }: TxnRequest, weightOf: Weight): number {
+  let sum = Math.max(weighBranch(success, weightOf), weighBranch(failure, weightOf));
+  for (const one of compare)
+    if (one.rangeEnd !== '') sum += weightOf(one, Number.POSITIVE_INFINITY);
+  return sum;
 }
 
-function scansOfBranch(operations: readonly RequestOp[]): number {
-  let count = 0;
+function weighBranch(operations: readonly RequestOp[], weightOf: Weight): number {
+  let sum = 0;
   for (const { requestTxn, requestRange, requestDeleteRange } of operations) {
-    if (requestTxn !== undefined) count += scansOf(requestTxn);
-    else if ((requestRange ?? requestDeleteRange)?.rangeEnd) count++;
+    if (requestTxn !== undefined) sum += weigh(requestTxn, weightOf);
+    else if (requestRange?.rangeEnd) sum += weightOf(requestRange, visitsMax(requestRange));
+    else if (requestDeleteRange?.rangeEnd)
+      sum += weightOf(requestDeleteRange, Number.POSITIVE_INFINITY);
   }
-  return count;
+  return sum;
+}
+
+/** The index counts the current keys without visiting them. */
+function visitsMax(range: RangeRequest): number {
+  if (range.revision > 0) return Number.POSITIVE_INFINITY;
+  if (range.countOnly) return 0;
+  const stopsEarly = range.limit > 0 && isInKeyOrder(range) && !hasRevisionFilters(range);
+  return stopsEarly ? range.limit : Number.POSITIVE_INFINITY;
 }

@@ -1,7 +1,9 @@
 // From the global flags to a client: endpoints, TLS, and who is asking.
 
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { encryptedKeyError } from '../../base/pem.js';
+import { encryptedKeyError, normalizePem } from '../../base/pem.js';
+import { pairComplaint } from '../../rpc/tls/tls-files.js';
 import { Client } from '../../client/client.js';
 import type { Account, TlsOptions } from '../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
@@ -60,18 +62,30 @@ export function tlsOf(flags: FlagValues, side: FlagSide): TlsOptions | undefined
   if (cert === '' && cacert === '' && isPlain) return undefined;
   return {
     ...(cacert === '' ? {} : { caPem: readPem(cacert) }),
-    ...(cert === '' ? {} : { certificatePem: readPem(cert), keyPem: readKey(key) }),
+    ...(cert === '' ? {} : readPair(cert, key)),
     skipVerification,
     // Members found in DNS prove that they belong to the domain that was asked about.
     ...(serverName === '' ? {} : { serverName }),
   };
 }
 
-function readKey(path = ''): string {
-  const pem = readPem(path);
-  const encrypted = encryptedKeyError(pem, path);
+function readPair(certPath = '', keyPath = ''): { certificatePem: string; keyPem: string } {
+  const [certificatePem, keyPem] = [readPem(certPath), readPem(keyPath)];
+  const encrypted = encryptedKeyError(keyPem, keyPath);
   if (encrypted !== undefined) throw badArguments(`tls: ${encrypted}`);
-  return pem;
+  const error = pairComplaint(certificatePem, keyPem) ?? mismatch(certificatePem, keyPem);
+  if (error !== undefined) throw badArguments(`${error} (certificate ${certPath}, key ${keyPath})`);
+  return { certificatePem, keyPem };
+}
+
+function mismatch(certificatePem: string, keyPem: string): string | undefined {
+  try {
+    const certificate = new X509Certificate(normalizePem(certificatePem));
+    if (certificate.checkPrivateKey(createPrivateKey(normalizePem(keyPem)))) return undefined;
+    return 'tls: private key does not match public key';
+  } catch (error) {
+    return `tls: ${(error as Error).message}`;
+  }
 }
 
 function readPem(path = ''): string {

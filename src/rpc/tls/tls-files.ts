@@ -58,7 +58,7 @@ export function readPair(disk: Disk, { certPath, keyPath }: PairPaths): PemPair 
   return complaint ?? { certificatePem: certificate.text, keyPem: key.text };
 }
 
-function pairComplaint(certificatePem: string, keyPem: string): string | undefined {
+export function pairComplaint(certificatePem: string, keyPem: string): string | undefined {
   const isKey = (label: string): boolean => label.endsWith('PRIVATE KEY');
   const certificates = decodePem(certificatePem);
   if (certificates.length === 0) {

@@ -184,19 +184,34 @@ test("a tenant's streamed list is intact at any reading speed, although its buff
   });
 });
 
-test('a nested transaction that could scan the keys thousands of times is refused', async (t) => {
+test('a writing transaction that would scan the keys many times is refused', async (t) => {
   const { root, a } = await start(t);
   await fill(a, 30_000, 1);
-  const nested = (count: number, inner: pb.TxnRequest) => txnOf(count, { requestTxn: inner });
-  const compare = times(100, () => pb.newCompare({ ...ALL, result: 1, version: 0 }));
-  const scans = [txnOf(100, read({ ...ALL, countOnly: true })), pb.newTxnRequest({ compare })];
-  for (const inner of scans) {
-    for (const client of [root, a]) {
-      await assert.rejects(client.rpc.kv.txn(nested(21, inner)), /has 2100 operations .* is 2000;/);
-    }
-    await a.rpc.kv.txn(nested(1, inner));
+  const write = pb.newRequestOp({ requestPut: pb.newPutRequest({ key: 'w' }) });
+  const writing = (txn: pb.TxnRequest) => ({ ...txn, failure: [write] });
+  const sorted = read({ ...ALL, limit: 1, sortTarget: 3 });
+  const compares = (count: number) =>
+    pb.newTxnRequest({
+      compare: times(count, () => pb.newCompare({ ...ALL, result: 1, version: 0 })),
+    });
+  for (const scans of [(count: number) => txnOf(count, sorted), compares]) {
+    const nested = txnOf(21, { requestTxn: scans(100) });
+    await assert.rejects(root.rpc.kv.txn(nested), /would scan 63000000 keys .* is 50000000 /);
+    await assert.rejects(
+      a.rpc.kv.txn(writing(scans(35))),
+      /would scan 1050000 keys .* is 1000000 /,
+    );
+    await a.rpc.kv.txn(writing(scans(4)));
+    await a.rpc.kv.txn(scans(35));
+    await root.rpc.kv.txn(writing(scans(35)));
   }
-  await a.rpc.kv.txn(nested(21, txnOf(100, read({ key: 'k1' }))));
+  for (const cheap of [
+    { ...ALL, limit: 1 },
+    { ...ALL, countOnly: true },
+    { key: 'k100', rangeEnd: 'k101' },
+  ]) {
+    await a.rpc.kv.txn(writing(txnOf(100, read(cheap))));
+  }
 });
 
 test('a transaction that reads one value thousands of times gets a clear error', async (t) => {

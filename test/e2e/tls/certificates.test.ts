@@ -188,3 +188,13 @@ for (const type of ['pkcs1', 'pkcs8'] as const) {
     );
   });
 }
+
+test('etcdctl names an unusable key pair instead of timing out', async (t) => {
+  const write = writer(t);
+  const cert = write('cert', pemOf([issue(holder, oldCa)]));
+  const [own, other] = [write('own', key), write('other', keyPemOf(newCa))];
+  const get = async (...flags) =>
+    run(`${OUR_ETCD}ctl`, [`--endpoints=127.0.0.1:${await freePort()}`, ...flags, 'get', 'a']);
+  assert.match(await get(`--cert=${own}`, `--key=${cert}`), /inputs may have been switched/);
+  assert.match(await get(`--cert=${cert}`, `--key=${other}`), /does not match public key .*other/);
+});
