@@ -12,7 +12,8 @@ case ",$REPLACE_VOTERS," in
 esac
 
 trap 'exit 143' TERM
-echo "the volume is empty; to restore it, run: kubectl exec -n $NAMESPACE $POD_NAME -c restore -- touch $confirmation"
+echo "the volume is empty; a confirmation restores $RESTORE_POINT"
+echo "to confirm, run: kubectl exec -n $NAMESPACE $POD_NAME -c restore -- touch $confirmation"
 echo "if other voters have the data, set voters.replace={0} instead, and delete this pod"
 until [ -e "$confirmation" ]; do sleep 1; done
 

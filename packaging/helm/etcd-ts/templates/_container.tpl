@@ -32,6 +32,10 @@ env:
     value: {{ include "etcd-ts.clientUrl" (list $ $host) }}
   - name: METRICS_PORT
     value: {{ int $values.ports.metrics | quote }}
+  {{- with .restorePoint }}
+  - name: RESTORE_POINT
+    value: {{ quote . }}
+  {{- end }}
   {{- $heap := dict "name" "NODE_OPTIONS" "value" (printf "--max-old-space-size=%d" (div $group.memoryMiB 2)) }}
   {{- range $variable := $values.extraEnv }}
   {{- $variable = merge (pick . "value" | include "etcd-ts.strings" | fromJson) (omit . "value") }}

@@ -67,6 +67,17 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{ dig "minReadySeconds" 35 .Values.voters | int }}
 {{- end }}
 
+{{/* The archive and the point in it that a confirmation restores. */}}
+{{- define "etcd-ts.restorePoint" -}}
+{{- $restore := .Values.restore }}
+{{- $restore.url | default .Values.backup.url }},
+{{- if $restore.revision }} revision {{ include "etcd-ts.text" $restore.revision }}
+{{- else if $restore.time }} time {{ $restore.time }}
+{{- else }} the latest state
+{{- end }}
+{{- with $restore.timeline }} of timeline {{ include "etcd-ts.text" . }}{{ end }}
+{{- end }}
+
 {{/* The rules that values.schema.json cannot express. */}}
 {{- define "etcd-ts.validate" -}}
 {{- $count := int .Values.voters.count }}

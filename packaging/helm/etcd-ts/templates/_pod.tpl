@@ -49,7 +49,7 @@ spec:
   {{- if $restore.enabled }}
   initContainers:
     - name: restore
-      {{- include "etcd-ts.container" $member | nindent 6 }}
+      {{- include "etcd-ts.container" (set (omit $member) "restorePoint" (include "etcd-ts.restorePoint" $)) | nindent 6 }}
       command:
         - /bin/sh
         - -euc

@@ -1,7 +1,7 @@
 // What the Helm chart renders, checked by helm and promtool. helm-cluster.test.ts runs it.
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -37,6 +37,11 @@ function specsOf(manifests: readonly Manifest[], kind: string): Manifest[] {
 
 async function voters(...values: string[]): Promise<Manifest> {
   return specsOf(await render(values), 'StatefulSet').at(-1);
+}
+
+async function notes(...values: string[]): Promise<string> {
+  const text = await helm(['install', 'db', CHART, '--dry-run=client'], [IMAGE, ...values]);
+  return text.slice(text.indexOf('\nNOTES:'));
 }
 
 test('the chart passes helm lint and rejects unsafe values', { skip }, async () => {
@@ -162,6 +167,30 @@ test('a restore from another archive does not back up to it', { skip }, async ()
   ]);
   assert.deepEqual(envFrom.at(-1), { secretRef: { name: 'aws' } });
   assert.doesNotMatch(containers[0].args.join(' '), /--backup/);
+});
+
+test('the notes and the prompt name the archive and the point to restore', { skip }, async () => {
+  for (const [values, point] of [
+    ['restore.time=', 's3://b, the latest state'],
+    ['restore.time=2026-01-01T00:00:00Z', 's3://b, time 2026-01-01T00:00:00Z'],
+    ['restore.url=s3://c,restore.timeline=2', 's3://c, the latest state of timeline 2'],
+    ['--set-json=restore.revision=1234567890', 's3://b, revision 1234567890'],
+  ]) {
+    const all = [`${RESTORE},backup.url=s3://b`, values];
+    assert.ok((await notes(...all)).includes(point), point);
+    const [{ command, args, env }] = (await voters(...all)).template.spec.initContainers;
+    // The script runs up to its wait for the confirmation.
+    const script = `sleep() { exit; }\n${command[2].replace('/var/lib/etcd', '/nonexistent')}`;
+    const { stdout } = spawnSync(command[0], [command[1], script, command[3], ...args], {
+      env: {
+        ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
+        ...{ POD_NAME: 'db-0', REPLACE_VOTERS: '' },
+      },
+    });
+    assert.ok(stdout.includes(point), `${stdout}`);
+  }
+  assert.match(await notes('restore.revision=5'), /Clear restore.revision/);
+  assert.doesNotMatch(await notes(), /restore/);
 });
 
 test('the alert rules are valid and use documented metrics', withPromtool, async (t) => {

@@ -213,6 +213,7 @@ async function testSecureRelease(t: TestContext, cluster: KubernetesCluster): Pr
     });
     const restore = `voters.initial=0,restore.enabled=true,restore.revision=${header.revision}`;
     await db.install(CHART, ...SECURE, restore, 'ports.peer=3380');
+    await db.untilLogged('db-0', /a confirmation restores file:...backup, revision \d+\n/);
     await db.untilLogged('db-0', /kubectl exec -n secure db-0 -c restore -- touch/);
     await db.exec('db-0', ...CONFIRM);
     await db.untilRolledOut();
@@ -243,6 +244,10 @@ async function testSecureRelease(t: TestContext, cluster: KubernetesCluster): Pr
     await db.deletePod('db-0');
     await db.untilRolledOut();
     assert.equal(await read(db, 'db-0', 'key', ROOT_USER), 'after the restore');
+    const cleared = 'restore.url=,restore.revision=,restore.time=,restore.timeline=';
+    const dryRun = (values: string) => db.upgrade(values, '--dry-run=server');
+    assert.match(await dryRun('restore.enabled=false'), /Clear restore.revision/);
+    assert.doesNotMatch(await dryRun(`${cleared},restore.enabled=false`), /Clear restore/);
   });
 }
 
