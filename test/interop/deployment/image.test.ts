@@ -113,6 +113,21 @@ test('configuration by variables', options, async (t) => {
   assert.deepEqual(fs.readdirSync(mounts[0].source), ['member']);
 });
 
+test('the default command serves only TLS if variables configure it', options, async (t) => {
+  const mounts = [volume(t, '/pki')];
+  const ca = new Authority(temporaryFolder(t, 'ca'));
+  const extensions = [`subjectAltName=IP:${ADDRESS}`];
+  const { cert, key } = ca.issue('server', { subject: '/CN=node', extensions });
+  run(`cd ${mounts[0].source} && cp ${cert} crt && cp ${key} key && cp ${ca.cert} ca`);
+  const files = { ETCD_CERT_FILE: '/pki/crt', ETCD_KEY_FILE: '/pki/key' };
+  const mutual = { ETCD_TRUSTED_CA_FILE: '/pki/ca', ETCD_CLIENT_CERT_AUTH: 'true' };
+  const container = await serving(t, { env: { ...files, ...mutual }, mounts });
+  await assert.rejects(call('put'));
+  const tls = ['--cacert=/pki/ca', '--cert=/pki/crt', '--key=/pki/key'];
+  const list = ['etcdctl', `--endpoints=https://${ADDRESS}:2379`, ...tls, 'member', 'list'];
+  assert.match((await container.exec(list)).stdout, /https:..localhost:2379/);
+});
+
 test('any other command listens on localhost only, like Go etcd', options, async (t) => {
   await serving(t, { command: ['etcd'] });
   await call('put', 'http://127.0.0.1:2379');
