@@ -78,6 +78,35 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{- with $restore.timeline }} of timeline {{ include "etcd-ts.text" . }}{{ end }}
 {{- end }}
 
+{{/* A Kubernetes quantity as a number, or nothing if it is invalid. */}}
+{{- define "etcd-ts.bytes" -}}
+{{- $number := regexFind `^\+?(\d+\.?\d*|\.\d+)([eE][-+]?\d+$)?` . }}
+{{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18 "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 "Ei" 0x1p60 }}
+{{- with and $number (get $units (trimPrefix $number .)) }}{{ mulf $number . }}{{ end }}
+{{- end }}
+
+{{/* Takes a list of the root context, the role and its pod template. etcd exits if a flag's variable is set too. */}}
+{{- define "etcd-ts.checkVariables" -}}
+{{- $isVoter := eq (index . 1) "voter" }}
+{{- $voters := (first .).Values.voters }}
+{{- $flags := (last . | fromYaml).spec.containers | first | dig "args" list }}
+{{- /* scripts/start.sh adds these. */}}
+{{- if and $isVoter $voters.initial }}
+  {{- $flags = append $flags "--initial-cluster" }}
+{{- end }}
+{{- if or (not $isVoter) $voters.replace (gt (int $voters.count) (int $voters.initial)) }}
+  {{- $flags = concat $flags (list "--join" "--join-replace") }}
+{{- end }}
+{{- range $variable := (first .).Values.extraEnv }}
+  {{- range $flags }}
+    {{- $flag := regexFind "^--?[^=]+" . }}
+    {{- if eq (toString $variable.name) (trimAll "-" $flag | replace "-" "_" | upper | print "ETCD_") }}
+      {{- fail (printf "extraEnv sets %s, but the members get the flag %s, and etcd rejects both together: remove the variable, and use the chart's value or extraArgs" $variable.name $flag) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{/* The rules that values.schema.json cannot express. */}}
 {{- define "etcd-ts.validate" -}}
 {{- $count := int .Values.voters.count }}
@@ -111,12 +140,28 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{- if and (kindIs "float64" .Values.image.tag) (contains "." (toJson .Values.image.tag)) }}
   {{- fail (printf "put image.tag in quotes: YAML reads it as the number %v, and drops trailing zeros" .Values.image.tag) }}
 {{- end }}
+{{- if regexMatch (empty .Values.image.digest | ternary ":[^/@]*$" "@") .Values.image.repository }}
+  {{- fail (printf "image.repository %q includes a tag or a digest: move it to image.tag or image.digest" .Values.image.repository) }}
+{{- end }}
+{{- /* An integer, a Go duration, or a reference that the kubelet expands. */}}
+{{- if not (regexMatch `^\+?(\d*|((\d+\.?\d*|\.\d+)([nuµμm]?s|m|h))+)$|\$\(` (.Values.autoCompactionRetention | default "")) }}
+  {{- fail (printf "autoCompactionRetention is %q: use a duration in h, m or s, such as 24h" .Values.autoCompactionRetention) }}
+{{- end }}
+{{- range $name, $group := pick .Values "voters" "replicas" }}
+  {{- if and $group.count (not (include "etcd-ts.bytes" (trim $group.storage))) }}
+    {{- fail (printf "%s.storage is %q: use a Kubernetes quantity, such as 8Gi or 8G" $name $group.storage) }}
+  {{- end }}
+{{- end }}
 {{- range list "name" "instance" "component" }}
   {{- if hasKey ($.Values.podLabels | default dict) (print "app.kubernetes.io/" .) }}
     {{- fail (printf "podLabels cannot set app.kubernetes.io/%s, by which the chart selects its pods" .) }}
   {{- end }}
 {{- end }}
 {{- $restore := .Values.restore | default dict }}
+{{- /* A running release gets a warning in the notes instead, so that it can still be upgraded. */}}
+{{- if and .Release.IsInstall .Values.backup.claimName (not .Values.backup.url) (not $restore.enabled) }}
+  {{- fail "backup.claimName alone backs nothing up: set backup.url=file:///backup, or clear backup.claimName" }}
+{{- end }}
 {{- if $restore.enabled }}
   {{- $url := $restore.url | default .Values.backup.url | required "restore.enabled requires restore.url or backup.url" }}
   {{- if $initial }}

@@ -1,6 +1,7 @@
 {{- range $role, $group := dict "voter" .Values.voters "replica" .Values.replicas }}
 {{- if $group.count }}
 {{- $pod := include "etcd-ts.pod" (list $ $role $group) }}
+{{- include "etcd-ts.checkVariables" (list $ $role $pod) }}
 {{- $checksum := $pod | fromYaml | toJson | sha256sum }}
 {{- if eq $role "voter" }}
   {{- include "etcd-ts.checkUpgrade" (list $ $checksum) }}

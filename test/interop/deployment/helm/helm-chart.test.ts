@@ -74,6 +74,41 @@ test('the chart passes helm lint and rejects unsafe values', { skip }, async () 
   }
 });
 
+test('the chart rejects values with which no member can start', { skip }, async () => {
+  const variable = (name: string) => `extraEnv[0].name=${name},extraEnv[0].value=1`;
+  for (const [value, stderr] of [
+    ['autoCompactionRetention=1d', /autoCompactionRetention is "1d".*24h/],
+    [variable('ETCD_QUOTA_BACKEND_BYTES'), /ETCD_QUOTA_BACKEND_BYTES.*--quota-backend-bytes/],
+    [variable('ETCD_INITIAL_CLUSTER'), /--initial-cluster/],
+    [`${variable('ETCD_JOIN')},replicas.count=1`, /--join/],
+    [`${variable('ETCD_LOG_LEVEL')},extraArgs={--log-level=warn}`, /--log-level/],
+    ['image.repository=registry:5000/etcd-ts:1', /move it to image.tag/],
+    ['voters.storage=8GB', /voters.storage is "8GB"/],
+    ['replicas.count=1,replicas.storage=8gi', /replicas.storage is "8gi"/],
+    ['backup.claimName=archive', /backup.url=file:\/\/\/backup/],
+  ] as const) {
+    await assert.rejects(render([value]), { stderr });
+  }
+  for (const values of [
+    ['autoCompactionRetention=1h30.5m,image.repository=registry:5000/etcd-ts,voters.storage=1e10'],
+    ['--set-string=autoCompactionRetention=1000', 'replicas.storage=unused,voters.storage=.5T'],
+    ['image.repository=a:1@sha256,image.tag=5a'],
+    ['--is-upgrade', 'backup.claimName=archive'],
+  ]) {
+    for (const chart of [CHART_0_2_0, CHART]) await render(values, chart);
+  }
+  await render([`${RESTORE},restore.url=file:///backup,backup.claimName=archive`]);
+  await render([variable('ETCD_AUTO_COMPACTION_RETENTION')]);
+  await render([`image.repository=etcd-ts:1,image.digest=sha256:${'5a'.repeat(32)}`]);
+});
+
+test('the notes warn of a volume that is too small for the quota', { skip }, async () => {
+  assert.doesNotMatch(await notes('voters.storage=5Gi,replicas.storage=1Gi'), /storage/);
+  assert.doesNotMatch(await notes('voters.storage=6e9'), /storage/);
+  assert.match(await notes('voters.storage=5G'), /voters.storage is 5G.* 5120Mi/);
+  assert.match(await notes('replicas.count=1,quotaMiB=4096'), /replicas.storage is 8Gi.* 9216Mi/);
+});
+
 test('scaling and replacing do not restart the running members', { skip }, async () => {
   const templates = async (values: string) =>
     specsOf(await render([values]), 'StatefulSet').map(({ template }) => template);
