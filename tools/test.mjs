@@ -12,7 +12,7 @@
 // Suites go in two lanes at the same time: those that compute, and those that start servers and
 // mostly wait, for elections, disks and clocks. Who computes gives way (nice), so that the servers
 // have the processor as if they were alone. The lane that ends first helps the other one. Each suite
-// prints its seconds; after a failure no further one begins.
+// prints its seconds; after a failure no further one begins, unless TEST_CONTINUE=true.
 //
 // Servers keep their data in memory, where a machine has plenty: a shared disk that is busy with the
 // leavings of one test holds up the syncs of the next for seconds. What is about disks stays there.
@@ -157,7 +157,7 @@ let hasFailed = false;
 
 /** Takes one after the other from the list, which others may take from, too. */
 async function runInOrder(suites) {
-  while (suites.length > 0 && !hasFailed) {
+  while (suites.length > 0 && (!hasFailed || process.env.TEST_CONTINUE === 'true')) {
     if (!(await runSuite(suites.shift()))) hasFailed = true;
   }
 }
