@@ -1,17 +1,15 @@
-// test/e2e/BAD_INPUT.md lists every row of the tables of bad input; this holds it to that.
+// Keeps the table of suites in test/e2e/BAD_INPUT.md in step with the suites.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { ROOT } from './oracles.js';
 
-/** Each name stands in the first column of a table of the page. */
-export function assertDocumented(names: readonly string[]): void {
+/** The page has a row for the test file at `moduleUrl`, with the number of cases in its tables. */
+export function assertDocumented(moduleUrl: string, ...tables: (readonly unknown[])[]): void {
   const page = readFileSync(join(ROOT, 'test', 'e2e', 'BAD_INPUT.md'), 'utf8');
-  const missing = names.filter((name) => !page.includes(`\n| ${name.replaceAll('|', '\\|')} |`));
-  assert.deepEqual(missing, [], 'rows that test/e2e/BAD_INPUT.md does not list');
-}
-
-export function namesOf(...tables: readonly (readonly { readonly name: string }[])[]): string[] {
-  return tables.flat().map((row) => row.name);
+  const file = relative(join(ROOT, 'dist'), fileURLToPath(moduleUrl)).replace(/\.js$/, '.ts');
+  const cells = `| \`${file}\` | ${tables.flat().length} |`;
+  assert.ok(page.includes(cells), `test/e2e/BAD_INPUT.md needs a row with ${cells}`);
 }

@@ -14,7 +14,7 @@ import {
 } from '../../src/wire/gen/membershippb.js';
 import { type Message, MessageType } from '../../src/wire/gen/raftpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { assertDocumented, namesOf } from '../harness/documented.js';
+import { assertDocumented } from '../harness/documented.js';
 import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
@@ -344,8 +344,8 @@ for (const { name, options, answers = {}, words } of REFUSALS) {
   });
 }
 
-test('each refusal is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(REFUSALS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, REFUSALS);
 });
 
 test('a member that lags and does not know us yet does not keep us out', () => {

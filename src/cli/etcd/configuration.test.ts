@@ -233,8 +233,8 @@ function lineOf({ args, env = {} }: Row): string {
   return [...Object.entries(env).map(([name, value]) => `${name}=${value}`), ...args].join(' ');
 }
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(ROWS.map((row) => `\`${lineOf(row)}\``));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, ROWS);
 });
 
 async function settled(

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import net from 'node:net';
 import { test } from 'node:test';
 import { assertServes, residentBytes, startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import type { MemberProcess } from '../../harness/member-process.js';
 import {
   END_HEADERS,
@@ -234,6 +234,6 @@ test('floods end the connection that floods, and nothing else', async (t) => {
   }
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(FLOODS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, FLOODS);
 });

@@ -28,7 +28,7 @@ import {
   type TxnRequest,
 } from '../../../src/wire/gen/etcdserverpb.js';
 import { assertServes, put, startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import {
   type CallOptions,
   type CallResult,
@@ -588,6 +588,6 @@ test('--max-request-bytes counts the entry as it goes into the log', async (t) =
   await assertServes(server, row.name);
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(WIRE_ROWS, FIELD_ROWS, COMPACTED_ROWS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, WIRE_ROWS, FIELD_ROWS, COMPACTED_ROWS);
 });

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as rpc from '../../../src/wire/gen/etcdserverpb.js';
 import { assertServes, startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { GrpcConnection } from '../../harness/protocols/grpc-call.js';
 
 interface Row {
@@ -126,6 +126,6 @@ test('changes that are refused: status, words, and the server goes on', async (t
   assert.equal(members.length, 2);
 });
 
-test('every refused change is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(ROWS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, ROWS);
 });

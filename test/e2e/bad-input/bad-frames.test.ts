@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assertServes, startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { framed } from '../../harness/protocols/grpc-call.js';
 import type { MemberProcess } from '../../harness/member-process.js';
 import {
@@ -435,6 +435,6 @@ async function halfClosed(server: MemberProcess): Promise<void> {
   await assertServes(server, 'half-closed');
 }
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(FRAMING, HEADER_RULES, FIRST_BYTES));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, FRAMING, HEADER_RULES, FIRST_BYTES);
 });

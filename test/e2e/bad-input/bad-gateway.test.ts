@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { clientFrame } from '../../doubles/websocket-client.js';
 import { assertServes, put, residentBytes, startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { GatewayClient } from '../../harness/protocols/gateway-client.js';
 import { GrpcConnection } from '../../harness/protocols/grpc-call.js';
 import type { MemberProcess } from '../../harness/member-process.js';
@@ -289,6 +289,6 @@ for (const { name, prepare, run, growthBytesMax = GROWTH_BYTES_MAX } of BURDENS)
   });
 }
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(BODIES, BURDENS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, BODIES, BURDENS);
 });

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import net from 'node:net';
 import { test } from 'node:test';
 import { assertServes, startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import type { MemberProcess } from '../../harness/member-process.js';
 import { PREFACE } from '../../harness/protocols/raw-http2.js';
 
@@ -177,6 +177,6 @@ test('answers that nobody reads are not made', async (t) => {
   await assertServes(server, '2,000 pages of metrics that nobody reads');
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(ROWS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, ROWS);
 });

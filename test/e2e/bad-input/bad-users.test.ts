@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as rpc from '../../../src/wire/gen/etcdserverpb.js';
 import { startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { framed, GrpcConnection } from '../../harness/protocols/grpc-call.js';
 
 const BAD_TOKEN = '16 etcdserver: invalid auth token';
@@ -154,6 +154,6 @@ test('tokens, users, roles and passwords that are none', async (t) => {
   assert.equal((await ask('/etcdserverpb.KV/Range', range, bearer)).says, '0 ');
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(TOKENS, REQUESTS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, TOKENS, REQUESTS);
 });

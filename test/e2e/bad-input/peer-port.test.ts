@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assertServes, residentBytes, startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { askPeerPort, PEER_REQUESTS, prepareIds } from '../../harness/protocols/peer-requests.js';
 
 test('wrong requests on the peer port', async (t) => {
@@ -31,6 +31,6 @@ test('a raft message in two million chunks takes no more room than its bytes', a
   assert.ok(grownBytes < 160 * 1_048_576, `it grew by ${Math.round(grownBytes / 1e6)} MB`);
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(PEER_REQUESTS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, PEER_REQUESTS);
 });

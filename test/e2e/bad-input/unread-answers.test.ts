@@ -17,7 +17,7 @@ import {
   newTxnRequest,
 } from '../../../src/wire/gen/etcdserverpb.js';
 import { assertServes, put, residentBytes, startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { framed, GrpcConnection } from '../../harness/protocols/grpc-call.js';
 import type { MemberProcess } from '../../harness/member-process.js';
 import {
@@ -200,6 +200,6 @@ test('who reads on gets every answer, and small ones pass the large', async (t) 
   connection.close();
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(ROWS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, ROWS);
 });

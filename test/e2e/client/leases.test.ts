@@ -23,7 +23,7 @@ import {
 } from '../../../src/wire/gen/etcdserverpb.js';
 import { assertServes, get, put, startServer } from '../../harness/built-server.js';
 import { appendEntries, copyOf, makeTemplate } from '../../harness/disks/data-directory.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { type CallResult, framed, GrpcConnection } from '../../harness/protocols/grpc-call.js';
 import { requestEntry } from '../../harness/disks/log-entries.js';
 
@@ -270,6 +270,6 @@ test('lease entries in the log are applied', async (t) => {
   }
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(ROWS, LOGGED));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, ROWS, LOGGED);
 });

@@ -1,11 +1,11 @@
 // Watch on the built server: what is refused on a stream without ending it, what ends it, and how
-// a server stops that has streams open. test/e2e/BAD_INPUT.md lists the rows.
+// a server stops that has streams open. test/e2e/BAD_INPUT.md counts the cases.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { WatchCreateRequest, WatchResponse } from '../../../src/wire/gen/etcdserverpb.js';
 import { assertServes, put, startServer } from '../../harness/built-server.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { GrpcConnection } from '../../harness/protocols/grpc-call.js';
 import { WatchStream } from '../../harness/protocols/watch-stream.js';
 
@@ -44,7 +44,7 @@ function shown(message: WatchResponse): unknown {
 }
 
 test('refused watchers leave the stream as it was', async (t) => {
-  assertDocumented(namesOf(REFUSALS));
+  assertDocumented(import.meta.url, REFUSALS);
   const member = await startServer(t);
   const stream = new WatchStream(member.clientUrl);
   const connection = new GrpcConnection(member.clientUrl);
@@ -76,7 +76,6 @@ test('refused watchers leave the stream as it was', async (t) => {
 });
 
 test('bytes that are no request end the stream', async (t) => {
-  assertDocumented(['watch request that is no message']);
   const member = await startServer(t);
   const stream = new WatchStream(member.clientUrl);
   stream.create({ key: 'a' });

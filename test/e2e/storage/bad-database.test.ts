@@ -21,7 +21,7 @@ import {
   makeTemplate,
   replay,
 } from '../../harness/disks/data-directory.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { latin1Bytes } from '../../harness/disks/log-entries.js';
 import { CONCURRENCY, type Refused, refuseAll } from '../../harness/disks/refusals.js';
 
@@ -250,6 +250,6 @@ test('databases that are refused', CONCURRENCY, async (t) => {
   await refuseAll(t, template, DATABASES);
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(DATABASES));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, DATABASES);
 });

@@ -21,7 +21,7 @@ import {
   rewriteLog,
   segmentPaths,
 } from '../../harness/disks/data-directory.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { putEntry } from '../../harness/disks/log-entries.js';
 import { CONCURRENCY, type Refused, refuseAll } from '../../harness/disks/refusals.js';
 
@@ -268,6 +268,6 @@ test('logs that are refused', CONCURRENCY, async (t) => {
   await refuseAll(t, several, SEGMENTS);
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(LOGS, SEGMENTS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, LOGS, SEGMENTS);
 });

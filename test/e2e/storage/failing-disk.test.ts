@@ -23,7 +23,7 @@ import { temporaryFolder } from '../../harness/folders.js';
 import { assertServes, get, OUR_ETCD, put, startServer } from '../../harness/built-server.js';
 import { databasePath, segmentPaths, walDir } from '../../harness/disks/data-directory.js';
 import { failCalls, type Fault } from '../../harness/disks/disk-fault.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { GrpcConnection } from '../../harness/protocols/grpc-call.js';
 import { MemberProcess } from '../../harness/member-process.js';
 import { SmallDisk } from '../../harness/disks/small-disk.js';
@@ -268,6 +268,6 @@ test('a full disk: a defragmentation is refused, and the member serves on', asyn
   await assertServes(server, 'a refused defragmentation');
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(FAULTS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, FAULTS);
 });

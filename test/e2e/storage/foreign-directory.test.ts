@@ -14,7 +14,7 @@ import {
   rewriteLog,
   walDir,
 } from '../../harness/disks/data-directory.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { latin1Bytes, type Place, requestEntry } from '../../harness/disks/log-entries.js';
 import { CONCURRENCY, type Refused, refuseAll } from '../../harness/disks/refusals.js';
 
@@ -183,6 +183,6 @@ test('entries of kinds that are not served', CONCURRENCY, async (t) => {
   await refuseAll(t, await makeTemplate(t), KINDS);
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(PLACES, KINDS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, PLACES, KINDS);
 });

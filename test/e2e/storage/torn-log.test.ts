@@ -16,7 +16,7 @@ import {
   replay,
   segmentPaths,
 } from '../../harness/disks/data-directory.js';
-import { assertDocumented, namesOf } from '../../harness/documented.js';
+import { assertDocumented } from '../../harness/documented.js';
 import { GrpcConnection } from '../../harness/protocols/grpc-call.js';
 import { putEntry } from '../../harness/disks/log-entries.js';
 import { MemberProcess } from '../../harness/member-process.js';
@@ -133,6 +133,6 @@ test('orphans of earlier runs are removed by a start that goes on', async (t) =>
   await assertServes(server, 'orphans');
 });
 
-test('every row is listed in test/e2e/BAD_INPUT.md', () => {
-  assertDocumented(namesOf(ROWS));
+test('the cases are counted in test/e2e/BAD_INPUT.md', () => {
+  assertDocumented(import.meta.url, ROWS);
 });
