@@ -24,6 +24,11 @@ interface Chapter {
   readonly groups?: readonly string[];
 }
 
+const CELL_CHARACTERS_MAX = 300;
+/** The inventory has the proxies, but not their flags. */
+const PROXY_FLAGS_ROW =
+  '| `grpc-proxy start --experimental-leasing-prefix`, `--experimental-enable-grpc-logging` | Not implemented. The proxy refuses to start with them. |\n';
+
 const PORTS: Partial<Record<Kind, string>> = {
   client: 'Client port',
   metrics: 'Metrics port',
@@ -70,8 +75,18 @@ const CHAPTERS: readonly Chapter[] = [
     groups: FAMILY_GROUPS.map(([title]) => title),
   },
   { title: 'Subcommands', kinds: ['program'], groupOf: () => 'etcd' },
-  { title: 'etcdctl', kinds: ['etcdctl'], groupOf: topCommand },
-  { title: 'etcdutl', kinds: ['etcdutl'], groupOf: topCommand },
+  {
+    title: 'etcdctl',
+    kinds: ['etcdctl'],
+    more: '[ETCDCTL.md](ETCDCTL.md) describes each command.',
+    groupOf: topCommand,
+  },
+  {
+    title: 'etcdutl',
+    kinds: ['etcdutl'],
+    more: '[ETCDUTL.md](ETCDUTL.md) describes each command.',
+    groupOf: topCommand,
+  },
 ];
 
 const HEAD = `\
@@ -129,24 +144,34 @@ function idsText(ids: readonly string[]): string {
   return runs.map((run) => (run.length < 3 ? run.join(' ') : `${run[0]}–${run.at(-1)}`)).join(' ');
 }
 
-function servedText(items: readonly Judged[]): string {
-  return items.map((item) => `${code(shown(item))}${linksText(item.differences)}`).join(', ');
+/** A long list continues in further rows, which have no title. */
+function rowsText(title: string, entries: readonly string[]): string {
+  const rows: string[] = [];
+  for (const entry of entries) {
+    const joined = `${rows.at(-1)}, ${entry}`;
+    if (rows.length > 0 && joined.length <= CELL_CHARACTERS_MAX) rows[rows.length - 1] = joined;
+    else rows.push(entry);
+  }
+  return rows.map((row, index) => `| ${index === 0 ? title : ''} | ${row} |\n`).join('');
+}
+
+function servedTexts(items: readonly Judged[]): string[] {
+  return items.map((item) => `${code(shown(item))}${linksText(item.differences)}`);
 }
 
 /** A command and its flags share one piece of code: `add --learner --peer-urls`. */
-function commandsText(items: readonly Judged[]): string {
+function commandsTexts(items: readonly Judged[]): string[] {
   const commands = new Map<string, Judged[]>();
   for (const item of items) {
     const command = item.name.replace(/ ?--.*/, '');
     commands.set(command, [...(commands.get(command) ?? []), item]);
   }
-  const texts = [...commands].map(([command, all]) => {
+  return [...commands].map(([command, all]) => {
     const flags = all.filter(({ name }) => name !== command).map(({ name }) => name);
     const words = [command, ...flags.map((name) => name.slice(command.length).trim())];
     const differences = new Set(all.flatMap((item) => item.differences));
     return `${code(words.join(' ').trim())}${linksText([...differences])}`;
   });
-  return texts.join(', ');
 }
 
 function chapterText(chapter: Chapter, items: readonly Judged[]): string {
@@ -160,7 +185,7 @@ function chapterText(chapter: Chapter, items: readonly Judged[]): string {
   const isCommands = chapter.kinds.some((kind) => kind === 'etcdctl' || kind === 'etcdutl');
   const rows = [...groups]
     .filter(([, all]) => all.length > 0)
-    .map(([group, all]) => `| ${group} | ${isCommands ? commandsText(all) : servedText(all)} |\n`);
+    .map(([group, all]) => rowsText(group, isCommands ? commandsTexts(all) : servedTexts(all)));
   const more = chapter.more === undefined ? '' : `${chapter.more}\n\n`;
   return `\n## ${chapter.title}\n\n${more}| Group | Supported |\n|---|---|\n${rows.join('')}`;
 }
@@ -195,7 +220,7 @@ function impossibleText(items: readonly Judged[]): string {
     names.set(why, (names.get(why) ?? new Set()).add(name));
   }
   const rows = [...names].map(([why, all]) => `| ${[...all].join(', ')} | ${why} |\n`);
-  return `\n## Unsupported on Node.js\n\n| Item | Reason |\n|---|---|\n${rows.join('')}`;
+  return `\n## Unsupported\n\n| Item | Reason |\n|---|---|\n${rows.join('')}${PROXY_FLAGS_ROW}`;
 }
 
 function ownText(): string {
@@ -208,7 +233,7 @@ function ownText(): string {
     const names = own
       .filter(({ kind }) => kinds.includes(kind))
       .map(({ kind, name }) => code(kind === 'flag' ? `--${name}` : name));
-    return names.length === 0 ? [] : [`| ${title} | ${names.join(', ')} |\n`];
+    return rowsText(title, names);
   });
   return `\netcd-ts adds [metrics](METRICS.md) and the following:\n\n| Area | Additions |\n|---|---|\n${rows.join('')}`;
 }

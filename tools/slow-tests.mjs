@@ -55,6 +55,7 @@ const SLOW_TESTS = new Set([
   'test/simulation/proxy-watches',
   'test/simulation/recipes',
   'test/simulation/seed-blocks',
+  'tools/api-page',
 ]);
 
 /** @param {string} file A built test file, relative to the checkout. */

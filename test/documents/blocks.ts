@@ -1,7 +1,8 @@
 // What a page tells its reader to do, block by block. The word behind the language says how:
 //
 //   ```sh                 runs, in the order of the page; behind `# →` stands what it prints, `…` for
-//                         anything
+//                         anything. A one-line command that ends with `# exits with N` must do so, and
+//                         its stderr counts as printed.
 //   ```sh &               goes on in a terminal of its own
 //   ```sh each            lines that start a server: one after the other
 //   ```sh not run: WHY    is held against what it names (command-words.ts)
@@ -30,6 +31,7 @@ export interface Block {
 const STEP = /^```(\S*) *(.*)\n([\s\S]*?)^```$|^<!-- Ctrl-C -->$/gm;
 const COMMANDS = new Set(['sh', 'js', 'ts']);
 const PRINTED = /(?:#|\/\/) → (.*)$/gm;
+const FAILING = /^(.*\S) +# exits with (\d+)$/gm;
 const NOT_RUN = /^not run: (.+)$/;
 const FILE = /^[\w-]+\.\w+$/;
 
@@ -44,9 +46,16 @@ function wayOf(language: string, words: string): { way: Way; word: string } | un
   return assert.fail(`no block is '${language} ${words}'`);
 }
 
-/** ` ⏎ ` parts the lines of a statement that prints several times. */
 function printedBy(text: string): string[] {
-  return [...text.matchAll(PRINTED)].flatMap((match) => (match[1] ?? '').split(' ⏎ '));
+  return [...text.matchAll(PRINTED)].map(([, line = '']) => line);
+}
+
+/** The block as a script for `bash -e`. */
+export function scriptText(text: string): string {
+  return text.replace(
+    FAILING,
+    'status=0; { $1; } 2>&1 || status=$$?; [ $$status = $2 ] || { echo "exit status $$status" >&2; false; }',
+  );
 }
 
 export function blocksOf(page: string): Block[] {

@@ -7,7 +7,7 @@ import { symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT } from '../harness/oracles.js';
-import { type Block, blocksOf } from './blocks.js';
+import { type Block, blocksOf, scriptText } from './blocks.js';
 import { complaintsAbout } from './command-words.js';
 import { checkTypes, isProgram, writeProgram } from './program.js';
 import { MARK, Shell, shows } from './shell.js';
@@ -143,7 +143,7 @@ export class PageRun {
 
   private scriptOf({ line, text }: Block): string {
     const path = join(this.room, `line-${line}`);
-    writeFileSync(path, text);
+    writeFileSync(path, scriptText(text));
     return path;
   }
 
