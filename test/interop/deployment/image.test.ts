@@ -229,7 +229,7 @@ test('volumes of other images', { ...options, skip: skip || skipWithout(go) }, a
   };
   await t.test("Go etcd's opens", (t) => opens(t));
   await t.test('unless the user cannot read it', (t) =>
-    refuses(t, /default.etcd: EACCES/, nonroot),
+    refuses(t, /default.etcd: EACCES; etcd runs as .*1000.* belongs to uid 0.*chown -R/, nonroot),
   );
   run(`cd ${source} && rm -rf data && mv default.etcd data && chown -R 1000:1000 .`);
   await t.test("0.2.0's opens as user 1000", (t) => opens(t, nonroot));
