@@ -6,6 +6,7 @@ import { fromUtf8 } from '../base/bytes.js';
 import { Code, Errors, type EtcdError, etcdError } from '../base/errors.js';
 import type { Logger } from '../base/log.js';
 import type { Clock, IdTokenResult, IdTokenRules, VerifyIdToken } from '../host/host.js';
+import { jsonTime } from '../wire/http-text.js';
 import { RejectionLog } from './rejection-log.js';
 
 export interface OidcOptions extends IdTokenRules {
@@ -30,7 +31,6 @@ const WAITING_MAX = 4096;
 const TOKEN_CHARS_MAX = 16_384;
 /** A cached token is verified again after this time, because its key may have been withdrawn. */
 const RECHECK_US = 60_000_000;
-const EXPIRED = 'the token has expired';
 const PROVIDER_DOWN = etcdError(
   Code.unavailable,
   'etcdserver: cannot fetch the signing keys of the OIDC provider',
@@ -81,7 +81,10 @@ export class IdTokens {
     if (verified !== undefined) {
       const { username } = verified;
       if (verified.isWithdrawn?.()) this.rejections.add('its signing key was withdrawn', username);
-      else if (this.usernameOf(token) === undefined) this.rejections.add(EXPIRED, username);
+      else if (this.usernameOf(token) === undefined) {
+        const exp = jsonTime(verified.expiresUs);
+        this.rejections.add(`the token has expired: the "exp" claim is ${exp}`, username);
+      }
       return;
     }
     if (token.length > TOKEN_CHARS_MAX) {

@@ -2,11 +2,14 @@
 
 import type { Logger } from '../base/log.js';
 import type { Clock } from '../host/host.js';
+import { jsonTime } from '../wire/http-text.js';
 
 const INTERVAL_US = 10_000_000;
 const LINES_MAX = 20;
 /** A reason may quote a claim, which is a client's text. */
 const TEXT_CHARS_MAX = 400;
+/** The time is a field, because in the reason it would make each retry a new line. */
+const ABOUT_TIME = /"(exp|nbf)" claim is/;
 
 export class RejectionLog {
   private readonly clock: Clock;
@@ -40,6 +43,7 @@ export class RejectionLog {
     this.log.warn('rejected an OIDC token', {
       ...(user !== undefined && { user }),
       error,
+      ...(ABOUT_TIME.test(error) && { 'server-time': jsonTime(this.clock.wallUs()) }),
       ...(suppressed > 0 && { suppressed }),
     });
   }

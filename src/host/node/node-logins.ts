@@ -51,12 +51,7 @@ class Provider {
         // A provider that is down must not delay tokens of known keys for long.
         await Promise.race([this.refresh().catch(() => undefined), pause(FETCH_PAUSE_MS)]);
       } else return known;
-      return (
-        (await this.check(token)) ?? {
-          kind: 'invalid',
-          reason: 'no key of the provider verifies the signature',
-        }
-      );
+      return (await this.check(token)) ?? { kind: 'invalid', reason: await this.keyError(token) };
     } catch (error) {
       return { kind: 'unavailable', reason: `${this.rules.issuer}: ${reasonOf(error)}` };
     }
@@ -87,8 +82,38 @@ class Provider {
         error instanceof errors.JWSSignatureVerificationFailed
       )
         return undefined;
-      return { kind: 'invalid', reason: reasonOf(error) };
+      return { kind: 'invalid', reason: (await this.ruleError(token, error)) ?? reasonOf(error) };
     }
+  }
+
+  /** jose's messages name neither the token's value nor the expected one. */
+  private async ruleError(token: string, error: unknown): Promise<string | undefined> {
+    const { decodeProtectedHeader, errors } = await import('jose');
+    const { audience, algorithms } = this.rules;
+    if (error instanceof errors.JOSEAlgNotAllowed) {
+      const { alg } = decodeProtectedHeader(token);
+      return `--oidc-signing-algs is ${algorithms.join()}, but the "alg" header is "${alg}"`;
+    }
+    if (error instanceof errors.JWTExpired) {
+      return `the token has expired: the "exp" claim is ${timeText(error.payload.exp)}`;
+    }
+    if (!(error instanceof errors.JWTClaimValidationFailed)) return undefined;
+    const { claim, reason, payload } = error;
+    if (claim === 'aud') {
+      const actual = JSON.stringify(payload.aud) ?? 'missing';
+      return `--oidc-audience is "${audience}", but the "aud" claim is ${actual}`;
+    }
+    if (claim !== 'nbf' || reason !== 'check_failed') return undefined;
+    return `the token is not valid yet: the "nbf" claim is ${timeText(payload.nbf)}, more than ${CLOCK_SKEW_SECONDS} s ahead of the server's clock`;
+  }
+
+  /** Like kube-apiserver, a token with a key ID is verified only with the key of that ID. */
+  private async keyError(token: string): Promise<string> {
+    const { kid } = (await import('jose')).decodeProtectedHeader(token);
+    const source = this.rules.keysFile ? '--oidc-keys-file' : 'the provider';
+    const ids = [...this.published.values()];
+    if (kid === undefined || ids.includes(kid)) return `no key of ${source} verifies the signature`;
+    return `${source} has no key with the ID ${JSON.stringify(kid)}; its key IDs are ${JSON.stringify(ids.filter(Boolean))}`;
   }
 
   private refresh(): Promise<void> {
@@ -106,6 +131,10 @@ class Provider {
     this.published = new Map(keySet.keys.map((key) => [fingerprintOf(key), key.kid]));
     this.fetchedMs = performance.now();
   }
+}
+
+function timeText(seconds = 0): string {
+  return new Date(seconds * 1000).toJSON()?.replace('.000Z', 'Z') ?? String(seconds);
 }
 
 function fingerprintOf({ kid, n, e, x, y }: JWK): string {

@@ -117,9 +117,9 @@ test("Google's issuers, and the reason for each rejection", async (t) => {
   writeFileSync(keys, JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] }));
   const iss = 'https://accounts.google.com';
   const nowSeconds = Math.floor(Date.now() / 1000);
-  const tokenWith = (claims) => {
+  const tokenWith = (claims, header?) => {
     const body = { iss, aud: 'etcd', sub: 'ada', exp: nowSeconds + 3600, ...claims };
-    const text = [{ alg: 'RS256' }, body]
+    const text = [{ alg: 'RS256', ...header }, body]
       .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
       .join('.');
     return `${text}.${sign('sha256', Buffer.from(text), privateKey).toString('base64url')}`;
@@ -130,14 +130,22 @@ test("Google's issuers, and the reason for each rejection", async (t) => {
     await write(tokenWith({}), mechanism);
     await write(tokenWith({ iss: 'accounts.google.com' }), mechanism);
     const rejected = [
-      [{ exp: Math.floor(Date.now() / 1000) - 1 }, /"user":"ada","error":"the token has expired"/],
+      [
+        { exp: Math.floor(Date.now() / 1000) - 1 },
+        /"ada","error":"the token has expired: .*Z","server-time":"2/,
+      ],
+      [{ exp: 86_400 }, /has expired: .*exp.* is 1970-01-02T00:00:00Z","server-time":"2/],
+      [{ nbf: 4_102_444_800 }, /nbf.* is 2100-01-01T00:00:00Z, more than 30 s.*"server-time":"2/],
+      [{ nbf: 1e300 }, /nbf.* is 1e\+300, more/],
+      [{}, /--oidc-signing-algs is RS256, but .*alg.* is ..RS512/, { alg: 'RS512' }],
+      [{}, /--oidc-keys-file has no key with the ID ..mine/, { kid: 'mine' }],
       [{ iss: `${iss}/` }, /claim is \\"https:\/\/accounts\.google\.com\/\\"/],
       [{ groups: 'g'.repeat(12_500) }, /the token is longer than 16384 bytes/],
-      [{ aud: 'other' }, /unexpected \\"aud\\" claim/],
+      [{ aud: 'other' }, /--oidc-audience is ..etcd.., but the ..aud.. claim is ..other/],
       [{ sub: 'bob' }, /"user":"bob","error":"the user does not exist"/],
     ];
-    for (const [claims, reason] of rejected) {
-      const token = tokenWith(claims);
+    for (const [claims, reason, header] of rejected) {
+      const token = tokenWith(claims, header);
       await assert.rejects(write(token, mechanism), INVALID);
       await logged(reason);
       for (const part of token.split('.')) assert.ok(!member.logText.includes(part));
