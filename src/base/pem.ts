@@ -24,6 +24,12 @@ export function decodePem(text: string): PemBlock[] {
   return blocks;
 }
 
+/** Whether `decodePem` skips a block that is not commented out. */
+export function hasDamagedPemBlock(text: string): boolean {
+  const starts = text.replaceAll('\0', '').match(/-----BEGIN (?<!#.{0,80})/g) ?? [];
+  return starts.length > decodePem(text).length;
+}
+
 export function encodePem({ label, bytes }: PemBlock): string {
   const digits = encodeBase64(bytes, 'standard');
   const lines: string[] = [];

@@ -112,16 +112,22 @@ test('what cannot be used is told in the words of Go', () => {
     [{ clientKeyPath: '/client.key', crlPath: '/missing' }, undefined],
     [{ ...SERVER, certPath: '/missing' }, 'open /missing: no such file or directory'],
     [{ ...SERVER, certPath: '/folder' }, 'read /folder: is a directory'],
-    [{ ...SERVER, certPath: '/nothing' }, 'tls: failed to find any PEM data in certificate input'],
-    [{ ...SERVER, keyPath: '/nothing' }, 'tls: failed to find any PEM data in key input'],
+    [
+      { ...SERVER, certPath: '/nothing' },
+      'tls: failed to find any PEM data in certificate input (certificate /nothing, key /server.key)',
+    ],
+    [
+      { ...SERVER, keyPath: '/nothing' },
+      'tls: failed to find any PEM data in key input (certificate /server.pem, key /nothing)',
+    ],
     [{ ...SERVER, keyPath: '/client.key' }, 'tls: private key does not match public key'],
     [
       { ...SERVER, keyPath: '/server.pem' },
-      'tls: found a certificate rather than a key in the PEM for the private key',
+      'tls: found a certificate rather than a key in the PEM for the private key (certificate /server.pem, key /server.pem)',
     ],
     [
       { certPath: '/server.key', keyPath: '/server.pem' },
-      'tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched',
+      'tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched (certificate /server.key, key /server.pem)',
     ],
     [{ ...SERVER, trustedCaPath: '/missing' }, 'open /missing: no such file or directory'],
     [{ ...SERVER, trustedCaPath: '/nothing' }, '/nothing contains no certificate'],
@@ -156,6 +162,22 @@ test('the same files are the same object; new ones count at once, halves of them
   const second = credentials.server(['h2']);
   assert.ok(typeof second !== 'string' && second.certificatePem === clientPem);
   assert.equal(credentials.server(['h2']), second);
+});
+
+test('a CA file with an incomplete certificate is used, with one warning', () => {
+  const world = new World();
+  const credentials = world.credentials({ ...SERVER, trustedCaPath: '/ca.pem' });
+  world.write('/ca.pem', `${caPem}# -----BEGIN CERTIFICATE-----\n`);
+  credentials.server([]);
+  assert.deepEqual(world.lines, []);
+  for (const length of [30, 200, clientPem.length - 10]) {
+    const text = caPem + clientPem.slice(0, length);
+    world.write('/ca.pem', text);
+    for (const options of [credentials.server([]), credentials.client(['a'], [])]) {
+      assert.ok(typeof options !== 'string' && options.caPem === text);
+    }
+    assert.match(world.lines.splice(0).join('\n'), /^warn .*truncated.*"path":"\/ca.pem"}$/);
+  }
 });
 
 test('that a certificate is out of date is said once, until another one lies there', () => {

@@ -9,6 +9,7 @@
 
 import { bytesEqual } from '../../base/bytes.js';
 import type { LogFields, Logger } from '../../base/log.js';
+import { hasDamagedPemBlock } from '../../base/pem.js';
 import type {
   Host,
   PeerCertificate,
@@ -78,6 +79,7 @@ export class TlsCredentials {
   /** The last revocation list that could be used. */
   private formerRevoked: Revoked | undefined = undefined;
   private warnedOfRevoked: string | undefined = undefined;
+  private checkedCaPem: string | undefined = undefined;
 
   constructor(ports: TlsPorts, options: TlsFileOptions) {
     const { selfSigned, crlPath } = options;
@@ -240,6 +242,7 @@ export class TlsCredentials {
     const complaint = typeof read === 'string' ? read : this.ports.host.network.tlsComplaint(read);
     if (typeof read !== 'string' && complaint === undefined) {
       known.set(key, read);
+      this.checkCaFile(read.caPem);
       this.warned = undefined;
       return read;
     }
@@ -251,6 +254,17 @@ export class TlsCredentials {
       this.warned = complaint;
     }
     return former;
+  }
+
+  /** Go etcd starts with such a file, so its complete certificates are used. */
+  private checkCaFile(caPem: string | undefined): void {
+    if (caPem === undefined || caPem === this.checkedCaPem) return;
+    this.checkedCaPem = caPem;
+    if (!hasDamagedPemBlock(caPem)) return;
+    this.ports.log.warn(
+      'the CA file has a truncated or damaged PEM block; trusting only its complete certificates',
+      { path: this.options.trustedCaPath },
+    );
   }
 
   private listRefusal(certificate: PeerCertificate): string | undefined {

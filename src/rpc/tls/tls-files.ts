@@ -55,7 +55,8 @@ export function readPair(disk: Disk, { certPath, keyPath }: PairPaths): PemPair 
   const encrypted = encryptedKeyError(key.text, keyPath);
   if (encrypted !== undefined) return `tls: ${encrypted}`;
   const complaint = pairComplaint(certificate.text, key.text);
-  return complaint ?? { certificatePem: certificate.text, keyPem: key.text };
+  if (complaint !== undefined) return `${complaint} (certificate ${certPath}, key ${keyPath})`;
+  return { certificatePem: certificate.text, keyPem: key.text };
 }
 
 export function pairComplaint(certificatePem: string, keyPem: string): string | undefined {
