@@ -51,14 +51,14 @@ export class LogRotation {
     this.bytesMax = settings.mebibytesMax * MEBIBYTE;
     this.folder = dirname(path);
     this.start = `${basename(path, extname(path))}-`;
-    mkdirSync(this.folder, { recursive: true });
+    makeFolder(this.folder);
     this.tidy();
   }
 
   /** Its path is free then. Somebody may have removed the file, or its folder. */
   moveAway(): void {
     const name = `${this.start}${this.timeText()}${extname(this.path)}`;
-    mkdirSync(this.folder, { recursive: true });
+    makeFolder(this.folder);
     if (existsSync(this.path)) renameSync(this.path, join(this.folder, name));
     this.tidy();
   }
@@ -125,5 +125,16 @@ function remove(path: string): boolean {
     return true;
   } catch {
     return false;
+  }
+}
+
+/** Node's `recursive` option reports EROFS as ENOENT. */
+function makeFolder(path: string): void {
+  if (existsSync(path)) return;
+  if (path !== dirname(path)) makeFolder(dirname(path));
+  try {
+    mkdirSync(path);
+  } catch (error) {
+    if (!existsSync(path)) throw error;
   }
 }

@@ -131,12 +131,20 @@ async function writeAll(file: FileHandle, chunks: readonly Uint8Array[]): Promis
   return sizeBytes;
 }
 
-async function makeDirectory(path: string): Promise<void> {
-  const first = await mkdir(path, { recursive: true, mode: 0o700 });
-  if (first === undefined) return;
-  for (let made = path; made.length >= first.length; made = dirname(made)) {
-    await syncDirectory(dirname(made));
+/** Node's `recursive` option reports EROFS and other errors as ENOENT. */
+async function makeDirectory(path: string, hasParent = false): Promise<void> {
+  try {
+    await mkdir(path, 0o700);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' && !hasParent && path !== dirname(path)) {
+      await makeDirectory(dirname(path));
+      return makeDirectory(path, true);
+    }
+    if ((await stat(path).catch(() => undefined))?.isDirectory()) return;
+    throw error;
   }
+  await syncDirectory(dirname(path));
 }
 
 async function syncDirectory(path: string): Promise<void> {
