@@ -139,6 +139,16 @@ test('certificates become a warning, then critical', () => {
   );
 });
 
+test('certificates do not pass if no member responded', () => {
+  const findings = (days: number) => {
+    const certificates = [{ source: 'x', flag: '--cert', expiresMs: NOW_MS + days * DAY_MS }];
+    return diagnose({ nowMs: NOW_MS, members: [], certificates })
+      .filter(({ check }) => check === 'certificates')
+      .map(({ severity }) => severity);
+  };
+  assert.deepEqual([findings(365), findings(-1)], [['info'], ['critical']]);
+});
+
 test('a forced new cluster is not suggested while any member has a leader', () => {
   assert.doesNotMatch(JSON.stringify(problemsOf([DOWN, DOWN])), /force-new-cluster/);
 });

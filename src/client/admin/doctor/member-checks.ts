@@ -147,7 +147,7 @@ export function versions({ members }: ClusterFacts): Observation[] {
   return [{ severity: minors.size > 1 ? 'warning' : 'info', message, fix, commands: [STATUS] }];
 }
 
-export function certificates({ certificates: all, nowMs }: ClusterFacts): Observation[] {
+export function certificates({ certificates: all, members, nowMs }: ClusterFacts): Observation[] {
   if (all === undefined) return notChecked('run etcdctl doctor to inspect certificates');
   if (all.length === 0) return notChecked('no URL uses TLS');
   const problems = all.flatMap(({ source, flag, expiresMs }): Observation[] => {
@@ -164,5 +164,8 @@ export function certificates({ certificates: all, nowMs }: ClusterFacts): Observ
       },
     ];
   });
+  if (problems.length === 0 && !members.some(({ status }) => status)) {
+    return notChecked('no member responded');
+  }
   return orPassed(problems, `No certificate expires within ${EXPIRY_WARNING_DAYS} days.`);
 }
