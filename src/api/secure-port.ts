@@ -54,7 +54,9 @@ class Refusals {
 
   tell(peer: Peer, error: string): void {
     const { address } = peer;
-    const source = `${address.kind === 'tcp' ? address.host : ''} ${error}`;
+    // The error of an expired certificate changes every second.
+    const problem = error.replace(/current time \S+/, '');
+    const source = `${address.kind === 'tcp' ? address.host : ''} ${problem}`;
     this.log.write({ message: this.message, source }, () => ({ ...peerFields(peer), error }));
   }
 }

@@ -2,7 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { Authority } from '../../../../test/harness/authority.js';
+import { temporaryFolder } from '../../../../test/harness/folders.js';
 import { caPem, clientPem } from '../../../../test/harness/certificates.js';
 import { TrustStore } from './trust-store.js';
 
@@ -17,4 +20,16 @@ test('a certificate that is changed or truncated at any byte is rejected', () =>
       assert.match(String(store.verify([der], 'clientAuth')), /^x509: /, `byte ${at}`);
     }
   }
+});
+
+test('a certificate outside its validity period is rejected with both times', (t) => {
+  const ca = new Authority(temporaryFolder(t, 'ca'));
+  const store = new TrustStore(readFileSync(ca.cert, 'utf8'));
+  const { cert } = ca.issue('old', { subject: '/CN=a', extensions: [], hasExpired: true });
+  const { raw } = new X509Certificate(readFileSync(cert));
+  const error = () => String(store.verify([raw], 'clientAuth'));
+  assert.match(error(), /valid: current time [-\d]{10}T[:\d]{8}Z is after 2020-01-02T00:00:00Z$/);
+  // The dates are checked before the signature.
+  raw.write('48', raw.indexOf('200101000000Z'));
+  assert.match(error(), /valid: current time [-\d]{10}T[:\d]{8}Z is before 2048-01-01T00:00:00Z$/);
 });

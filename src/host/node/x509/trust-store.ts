@@ -161,8 +161,12 @@ function includes(path: readonly Certificate[], wanted: Certificate): boolean {
 function certificateError(certificate: Certificate): string | undefined {
   if (certificate.hasUnhandledCriticalExtension) return 'x509: unhandled critical extension';
   const now = wallMs() / 1000;
-  const isCurrent = certificate.notBeforeSeconds <= now && now <= certificate.notAfterSeconds;
-  return isCurrent ? undefined : 'x509: certificate has expired or is not yet valid';
+  const { notBeforeSeconds, notAfterSeconds } = certificate;
+  if (notBeforeSeconds <= now && now <= notAfterSeconds) return undefined;
+  const text = (seconds: number): string => `${new Date(seconds * 1000).toJSON()?.slice(0, 19)}Z`;
+  const bound =
+    now < notBeforeSeconds ? `before ${text(notBeforeSeconds)}` : `after ${text(notAfterSeconds)}`;
+  return `x509: certificate has expired or is not yet valid: current time ${text(now)} is ${bound}`;
 }
 
 function issuerError(issuer: Certificate, intermediatesBelow: number): string | undefined {
