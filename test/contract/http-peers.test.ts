@@ -330,7 +330,9 @@ test('TLS: gRPC and the web on one port, told by ALPN and content type', async (
     Buffer.from(clientKeyPem),
     Buffer.from(clientPem),
   );
-  const client = new grpc.Client(stack.secureAddress, credentials);
+  const client = new grpc.Client(stack.secureAddress, credentials, {
+    'grpc.ssl_target_name_override': 'localhost',
+  });
   const echoed = await ask(client, ECHO, new Uint8Array(100_000));
   assert.deepEqual([echoed.code, echoed.answer.length], [0, 100_000]);
   client.close();
