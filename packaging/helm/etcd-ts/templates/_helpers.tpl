@@ -158,10 +158,6 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
   {{- end }}
 {{- end }}
 {{- $restore := .Values.restore | default dict }}
-{{- /* A running release gets a warning in the notes instead, so that it can still be upgraded. */}}
-{{- if and .Release.IsInstall .Values.backup.claimName (not .Values.backup.url) (not $restore.enabled) }}
-  {{- fail "backup.claimName alone backs nothing up: set backup.url=file:///backup, or clear backup.claimName" }}
-{{- end }}
 {{- if $restore.enabled }}
   {{- $url := $restore.url | default .Values.backup.url | required "restore.enabled requires restore.url or backup.url" }}
   {{- if $initial }}

@@ -85,7 +85,6 @@ test('the chart rejects values with which no member can start', { skip }, async 
     ['image.repository=registry:5000/etcd-ts:1', /move it to image.tag/],
     ['voters.storage=8GB', /voters.storage is "8GB"/],
     ['replicas.count=1,replicas.storage=8gi', /replicas.storage is "8gi"/],
-    ['backup.claimName=archive', /backup.url=file:\/\/\/backup/],
   ] as const) {
     await assert.rejects(render([value]), { stderr });
   }
@@ -93,7 +92,7 @@ test('the chart rejects values with which no member can start', { skip }, async 
     ['autoCompactionRetention=1h30.5m,image.repository=registry:5000/etcd-ts,voters.storage=1e10'],
     ['--set-string=autoCompactionRetention=1000', 'replicas.storage=unused,voters.storage=.5T'],
     ['image.repository=a:1@sha256,image.tag=5a'],
-    ['--is-upgrade', 'backup.claimName=archive'],
+    ['backup.claimName=archive'],
   ]) {
     for (const chart of [CHART_0_2_0, CHART]) await render(values, chart);
   }
