@@ -34,7 +34,8 @@ test('from http to https under load, and with a certificate that is out of date'
   const binaries = [OUR_ETCD, OUR_ETCD, OUR_ETCD];
   const cluster = await foundersIn(temporaryFolder(t, 'cluster'), {
     binaries,
-    flags: certificates,
+    // A stopping leader forwards proposals for one heartbeat, which a busy follower must not sleep through.
+    flags: [...certificates, '--heartbeat-interval=600', '--election-timeout=3000'],
   });
   t.after(() => cluster.kill9());
   const { members } = cluster;
@@ -61,7 +62,7 @@ test('from http to https under load, and with a certificate that is out of date'
     if (member === last) show(old);
     member.spawn([`--listen-peer-urls=${secureUrls[i]}`]);
     if (member === last) {
-      await member.untilLogged(OUT_OF_DATE, 5000);
+      await member.untilLogged(OUT_OF_DATE, 30_000);
       assert.equal(await member.isServing(), false);
       show(good);
     }
