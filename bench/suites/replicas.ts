@@ -3,7 +3,6 @@
 // and 4 read replicas serve them. Requests arrive at fixed rates, and the writes always go to the leader.
 
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Client } from '../../src/client/client.js';
 import { createNodeHost } from '../../src/host/node/node-host.js';
@@ -151,10 +150,7 @@ async function run(cluster: ClusterProcesses): Promise<void> {
 const folder = dataFolder();
 const cluster = await threeMembersIn(folder, OUR_ETCD);
 // A failed check in a socket callback ends the process without unwinding.
-process.on('exit', () => {
-  void cluster.kill9();
-  rmSync(folder, { recursive: true, maxRetries: 10 });
-});
+process.prependListener('exit', () => void cluster.kill9());
 await run(cluster);
 await cluster.kill9();
 host.close();
