@@ -8,6 +8,7 @@ const SUITES: Readonly<Record<string, string>> = {
   main: 'reads and writes of one member (the default)',
   cluster: 'three members',
   kubernetes: 'the requests of kube-apiserver',
+  serial: 'three members with TLS, and the time of the main thread',
   sizes: 'value sizes, and a cold start',
   watch: 'watch delivery',
   overload: 'more requests than a cluster can serve',

@@ -25,30 +25,39 @@ export const put = (valueBytes: number): string[] => [
   `--val-size=${valueBytes}`,
 ];
 
-export async function measure(server: ServerProcess, workload: Workload): Promise<Figures> {
+/** `target` has the flags that select the servers. */
+export async function runTool(target: readonly string[], workload: Workload): Promise<Figures> {
   const { command, connections, clients, total } = workload;
-  const args = [
+  const isWatch = command[0] === 'watch';
+  const { stdout } = await promisify(execFile)(TOOL, [
     ...command,
-    `--endpoints=127.0.0.1:${server.clientPort}`,
+    ...target,
     `--conns=${connections}`,
     `--clients=${clients}`,
-    `--total=${total}`,
+    `--${isWatch ? 'put-' : ''}total=${total}`,
     '--precise',
-  ];
-  server.forgetPeak();
-  const cpuMs = server.cpuMs();
-  const { stdout } = await promisify(execFile)(TOOL, args);
+  ]);
+  // `watch` first reports on the creation of its watchers.
+  const report = stdout.slice(stdout.lastIndexOf('Summary:'));
   const read = (label: string): number =>
-    Number(new RegExp(`${label}\\s+([\\d.e+-]+)`).exec(stdout)?.[1]);
+    Number(new RegExp(`${label}\\s+([\\d.e+-]+)`).exec(report)?.[1]);
   const rate = read('Requests/sec:');
   if (!(rate > 0) || stdout.includes('Error distribution'))
-    throw new Error(`requests to ${server.name} failed:\n${stdout}`);
+    throw new Error(`requests to ${target[0]} failed:\n${stdout}`);
   return {
     'requests/s': rate,
-    'CPU per request, µs': ((server.cpuMs() - cpuMs) * 1000) / total,
     // The tool prints no p99 for fewer than 100 requests.
     ...(total >= 100 && { 'p99, ms': read('99% in') * 1000 }),
     'slowest, ms': read('Slowest:') * 1000,
+  };
+}
+
+export async function measure(server: ServerProcess, workload: Workload): Promise<Figures> {
+  server.forgetPeak();
+  const cpuMs = server.cpuMs();
+  return {
+    ...(await runTool([`--endpoints=127.0.0.1:${server.clientPort}`], workload)),
+    'CPU per request, µs': ((server.cpuMs() - cpuMs) * 1000) / workload.total,
     'peak RSS, MiB': server.peakBytes() / 2 ** 20,
   };
 }

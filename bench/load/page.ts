@@ -37,6 +37,7 @@ export type SceneScript =
   | 'overload'
   | 'upkeep'
   | 'sizes'
+  | 'serial'
   | 'kubernetes'
   | 'scale';
 

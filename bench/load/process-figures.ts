@@ -15,7 +15,15 @@ export function memoryBytes(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon'): 
 
 /** User and system time of all threads. */
 export function processCpuMs(pid: number): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  return cpuMsIn(`/proc/${pid}/stat`);
+}
+
+export function mainThreadCpuMs(pid: number): number {
+  return cpuMsIn(`/proc/${pid}/task/${pid}/stat`);
+}
+
+function cpuMsIn(path: string): number {
+  const stat = readFileSync(path, 'latin1');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 }

@@ -6,7 +6,8 @@
 //   --record        writes the figures of these scenes into bench/results, and the table of
 //                   BENCHMARKS.md
 //   --dir FOLDER    where the data directories are made (and removed); the system's temporary one
-//   --node FLAGS    for our server's Node, such as "--cpu-prof --cpu-prof-dir=/tmp/profiles"
+//   --flags FLAGS   for etcd-ts alone, such as --flags=--io-threads=2
+//   --node FLAGS    for our server's Node, such as --node="--cpu-prof --cpu-prof-dir=/tmp/profiles"
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
@@ -28,6 +29,7 @@ export const SCENE_OPTIONS = {
   scenes: text,
   dir: text,
   node: text,
+  flags: text,
   record: { type: 'boolean' },
 } as const;
 
@@ -37,6 +39,7 @@ export interface SceneValues {
   readonly scenes?: string | undefined;
   readonly dir?: string | undefined;
   readonly node?: string | undefined;
+  readonly flags?: string | undefined;
   readonly record?: boolean | undefined;
 }
 
@@ -108,7 +111,7 @@ export function mediansOf(runs: readonly Figures[]): Figures {
   return Object.fromEntries(Object.keys(runs[0]).map((name) => [name, medianOf(name)]));
 }
 
-export function kindsOf({ node, peer }: SceneValues, hasProbe: boolean): ServerKind[] {
+export function kindsOf({ node, flags, peer }: SceneValues, hasProbe: boolean): ServerKind[] {
   const nodeFlags = node?.split(' ') ?? [];
   const launcher = hasProbe
     ? ['--max-semi-space-size=16', ...nodeFlags, '--import', PROBE]
@@ -116,6 +119,7 @@ export function kindsOf({ node, peer }: SceneValues, hasProbe: boolean): ServerK
   const ours: ServerKind = {
     name: 'ours',
     command: [process.execPath, ...launcher, join(ROOT, 'bin', 'etcd')],
+    flags: flags?.split(' '),
     hasProbe,
     isProfiled: nodeFlags.length > 0,
   };

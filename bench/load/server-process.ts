@@ -13,6 +13,7 @@ export interface ServerKind {
   readonly name: 'ours' | 'etcd';
   /** What comes before the server's flags; its own program is the last of it. */
   readonly command: readonly string[];
+  readonly flags?: readonly string[];
   readonly hasProbe: boolean;
   /** Node writes something when it ends by itself. */
   readonly isProfiled?: boolean;
@@ -39,7 +40,7 @@ export class ServerProcess extends MemberProcess {
       hasIpc: kind.hasProbe,
       dataDir: join(folder, 'data'),
       logPath: join(folder, 'log'),
-      flags: ['--log-level=warn', ...flags],
+      flags: ['--log-level=warn', ...flags, ...(kind.flags ?? [])],
       // Our launcher sets it too late once a module was preloaded.
       env: { UV_THREADPOOL_SIZE: '8' },
     });

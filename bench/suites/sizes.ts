@@ -38,6 +38,12 @@ const SCENARIOS: Readonly<Record<string, Readonly<Record<string, Workload>>>> = 
   '64KiB': { 'put 64 KiB': { command: put(65_536), connections: 4, clients: 32, total: 3000 } },
   '500KB': { 'put 500 KB': { command: put(500_000), connections: 2, clients: 8, total: 600 } },
   '1MB': { 'put 1 MB': { command: put(1_000_000), connections: 2, clients: 8, total: 300 } },
+  watch: {
+    'watch, 1,000 on one key': {
+      command: ['watch', '--streams=20', '--watch-per-stream=50'],
+      ...{ connections: 4, clients: 4, total: 500 },
+    },
+  },
   txn: {
     'txn of 64 puts': {
       command: [
@@ -66,6 +72,7 @@ const MARKS: Marks = {
   'list 20,000 x 8 KiB: requests/s': { ratioMin: 1 },
   'list 20,000 x 8 KiB: peak RSS, MiB': { ratio: 0.5 },
   'put 500 KB: requests/s': { ratioMin: 1 },
+  'watch, 1,000 on one key: requests/s': { ratioMin: 1.2 },
   'txn of 64 puts: requests/s': { ratioMin: 1.4 },
   'txn of 64 puts: p99, ms': { ratio: 1 },
 };

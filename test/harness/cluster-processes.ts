@@ -28,6 +28,7 @@ const LOG_SHOWN_CHARACTERS = 2000;
 export interface ClusterOptions {
   /** One server binary for each member. */
   readonly binaries: readonly string[];
+  readonly leadingArgs?: readonly string[];
   readonly flags?: readonly string[];
   /** One address for each member; by default all are at 127.0.0.1. */
   readonly hosts?: readonly string[];
@@ -49,7 +50,7 @@ export async function startCluster(
 /** Members of a cluster that is not started yet, with their directories in `folder`. */
 export async function foundersIn(
   folder: string,
-  { binaries, flags = [], hosts = [], peerScheme = 'http' }: ClusterOptions,
+  { binaries, leadingArgs, flags = [], hosts = [], peerScheme = 'http' }: ClusterOptions,
 ): Promise<ClusterProcesses> {
   const peerPorts: number[] = [];
   for (const _ of binaries) peerPorts.push(await freePort());
@@ -65,7 +66,7 @@ export async function foundersIn(
     const place = { name, dataDir, host: hostOf(at), clientPort: await freePort() };
     const peerPort = peerPorts[at] ?? 0;
     const cluster = { peerScheme, peerPort, initialCluster };
-    members.push(new MemberProcess({ binary, ...place, ...cluster, flags }));
+    members.push(new MemberProcess({ binary, leadingArgs, ...place, ...cluster, flags }));
   }
   return new ClusterProcesses(members);
 }

@@ -1,0 +1,94 @@
+// Three members with mutual TLS for clients and peers, as they run in production.
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Client } from '../../src/client/client.js';
+import { Authority } from '../../test/harness/authority.js';
+import { foundersIn } from '../../test/harness/cluster-processes.js';
+import type { MemberProcess } from '../../test/harness/member-process.js';
+import { mainThreadCpuMs, processCpuMs } from './process-figures.js';
+import type { ServerKind } from './server-process.js';
+
+export interface TlsCluster {
+  readonly members: readonly MemberProcess[];
+  /** One for each member. */
+  readonly clients: readonly Client[];
+  /** For etcd's benchmark tool. */
+  readonly toolFlags: readonly string[];
+  stop(): Promise<void>;
+}
+
+export async function startTlsCluster(kind: ServerKind, folder: string): Promise<TlsCluster> {
+  const authority = new Authority(join(folder, 'tls'));
+  const { cert, key } = authority.issue('all', {
+    subject: '/CN=bench',
+    extensions: ['subjectAltName=IP:127.0.0.1'],
+  });
+  const tlsFlags = [
+    `cert-file=${cert}`,
+    `key-file=${key}`,
+    `trusted-ca-file=${authority.cert}`,
+    'client-cert-auth',
+  ];
+  const { members } = await foundersIn(folder, {
+    binaries: Array(3).fill(kind.command[0]),
+    leadingArgs: kind.command.slice(1),
+    peerScheme: 'https',
+    flags: [
+      '--log-level=error',
+      ...(kind.flags ?? []),
+      '--quota-backend-bytes=8000000000',
+      ...tlsFlags.flatMap((flag) => [`--${flag}`, `--peer-${flag}`]),
+    ],
+  });
+  const [caPem, certificatePem, keyPem] = [authority.cert, cert, key].map((path) =>
+    readFileSync(path, 'utf8'),
+  );
+  const urls = members.map(({ clientPort }) => `https://127.0.0.1:${clientPort}`);
+  const clients = urls.map((url, at) => {
+    members[at].spawn([`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]);
+    const tls = { caPem, certificatePem, keyPem };
+    return new Client({ endpoints: url, tls, timeoutMs: 60_000 });
+  });
+  const kill = (): void => {
+    for (const member of members) void member.kill9();
+  };
+  process.prependListener('exit', kill);
+  for (const client of clients) await client.kv.get('a');
+  return {
+    members,
+    clients,
+    toolFlags: [
+      `--endpoints=${urls}`,
+      `--cacert=${authority.cert}`,
+      `--cert=${cert}`,
+      `--key=${key}`,
+    ],
+    async stop(): Promise<void> {
+      process.off('exit', kill);
+      for (const client of clients) client.close();
+      // Node writes its profiles when it exits by itself.
+      await Promise.all(members.map((one) => (kind.isProfiled ? one.stop() : one.kill9())));
+    },
+  };
+}
+
+/**
+ * Returns a function that gives the CPU time per request from now on. The serial time is what more
+ * cores cannot share: the busiest member's main thread for etcd-ts, and its whole process for Go etcd.
+ */
+export function cpuMeter(
+  kind: ServerKind,
+  members: readonly MemberProcess[],
+): (requests: number) => Record<string, number> {
+  const since = (cpuMsOf: (pid: number) => number): (() => number[]) => {
+    const before = members.map(({ pid }) => cpuMsOf(pid ?? 0));
+    return () => members.map(({ pid }, at) => cpuMsOf(pid ?? 0) - before[at]);
+  };
+  const total = since(processCpuMs);
+  const serial = kind.name === 'ours' ? since(mainThreadCpuMs) : total;
+  return (requests) => ({
+    'CPU per request, µs': (1000 * total().reduce((sum, ms) => sum + ms)) / requests,
+    'serial CPU per request, µs': (1000 * Math.max(...serial())) / requests,
+  });
+}
