@@ -164,8 +164,9 @@ function escapeToAscii(path) {
   writeFileSync(path, readFileSync(path, 'utf8').replace(/[\u0080-\uffff]/g, escaped));
 }
 
-async function buildBundle(name) {
-  const outfile = join(OUTPUT, name);
+/** A test build passes its own folder and plugins. */
+export async function buildBundle(name, { folder = OUTPUT, testPlugins = [] } = {}) {
+  const outfile = join(folder, name);
   const { plugins = [], ...settings } = await settingsOf(name);
   const { metafile } = await build({
     ...BUNDLE_SETTINGS,
@@ -177,9 +178,9 @@ async function buildBundle(name) {
     // Cached code cannot use import().
     supported: { 'dynamic-import': !CACHED.includes(name) },
     ...settings,
-    plugins: [...plugins, separateBundle(/\/s3-driver\.js$/, './s3-driver.cjs')],
+    plugins: [...testPlugins, ...plugins, separateBundle(/\/s3-driver\.js$/, './s3-driver.cjs')],
   });
-  recordLibraries(name, metafile);
+  if (folder === OUTPUT) recordLibraries(name, metafile);
   if (CACHED.includes(name)) escapeToAscii(outfile);
 }
 
@@ -188,7 +189,7 @@ export async function buildBundles({ onlyMissing }) {
   const names = Object.keys(BUNDLES);
   const due = names.filter((name) => !onlyMissing || !existsSync(join(OUTPUT, name)));
   if (due.length === 0) return;
-  await Promise.all(due.map(buildBundle));
+  await Promise.all(due.map((name) => buildBundle(name)));
   const libraries = bundledLibraries();
   writeFileSync(join(OUTPUT, NOTICES.sbom), sbomText(MANIFEST, [...libraries, ...dependencies()]));
   writeFileSync(join(OUTPUT, NOTICES.licenses), licenseTexts(libraries));

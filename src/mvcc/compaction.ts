@@ -156,10 +156,14 @@ class CompactionRun {
     const { backend } = this.source;
     this.batchCount = 0;
     this.phase = isLast ? 'end' : 'wait';
+    // failpoint: compactBeforeCommitBatch if !isLast
+    // failpoint: compactBeforeSetFinishedCompact if isLast
     if (isLast) backend.put('meta', 'finishedCompactRev', encodeRevision(this.task.revision));
     backend.commit(() => {
       if (this.isClosed) return;
       const { metrics, clock } = this.host;
+      // failpoint: compactAfterCommitBatch if !isLast
+      // failpoint: compactAfterSetFinishedCompact if isLast
       metrics.compactionPause.observe(wholeMs(clock.monotonicUs() - this.batchUs));
       if (isLast) this.finish();
       else this.timer = this.host.timers.after(this.host.sleepMs, () => this.nextBatch());

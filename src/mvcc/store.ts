@@ -524,8 +524,11 @@ export class Store {
     const isPreviousFinished = scheduled === compactionRevision(backend, 'finishedCompactRev');
     const previous = this.compactRevision;
     this.compactRevision = revision;
+    // failpoint: compactBeforeCommitScheduledCompact
     backend.put('meta', 'scheduledCompactRev', encodeRevision(revision));
-    backend.commit(() => undefined);
+    backend.commit(() => {
+      // failpoint: compactAfterCommitScheduledCompact
+    });
     this.compactions.add({ revision, previous, isPreviousFinished }, whenFinished);
     for (const tail of this.tails.keys()) tail.resume();
   }

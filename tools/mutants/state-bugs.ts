@@ -359,8 +359,8 @@ export const STATE_BUGS: readonly Bug[] = [
       },
       {
         file: 'src/server/snapshots/snapshot-receiver.ts',
-        find: 'const named = then(() => disk.syncDirectory(paths.snapDir, finish));',
-        replace: 'const named = then(() => disk.syncDirectory(paths.snapDir, saved));',
+        find: 'disk.syncDirectory(paths.snapDir, finish);',
+        replace: 'disk.syncDirectory(paths.snapDir, saved);',
       },
       {
         file: 'src/server/snapshots/snapshot-receiver.ts',

@@ -396,6 +396,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   /** Of the stream, and of its connection, which many streams may share. */
   hasRoom(): boolean {
     if (this.isFull) return false;
+    // failpoint: beforeSendWatchResponse defers this.goOn()
     if (this.call.hasRoom()) return true;
     if (!this.isWaiting) {
       this.isWaiting = true;

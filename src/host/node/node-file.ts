@@ -175,6 +175,7 @@ export class NodeFile implements DiskFile {
       waiting: undefined,
     };
     this.writes.push(call);
+    // failpoint: raftBeforeSave if /\/wal\b/.test(this.path) defers this.continueWrite(call)
     this.continueWrite(call);
   }
 
@@ -343,6 +344,7 @@ export class NodeFile implements DiskFile {
       }
       call.written += count;
       call.retries = 0;
+      // failpoint: raftAfterSave if count === left && /\/wal\b/.test(this.path) defers this.endWrite(call)
       if (call.written === bytes.length) this.endWrite(call, undefined);
       else if (count > 0) this.continueWrite(call);
       else this.endWrite(call, new DiskError('EIO', 'write', this.path));

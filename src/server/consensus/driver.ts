@@ -164,6 +164,7 @@ export class Driver {
     if (append?.hardState !== undefined && asksForVotes(messages)) {
       this.append(withMessages(append, messages));
     } else {
+      // failpoint: raftBeforeLeaderSend if hasEntries
       if (messages.length > 0) this.send(messages);
       if (append !== undefined) this.append(append);
     }
@@ -191,6 +192,7 @@ export class Driver {
       return;
     }
     const { entries, hardState, commitsConfChange: isCommitDue } = append;
+    // failpoint: raftBeforeSave
     this.ports.wal.append({ entries, hardState, isCommitDue, snapshot: undefined }, () => {
       if (this.stopped) return;
       this.appended(append);
@@ -199,7 +201,9 @@ export class Driver {
   }
 
   private appended(append: StorageAppend): void {
+    // failpoint: raftAfterSave
     this.ports.raft.appended(append);
+    // failpoint: raftBeforeFollowerSend
     if (append.messages.length > 0) this.send(append.messages);
     this.scheduleTurn();
   }
@@ -228,8 +232,10 @@ export class Driver {
       assert(last.index <= this.ports.raft.committedIndex, 'only committed entries are applied');
       this.handedToApply = last.index;
     }
+    // failpoint: beforeWritebackBuf
     this.ports.apply(work, () => {
       if (this.stopped) return;
+      // failpoint: afterWritebackBuf
       this.ports.raft.applied(work);
       this.scheduleTurn();
     });

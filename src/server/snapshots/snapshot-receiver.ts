@@ -252,6 +252,7 @@ class Incoming implements SnapshotTarget {
     const { whenApplied, step } = this.ports;
     whenApplied(() => {
       if (this.isOver) return;
+      // failpoint: raftBeforeApplySnap
       step(this.message);
       if (!this.isTaken) this.discard();
       done(undefined);
@@ -289,14 +290,22 @@ class Incoming implements SnapshotTarget {
       log.info('applied incoming Raft snapshot', { 'snapshot-index': index });
       logPosition('applied snapshot', index, index);
     });
-    const named = then(() => disk.syncDirectory(paths.snapDir, finish));
-    const free = then(() => disk.rename(this.database.path, paths.dbPath, named));
+    const named = then(() => {
+      // failpoint: raftAfterApplySnap
+      disk.syncDirectory(paths.snapDir, finish);
+    });
+    const free = then(() => {
+      // failpoint: applyBeforeOpenSnapshot
+      disk.rename(this.database.path, paths.dbPath, named);
+    });
     const logged = then(() => keepPlace(() => free(undefined)));
     const saved = then(() => {
+      // failpoint: raftAfterSaveSnap
       onTaken(index);
       const record = { index, term, confState };
       wal.append({ entries, hardState, snapshot: record }, () => logged(undefined));
     });
+    // failpoint: raftBeforeSaveSnap
     files.save(snapshot ?? fail('there is a snapshot to install'), saved);
   }
 
@@ -309,6 +318,7 @@ class Incoming implements SnapshotTarget {
     this.database.handOver();
     this.ended();
     this.ports.takeOver(building.finish());
+    // failpoint: raftAfterWALRelease
     done();
   }
 

@@ -316,6 +316,7 @@ export class ApplyLoop {
   private applyConfChange(entry: Entry): void {
     const ports = this.ports;
     const change = decodeConfChange(entry.data ?? new Uint8Array(0));
+    // failpoint: beforeApplyOneConfChange
     const outcome = applyConfChange({
       state: this.kv.state,
       applyToRaft: ports.applyConfChange,

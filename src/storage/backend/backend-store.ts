@@ -349,6 +349,7 @@ export class Store implements Backend {
     this.timer = undefined;
     this.isSealWanted = false;
     for (const sealed of this.sealWaiters.splice(0)) sealed();
+    // failpoint: commitBeforePreCommitHook
     const batches = this.sealedBatches();
     this.ops = 0;
     this.openBytes = 0;
@@ -383,6 +384,7 @@ export class Store implements Backend {
       this.failed(error);
       return;
     }
+    // failpoint: afterCommit
     this.durableIndex = this.inFlightIndex;
     // Taken before the next seal, which puts its own waiters there.
     const waiters = this.inFlightWaiters;
@@ -393,6 +395,7 @@ export class Store implements Backend {
     atRest?.();
     if (timings !== undefined) this.options.onCommit?.(timings);
     for (const listener of this.durableListeners) listener(this.durableIndex);
+    // failpoint: afterStartDBTxn
     for (const waiter of waiters) waiter();
     this.offerRoom();
   }

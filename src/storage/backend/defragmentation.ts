@@ -130,6 +130,7 @@ export class Defragmentation {
   }
 
   private copy(pin: Pin, done: (sizeBytes: number) => void): void {
+    // failpoint: defragBeforeCopy
     const changes = pin.changesSince(this.copied);
     const job = this.ports.host.jobs.start('low', (pastBudget) => {
       if (this.isUnwanted) {
@@ -186,7 +187,10 @@ export class Defragmentation {
       if (error === undefined) disk.syncDirectory(parentOf(path), durable);
       else this.end(error.message);
     };
-    const synced = this.then(() => disk.rename(temporaryPath, path, named));
+    const synced = this.then(() => {
+      // failpoint: defragBeforeRename
+      disk.rename(temporaryPath, path, named);
+    });
     const cut = this.then(() => file.sync(synced));
     // Behind its pages is room for more; a copy of the file need not have it.
     file.truncate(database.sizeBytes(), cut);

@@ -115,8 +115,10 @@ export class Commit {
   }
 
   private pagesWritten(): void {
+    // failpoint: commitAfterPreCommitHook
     this.writes = [];
     this.sync(() => {
+      // failpoint: beforeCommit
       this.events.onPages();
       this.writeMeta();
     });
@@ -126,7 +128,10 @@ export class Commit {
     const { file, metaPage, metaPageId, pageSizeBytes } = this.task;
     this.then(
       (done) => file.writeAt(metaPage, metaPageId * pageSizeBytes, done),
-      () => this.sync(() => this.events.onDurable()),
+      () => {
+        // failpoint: beforeStartDBTxn
+        this.sync(() => this.events.onDurable());
+      },
     );
   }
 

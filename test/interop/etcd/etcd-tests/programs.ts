@@ -2,9 +2,8 @@
 // interop/etcd-tests/go.mod, apart from interop/go.mod: whoever only needs the real etcd need not
 // fetch what the tests import. The release before, to and from which members move, has a third one.
 //
-// They are built from a copy of the module, since one of its settings has to change: the tests of
-// robustness ask the server for failpoints, which must be compiled into it, by gofail and into Go.
-// Without them the faults come from outside: killed members, parted and slow networks, a downgrade.
+// They are built from a copy of the module. One setting changes in it, so that the robustness tests also
+// run on a server without failpoints, and the files of interop/etcd-tests/_added let a run choose its fault.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -30,6 +29,8 @@ const CHANGED = {
   from: 'e2e.WithGoFailEnabled(true)',
   to: 'e2e.WithGoFailEnabled(false)',
 };
+/** File name to its folder in the copy. */
+const ADDED = { 'listed.go': join('robustness', 'failpoint'), 'chosen_test.go': 'robustness' };
 
 /** Undefined (with one line) where Go is missing. */
 export function findTestProgram(name: TestPackage): TestProgram | undefined {
@@ -54,8 +55,12 @@ export function findLastRelease(): string | undefined {
 function copiedModule(): string {
   const sums = readFileSync(join(FOLDER, 'go.sum'), 'utf8');
   const mod = readFileSync(join(FOLDER, 'go.mod'), 'utf8');
+  const added = Object.entries(ADDED).map(([file, folder]) => ({
+    path: join(folder, file),
+    text: readFileSync(join(FOLDER, '_added', file), 'utf8'),
+  }));
   const hash = createHash('sha256')
-    .update(JSON.stringify([mod, sums, CHANGED]))
+    .update(JSON.stringify([mod, sums, CHANGED, added]))
     .digest('hex');
   const name = `etcd-tests-${hash.slice(0, 12)}`;
   const copy = join(ROOT, 'interop', 'bin', name);
@@ -69,6 +74,7 @@ function copiedModule(): string {
     const text = readFileSync(join(fresh, CHANGED.file), 'utf8');
     assert.ok(text.includes(CHANGED.from), `${CHANGED.file} has no ${CHANGED.from}`);
     writeFileSync(join(fresh, CHANGED.file), text.replaceAll(CHANGED.from, CHANGED.to));
+    for (const file of added) writeFileSync(join(fresh, file.path), file.text);
     writeFileSync(join(fresh, 'changed.mod'), `${mod}\nreplace ${MODULE} => ../bin/${name}\n`);
     writeFileSync(join(fresh, 'changed.sum'), sums);
     renameSync(fresh, copy);

@@ -27,6 +27,10 @@ export interface EtcdTest {
   readonly package: TestPackage;
   /** A part of a test stands behind its name and a slash. */
   readonly name: string;
+  /** Added to the environment of the test and of the members that it starts. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Names the log file of a test that runs several times. */
+  readonly label?: string;
 }
 
 export interface Outcome {
@@ -96,13 +100,21 @@ export class TestBed {
     return result.stdout.split('\n').filter((line) => /^Test\w+$/.test(line));
   }
 
+  /** The faults that the robustness suite can inject. */
+  faults(): string[] {
+    const [folder, path] = this.place('robustness');
+    const args = [`--bin-dir=${join(this.folder, 'bin')}`, '-test.run=^TestFaultNames$'];
+    const { stdout } = spawnSync(path, args, { cwd: folder, encoding: 'utf8' });
+    return stdout.match(/(?<=^fault ).*/gm) ?? [];
+  }
+
   async run(test: EtcdTest): Promise<Outcome> {
     const startedMs = Date.now();
     const [folder, path] = this.place(test.package);
     const log = join(folder, 'log');
     const pattern = test.name.replace(/[^/]+/g, '^$&$');
     const bin = `--bin-dir=${join(this.folder, 'bin')}`;
-    await this.ended([path, bin, '-test.v', `-test.run=${pattern}`], folder, log);
+    await this.ended([path, bin, '-test.v', `-test.run=${pattern}`], { folder, log, test });
     const seconds = (Date.now() - startedMs) / 1000;
     const judged = judge(test.name, readFileSync(log, 'latin1'));
     const kept = this.logOf(test);
@@ -112,8 +124,8 @@ export class TestBed {
     return { test, seconds, ...judged };
   }
 
-  logOf({ package: name, name: test }: EtcdTest): string {
-    return join(this.logs, `${name}-${test.replaceAll('/', '-')}.txt`);
+  logOf({ package: name, name: test, label = test }: EtcdTest): string {
+    return join(this.logs, `${name}-${label.replaceAll('/', '-')}.txt`);
   }
 
   /** Logs stay if there are any. */
@@ -136,7 +148,10 @@ export class TestBed {
     return [folder, program.path];
   }
 
-  private ended(command: readonly string[], folder: string, log: string): Promise<void> {
+  private ended(
+    command: readonly string[],
+    { folder, log, test }: { folder: string; log: string; test: EtcdTest },
+  ): Promise<void> {
     const shell = ['sh', '-c', IN_NETWORK, ...command];
     const [first = '', ...args] = this.isApart ? inOwnNamespaces(shell) : command;
     const output = openSync(log, 'w');
@@ -144,7 +159,7 @@ export class TestBed {
     return new Promise((resolve, reject) => {
       const child = spawn(first, args, {
         cwd: folder,
-        env: { ...process.env, TMPDIR: temporary, RESULTS_DIR: temporary },
+        env: { ...process.env, ...test.env, TMPDIR: temporary, RESULTS_DIR: temporary },
         stdio: ['ignore', output, output],
         timeout: TEST_TIMEOUT_MS,
         killSignal: 'SIGKILL',

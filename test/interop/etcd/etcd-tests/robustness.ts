@@ -1,0 +1,93 @@
+// `npm run robustness`: etcd's robustness suite on a build with failpoints. The suite draws one fault
+// at random; this program runs each chosen fault once, with the suite's traffic and checks.
+
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { buildWithFailpoints } from '../../../harness/crashes/failpoint-build.js';
+import { findOracles } from '../../../harness/oracles.js';
+import { findLastRelease } from './programs.js';
+import { TestBed } from './test-bed.js';
+
+const USAGE = `npm run robustness -- [options]
+  --list           print the faults: the suite's 38, and 6 variants that end in -afterDowntime
+  --only REGEXP    run the faults whose names match
+  --flags=FLAGS    add flags to each etcd-ts member, separated by spaces
+  --scenario NAME  EtcdHighTraffic, EtcdTrafficDeleteLeases, KubernetesHighTraffic or
+                   KubernetesLowTraffic (default), then /ClusterOfSize3 (default) or /ClusterOfSize1
+  --busy-machine   require no minimum request rate, and time requests out after 5 s instead of 200 ms
+The members run on the first node in PATH.`;
+
+const { values } = parseArgs({
+  options: {
+    help: { type: 'boolean', default: false },
+    list: { type: 'boolean', default: false },
+    only: { type: 'string', default: '' },
+    flags: { type: 'string', default: '' },
+    scenario: { type: 'string', default: 'KubernetesLowTraffic/ClusterOfSize3' },
+    'busy-machine': { type: 'boolean', default: false },
+  },
+});
+
+/** A script that starts the server with the extra flags. */
+function serverIn(folder: string): string {
+  const words = [buildWithFailpoints(folder), ...values.flags.split(' ').filter(Boolean)];
+  const [server, ...flags] = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`);
+  const path = join(folder, 'etcd');
+  writeFileSync(path, `#!/bin/sh\nexec ${server} "$@" ${flags.join(' ')}\n`, { mode: 0o755 });
+  return path;
+}
+
+/** Prints the outcome, and returns whether the fault was injected and every check passed. */
+async function runFault(bed: TestBed, fault: string, log: string): Promise<boolean> {
+  rmSync(log, { force: true });
+  const env = {
+    FAULT: fault,
+    SCENARIO: values.scenario,
+    BUSY_MACHINE: values['busy-machine'] ? 'true' : '',
+    FAILPOINTS_LOG: log,
+  };
+  const outcome = await bed.run({ package: 'robustness', name: 'TestFault', label: fault, env });
+  // The suite does not check that a sleep was executed.
+  const failpoint = /^\w+=\w+/.exec(fault)?.[0];
+  const isReached =
+    failpoint === undefined || (existsSync(log) && readFileSync(log, 'utf8').includes(failpoint));
+  const verdict = isReached ? outcome.verdict : 'unreached';
+  console.log(`${verdict.padEnd(9)} ${fault} ${outcome.seconds.toFixed(0)} s ${outcome.words}`);
+  return verdict === 'passed';
+}
+
+async function runFaults(bed: TestBed, faults: readonly string[], folder: string): Promise<void> {
+  if (faults.length === 0) throw new Error(`no fault matches "${values.only}"; see --list`);
+  let passed = 0;
+  for (const fault of faults) if (await runFault(bed, fault, join(folder, 'reached'))) passed++;
+  console.log(`${passed} of ${faults.length} faults passed`);
+  if (passed === faults.length) return;
+  console.log(`the logs of failed runs are in ${bed.logs}`);
+  process.exitCode = 1;
+}
+
+async function main(): Promise<void> {
+  const oracles = findOracles();
+  const lastRelease = findLastRelease();
+  if (oracles === undefined || lastRelease === undefined) {
+    throw new Error('the robustness suite is a Go program; install Go');
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-failpoints-'));
+  const { etcdctl, etcdutl } = oracles;
+  const etcd = serverIn(folder);
+  const bed = new TestBed({ etcd, etcdctl, etcdutl, 'etcd-last-release': lastRelease });
+  try {
+    bed.build(['robustness']);
+    const faults = bed.faults().filter((fault) => new RegExp(values.only).test(fault));
+    if (values.list) console.log(faults.join('\n'));
+    else await runFaults(bed, faults, folder);
+  } finally {
+    bed.close();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+if (values.help) console.log(USAGE);
+else await main();
