@@ -30,12 +30,19 @@ const { values } = parseArgs({
   },
 });
 
-/** A script that starts the server with the extra flags. */
+const REACHED_LOG = 'reached';
+
+/** A script that starts the server with the extra flags. The suite filters the members' environment. */
 function serverIn(folder: string): string {
-  const words = [buildWithFailpoints(folder), ...values.flags.split(' ').filter(Boolean)];
-  const [server, ...flags] = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`);
+  const words = [
+    join(folder, REACHED_LOG),
+    buildWithFailpoints(folder),
+    ...values.flags.split(' ').filter(Boolean),
+  ];
+  const [log, server, ...flags] = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`);
   const path = join(folder, 'etcd');
-  writeFileSync(path, `#!/bin/sh\nexec ${server} "$@" ${flags.join(' ')}\n`, { mode: 0o755 });
+  const command = `FAILPOINTS_LOG=${log} exec ${server} "$@" ${flags.join(' ')}`;
+  writeFileSync(path, `#!/bin/sh\n${command}\n`, { mode: 0o755 });
   return path;
 }
 
@@ -46,7 +53,6 @@ async function runFault(bed: TestBed, fault: string, log: string): Promise<boole
     FAULT: fault,
     SCENARIO: values.scenario,
     BUSY_MACHINE: values['busy-machine'] ? 'true' : '',
-    FAILPOINTS_LOG: log,
   };
   const outcome = await bed.run({ package: 'robustness', name: 'TestFault', label: fault, env });
   // The suite does not check that a sleep was executed.
@@ -61,7 +67,7 @@ async function runFault(bed: TestBed, fault: string, log: string): Promise<boole
 async function runFaults(bed: TestBed, faults: readonly string[], folder: string): Promise<void> {
   if (faults.length === 0) throw new Error(`no fault matches "${values.only}"; see --list`);
   let passed = 0;
-  for (const fault of faults) if (await runFault(bed, fault, join(folder, 'reached'))) passed++;
+  for (const fault of faults) if (await runFault(bed, fault, join(folder, REACHED_LOG))) passed++;
   console.log(`${passed} of ${faults.length} faults passed`);
   if (passed === faults.length) return;
   console.log(`the logs of failed runs are in ${bed.logs}`);
