@@ -672,6 +672,9 @@ export const WATCH_CHANGES_AT_ONCE = 1024;
  * can make millions, which would exhaust the heap on every replay. Above WATCH_CHANGES_AT_ONCE.
  */
 export const CHANGES_ON_HEAP_MAX = 65_536;
+/** Event messages on one connection above which its watchers get batches, and how long these wait. */
+export const WATCH_MESSAGES_PER_MS = 20;
+export const WATCH_DEFER_MS = 20;
 /** Event bytes after which a walk through history hands out what it has gathered. */
 export const WATCH_BATCH_BYTES = 65_536;
 /** Block that events are cut from. */

@@ -29,6 +29,7 @@ export class WatchClient implements WatchSink {
   readonly seen = new Map<Watcher, Seen>();
   /** Messages that it takes before it stops to read. */
   room = Number.POSITIVE_INFINITY;
+  busy = false;
   private readonly feed: WatchFeed;
   private nextId = 0n;
 
@@ -60,6 +61,10 @@ export class WatchClient implements WatchSink {
     const seen = this.seen.get(watcher);
     if (seen === undefined) throw new Error('a watcher of another client');
     return seen;
+  }
+
+  isBusy(): boolean {
+    return this.busy;
   }
 
   hasRoom(): boolean {

@@ -137,6 +137,7 @@ test('watchers of the member see every change, those in the snapshot too', () =>
   const sink: WatchSink = {
     stalled: [],
     hasRoom: () => true,
+    isBusy: () => false,
     deliver: (_watcher, batch) => void revisions.push(...batch.revisions),
     deliverCompacted: () => assert.fail('nothing is compacted'),
   };

@@ -25,7 +25,7 @@ import type { Revision } from '../../base/units.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
 import { endOf, type Watcher, WatchVariant, type WatchSink } from '../../mvcc/watch/watchers.js';
-import type { CallEvents, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { CallEvents, GrpcMethods, Peer, ServerCall } from '../../rpc/server-call.js';
 import { Share, SharedBudget } from '../../rpc/share.js';
 import {
   decodeWatchRequest,
@@ -40,6 +40,7 @@ import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
 import { coversTenantKeys, isRevoked, type WatchGrant } from './watch-grants.js';
 import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from './watch-messages.js';
+import { WatchPace } from './watch-pace.js';
 import type { WatchServer } from '../server-views.js';
 
 /** Watch id of what concerns no single watcher. */
@@ -58,6 +59,8 @@ export class WatchService {
   private readonly tenantsBudget = new SharedBudget(WATCHERS_BYTES_MAX);
   /** By data prefix. */
   private readonly shares = new Map<string, Share>();
+  /** By connection. */
+  private readonly paces = new WeakMap<Peer, WatchPace>();
   private checkTimer: TimerHandle | undefined;
 
   constructor(server: WatchServer) {
@@ -76,6 +79,12 @@ export class WatchService {
   stop(): void {
     for (const stream of this.streams) stream.sendFinalProgress();
     this.checkTimer?.cancel();
+  }
+
+  paceOf(peer: Peer): WatchPace {
+    const pace = this.paces.get(peer) ?? new WatchPace(this.server.host.clock);
+    this.paces.set(peer, pace);
+    return pace;
   }
 
   shareOf(dataPrefix: string): Share {
@@ -100,6 +109,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   private readonly service: WatchService;
   private readonly server: WatchServer;
   private readonly call: ServerCall;
+  private readonly pace: WatchPace;
   private readonly watchers = new Map<bigint, Watcher>();
   /** Of the watchers that can see tenants' keys, and the auth revision at which all were valid. */
   private grants: Map<Watcher, WatchGrant> | undefined;
@@ -126,6 +136,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.service = service;
     this.server = service.server;
     this.call = call;
+    this.pace = service.paceOf(call.peer);
     this.server.metrics.store.watchStreams.value += 1;
     service.streams.add(this);
     call.onCancel(() => this.end());
@@ -408,8 +419,13 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     return false;
   }
 
+  isBusy(revision: Revision): boolean {
+    return this.pace.isBusy(revision);
+  }
+
   deliver(watcher: Watcher, batch: EventBatch): void {
     if (this.hasEnded || !this.checkGrants()) return;
+    this.pace.count();
     this.service.events.value += batch.count;
     const header = this.server.header(batch.headerRevision);
     if (this.quiet.size > 0 && this.quiet.has(watcher)) this.quiet.set(watcher, false);

@@ -96,6 +96,7 @@ class Comparison {
     else if (kind < 60) this.watch();
     else if (kind < 66) this.cancel();
     else if (kind < 70) this.client().read(random.below(4));
+    else if (kind < 74) this.client().busy = random.chance(1, 2);
     else if (kind < 84) this.client().read();
     else if (kind < 87) this.compact();
     // Compactions run, and pages come, only here.
@@ -108,7 +109,7 @@ class Comparison {
   finish(): void {
     for (let isBusy = true; isBusy; ) {
       for (const client of this.clients) client.read();
-      this.w.time.settle();
+      this.w.time.advance(20);
       isBusy = this.jobs.step(1000);
     }
     for (const [watcher, wish] of this.wishes) this.judgeAll(watcher, wish);

@@ -217,3 +217,18 @@ test('who waits for a walk when another store takes over is not forgotten', () =
   assert.equal(client.of(far).events.length, 60);
   assert.equal(client.of(farther).events.length, 42);
 });
+
+test('a busy client gets its events in one batch, in spite of a compaction; others do not wait', () => {
+  const { w, feed, client } = start();
+  const other = new WatchClient(feed);
+  const [deferred, prompt] = [client.watch('a'), other.watch('a')];
+  client.busy = true;
+  for (const value of ['2', '3', '4']) w.put('a', value);
+  assert.deepEqual(other.of(prompt).messages, [[2], [3], [4]]);
+  assert.ok(!feed.isUpToDate(deferred));
+  w.compact(4);
+  w.time.advance(20);
+  w.time.settle();
+  assert.deepEqual(client.of(deferred).messages, [[2, 3, 4]]);
+  assert.ok(feed.isUpToDate(deferred));
+});

@@ -2,6 +2,7 @@
 //
 //   synced     they lack nothing; a new revision goes to them in the turn in which it is published
 //   walking    they lack some history and are in a walk through it (catch-up.ts)
+//   deferred   their client is busy: they are in a walk that starts after WATCH_DEFER_MS
 //   waiting    they lack some and are not in a walk yet
 //   stalled    their client does not read: nothing is kept for them but the revision to go on from
 //
@@ -19,6 +20,7 @@ import {
   WATCH_BATCH_BYTES,
   WATCH_BATCH_REVISIONS,
   WATCH_CHANGES_AT_ONCE,
+  WATCH_DEFER_MS,
   WATCH_DELIVERIES_PER_TURN,
   WATCH_FETCH_REVISIONS,
   WATCH_JOIN_REVISIONS,
@@ -79,6 +81,7 @@ export class WatchFeed {
   private readonly sizes = new ChangeSizes();
   private synced = new WatcherIndex();
   private walks: Walk[] = [];
+  private deferred: Walk | undefined;
   private waiting: Watcher[] = [];
   /** Those for whom there was no walk; they ask again when one has ended. */
   private unplaced: Watcher[] = [];
@@ -151,6 +154,7 @@ export class WatchFeed {
     }
     this.disband(this.synced, this.store.currentRevision + 1);
     this.walks = [];
+    this.deferred = undefined;
     // There is no walk left whose end they could wait for.
     this.waiting = this.waiting.concat(this.unplaced);
     this.unplaced = [];
@@ -288,7 +292,8 @@ export class WatchFeed {
       if (this.deliveriesLeft-- === this.bounds.deliveriesPerTurn) {
         this.ports.timers.endOfTurn(this.turnEnded);
       }
-      if (watcher.sink.hasRoom()) {
+      if (watcher.sink.isBusy(revision)) this.defer(watcher, revision);
+      else if (watcher.sink.hasRoom()) {
         watcher.next = revision + 1;
         watcher.sink.deliver(watcher, batch);
       } else {
@@ -298,6 +303,25 @@ export class WatchFeed {
       }
     }
     return true;
+  }
+
+  /** The walk pins `revision`, so a compaction during the wait cancels no watcher. */
+  private defer(watcher: Watcher, revision: Revision): void {
+    this.changeCount++;
+    if (this.deferred === undefined) {
+      this.startWalk(new WatcherIndex(), revision);
+      const walk = this.walks[this.walks.length - 1];
+      walk.isFetching = true;
+      this.deferred = walk;
+      this.ports.timers.after(WATCH_DEFER_MS, () => {
+        if (this.deferred === walk) this.deferred = undefined;
+        walk.isFetching = false;
+        this.wake();
+      });
+    }
+    watcher.next = Math.max(watcher.next, revision);
+    this.synced.remove(watcher);
+    this.deferred.catchUp.index.add(watcher);
   }
 
   /** All synced watchers read on from the store; those who were served already know it. */

@@ -31,6 +31,8 @@ export interface WatchSink {
   readonly space?: KeySpace | undefined;
   /** False: events wait in the store until `WatchFeed.resume`. */
   hasRoom(): boolean;
+  /** True: the client gets so many messages that this revision should wait for a batch. */
+  isBusy(revision: Revision): boolean;
   /** Events of the whole revisions [watcher.next, …]; the batch is shared and never changes. */
   deliver(watcher: Watcher, batch: EventBatch): void;
   /** What the watcher needs is compacted; it gets nothing any more. */
