@@ -6,6 +6,7 @@
 // Messages over the limit are cut between events where the watcher asked for fragments.
 // Source: etcd server/etcdserver/api/v3rpc/watch.go.
 
+import { concatBytes } from '../../base/bytes.js';
 import { WATCH_BATCH_BYTES } from '../../base/limits.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
 import {
@@ -42,14 +43,17 @@ export class EventMessages {
   private batch: EventBatch | undefined;
   private header: Uint8Array | undefined;
   private id = 0n;
+  private joined: Uint8Array | undefined;
   private message: MessageChunks = { chunks: [], sizeBytes: 0 };
 
   /** HOT: bench/suites/watch. */
   whole(header: Uint8Array, id: bigint, batch: EventBatch): MessageChunks {
     if (batch === this.batch && header === this.header && id === this.id) return this.message;
     const head = encodeHead(header, id, false);
-    const chunks = [head];
-    for (let i = 0; i < batch.events.length; i++) chunks.push(batch.events[i]);
+    // Several watchers share this batch: one copy now saves each of them a copy per event.
+    if (batch !== this.batch) this.joined = undefined;
+    else if (batch.events.length > 1) this.joined ??= concatBytes(batch.events);
+    const chunks = this.joined === undefined ? [head].concat(batch.events) : [head, this.joined];
     const message = { chunks, sizeBytes: head.length + batch.sizeBytes };
     // A large one would lie here for nothing until the next event.
     if (message.sizeBytes > WATCH_BATCH_BYTES) return message;
