@@ -13,7 +13,7 @@ export interface TlsCluster {
   readonly members: readonly MemberProcess[];
   /** One for each member. */
   readonly clients: readonly Client[];
-  /** For etcd's benchmark tool. */
+  /** For etcd's benchmark tool and etcdctl. The first has the endpoints. */
   readonly toolFlags: readonly string[];
   stop(): Promise<void>;
 }

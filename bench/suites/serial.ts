@@ -3,10 +3,15 @@
 //
 //   --rounds N   runs of each scenario on each server, each on a fresh cluster; 3
 
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { findOracles } from '../../test/harness/oracles.js';
 import { put, runTool, type Workload } from '../load/benchmark-tool.js';
 import { parseFlags } from '../load/command-line.js';
 import { runScenes, SCENE_OPTIONS, type Scene } from '../load/scene-bench.js';
 import { cpuMeter, startTlsCluster } from '../load/tls-cluster.js';
+
+const ETCDCTL = findOracles()?.etcdctl ?? assert.fail('this benchmark needs Go');
 
 interface Scenario extends Workload {
   readonly row: string;
@@ -32,22 +37,22 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 
 function sceneOf(scenario: Scenario): Scene {
   return async (kind, folder) => {
-    const { members, clients, toolFlags, stop } = await startTlsCluster(kind, folder);
+    const { members, toolFlags, stop } = await startTlsCluster(kind, folder);
+    const watch = [...toolFlags.slice(1), 'watch', '', '--prefix', '--prev-kv'];
+    const watchers = (scenario.isWatched ? members : []).map(({ clientPort }) =>
+      spawn(ETCDCTL, [`--endpoints=https://127.0.0.1:${clientPort}`, ...watch], {
+        stdio: 'ignore',
+      }),
+    );
     try {
-      const watches = (scenario.isWatched ? clients : []).map((client) =>
-        client.watch({ prefix: '' }, { previous: true }),
-      );
-      const readers = watches.map(async (watch) => {
-        for await (const _ of watch);
-      });
       await runTool(toolFlags, scenario);
       const cpuPer = cpuMeter(kind, members);
       const { 'requests/s': rate } = await runTool(toolFlags, scenario);
       const figures = { 'requests/s': rate, ...cpuPer(scenario.total) };
-      for (const watch of watches) watch.cancel();
-      await Promise.all(readers);
+      assert.ok(watchers.every(({ exitCode }) => exitCode === null), 'a watcher has failed');
       return { [scenario.row]: figures };
     } finally {
+      for (const watcher of watchers) watcher.kill();
       await stop();
     }
   };

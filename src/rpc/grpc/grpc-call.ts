@@ -359,7 +359,8 @@ export class Http2ServerCall
    * much already. It goes on when its own client reads it, whatever becomes of the others.
    */
   private mayGoOn(): boolean {
-    return !this.stream.isFull(this.gate.hasRoom(undefined) ? undefined : ANSWER_SMALL_BYTES);
+    const { stream } = this;
+    return !stream.isFull(this.gate.hasRoom(undefined) ? stream.backlogMark() : ANSWER_SMALL_BYTES);
   }
 
   private leavePlace(): void {

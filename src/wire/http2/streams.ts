@@ -14,6 +14,7 @@
 
 import { assert } from '../../base/assert.js';
 import {
+  HTTP2_WRITE_BYTES_PER_TURN,
   STREAM_OUTPUT_HIGH_BYTES,
   STREAM_PILE_BYTES,
   STREAM_PILED_FROM_BYTES,
@@ -259,6 +260,11 @@ export class Http2Stream {
     if (this.queuedBytes < markBytes) return false;
     this.wantsDrain = true;
     return true;
+  }
+
+  /** A mark for `isFull` that leaves out what the window lets leave in this event-loop iteration. */
+  backlogMark(): number {
+    return Math.max(STREAM_OUTPUT_HIGH_BYTES, Math.min(this.sendWindow, HTTP2_WRITE_BYTES_PER_TURN));
   }
 
   /** The window has grown. */
