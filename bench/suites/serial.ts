@@ -49,7 +49,10 @@ function sceneOf(scenario: Scenario): Scene {
       const cpuPer = cpuMeter(kind, members);
       const { 'requests/s': rate } = await runTool(toolFlags, scenario);
       const figures = { 'requests/s': rate, ...cpuPer(scenario.total) };
-      assert.ok(watchers.every(({ exitCode }) => exitCode === null), 'a watcher has failed');
+      assert.ok(
+        watchers.every(({ exitCode }) => exitCode === null),
+        'a watcher has failed',
+      );
       return { [scenario.row]: figures };
     } finally {
       for (const watcher of watchers) watcher.kill();

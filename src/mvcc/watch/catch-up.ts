@@ -21,7 +21,7 @@ import type { Interest, Watcher, WatcherIndex } from './watchers.js';
 import type { Slice } from '../work.js';
 
 /** From here on records lie in pages of their own, of which the cache keeps few. */
-const LARGE_RECORD_BYTES = 1024;
+export const LARGE_RECORD_BYTES = 1024;
 /** A quarter of those, as other walks need some, and this one's next part must push out none. */
 const LARGE_FETCH_REVISIONS = BIG_PAGES_MAX / 4;
 
@@ -189,7 +189,8 @@ export class CatchUp {
       const slot = (hasPrevious ? 1 : 0) + (space === undefined ? 0 : 2);
       events ??= new Array(4);
       if (events[slot] === undefined) {
-        const previous = hasPrevious ? store.readKey(key, revision - 1) : undefined;
+        const isLarge = record.length >= LARGE_RECORD_BYTES;
+        const previous = hasPrevious ? store.replacedRecord(key, revision, isLarge) : undefined;
         events[slot] = encodeEvent({ revision, isDelete, record }, previous, arena, space);
         this.gatheredBytes += events[slot].length;
       }

@@ -30,7 +30,7 @@ import type { KeySpace } from '../../base/key-space.js';
 import type { Revision } from '../../base/units.js';
 import type { Job, Jobs, SliceResult, Timers } from '../../host/host.js';
 import type { Change, Publication } from '../answers.js';
-import { CatchUp, ChangeSizes, type WalkBounds } from './catch-up.js';
+import { CatchUp, ChangeSizes, LARGE_RECORD_BYTES, type WalkBounds } from './catch-up.js';
 import type { Store } from '../store.js';
 import { addEvent, type EventBatch, encodeEvent, newBatch } from './watch-events.js';
 import { type Interest, Watcher, WatcherIndex, type WatcherOptions } from './watchers.js';
@@ -276,8 +276,11 @@ export class WatchFeed {
     space?: KeySpace,
   ): Uint8Array {
     const isCreate = !change.tombstone && change.version === 1;
+    const isLarge = change.bytes.length >= LARGE_RECORD_BYTES;
     const previous =
-      hasPrevious && !isCreate ? this.store.readKey(change.key, revision - 1) : undefined;
+      hasPrevious && !isCreate
+        ? this.store.replacedRecord(change.key, revision, isLarge)
+        : undefined;
     const stored = { revision, isDelete: change.tombstone, record: change.bytes };
     return encodeEvent(stored, previous, this.arena, space);
   }

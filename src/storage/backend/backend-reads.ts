@@ -47,11 +47,13 @@ export class Reads {
     main: number,
     sub: number,
     tombstone: boolean,
+    isOnePass: boolean,
   ): Uint8Array | undefined {
     if (place === undefined) return undefined;
     const sizeBytes = writeRevision(this.scratch, 0, main, sub, tombstone);
     const { search } = this;
-    return search.find(place, this.scratch, sizeBytes) ? valueAtCursor(search) : undefined;
+    const isFound = search.find(place, this.scratch, sizeBytes, isOnePass);
+    return isFound ? valueAtCursor(search) : undefined;
   }
 
   /** Ascending over [from, end) of a bucket of any keys. */

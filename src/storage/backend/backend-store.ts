@@ -149,14 +149,19 @@ export class Store implements Backend {
     return this.getRevision(readU64BigEndian(bytes, 0), readU64BigEndian(bytes, 9), isTombstone);
   }
 
-  getRevision(main: number, sub: number, tombstone = false): Uint8Array | undefined {
+  getRevision(
+    main: number,
+    sub: number,
+    tombstone = false,
+    isOnePass = false,
+  ): Uint8Array | undefined {
     const { puts, deletions } = this.revisions;
     const mark = tombstone ? 1 : 0;
     const put = puts.find(main, sub, mark);
     if (put >= 0) return puts.values.at(put);
     if (deletions.find(main, sub, mark) >= 0) return undefined;
     try {
-      return this.files.reads.findRevision(this.place('key'), main, sub, tombstone);
+      return this.files.reads.findRevision(this.place('key'), main, sub, tombstone, isOnePass);
     } catch (error) {
       throw this.failed(error);
     }

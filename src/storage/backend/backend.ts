@@ -120,7 +120,13 @@ export interface Backend {
 
   // HOT: the same for bucket `key`, without strings. A revision is main, sub and the tombstone
   // mark.
-  getRevision(main: number, sub: number, tombstone?: boolean): Uint8Array | undefined;
+  getRevision(
+    main: number,
+    sub: number,
+    tombstone?: boolean,
+    /** Bypasses the page cache. The value is then valid only until the next read. */
+    isOnePass?: boolean,
+  ): Uint8Array | undefined;
   /**
    * Marks the value that `getRevision` has just returned as worth caching. Returns true if its bytes
    * never change, so that the caller may keep the view instead of copying it.

@@ -54,6 +54,8 @@ export class NumberedSearch {
   /** Where and when the page entered was come to: neighbours in the same turn need no way down. */
   private place: TreePlace | undefined = undefined;
   private turn = 0;
+  /** See `PageCache.locateOnce`. */
+  private isOnePass = false;
 
   constructor(cache: PageCache) {
     this.cache = cache;
@@ -62,7 +64,8 @@ export class NumberedSearch {
   }
 
   /** To exactly this key, of eight bytes or more; false if it is not there. HOT: bolt.ts. */
-  find(place: TreePlace, key: Uint8Array, keyBytes: number): boolean {
+  find(place: TreePlace, key: Uint8Array, keyBytes: number, isOnePass = false): boolean {
+    this.isOnePass = isOnePass;
     this.key = key;
     this.keyBytes = keyBytes;
     this.wanted = readU64BigEndian(key, 0);
@@ -106,13 +109,14 @@ export class NumberedSearch {
     }
     this.keyField = LEAF_KEY_FIELD;
     this.count = pageCount(this.view, this.base);
-    this.place = place;
+    if (!this.isOnePass) this.place = place;
     this.turn = this.cache.turn;
   }
 
   private enter(page: number): void {
     const { cache } = this;
-    cache.locate(page);
+    if (this.isOnePass) cache.locateOnce(page);
+    else cache.locate(page);
     this.bytes = cache.bytes;
     this.view = cache.view;
     this.base = cache.base;

@@ -264,7 +264,10 @@ export class Http2Stream {
 
   /** A mark for `isFull` that leaves out what the window lets leave in this event-loop iteration. */
   backlogMark(): number {
-    return Math.max(STREAM_OUTPUT_HIGH_BYTES, Math.min(this.sendWindow, HTTP2_WRITE_BYTES_PER_TURN));
+    return Math.max(
+      STREAM_OUTPUT_HIGH_BYTES,
+      Math.min(this.sendWindow, HTTP2_WRITE_BYTES_PER_TURN),
+    );
   }
 
   /** The window has grown. */
