@@ -5,8 +5,8 @@ import { constants, getPriority, setPriority } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { paceFullCollections } from './heap-headroom.js';
 
-/** Node 20 to 24. V8 prints an error for a flag that it does not know. */
-const TESTED_V8_MAJORS = [11, 12, 13];
+/** Node 20 to 26. V8 prints an error for a flag that it does not know. */
+const TESTED_V8_MAJORS = [11, 12, 13, 14];
 /** Node's first threads are the main thread, a task scheduler and four workers for V8. */
 const V8_WORKERS = { from: 2, to: 6 };
 /** The main thread sometimes waits for them: at 19, write stalls on a busy machine nearly double. */
