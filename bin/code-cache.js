@@ -9,7 +9,9 @@ const { dirname, join } = require('node:path');
 const { Script } = require('node:vm');
 
 /** Older files are deleted. They belong to other versions of Node or other installations. */
-const FILES_MAX = 16;
+const FILES_MAX = 32;
+/** Commands that scripts and probes run often. A cache of their functions alone loads much faster. */
+const OWN_CACHE = /^(put|get|del|endpoint)$/;
 const uid = process.geteuid?.();
 
 function cacheFolder() {
@@ -57,16 +59,34 @@ function readCache(path, bundle, source) {
   return script;
 }
 
-function writeCache(path, bundle, source) {
+function compileAll(bundle, source) {
+  const { setFlagsFromString } = require('node:v8');
+  // Without this, the cache would hold only top-level code.
+  setFlagsFromString('--no-lazy');
+  const script = compile(bundle, source);
+  setFlagsFromString('--lazy');
+  return script;
+}
+
+/** Saves only the functions that a successful run has called. */
+function compileAndSaveAtExit(path, bundle, source) {
+  const script = compile(bundle, source);
+  process.once('exit', (status) => {
+    try {
+      if (status === 0) writeCache(path, source, () => script);
+    } catch {
+      // The next run starts from the source again.
+    }
+  });
+  return script;
+}
+
+function writeCache(path, source, getScript) {
   const temporary = `${path}.${Math.random().toString(36).slice(2)}`;
   // Opened first, so that a read-only file system does not cost a full compilation at each start.
   const file = fs.openSync(temporary, 'wx', 0o600);
-  const { setFlagsFromString } = require('node:v8');
   try {
-    // Without this, the cache would hold only top-level code.
-    setFlagsFromString('--no-lazy');
-    const script = compile(bundle, source);
-    setFlagsFromString('--lazy');
+    const script = getScript();
     fs.writeFileSync(file, Buffer.concat([source, script.createCachedData()]));
     fs.fsyncSync(file);
     fs.renameSync(temporary, path);
@@ -90,12 +110,26 @@ function cachedScript(name, bundle) {
     const folder = cacheFolder();
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
     if (!isPrivate(fs.lstatSync(folder))) return undefined;
-    const path = join(folder, cacheName(name, bundle));
+    const command = name === 'etcdctl' && process.argv.find((arg) => OWN_CACHE.test(arg));
+    const path = join(folder, cacheName(command ? `${name}-${command}` : name, bundle));
     const source = fs.readFileSync(bundle);
-    return readCache(path, bundle, source) ?? writeCache(path, bundle, source);
+    const cached = readCache(path, bundle, source);
+    if (cached !== undefined) return cached;
+    if (command) return compileAndSaveAtExit(path, bundle, source);
+    return writeCache(path, source, () => compileAll(bundle, source));
   } catch {
     return undefined;
   }
+}
+
+/** Built-in modules that take milliseconds to load, and that most commands never use. */
+const RARELY_USED = /^node:(child_process|dns|worker_threads|zlib)$/;
+
+/** A bundle reads an import from its module object at each use, so loading can wait until then. */
+function lazily(load) {
+  const deferred = (name) =>
+    new Proxy({}, { get: (_, key) => load(name)[key], ownKeys: () => Object.keys(load(name)) });
+  return Object.assign((name) => (RARELY_USED.test(name) ? deferred(name) : load(name)), load);
 }
 
 /** Returns false if the caller must load the program itself. */
@@ -105,7 +139,8 @@ function runCached(name) {
   if (process.env.NODE_DISABLE_COMPILE_CACHE) return false;
   const bundle = join(__dirname, '..', 'dist', 'bin', `${name}.cjs`);
   const main = cachedScript(name, bundle)?.runInThisContext();
-  main?.(module.constructor.createRequire(bundle), bundle, dirname(bundle));
+  const load = module.constructor.createRequire(bundle);
+  main?.(name === 'etcdctl' ? lazily(load) : load, bundle, dirname(bundle));
   return main !== undefined;
 }
 

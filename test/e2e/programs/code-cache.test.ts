@@ -42,6 +42,27 @@ test('the code cache', async (t) => {
     assert.match(await start(), HIT);
     assert.deepEqual(fs.readdirSync(join(root, 'dist/bin')), ['etcdctl.cjs']);
   });
+  await t.test(
+    'a frequent command saves its own, smaller file after a successful run',
+    async () => {
+      const put = (...args) =>
+        promisify(execFile)(
+          process.execPath,
+          ['--require=./probe.cjs', 'bin/etcdctl', 'put', ...args],
+          {
+            cwd: root,
+            env: { TMPDIR: root },
+          },
+        );
+      await assert.rejects(put());
+      assert.equal(files().length, 1);
+      assert.match((await put('--help')).stdout, WRITTEN);
+      assert.match((await put('--help')).stdout, HIT);
+      const [own, whole] = files();
+      assert.ok(fs.statSync(own).size < 0.7 * fs.statSync(whole).size);
+      fs.rmSync(own);
+    },
+  );
   await t.test('a truncated file is replaced', async () => {
     fs.truncateSync(files()[0], fs.statSync(files()[0]).size - 100_000);
     assert.match(await start(), /^rejected: true/);
@@ -64,12 +85,12 @@ test('the code cache', async (t) => {
     assert.match(await start({ NODE_DISABLE_COMPILE_CACHE: '1' }), UNCACHED);
   });
   await t.test('other V8 flags have their own file, and the oldest files are deleted', async () => {
-    for (let at = 0; at < 20; at++) {
+    for (let at = 0; at < 40; at++) {
       fs.writeFileSync(join(folder, `old-${at}`), '');
       fs.utimesSync(join(folder, `old-${at}`), at, at);
     }
     assert.match(await start({ NODE_OPTIONS: '--max-old-space-size=512' }), WRITTEN);
-    assert.equal(files().length, 16);
+    assert.equal(files().length, 32);
     assert.match(await start(), HIT);
   });
   await t.test('changed source code of the same length runs', async () => {
