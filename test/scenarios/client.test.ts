@@ -9,7 +9,12 @@ import { kvMethods } from '../../src/wire/gen/methods.js';
 import { Renewal } from '../../src/client/streams/renewal.js';
 import { Watcher } from '../../src/client/streams/watcher.js';
 import type { GrpcStatus } from '../../src/rpc/grpc/grpc-channel.js';
-import { decodeWatchResponse, type WatchCreateRequest } from '../../src/wire/gen/etcdserverpb.js';
+import {
+  decodeWatchResponse,
+  newPutRequest,
+  newRequestOp,
+  type WatchCreateRequest,
+} from '../../src/wire/gen/etcdserverpb.js';
 import { ClientAndMember } from '../harness/virtual/client-and-member.js';
 
 const SECOND_MS = 1000;
@@ -139,6 +144,29 @@ test('a line moves on when a lease in it ends, and over the death of the member'
   third.leave();
   world.runUntil(() => world.keys('l/').length === 1);
   assert.deepEqual(refused, []);
+});
+
+test('a lock is handed over with one read, and keys of the own revision hide no holder', () => {
+  const world = new ClientAndMember();
+  const lease = world.grant(600);
+  world.put('l/holder', '');
+  const keys = ['l/a', 'l/b', 'l/c'];
+  const success = keys.map((key) => newRequestOp({ requestPut: newPutRequest({ key, lease }) }));
+  const won: string[] = [];
+  const stand = (key: string): void => {
+    const line = { prefix: 'l/', key, lease, value: new Uint8Array(0), replacesValue: false };
+    new PlaceInLine(world.connection, { ...line, call: {} }, { onEnd: () => void won.push(key) });
+    world.time.advance(1000);
+  };
+  stand('l/next');
+  world.call(kvMethods.txn, { success });
+  stand('l/b');
+  assert.deepEqual(won, []);
+  const before = world.figure('etcd_mvcc_range_total');
+  world.call(kvMethods.deleteRange, { key: 'l/holder' });
+  world.time.advance(1000);
+  assert.deepEqual(won, ['l/next']);
+  assert.equal(world.figure('etcd_mvcc_range_total') - before, 1);
 });
 
 test('a leader is told once for each value, over the death of the member', () => {

@@ -230,18 +230,22 @@ export class PlaceInLine {
     });
   }
 
-  /** For the youngest of those in front of us. */
-  private wait(): void {
+  /** One read returns the own key, followed by the youngest of those in front of it. */
+  private wait(maxCreateRevision = this.revision): void {
     const { prefix, capacity = 1 } = this.options;
     const request = newRangeRequest({
-      ...{ key: prefix, rangeEnd: prefixEnd(prefix), limit: capacity, keysOnly: true },
+      ...{ key: prefix, rangeEnd: prefixEnd(prefix), limit: capacity + 1, keysOnly: true },
       ...{ sortTarget: SORT_BY_CREATION, sortOrder: DESCEND },
-      maxCreateRevision: this.revision - 1,
+      maxCreateRevision,
     });
     this.read(request, ({ kvs, header }) => {
-      const [previous] = kvs;
-      if (kvs.length < capacity) {
-        this.checkOwn();
+      const ahead = kvs.filter(({ createRevision }) => createRevision < this.revision);
+      const [previous] = ahead;
+      if (ahead.length < capacity) {
+        // Other keys of the own key's revision may have filled the limit.
+        if (kvs.length > ahead.length + 1) this.wait(this.revision - 1);
+        else if (kvs.length > ahead.length && kvs[0].key === this.key) this.win(header);
+        else this.checkOwn();
         return;
       }
       this.events.onWait?.();
