@@ -6,7 +6,7 @@
 //
 // Plain JavaScript, as the other programs that only start others.
 import { delimiter, join } from 'node:path';
-import { binOf, HAS_PACKAGES, installNodes, VERSIONS } from './nodes.mjs';
+import { binOf, HAS_PACKAGES, installNodes, RELEASE_VERSION, VERSIONS } from './nodes.mjs';
 import { runSuite, scenarioTests, slowUnitTests, testArguments, unitTests } from './suites.mjs';
 
 const PROGRAM_TESTS = [
@@ -16,12 +16,13 @@ const PROGRAM_TESTS = [
 ];
 
 /**
- * The scenarios and most slow unit tests compute on virtual time and use no API of Node. To save
- * time, only the host's slow tests run here, and the newest version omits the scenarios.
+ * The scenarios, the simulator and the storage tests compute on virtual time and use no API of Node.
+ * To save time, they run here only on the Node of releases, and of the slow tests only the host's.
  */
-function longTestsOn(version) {
+function testsOn(version) {
   const ofHost = slowUnitTests().filter((file) => file.startsWith(join('dist', 'src', 'host')));
-  return version === VERSIONS.at(-1) ? ofHost : [...scenarioTests(), ...ofHost];
+  if (version === RELEASE_VERSION) return [...unitTests(), ...scenarioTests(), ...ofHost];
+  return [...unitTests().filter((file) => !/src.(sim|mvcc|storage)/.test(file)), ...ofHost];
 }
 
 /** One file after the other: all versions run at the same time. */
@@ -29,7 +30,7 @@ function runOn(version) {
   const bin = binOf(version);
   // First in the path, so that whatever a test starts by the name `node` is this one, too.
   const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
-  const files = [...unitTests(), ...longTestsOn(version), ...PROGRAM_TESTS];
+  const files = [...testsOn(version), ...PROGRAM_TESTS];
   const args = testArguments(files, { atOnce: 1 });
   return runSuite({ name: `Node ${version}`, command: join(bin, 'node'), args, env });
 }

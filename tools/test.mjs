@@ -118,12 +118,28 @@ function quickSuites() {
   };
 }
 
+const IS_BUDGETED = process.env.CI === 'true' && process.env.CI_FULL !== 'true';
+
 /** CI runs a fixed block, so that its result does not depend on how far the machine gets. */
 const SLOW_SEEDS =
-  process.env.CI === 'true' ? { count: 66, seconds: 3600 } : { count: 900, seconds: 300 };
+  process.env.CI === 'true'
+    ? { count: IS_BUDGETED ? 30 : 300, seconds: 3600 }
+    : { count: 900, seconds: 300 };
 
-/** With fixed seeds, CI repeats the same inputs on every run. Other runs draw 200,000 new ones. */
-const SLOW_FUZZ = process.env.CI === 'true' ? { FUZZ_INPUTS: '50000' } : {};
+/**
+ * The number of inputs of the longest random tests within CI's time budget. With its fixed seeds, CI
+ * repeats the same inputs on every run. Other runs use the tests' defaults, which are larger.
+ */
+const BUDGETED_SIZES = {
+  DIFFERENTIAL_RANDOM: '3000',
+  FILES_OPERATIONS: '25000',
+  FUZZ_INPUTS: '25000',
+  GRAPHS: '400',
+  KILL_COUNT: '40',
+  REMAINS_STOPS: '80',
+  ROT_FLIPS: '30000',
+  SERVER_BYTES_ROUNDS: '1000',
+};
 
 function slowSuites() {
   const mutants = join('dist', 'tools', 'mutants', 'main.js');
@@ -135,7 +151,7 @@ function slowSuites() {
       onReleaseNode(seeds({ from: 1001, ...SLOW_SEEDS })),
       onReleaseNode(tests('sweep', testFiles('test/sweep'), { figures: true })),
       tests('unit and scenarios, slow', slowUnitTests()),
-      onReleaseNode(tests('fuzz', fuzz, { env: SLOW_FUZZ })),
+      onReleaseNode(tests('fuzz', fuzz)),
       onReleaseNode(tests('simulation tests, slow', testFiles('test/simulation').filter(isSlow))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
       onReleaseNode(program('mutants', '--single-threaded-gc', mutants, '--known')),
@@ -179,4 +195,5 @@ await runInOrder([program('build', join('tools', 'build.mjs'))]);
 if (hasFailed) process.exit(1);
 if (!flags.slow) await runLanes(quickSuites());
 if (HAS_OTHER_NODES && !(await installNodes())) process.exit(1);
+if (IS_BUDGETED) Object.assign(process.env, BUDGETED_SIZES);
 if (flags.slow || flags.all) await runLanes(slowSuites());

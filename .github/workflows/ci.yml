@@ -5,6 +5,8 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+  schedule:
+    - cron: '17 3 * * 1'
 
 permissions:
   contents: read
@@ -32,3 +34,5 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm install --global npm@11
       - run: .ci/run
+        env:
+          CI_FULL: ${{ github.event_name == 'schedule' || github.ref_type == 'tag' }}

@@ -42,7 +42,7 @@ interface Counts {
   unacknowledged: number;
 }
 
-test('a hundred times kill -9, and nothing acknowledged is lost', async (t) => {
+test(`${KILLS} times kill -9, and nothing acknowledged is lost`, async (t) => {
   console.log(`KILL_SEED=${SEED}`);
   // Several at once: a start is mostly the start of a process, which has idle moments.
   const parts = await Promise.all(
