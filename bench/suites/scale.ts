@@ -1,8 +1,14 @@
 // `npm run bench -- scale --peer PATH_OF_ETCD`: one member with a large database or many keys.
-// Needs 30 GB of disk. Flags are in scene-bench.ts.
+// Flags are in scene-bench.ts. A scenario needs about three times its database size in disk space.
+//
+//   0.8GiB, 8GiB, 3M-keys           latencies, memory, defragmentation
+//   restart-1GiB, restart-8GiB      only the restarts and the new member
+//   restart-1M-keys                 only the restarts
+//   lifecycle-1GiB, lifecycle-20GiB fill, compaction, defragmentation, backup and restart, with peak RSS
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,7 +22,7 @@ import { onServer, runScenes, SCENE_OPTIONS, type Scene } from '../load/scene-be
 import type { ServerProcess } from '../load/server-process.js';
 
 const FLAGS = [
-  '--quota-backend-bytes=20000000000',
+  '--quota-backend-bytes=34359738368',
   // Filling takes few, large entries. These keep the log short, as after many small ones.
   '--snapshot-count=100',
   '--snapshot-catchup-entries=100',
@@ -26,6 +32,8 @@ const TIMEOUT_MS = 900_000;
 
 /** Neighbours in key order are far apart in write order. */
 const keyOf = (number: number): string => `/registry/pods/namespace-${number % 997}/pod-${number}`;
+
+const keysOf = (gibibytes: number): number => Math.floor((gibibytes * 2 ** 30) / 16_384);
 
 async function repeat(
   total: number,
@@ -48,9 +56,10 @@ async function timeMs(act: () => Promise<unknown>): Promise<number> {
 }
 
 function fill(client: Client, keys: number, value: Uint8Array): Promise<Latencies> {
-  const length = Math.min(125, Math.floor(800_000 / value.length));
-  return repeat(keys / length, 8, (index) => {
-    const then = Array.from({ length }, (_, i) => put(keyOf(index * length + i), value));
+  const perTxn = Math.min(125, Math.floor(800_000 / value.length));
+  return repeat(keys / perTxn, 8, (index) => {
+    const length = Math.min(perTxn, keys - index * perTxn);
+    const then = Array.from({ length }, (_, i) => put(keyOf(index * perTxn + i), value));
     return client.kv.txn({ then });
   });
 }
@@ -60,15 +69,32 @@ async function restartSeconds(server: ServerProcess): Promise<number> {
   return (await server.timedStart()) / 1000;
 }
 
+/** The member is killed under load, so that its WAL is ahead of its database. */
+async function crashSeconds(server: ServerProcess, client: Client): Promise<number> {
+  await repeat(500, 16, (index) => client.kv.put(`before-crash-${index}`, OBJECT));
+  await server.kill9();
+  return (await server.timedStart()) / 1000;
+}
+
+async function restarts(server: ServerProcess, client: Client, keys: number): Promise<Figures> {
+  const figures = {
+    'restart after kill -9, s': await crashSeconds(server, client),
+    'restart, s': await restartSeconds(server),
+  };
+  assert.equal(await client.kv.count({ prefix: '/registry/' }), keys);
+  return figures;
+}
+
 /** From the start of an empty learner until it serves all keys. */
 async function catchUpSeconds(server: ServerProcess, client: Client): Promise<number> {
   const [clientPort, peerPort] = [await freePort(), await freePort()];
-  const { members } = await client.rpc.cluster.memberAdd({
+  const { member, members } = await client.rpc.cluster.memberAdd({
     peerUrls: [`http://127.0.0.1:${peerPort}`],
     isLearner: true,
   });
   const learner = new MemberProcess({
-    binary: server.kind.command.at(-1) ?? '',
+    binary: server.kind.command[0],
+    leadingArgs: server.kind.command.slice(1),
     name: 'learner',
     dataDir: join(server.dataDir, '..', 'learner'),
     clientPort,
@@ -98,7 +124,9 @@ async function catchUpSeconds(server: ServerProcess, client: Client): Promise<nu
     }
     return (performance.now() - startMs) / 1000;
   } finally {
-    await learner.kill9();
+    await (server.kind.isProfiled ? learner.stop() : learner.kill9());
+    await client.rpc.cluster.memberRemove({ id: member?.id ?? 0n });
+    rmSync(learner.dataDir, { recursive: true, force: true });
   }
 }
 
@@ -120,7 +148,7 @@ function scene(
 
 function ofSize(gibibytes: number): [string, Scene] {
   return scene(`${gibibytes}GiB`, async (server, client) => {
-    const keys = Math.floor((gibibytes * 2 ** 30) / 16_384);
+    const keys = keysOf(gibibytes);
     const random = createPrng(1);
     const fillMs = await timeMs(() => fill(client, keys, OBJECT));
     const puts = await repeat(4000, 16, () => client.kv.put(keyOf(random.below(keys)), OBJECT));
@@ -150,11 +178,63 @@ const manyKeys = scene('3M-keys', async (server, client) => {
   };
 });
 
+function restartOfSize(gibibytes: number): [string, Scene] {
+  return scene(`restart-${gibibytes}GiB`, async (server, client) => {
+    const keys = keysOf(gibibytes);
+    await fill(client, keys, OBJECT);
+    // First, so that the sender is not a member that has just started.
+    const figures = { 'new member, s': await catchUpSeconds(server, client) };
+    return { ...(await restarts(server, client, keys)), ...figures };
+  });
+}
+
+const restartOfManyKeys = scene('restart-1M-keys', async (server, client) => {
+  await fill(client, 1_000_000, OBJECT.subarray(0, 256));
+  return restarts(server, client, 1_000_000);
+});
+
+function lifecycle(gibibytes: number): [string, Scene] {
+  return scene(`lifecycle-${gibibytes}GiB`, async (server, client) => {
+    const keys = keysOf(gibibytes);
+    const backupPath = join(server.dataDir, '..', 'backup.db');
+    const figures: Record<string, number> = {};
+    const step = async (name: string, act: () => Promise<unknown>): Promise<void> => {
+      server.forgetPeak();
+      figures[`${name}, s`] = (await timeMs(act)) / 1000;
+      figures[`${name}: peak RSS, MiB`] = server.peakBytes() / 2 ** 20;
+    };
+    await step('fill', async () => {
+      await fill(client, keys, OBJECT);
+      // Older revisions for the compaction to remove.
+      await fill(client, Math.floor(keys / 20), OBJECT);
+    });
+    const { header, dbSize } = await client.rpc.maintenance.status({});
+    figures['database, GiB'] = Number(dbSize) / 2 ** 30;
+    const revision = header?.revision ?? 0;
+    await step('compaction', () => client.rpc.kv.compact({ revision, physical: true }));
+    await step('defragmentation', () => client.rpc.maintenance.defragment({}));
+    await step('backup', () => client.snapshots.save(backupPath));
+    rmSync(backupPath);
+    Object.assign(figures, await restarts(server, client, keys));
+    figures['restart: peak RSS, MiB'] = server.peakBytes() / 2 ** 20;
+    return figures;
+  });
+}
+
 await runScenes(
   {
     script: 'scale',
-    scenes: Object.fromEntries([ofSize(0.8), ofSize(8), manyKeys]),
-    marks: { '3M-keys: restart, s': { ratio: 0.5 } },
+    scenes: Object.fromEntries([
+      ...[ofSize(0.8), ofSize(8), manyKeys],
+      ...[restartOfSize(1), restartOfSize(8), restartOfManyKeys],
+      ...[lifecycle(1), lifecycle(20)],
+    ]),
+    marks: {
+      '3M-keys: restart, s': { ratio: 0.5 },
+      'restart-8GiB: restart, s': { ratio: 0.25 },
+      'restart-8GiB: restart after kill -9, s': { ratio: 0.25 },
+      'restart-8GiB: new member, s': { ratio: 0.8 },
+    },
     isUnprobed: true,
   },
   parseFlags({ options: SCENE_OPTIONS }).values,
