@@ -160,6 +160,20 @@ export const CORRUPTION_PATIENCE = 4;
 export const DEFRAGMENT_BATCH_BYTES = 4 * 1_048_576;
 /** Read at once by a pass beside clients: 32 pages from all over a cold disk, some ms. */
 export const PASS_WINDOW_BYTES = 131_072;
+/** Indexing a record at boot takes about as long as reading this many bytes. */
+export const RECORD_COST_BYTES = 1024;
+/** Boot reads a database of a lower cost in about half a second, so it gets no index checkpoint. */
+export const CHECKPOINT_COST_BYTES_MIN = 256 * 1_048_576;
+/** The records between two checkpoints cost at least this much for each entry of the first, … */
+export const CHECKPOINT_ENTRY_COST_BYTES = 256;
+/** … and at least this multiple of its size. */
+export const CHECKPOINT_SIZE_FACTOR = 4;
+/** At a clean stop, a checkpoint is due this many times sooner. */
+export const CHECKPOINT_STOP_DIVISOR = 4;
+/** A checkpoint is synced in parts, so that no sync of the WAL waits behind all of it. */
+export const CHECKPOINT_SYNC_BYTES = 8 * 1_048_576;
+/** From a boot that used a checkpoint to the background check of the database. */
+export const DATABASE_CHECK_DELAY_MS = 1000;
 /**
  * Changes that came while it copied are copied, too, until so little is left that commits may wait
  * for it; or this often, if clients write as fast as it copies.
@@ -245,6 +259,9 @@ export const PEER_SNAPSHOT_PIECES_SENT_MAX = 3;
 export const PEER_SNAPSHOT_GATHERED_BYTES = 2 * PEER_SNAPSHOT_PIECE_BYTES;
 /** After so much of it the disk is told to write: little is left to be waited for at the end. */
 export const PEER_SNAPSHOT_SYNC_BYTES = 32 * 1_048_576;
+/** Memory for the leaves of a snapshot that is being received. The others are read back from disk. */
+export const ABRIDGED_BYTES_MAX = 256 * 1_048_576;
+export const ABRIDGED_LEAF_BYTES_MAX = 8 * 1_048_576;
 /** A snapshot that does not move is given up; its receiver may sync and read a big file meanwhile. */
 export const PEER_SNAPSHOT_STALL_MS = 300_000;
 /** How often another member is asked whether it lives and what time it has (etcd: the same). */

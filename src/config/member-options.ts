@@ -8,6 +8,7 @@ import type { TokenOptions } from '../auth/token-options.js';
 import {
   BATCH_INTERVAL_MS,
   BATCH_OPS_MAX,
+  CHECKPOINT_COST_BYTES_MIN,
   PAGE_CACHE_BYTES,
   PEER_STREAM_SILENCE_MS,
   REQUEST_BYTES_MAX_DEFAULT,
@@ -94,6 +95,8 @@ export interface MemberOptions {
   readonly purgeIntervalMs: number;
   /** Injected so that a simulation cuts segments often; 64,000,000 otherwise. */
   readonly walSegmentBytes: number;
+  /** The restore cost from which the key index is checkpointed. Simulations lower it. */
+  readonly checkpointCostBytes: number;
 
   /** As given: 0 is the default of 2 GiB, negative is none. */
   readonly quotaBackendBytes: number;
@@ -166,6 +169,7 @@ export const MEMBER_DEFAULTS = {
   walsMax: 5,
   purgeIntervalMs: WAL_PURGE_INTERVAL_MS,
   walSegmentBytes: WAL_SEGMENT_BYTES,
+  checkpointCostBytes: CHECKPOINT_COST_BYTES_MIN,
   quotaBackendBytes: 0,
   requestBytesMax: REQUEST_BYTES_MAX_DEFAULT,
   txnOpsMax: TXN_OPS_MAX_DEFAULT,

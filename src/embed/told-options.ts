@@ -16,7 +16,11 @@ import { settingsComplaint, startComplaint } from '../config/validation.js';
 
 const FREE_PORT = '127.0.0.1:0';
 /** Of a log in memory, for what is behind the last snapshot takes up room of the program. */
-const LOG_IN_MEMORY = { walSegmentBytes: 4_194_304, purgeIntervalMs: 1000 };
+const LOG_IN_MEMORY = {
+  walSegmentBytes: 4_194_304,
+  purgeIntervalMs: 1000,
+  checkpointCostBytes: Number.POSITIVE_INFINITY,
+};
 const FILES_IN_MEMORY = { 'max-wals': '1', 'max-snapshots': '1' };
 /**
  * Pages of the database that are kept, of its file and of one in memory: the memory is the

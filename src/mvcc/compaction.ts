@@ -33,6 +33,14 @@ export interface CompactionHost {
   /** Records looked at per batch, and the pause behind it. */
   readonly batchLimit: number;
   readonly sleepMs: number;
+  readonly indexObserver?: IndexObserver | undefined;
+}
+
+/** Keeps a copy of the index in step with compactions. */
+export interface IndexObserver {
+  beforeCut(): void;
+  /** True: no record may be deleted until `done` runs. False: `done` does not run. */
+  afterCut(revision: Revision, done: () => void): boolean;
 }
 
 /** A compaction that was accepted. */
@@ -83,6 +91,7 @@ class CompactionRun {
     this.isAnyLive = source.index.raisedAt(task.revision) > 0;
     this.isAnyKept = this.isAnyLive;
     host.log.info('compact tree index', { revision: task.revision });
+    host.indexObserver?.beforeCut();
     this.job = host.jobs.start('low', (pastBudget) => this.slice(new Slice(pastBudget)));
   }
 
@@ -95,10 +104,11 @@ class CompactionRun {
   private slice(slice: Slice): SliceResult {
     if (this.phase === 'index') {
       if (!this.cutIndex(slice)) return 'again';
-      this.phase = 'scan';
-      const { metrics, clock } = this.host;
+      const { metrics, clock, indexObserver } = this.host;
       this.batchUs = clock.monotonicUs();
       metrics.indexPause.observe(wholeMs(this.batchUs - this.startedUs));
+      const isWaiting = indexObserver?.afterCut(this.task.revision, () => this.nextBatch());
+      this.phase = isWaiting === true ? 'wait' : 'scan';
     }
     if (this.phase === 'scan') {
       const stop = this.scan(slice);

@@ -7,7 +7,7 @@
 
 import { assert } from '../base/assert.js';
 import { readU64BigEndian } from '../base/bytes.js';
-import { MVCC_CHANGES_MAX } from '../base/limits.js';
+import { MVCC_CHANGES_MAX, RECORD_COST_BYTES } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import type { LeaseId, Revision } from '../base/units.js';
 import { isRevision, TOMBSTONE_BYTES } from '../storage/revision-key.js';
@@ -29,15 +29,27 @@ export class Restore {
    * is as it should be; above it something was lost. 0: there is none.
    */
   newestMissing: Revision = 0;
+  /** The bytes of the records that were added, plus RECORD_COST_BYTES for each. */
+  costBytes = 0;
+  private readonly isIndexed: boolean;
+  private resumedAfter: Revision = 0;
   private lastMain = 1;
   private lastSub = -1;
   private unchecked: Iterator<LeaseId> | undefined;
 
-  /** `hashSeed` spreads the keys over the hash; any number. */
-  constructor(hashSeed: number) {
+  /** `hashSeed` spreads the keys over the hash; any number. Unless `isIndexed`, records are only checked. */
+  constructor(hashSeed: number, { isIndexed } = { isIndexed: true }) {
+    this.isIndexed = isIndexed;
     this.hashSeed = hashSeed;
     this.index = new KeyIndex(hashSeed);
     this.index.beginRestore();
+  }
+
+  /** The index was loaded from a checkpoint: records up to `revision` are skipped. */
+  resumeAfter(revision: Revision): void {
+    this.resumedAfter = revision;
+    this.lastMain = revision;
+    this.newestMain = revision;
   }
 
   /**
@@ -55,6 +67,7 @@ export class Restore {
       throw new DamagedRecord('a key in bucket key is not a valid revision');
     }
     const main = readU64BigEndian(bytes, keyAt);
+    if (this.resumedAfter > 0 && main <= this.resumedAfter) return;
     const sub = readU64BigEndian(bytes, keyAt + 9);
     const isTombstone = keyBytes === TOMBSTONE_BYTES;
     this.add({ main, sub, isTombstone }, bytes, valueAt, valueAt + valueBytes);
@@ -88,6 +101,8 @@ export class Restore {
     if (sub > MVCC_CHANGES_MAX || !isPlausible(fields, main, isTombstone)) {
       throw new DamagedRecord(`the record of revision ${main}.${sub} is inconsistent`);
     }
+    if (!this.isIndexed) return;
+    this.costBytes += end - start + RECORD_COST_BYTES;
     const id = index.restore(bytes, fields.keyAt, fields.keyLength, {
       main,
       sub,

@@ -192,9 +192,14 @@ export class Server {
     this.requests.stop();
     this.leases.stop();
     this.administration.stop();
-    this.replication.close(() => {
+    const close = (): void => {
       closeState(this.state);
       this.state.backend.close(done);
+    };
+    this.replication.close(() => {
+      const { checkpoints } = this.state;
+      if (checkpoints === undefined) close();
+      else checkpoints.flush(close);
     });
   }
 
@@ -461,10 +466,11 @@ export class Server {
     });
   }
 
-  private buildState({ backend, records }: Opened): StateBuilding {
+  private buildState({ backend, records, resumed }: Opened): StateBuilding {
     const { host, log, options, published } = this.ports;
     return new StateBuilding({
-      ...{ host, log, metrics: this.metrics, backend, records, member: options },
+      ...{ host, log, metrics: this.metrics, backend, records, resumed, member: options },
+      indexDir: this.booted.paths.indexDir,
       clusterId: this.booted.clusterId,
       localId: this.booted.localId,
       tokens: this.booted.tokens,

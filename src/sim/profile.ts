@@ -81,7 +81,7 @@ export function drawWideMix(config: Prng): RequestMix {
 }
 
 export function drawMemberOptions(config: Prng): MemberOptions {
-  return {
+  const options = {
     ...singleMemberOptions(),
     snapshotCount: config.chance(1, 4) ? config.between(500, 2000) : config.between(50, 300),
     snapshotCatchupEntries: config.between(5, 200),
@@ -94,10 +94,13 @@ export function drawMemberOptions(config: Prng): MemberOptions {
     compactionBatchEntries: config.between(3, 200),
     compactionSleepMs: config.between(1, 50),
     // Some tokens end while they are used.
-    tokens: { kind: 'simple', ttlSeconds: config.between(5, 300) },
+    tokens: { kind: 'simple', ttlSeconds: config.between(5, 300) } as const,
     // Now and then the space quota is soon used up; then only reads and deletions go on.
     quotaBackendBytes: config.chance(1, 8) ? config.between(100, 2000) * 1024 : 0,
   };
+  // Half of the runs checkpoint the index. A draw of its own would change the other half, too.
+  const { snapshotCatchupEntries: drawn } = options;
+  return drawn % 2 === 0 ? options : { ...options, checkpointCostBytes: drawn * 512 };
 }
 
 /** The options that all runs with a single member share. */

@@ -25,6 +25,7 @@ import { newMemberMetrics } from '../server/metrics/metrics.js';
 import { askNobody, connectNobody } from '../server/consensus/peers.js';
 import { Server } from '../server/server.js';
 import { decodeWatchResponse } from '../wire/gen/etcdserverpb.js';
+import { checkCheckpoint } from './checkers/checkpoint-checker.js';
 import type { MemberView } from './checkers/checkers.js';
 import { type AskedCall, DirectCall, type DirectAnswer } from './world/direct-call.js';
 import { DirectStream } from './world/direct-stream.js';
@@ -356,6 +357,7 @@ class Life {
       this.booting = undefined;
       if (refusal !== undefined) this.refuse(refusal.message);
       if (booted === undefined) return;
+      checkCheckpoint(this.options.drive, booted);
       sabotage.booted?.(booted);
       events.booted?.(booted);
       const server = new Server(

@@ -3,6 +3,7 @@
 //   <data-dir>/member/snap/db                    the database (bbolt)
 //   <data-dir>/member/snap/<term>-<index>.snap   raft snapshots; <index>.snap.db received databases
 //   <data-dir>/member/wal/<seq>-<index>.wal      the log; or directly in --wal-dir
+//   <data-dir>/member/index/<id>.*               the index checkpoint; Go etcd never lists member/
 //
 // Looking (`inspectDataDir`) changes nothing; only when the start is known to go on is anything
 // made or cleaned (`prepareDataDir`). Directories are 0700. Each is proved writable by `.touch`.
@@ -20,6 +21,7 @@ export interface DataDirPaths {
   readonly memberDir: string;
   readonly snapDir: string;
   readonly dbPath: string;
+  readonly indexDir: string;
   readonly walDir: string;
 }
 
@@ -32,6 +34,7 @@ export function dataDirPaths(options: { dataDir: string; walDir: string }): Data
     memberDir,
     snapDir,
     dbPath: `${snapDir}/db`,
+    indexDir: `${memberDir}/index`,
     walDir: walDir === '' ? `${memberDir}/wal` : walDir,
   };
 }

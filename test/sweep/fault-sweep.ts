@@ -9,7 +9,7 @@ import { violation } from '../../src/sim/violation.js';
 import { fillPieceBytes } from '../../src/storage/wal/wal-spare.js';
 import { judgeRemains } from '../harness/crashes/remains.js';
 import { completeSeed, Script } from '../harness/crashes/script.js';
-import { SEGMENT_BYTES } from '../harness/crashes/session.js';
+import { PATHS, SEGMENT_BYTES } from '../harness/crashes/session.js';
 
 export type DiskFault = 'EIO' | 'ENOSPC' | 'short write';
 
@@ -122,6 +122,8 @@ class FaultyRun {
 
   /** It has not heard of it yet, or no room is left for what lies ahead of the log. */
   private mayGoOn(): boolean {
+    // The index checkpoint is a cache.
+    if (this.operation.path.startsWith(PATHS.indexDir)) return true;
     return !this.hasHeard || (this.fault === 'ENOSPC' && this.isAhead());
   }
 

@@ -5,6 +5,32 @@ import type { Bug } from './bug.js';
 
 export const STATE_BUGS: readonly Bug[] = [
   {
+    name: 'an index checkpoint counts as complete up to the next revision',
+    mistake: 'the records after a checkpoint start one revision later',
+    simulation: 'keys',
+    edits: [
+      {
+        file: 'src/server/state/checkpoints.ts',
+        find: 'revision: currentRevision(),',
+        replace: 'revision: currentRevision() + 1,',
+      },
+    ],
+    says: /^checkpoint: the index/,
+  },
+  {
+    name: 'the page map keeps freed overflow pages',
+    mistake: 'a freed page is one page',
+    simulation: 'keys',
+    edits: [
+      {
+        file: 'src/storage/bolt/database.ts',
+        find: 'this.reached.delete(freed[i], freed[i + 1]);',
+        replace: 'this.reached.delete(freed[i], 1);',
+      },
+    ],
+    says: /^checkpoint: the page map|page map disagree/,
+  },
+  {
     name: 'entries are applied that are not durable here',
     mistake: 'what the others have is committed, whatever our own disk does',
     simulation: 'cluster',

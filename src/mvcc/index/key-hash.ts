@@ -87,6 +87,11 @@ export class KeyHash {
     return true;
   }
 
+  /** Sizes an empty table for `count` records. */
+  expect(count: number): void {
+    while (this.bucketsCount < Math.min(count, BUCKETS_MAX)) this.double(1);
+  }
+
   /** Takes a record out of its chain, or counts it out if it is in none. */
   remove(id: number): void {
     const bucket = this.bucketOf(this.records.word(id, KEY_HASH));

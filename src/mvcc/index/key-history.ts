@@ -29,6 +29,7 @@ const FOOTERS_FLAG = 1 << 16;
 
 /** Entries of a chunk, by class: 24 B, 56 B, 504 B and 4 KiB. */
 const CAPACITIES = [1, 3, 31, 255] as const;
+export const HISTORY_CHUNK_ENTRIES_MAX = CAPACITIES[3];
 /** From this many entries on, a history's next chunk is of the class. */
 const SMALL_FROM = 1;
 const MEDIUM_FROM = 6;
@@ -149,6 +150,28 @@ export class KeyHistory {
       chunk = slab.word(id, CHUNK_PREVIOUS);
     }
     return false;
+  }
+
+  /** Appends the chunks from `newest` back to `chunks`; returns the count of their entries. */
+  list(newest: Chunk, chunks: Chunk[]): number {
+    let count = 0;
+    for (let chunk = newest; chunk !== 0; ) {
+      const state = this.state(chunk);
+      count += endOf(state) - startOf(state);
+      chunks.push(chunk);
+      chunk = this.slabs[chunk & 3].word(chunk >>> 2, CHUNK_PREVIOUS);
+    }
+    return count;
+  }
+
+  /** Copies the entries of a chunk, two doubles each; returns their count. */
+  read(chunk: Chunk, target: Float64Array): number {
+    const slab = this.slabs[chunk & 3];
+    const state = this.state(chunk);
+    const first = HEADER_DOUBLES + 2 * startOf(state);
+    const count = endOf(state) - startOf(state);
+    for (let i = 0; i < 2 * count; i++) target[i] = slab.double(chunk >>> 2, first + i);
+    return count;
   }
 
   /** Frees all chunks from `newest` back. */

@@ -74,14 +74,15 @@ export class KeyIndex {
   private readonly records = new Slab(KEY_RECORD_BYTES);
   private readonly bytes: KeyBytes;
   private readonly hash: KeyHash;
-  private readonly history = new KeyHistory();
+  readonly history = new KeyHistory();
   private readonly storedSizes = new Column();
   /** What `names` found last, by record number. */
   private readonly named: { id: KeyId; revision: number; main: number; sub: number }[] = [];
   /** Where an empty record stands: see `raise`. */
-  private readonly raises: number[] = [];
+  readonly raises: number[] = [];
   /** During a restore the tree is left alone; it is built in one go at the end. */
   private isTreeBuilt = true;
+  private isRestoreSorted = false;
   private build: TreeBuild | undefined;
 
   constructor(seed: number) {
@@ -315,9 +316,44 @@ export class KeyIndex {
     const hash = this.bytes.hashProbe();
     const known = this.findProbe(hash);
     if (known === 0) return this.addKey(hash, change);
+    // A checkpoint may already have changes from after its revision.
+    const newest = this.records.double(known, KEY_MAIN);
+    if (change.main < newest) return known;
+    if (change.main === newest && change.sub <= this.records.word(known, KEY_SUB) >>> 1)
+      return known;
     if (!change.isTombstone) this.putKnown(known, change.main, change.sub);
     else if (this.isLive(known)) this.tombstone(known, change.main, change.sub);
     return known;
+  }
+
+  /** About `count` calls of `restoreNew` follow, in key order, and then `finishRestore`. */
+  expectSorted(count: number): void {
+    assert(this.records.usedCount === 0, 'only an empty index is restored');
+    this.isRestoreSorted = true;
+    this.hash.expect(count);
+  }
+
+  /** A key that the index does not have yet, with its newest change. */
+  restoreNew(key: Uint8Array, keyLength: number, change: FirstChange): KeyId {
+    this.bytes.setProbeBytes(key, 0, keyLength);
+    return this.addKey(this.bytes.hashProbe(), change);
+  }
+
+  /** The next entry of that key's history, oldest first (key-history.ts). */
+  restoreEntry(id: KeyId, a: number, b: number): void {
+    const { records } = this;
+    const entries = records.word(id, KEY_ENTRIES);
+    records.setWord(
+      id,
+      KEY_HISTORY,
+      this.history.push(records.word(id, KEY_HISTORY), entries, a, b),
+    );
+    records.setWord(id, KEY_ENTRIES, entries + 1);
+  }
+
+  /** See `KeyHistory.list`. */
+  listHistory(id: KeyId, chunks: number[]): number {
+    return this.history.list(this.records.word(id, KEY_HISTORY), chunks);
   }
 
   /**
@@ -326,7 +362,7 @@ export class KeyIndex {
    */
   finishRestore(pastBudget: () => boolean): boolean {
     if (this.isTreeBuilt) return true;
-    this.build ??= this.tree.beginBuild(this.records.end);
+    this.build ??= this.tree.beginBuild(this.records.end, this.isRestoreSorted);
     if (!this.build.run(pastBudget)) return false;
     this.tree.adopt(this.build);
     this.build = undefined;

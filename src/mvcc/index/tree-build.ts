@@ -33,24 +33,24 @@ export class TreeBuild {
   private readonly nodes: TreeNodes;
   private readonly records: Slab;
   private readonly ids: Uint32Array;
-  private readonly sort: KeySort;
+  private readonly sort: KeySort | undefined;
   /** The row under work: its nodes so far; `below` are the finished ones under it. */
   private row: number[] = [];
   private below: number[] = [];
   private nextRecord = 0;
 
   /** From all records below `end`, all in use. */
-  constructor(nodes: TreeNodes, records: Slab, bytes: KeyBytes, end: number) {
+  constructor(nodes: TreeNodes, records: Slab, bytes: KeyBytes, end: number, isSorted: boolean) {
     this.nodes = nodes;
     this.records = records;
     this.ids = new Uint32Array(end - 1);
     for (let id = 1; id < end; id++) this.ids[id - 1] = id;
-    this.sort = new KeySort(this.ids, records, bytes);
+    this.sort = isSorted ? undefined : new KeySort(this.ids, records, bytes);
   }
 
   /** True when all is built; else called again in a later slice. */
   run(pastBudget: () => boolean): boolean {
-    if (!this.sort.run(pastBudget)) return false;
+    if (this.sort?.run(pastBudget) === false) return false;
     if (this.height === 0 && !this.buildLeaves(pastBudget)) return false;
     while (this.row.length < this.rowEnd()) {
       this.buildInner();

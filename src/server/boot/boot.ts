@@ -46,7 +46,12 @@ import { forceNewCluster } from './force-new-cluster.js';
 import { defragmentIfWorth } from '../maintenance/defragment.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
-import { databaseOptions, type Opened, openDatabase } from '../state/open-database.js';
+import {
+  databaseOptions,
+  type Opened,
+  type Resumed,
+  resumeDatabase,
+} from '../state/open-database.js';
 import { checkV2Membership, hasV2Keys, isOfEtcd35 } from './v2-store.js';
 import { V2_KEYS_WARNING } from '../state/v2-requests.js';
 
@@ -71,6 +76,7 @@ export interface Booted {
   readonly backend: Backend;
   /** The keys of the database, seen in the one pass over it. */
   readonly records: Restore;
+  readonly resumed?: Resumed | undefined;
   readonly wal: Wal;
   readonly raft: Raft;
   readonly raftLog: MemoryStableLog;
@@ -448,14 +454,18 @@ class Boot {
     const kept = databaseOptions(member, log, metrics.storage);
     const options = { ...kept, path, onFatal, hashSeed: host.random.u32() };
     const startUs = host.clock.monotonicUs();
-    this.opening = openDatabase(host, options, (refusal, database) => {
-      this.opening = undefined;
-      const took = durationText(host.clock.monotonicUs() - startUs);
-      if (database !== undefined) log.info('opened backend db', { path, took });
-      if (this.cancelled) database?.backend.abandon();
-      else if (database !== undefined) this.guarded(() => opened(database));
-      else if (refusal !== undefined) this.refuse(refusal);
-    });
+    this.opening = resumeDatabase(
+      host,
+      { ...options, directory: this.paths.indexDir },
+      (refusal, database) => {
+        this.opening = undefined;
+        const took = durationText(host.clock.monotonicUs() - startUs);
+        if (database !== undefined) log.info('opened backend db', { path, took });
+        if (this.cancelled) database?.backend.abandon();
+        else if (database !== undefined) this.guarded(() => opened(database));
+        else if (refusal !== undefined) this.refuse(refusal);
+      },
+    );
   }
 
   private walOptions(): WalOptions {

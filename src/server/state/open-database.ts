@@ -9,6 +9,12 @@ import { Restore } from '../../mvcc/restore.js';
 import type { Backend, BackendHost, BackendOptions } from '../../storage/backend/backend.js';
 import { openBackend } from '../../storage/backend/backend-open.js';
 import { countCommit, type StorageMetrics } from '../../storage/metrics.js';
+import { CheckpointStamper } from '../../storage/backend/checkpoint-stamp.js';
+import { DamagedFile } from '../../storage/bolt/page.js';
+import { compactionRevision } from '../../storage/schema.js';
+import { DiskError, type Host } from '../../host/host.js';
+import { CheckpointLoading, type SavedCheckpoint } from './checkpoint-loading.js';
+import { DatabaseCheck } from './database-check.js';
 import type { MemberOptions } from '../../config/member-options.js';
 
 /** How the database of a member is kept, wherever it came from. */
@@ -34,6 +40,13 @@ export interface Opened {
   readonly backend: Backend;
   /** What bucket `key` holds. */
   readonly records: Restore;
+  /** Set if most of the database was not read. */
+  readonly resumed?: Resumed | undefined;
+}
+
+export interface Resumed {
+  readonly checkpoint: SavedCheckpoint;
+  readonly check: DatabaseCheck;
 }
 
 export type OpenedDone = (refusal: string | undefined, opened: Opened | undefined) => void;
@@ -43,8 +56,10 @@ export function openDatabase(
   host: BackendHost,
   options: BackendOptions & { readonly hashSeed: number },
   done: OpenedDone,
+  loading?: CheckpointLoading,
 ): { cancel(): void } {
-  const records = new Restore(options.hashSeed);
+  const fresh = new Restore(options.hashSeed);
+  const records = (): Restore => loading?.loaded?.records ?? fresh;
   let damage: string | undefined;
   const visitors = {
     key: (
@@ -56,19 +71,69 @@ export function openDatabase(
     ): void => {
       if (damage !== undefined) return;
       try {
-        records.addElement(bytes, keyAt, keyBytes, valueAt, valueBytes);
+        records().addElement(bytes, keyAt, keyBytes, valueAt, valueBytes);
       } catch (error) {
         if (!(error instanceof DamagedRecord)) throw error;
         damage = error.message;
       }
     },
   };
-  return openBackend(host, options, visitors, (refusal, backend) => {
+  return openBackend(host, { ...options, resumption: loading }, visitors, (refusal, backend) => {
     if (backend === undefined) done(refusal?.message, undefined);
-    else if (damage === undefined) done(undefined, { backend, records });
+    else if (damage === undefined) done(undefined, { backend, records: records() });
     else {
       backend.abandon();
       done(`the database is corrupt: ${damage}`, undefined);
     }
   });
+}
+
+/** Like `openDatabase`, from the checkpoint in `directory` if the database names one. */
+export function resumeDatabase(
+  host: Host,
+  options: BackendOptions & { readonly hashSeed: number; readonly directory: string },
+  done: OpenedDone,
+): { cancel(): void } {
+  const { logger: log, directory, hashSeed } = options;
+  const loading = new CheckpointLoading({ disk: host.disk, log, directory, hashSeed });
+  let isCanceled = false;
+  const finish: OpenedDone = (refusal, opened) => {
+    loading.close();
+    if (loading.loaded === undefined || isCanceled) {
+      done(refusal, opened);
+      return;
+    }
+    const { records: _, revision, compactRevision, ...checkpoint } = loading.loaded;
+    const problem = opened && compactionProblem(opened.backend, compactRevision);
+    if (opened === undefined || problem !== undefined) {
+      // Only a full read decides that a database is refused.
+      opened?.backend.abandon();
+      loading.reject(problem ?? refusal ?? '');
+      opening = openDatabase(host, options, done);
+      return;
+    }
+    const { backend } = opened;
+    log.info('loaded index checkpoint', { directory, revision });
+    backend.stampWith(new CheckpointStamper(host, log, { directory, ...checkpoint }));
+    done(undefined, { ...opened, resumed: { checkpoint, check: new DatabaseCheck(backend) } });
+  };
+  let opening = openDatabase(host, options, finish, loading);
+  return {
+    cancel: () => {
+      isCanceled = true;
+      opening.cancel();
+    },
+  };
+}
+
+function compactionProblem(backend: Backend, compactRevision: number): string | undefined {
+  try {
+    const finished = compactionRevision(backend, 'finishedCompactRev') ?? 0;
+    const scheduled = compactionRevision(backend, 'scheduledCompactRev') ?? 0;
+    if (finished <= compactRevision && compactRevision <= Math.max(finished, scheduled)) return;
+    return `it is compacted at revision ${compactRevision}, and the database at ${finished}`;
+  } catch (error) {
+    if (!(error instanceof DamagedFile) && !(error instanceof DiskError)) throw error;
+    return error.message;
+  }
 }

@@ -19,6 +19,9 @@ import type { Restore } from '../../mvcc/restore.js';
 import { Store } from '../../mvcc/store.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import { Alarms } from './alarms.js';
+import { Checkpoints } from './checkpoints.js';
+import type { DatabaseCheck } from './database-check.js';
+import type { Resumed } from './open-database.js';
 import { TenantUsage } from './tenant-usage.js';
 import { leaseTtlSecondsMin, type MemberOptions } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
@@ -33,6 +36,8 @@ export interface State {
   readonly auth: AuthStore;
   readonly tenants: Tenants;
   readonly tenantUsage: TenantUsage;
+  readonly checkpoints: Checkpoints | undefined;
+  readonly check: DatabaseCheck | undefined;
 }
 
 export interface StateOptions {
@@ -42,6 +47,9 @@ export interface StateOptions {
   readonly backend: Backend;
   /** What the pass over the file has shown of bucket `key`. */
   readonly records: Restore;
+  readonly resumed?: Resumed | undefined;
+  /** Where index checkpoints are written. Tools write none. */
+  readonly indexDir?: string;
   readonly clusterId: ClusterId;
   readonly localId: MemberId;
   readonly member: MemberOptions;
@@ -90,7 +98,9 @@ export class StateBuilding {
     const { host, backend, member, log, metrics, records, published, tokens } = this.options;
     const { membership, lessor } = this;
     this.advance(() => false);
-    const store = new Store({
+    const checkpoints = this.makeCheckpoints(() => store.currentRevision);
+    const store: Store = new Store({
+      indexObserver: checkpoints,
       timers: host.timers,
       jobs: host.jobs,
       clock: host.clock,
@@ -112,7 +122,23 @@ export class StateBuilding {
     auth.begin();
     const alarms = new Alarms(backend);
     const tenants = new Tenants(auth);
-    return { backend, membership, lessor, store, alarms, auth, tenants, tenantUsage };
+    const check = this.options.resumed?.check;
+    checkpoints?.start();
+    check?.start(host, log);
+    const parts = { membership, lessor, store, alarms, auth, tenants, tenantUsage };
+    return { backend, ...parts, checkpoints, check };
+  }
+
+  private makeCheckpoints(currentRevision: () => number): Checkpoints | undefined {
+    const { host, log, backend, records, resumed, member, indexDir } = this.options;
+    if (indexDir === undefined) return undefined;
+    return new Checkpoints({
+      ...{ host, log, backend, records, currentRevision },
+      directory: indexDir,
+      thresholdBytes: member.checkpointCostBytes,
+      reservedBytes: 2 * member.walSegmentBytes,
+      loaded: resumed?.checkpoint,
+    });
   }
 }
 
@@ -121,6 +147,8 @@ export class StateBuilding {
  * closed behind the last.
  */
 export function retireState(state: State, next: State): void {
+  state.checkpoints?.close();
+  state.check?.stop();
   for (const retry of state.tenantUsage.close()) retry();
   state.store.retire(next.store, () => {
     state.store.close();
@@ -132,4 +160,6 @@ export function retireState(state: State, next: State): void {
 export function closeState(state: State): void {
   state.tenantUsage.close();
   state.store.close();
+  state.check?.stop();
+  state.checkpoints?.close();
 }

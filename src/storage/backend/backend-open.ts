@@ -17,6 +17,7 @@ import {
   type BackendRefusal,
   type BootVisitors,
   BUCKETS,
+  type KnownPages,
   type OpenDone,
 } from './backend.js';
 import { Store } from './backend-store.js';
@@ -134,8 +135,23 @@ class Opener {
     if (this.options.file === undefined) {
       this.createIfUnborn(file);
     }
-    const { clock, timers, jobs } = this.host;
-    const opening = new Opening(
+    let opening: Opening | undefined;
+    this.job = this.host.jobs.start('normal', (pastBudget) => {
+      this.step(() => {
+        if (opening === undefined) {
+          const known = this.options.resumption?.load(file, pastBudget);
+          if (known === 'again') return;
+          opening = this.beginPass(file, known);
+        }
+        if (opening.advance(pastBudget)) this.finish(opening, file);
+      });
+      return this.isOver ? 'done' : 'again';
+    });
+  }
+
+  private beginPass(file: DiskFile, known: KnownPages | undefined): Opening {
+    const { clock, timers } = this.host;
+    return new Opening(
       {
         file,
         timers,
@@ -143,17 +159,11 @@ class Opener {
         cacheBytes: this.options.cacheBytes ?? PAGE_CACHE_BYTES,
         unsafeNoSync: this.options.unsafeNoSync === true,
         flatBuckets: new Set<string>(BUCKETS),
+        known,
+        source: this.options.source,
       },
       this.visitors,
     );
-    this.job = jobs.start('normal', (pastBudget) => {
-      let isRead = false;
-      this.step(() => {
-        isRead = opening.advance(pastBudget);
-        if (isRead) this.finish(opening, file);
-      });
-      return isRead || this.isOver ? 'done' : 'again';
-    });
   }
 
   private finish(opening: Opening, file: DiskFile): void {

@@ -7,11 +7,19 @@
 import { assert } from '../../base/assert.js';
 import { PASS_WINDOW_BYTES } from '../../base/limits.js';
 import { DiskError, type DiskFile, type Timers } from '../../host/host.js';
-import type { BucketObserver, RootPin, RootWalk } from './backend.js';
+import {
+  BUCKETS,
+  type BucketObserver,
+  type ElementVisitor,
+  type RootCheck,
+  type RootPin,
+  type RootWalk,
+} from './backend.js';
 import type { SortedBatch } from '../bolt/batch.js';
 import type { Database } from '../bolt/database.js';
 import { Difference } from '../bolt/difference.js';
 import { DamagedFile, encodeMetaPage, type Meta } from '../bolt/page.js';
+import { firstPageMissing } from '../bolt/reached-pages.js';
 import { Walk } from '../bolt/walk.js';
 
 export interface PinOptions {
@@ -83,6 +91,31 @@ export class Pin implements RootPin {
     const options = { ...this.meta, file, visitors: new Map(), windowBytes: PASS_WINDOW_BYTES };
     const walk = new Walk({ ...options, observer });
     return { advance: (pastBudget) => this.reading(() => walk.advance(pastBudget)) };
+  }
+
+  /** See `Backend.checkRoot`. */
+  check(visitor: ElementVisitor): RootCheck {
+    const { file, database } = this.options;
+    assert(database.root().txid === this.txid, 'the reached pages are those of the pinned root');
+    const expected = database.reached.below(this.meta.pagesEnd).slice();
+    const walk = new Walk({
+      ...this.meta,
+      file,
+      visitors: new Map([['key', visitor]]),
+      flatBuckets: new Set<string>(BUCKETS),
+      windowBytes: PASS_WINDOW_BYTES,
+    });
+    const advance = (pastBudget: () => boolean): boolean => {
+      if (!walk.advance(pastBudget)) return false;
+      const { reached } = walk;
+      const page = firstPageMissing(reached, expected) ?? firstPageMissing(expected, reached);
+      if (page === undefined) return true;
+      throw new DamagedFile(`page ${page}: the tree and the checkpoint's page map disagree`);
+    };
+    return {
+      advance: (pastBudget) => this.reading(() => advance(pastBudget)),
+      release: () => this.release(),
+    };
   }
 
   /** What leads from an earlier pinned root to this one; without one, all that there is. */

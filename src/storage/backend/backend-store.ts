@@ -16,6 +16,7 @@ import {
   BUCKET_KEY_BYTES_MAX,
   OPEN_BATCH_BYTES_MAX,
   PAGE_CACHE_BYTES,
+  RECORD_COST_BYTES,
 } from '../../base/limits.js';
 import { DiskError, type DiskFile, type TimerHandle } from '../../host/host.js';
 import {
@@ -26,6 +27,9 @@ import {
   type BucketName,
   type CommitTimings,
   type DefragmentationPlace,
+  type ElementVisitor,
+  type MetaStamper,
+  type RootCheck,
   type RootPin,
 } from './backend.js';
 import { KeyedBatch, RevisionBatch } from './backend-batch.js';
@@ -80,6 +84,9 @@ export class Store implements Backend {
   /** The index that the commit in flight will make durable. */
   private inFlightIndex = 0;
   private durableIndex = 0;
+
+  private stamper: MetaStamper | undefined;
+  private revisionsCost = 0;
 
   private timer: TimerHandle | undefined;
   /** A look at the end of this turn is arranged. */
@@ -250,6 +257,7 @@ export class Store implements Backend {
 
   putRevision(main: number, sub: number, tombstone: boolean, value: Uint8Array): void {
     this.revisions.put(main, sub, tombstone, value);
+    this.revisionsCost += value.length + RECORD_COST_BYTES;
     this.changed(value.length + TOMBSTONE_BYTES);
   }
 
@@ -362,7 +370,11 @@ export class Store implements Backend {
     this.inFlightWaiters = this.waiters;
     this.waiters = [];
     try {
-      this.files.database.commit(batches, (error, timings) => this.committed(error, timings));
+      this.files.database.commit(
+        batches,
+        (error, timings) => this.committed(error, timings),
+        this.stamper,
+      );
     } catch (error) {
       // Reading an old page failed: reported, as above. Anything else is our own mistake.
       const failure = this.failed(error);
@@ -433,6 +445,7 @@ export class Store implements Backend {
     if (!this.hasFailed && !this.isClosed) {
       this.hasFailed = true;
       this.timer?.cancel();
+      if (error instanceof DamagedFile) this.stamper?.discard();
       this.options.onFatal(error);
     }
     return error;
@@ -477,6 +490,26 @@ export class Store implements Backend {
     this.commit(() => done(this.files.pin()));
   }
 
+  stampWith(stamper: MetaStamper | undefined): void {
+    this.stamper?.close();
+    this.stamper = stamper;
+  }
+
+  commitStamp(durable: () => void): void {
+    if (this.isClosed) return;
+    this.isIndexOpen = true;
+    this.changed(16);
+    this.commit(durable);
+  }
+
+  revisionsCostBytes(): number {
+    return this.revisionsCost;
+  }
+
+  checkRoot(visitor: ElementVisitor): RootCheck {
+    return this.files.pin().check(visitor);
+  }
+
   // ----------------------------------------------------------------------------- defragmentation
 
   defragment(place: DefragmentationPlace, done: (complaint: string | undefined) => void): void {
@@ -499,6 +532,9 @@ export class Store implements Backend {
       done: (complaint) => {
         this.defragmentation = undefined;
         this.isResting = false;
+        // The key index is the same in the new file, which only lacks a stamp.
+        if (complaint === undefined && this.stamper !== undefined)
+          this.commitStamp(() => undefined);
         this.sealIfPossible();
         this.offerRoom();
         done(complaint);
@@ -561,6 +597,7 @@ export class Store implements Backend {
     this.isClosed = true;
     this.hasFailed = true;
     this.timer?.cancel();
+    this.stamper?.close();
     this.files.close();
   }
 

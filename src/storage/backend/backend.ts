@@ -14,11 +14,11 @@
 
 import type { Logger } from '../../base/log.js';
 import type { Clock, Disk, DiskError, DiskFile, Jobs, Timers } from '../../host/host.js';
-import type { CommitTimings } from '../bolt/database.js';
+import type { CommitTimings, KnownPages, MetaStamper } from '../bolt/database.js';
 import type { DamagedFile } from '../bolt/page.js';
 import type { BucketObserver, ElementVisitor } from '../bolt/walk.js';
 
-export type { BucketObserver, CommitTimings, ElementVisitor };
+export type { BucketObserver, CommitTimings, ElementVisitor, KnownPages, MetaStamper };
 
 /** etcd's buckets, in the order of the file. All exist once a backend is open. */
 export const BUCKETS = [
@@ -69,10 +69,19 @@ export interface BackendOptions {
   readonly lockWaitMs?: number | undefined;
   /** An opened and locked file at `path`, durable as it is (a snapshot that was received). */
   readonly file?: DiskFile;
+  /** Reads that file for the opening pass. It may omit bytes that no visitor looks at. */
+  readonly source?: Pick<DiskFile, 'readAt'>;
   /** Page size of a new file; 4096. */
   readonly newPageSizeBytes?: number;
   /** Told after each durable commit, for the metrics. */
   readonly onCommit?: (timings: CommitTimings) => void;
+  readonly resumption?: Resumption | undefined;
+}
+
+/** Loads a checkpoint once the database is locked, before the pass over it. */
+export interface Resumption {
+  /** 'again': past the budget. undefined: there is no usable checkpoint. */
+  load(database: DiskFile, pastBudget: () => boolean): KnownPages | 'again' | undefined;
 }
 
 /** A root that stays readable, page by page, whatever is committed meanwhile. */
@@ -95,6 +104,11 @@ export interface RootPin {
 /** A pass over a pinned root; `advance` works until `pastBudget`, and says true at the end. */
 export interface RootWalk {
   advance(pastBudget: () => boolean): boolean;
+}
+
+/** A walk with all checks of a boot. Damage is reported as fatal, and then thrown. */
+export interface RootCheck extends RootWalk {
+  release(): void;
 }
 
 /** Names of the database and of the file that is to take its place. */
@@ -192,6 +206,15 @@ export interface Backend {
   defragment(place: DefragmentationPlace, done: (complaint: string | undefined) => void): void;
   /** `done` when no defragmentation takes this file's place any more; none begins from now on. */
   keepPlace(done: () => void): void;
+
+  /** Commits from now on carry this stamp, or none. The backend closes the stamper. */
+  stampWith(stamper: MetaStamper | undefined): void;
+  /** Like `commit`, but writes a meta page even if nothing has changed. */
+  commitStamp(durable: () => void): void;
+  /** The restore cost of all revisions put since the file was opened. */
+  revisionsCostBytes(): number;
+  /** Pins the root, which must be durable, to check its pages and show bucket `key` to `visitor`. */
+  checkRoot(visitor: ElementVisitor): RootCheck;
 
   /** High-water mark times page size (etcd: dbSize), of the built root. */
   sizeBytes(): number;

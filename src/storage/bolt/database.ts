@@ -18,6 +18,7 @@ import { Freelist } from './freelist.js';
 import { freelistExtent, readMeta } from './meta.js';
 import { DamagedFile, encodeMetaPage, type Meta } from './page.js';
 import { PageCache } from './page-cache.js';
+import { firstPageMissing, ReachedPages } from './reached-pages.js';
 import { Cursor, type TreePlace } from './tree.js';
 import { type ElementVisitor, Walk } from './walk.js';
 
@@ -30,6 +31,23 @@ export interface DatabaseOptions {
   readonly unsafeNoSync: boolean;
   /** Buckets that must not hold buckets: a file in which they do is refused. */
   readonly flatBuckets?: ReadonlySet<string>;
+  /** What the walk reads instead of `file`. */
+  readonly source?: Pick<DiskFile, 'readAt'> | undefined;
+  readonly known?: KnownPages | undefined;
+}
+
+/** What a checkpoint says about the newest root, so that most of one bucket need not be walked. */
+export interface KnownPages {
+  readonly reached: Uint32Array;
+  readonly from: { readonly bucket: string; readonly key: Uint8Array };
+}
+
+/** Adds to the meta page of each commit, before any page of that commit is written. */
+export interface MetaStamper {
+  stamp(metaPage: Uint8Array, txid: number, reached: Uint32Array): void;
+  /** The database is damaged: the next boot must read all of it. */
+  discard(): void;
+  close(): void;
 }
 
 /** Durations of one commit, microseconds (etcd_disk_backend_*_duration_seconds). */
@@ -58,11 +76,12 @@ export class Opening {
     const { pageSizeBytes, rootPage, pagesEnd } = this.meta;
     const { file, flatBuckets } = options;
     this.walk = new Walk({
-      file,
+      file: options.source ?? file,
       pageSizeBytes,
       rootPage,
       pagesEnd,
       visitors,
+      from: options.known?.from,
       ...(flatBuckets === undefined ? {} : { flatBuckets }),
     });
   }
@@ -76,24 +95,25 @@ export class Opening {
   finish(): Database {
     const { meta, walk } = this;
     const freelist = new Freelist(meta.txid, meta.pagesEnd);
+    const words = this.options.known?.reached ?? walk.reached;
+    const missing = firstPageMissing(walk.reached, words);
+    if (missing !== undefined) throw new DamagedFile(`page ${missing}: missing from the page map`);
+    const reached = new ReachedPages(words);
     // The pages of a stored freelist are reached by the meta, not by the tree.
     const stored = freelistExtent(this.options.file, meta) ?? { first: 0, count: 0 };
     const storedEnd = stored.first + stored.count;
     for (let page = stored.first; page < storedEnd; page++) {
-      if (walk.isReached(page)) throw new DamagedFile(`page ${page}: multiple references`);
+      if (reached.has(page)) throw new DamagedFile(`page ${page}: multiple references`);
     }
-    const isTaken = (page: number): boolean =>
-      walk.isReached(page) || (page >= stored.first && page < storedEnd);
-    for (let page = 2; page < meta.pagesEnd; page++) {
-      if (isTaken(page)) continue;
-      let end = page + 1;
-      while (end < meta.pagesEnd && !isTaken(end)) end++;
+    reached.add(stored.first, stored.count);
+    for (let page = reached.next(2, meta.pagesEnd, false); page < meta.pagesEnd; ) {
+      const end = reached.next(page, meta.pagesEnd, true);
       freelist.addFree(page, end);
-      page = end;
+      page = reached.next(end, meta.pagesEnd, false);
     }
     // Free for good once our first commit, which stores no list, is durable.
     if (stored.count > 0) freelist.free(stored.first, stored.count);
-    return new Database(this.options, meta, freelist, walk.buckets);
+    return new Database(this.options, meta, { freelist, reached }, walk.buckets);
   }
 }
 
@@ -101,6 +121,8 @@ export class Database {
   readonly pageSizeBytes: number;
   readonly cache: PageCache;
   readonly freelist: Freelist;
+  /** Of the built root. */
+  readonly reached: ReachedPages;
   /** Bucket names found at the opening. */
   readonly bucketsAtOpen: readonly string[];
 
@@ -119,13 +141,14 @@ export class Database {
   constructor(
     options: DatabaseOptions,
     meta: Meta,
-    freelist: Freelist,
+    { freelist, reached }: Pick<Database, 'freelist' | 'reached'>,
     bucketsAtOpen: readonly string[],
   ) {
     this.options = options;
     this.pageSizeBytes = meta.pageSizeBytes;
     this.bucketsAtOpen = bucketsAtOpen;
     this.freelist = freelist;
+    this.reached = reached;
     this.cache = new PageCache({
       file: options.file,
       timers: options.timers,
@@ -180,6 +203,7 @@ export class Database {
   commit(
     batches: readonly SortedBatch[],
     done: (error: DiskError | undefined, timings: CommitTimings | undefined) => void,
+    stamper?: MetaStamper,
   ): void {
     assert(!this.commitInFlight, 'one commit in flight');
     this.commitInFlight = true;
@@ -188,9 +212,12 @@ export class Database {
     const built = this.builder.build(this.built, batches);
     this.built = built.root;
     this.places.clear();
+    this.updateReached(built);
+    const task = this.taskOf(built);
+    stamper?.stamp(task.metaPage, built.root.txid, this.reached.below(built.root.pagesEnd));
     const builtUs = this.options.clock.monotonicUs();
     let pagesUs = builtUs;
-    this.newestCommit = new Commit(this.taskOf(built), {
+    this.newestCommit = new Commit(task, {
       onPages: () => {
         pagesUs = this.options.clock.monotonicUs();
       },
@@ -214,6 +241,12 @@ export class Database {
   close(): void {
     this.newestCommit?.abandon();
     this.options.file.close();
+  }
+
+  private updateReached(built: Built): void {
+    for (const { page, count } of built.placed) this.reached.add(page, count);
+    const freed = this.freelist.freedRuns();
+    for (let i = 0; i < freed.length; i += 2) this.reached.delete(freed[i], freed[i + 1]);
   }
 
   private taskOf(built: Built): ConstructorParameters<typeof Commit>[0] {

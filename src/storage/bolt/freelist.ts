@@ -155,6 +155,11 @@ export class Freelist {
     this.pendingCount += count;
   }
 
+  /** What the transaction being built has freed: pairs of first page and count. */
+  freedRuns(): readonly number[] {
+    return this.freedNow;
+  }
+
   /** Meta `txid` is durable: what it freed becomes free, or waits for the pins that see it. */
   durable(txid: number): void {
     const freed = this.freedNow;

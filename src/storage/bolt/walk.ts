@@ -46,7 +46,7 @@ export interface BucketObserver {
 }
 
 export interface WalkOptions {
-  readonly file: DiskFile;
+  readonly file: Pick<DiskFile, 'readAt'>;
   readonly pageSizeBytes: number;
   readonly rootPage: number;
   readonly pagesEnd: number;
@@ -62,6 +62,8 @@ export interface WalkOptions {
   readonly leaveOut?: (page: number) => boolean;
   /** Read at once; smaller where others wait for the end of a turn. 1 MiB. */
   readonly windowBytes?: number;
+  /** In this bucket, the walk starts at the leaf that `key` belongs in. */
+  readonly from?: { readonly bucket: string; readonly key: Uint8Array } | undefined;
 }
 
 /** A key that bounds others: a place in a branch that is kept while the bound is used. */
@@ -213,18 +215,28 @@ export class Walk {
       const before = i === 0 ? lower : branchKey(loaded, i - 1);
       checkOrder({ page, kind: 'branch', index: i, key, before, upper });
     }
+    const next = this.firstChild(loaded, count);
     this.frames.push({
       branch: this.keep(loaded),
       page,
       upper,
       count,
-      next: 0,
-      windowFrom: 0,
-      windowEnd: 0,
+      next,
+      windowFrom: next,
+      windowEnd: next,
       window: NOTHING,
       windowView: viewOf(NOTHING),
       slots: NO_SLOTS,
     });
+  }
+
+  private firstChild(branch: Loaded, count: number): number {
+    const { from } = this.options;
+    if (from === undefined || from.bucket !== this.tree?.name) return 0;
+    const bound = { bytes: from.key, at: 0, keyBytes: from.key.length };
+    let child = 0;
+    while (child + 1 < count && compareBounds(branchKey(branch, child + 1), bound) <= 0) child++;
+    return child;
   }
 
   /** A copy of a branch: its window is reused before its children are done. */

@@ -37,6 +37,7 @@ const MEMBER: MemberOptions = {
   advertiseClientUrls: ['http://member:2379'],
   initialCluster: new Map([['m1', ['http://member:2380']]]),
   walSegmentBytes: SEGMENT_BYTES,
+  checkpointCostBytes: 65_536,
   snapshotCount: 20,
   snapshotCatchupEntries: 5,
   snapshotsMax: 1,
