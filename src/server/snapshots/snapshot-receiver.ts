@@ -25,6 +25,7 @@ import type { Wal } from '../../storage/wal/wal.js';
 import { type Message, MessageType, sizeMessage, type Snapshot } from '../../wire/gen/raftpb.js';
 import { checkBackend, checkRevisions } from '../boot/boot-checks.js';
 import { type Opened, openDatabase } from '../state/open-database.js';
+import { AbridgedLeaves } from './abridged-leaves.js';
 import { ReceivedDatabase } from './received-database.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import type { State, StateBuilding } from '../state/state.js';
@@ -109,6 +110,7 @@ class Incoming implements SnapshotTarget {
   private readonly database: ReceivedDatabase;
   private readonly ended: () => void;
   private readonly startUs: number;
+  private readonly leaves = new AbridgedLeaves();
   private receivedBytes = 0;
   private isOver = false;
   /** Its database is the member's own from then on. */
@@ -168,6 +170,7 @@ class Incoming implements SnapshotTarget {
       if (error !== undefined) this.discard();
       done(error === undefined ? undefined : notSaved(error.message));
     });
+    this.leaves.add(bytes);
   }
 
   end(done: Refused): void {
@@ -187,7 +190,11 @@ class Incoming implements SnapshotTarget {
       if (stepsLeft === 0) this.offer(done);
     };
     this.database.finish(
-      (file) => this.open({ ...this.ports.backend, file }, refuse, ready),
+      (file) => {
+        const readAt = (target: Uint8Array, at: number): number =>
+          this.leaves.readAt(file, target, at);
+        this.open({ ...this.ports.backend, file, source: { readAt } }, refuse, ready);
+      },
       (error) => {
         if (error === undefined) {
           this.logSaved();
@@ -217,6 +224,7 @@ class Incoming implements SnapshotTarget {
       else refuse(error.message);
     };
     openDatabase(host, { ...options, path, onFatal, hashSeed }, (refusal, opened) => {
+      this.leaves.clear();
       if (this.isOver) opened?.backend.abandon();
       else if (opened === undefined) refuse(refusal ?? 'cannot open the snapshot database');
       else {
