@@ -86,6 +86,8 @@ export interface MemberOptions {
 
   /** Applied entries between two snapshots on disk. */
   readonly snapshotCount: number;
+  /** The restore cost of the records between two snapshots; boot reads their entries from the WAL. */
+  readonly snapshotCostBytes: number;
   /** Entries kept in the raft log behind a snapshot, for slow followers. */
   readonly snapshotCatchupEntries: number;
   /** Files kept of each kind; 0 keeps all. */
@@ -164,6 +166,7 @@ export const MEMBER_DEFAULTS = {
   initialElectionTickAdvance: true,
   downgradeCheckMs: 5000,
   snapshotCount: 10_000,
+  snapshotCostBytes: 256 * 1_048_576,
   snapshotCatchupEntries: 5000,
   snapshotsMax: 5,
   walsMax: 5,

@@ -32,6 +32,7 @@ test('paths are etcd`s', () => {
     memberDir: '/data/member',
     snapDir: '/data/member/snap',
     dbPath: '/data/member/snap/db',
+    indexDir: '/data/member/index',
     walDir: '/data/member/wal',
   });
   assert.equal(dataDirPaths({ dataDir: '/data', walDir: '/fast/wal' }).walDir, '/fast/wal');

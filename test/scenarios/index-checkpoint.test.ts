@@ -195,3 +195,10 @@ test('damage that boot skips stops the member in the background, and the next bo
   member.start();
   assert.match(member.refusal ?? '', /corrupt: the record of revision 22.0 is inconsistent/);
 });
+
+test('large entries cause a snapshot, so that boot reads little of the WAL', () => {
+  const member = new MemberOnVirtualTime({ snapshotCostBytes: 50_000 });
+  member.start();
+  fill(member, 'a');
+  assert.equal(member.lines.filter((line) => line.includes('saved snapshot to disk')).length, 3);
+});

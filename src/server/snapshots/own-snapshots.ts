@@ -44,6 +44,8 @@ export class OwnSnapshots {
   private writing = false;
   private readonly whenWritten: (() => void)[] = [];
   private isForced = false;
+  /** The backend's `revisionsCostBytes` at the last snapshot. */
+  private savedCostBytes = 0;
   /** Index of the last cut of the log in memory. */
   private memoryIndex: Index;
   /** Of the last snapshot that a leader has sent. */
@@ -102,7 +104,9 @@ export class OwnSnapshots {
     if (applied - this.memoryIndex > RAFT_LOG_COMPACT_ENTRIES) this.cutMemory(applied);
     const isReplayed = applied >= this.ports.state().backend.consistentIndex();
     const hasV2Entries = isReplayed && this.obsoleteIndex() > this.diskIndex;
-    const isDue = applied - this.diskIndex > this.ports.options.snapshotCount;
+    const { snapshotCount, snapshotCostBytes } = this.ports.options;
+    const costBytes = this.ports.state().backend.revisionsCostBytes() - this.savedCostBytes;
+    const isDue = applied - this.diskIndex > snapshotCount || costBytes > snapshotCostBytes;
     if (!this.writing && (isDue || hasV2Entries || this.isForced)) this.write(applied);
   }
 
@@ -115,6 +119,7 @@ export class OwnSnapshots {
   onInstalled(index: Index): void {
     this.diskIndex = index;
     this.memoryIndex = index;
+    this.savedCostBytes = 0;
     this.release(index);
   }
 
@@ -167,6 +172,7 @@ export class OwnSnapshots {
       'snapshot-forced': this.isForced,
     });
     this.isForced = false;
+    this.savedCostBytes = state.backend.revisionsCostBytes();
     // The cut was taken now; what is applied while the database commits is not part of it.
     state.backend.commit(() => this.saveFile(cut));
   }
