@@ -61,6 +61,8 @@ func makeAvailable(scenario *scenarios.TestScenario, fault string) {
 		config.PeerProxy = false // The proxy stops for good after 16 failed connections.
 	case strings.Contains(fault, "Snap"), strings.Contains(fault, "WALRelease"):
 		server.SnapshotCount, server.SnapshotCatchUpEntries = 50, 100
+	case strings.Contains(fault, "ConfChange"):
+		server.SnapshotCount = 100_000 // The restart must replay the entries that added the members.
 	case strings.Contains(fault, "Downgrade"):
 		server.SnapshotCatchUpEntries = 5000
 	case strings.HasPrefix(fault, "compact"):

@@ -278,6 +278,7 @@ export class ApplyLoop {
     const { backend } = this.kv.state;
     const v2 = decodeV2Request(entry);
     if (v2 !== undefined) this.noteV2Request(entry.index, v2);
+    // failpoint: beforeApplyOneConfChange if entry.type === EntryType.confChange
     if (entry.index <= backend.consistentIndex()) {
       this.ports.onEntry?.(entry, 0);
       next();
@@ -316,7 +317,6 @@ export class ApplyLoop {
   private applyConfChange(entry: Entry): void {
     const ports = this.ports;
     const change = decodeConfChange(entry.data ?? new Uint8Array(0));
-    // failpoint: beforeApplyOneConfChange
     const outcome = applyConfChange({
       state: this.kv.state,
       applyToRaft: ports.applyConfChange,
