@@ -1,6 +1,7 @@
 // Enforces the structural rules: layers, no import cycles, a core free of Node and global clocks,
-// a head comment in every file, no banned names and no unused exports. File and function sizes are
-// only reported. `npm run tidy` prints the report; test/tidy.test.ts fails on any violation.
+// a head comment in every file, no banned names, no unused exports, at most 40 files in a folder,
+// and no import from another test suite. File and function sizes are only reported. `npm run tidy`
+// prints the report; test/tidy.test.ts fails on any violation.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';

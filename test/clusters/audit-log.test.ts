@@ -4,12 +4,13 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Client, exists, put } from '../../src/client/client.js';
+import { exists, put } from '../../src/client/client.js';
 import { checkMessage } from '../../src/client/calls/raw-requests.js';
 import { encodeTxnRequest, TxnRequestDescription } from '../../src/wire/gen/etcdserverpb.js';
 import { startServer } from '../harness/built-server.js';
 import { GrpcConnection } from '../harness/protocols/grpc-call.js';
 import { temporaryFolder } from '../harness/folders.js';
+import { openClient } from '../harness/open-client.js';
 
 const SECRET = 'never-logged';
 
@@ -29,9 +30,7 @@ test('each request has a line with its user, keys, revision and result, and no s
     const account = user && {
       account: { user, password: SECRET, saslMechanism: 'SCRAM-SHA-256' as const },
     };
-    const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000, ...account });
-    t.after(() => client.close());
-    return client;
+    return openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000, ...account });
   });
   const { auth } = anonymous.rpc;
   for (const name of ['root', 'guest']) await auth.userAdd({ name, password: SECRET });
@@ -99,8 +98,7 @@ test('rotation loses no line, and an unusable path stops the start', async (t) =
   const member = await startServer(t, {
     flags: [`--audit-log=${folder}/audit.log`, '--audit-log-max-size=1'],
   });
-  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
   for (let round = 0; round < 20; round++) {
     await Promise.all(Array.from({ length: 100 }, () => client.kv.get('k'.repeat(2000))));
   }
@@ -167,9 +165,7 @@ test('a flood of rejected requests is counted, and evicts no accepted one', asyn
   const member = await startServer(t, { flags: [...flags, '--bcrypt-cost=4'] });
   const [anonymous, root, guest] = [undefined, 'root', 'guest'].map((user) => {
     const account = user && { account: { user, password: SECRET } };
-    const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000, ...account });
-    t.after(() => client.close());
-    return client;
+    return openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000, ...account });
   });
   const { auth } = anonymous.rpc;
   for (const name of ['root', 'guest']) await auth.userAdd({ name, password: SECRET });

@@ -10,9 +10,10 @@ import { type TestContext, test } from 'node:test';
 import { Client } from '../../src/client/client.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { OUR_ETCD, ROOT } from '../harness/oracles.js';
-import { startServer } from '../harness/built-server.js';
+import { newMember, startServer } from '../harness/built-server.js';
 import { freePort, type MemberOptions, MemberProcess } from '../harness/member-process.js';
 import { serveNames } from '../harness/name-server.js';
+import { clientOf, openClient } from '../harness/open-client.js';
 
 const REFUSAL_MS = 30_000;
 
@@ -28,16 +29,8 @@ async function membersOf(
   return names.map((name, i) => {
     const [clientPort = 0, peerPort = 0] = ports[i] ?? [];
     const own = { binary: OUR_ETCD, dataDir: join(folder, name), name, clientPort, peerPort };
-    const member = new MemberProcess({ ...own, initialCluster, ...more });
-    t.after(() => member.kill9());
-    return member;
+    return newMember(t, { ...own, initialCluster, ...more });
   });
-}
-
-function clientOf(t: TestContext, member: MemberProcess): Client {
-  const client = new Client({ endpoints: member.clientUrl });
-  t.after(() => client.close());
-  return client;
 }
 
 async function startAll(members: readonly MemberProcess[]): Promise<void> {
@@ -108,8 +101,7 @@ test('the three commands of docs/operating/CLUSTER.md work as typed', async (t) 
     process.kill(-(shell.pid ?? assert.fail()), 'SIGKILL');
     await ended;
   });
-  const cluster = new Client({ endpoints: free.slice(0, 3).map((port) => `127.0.0.1:${port}`) });
-  t.after(() => cluster.close());
+  const cluster = openClient(t, { endpoints: free.slice(0, 3).map((port) => `127.0.0.1:${port}`) });
   await cluster.kv.put('k', 'v', { timeoutMs: REFUSAL_MS });
   const { members } = await cluster.rpc.cluster.memberList({});
   assert.equal(members.length, 3);

@@ -5,20 +5,20 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Client } from '../../src/client/client.js';
+import type { Client } from '../../src/client/client.js';
 import { AlarmAction, AlarmType } from '../../src/wire/gen/etcdserverpb.js';
 import { OUR_ETCD } from '../harness/built-server.js';
 import { type ClusterProcesses, startCluster, statusOf } from '../harness/cluster-processes.js';
 import type { MemberProcess } from '../harness/member-process.js';
+import { openClient } from '../harness/open-client.js';
+import { until } from '../harness/eventually.js';
 
 const PATIENCE_MS = 30_000;
 const SECRET = 'the value as it was written';
 const INITIAL = '--feature-gates=InitialCorruptCheck=true';
 
 function clientOf(t: TestContext, cluster: ClusterProcesses): Client {
-  const client = new Client({ endpoints: cluster.members.map((member) => member.clientUrl) });
-  t.after(() => client.close());
-  return client;
+  return openClient(t, { endpoints: cluster.members.map((member) => member.clientUrl) });
 }
 
 /** No length and no checksum tells of it. */
@@ -54,13 +54,9 @@ async function altered(
 /** The cluster has the alarm, and takes no writes; it takes them again when the alarm is gone. */
 async function assertClosed(client: Client, memberId: bigint): Promise<void> {
   const { maintenance } = client.rpc;
-  const deadlineMs = Date.now() + PATIENCE_MS;
-  let { alarms } = await maintenance.alarm({ action: AlarmAction.get });
-  while (alarms.length === 0 && Date.now() < deadlineMs) {
-    await new Promise((resolve) => setTimeout(resolve, 100));
-    ({ alarms } = await maintenance.alarm({ action: AlarmAction.get }));
-  }
-  assert.deepEqual(alarms, [{ memberId, alarm: AlarmType.corrupt }]);
+  const raised = async () => (await maintenance.alarm({ action: AlarmAction.get })).alarms;
+  await until(async () => (await raised()).length > 0);
+  assert.deepEqual(await raised(), [{ memberId, alarm: AlarmType.corrupt }]);
   await assert.rejects(client.kv.put('more', 'x'), /etcdserver: corrupt cluster/);
   assert.equal(await client.kv.count({ prefix: 'k' }), 20, 'reads go on');
 }

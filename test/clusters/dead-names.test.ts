@@ -9,13 +9,13 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { Client } from '../../src/client/client.js';
-import { MemberProcess } from '../harness/member-process.js';
 import { serveNames } from '../harness/name-server.js';
 import { temporaryFolder } from '../harness/folders.js';
-import { OUR_ETCD, ROOT } from '../harness/oracles.js';
+import { ROOT } from '../harness/oracles.js';
 import { until } from '../harness/eventually.js';
 import { requireTool } from '../harness/required-tools.js';
+import { newMember } from '../harness/built-server.js';
+import { clientOf } from '../harness/open-client.js';
 
 const run = promisify(execFile);
 const NAMES = ['first', 'second', 'third'];
@@ -49,17 +49,14 @@ test('a dead name delays neither other lookups nor an exit', { skip }, async (t)
     if (isDead) unanswered++;
     return isDead;
   });
-  const folder = temporaryFolder(t, 'names');
   const urls = NAMES.map((name, i) => `http://${name}:${2380 + i}`);
-  const members = NAMES.map(
-    (name, i) =>
-      new MemberProcess({
-        ...{ binary: OUR_ETCD, name, dataDir: join(folder, name), peerPort: 2380 + i },
-        initialCluster: NAMES.map((each, at) => `${each}=${urls[at]}`).join(),
-        flags: [`--initial-advertise-peer-urls=${urls[i]}`],
-      }),
+  const members = NAMES.map((name, i) =>
+    newMember(t, {
+      ...{ name, peerPort: 2380 + i },
+      initialCluster: NAMES.map((each, at) => `${each}=${urls[at]}`).join(),
+      flags: [`--initial-advertise-peer-urls=${urls[i]}`],
+    }),
   );
-  t.after(() => Promise.all(members.map((member) => member.kill9())));
   await Promise.all(members.map((member) => member.start()));
   const [first, second, third] = members;
   unanswered = 0;
@@ -67,8 +64,7 @@ test('a dead name delays neither other lookups nor an exit', { skip }, async (t)
   await until(() => unanswered >= 16);
   await sleep(5000);
 
-  const client = new Client({ endpoints: third.clientUrl });
-  t.after(() => client.close());
+  const client = clientOf(t, third);
   // The pause outlasts the peer connections, so both members look each other up again.
   process.kill(second.pid, 'SIGSTOP');
   await sleep(7000);

@@ -8,21 +8,20 @@ import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Client, type Session } from '../../src/client/client.js';
+import type { Client, Session } from '../../src/client/client.js';
 import { startServer } from '../harness/built-server.js';
 import { startCluster, statusOf } from '../harness/cluster-processes.js';
 import { delayCalls } from '../harness/disks/disk-fault.js';
 import type { MemberProcess } from '../harness/member-process.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../harness/oracles.js';
 import { requireTool } from '../harness/required-tools.js';
+import { openClient } from '../harness/open-client.js';
 
 const TTL_SECONDS = 10;
 const timeout = 90_000;
 
 function clientOf(t: TestContext, members: readonly MemberProcess[]): Client {
-  const client = new Client({ endpoints: members.map(({ clientUrl }) => clientUrl) });
-  t.after(() => client.close());
-  return client;
+  return openClient(t, { endpoints: members.map(({ clientUrl }) => clientUrl) });
 }
 
 function openSessions(client: Client): Promise<Session[]> {

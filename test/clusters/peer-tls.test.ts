@@ -6,11 +6,11 @@ import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Client } from '../../src/client/client.js';
 import { OUR_ETCD } from '../harness/built-server.js';
 import { foundersIn, statusOf } from '../harness/cluster-processes.js';
 import { Authority } from '../harness/authority.js';
 import { temporaryFolder } from '../harness/folders.js';
+import { openClient } from '../harness/open-client.js';
 
 const EXTENSIONS = ['subjectAltName=IP:127.0.0.1', 'extendedKeyUsage=serverAuth,clientAuth'];
 const OUT_OF_DATE = /"the certificate has expired; [^"]*","path":"[^"]*shown\.pem"/;
@@ -46,8 +46,7 @@ test('from http to https under load, and with a certificate that is out of date'
   await Promise.all(members.map((member) => member.untilServing()));
 
   const endpoints = members.map((member) => member.clientUrl);
-  const client = new Client({ endpoints });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints });
   for (const [i, member] of members.entries()) {
     const id = (await statusOf(member)).header?.memberId ?? 0n;
     await client.rpc.cluster.memberUpdate({ id, peerUrls: [secureUrls[i] ?? ''] });

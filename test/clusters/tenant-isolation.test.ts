@@ -5,16 +5,13 @@
 // TENANT_SEED and TENANT_ROUNDS select another run.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { Client } from '../../src/client/client.js';
+import { test } from 'node:test';
 import { checkMessage } from '../../src/client/calls/raw-requests.js';
 import { createPrng } from '../../src/host/prng.js';
 import { EXTENSION_SERVICES, SERVICES } from '../../src/wire/gen/services.js';
-import { MemberProcess } from '../harness/member-process.js';
-import { temporaryFolder } from '../harness/folders.js';
-import { OUR_ETCD } from '../harness/oracles.js';
 import { DescribedCalls, type Outcome } from './described-calls.js';
+import { startServer } from '../harness/built-server.js';
+import { openClient } from '../harness/open-client.js';
 
 const SEED = Number(process.env.TENANT_SEED ?? 1);
 const ROUNDS = Number(process.env.TENANT_ROUNDS ?? 24);
@@ -186,18 +183,10 @@ class Workload {
   }
 }
 
-async function startServer(t: TestContext): Promise<string> {
-  const dataDir = join(temporaryFolder(t, 'tenants'), 'data');
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir, flags: ['--bcrypt-cost=4'] });
-  t.after(() => member.kill9());
-  await member.start();
-  return member.clientUrl;
-}
-
 test(`a tenant sees a private server (TENANT_SEED=${SEED})`, { timeout: 300_000 }, async (t) => {
-  const [url, ...privateUrls] = await Promise.all([1, 2, 3].map(() => startServer(t)));
-  const root = new Client({ endpoints: url, account: { user: 'root', password: 'root' } });
-  t.after(() => root.close());
+  const start = async () => (await startServer(t, { flags: ['--bcrypt-cost=4'] })).clientUrl;
+  const [url, ...privateUrls] = await Promise.all([1, 2, 3].map(start));
+  const root = openClient(t, { endpoints: url, account: { user: 'root', password: 'root' } });
   const { auth, tenant, lease } = root.rpc;
   // One name is a prefix of the other.
   const names = ['red', 'red0'];

@@ -9,12 +9,12 @@ import net, { type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { startCluster } from '../harness/cluster-processes.js';
-import { MemberProcess } from '../harness/member-process.js';
-import { temporaryFolder } from '../harness/folders.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../harness/oracles.js';
 import { ConsolePage, openBrowser, skip } from '../harness/browser/console-page.js';
 import { fillStore, put } from '../harness/browser/demo-store.js';
 import { PATIENT_ELECTIONS } from './stage.js';
+import { startServer } from '../harness/built-server.js';
+import { GO_ETCD, skip as noGo } from '../harness/go-etcd.js';
 
 const TYPES: Readonly<Record<string, string>> = {
   html: 'text/html',
@@ -22,7 +22,6 @@ const TYPES: Readonly<Record<string, string>> = {
   css: 'text/css',
   svg: 'image/svg+xml',
 };
-const oracles = findOracles();
 
 /** Our files, and behind them everything that another server answers; the address. */
 async function serveBefore(t: TestContext, port: number): Promise<string> {
@@ -60,11 +59,8 @@ async function serveBefore(t: TestContext, port: number): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/console/#keys`;
 }
 
-test('the console on the real etcd', { skip: skip || skipWithout(oracles) }, async (t) => {
-  const dataDir = join(temporaryFolder(t, 'real'), 'data');
-  const member = new MemberProcess({ binary: oracles?.etcd ?? '', dataDir });
-  t.after(() => member.kill9());
-  await member.start();
+test('the console on the real etcd', { skip: skip || noGo }, async (t) => {
+  const member = await startServer(t, { binary: GO_ETCD });
   await fillStore(member.clientUrl);
   const page = await ConsolePage.open(openBrowser(t), await serveBefore(t, member.clientPort));
   await page.click('.tree a', 'rate-limits.yaml');
@@ -88,10 +84,10 @@ test('the console on the real etcd', { skip: skip || skipWithout(oracles) }, asy
 });
 
 test('a Go etcd peer is reported and administered', {
-  skip: skip || skipWithout(oracles),
+  skip: skip || noGo,
 }, async (t) => {
   const cluster = await startCluster(t, {
-    binaries: [OUR_ETCD, oracles?.etcd ?? ''],
+    binaries: [OUR_ETCD, GO_ETCD],
     flags: PATIENT_ELECTIONS,
   });
   const page = await ConsolePage.open(

@@ -20,18 +20,24 @@ import {
 import { temporaryFolder } from './folders.js';
 import { OUR_ETCD } from './oracles.js';
 import { GrpcConnection } from './protocols/grpc-call.js';
-import { MemberProcess } from './member-process.js';
+import { type MemberOptions, MemberProcess } from './member-process.js';
 
 export { OUR_ETCD } from './oracles.js';
 
-/** A server on a new data directory, serving; killed with the test. */
+/** By default etcd-ts on a new data directory. It is not started yet, and is killed with the test. */
+export function newMember(t: TestContext, options: Partial<MemberOptions> = {}): MemberProcess {
+  const dataDir = options.dataDir ?? join(temporaryFolder(t, 'server'), 'data');
+  const member = new MemberProcess({ binary: OUR_ETCD, ...options, dataDir });
+  t.after(() => member.kill9());
+  return member;
+}
+
+/** Like `newMember`, and serving. */
 export async function startServer(
   t: TestContext,
-  options: { readonly dataDir?: string; readonly flags?: readonly string[] } = {},
+  options: Partial<MemberOptions> = {},
 ): Promise<MemberProcess> {
-  const dataDir = options.dataDir ?? join(temporaryFolder(t, 'server'), 'data');
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir, flags: options.flags ?? [] });
-  t.after(() => member.kill9());
+  const member = newMember(t, options);
   await member.start();
   return member;
 }

@@ -9,14 +9,14 @@
 // namespaces, a writable layer in memory and Docker's default capabilities. It has no seccomp filter
 // and no cgroup. All of this needs root on Linux x64.
 
-import assert from 'node:assert/strict';
-import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildAlone, ROOT } from './oracles.js';
 import { createStandInBase, npmVolumes } from './stand-in-base.js';
+import { requireTool } from './required-tools.js';
 
 export type Variant = 'root' | 'nonroot';
 
@@ -69,10 +69,7 @@ const DOCKER_CAPABILITIES =
 /** The `skip` option of a test that runs the image. In CI, a missing requirement is a failure. */
 export function skipWithoutImages(): false | string {
   const isRoot = process.platform === 'linux' && process.arch === 'x64' && process.getuid?.() === 0;
-  if (isRoot && spawnSync('buildah', ['--version']).status === 0) return false;
-  const reason = 'the image tests need buildah and root on Linux x64';
-  assert.notEqual(process.env.CI, 'true', reason);
-  return reason;
+  return requireTool('root on Linux x64', isRoot) || requireTool('buildah');
 }
 
 /** Blocks while this or another process builds. Both variants are cached until an input changes. */

@@ -3,8 +3,8 @@
 //
 // Builds are cached under interop/bin and keyed by a hash of go.mod, go.sum and the sources, so a
 // second test file finds them ready. Test files run in parallel processes: a lock directory makes
-// one of them build while the others wait. Where Go is missing a test is skipped with one plain
-// line; under CI=true that is a failure, since a judge who never sits finds no fault.
+// one of them build while the others wait. Where Go is missing a test is skipped;
+// with CI=true it fails.
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -54,7 +54,7 @@ const PACKAGES: Readonly<Record<keyof Oracles, string>> = {
  */
 export const OUR_ETCD = process.env.INTEROP_OURS ?? join(ROOT, 'bin', 'etcd');
 
-/** Builds what is missing and returns the paths; undefined (with one line) where Go is missing. */
+/** Builds what is missing and returns the paths; undefined where Go is missing. */
 export function findOracles(): Oracles | undefined {
   if (!hasGo()) return undefined;
   return {
@@ -65,7 +65,7 @@ export function findOracles(): Oracles | undefined {
   };
 }
 
-/** Builds the program in interop/`folder`; undefined (with one line) where Go is missing. */
+/** Builds the program in interop/`folder`; undefined where Go is missing. */
 export function findInteropProgram(folder: string): string | undefined {
   const isModule = existsSync(join(INTEROP, folder, 'go.mod'));
   const source = isModule ? { goPackage: '.', module: folder } : { goPackage: `./${folder}` };

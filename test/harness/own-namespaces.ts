@@ -4,10 +4,10 @@
 // Linux with util-linux and iproute2, as root or where users may make namespaces. Elsewhere the
 // file runs as usual, and what needs them is left out: a right cannot be installed.
 
-import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { outputOf } from './program-output.js';
 
 const MARK = 'TEST_HAS_NAMESPACES';
 
@@ -51,6 +51,5 @@ export function cover(folders: readonly string[]): void {
 }
 
 export function run(command: string): void {
-  const { status, stderr } = spawnSync('sh', ['-c', command], { encoding: 'utf8' });
-  assert.equal(status, 0, `${command}: ${stderr}`);
+  outputOf('sh', ['-c', command]);
 }

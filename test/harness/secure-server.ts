@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { caPem, serverKeyPem, serverPem } from './certificates.js';
 import { temporaryFolder } from './folders.js';
-import { OUR_ETCD } from './built-server.js';
-import { MemberProcess } from './member-process.js';
+import { newMember } from './built-server.js';
+import type { MemberProcess } from './member-process.js';
 
 export interface SecureServer {
   readonly member: MemberProcess;
@@ -29,8 +29,7 @@ export async function startSecurely(
   const place = temporaryFolder(t, 'tls');
   const folder = join(place, 'certificates');
   writeFiles(folder, { 'server.pem': serverPem, 'server.key': serverKeyPem, 'ca.pem': caPem });
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(place, 'data') });
-  t.after(() => member.kill9());
+  const member = newMember(t, { dataDir: join(place, 'data') });
   await member.choosePorts();
   const url = member.clientUrl.replace('http', 'https');
   await member.start([

@@ -26,7 +26,7 @@ import {
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { Caller, type Token } from './auth-world.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
 import type { Call } from './grpc-of-member.js';
 import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
@@ -156,8 +156,7 @@ for (const seed of [1, 2]) {
   test(`users and roles change under traffic, seed ${seed}`, () => {
     // Who was cut off gets the leader's database, users included.
     const options = { snapshotCount: 100, snapshotCatchupEntries: 5 };
-    const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], options);
-    cluster.start();
+    const cluster = startedCluster(['a', 'b', 'c'], options);
     const members = [...cluster.members.values()];
     const first = new Caller(cluster.leader());
     for (const name of NAMES) {

@@ -39,7 +39,7 @@ import { encodeLockRequest } from '../../src/wire/gen/v3lockpb.js';
 import { SERVICES } from '../../src/wire/gen/services.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { type Token, Caller } from './auth-world.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
 import type { Call } from './grpc-of-member.js';
 import { healthyCluster, join, promote } from './member-changes.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
@@ -101,8 +101,7 @@ test('each method refuses whom the table refuses', () => {
 });
 
 test('a token of another member is known once its login is applied', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   const leader = new Caller(cluster.leader());
   const follower = cluster.follower();
   leader.enable();

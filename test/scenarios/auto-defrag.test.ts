@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { Errors } from '../../src/base/errors.js';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const ON = { autoDefragRatio: 0.5, autoDefragMinBytes: 100_000 };
@@ -63,8 +63,7 @@ test('it waits for enough disk space, with one warning a minute', () => {
 
 test('a full cluster recovers after a compaction, whatever the thresholds', () => {
   const options = { autoDefragRatio: 0.99, quotaBackendBytes: 1e6 };
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], options);
-  cluster.start();
+  const cluster = startedCluster(['a', 'b', 'c'], options);
   const member = cluster.follower();
   while (member.put('k', VALUE) !== Errors.noSpace) member.time.advance(200);
   member.time.advance(20_000);

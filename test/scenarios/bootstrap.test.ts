@@ -15,11 +15,13 @@ import {
 import { type Message, MessageType } from '../../src/wire/gen/raftpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { assertDocumented } from '../harness/documented.js';
-import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+  urlOf,
+} from '../harness/virtual/cluster-on-virtual-time.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
-
-/** Voters must have answered for 5 s before they are counted on. */
-const HEALTHY_MS = 5100;
+import { healthyCluster } from './member-changes.js';
 
 function clusterOf(...names: string[]): ReadonlyMap<string, readonly string[]> {
   return new Map(names.map((name) => [name, [urlOf(name)]]));
@@ -38,9 +40,7 @@ function announce(cluster: ClusterOnVirtualTime, name: string, isLearner: boolea
 for (const isLearner of [false, true]) {
   const role = isLearner ? 'learner' : 'voter';
   test(`a new ${role} joins a cluster that runs, and a broken off start goes on`, () => {
-    const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-    cluster.start();
-    cluster.time.advance(HEALTHY_MS);
+    const cluster = healthyCluster('a', 'b', 'c');
     assert.equal(cluster.leader().put('k', 'before').kind, 'put');
     announce(cluster, 'd', isLearner);
     const options: Partial<MemberOptions> = {
@@ -73,8 +73,7 @@ for (const isLearner of [false, true]) {
 }
 
 test('one member of three goes on alone, with its ids and every key that it has', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   cluster.time.advance(200);
   // Acknowledged, and the followers do not know yet that it is committed.
   assert.equal(cluster.leader().put('k', 'kept').kind, 'put');
@@ -107,8 +106,7 @@ test('one member of three goes on alone, with its ids and every key that it has'
 });
 
 test('what a member tells of itself may be lost, and is said again soon', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   cluster.time.advance(200);
   const away = cluster.follower();
   away.abandon();
@@ -131,8 +129,7 @@ test('what a member tells of itself may be lost, and is said again soon', () => 
 });
 
 test('the next leader is told at once what the last one has lost', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   cluster.time.advance(200);
   const before = cluster.leader();
   const away = cluster.follower();
@@ -158,8 +155,7 @@ test('the next leader is told at once what the last one has lost', () => {
 });
 
 test('a learner that is left becomes a voter', () => {
-  const cluster = new ClusterOnVirtualTime(['a']);
-  cluster.start();
+  const cluster = startedCluster(['a']);
   announce(cluster, 'b', true);
   const initialCluster = clusterOf('a', 'b');
   const learner = cluster.add('b', { initialCluster, initialClusterState: 'existing' });
@@ -174,9 +170,7 @@ test('a learner that is left becomes a voter', () => {
 });
 
 test('a member that was heard of before it had a log is let in again', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
-  cluster.time.advance(HEALTHY_MS);
+  const cluster = healthyCluster('a', 'b', 'c');
   announce(cluster, 'd', true);
   const options: Partial<MemberOptions> = {
     initialCluster: clusterOf('a', 'b', 'c', 'd'),

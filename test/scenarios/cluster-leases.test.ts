@@ -11,16 +11,10 @@ import {
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
 import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const ID = 7n;
-
-function startedCluster(...args: ConstructorParameters<typeof ClusterOnVirtualTime>) {
-  const cluster = new ClusterOnVirtualTime(...args);
-  cluster.start();
-  return cluster;
-}
 
 function grant(member: MemberOnVirtualTime, ttl: number): void {
   const bytes = encodeLeaseGrantRequest({ id: ID, ttl });
@@ -50,7 +44,7 @@ function secondsLeft(member: MemberOnVirtualTime): number {
 }
 
 test('a member that does not lead renews leases and knows their time', () => {
-  const cluster = startedCluster(['a', 'b', 'c']);
+  const cluster = startedCluster();
   const follower = cluster.follower();
   grant(follower, 10);
   for (let i = 0; i < 3; i++) {
@@ -67,7 +61,7 @@ test('a member that does not lead renews leases and knows their time', () => {
 });
 
 test('a renewal outlives the leader that it was sent to', () => {
-  const cluster = startedCluster(['a', 'b', 'c']);
+  const cluster = startedCluster();
   const follower = cluster.follower();
   grant(follower, 60);
   const leader = cluster.leader();
@@ -83,7 +77,7 @@ test('a renewal outlives the leader that it was sent to', () => {
 });
 
 test('without a leader a renewal ends with the time of a request', () => {
-  const cluster = startedCluster(['a', 'b', 'c']);
+  const cluster = startedCluster();
   const follower = cluster.follower();
   grant(follower, 60);
   cluster.cut(follower);

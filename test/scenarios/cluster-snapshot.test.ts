@@ -6,16 +6,18 @@ import { isEtcdError } from '../../src/base/errors.js';
 import { DiskError } from '../../src/host/host.js';
 import type { WatchSink } from '../../src/mvcc/watch/watchers.js';
 import type { MemberOptions } from '../../src/config/member-options.js';
-import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+  urlOf,
+} from '../harness/virtual/cluster-on-virtual-time.js';
 import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 /** The log keeps little, so that little is missed too much. */
 const SHORT_LOG = { snapshotCatchupEntries: 10, snapshotCount: 500 };
 
-function startedCluster(options: Partial<MemberOptions> = {}): ClusterOnVirtualTime {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], { ...SHORT_LOG, ...options });
-  cluster.start();
-  return cluster;
+function shortLogCluster(options: Partial<MemberOptions> = {}): ClusterOnVirtualTime {
+  return startedCluster(['a', 'b', 'c'], { ...SHORT_LOG, ...options });
 }
 
 /** Applied, as far as the leader has committed. */
@@ -39,7 +41,7 @@ function snapFiles(member: MemberOnVirtualTime): string[] {
 }
 
 test('a member that missed more than the log keeps gets the whole database', () => {
-  const cluster = startedCluster();
+  const cluster = shortLogCluster();
   const behind = cluster.follower();
   behind.put('before', '1');
   cluster.cut(behind);
@@ -62,7 +64,7 @@ test('a member that missed more than the log keeps gets the whole database', () 
 });
 
 test('a snapshot that breaks off is sent again, and leaves no file', () => {
-  const cluster = startedCluster();
+  const cluster = shortLogCluster();
   const behind = cluster.follower();
   leaveBehind(cluster, behind);
   let pieces = 0;
@@ -82,7 +84,7 @@ test('a snapshot that breaks off is sent again, and leaves no file', () => {
 });
 
 test('a database that was spoilt on its way is refused before raft hears of it', () => {
-  const cluster = startedCluster();
+  const cluster = shortLogCluster();
   const behind = cluster.follower();
   const { state } = behind.running();
   leaveBehind(cluster, behind);
@@ -99,7 +101,7 @@ test('a database that was spoilt on its way is refused before raft hears of it',
 });
 
 test('a member that cannot take a snapshot is not sent one after the other', () => {
-  const cluster = startedCluster();
+  const cluster = shortLogCluster();
   const behind = cluster.follower();
   leaveBehind(cluster, behind);
   cluster.onSnapshotPiece = (bytes) => bytes.fill(0x55, 4000, 5000);
@@ -109,7 +111,7 @@ test('a member that cannot take a snapshot is not sent one after the other', () 
 });
 
 test('a disk that fails behind a snapshot stops the member, as it would before', () => {
-  const cluster = startedCluster();
+  const cluster = shortLogCluster();
   const behind = cluster.follower();
   leaveBehind(cluster, behind);
   let isBroken = false;
@@ -131,7 +133,7 @@ test('a disk that fails behind a snapshot stops the member, as it would before',
 });
 
 test('watchers of the member see every change, those in the snapshot too', () => {
-  const cluster = startedCluster();
+  const cluster = shortLogCluster();
   const behind = cluster.follower();
   const revisions: number[] = [];
   const sink: WatchSink = {
@@ -157,7 +159,7 @@ test('watchers of the member see every change, those in the snapshot too', () =>
 });
 
 test('a member learns from the snapshot who the others are', () => {
-  const cluster = startedCluster({ strictReconfigCheck: false });
+  const cluster = shortLogCluster({ strictReconfigCheck: false });
   const behind = cluster.follower();
   const leader = cluster.leader();
   leaveBehind(cluster, behind);
@@ -178,7 +180,7 @@ test('a member learns from the snapshot who the others are', () => {
 });
 
 test('a member that leaves while it is sent a snapshot does not hold on to the log', () => {
-  const cluster = startedCluster({ strictReconfigCheck: false });
+  const cluster = shortLogCluster({ strictReconfigCheck: false });
   const behind = cluster.follower();
   const leader = cluster.leader();
   const { localId } = behind.running();
@@ -201,7 +203,7 @@ test('a member that leaves while it is sent a snapshot does not hold on to the l
 });
 
 test('a new member begins with a snapshot when the log does not reach back', () => {
-  const cluster = startedCluster({ strictReconfigCheck: false });
+  const cluster = shortLogCluster({ strictReconfigCheck: false });
   const leader = cluster.leader();
   for (let i = 0; i < 250; i++) leader.put(`key ${i % 50}`, String(i));
   const outcome = leader.awaited(({ administration }, answer) => {
@@ -224,7 +226,7 @@ test('a new member begins with a snapshot when the log does not reach back', () 
 });
 
 test('a member may be stopped at any moment of an installation', () => {
-  const cluster = startedCluster();
+  const cluster = shortLogCluster();
   const behind = cluster.follower();
   let stopsUnderWay = 0;
   for (let delayMs = 1; delayMs < 40; delayMs += 2) {

@@ -6,12 +6,15 @@ import { Errors } from '../../src/base/errors.js';
 import type { Outcome } from '../../src/server/state/applied.js';
 import { AlarmType, encodePutRequest, newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+  urlOf,
+} from '../harness/virtual/cluster-on-virtual-time.js';
 import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 test('three founders elect a leader, and each serves what another has written', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   const a = cluster.member('a');
   const b = cluster.member('b');
   const c = cluster.member('c');
@@ -24,8 +27,7 @@ test('three founders elect a leader, and each serves what another has written', 
 });
 
 test('when the leader is cut off the others elect the next, and it learns what it missed', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   const leader = cluster.leader();
   const other = cluster.follower();
   cluster.cut(leader);
@@ -46,8 +48,7 @@ function begunPut(member: MemberOnVirtualTime): { outcome: Outcome | undefined }
 }
 
 test('a put that was lost on its way to the leader is told why', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   const follower = cluster.follower();
   cluster.cut(follower);
   const put = begunPut(follower);
@@ -58,8 +59,7 @@ test('a put that was lost on its way to the leader is told why', () => {
 });
 
 test('who waits for a put that went down with the leader hears of it soon', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   const leader = cluster.leader();
   const follower = cluster.follower();
   const put = begunPut(follower);
@@ -95,8 +95,7 @@ test('a member without space closes the cluster for writes, and writes what the 
 });
 
 test('many writes that find no room raise one alarm, not one each', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], { quotaBackendBytes: 1 });
-  cluster.start();
+  const cluster = startedCluster(['a', 'b', 'c'], { quotaBackendBytes: 1 });
   // Until it has decided on its version.
   cluster.time.advance(5000);
   const leader = cluster.leader();
@@ -113,8 +112,7 @@ test('many writes that find no room raise one alarm, not one each', () => {
 
 test('founders that hear each other do not wait a whole election timeout', () => {
   const [hastened, patient] = [true, false].map((initialElectionTickAdvance) => {
-    const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], { initialElectionTickAdvance });
-    cluster.start();
+    const cluster = startedCluster(['a', 'b', 'c'], { initialElectionTickAdvance });
     return cluster.time.monotonicUs();
   });
   assert.ok(hastened !== undefined && patient !== undefined);
@@ -122,8 +120,7 @@ test('founders that hear each other do not wait a whole election timeout', () =>
 });
 
 test('a member answers its clients although its old log was longer', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   const old = cluster.leader();
   const { name } = old.running().options;
   cluster.cut(old);

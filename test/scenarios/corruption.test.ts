@@ -18,7 +18,10 @@ import {
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+} from '../harness/virtual/cluster-on-virtual-time.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const SEED = Number(process.env.CORRUPTION_SEED ?? Date.now() % 1_000_000);
@@ -31,8 +34,7 @@ const CHECKED = {
 const EVERYTHING = encodeDeleteRangeRequest(newDeleteRangeRequest({ key: '\0', rangeEnd: '\0' }));
 
 test('members that delete and compact everything are not accused', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], CHECKED);
-  cluster.start();
+  const cluster = startedCluster(['a', 'b', 'c'], CHECKED);
   const leader = cluster.leader();
   for (let round = 0; round < 3; round++) {
     for (let i = 0; i < 40; i++) leader.put(`k${i}`, `${round}`);

@@ -2,14 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+  urlOf,
+} from '../harness/virtual/cluster-on-virtual-time.js';
 
 const NAMES = ['a', 'b', 'c'];
 const WAITS = { waitsForInitialMembers: true };
 
 function runningCluster(): ClusterOnVirtualTime {
-  const cluster = new ClusterOnVirtualTime(NAMES, WAITS);
-  cluster.start();
+  const cluster = startedCluster(NAMES, WAITS);
   assert.equal(cluster.leader().put('k', 'kept').kind, 'put');
   cluster.time.advance(200);
   return cluster;

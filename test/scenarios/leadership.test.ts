@@ -14,22 +14,19 @@ import {
 } from '../../src/wire/gen/etcdserverpb.js';
 import { encodeLeaderRequest } from '../../src/wire/gen/v3electionpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+} from '../harness/virtual/cluster-on-virtual-time.js';
 import { GrpcOfMember } from './grpc-of-member.js';
 import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
-
-function started(): ClusterOnVirtualTime {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
-  return cluster;
-}
 
 function others(cluster: ClusterOnVirtualTime, than: MemberOnVirtualTime): MemberOnVirtualTime[] {
   return [...cluster.members.values()].filter((member) => member !== than);
 }
 
 test('the leader hands over to whom it is told, and nobody else does', () => {
-  const cluster = started();
+  const cluster = startedCluster();
   const leader = cluster.leader();
   const follower = cluster.follower();
   const move = (member: MemberOnVirtualTime, to: bigint) =>
@@ -44,7 +41,7 @@ test('the leader hands over to whom it is told, and nobody else does', () => {
 });
 
 test('no request is lost while the leadership moves, whoever was asked', () => {
-  const cluster = started();
+  const cluster = startedCluster();
   const leader = cluster.leader();
   const { localId } = cluster.follower().running();
   const answers: string[] = [];
@@ -67,7 +64,7 @@ test('no request is lost while the leadership moves, whoever was asked', () => {
 });
 
 test('a leader that stops lets the voter go on that has answered longest', () => {
-  const cluster = started();
+  const cluster = startedCluster();
   const leader = cluster.leader();
   const [first, second] = others(cluster, leader);
   assert.ok(first !== undefined && second !== undefined);
@@ -84,7 +81,7 @@ test('a leader that stops lets the voter go on that has answered longest', () =>
 });
 
 test('a leader that nobody hears stops all the same', () => {
-  const cluster = started();
+  const cluster = startedCluster();
   const leader = cluster.leader();
   for (const member of others(cluster, leader)) cluster.cut(member);
   leader.stop();
@@ -92,7 +89,7 @@ test('a leader that nobody hears stops all the same', () => {
 });
 
 test('a successor that falls silent is not waited for: the next one goes on', () => {
-  const cluster = started();
+  const cluster = startedCluster();
   const leader = cluster.leader();
   let isStopped = false;
   leader.running().stop(() => {
@@ -109,7 +106,7 @@ test('a successor that falls silent is not waited for: the next one goes on', ()
 });
 
 test('members that stop at once do not wait for each other', () => {
-  const cluster = started();
+  const cluster = startedCluster();
   const leader = cluster.leader();
   let stopped = 0;
   // The others are still there when the leader chooses one of them.
@@ -123,7 +120,7 @@ test('members that stop at once do not wait for each other', () => {
 });
 
 test('streams that ask for a leader end when there is none for long', () => {
-  const cluster = started();
+  const cluster = startedCluster();
   const follower = cluster.follower();
   const grpc = new GrpcOfMember(follower);
   const wish = { hasleader: 'true' };

@@ -2,13 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
 
 const VALUE = 'v'.repeat(1_000_000);
 
 test('only the leader keeps what a follower lacks, and its successor reads that from the WAL', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   const [leader, behind] = [cluster.leader(), cluster.follower()];
   const other = ['a', 'b', 'c']
     .map((name) => cluster.member(name))

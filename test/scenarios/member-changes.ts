@@ -5,7 +5,11 @@ import { isEtcdError } from '../../src/base/errors.js';
 import type { MemberId } from '../../src/base/units.js';
 import type { MemberRecord } from '../../src/cluster/member-record.js';
 import type { Outcome } from '../../src/server/state/applied.js';
-import { ClusterOnVirtualTime, urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+  urlOf,
+} from '../harness/virtual/cluster-on-virtual-time.js';
 import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 /** Voters must have answered for 5 s before they are counted on. */
@@ -13,8 +17,7 @@ const HEALTHY_MS = 5100;
 
 /** A cluster that may be changed. */
 export function healthyCluster(...names: readonly string[]): ClusterOnVirtualTime {
-  const cluster = new ClusterOnVirtualTime(names);
-  cluster.start();
+  const cluster = startedCluster(names);
   cluster.time.advance(HEALTHY_MS);
   return cluster;
 }

@@ -7,13 +7,15 @@ import { sampleState } from '../../src/api/http/state-metrics.js';
 import { EMPTY_BYTES } from '../../src/base/bytes.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { metricValues } from '../doubles/metric-values.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+} from '../harness/virtual/cluster-on-virtual-time.js';
 import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 /** Members that have nothing to write by themselves any more. */
 function settled(): ClusterOnVirtualTime {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   cluster.time.advance(5000);
   return cluster;
 }

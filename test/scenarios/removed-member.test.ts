@@ -3,19 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isEtcdError } from '../../src/base/errors.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
 import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { healthyCluster } from './member-changes.js';
 
 const REMOVED = 'the member has been permanently removed from the cluster';
-/** Voters must have answered for 5 s before they are counted on. */
-const HEALTHY_MS = 5100;
-
-function startedCluster(): ClusterOnVirtualTime {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
-  cluster.time.advance(HEALTHY_MS);
-  return cluster;
-}
 
 function remove(asked: MemberOnVirtualTime, member: MemberOnVirtualTime): void {
   const { localId } = member.running();
@@ -26,7 +17,7 @@ function remove(asked: MemberOnVirtualTime, member: MemberOnVirtualTime): void {
 }
 
 test('a removed member says so, ends, and does not start again', () => {
-  const cluster = startedCluster();
+  const cluster = healthyCluster('a', 'b', 'c');
   const removed = cluster.follower();
   const leader = cluster.leader();
   remove(leader, removed);
@@ -42,7 +33,7 @@ test('a removed member says so, ends, and does not start again', () => {
 });
 
 test('a leader that is removed leaves the cluster to the others', () => {
-  const cluster = startedCluster();
+  const cluster = healthyCluster('a', 'b', 'c');
   const removed = cluster.leader();
   const other = cluster.follower();
   remove(other, removed);
@@ -53,9 +44,7 @@ test('a leader that is removed leaves the cluster to the others', () => {
 });
 
 test('who stays of two leads at once', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b']);
-  cluster.start();
-  cluster.time.advance(HEALTHY_MS);
+  const cluster = healthyCluster('a', 'b');
   const removed = cluster.leader();
   const staying = cluster.follower();
   remove(removed, removed);
@@ -66,9 +55,7 @@ test('who stays of two leads at once', () => {
 });
 
 test('a removed leader is there for who could not hear of it', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b']);
-  cluster.start();
-  cluster.time.advance(HEALTHY_MS);
+  const cluster = healthyCluster('a', 'b');
   const removed = cluster.leader();
   const staying = cluster.follower();
   remove(removed, removed);
@@ -80,9 +67,7 @@ test('a removed leader is there for who could not hear of it', () => {
 });
 
 test('who leads alone after a removal knows that at its next start', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b']);
-  cluster.start();
-  cluster.time.advance(HEALTHY_MS);
+  const cluster = healthyCluster('a', 'b');
   const staying = cluster.leader();
   const removed = cluster.follower();
   remove(staying, removed);
@@ -95,7 +80,7 @@ test('who leads alone after a removal knows that at its next start', () => {
 });
 
 test('a member that was away when it was removed is told by the others', () => {
-  const cluster = startedCluster();
+  const cluster = healthyCluster('a', 'b', 'c');
   const removed = cluster.follower();
   cluster.cut(removed);
   remove(cluster.leader(), removed);

@@ -4,7 +4,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type EtcdError, Errors } from '../../src/base/errors.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+} from '../harness/virtual/cluster-on-virtual-time.js';
 import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 function versionsOf(member: MemberOnVirtualTime): string {
@@ -25,8 +28,7 @@ function downgrade(
 }
 
 test('a cluster speaks what all of its members run', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   cluster.time.advance(100);
   for (const member of cluster.members.values()) assert.equal(versionsOf(member), '3.7.0 3.7.0');
 });
@@ -42,8 +44,7 @@ test('while a member does not answer it speaks the oldest version, then its own'
 });
 
 test('a cluster goes back one minor version, and forward again', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
-  cluster.start();
+  const cluster = startedCluster();
   const follower = cluster.follower();
   const members = [...cluster.members.values()];
   const speak = (versions: string): void =>

@@ -6,18 +6,16 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import http2 from 'node:http2';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { Code } from '../../../src/base/errors.js';
-import { Client, put } from '../../../src/client/client.js';
+import { type Client, put } from '../../../src/client/client.js';
 import * as pb from '../../../src/wire/gen/etcdserverpb.js';
 import { encodeKeyUsageRequest } from '../../../src/wire/gen/etcdts.js';
-import { temporaryFolder } from '../../harness/folders.js';
-import { OUR_ETCD, residentBytes } from '../../harness/built-server.js';
+import { residentBytes, startServer } from '../../harness/built-server.js';
 import { framed, GrpcConnection } from '../../harness/protocols/grpc-call.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import { openClient } from '../../harness/open-client.js';
 
 const MIB = 1_048_576;
 const TIMEOUT_MS = 120_000;
@@ -29,19 +27,13 @@ const times = <Item>(count: number, make: (i: number) => Item) =>
 
 /** A member with the tenants a and b, each with a user of its name. */
 async function start(t: TestContext, { flags = [] as string[], limits = {}, heapMib = 192 } = {}) {
-  const member = new MemberProcess({
-    binary: OUR_ETCD,
-    dataDir: join(temporaryFolder(t, 'costs'), 'data'),
+  const member = await startServer(t, {
     flags: ['--bcrypt-cost=4', '--max-txn-ops=1000', '--election-timeout=20000', ...flags],
     env: { NODE_OPTIONS: `--max-old-space-size=${heapMib}` },
   });
-  t.after(() => member.kill9());
-  await member.start();
   const connect = (user?: string) => {
     const account = user === undefined ? undefined : { user, password: user };
-    const client = new Client({ endpoints: member.clientUrl, account, timeoutMs: TIMEOUT_MS });
-    t.after(() => client.close());
-    return client;
+    return openClient(t, { endpoints: member.clientUrl, account, timeoutMs: TIMEOUT_MS });
   };
   const { auth, tenant } = connect().rpc;
   for (const name of ['root', 'a', 'b']) await auth.userAdd({ name, password: name });

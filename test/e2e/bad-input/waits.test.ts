@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { temporaryFolder } from '../../harness/folders.js';
-import { assertServes, OUR_ETCD, startServer } from '../../harness/built-server.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import { assertServes, newMember, startServer } from '../../harness/built-server.js';
+import type { MemberProcess } from '../../harness/member-process.js';
 import {
   FrameType,
   HELLO,
@@ -21,13 +21,7 @@ const NOTICE_MS = 10_000;
 const LATE_MS = 8_000;
 
 function waiterOn(t: TestContext, dataDir: string, name: string): MemberProcess {
-  const waiter = new MemberProcess({
-    binary: OUR_ETCD,
-    dataDir,
-    logPath: join(dataDir, '..', `${name}.log`),
-  });
-  t.after(() => waiter.kill9());
-  return waiter;
+  return newMember(t, { dataDir, logPath: join(dataDir, '..', `${name}.log`) });
 }
 
 /** It waits, says so once after ten seconds, and a signal ends it. */

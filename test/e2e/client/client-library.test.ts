@@ -5,9 +5,8 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, type TestContext, test } from 'node:test';
+import { after, before, test } from 'node:test';
 import {
-  Client,
   compare,
   del,
   EtcdError,
@@ -19,6 +18,7 @@ import {
 } from '../../../src/client/client.js';
 import { OUR_ETCD } from '../../harness/built-server.js';
 import { MemberProcess } from '../../harness/member-process.js';
+import { clientOf } from '../../harness/open-client.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'client-library-'));
 const server = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data') });
@@ -28,15 +28,8 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** Each test has keys of its own. */
-function newClient(t: TestContext): Client {
-  const client = new Client({ endpoints: server.clientUrl });
-  t.after(() => client.close());
-  return client;
-}
-
 test('keys: text, bytes, ranges, and a scope of their own', async (t) => {
-  const client = newClient(t);
+  const client = clientOf(t, server);
   const { kv } = client;
   const { revision } = await kv.put('grün/1', 'eins');
   assert.equal((await kv.put('grün/1', '{"a":1}', { previous: true })).previous?.text, 'eins');
@@ -62,7 +55,7 @@ test('keys: text, bytes, ranges, and a scope of their own', async (t) => {
 });
 
 test('a scan tells every key once, as of one revision', async (t) => {
-  const { kv } = newClient(t);
+  const { kv } = clientOf(t, server);
   const all: Promise<unknown>[] = [];
   for (let i = 0; i < 3000; i++) all.push(kv.put(`k${String(i).padStart(5, '0')}`, 'v'));
   await Promise.all(all);
@@ -76,7 +69,7 @@ test('a scan tells every key once, as of one revision', async (t) => {
 });
 
 test('transactions', async (t) => {
-  const { kv } = newClient(t);
+  const { kv } = clientOf(t, server);
   const steps = { if: [missing('a')], then: [put('a', '1')], else: [get('a'), list('a')] } as const;
   const made = await kv.txn(steps);
   assert.ok(made.succeeded);
@@ -94,7 +87,7 @@ test('transactions', async (t) => {
 });
 
 test('transactional functions among rivals: no change is lost, no sum is ever wrong', async (t) => {
-  const clients = [newClient(t), newClient(t), newClient(t)];
+  const clients = [clientOf(t, server), clientOf(t, server), clientOf(t, server)];
   const accounts = ['stm/0', 'stm/1', 'stm/2'];
   for (const account of accounts) await clients[0]?.kv.put(account, '100');
   const transfers = clients.flatMap((client, first) =>
@@ -113,7 +106,7 @@ test('transactional functions among rivals: no change is lost, no sum is ever wr
     }),
   );
   await Promise.all(transfers);
-  const { kvs } = await newClient(t).kv.list({ prefix: 'stm/' });
+  const { kvs } = await clientOf(t, server).kv.list({ prefix: 'stm/' });
   assert.deepEqual(
     kvs.map(({ text }) => text),
     ['100', '100', '100', '90'],
@@ -121,7 +114,7 @@ test('transactional functions among rivals: no change is lost, no sum is ever wr
 });
 
 test('a watch: live, from the past, filtered, and compacted', async (t) => {
-  const client = newClient(t);
+  const client = clientOf(t, server);
   const { kv } = client;
   const first = (await kv.put('w/1', 'a')).revision;
   const live = client.watch({ prefix: 'w/' }, { previous: true });
@@ -151,7 +144,7 @@ test('a watch: live, from the past, filtered, and compacted', async (t) => {
 });
 
 test('a watch ends with its signal, and with cancel', async (t) => {
-  const client = newClient(t);
+  const client = clientOf(t, server);
   const abort = new AbortController();
   const aborted = client.watch('x', { signal: abort.signal });
   await aborted.begun;
@@ -169,7 +162,7 @@ test('a watch ends with its signal, and with cancel', async (t) => {
 });
 
 test('a session lives beyond its time to live, and ends with close', async (t) => {
-  const client = newClient(t);
+  const client = clientOf(t, server);
   const session = await client.openSession({ ttlSeconds: 1 });
   await client.kv.put('mine', 'x', { lease: session });
   const watch = client.watch('mine');
@@ -184,7 +177,7 @@ test('a session lives beyond its time to live, and ends with close', async (t) =
 });
 
 test('a session whose lease is revoked says so', async (t) => {
-  const client = newClient(t);
+  const client = clientOf(t, server);
   const session = await client.openSession({ ttlSeconds: 2 });
   await client.revokeLease(session);
   await new Promise((resolve) => session.signal.addEventListener('abort', resolve));
@@ -192,7 +185,7 @@ test('a session whose lease is revoked says so', async (t) => {
 });
 
 test('locks: one at a time, in order, fenced', async (t) => {
-  const client = newClient(t);
+  const client = clientOf(t, server);
   const order: number[] = [];
   let holders = 0;
   const fences: number[] = [];
@@ -219,7 +212,7 @@ test('locks: one at a time, in order, fenced', async (t) => {
 });
 
 test('whoever gives up leaves the line', async (t) => {
-  const client = newClient(t);
+  const client = clientOf(t, server);
   const held = await client.lock('l');
   const signal = AbortSignal.timeout(50);
   await assert.rejects(client.lock('l', { signal }), { name: 'TimeoutError' });
@@ -230,7 +223,7 @@ test('whoever gives up leaves the line', async (t) => {
 });
 
 test('elections: campaign, proclaim, observe, resign', async (t) => {
-  const client = newClient(t);
+  const client = clientOf(t, server);
   const election = client.election('e');
   const [a, b] = await Promise.all([client.openSession(), client.openSession()]);
   const seen = election.observe();

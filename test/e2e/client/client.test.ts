@@ -3,14 +3,14 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Client, EtcdError } from '../../../src/client/client.js';
+import { EtcdError } from '../../../src/client/client.js';
 import { newWatchCreateRequest } from '../../../src/wire/gen/etcdserverpb.js';
 import { startServer } from '../../harness/built-server.js';
+import { clientOf } from '../../harness/open-client.js';
 
 test('calls of all kinds, and their errors', async (t) => {
   const server = await startServer(t);
-  const client = new Client({ endpoints: server.clientUrl });
-  t.after(() => client.close());
+  const client = clientOf(t, server);
   const { kv, watch, lease, cluster, maintenance } = client.rpc;
 
   await t.test('unary', async () => {

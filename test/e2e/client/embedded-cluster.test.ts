@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Client } from '../../../src/client/client.js';
 import { startCluster, startEtcd } from '../../../src/embed/etcd.js';
+import { openClient } from '../../harness/open-client.js';
 
 test('a cluster in a program goes on without its leader, and takes it back', async (t) => {
   const cluster = await startCluster({ heartbeatIntervalMs: 20, electionTimeoutMs: 200 });
@@ -55,8 +55,7 @@ test('a member that is removed says so, and answers who has asked it for that', 
   const follower = cluster.members.find((member) => member !== leader) ?? assert.fail();
   const { members } = await leader.client.rpc.cluster.memberList();
   const id = members.find(({ name }) => name === follower.name)?.id ?? 0n;
-  const client = new Client({ endpoints: follower.endpoints, timeoutMs: 5000 });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints: follower.endpoints, timeoutMs: 5000 });
   // It may not have heard any more that the others have agreed.
   const answer = await client.rpc.cluster.memberRemove({ id }).catch((error: Error) => error);
   if (answer instanceof Error) assert.equal(answer.message, 'etcdserver: server stopped');

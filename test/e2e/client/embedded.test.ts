@@ -12,11 +12,11 @@ import { describe, type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { Client } from '../../../src/client/client.js';
 import { type Etcd, type EtcdOptions, startEtcd } from '../../../src/embed/etcd.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ROOT } from '../../harness/oracles.js';
 import { SmallDisk } from '../../harness/disks/small-disk.js';
+import { openClient } from '../../harness/open-client.js';
 
 const ETCDCTL = join(ROOT, 'bin', 'etcdctl');
 
@@ -264,8 +264,7 @@ test('its log is the program’s', async (t) => {
 test('certificates of the machine serve a member in memory, too', async (t) => {
   const etcd = await started(t, { autoTls: true });
   assert.match(`${etcd.endpoints}`, /^https:/);
-  const client = new Client({ endpoints: etcd.endpoints, tls: { skipVerification: true } });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints: etcd.endpoints, tls: { skipVerification: true } });
   await etcd.client.kv.put('a', 'from the program');
   assert.equal((await client.kv.get('a'))?.text, 'from the program');
   assert.equal(

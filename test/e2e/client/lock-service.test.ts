@@ -2,19 +2,13 @@
 // whose lease ends, or whose server stops.
 
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { Client, EtcdError } from '../../../src/client/client.js';
 import { startServer } from '../../harness/built-server.js';
-import type { MemberProcess } from '../../harness/member-process.js';
+import { clientOf } from '../../harness/open-client.js';
 
 function text(bytes: Uint8Array | undefined): string {
   return Buffer.from(bytes ?? []).toString();
-}
-
-function newClient(t: TestContext, server: MemberProcess): Client {
-  const client = new Client({ endpoints: server.clientUrl });
-  t.after(() => client.close());
-  return client;
 }
 
 /** Resolves when so many keys stand in the line. */
@@ -29,7 +23,7 @@ async function untilInLine(client: Client, name: string, count: number): Promise
 
 test('locks and elections of the server', async (t) => {
   const server = await startServer(t);
-  const client = newClient(t, server);
+  const client = clientOf(t, server);
   const { lock, election } = client.rpc;
   const leases: bigint[] = [];
   for (let i = 0; i < 3; i++) leases.push((await client.grantLease(60)).id);

@@ -13,13 +13,14 @@ import { temporaryFolder } from '../../harness/folders.js';
 import {
   assertServes,
   imageOf,
+  newMember,
   OUR_ETCD,
   runToEnd,
   startServer,
 } from '../../harness/built-server.js';
 import { copyOf, makeTemplate } from '../../harness/disks/data-directory.js';
 import { GrpcConnection } from '../../harness/protocols/grpc-call.js';
-import { freePort, MemberProcess } from '../../harness/member-process.js';
+import { freePort } from '../../harness/member-process.js';
 import { RawConnection } from '../../harness/protocols/raw-http2.js';
 import { flagsOf } from '../../harness/disks/refusals.js';
 import { requireTool } from '../../harness/required-tools.js';
@@ -210,12 +211,7 @@ test('ports and sockets that cannot be bound', async (t) => {
 test('a unix socket: a stale one is taken over, it serves, and it is gone afterwards', async (t) => {
   const folder = temporaryFolder(t, 'unix');
   const socketPath = join(folder, 'etcd.sock');
-  const member = new MemberProcess({
-    binary: OUR_ETCD,
-    dataDir: join(folder, 'data'),
-    clientPort: await freePort(),
-  });
-  t.after(() => member.kill9());
+  const member = newMember(t, { dataDir: join(folder, 'data'), clientPort: await freePort() });
   const both = `--listen-client-urls=http://127.0.0.1:${member.clientPort},unix://${socketPath}`;
   await member.start([both]);
   await member.kill9();
@@ -239,8 +235,7 @@ test('directories as they may be written', async (t) => {
   ];
   for (const flags of rows) {
     const logPath = join(logs, 'etcd.log');
-    const member = new MemberProcess({ binary: OUR_ETCD, dataDir: folder, cwd: folder, logPath });
-    t.after(() => member.kill9());
+    const member = newMember(t, { dataDir: folder, cwd: folder, logPath });
     await member.start(flags);
     await assertServes(member, flags.join(' '));
     await member.kill9();
@@ -274,8 +269,7 @@ test('a limit of open files', { skip: requireTool('prlimit', PRLIMIT) }, async (
 test('a member that ran before does not look at what founded it', async (t) => {
   const dataDir = copyOf(t, await makeTemplate(t));
   writeFileSync(join(dataDir, 'letters.txt'), 'my letters');
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir });
-  t.after(() => member.kill9());
+  const member = newMember(t, { dataDir });
   await member.start(['--initial-cluster=nonsense', '--initial-cluster-state=existing']);
   await assertServes(member, 'odd founding flags');
   assert.match(member.logText, /found invalid file under data directory.*letters\.txt/);

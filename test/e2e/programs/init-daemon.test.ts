@@ -8,8 +8,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { OUR_ETCD } from '../../harness/built-server.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import { startServer } from '../../harness/built-server.js';
 
 const LISTEN = `import socket, struct, sys
 manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -52,9 +51,7 @@ async function startNotifying(t: TestContext, program: string, prefix = '') {
   };
   await until(/open/);
   const env = { PATH: pathWith(t, program), NOTIFY_SOCKET: socket };
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data'), env });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { dataDir: join(folder, 'data'), env });
   return { member, until };
 }
 
@@ -72,11 +69,8 @@ for (const program of ['perl', 'python3']) {
 }
 
 test('nothing listens: the member serves, and logs the error', options, async (t) => {
-  const dataDir = join(temporaryFolder(t, 'untold'), 'data');
   const env = { NOTIFY_SOCKET: '/none/notify' };
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir, env });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { env });
   await member.untilLogged(/failed to notify systemd for readiness.*No such file/, 10_000);
   assert.ok(await member.isServing());
 });

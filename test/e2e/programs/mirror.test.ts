@@ -2,23 +2,18 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Client, put } from '../../../src/client/client.js';
-import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import { ROOT } from '../../harness/oracles.js';
+import { newMember } from '../../harness/built-server.js';
+import { temporaryFolder } from '../../harness/folders.js';
 
 const KEYS = 2500;
 
 test('a mirror has all keys of the prefix, and follows', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-mirror-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const members = ['from', 'to'].map(
-    (name) => new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, name) }),
-  );
-  t.after(() => Promise.all(members.map((member) => member.kill9())));
+  const folder = temporaryFolder(t, 'mirror');
+  const members = ['from', 'to'].map((name) => newMember(t, { dataDir: join(folder, name) }));
   await Promise.all(members.map((member) => member.start()));
   const [from, to] = members.map((member) => new Client({ endpoints: member.clientUrl }));
   assert.ok(from !== undefined && to !== undefined);

@@ -4,7 +4,6 @@
 // SIGHUP is ignored without a terminal; test/interop/package/launchers.test.ts covers terminals and nohup.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import {
   encodeLeaseGrantRequest,
@@ -15,11 +14,10 @@ import {
   newWatchCreateRequest,
   newWatchRequest,
 } from '../../../src/wire/gen/etcdserverpb.js';
-import { temporaryFolder } from '../../harness/folders.js';
-import { assertServes, get, OUR_ETCD, startServer } from '../../harness/built-server.js';
+import { assertServes, get, newMember, startServer } from '../../harness/built-server.js';
 import { GatewayClient } from '../../harness/protocols/gateway-client.js';
 import { type CallResult, framed, GrpcConnection } from '../../harness/protocols/grpc-call.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import type { MemberProcess } from '../../harness/member-process.js';
 import { Writers } from '../../harness/writers.js';
 
 function send(member: MemberProcess, signal: NodeJS.Signals): void {
@@ -105,9 +103,7 @@ test('a signal with streams that would never end: all are told, and it does not 
 });
 
 test('a signal at any moment of a start', async (t) => {
-  const dataDir = join(temporaryFolder(t, 'signals'), 'data');
-  const server = new MemberProcess({ binary: OUR_ETCD, dataDir });
-  t.after(() => server.kill9());
+  const server = newMember(t);
   await server.choosePorts();
   const moments = [
     /configuring peer listeners/,

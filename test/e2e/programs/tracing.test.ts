@@ -17,7 +17,7 @@ import { SpanCollector } from '../../doubles/span-collector.js';
 import type { RecordedSpan } from '../../doubles/span-recorder.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ROOT } from '../../harness/oracles.js';
-import { OUR_ETCD, put, startServer } from '../../harness/built-server.js';
+import { put, startServer } from '../../harness/built-server.js';
 import { framed, GrpcConnection } from '../../harness/protocols/grpc-call.js';
 import { freePort, MemberProcess } from '../../harness/member-process.js';
 
@@ -69,9 +69,7 @@ test('an SDK that has registered itself gets the spans', async (t) => {
   const recorder = pathToFileURL(join(ROOT, 'dist', 'test', 'doubles', 'span-recorder.js'));
   const env = { NODE_OPTIONS: `--import=${recorder}`, SPANS: join(folder, 'spans.json') };
   const dataDir = join(folder, 'data');
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir, env, flags: [SWITCH] });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { dataDir, env, flags: [SWITCH] });
   const trace = '4bf92f3577b34da6a3ce929d0e0e4736';
   const caller = '00f067aa0ba902b7';
   const connection = new GrpcConnection(member.clientUrl);

@@ -3,25 +3,23 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import { ROOT } from '../../harness/oracles.js';
+import { newMember } from '../../harness/built-server.js';
+import { temporaryFolder } from '../../harness/folders.js';
 
 const execute = promisify(execFile);
 
 test('a backup is saved, looked at, restored and served', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-backup-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder(t, 'backup');
   const run = async (program: string, ...args: string[]): Promise<string> =>
     (await execute(join(ROOT, 'bin', program), args, { cwd: folder })).stdout;
-  const members = ['old.etcd', 'new.etcd'].map(
-    (name) => new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, name) }),
+  const members = ['old.etcd', 'new.etcd'].map((name) =>
+    newMember(t, { dataDir: join(folder, name) }),
   );
-  t.after(() => Promise.all(members.map((member) => member.kill9())));
   const [old, restored] = members;
   assert.ok(old !== undefined && restored !== undefined);
   await old.start();

@@ -4,14 +4,15 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Client } from '../../../src/client/client.js';
-import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import { ROOT } from '../../harness/oracles.js';
+import type { MemberProcess } from '../../harness/member-process.js';
 import { passSome } from '../bad-input/slow-passage.js';
+import { startServer } from '../../harness/built-server.js';
+import { clientOf } from '../../harness/open-client.js';
+import { temporaryFolder } from '../../harness/folders.js';
 
 interface Ended {
   readonly code: unknown;
@@ -35,13 +36,9 @@ interface Filled {
 
 /** A member with four megabytes, and a folder for its backups. */
 async function filledMember(t: TestContext): Promise<Filled> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-save-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'm.etcd') });
-  t.after(() => member.kill9());
-  await member.start();
-  const client = new Client({ endpoints: member.clientUrl });
-  t.after(() => client.close());
+  const folder = temporaryFolder(t, 'save');
+  const member = await startServer(t, { dataDir: join(folder, 'm.etcd') });
+  const client = clientOf(t, member);
   const grow = (key: string) => client.kv.put(key, key.repeat(500_000));
   for (let i = 0; i < 4; i++) await grow(`k${i}`);
   const backups = join(folder, 'backups');

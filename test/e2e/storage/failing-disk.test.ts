@@ -20,12 +20,12 @@ import {
   newRangeRequest,
 } from '../../../src/wire/gen/etcdserverpb.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { assertServes, get, OUR_ETCD, put, startServer } from '../../harness/built-server.js';
+import { assertServes, get, put, startServer } from '../../harness/built-server.js';
 import { databasePath, segmentPaths, walDir } from '../../harness/disks/data-directory.js';
 import { failCalls, type Fault } from '../../harness/disks/disk-fault.js';
 import { assertDocumented } from '../../harness/documented.js';
 import { GrpcConnection } from '../../harness/protocols/grpc-call.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import type { MemberProcess } from '../../harness/member-process.js';
 import { SmallDisk } from '../../harness/disks/small-disk.js';
 import { Writers } from '../../harness/writers.js';
 import { until } from '../../harness/eventually.js';
@@ -155,9 +155,7 @@ const BIG_VALUE_BYTES = 1_000_000;
 
 test('a read of the database that fails', async (t) => {
   const dataDir = join(temporaryFolder(t, 'read'), 'data');
-  const server = new MemberProcess({ binary: OUR_ETCD, dataDir });
-  t.after(() => server.kill9());
-  await server.start();
+  const server = await startServer(t, { dataDir });
   const writer = new GrpcConnection(server.clientUrl);
   const value = Buffer.alloc(BIG_VALUE_BYTES, 0x62);
   for (let i = 0; i < BIG_VALUES; i += 1) await put(writer, `big-${i}`, value);
@@ -196,9 +194,7 @@ async function onSmallDisk(t: TestContext, sizeBytes: number) {
   if (disk === undefined) return undefined;
   const logPath = join(temporaryFolder(t, 'log'), 'log');
   const dataDir = join(disk.path, 'data');
-  const server = new MemberProcess({ binary: OUR_ETCD, dataDir, logPath });
-  t.after(() => server.kill9());
-  await server.start();
+  const server = await startServer(t, { dataDir, logPath });
   return { disk, server };
 }
 

@@ -2,15 +2,16 @@
 // it again; all with our own tools, on the built server.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Client, put } from '../../../src/client/client.js';
+import { put } from '../../../src/client/client.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ROOT } from '../../harness/oracles.js';
 import { startServer } from '../../harness/built-server.js';
+import { openClient } from '../../harness/open-client.js';
+import { outputOf } from '../../harness/program-output.js';
 
 const CHECKSUM_BYTES = 32;
 const PUTS_PER_TXN = 100;
@@ -18,8 +19,7 @@ const PUTS_PER_TXN = 100;
 test('a snapshot, a defragmentation, a restart', async (t) => {
   const folder = temporaryFolder(t, 'maintenance');
   const server = await startServer(t, { dataDir: join(folder, 'data') });
-  const client = new Client({ endpoints: [server.clientUrl] });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints: [server.clientUrl] });
   for (let round = 0; round < 20; round++) {
     const puts = Array.from({ length: PUTS_PER_TXN }, (_, i) =>
       put(`k${i}`, `${round}`.repeat(1000)),
@@ -27,12 +27,8 @@ test('a snapshot, a defragmentation, a restart', async (t) => {
     await client.kv.txn({ then: puts });
   }
   const path = join(folder, 'snapshot.db');
-  const etcdctl = (...args: string[]): string => {
-    const all = [...args, '--endpoints', server.clientUrl];
-    const { status, stdout, stderr } = spawnSync(join(ROOT, 'bin', 'etcdctl'), all);
-    assert.equal(status, 0, String(stderr));
-    return String(stdout);
-  };
+  const etcdctl = (...args: string[]): string =>
+    outputOf(join(ROOT, 'bin', 'etcdctl'), [...args, '--endpoints', server.clientUrl]);
   assert.match(etcdctl('snapshot', 'save', path), /Server version 3\.7\.0/);
   const file = readFileSync(path);
   const image = file.subarray(0, -CHECKSUM_BYTES);

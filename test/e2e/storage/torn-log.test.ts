@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { existsSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { assertServes, get, OUR_ETCD } from '../../harness/built-server.js';
+import { assertServes, get, startServer } from '../../harness/built-server.js';
 import {
   appendEntries,
   copyOf,
@@ -19,7 +19,6 @@ import {
 import { assertDocumented } from '../../harness/documented.js';
 import { GrpcConnection } from '../../harness/protocols/grpc-call.js';
 import { putEntry } from '../../harness/disks/log-entries.js';
-import { MemberProcess } from '../../harness/member-process.js';
 
 interface Torn {
   readonly name: string;
@@ -99,9 +98,7 @@ async function mended(t: TestContext, template: string, row: Torn): Promise<void
   ]);
   row.damage(dataDir);
   const segment = lastSegment(dataDir);
-  const server = new MemberProcess({ binary: OUR_ETCD, dataDir });
-  t.after(() => server.kill9());
-  await server.start();
+  const server = await startServer(t, { dataDir });
   const connection = new GrpcConnection(server.clientUrl);
   assert.equal(await get(connection, 'key-99'), 'v'.repeat(349), row.name);
   const last = await get(connection, 'last');
@@ -126,9 +123,7 @@ test('orphans of earlier runs are removed by a start that goes on', async (t) =>
   const dataDir = copyOf(t, await makeTemplate(t));
   const snap = join(dataDir, 'member', 'snap');
   for (const name of ['tmp4711', 'db.tmp.4711']) writeFileSync(join(snap, name), 'half');
-  const server = new MemberProcess({ binary: OUR_ETCD, dataDir });
-  t.after(() => server.kill9());
-  await server.start();
+  const server = await startServer(t, { dataDir });
   for (const name of ['tmp4711', 'db.tmp.4711']) assert.ok(!existsSync(join(snap, name)), name);
   await assertServes(server, 'orphans');
 });

@@ -6,7 +6,6 @@ import { writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Client } from '../../../src/client/client.js';
 import {
   CA,
   issue,
@@ -20,7 +19,9 @@ import {
 import { temporaryFolder } from '../../harness/folders.js';
 import { OUR_ETCD } from '../../harness/oracles.js';
 import { startCluster } from '../../harness/cluster-processes.js';
-import { freePort, MemberProcess } from '../../harness/member-process.js';
+import { freePort } from '../../harness/member-process.js';
+import { newMember } from '../../harness/built-server.js';
+import { openClient } from '../../harness/open-client.js';
 
 const [oldCa, newCa] = [party('old'), party('new')];
 /** The proxy's certificate must have an empty common name. */
@@ -47,9 +48,7 @@ function run(program: string, args: readonly string[]): Promise<string> {
 }
 
 async function startMember(t: TestContext, flags: readonly string[]): Promise<string> {
-  const dataDir = join(temporaryFolder(t, 'certificates'), 'data');
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir });
-  t.after(() => member.kill9());
+  const member = newMember(t);
   await member.choosePorts();
   const url = member.clientUrl.replace('http', 'https');
   await member.start([`--listen-client-urls=${member.clientUrl},${url}`, ...flags]);
@@ -79,8 +78,7 @@ test('every program works with a cycle in the CA file', { timeout: 120_000 }, as
     ]);
   assert.equal(await etcdctl(url, 'put', 'k', 'v'), 'OK\n');
 
-  const client = new Client({ endpoints: url, tls: { caPem, certificatePem, keyPem: key } });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints: url, tls: { caPem, certificatePem, keyPem: key } });
   assert.equal((await client.kv.get('k'))?.text, 'v');
 
   const address = `127.0.0.1:${await freePort()}`;
@@ -177,12 +175,11 @@ for (const type of ['pkcs1', 'pkcs8'] as const) {
     ]) {
       assert.match(await run(`${OUR_ETCD}ctl`, [`--endpoints=${unused}`, ...args]), expected);
     }
-    const client = new Client({
+    const client = openClient(t, {
       endpoints: `${unused}`,
       tls: { certificatePem, keyPem },
       timeoutMs: 1000,
     });
-    t.after(() => client.close());
     await assert.rejects(client.kv.get('k'), (error: Error) =>
       /the private key in keyPem is encrypted/.test(String(error.cause)),
     );

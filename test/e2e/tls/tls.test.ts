@@ -9,7 +9,7 @@ import net from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from 'node:tls';
-import { Client } from '../../../src/client/client.js';
+import type { Client } from '../../../src/client/client.js';
 import {
   addressKeyPem,
   addressPem,
@@ -20,6 +20,7 @@ import {
 import { ROOT } from '../../harness/oracles.js';
 import { assertServes } from '../../harness/built-server.js';
 import { type SecureServer, startSecurely, writeFiles } from '../../harness/secure-server.js';
+import { openClient } from '../../harness/open-client.js';
 
 const CREDENTIALS = { ca: caPem, cert: clientPem, key: clientKeyPem };
 
@@ -47,9 +48,7 @@ function ask(url: string, options: { readonly body?: string } = {}): Promise<Ans
 
 function newClient(t: TestContext, { url }: SecureServer, more: object = {}): Client {
   const tls = { caPem, certificatePem: clientPem, keyPem: clientKeyPem, ...more };
-  const client = new Client({ endpoints: url, tls });
-  t.after(() => client.close());
-  return client;
+  return openClient(t, { endpoints: url, tls });
 }
 
 function etcdctl(args: readonly string[]): Promise<string> {

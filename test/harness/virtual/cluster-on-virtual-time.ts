@@ -23,6 +23,16 @@ import { MemberOnVirtualTime } from './member-on-virtual-time.js';
 const DELAY_MS = 1;
 const SNAPSHOT_PIECE_BYTES = 8192;
 
+/** A cluster whose members are all ready. */
+export function startedCluster(
+  names: readonly string[] = ['a', 'b', 'c'],
+  options: Partial<MemberOptions> = {},
+): ClusterOnVirtualTime {
+  const cluster = new ClusterOnVirtualTime(names, options);
+  cluster.start();
+  return cluster;
+}
+
 export class ClusterOnVirtualTime {
   readonly time = new VirtualTime();
   readonly members = new Map<string, MemberOnVirtualTime>();

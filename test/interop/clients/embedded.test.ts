@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { startEtcd } from '../../../src/embed/etcd.js';
-import { MemberProcess } from '../../harness/member-process.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+import { startServer } from '../../harness/built-server.js';
 
 const oracles = findOracles();
 
@@ -28,9 +28,7 @@ test('its directory is etcd’s', { skip: skipWithout(oracles) }, async (t) => {
   await embedded.stop();
 
   for (const binary of [goEtcd, OUR_ETCD]) {
-    const member = new MemberProcess({ binary, dataDir, name: 'default' });
-    t.after(() => member.kill9());
-    await member.start();
+    const member = await startServer(t, { binary, dataDir, name: 'default' });
     const kvs = await ctl(member.clientUrl, 'get', '', '--prefix', '--print-value-only');
     assert.equal(kvs, 'embedded\netcdctl\n');
     await ctl(member.clientUrl, 'put', 'last', binary);

@@ -8,12 +8,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { clientFrame, serverFrames } from '../../doubles/websocket-client.js';
 import { GatewayClient } from '../../harness/protocols/gateway-client.js';
-import { MemberProcess } from '../../harness/member-process.js';
-import { temporaryFolder } from '../../harness/folders.js';
 import { AFTER_LOGIN, BEFORE_LOGIN, type GatewayRequest } from './gateway-requests.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
+import { GO_ETCD, skip } from '../../harness/go-etcd.js';
+import { startServer } from '../../harness/built-server.js';
 
-const oracles = findOracles();
 const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
 const ANSWER_TIMEOUT_MS = 30_000;
 
@@ -98,11 +97,8 @@ function comparable(answer: Answer, { names }: Side): string {
   );
 }
 
-async function start(t: TestContext, binary: string, name: string): Promise<Side> {
-  const dataDir = join(temporaryFolder(t, `gateway-${name}`), 'data');
-  const member = new MemberProcess({ binary, dataDir, flags: ['--bcrypt-cost', '4'] });
-  t.after(() => member.kill9());
-  await member.start();
+async function start(t: TestContext, binary: string): Promise<Side> {
+  const member = await startServer(t, { binary, flags: ['--bcrypt-cost', '4'] });
   await member.untilStorageVersion();
   const { clientUrl: url, peerUrl } = member;
   const { body } = await ask(url, { path: 'cluster/member/list', body: '' });
@@ -136,11 +132,8 @@ async function withTokens(side: Side): Promise<GatewayRequest[]> {
   });
 }
 
-test('the gateway says what 3.7.3 says', { skip: skipWithout(oracles) }, async (t) => {
-  const sides = await Promise.all([
-    start(t, oracles?.etcd ?? '', 'real'),
-    start(t, OUR_ETCD, 'ours'),
-  ]);
+test('the gateway says what 3.7.3 says', { skip }, async (t) => {
+  const sides = await Promise.all([start(t, GO_ETCD), start(t, OUR_ETCD)]);
   const wrong: string[] = [];
   let count = 0;
   const compare = async (requests: readonly GatewayRequest[][]): Promise<void> => {
@@ -200,11 +193,8 @@ async function converse(
   return comparable({ status: Number(client.text.split(' ')[1]), headers: {}, body }, side);
 }
 
-test('over a WebSocket, too', { skip: skipWithout(oracles) }, async (t) => {
-  const sides = await Promise.all([
-    start(t, oracles?.etcd ?? '', 'real-sockets'),
-    start(t, OUR_ETCD, 'our-sockets'),
-  ]);
+test('over a WebSocket, too', { skip }, async (t) => {
+  const sides = await Promise.all([start(t, GO_ETCD), start(t, OUR_ETCD)]);
   for (const side of sides) {
     await ask(side.url, { path: 'kv/put', body: '{"key":"YQ==","value":"YQ=="}' });
     await ask(side.url, { path: 'lease/grant', body: '{"ID":7,"TTL":100}' });

@@ -5,11 +5,10 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { RANGE_HEAD_BYTES } from '../../../src/base/limits.js';
-import { Client } from '../../../src/client/client.js';
 import { startServer } from '../../harness/built-server.js';
-import { findOracles, skipWithout } from '../../harness/oracles.js';
+import { GO_ETCDCTL, skip } from '../../harness/go-etcd.js';
+import { openClient } from '../../harness/open-client.js';
 
-const oracles = findOracles();
 const VALUE_BYTES = 4000;
 const BATCH = 100;
 const KEYS = Math.ceil((2 * RANGE_HEAD_BYTES) / VALUE_BYTES / BATCH) * BATCH;
@@ -17,12 +16,9 @@ const KEYS = Math.ceil((2 * RANGE_HEAD_BYTES) / VALUE_BYTES / BATCH) * BATCH;
 const keyOf = (i) => `k${String(i).padStart(6, '0')}`;
 const contentOf = (i) => Buffer.alloc(VALUE_BYTES, `${i} `);
 
-test('both clients receive every record of a streamed response', {
-  skip: skipWithout(oracles),
-}, async (t) => {
+test('both clients receive every record of a streamed response', { skip }, async (t) => {
   const member = await startServer(t);
-  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
   const expected = createHash('sha256');
   for (let from = 0; from < KEYS; from += BATCH) {
     const numbers = Array.from({ length: BATCH }, (_, i) => from + i);
@@ -31,7 +27,7 @@ test('both clients receive every record of a streamed response', {
   }
 
   const args = [`--endpoints=${member.clientUrl}`, '--command-timeout=60s', 'get', '--prefix', 'k'];
-  const printed = execFileSync(oracles?.etcdctl ?? '', args, { maxBuffer: 3 * RANGE_HEAD_BYTES });
+  const printed = execFileSync(GO_ETCDCTL, args, { maxBuffer: 3 * RANGE_HEAD_BYTES });
   assert.equal(createHash('sha256').update(printed).digest('hex'), expected.digest('hex'));
 
   const limit = KEYS - 1;

@@ -9,7 +9,7 @@ import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { hashSync } from 'bcryptjs';
 import { fromUtf8, utf8 } from '../../../src/base/bytes.js';
-import { type Account, Client } from '../../../src/client/client.js';
+import type { Account, Client } from '../../../src/client/client.js';
 import { createNodeCrypto } from '../../../src/host/node/node-crypto.js';
 import { clientFinal, clientFirst, parseServerFirst, scramKeys } from '../../../src/wire/sasl.js';
 import { tell } from '../../doubles/told-server.js';
@@ -20,12 +20,12 @@ import { freePort, type MemberProcess } from '../../harness/member-process.js';
 import { startSecurely } from '../../harness/secure-server.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { IdentityProvider } from '../../harness/identity-provider.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
 import { findPythonPackages } from './python-packages.js';
 import { until } from '../../harness/eventually.js';
+import { GO_ETCD, GO_ETCDCTL, skip } from '../../harness/go-etcd.js';
+import { openClient } from '../../harness/open-client.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
 const scramp = findPythonPackages('scramp');
 const CHEAP = '--bcrypt-cost=4';
 const ADMIN = { user: 'root', password: 'p' };
@@ -38,14 +38,12 @@ const scram = (user: string, password: string): Account => ({
 });
 
 function connect(t: TestContext, member: MemberProcess, account?: Account): Client {
-  const client = new Client({
+  return openClient(t, {
     endpoints: member.clientUrl,
     timeoutMs: 60_000,
     connectTimeoutMs: 30_000,
     ...(account && { account }),
   });
-  t.after(() => client.close());
-  return client;
 }
 
 /** The users may access the keys from `a` to `b`. An empty password means none. */
@@ -63,7 +61,7 @@ test('a Go member accepts SCRAM users and tokens, and its password change remove
   skip,
 }, async (t) => {
   const cluster = await foundersIn(temporaryFolder(t, 'scram'), {
-    binaries: [OUR_ETCD, oracles?.etcd ?? ''],
+    binaries: [OUR_ETCD, GO_ETCD],
     flags: [CHEAP, '--election-timeout=5000'],
   });
   t.after(() => cluster.kill9());
@@ -100,7 +98,7 @@ test('a Go member accepts SCRAM users and tokens, and its password change remove
   await auth.userChangePassword({ name: user, password: 'new' });
   await write(ours, scram(user, 'new'));
   await ours.kill9();
-  ours.useBinary(oracles?.etcd ?? '');
+  ours.useBinary(GO_ETCD);
   await ours.start();
   await write(ours, { user, password: 'new' });
 });
@@ -187,7 +185,7 @@ test('ID tokens of an OIDC provider', { skip }, async (t) => {
       member.clientUrl,
       `put a 1 --auth-jwt-token=${sso}`,
       '',
-      oracles?.etcdctl,
+      GO_ETCDCTL,
     ).output(),
     'OK\n',
   );

@@ -9,13 +9,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Client, EtcdError } from '../../../src/client/client.js';
 import { startCluster } from '../../harness/cluster-processes.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import type { MemberProcess } from '../../harness/member-process.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, skip } from '../../harness/go-etcd.js';
+import { newMember } from '../../harness/built-server.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
-const REAL_ETCD = oracles?.etcd ?? '';
 const READY_TIMEOUT_MS = 30_000;
 /** Nothing reaches the database before the kill: all is in the log alone. */
 const LOG_ONLY = ['--backend-batch-interval=1h', '--backend-batch-limit=1000000'];
@@ -24,9 +23,7 @@ class Place {
   readonly member: MemberProcess;
 
   constructor(t: TestContext) {
-    const dataDir = join(temporaryFolder(t, 'auth'), 'data');
-    this.member = new MemberProcess({ binary: REAL_ETCD, dataDir });
-    t.after(() => this.member.kill9());
+    this.member = newMember(t, { binary: GO_ETCD });
   }
 
   /** Not `start`, which asks for a read that authentication refuses. */
@@ -44,7 +41,7 @@ class Place {
     const flags = ['--endpoints', this.member.clientUrl, ...patient, ...account];
     flags.push(...line.split(' '));
     const options = { encoding: 'utf8', timeout: READY_TIMEOUT_MS } as const;
-    const result = spawnSync(oracles?.etcdctl ?? '', flags, options);
+    const result = spawnSync(GO_ETCDCTL, flags, options);
     const words = /desc = (.*?)"?\}?\n|Error: (.*)\n/.exec(result.stderr);
     return `${result.stdout}${result.status === 0 ? '' : (words?.[1] ?? words?.[2] ?? result.stderr)}`;
   }
@@ -104,7 +101,7 @@ test('who may what passes through both servers', { skip }, async (t) => {
   assert.match(later[6], /^c\nwax\n$/);
 
   await place.member.kill9();
-  await place.serveBy(REAL_ETCD);
+  await place.serveBy(GO_ETCD);
   assert.equal(place.ctl('root:r', 'put b1 honey'), 'OK\n');
   assert.deepEqual(picture(place), later, 'the real one, on the log of ours');
   assert.equal(place.ctl('bob:b', 'get b1'), DENIED);
@@ -117,7 +114,7 @@ test('who may what passes through both servers', { skip }, async (t) => {
   place.ctl('', 'auth enable');
   const last = picture(place);
   await place.member.stop();
-  await place.serveBy(REAL_ETCD);
+  await place.serveBy(GO_ETCD);
   assert.deepEqual(picture(place), last, 'the real one, on the database of ours');
 });
 
@@ -144,7 +141,7 @@ function flagsFor(t: TestContext, kind: string): string[] {
 
 for (const { kind, grows } of TOKENS) {
   test(`${kind} tokens of each member are good at all others`, { skip }, async (t) => {
-    const binaries = [OUR_ETCD, REAL_ETCD, OUR_ETCD];
+    const binaries = [OUR_ETCD, GO_ETCD, OUR_ETCD];
     const flags = ['--bcrypt-cost', '4', ...flagsFor(t, kind)];
     const cluster = await startCluster(t, { binaries, flags });
     const urls = cluster.members.map((member) => member.clientUrl);

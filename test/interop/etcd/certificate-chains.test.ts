@@ -6,20 +6,18 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Agent, get } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createServer, type SecureContextOptions } from 'node:tls';
 import { promisify } from 'node:util';
 import { Client } from '../../../src/client/client.js';
 import { startCluster } from '../../harness/cluster-processes.js';
-import { MemberProcess } from '../../harness/member-process.js';
 import type { KeptPair } from '../../harness/authority.js';
 import { type Chain, Chains } from './certificate-chains.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
-
-const oracles = findOracles();
-const GO_ETCD = oracles?.etcd ?? '';
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, skip } from '../../harness/go-etcd.js';
+import { newMember } from '../../harness/built-server.js';
 
 /** Security level 0 lets the test present a SHA-1 certificate. */
 function presenting({ cert, key }: KeptPair): SecureContextOptions {
@@ -32,8 +30,7 @@ function flagsOf(prefix: string, { cert, key }: KeptPair, ca: string): string[] 
 }
 
 async function start(t: TestContext, binary: string, chains: Chains): Promise<string> {
-  const member = new MemberProcess({ binary, dataDir: join(temporaryFolder(t, 'chains'), 'data') });
-  t.after(() => member.kill9());
+  const member = newMember(t, { binary });
   await member.choosePorts();
   const url = member.clientUrl.replace('http', 'https');
   await member.start([
@@ -95,7 +92,7 @@ async function checkClients(url: string, chains: Chains): Promise<void> {
 async function checkServers(chains: Chains): Promise<void> {
   const go = (url: string) => {
     const flags = [`--endpoints=${url}`, `--cacert=${chains.ca}`, '--dial-timeout=1m'];
-    const child = execFile(oracles?.etcdctl ?? '', [...flags, '--command-timeout=1m', 'get', 'k']);
+    const child = execFile(GO_ETCDCTL, [...flags, '--command-timeout=1m', 'get', 'k']);
     return () => child.kill('SIGKILL');
   };
   const ours = (endpoints: string) => {
@@ -113,7 +110,7 @@ async function checkServers(chains: Chains): Promise<void> {
   assert.deepEqual(wrong, []);
 }
 
-test('certificate chains', { skip: skipWithout(oracles) }, async (t) => {
+test('certificate chains', { skip }, async (t) => {
   const chains = new Chains(temporaryFolder(t, 'chains'));
   const [goUrl, url] = await Promise.all([start(t, GO_ETCD, chains), start(t, OUR_ETCD, chains)]);
   await t.test('of clients, in Go etcd', () => checkClients(goUrl, chains));

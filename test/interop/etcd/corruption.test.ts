@@ -5,10 +5,10 @@ import { test } from 'node:test';
 import { Client } from '../../../src/client/client.js';
 import { AlarmAction } from '../../../src/wire/gen/etcdserverpb.js';
 import { startCluster, statusOf } from '../../harness/cluster-processes.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { GO_ETCD, skip } from '../../harness/go-etcd.js';
+import { openClient } from '../../harness/open-client.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
 const PATIENCE_MS = 30_000;
 const FLAGS = [
   '--feature-gates=CompactHashCheck=true',
@@ -17,10 +17,8 @@ const FLAGS = [
 ];
 
 test('a leader of either kind finds the others equal', { skip }, async (t) => {
-  const real = oracles?.etcd ?? '';
-  const cluster = await startCluster(t, { binaries: [OUR_ETCD, real, real], flags: FLAGS });
-  const client = new Client({ endpoints: cluster.members.map((member) => member.clientUrl) });
-  t.after(() => client.close());
+  const cluster = await startCluster(t, { binaries: [OUR_ETCD, GO_ETCD, GO_ETCD], flags: FLAGS });
+  const client = openClient(t, { endpoints: cluster.members.map((member) => member.clientUrl) });
   for (const at of [0, 1]) {
     const leader = await cluster.leader();
     const next = cluster.member(at);

@@ -7,13 +7,15 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Code } from '../../../src/base/errors.js';
-import { Client } from '../../../src/client/client.js';
+import type { Client } from '../../../src/client/client.js';
 import { EtcdctlProcess } from '../../harness/etcdctl-process.js';
-import { freePort, MemberProcess } from '../../harness/member-process.js';
+import { freePort, type MemberProcess } from '../../harness/member-process.js';
 import { threeMembersIn, etcdctlAt } from '../../harness/cluster-processes.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { IdentityProvider } from '../../harness/identity-provider.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+import { newMember } from '../../harness/built-server.js';
+import { openClient } from '../../harness/open-client.js';
 
 const oracles = findOracles();
 const skip = skipWithout(oracles);
@@ -121,9 +123,7 @@ test('extensions in a cluster with a Go member', { skip }, async (t) => {
   );
   const [go, ...ours] = cluster.members;
   const connect = ({ clientUrl: endpoints }: MemberProcess, user = 'root'): Client => {
-    const client = new Client({ endpoints, account: { user, password: user }, timeoutMs: 60_000 });
-    t.after(() => client.close());
-    return client;
+    return openClient(t, { endpoints, account: { user, password: user }, timeoutMs: 60_000 });
   };
   await etcdctlAt(go.clientUrl, ...PATIENT, 'user', 'add', 'root:root');
   await etcdctlAt(go.clientUrl, ...PATIENT, 'auth', 'enable');
@@ -145,8 +145,7 @@ test('extensions in a cluster with a Go member', { skip }, async (t) => {
 
   await t.test('tenants survive a snapshot that Go etcd saves and restores', async () => {
     const file = join(folder, 'snapshot.db');
-    const restored = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'restored') });
-    t.after(() => restored.kill9());
+    const restored = newMember(t, { dataDir: join(folder, 'restored') });
     await etcdctlAt(go.clientUrl, ...PATIENT, '--user=root:root', 'snapshot', 'save', file);
     await promisify(execFile)(etcdutl, [
       'snapshot',

@@ -14,35 +14,29 @@ import {
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { Client } from '../../../../src/client/client.js';
+import type { Client } from '../../../../src/client/client.js';
 import { readHistories } from '../../../../src/restore/archive-reader.js';
 import { archiveAt, etcdutlBackup, untilArchived } from '../../../harness/backup-archive.js';
 import { EtcdctlProcess } from '../../../harness/etcdctl-process.js';
-import { MemberProcess } from '../../../harness/member-process.js';
+import type { MemberProcess } from '../../../harness/member-process.js';
 import { SmallDisk } from '../../../harness/disks/small-disk.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../../../harness/oracles.js';
 import { requireTool } from '../../../harness/required-tools.js';
+import { newMember } from '../../../harness/built-server.js';
+import { GO_ETCD, GO_ETCDUTL, skip } from '../../../harness/go-etcd.js';
+import { openClient } from '../../../harness/open-client.js';
 
-const oracles = findOracles();
 const FIXTURES = join(ROOT, 'test', 'compatibility', 'archives');
 const LOG_WAIT_MS = 60_000;
 
-function newMember(t: TestContext, binary = OUR_ETCD): MemberProcess {
-  t.after(() => member.kill9());
-  const member = new MemberProcess({
-    binary,
-    name: 'default',
-    dataDir: join(temporaryFolder(t, 'backup'), 'data'),
-  });
-  return member;
+function defaultMember(t: TestContext, binary = OUR_ETCD): MemberProcess {
+  return newMember(t, { binary, name: 'default' });
 }
 
 async function start(t: TestContext, member: MemberProcess, url?: string): Promise<Client> {
   await member.start(url === undefined ? [] : [`--backup-url=${url}`]);
-  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
-  t.after(() => client.close());
-  return client;
+  return openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
 }
 
 function unpack(folder: string, name: string): string {
@@ -51,9 +45,9 @@ function unpack(folder: string, name: string): string {
 }
 
 test('Go etcd serves the keys, history, leases and users of a restored point', {
-  skip: skipWithout(oracles),
+  skip,
 }, async (t) => {
-  const source = newMember(t);
+  const source = defaultMember(t);
   const folder = `${source.dataDir}.archive`;
   const url = pathToFileURL(folder).href;
   const client = await start(t, source, url);
@@ -77,8 +71,8 @@ test('Go etcd serves the keys, history, leases and users of a restored point', {
     join(folder, timeline.bases[0].name),
     `--data-dir=${folder}.base`,
   ];
-  execFileSync(oracles?.etcdutl ?? '', snapshot, { stdio: 'pipe' });
-  const go = newMember(t, oracles?.etcd);
+  execFileSync(GO_ETCDUTL, snapshot, { stdio: 'pipe' });
+  const go = defaultMember(t, GO_ETCD);
   await etcdutlBackup('restore', url, '--revision=5', `--data-dir=${go.dataDir}`);
   const restored = await start(t, go);
   assert.equal((await restored.rpc.maintenance.hashKv({})).hash, hash);
@@ -89,7 +83,7 @@ test('Go etcd serves the keys, history, leases and users of a restored point', {
 });
 
 test('a restored cluster begins a timeline, and an unrelated cluster is refused', async (t) => {
-  const [other, heir] = [newMember(t), newMember(t)];
+  const [other, heir] = [defaultMember(t), defaultMember(t)];
   const url = unpack(join(heir.dataDir, '..'), 'v1-plain');
   const before = await etcdutlBackup('list', url);
   const otherClient = await start(t, other, url);
@@ -187,7 +181,7 @@ test('invalid backup flags prevent the start', async (t) => {
     ['--backup-url=URL --backup-retention=-1h', /--backup-retention must be/],
     ['--backup-url=URL --backup-snapshot-interval=0', /must be at least 1s/],
   ] as const) {
-    const member = newMember(t);
+    const member = defaultMember(t);
     await member.choosePorts();
     member.spawn(flags.replace('URL', pathToFileURL(`${member.dataDir}.archive`).href).split(' '));
     assert.equal((await member.ended(LOG_WAIT_MS)).code, 1);
@@ -198,7 +192,7 @@ test('invalid backup flags prevent the start', async (t) => {
 });
 
 test('the backup catches up after its disk was full', async (t) => {
-  const member = newMember(t);
+  const member = defaultMember(t);
   const disk = SmallDisk.mount(t, 2_000_000);
   if (disk === undefined) return;
   const url = pathToFileURL(disk.path).href;

@@ -1,29 +1,20 @@
 // The commands that etcd-ts adds to etcdctl, against etcd-ts and Go etcd.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Client, put } from '../../../../src/client/client.js';
+import { put } from '../../../../src/client/client.js';
 import { EtcdctlProcess } from '../../../harness/etcdctl-process.js';
-import { MemberProcess } from '../../../harness/member-process.js';
-import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
+import { OUR_ETCD } from '../../../harness/oracles.js';
 import { until } from '../../../harness/eventually.js';
+import { GO_ETCD, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
+import { openClient } from '../../../harness/open-client.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
 const BINARY = Uint8Array.of(0xff, 0, 10, 0xc3);
 
 async function start(t: TestContext, binary = '') {
-  const member = new MemberProcess({
-    binary,
-    dataDir: join(temporaryFolder(t, 'data'), 'data'),
-    flags: ['--bcrypt-cost=4'],
-  });
-  t.after(() => member.kill9());
-  await member.start();
-  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
-  t.after(() => client.close());
+  const member = await startServer(t, { binary, flags: ['--bcrypt-cost=4'] });
+  const client = openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
   const ctl = (line: string, input = ''): EtcdctlProcess => {
     const run = new EtcdctlProcess(member.clientUrl, line, input);
     t.after(() => run.child.kill('SIGKILL'));
@@ -72,8 +63,8 @@ test("etcd-ts's own commands escape bidirectional, format and control characters
 });
 
 for (const [name, first, second] of [
-  ['etcd-ts', OUR_ETCD, oracles?.etcd],
-  ['Go etcd', oracles?.etcd, OUR_ETCD],
+  ['etcd-ts', OUR_ETCD, GO_ETCD],
+  ['Go etcd', GO_ETCD, OUR_ETCD],
 ]) {
   test(`ls, history and unlock on ${name}`, { skip }, async (t) => {
     const { client, kv, ctl, fill } = await start(t, first);

@@ -4,17 +4,17 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Client } from '../../../../src/client/client.js';
 import { EtcdctlProcess } from '../../../harness/etcdctl-process.js';
-import { freePort, MemberProcess } from '../../../harness/member-process.js';
+import { freePort } from '../../../harness/member-process.js';
 import { Authority } from '../../../harness/authority.js';
 import { threeMembersIn } from '../../../harness/cluster-processes.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
+import { OUR_ETCD } from '../../../harness/oracles.js';
 import { until } from '../../../harness/eventually.js';
+import { GO_ETCD, skip } from '../../../harness/go-etcd.js';
+import { newMember } from '../../../harness/built-server.js';
+import { openClient } from '../../../harness/open-client.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
 const run = (member, line) => new EtcdctlProcess(member.clientUrl, line).output();
 const du = async (member, line) => JSON.parse(await run(member, `du -w json ${line}`));
 
@@ -37,8 +37,8 @@ async function doctorFinds(endpoints, flags, ...patterns) {
 test('diagnosis of a mixed cluster', { skip }, async (t) => {
   const cluster = await threeMembersIn(temporaryFolder(t, 'diagnosis'), [
     OUR_ETCD,
-    oracles.etcd,
-    oracles.etcd,
+    GO_ETCD,
+    GO_ETCD,
   ]);
   t.after(() => cluster.kill9());
   await cluster.start(
@@ -47,9 +47,7 @@ test('diagnosis of a mixed cluster', { skip }, async (t) => {
   );
   const [ours, go, third] = cluster.members;
   const [client, goClient] = [ours, go].map(({ clientUrl }) => {
-    const one = new Client({ endpoints: clientUrl, timeoutMs: 60_000 });
-    t.after(() => one.close());
-    return one;
+    return openClient(t, { endpoints: clientUrl, timeoutMs: 60_000 });
   });
   const { auth, maintenance } = client.rpc;
   for (const key of ['/a/x/1', '/a/x/1', '/a/y/1', '/b/old', '/c\n/12'])
@@ -131,12 +129,7 @@ test('doctor reads metrics and certificates behind mutual TLS', async (t) => {
   const subject = { subject: '/CN=etcd', extensions: ['subjectAltName=IP:127.0.0.1'] };
   const valid = authority.issue('valid', subject);
   const expired = authority.issue('expired', { ...subject, hasExpired: true });
-  const member = new MemberProcess({
-    binary: OUR_ETCD,
-    dataDir: join(folder, 'data'),
-    peerScheme: 'https',
-  });
-  t.after(() => member.kill9());
+  const member = newMember(t, { dataDir: join(folder, 'data'), peerScheme: 'https' });
   await member.choosePorts();
   const url = `https://127.0.0.1:${await freePort()}`;
   member.spawn([

@@ -2,16 +2,15 @@
 // writes the same keys to both, and compares what was printed once the last event is there.
 
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { MemberProcess } from '../../../harness/member-process.js';
+import type { MemberProcess } from '../../../harness/member-process.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
-
-const oracles = findOracles();
-const skip = skipWithout(oracles);
-const WAIT_MS = 20_000;
+import { OUR_ETCD } from '../../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, goEtcdctl, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
+import { eventually } from '../../../harness/eventually.js';
 
 interface Scene {
   /** `$next` is the next revision: what is written afterwards is seen, however late it watches. */
@@ -64,10 +63,7 @@ const SCENES: readonly Scene[] = [
 const FLAGS = ['--watch-progress-notify-interval', '300ms'];
 
 function etcdctl(member: MemberProcess, line: string): string {
-  const args = ['--endpoints', member.clientUrl, ...line.split(' ')];
-  const { status, stdout, stderr } = spawnSync(oracles?.etcdctl ?? '', args, { encoding: 'utf8' });
-  assert.equal(status, 0, `${line}: ${stderr}`);
-  return stdout;
+  return goEtcdctl(member, ...line.split(' '));
 }
 
 function nextRevision(member: MemberProcess): number {
@@ -93,7 +89,7 @@ class Watching {
     const line = scene.watch.replace('$next', next);
     const words = line.split(' ').map((word) => (word === "''" ? '' : word));
     const args = ['--endpoints', member.clientUrl, ...words];
-    this.child = spawn(oracles?.etcdctl ?? '', args, { env: { PATH: process.env.PATH } });
+    this.child = spawn(GO_ETCDCTL, args, { env: { PATH: process.env.PATH } });
     const take = (text: Buffer): void => {
       this.output += text.toString('utf8');
     };
@@ -108,11 +104,7 @@ class Watching {
   }
 
   async until(pattern: RegExp): Promise<void> {
-    const endMs = Date.now() + WAIT_MS;
-    while (!pattern.test(this.output)) {
-      assert.ok(Date.now() < endMs, `${pattern} was never printed:\n${this.output}`);
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+    await eventually(() => assert.match(this.output, pattern), 20);
   }
 
   async end(): Promise<string> {
@@ -144,13 +136,11 @@ async function play(member: MemberProcess, scene: Scene): Promise<string> {
 test('etcdctl watch prints the same against both servers', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'etcdctl-watch');
   const start = async (binary: string, name: string): Promise<MemberProcess> => {
-    const member = new MemberProcess({ binary, dataDir: join(folder, name), flags: FLAGS });
-    t.after(() => member.kill9());
-    await member.start();
+    const member = await startServer(t, { binary, dataDir: join(folder, name), flags: FLAGS });
     for (const line of HISTORY) etcdctl(member, line);
     return member;
   };
-  const theirs = await start(oracles?.etcd ?? '', 'theirs');
+  const theirs = await start(GO_ETCD, 'theirs');
   const ours = await start(OUR_ETCD, 'ours');
   for (const scene of SCENES) {
     const expected = await play(theirs, scene);

@@ -3,9 +3,8 @@
 // addresses and times are replaced, nothing else.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../../../harness/member-process.js';
+import type { MemberProcess } from '../../../harness/member-process.js';
 import {
   ADMINISTRATION_COMMANDS,
   type Command,
@@ -14,24 +13,16 @@ import {
 } from './etcdctl-commands.js';
 import { type Printed, runEtcdctl } from './etcdctl-run.js';
 import { ACCESS } from './etcdctl-sessions.js';
-import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
-
-const oracles = findOracles();
-const skip = skipWithout(oracles);
+import { GO_ETCD, GO_ETCDCTL, skip } from '../../../harness/go-etcd.js';
+import { newMember } from '../../../harness/built-server.js';
 
 function run(member: MemberProcess, command: Command): Promise<Printed> {
-  return runEtcdctl({ etcdctl: oracles?.etcdctl ?? '', endpoint: member.clientUrl, command });
+  return runEtcdctl({ etcdctl: GO_ETCDCTL, endpoint: member.clientUrl, command });
 }
 
 async function compare(t: TestContext, commands: readonly Command[]): Promise<void> {
-  const folder = temporaryFolder(t, 'etcdctl');
-  const theirs = new MemberProcess({
-    binary: oracles?.etcd ?? '',
-    dataDir: join(folder, 'theirs'),
-  });
-  const ours = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'ours') });
-  t.after(() => Promise.all([theirs.kill9(), ours.kill9()]));
+  const theirs = newMember(t, { binary: GO_ETCD });
+  const ours = newMember(t);
   await Promise.all([theirs.start(), ours.start()]);
   for (const member of [theirs, ours]) await member.untilStorageVersion();
   let ran = 0;

@@ -6,25 +6,22 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { Client } from '../../../../src/client/client.js';
 import { EtcdctlProcess } from '../../../harness/etcdctl-process.js';
-import { MemberProcess } from '../../../harness/member-process.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../../../harness/oracles.js';
 import { until } from '../../../harness/eventually.js';
+import { GO_ETCD, GO_ETCDUTL, skip as noGo } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
+import { openClient } from '../../../harness/open-client.js';
 
-const oracles = findOracles();
 const run = promisify(execFile);
 /** It needs quoting in a shell. */
 const PREFIX = "it's$a/";
 
 async function start(t: TestContext, binary = OUR_ETCD, etcdutl = join(ROOT, 'bin', 'etcdutl')) {
   const folder = temporaryFolder(t, 'migrate');
-  const member = new MemberProcess({ binary, dataDir: join(folder, 'data') });
-  t.after(() => member.kill9());
-  await member.start();
-  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
-  t.after(() => client.close());
+  const member = await startServer(t, { binary, dataDir: join(folder, 'data') });
+  const client = openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
   const ctl = (line: string): EtcdctlProcess => {
     const process = new EtcdctlProcess(member.clientUrl, line);
     t.after(() => process.child.kill('SIGKILL'));
@@ -89,7 +86,7 @@ async function choose(
 
 for (const [name, binary, etcdutl, skip] of [
   ['etcd-ts', undefined, undefined, false],
-  ['Go etcd', oracles?.etcd, oracles?.etcdutl, skipWithout(oracles)],
+  ['Go etcd', GO_ETCD, GO_ETCDUTL, noGo],
 ] as const) {
   test(`a restored ${name} source stops migrate, and each printed choice works`, {
     skip,

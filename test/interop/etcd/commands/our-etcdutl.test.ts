@@ -5,18 +5,17 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../../../harness/member-process.js';
 import { etcdctlAt } from '../../../harness/cluster-processes.js';
 import type { Command } from './etcdctl-commands.js';
 import { ETCDUTL_COMMANDS } from './etcdutl-commands.js';
 import { runEtcdutl } from './etcdutl-run.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, ROOT, skipWithout } from '../../../harness/oracles.js';
+import { ROOT } from '../../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDUTL, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
 const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
-const BINARIES = { theirs: oracles?.etcdutl ?? '', ours: join(ROOT, 'bin', 'etcdutl') };
+const BINARIES = { theirs: GO_ETCDUTL, ours: join(ROOT, 'bin', 'etcdutl') };
 
 test('our etcdutl prints what the real one prints', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'our-etcdutl');
@@ -53,12 +52,7 @@ async function complaintsOf(folder: string, command: Command): Promise<string[]>
 
 /** What etcdutl-commands.ts names: by the real server, with some of everything in it. */
 async function makeFiles(t: TestContext, folder: string): Promise<void> {
-  const member = new MemberProcess({
-    binary: oracles?.etcd ?? '',
-    dataDir: join(folder, 'member'),
-  });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { binary: GO_ETCD, dataDir: join(folder, 'member') });
   await member.untilStorageVersion();
   const etcdctl = (...args: string[]): Promise<string> => etcdctlAt(member.clientUrl, ...args);
   for (let i = 0; i < 8; i++) await etcdctl('put', `key${i % 5}`, `value ${i}`);

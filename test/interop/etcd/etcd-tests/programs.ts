@@ -32,7 +32,7 @@ const CHANGED = {
 /** File name to its folder in the copy. */
 const ADDED = { 'listed.go': join('robustness', 'failpoint'), 'chosen_test.go': 'robustness' };
 
-/** Undefined (with one line) where Go is missing. */
+/** Undefined where Go is missing. */
 export function findTestProgram(name: TestPackage): TestProgram | undefined {
   if (!hasGo()) return undefined;
   const copy = copiedModule();

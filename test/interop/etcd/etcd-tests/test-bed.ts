@@ -83,7 +83,7 @@ export class TestBed {
     }
   }
 
-  /** False (with one line) where they cannot be built. */
+  /** False where they cannot be built. */
   build(packages: readonly TestPackage[]): boolean {
     for (const name of packages) {
       const program = findTestProgram(name);

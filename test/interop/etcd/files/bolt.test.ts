@@ -19,6 +19,7 @@ import { newFileImage } from '../../../../src/storage/bolt/page.js';
 import { RecordingFile } from '../../../doubles/recording-file.js';
 import { Cursor } from '../../../../src/storage/bolt/tree.js';
 import { findInteropProgram, skipWithout } from '../../../harness/oracles.js';
+import { outputOf } from '../../../harness/program-output.js';
 
 const SEED = Number(process.env.INTEROP_SEED ?? Date.now() % 1_000_000);
 console.log(`INTEROP_SEED=${SEED}`);
@@ -28,9 +29,7 @@ const program = findInteropProgram('boltcheck');
 const skip = skipWithout(program);
 
 function go(...args: string[]): string {
-  const result = spawnSync(program as string, args, { encoding: 'utf8', timeout: 120_000 });
-  assert.equal(result.status, 0, `boltcheck ${args.join(' ')}: ${result.stdout}${result.stderr}`);
-  return result.stdout;
+  return outputOf(program as string, args, { timeout: 120_000 });
 }
 
 function inFolder(run: (path: string) => void): void {

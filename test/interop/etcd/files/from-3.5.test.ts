@@ -10,10 +10,8 @@ import { parseFlags } from '../../../../src/cli/etcd/flags.js';
 import { createNodeHost } from '../../../../src/host/node/node-host.js';
 import { openBackend } from '../../../../src/storage/backend/backend-open.js';
 import { etcdctl } from '../../../harness/stored-data.js';
-import { assertServes, imageOf } from '../../../harness/built-server.js';
+import { assertServes, imageOf, newMember } from '../../../harness/built-server.js';
 import { startCluster } from '../../../harness/cluster-processes.js';
-import { MemberProcess } from '../../../harness/member-process.js';
-import { temporaryFolder } from '../../../harness/folders.js';
 import {
   findInteropProgram,
   findOracles,
@@ -21,6 +19,7 @@ import {
   ROOT,
   skipWithout,
 } from '../../../harness/oracles.js';
+import { outputOf } from '../../../harness/program-output.js';
 
 const GO_35 = findInteropProgram('etcd-3.5');
 const GO_37 = findOracles()?.etcd;
@@ -28,11 +27,7 @@ const skip = skipWithout(GO_35);
 const V2_WARNING = /keys written with the v2 API/;
 
 async function start35(t, flags = []) {
-  const member = new MemberProcess({
-    binary: GO_35,
-    dataDir: join(temporaryFolder(t, 'v35'), 'data'),
-  });
-  t.after(() => member.kill9());
+  const member = newMember(t, { binary: GO_35 });
   await member.start(flags);
   await assertServes(member, 'the start of 3.5');
   return member;
@@ -47,8 +42,7 @@ async function swap(member, binary, flags = []) {
 
 function migrate(dataDir, version) {
   const args = ['migrate', `--data-dir=${dataDir}`, `--target-version=${version}`];
-  const { status, stderr } = spawnSync(join(ROOT, 'bin', 'etcdutl'), args, { encoding: 'utf8' });
-  assert.equal(status, 0, stderr);
+  outputOf(join(ROOT, 'bin', 'etcdutl'), args);
 }
 
 test('a live 3.5 cluster rolls to etcd-ts, back, and on to Go etcd 3.7', { skip }, async (t) => {
@@ -97,8 +91,7 @@ for (const [name, binary] of [
     migrate(member.dataDir, '3.6');
     await swap(member, OUR_ETCD);
     await member.untilLogged(/saved snapshot to disk/, 60_000);
-    const added = new MemberProcess({ binary, name: 'new', dataDir: `${member.dataDir}.new` });
-    t.after(() => added.kill9());
+    const added = newMember(t, { binary, name: 'new', dataDir: `${member.dataDir}.new` });
     await added.choosePorts();
     etcdctl(member, 'member', 'add', 'new', `--peer-urls=${added.peerUrl}`);
     added.spawn([

@@ -4,13 +4,13 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { MemberProcess } from '../../../harness/member-process.js';
+import type { MemberProcess } from '../../../harness/member-process.js';
 import { InstallationSweep } from '../../../harness/crashes/installation-sweep.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, skipWithout } from '../../../harness/oracles.js';
 import { writeOut } from './written-drive.js';
+import { GO_ETCD, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
 
-const oracles = findOracles();
 const SEED = 3;
 /** One stop in so many. */
 const ONE_IN = 5;
@@ -23,7 +23,7 @@ async function hashOf(member: MemberProcess): Promise<readonly [revision: number
 }
 
 test('the real etcd finishes the installation of a snapshot that ours has begun', {
-  skip: skipWithout(oracles),
+  skip,
 }, async (t) => {
   const folder = temporaryFolder(t, 'installation');
   const sweep = new InstallationSweep({ seed: SEED, isStop: (way) => way % ONE_IN === 0 });
@@ -33,9 +33,7 @@ test('the real etcd finishes the installation of a snapshot that ours has begun'
     writeOut(stop.drive, '/data', dataDir);
     const finding = sweep.judge(stop);
     const flags = ['--force-new-cluster', '--heartbeat-interval=10', '--election-timeout=100'];
-    const member = new MemberProcess({ binary: oracles?.etcd ?? '', name: 'c', dataDir, flags });
-    t.after(() => member.kill9());
-    await member.start();
+    const member = await startServer(t, { binary: GO_ETCD, name: 'c', dataDir, flags });
     const [revision, hash] = await hashOf(member);
     await member.kill9();
     assert.equal(hash, sweep.hashAt(revision), `${stop.where}: at revision ${revision}`);
