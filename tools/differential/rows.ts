@@ -107,6 +107,21 @@ export interface Table {
   readonly rows: readonly Row[];
 }
 
+type CallCase = readonly [name: string, fields: Literal, expects?: Expected, options?: RowOptions];
+
+/** Rows for one method. Each case adds its fields to `shared`, and may expect another code. */
+export function calls(
+  method: string,
+  shared: Literal,
+  usual: Expected,
+  cases: readonly CallCase[],
+): CallRow[] {
+  return cases.map(([name, fields, expects = usual, options]) => {
+    const row = [name, method, { ...shared, ...fields }, expects] as const;
+    return options === undefined ? row : [...row, options];
+  });
+}
+
 /** `count` things made from their number; for requests with many operations. */
 export function times<T>(count: number, make: (index: number) => T): T[] {
   return Array.from({ length: count }, (_, index) => make(index));

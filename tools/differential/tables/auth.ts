@@ -1,7 +1,7 @@
 // Auth: users, roles, permissions, tokens; off, on, and off again. The last table, for it changes
 // who may do what; it leaves no user behind.
 
-import type { Row, Table } from '../rows.js';
+import { calls, type Row, type Table } from '../rows.js';
 
 const root = { metadata: { token: '$(rootToken)' } };
 const alice = { metadata: { token: '$(aliceToken)' } };
@@ -16,35 +16,26 @@ const HASHED = 'JDJhJDA0JGFiY2RlZmdoaWprbG1ub3BxcnN0dXUzNjlMWWpKbGVnUWVHRDBDV3Nq
 
 /** Hashes that a client sends itself. */
 const hashes: Row[] = [
-  ['a hash for a new user', 'Auth.UserAdd', { name: 'ha', hashedPassword: HASHED }, 'OK'],
-  [
-    'a hash beside a password',
-    'Auth.UserAdd',
-    { name: 'hb', password: 'x', hashedPassword: HASHED },
-    'OK',
-  ],
-  ['a password', 'Auth.UserAdd', { name: 'hc', password: 'x' }, 'OK'],
-  ['a hash in its place', 'Auth.UserChangePassword', { name: 'hc', hashedPassword: HASHED }, 'OK'],
-  [
-    'a hash that is none',
-    'Auth.UserChangePassword',
-    { name: 'ha', hashedPassword: 'bm9uZQ==' },
-    'OK',
-  ],
-  [
-    'a hash in no base64',
-    'Auth.UserChangePassword',
-    { name: 'ha', hashedPassword: '!' },
-    'Unknown',
-  ],
+  ...calls('Auth.UserAdd', {}, 'OK', [
+    ['a hash for a new user', { name: 'ha', hashedPassword: HASHED }],
+    ['a hash beside a password', { name: 'hb', password: 'x', hashedPassword: HASHED }],
+    ['a password', { name: 'hc', password: 'x' }],
+  ]),
+  ...calls('Auth.UserChangePassword', {}, 'OK', [
+    ['a hash in its place', { name: 'hc', hashedPassword: HASHED }],
+    ['a hash that is none', { name: 'ha', hashedPassword: 'bm9uZQ==' }],
+    ['a hash in no base64', { name: 'ha', hashedPassword: '!' }, 'Unknown'],
+  ]),
 ];
 
 const hashesAsked: Row[] = [
-  ['by a hash', 'Auth.Authenticate', { name: 'hc', password: 'hashed' }, 'OK'],
-  ['by a hash that is none', 'Auth.Authenticate', { name: 'ha', password: 'hashed' }, 'any'],
-  ['by no hash', 'Auth.Authenticate', { name: 'ha' }, 'any'],
-  ['by a hash that was not wanted', 'Auth.Authenticate', { name: 'hb', password: 'hashed' }, 'any'],
-  ['by the password beside it', 'Auth.Authenticate', { name: 'hb', password: 'x' }, 'OK'],
+  ...calls('Auth.Authenticate', {}, 'any', [
+    ['by a hash', { name: 'hc', password: 'hashed' }, 'OK'],
+    ['by a hash that is none', { name: 'ha', password: 'hashed' }],
+    ['by no hash', { name: 'ha' }],
+    ['by a hash that was not wanted', { name: 'hb', password: 'hashed' }],
+    ['by the password beside it', { name: 'hb', password: 'x' }, 'OK'],
+  ]),
 ];
 
 const off: Row[] = [
@@ -63,24 +54,18 @@ const off: Row[] = [
   ['add root', 'Auth.UserAdd', { name: 'root', password: 'rootpw' }, 'OK'],
   ['add root again', 'Auth.UserAdd', { name: 'root', password: 'x' }, 'FailedPrecondition'],
   ['enable: root lacks its role', 'Auth.AuthEnable', {}, 'FailedPrecondition'],
-  ['add alice', 'Auth.UserAdd', { name: 'alice', password: 'alicepw' }, 'OK'],
-  ['add bob', 'Auth.UserAdd', { name: 'bob', password: 'bobpw' }, 'OK'],
-  [
-    'add one without password',
-    'Auth.UserAdd',
-    { name: 'cert', options: { no_password: true } },
-    'OK',
-  ],
-  [
-    'add one with a password of 73 bytes',
-    'Auth.UserAdd',
-    { name: 'long', password: 'p'.repeat(73) },
-    'Unknown',
-  ],
+  ...calls('Auth.UserAdd', {}, 'OK', [
+    ['add alice', { name: 'alice', password: 'alicepw' }],
+    ['add bob', { name: 'bob', password: 'bobpw' }],
+    ['add one without password', { name: 'cert', options: { no_password: true } }],
+    ['add one with a password of 73 bytes', { name: 'long', password: 'p'.repeat(73) }, 'Unknown'],
+  ]),
   ['users by name', 'Auth.UserList', {}, 'OK'],
-  ['get alice', 'Auth.UserGet', { name: 'alice' }, 'OK'],
-  ['get nobody', 'Auth.UserGet', { name: 'nobody' }, 'FailedPrecondition'],
-  ['get without name', 'Auth.UserGet', {}, 'FailedPrecondition'],
+  ...calls('Auth.UserGet', {}, 'FailedPrecondition', [
+    ['get alice', { name: 'alice' }, 'OK'],
+    ['get nobody', { name: 'nobody' }],
+    ['get without name', {}],
+  ]),
   ['delete nobody', 'Auth.UserDelete', { name: 'nobody' }, 'FailedPrecondition'],
   [
     'password of nobody',
@@ -97,55 +82,24 @@ const off: Row[] = [
   ['get role root, which is not there', 'Auth.RoleGet', { role: 'root' }, 'FailedPrecondition'],
   ['get a role that is not there', 'Auth.RoleGet', { role: 'none' }, 'FailedPrecondition'],
   ['delete a role that is not there', 'Auth.RoleDelete', { role: 'none' }, 'FailedPrecondition'],
-  ['grant without permission', 'Auth.RoleGrantPermission', { name: 'reader' }, 'InvalidArgument'],
-  [
-    'grant without key',
-    'Auth.RoleGrantPermission',
-    { name: 'reader', perm: { permType: READ } },
-    'InvalidArgument',
-  ],
-  [
-    'grant a bad interval',
-    'Auth.RoleGrantPermission',
-    { name: 'reader', perm: { key: 'b', range_end: 'a' } },
-    'InvalidArgument',
-  ],
-  [
-    'grant to no role',
-    'Auth.RoleGrantPermission',
-    { name: 'none', perm: { key: 'a' } },
-    'FailedPrecondition',
-  ],
-  [
-    'reader reads u/',
-    'Auth.RoleGrantPermission',
-    { name: 'reader', perm: { permType: READ, key: 'u/', range_end: 'u0' } },
-    'OK',
-  ],
-  [
-    'reader reads all from x on',
-    'Auth.RoleGrantPermission',
-    { name: 'reader', perm: { permType: READ, key: 'x', range_end: '\x00' } },
-    'OK',
-  ],
-  [
-    'writer writes one key',
-    'Auth.RoleGrantPermission',
-    { name: 'writer', perm: { permType: WRITE, key: 'u/w' } },
-    'OK',
-  ],
-  [
-    'writer has an interval',
-    'Auth.RoleGrantPermission',
-    { name: 'writer', perm: { permType: READWRITE, key: 'u/d', range_end: 'u/g' } },
-    'OK',
-  ],
-  [
-    'the same interval, only write',
-    'Auth.RoleGrantPermission',
-    { name: 'writer', perm: { permType: WRITE, key: 'u/d', range_end: 'u/g' } },
-    'OK',
-  ],
+  ...calls('Auth.RoleGrantPermission', { name: 'reader' }, 'InvalidArgument', [
+    ['grant without permission', {}],
+    ['grant without key', { perm: { permType: READ } }],
+    ['grant a bad interval', { perm: { key: 'b', range_end: 'a' } }],
+  ]),
+  ...calls('Auth.RoleGrantPermission', {}, 'OK', [
+    ['grant to no role', { name: 'none', perm: { key: 'a' } }, 'FailedPrecondition'],
+    ['reader reads u/', { name: 'reader', perm: { permType: READ, key: 'u/', range_end: 'u0' } }],
+    [
+      'reader reads all from x on',
+      { name: 'reader', perm: { permType: READ, key: 'x', range_end: '\x00' } },
+    ],
+  ]),
+  ...calls('Auth.RoleGrantPermission', { name: 'writer' }, 'OK', [
+    ['writer writes one key', { perm: { permType: WRITE, key: 'u/w' } }],
+    ['writer has an interval', { perm: { permType: READWRITE, key: 'u/d', range_end: 'u/g' } }],
+    ['the same interval, only write', { perm: { permType: WRITE, key: 'u/d', range_end: 'u/g' } }],
+  ]),
   ['get reader', 'Auth.RoleGet', { role: 'reader' }, 'OK'],
   ['get writer', 'Auth.RoleGet', { role: 'writer' }, 'OK'],
   [
@@ -160,30 +114,19 @@ const off: Row[] = [
     { role: 'none', key: 'u/w' },
     'FailedPrecondition',
   ],
-  ['give alice reader', 'Auth.UserGrantRole', { user: 'alice', role: 'reader' }, 'OK'],
-  ['give alice reader again', 'Auth.UserGrantRole', { user: 'alice', role: 'reader' }, 'OK'],
-  [
-    'give alice a role that is not there',
-    'Auth.UserGrantRole',
-    { user: 'alice', role: 'none' },
-    'FailedPrecondition',
-  ],
-  [
-    'give nobody a role',
-    'Auth.UserGrantRole',
-    { user: 'nobody', role: 'reader' },
-    'FailedPrecondition',
-  ],
-  ['give bob writer', 'Auth.UserGrantRole', { user: 'bob', role: 'writer' }, 'OK'],
-  ['give bob reader', 'Auth.UserGrantRole', { user: 'bob', role: 'reader' }, 'OK'],
-  ['take reader from bob', 'Auth.UserRevokeRole', { name: 'bob', role: 'reader' }, 'OK'],
-  ['take it again', 'Auth.UserRevokeRole', { name: 'bob', role: 'reader' }, 'FailedPrecondition'],
-  [
-    'take from nobody',
-    'Auth.UserRevokeRole',
-    { name: 'nobody', role: 'reader' },
-    'FailedPrecondition',
-  ],
+  ...calls('Auth.UserGrantRole', {}, 'OK', [
+    ['give alice reader', { user: 'alice', role: 'reader' }],
+    ['give alice reader again', { user: 'alice', role: 'reader' }],
+    ['give alice a role that is not there', { user: 'alice', role: 'none' }, 'FailedPrecondition'],
+    ['give nobody a role', { user: 'nobody', role: 'reader' }, 'FailedPrecondition'],
+    ['give bob writer', { user: 'bob', role: 'writer' }],
+    ['give bob reader', { user: 'bob', role: 'reader' }],
+  ]),
+  ...calls('Auth.UserRevokeRole', {}, 'FailedPrecondition', [
+    ['take reader from bob', { name: 'bob', role: 'reader' }, 'OK'],
+    ['take it again', { name: 'bob', role: 'reader' }],
+    ['take from nobody', { name: 'nobody', role: 'reader' }],
+  ]),
   [
     'give root its role, which need not exist',
     'Auth.UserGrantRole',
@@ -198,37 +141,21 @@ const off: Row[] = [
 const on: Row[] = [
   ['status: on, nobody asks', 'Auth.AuthStatus', {}, 'OK'],
   ['status with a bad token', 'Auth.AuthStatus', {}, 'Unauthenticated', nobody],
-  ['wrong password', 'Auth.Authenticate', { name: 'root', password: 'x' }, 'InvalidArgument'],
-  ['unknown user', 'Auth.Authenticate', { name: 'nobody', password: 'x' }, 'InvalidArgument'],
-  ['no name', 'Auth.Authenticate', {}, 'InvalidArgument'],
-  ['user without password', 'Auth.Authenticate', { name: 'cert', password: 'x' }, 'Unknown'],
-  [
-    'bob by his old password',
-    'Auth.Authenticate',
-    { name: 'bob', password: 'bobpw' },
-    'InvalidArgument',
-  ],
-  [
-    'root',
-    'Auth.Authenticate',
-    { name: 'root', password: 'rootpw' },
-    'OK',
-    { save: { rootToken: 'token' } },
-  ],
-  [
-    'alice',
-    'Auth.Authenticate',
-    { name: 'alice', password: 'alicepw' },
-    'OK',
-    { save: { aliceToken: 'token' } },
-  ],
-  [
-    'bob, with a bad token in hand',
-    'Auth.Authenticate',
-    { name: 'bob', password: 'bobpw2' },
-    'OK',
-    { save: { bobToken: 'token' }, ...nobody },
-  ],
+  ...calls('Auth.Authenticate', {}, 'InvalidArgument', [
+    ['wrong password', { name: 'root', password: 'x' }],
+    ['unknown user', { name: 'nobody', password: 'x' }],
+    ['no name', {}],
+    ['user without password', { name: 'cert', password: 'x' }, 'Unknown'],
+    ['bob by his old password', { name: 'bob', password: 'bobpw' }],
+    ['root', { name: 'root', password: 'rootpw' }, 'OK', { save: { rootToken: 'token' } }],
+    ['alice', { name: 'alice', password: 'alicepw' }, 'OK', { save: { aliceToken: 'token' } }],
+    [
+      'bob, with a bad token in hand',
+      { name: 'bob', password: 'bobpw2' },
+      'OK',
+      { save: { bobToken: 'token' }, ...nobody },
+    ],
+  ]),
   ...hashesAsked,
   ['enable again, without user', 'Auth.AuthEnable', {}, 'InvalidArgument'],
   ['enable again', 'Auth.AuthEnable', {}, 'OK', root],
@@ -244,18 +171,19 @@ const on: Row[] = [
   ['bad token: put', 'KV.Put', { key: 'u/a' }, 'Unauthenticated', nobody],
   ['root reads all', 'KV.Range', { key: 'u/', range_end: 'u0' }, 'OK', root],
   ['root writes', 'KV.Put', { key: 'u/b', value: '1' }, 'OK', root],
-  ['alice reads hers', 'KV.Range', { key: 'u/', range_end: 'u0' }, 'OK', alice],
-  ['alice reads one', 'KV.Range', { key: 'u/a' }, 'OK', alice],
-  ['alice reads from x on', 'KV.Range', { key: 'xy', range_end: '\x00' }, 'OK', alice],
-  ['alice reads too far', 'KV.Range', { key: 'u/', range_end: 'u1' }, 'PermissionDenied', alice],
-  ['alice reads elsewhere', 'KV.Range', { key: 'v' }, 'PermissionDenied', alice],
-  [
-    'alice reads elsewhere, in the future',
-    'KV.Range',
-    { key: 'v', revision: '$rev+9' },
-    'PermissionDenied',
-    alice,
-  ],
+  ...calls('KV.Range', {}, 'OK', [
+    ['alice reads hers', { key: 'u/', range_end: 'u0' }, 'OK', alice],
+    ['alice reads one', { key: 'u/a' }, 'OK', alice],
+    ['alice reads from x on', { key: 'xy', range_end: '\x00' }, 'OK', alice],
+    ['alice reads too far', { key: 'u/', range_end: 'u1' }, 'PermissionDenied', alice],
+    ['alice reads elsewhere', { key: 'v' }, 'PermissionDenied', alice],
+    [
+      'alice reads elsewhere, in the future',
+      { key: 'v', revision: '$rev+9' },
+      'PermissionDenied',
+      alice,
+    ],
+  ]),
   ['alice streams', 'KV.RangeStream', { key: 'u/', range_end: 'u0' }, 'OK', alice],
   ['alice streams elsewhere', 'KV.RangeStream', { key: 'v' }, 'PermissionDenied', alice],
   ['alice writes', 'KV.Put', { key: 'u/a', value: 'x' }, 'PermissionDenied', alice],
@@ -277,41 +205,38 @@ const on: Row[] = [
     'PermissionDenied',
     bob,
   ],
-  [
-    'bob: a txn that writes',
-    'KV.Txn',
-    { success: [{ request_put: { key: 'u/w', value: '4' } }] },
-    'OK',
-    bob,
-  ],
-  [
-    'bob: a txn whose other branch he may not',
-    'KV.Txn',
-    { success: [{ request_put: { key: 'u/w' } }], failure: [{ request_put: { key: 'u/a' } }] },
-    'PermissionDenied',
-    bob,
-  ],
-  [
-    'bob: a compare he may not',
-    'KV.Txn',
-    { compare: [{ key: 'u/w', version: 1 }], success: [{ request_put: { key: 'u/w' } }] },
-    'PermissionDenied',
-    bob,
-  ],
-  [
-    'alice: a txn that reads',
-    'KV.Txn',
-    { compare: [{ key: 'u/a', version: 1 }], success: [{ request_range: { key: 'u/a' } }] },
-    'OK',
-    alice,
-  ],
-  [
-    'alice: a nested write',
-    'KV.Txn',
-    { success: [{ request_txn: { success: [{ request_put: { key: 'u/a' } }] } }] },
-    'PermissionDenied',
-    alice,
-  ],
+  ...calls('KV.Txn', {}, 'PermissionDenied', [
+    [
+      'bob: a txn that writes',
+      { success: [{ request_put: { key: 'u/w', value: '4' } }] },
+      'OK',
+      bob,
+    ],
+    [
+      'bob: a txn whose other branch he may not',
+      { success: [{ request_put: { key: 'u/w' } }], failure: [{ request_put: { key: 'u/a' } }] },
+      'PermissionDenied',
+      bob,
+    ],
+    [
+      'bob: a compare he may not',
+      { compare: [{ key: 'u/w', version: 1 }], success: [{ request_put: { key: 'u/w' } }] },
+      'PermissionDenied',
+      bob,
+    ],
+    [
+      'alice: a txn that reads',
+      { compare: [{ key: 'u/a', version: 1 }], success: [{ request_range: { key: 'u/a' } }] },
+      'OK',
+      alice,
+    ],
+    [
+      'alice: a nested write',
+      { success: [{ request_txn: { success: [{ request_put: { key: 'u/a' } }] } }] },
+      'PermissionDenied',
+      alice,
+    ],
+  ]),
   ['alice: compact', 'KV.Compact', { revision: 1 }, 'PermissionDenied', alice],
   ['alice: members', 'Cluster.MemberList', {}, 'OK', alice],
   ['alice: status', 'Maintenance.Status', {}, 'OK', alice],
@@ -373,9 +298,11 @@ const on: Row[] = [
 const after: Row[] = [
   ['status after', 'Auth.AuthStatus', {}, 'OK'],
   ['anybody reads', 'KV.Range', { key: 'u/', range_end: 'u0' }, 'OK'],
-  ['delete root', 'Auth.UserDelete', { name: 'root' }, 'OK'],
-  ['delete bob', 'Auth.UserDelete', { name: 'bob' }, 'OK'],
-  ['delete cert', 'Auth.UserDelete', { name: 'cert' }, 'OK'],
+  ...calls('Auth.UserDelete', {}, 'OK', [
+    ['delete root', { name: 'root' }],
+    ['delete bob', { name: 'bob' }],
+    ['delete cert', { name: 'cert' }],
+  ]),
   ...['ha', 'hb', 'hc'].map((name): Row => ['delete', 'Auth.UserDelete', { name }, 'OK']),
   ['delete role reader', 'Auth.RoleDelete', { role: 'reader' }, 'OK'],
   ['no users are left', 'Auth.UserList', {}, 'OK'],

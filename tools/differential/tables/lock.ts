@@ -1,7 +1,7 @@
 // Lock and Election, the services above the store. With lease 0 they grant leases of the server's
 // choice, so these rows run last: from here on no hash of the two stores can agree.
 
-import type { Row, SessionRow, Table } from '../rows.js';
+import { calls, type Row, type SessionRow, type Table } from '../rows.js';
 
 const locks: Row[] = [
   ['grant 801', 'Lease.LeaseGrant', { ID: 801, TTL: 900 }, 'OK'],
@@ -52,19 +52,21 @@ const elections: Row[] = [
     'OK',
   ],
   ['the leader now', 'Election.Leader', { name: 'e/one' }, 'OK'],
-  [
-    'proclaim',
-    'Election.Proclaim',
-    { leader: { name: 'e/one', key: '$(electKey)', rev: '$electRev', lease: 801 }, value: 'third' },
-    'OK',
-  ],
-  [
-    'proclaim with a wrong revision',
-    'Election.Proclaim',
-    { leader: { name: 'e/one', key: '$(electKey)', rev: 1, lease: 801 }, value: 'x' },
-    'Unknown',
-  ],
-  ['proclaim without leader', 'Election.Proclaim', { value: 'x' }, 'Unknown'],
+  ...calls('Election.Proclaim', {}, 'Unknown', [
+    [
+      'proclaim',
+      {
+        leader: { name: 'e/one', key: '$(electKey)', rev: '$electRev', lease: 801 },
+        value: 'third',
+      },
+      'OK',
+    ],
+    [
+      'proclaim with a wrong revision',
+      { leader: { name: 'e/one', key: '$(electKey)', rev: 1, lease: 801 }, value: 'x' },
+    ],
+    ['proclaim without leader', { value: 'x' }],
+  ]),
   [
     'campaign with an unknown lease',
     'Election.Campaign',

@@ -1,7 +1,7 @@
 // Maintenance, Cluster and Health of a single member: status, alarms, hashes, downgrade, members.
 // Two rows that would end the real server's process are missing on purpose (docs/reference/DIFFERENCES.md).
 
-import type { Row, SessionRow, Table } from '../rows.js';
+import { calls, type Row, type SessionRow, type Table } from '../rows.js';
 
 const NOSPACE = 1;
 const CORRUPT = 2;
@@ -18,97 +18,73 @@ const status: Row[] = [
   ['defragment: an answer without header', 'Maintenance.Defragment', {}, 'OK'],
   ['hash of the keys after it', 'Maintenance.HashKV', {}, 'OK'],
   ['a snapshot stream', 'Maintenance.Snapshot', {}, 'OK'],
-  ['lead on', 'Maintenance.MoveLeader', { targetID: '$self' }, 'OK'],
-  ['lead nobody', 'Maintenance.MoveLeader', {}, 'FailedPrecondition'],
-  ['lead a stranger', 'Maintenance.MoveLeader', { targetID: 77 }, 'FailedPrecondition'],
+  ...calls('Maintenance.MoveLeader', {}, 'FailedPrecondition', [
+    ['lead on', { targetID: '$self' }, 'OK'],
+    ['lead nobody', {}],
+    ['lead a stranger', { targetID: 77 }],
+  ]),
 ];
 
 const downgrade: Row[] = [
-  ['validate nothing', 'Maintenance.Downgrade', {}, 'InvalidArgument'],
-  ['validate words', 'Maintenance.Downgrade', { version: 'three' }, 'InvalidArgument'],
-  ['validate one number', 'Maintenance.Downgrade', { version: '3' }, 'InvalidArgument'],
-  ['validate a leading v', 'Maintenance.Downgrade', { version: 'v3.6.0' }, 'InvalidArgument'],
-  ['validate the same version', 'Maintenance.Downgrade', { version: '3.7.0' }, 'InvalidArgument'],
-  ['validate two below', 'Maintenance.Downgrade', { version: '3.5.0' }, 'InvalidArgument'],
-  ['validate above', 'Maintenance.Downgrade', { version: '3.8.0' }, 'InvalidArgument'],
-  ['validate another major', 'Maintenance.Downgrade', { version: '2.6.0' }, 'InvalidArgument'],
-  ['validate one below', 'Maintenance.Downgrade', { version: '3.6.0' }, 'OK'],
-  ['validate one below, short', 'Maintenance.Downgrade', { version: '3.6' }, 'OK'],
-  ['validate one below, with a patch', 'Maintenance.Downgrade', { version: '3.6.9' }, 'OK'],
-  ['validate a pre-release', 'Maintenance.Downgrade', { version: '3.6.0-rc.1' }, 'OK'],
-  ['enable two below', 'Maintenance.Downgrade', { action: 1, version: '3.5.0' }, 'InvalidArgument'],
-  ['enable nothing', 'Maintenance.Downgrade', { action: 1 }, 'InvalidArgument'],
-  ['cancel none', 'Maintenance.Downgrade', { action: 2 }, 'OK'],
-  ['unknown action', 'Maintenance.Downgrade', { action: 7, version: '3.6.0' }, 'Unknown'],
+  ...calls('Maintenance.Downgrade', {}, 'InvalidArgument', [
+    ['validate nothing', {}],
+    ['validate words', { version: 'three' }],
+    ['validate one number', { version: '3' }],
+    ['validate a leading v', { version: 'v3.6.0' }],
+    ['validate the same version', { version: '3.7.0' }],
+    ['validate two below', { version: '3.5.0' }],
+    ['validate above', { version: '3.8.0' }],
+    ['validate another major', { version: '2.6.0' }],
+    ['validate one below', { version: '3.6.0' }, 'OK'],
+    ['validate one below, short', { version: '3.6' }, 'OK'],
+    ['validate one below, with a patch', { version: '3.6.9' }, 'OK'],
+    ['validate a pre-release', { version: '3.6.0-rc.1' }, 'OK'],
+    ['enable two below', { action: 1, version: '3.5.0' }],
+    ['enable nothing', { action: 1 }],
+    ['cancel none', { action: 2 }, 'OK'],
+    ['unknown action', { action: 7, version: '3.6.0' }, 'Unknown'],
+  ]),
 ];
 
 const alarms: Row[] = [
-  ['no alarm', 'Maintenance.Alarm', { action: GET }, 'OK'],
-  ['activate none', 'Maintenance.Alarm', { action: ACTIVATE, memberID: 6 }, 'OK'],
-  [
-    'activate an unknown kind',
-    'Maintenance.Alarm',
-    { action: ACTIVATE, memberID: 6, alarm: 9 },
-    'OK',
-  ],
+  ...calls('Maintenance.Alarm', {}, 'OK', [
+    ['no alarm', { action: GET }],
+    ['activate none', { action: ACTIVATE, memberID: 6 }],
+    ['activate an unknown kind', { action: ACTIVATE, memberID: 6, alarm: 9 }],
+  ]),
   ['status names it', 'Maintenance.Status', {}, 'OK'],
-  [
-    'deactivate the unknown kind',
-    'Maintenance.Alarm',
-    { action: DEACTIVATE, memberID: 6, alarm: 9 },
-    'OK',
-  ],
-  [
-    'no space at a stranger',
-    'Maintenance.Alarm',
-    { action: ACTIVATE, memberID: 6, alarm: NOSPACE },
-    'OK',
-  ],
-  ['the same again', 'Maintenance.Alarm', { action: ACTIVATE, memberID: 6, alarm: NOSPACE }, 'OK'],
-  ['no space at member 0', 'Maintenance.Alarm', { action: ACTIVATE, alarm: NOSPACE }, 'OK'],
-  ['all alarms', 'Maintenance.Alarm', { action: GET }, 'OK'],
-  ['only no space', 'Maintenance.Alarm', { action: GET, alarm: NOSPACE }, 'OK'],
-  ['only corrupt', 'Maintenance.Alarm', { action: GET, alarm: CORRUPT }, 'OK'],
+  ...calls('Maintenance.Alarm', {}, 'OK', [
+    ['deactivate the unknown kind', { action: DEACTIVATE, memberID: 6, alarm: 9 }],
+    ['no space at a stranger', { action: ACTIVATE, memberID: 6, alarm: NOSPACE }],
+    ['the same again', { action: ACTIVATE, memberID: 6, alarm: NOSPACE }],
+    ['no space at member 0', { action: ACTIVATE, alarm: NOSPACE }],
+    ['all alarms', { action: GET }],
+    ['only no space', { action: GET, alarm: NOSPACE }],
+    ['only corrupt', { action: GET, alarm: CORRUPT }],
+  ]),
   ['status names both', 'Maintenance.Status', {}, 'OK'],
   ['no space: put', 'KV.Put', { key: 'm/a', value: '1' }, 'ResourceExhausted'],
   ['no space: put without key', 'KV.Put', {}, 'InvalidArgument'],
-  [
-    'no space: a txn with a put',
-    'KV.Txn',
-    { success: [{ request_put: { key: 'm/a' } }] },
-    'ResourceExhausted',
-  ],
-  [
-    'no space: a put in the branch not taken',
-    'KV.Txn',
-    { failure: [{ request_put: { key: 'm/a' } }] },
-    'ResourceExhausted',
-  ],
-  [
-    'no space: a txn with a delete',
-    'KV.Txn',
-    { success: [{ request_delete_range: { key: 'm/a' } }] },
-    'OK',
-  ],
-  ['no space: a txn that reads', 'KV.Txn', { success: [{ request_range: { key: 'm/a' } }] }, 'OK'],
+  ...calls('KV.Txn', {}, 'ResourceExhausted', [
+    ['no space: a txn with a put', { success: [{ request_put: { key: 'm/a' } }] }],
+    ['no space: a put in the branch not taken', { failure: [{ request_put: { key: 'm/a' } }] }],
+    [
+      'no space: a txn with a delete',
+      { success: [{ request_delete_range: { key: 'm/a' } }] },
+      'OK',
+    ],
+    ['no space: a txn that reads', { success: [{ request_range: { key: 'm/a' } }] }, 'OK'],
+  ]),
   ['no space: range', 'KV.Range', { key: 'm/a' }, 'OK'],
   ['no space: delete', 'KV.DeleteRange', { key: 'm/a' }, 'OK'],
   ['no space: grant', 'Lease.LeaseGrant', { ID: 601, TTL: 600 }, 'ResourceExhausted'],
   ['no space: revoke', 'Lease.LeaseRevoke', { ID: 601 }, 'NotFound'],
   ['no space: compact', 'KV.Compact', { revision: 1 }, 'OutOfRange'],
-  [
-    'deactivate one that is not',
-    'Maintenance.Alarm',
-    { action: DEACTIVATE, memberID: 7, alarm: NOSPACE },
-    'OK',
-  ],
-  [
-    'deactivate another kind',
-    'Maintenance.Alarm',
-    { action: DEACTIVATE, memberID: 6, alarm: CORRUPT },
-    'OK',
-  ],
-  ['deactivate at member 0', 'Maintenance.Alarm', { action: DEACTIVATE, alarm: NOSPACE }, 'OK'],
+  ...calls('Maintenance.Alarm', { action: DEACTIVATE }, 'OK', [
+    ['deactivate one that is not', { memberID: 7, alarm: NOSPACE }],
+    ['deactivate another kind', { memberID: 6, alarm: CORRUPT }],
+    ['deactivate at member 0', { alarm: NOSPACE }],
+  ]),
   ['still no space', 'KV.Put', { key: 'm/a', value: '1' }, 'ResourceExhausted'],
   [
     'deactivate the last',
@@ -142,19 +118,11 @@ const alarms: Row[] = [
     'OK',
   ],
   ['both: put', 'KV.Put', { key: 'm/b', value: '1' }, 'DataLoss'],
-  [
-    'deactivate no space',
-    'Maintenance.Alarm',
-    { action: DEACTIVATE, memberID: 5, alarm: NOSPACE },
-    'OK',
-  ],
-  [
-    'deactivate corrupt',
-    'Maintenance.Alarm',
-    { action: DEACTIVATE, memberID: 5, alarm: CORRUPT },
-    'OK',
-  ],
-  ['no alarm is left', 'Maintenance.Alarm', { action: GET }, 'OK'],
+  ...calls('Maintenance.Alarm', {}, 'OK', [
+    ['deactivate no space', { action: DEACTIVATE, memberID: 5, alarm: NOSPACE }],
+    ['deactivate corrupt', { action: DEACTIVATE, memberID: 5, alarm: CORRUPT }],
+    ['no alarm is left', { action: GET }],
+  ]),
   ['all is well', 'KV.Put', { key: 'm/b', value: '1' }, 'OK'],
 ];
 
@@ -185,34 +153,20 @@ const healthStreams: SessionRow[] = [
 
 /** Members are added as learners: a second voter that never starts would take the quorum away. */
 const members: Row[] = [
-  ['add without urls', 'Cluster.MemberAdd', {}, 'InvalidArgument'],
-  ['add a word', 'Cluster.MemberAdd', { peerURLs: ['nonsense'] }, 'InvalidArgument'],
-  ['add without port', 'Cluster.MemberAdd', { peerURLs: ['http://127.0.9.1'] }, 'InvalidArgument'],
-  [
-    'add with a path',
-    'Cluster.MemberAdd',
-    { peerURLs: ['http://127.0.9.1:2380/x'] },
-    'InvalidArgument',
-  ],
-  [
-    'add another scheme',
-    'Cluster.MemberAdd',
-    { peerURLs: ['ftp://127.0.9.1:2380'] },
-    'InvalidArgument',
-  ],
-  [
-    'add one good and one bad',
-    'Cluster.MemberAdd',
-    { peerURLs: ['http://127.0.9.1:2380', 'x'] },
-    'InvalidArgument',
-  ],
-  [
-    'add a learner',
-    'Cluster.MemberAdd',
-    { isLearner: true, peerURLs: ['http://127.0.9.9:2380', ' http://127.0.9.1:2380 '] },
-    'OK',
-    { save: { learner: 'member.ID' } },
-  ],
+  ...calls('Cluster.MemberAdd', {}, 'InvalidArgument', [
+    ['add without urls', {}],
+    ['add a word', { peerURLs: ['nonsense'] }],
+    ['add without port', { peerURLs: ['http://127.0.9.1'] }],
+    ['add with a path', { peerURLs: ['http://127.0.9.1:2380/x'] }],
+    ['add another scheme', { peerURLs: ['ftp://127.0.9.1:2380'] }],
+    ['add one good and one bad', { peerURLs: ['http://127.0.9.1:2380', 'x'] }],
+    [
+      'add a learner',
+      { isLearner: true, peerURLs: ['http://127.0.9.9:2380', ' http://127.0.9.1:2380 '] },
+      'OK',
+      { save: { learner: 'member.ID' } },
+    ],
+  ]),
   ['members', 'Cluster.MemberList', {}, 'OK'],
   [
     'add a second learner',
@@ -226,38 +180,33 @@ const members: Row[] = [
     { isLearner: true, peerURLs: ['http://127.0.9.1:2380'] },
     'FailedPrecondition',
   ],
-  ['promote one that lags', 'Cluster.MemberPromote', { ID: '$learner' }, 'FailedPrecondition'],
-  ['promote a voter', 'Cluster.MemberPromote', { ID: '$self' }, 'FailedPrecondition'],
-  ['promote a stranger', 'Cluster.MemberPromote', { ID: 77 }, 'NotFound'],
+  ...calls('Cluster.MemberPromote', {}, 'FailedPrecondition', [
+    ['promote one that lags', { ID: '$learner' }],
+    ['promote a voter', { ID: '$self' }],
+    ['promote a stranger', { ID: 77 }, 'NotFound'],
+  ]),
   [
     'lead on to a learner',
     'Maintenance.MoveLeader',
     { targetID: '$learner' },
     'FailedPrecondition',
   ],
-  [
-    'update a stranger',
-    'Cluster.MemberUpdate',
-    { ID: 77, peerURLs: ['http://127.0.9.3:2380'] },
-    'NotFound',
-  ],
-  [
-    'update to an url in use',
-    'Cluster.MemberUpdate',
-    { ID: '$self', peerURLs: ['http://127.0.9.1:2380'] },
-    'FailedPrecondition',
-  ],
-  [
-    'update the learner',
-    'Cluster.MemberUpdate',
-    { ID: '$learner', peerURLs: ['http://127.0.9.4:2380'] },
-    'OK',
-  ],
+  ...calls('Cluster.MemberUpdate', {}, 'NotFound', [
+    ['update a stranger', { ID: 77, peerURLs: ['http://127.0.9.3:2380'] }],
+    [
+      'update to an url in use',
+      { ID: '$self', peerURLs: ['http://127.0.9.1:2380'] },
+      'FailedPrecondition',
+    ],
+    ['update the learner', { ID: '$learner', peerURLs: ['http://127.0.9.4:2380'] }, 'OK'],
+  ]),
   ['members', 'Cluster.MemberList', { linearizable: true }, 'OK'],
-  ['remove a stranger', 'Cluster.MemberRemove', { ID: 77 }, 'NotFound'],
-  ['remove member 0', 'Cluster.MemberRemove', {}, 'NotFound'],
-  ['remove the learner', 'Cluster.MemberRemove', { ID: '$learner' }, 'OK'],
-  ['remove it again', 'Cluster.MemberRemove', { ID: '$learner' }, 'NotFound'],
+  ...calls('Cluster.MemberRemove', {}, 'NotFound', [
+    ['remove a stranger', { ID: 77 }],
+    ['remove member 0', {}],
+    ['remove the learner', { ID: '$learner' }, 'OK'],
+    ['remove it again', { ID: '$learner' }],
+  ]),
   [
     'update the removed',
     'Cluster.MemberUpdate',

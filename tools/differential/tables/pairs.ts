@@ -2,7 +2,7 @@
 // lays out the same beginning each time, `after` shows what a write has done.
 
 import type { Literal } from '../literal.js';
-import type { Act, PairRow, Row, Table } from '../rows.js';
+import { type Act, calls, type PairRow, type Row, type Table } from '../rows.js';
 import { del, EQUAL, get, GREATER, MOD, put } from './operations.js';
 import { CAUGHT_UP, create, keepAlive, renew, txn, watch, write } from './stream-acts.js';
 
@@ -31,16 +31,12 @@ function streams(name: string, one: Row, other: Row, before: readonly Row[] = []
 const keys: Row[] = [
   ['pair: none', 'KV.DeleteRange', { key: 'p/', range_end: 'p0' }, 'OK'],
   ['pair: the lease', 'Lease.LeaseGrant', { ID: 761, TTL: 900 }, 'any'],
-  ['pair: a', 'KV.Put', { key: 'p/a', value: '8' }, 'OK'],
-  ['pair: b', 'KV.Put', { key: 'p/b', value: '7' }, 'OK'],
-  [
-    'pair: a again',
-    'KV.Put',
-    { key: 'p/a', value: '9' },
-    'OK',
-    { save: { pa: 'header.revision' } },
-  ],
-  ['pair: c', 'KV.Put', { key: 'p/c', value: '1', lease: 761 }, 'OK'],
+  ...calls('KV.Put', {}, 'OK', [
+    ['pair: a', { key: 'p/a', value: '8' }],
+    ['pair: b', { key: 'p/b', value: '7' }],
+    ['pair: a again', { key: 'p/a', value: '9' }, 'OK', { save: { pa: 'header.revision' } }],
+    ['pair: c', { key: 'p/c', value: '1', lease: 761 }],
+  ]),
 ];
 const ALL = { key: 'p/', range_end: 'p0' };
 const look: Row = ['pair: what is there', 'KV.Range', ALL, 'OK'];

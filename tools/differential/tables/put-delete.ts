@@ -1,84 +1,64 @@
 // Put and DeleteRange: flags, leases, previous values, limits.
 
-import type { Row, Table } from '../rows.js';
+import { calls, type Row, type Table } from '../rows.js';
 
 const MEBIBYTE = 1_048_576;
 /** --max-request-bytes of etcd; the raft entry around a put adds a few dozen bytes. */
 const REQUEST_BYTES_MAX = 1_572_864;
 
 const puts: Row[] = [
-  ['no key', 'KV.Put', {}, 'InvalidArgument'],
-  ['no key but a value', 'KV.Put', { value: 'v' }, 'InvalidArgument'],
-  [
-    'no key and bad flags: the key comes first',
-    'KV.Put',
-    { value: 'v', ignore_value: true, ignore_lease: true, lease: 5 },
-    'InvalidArgument',
-  ],
-  ['a first put', 'KV.Put', { key: 'p/a', value: '1' }, 'OK'],
-  ['the same again: a new version', 'KV.Put', { key: 'p/a', value: '1' }, 'OK'],
-  ['previous value asked', 'KV.Put', { key: 'p/a', value: '2', prev_kv: true }, 'OK'],
-  [
-    'previous value asked, there is none',
-    'KV.Put',
-    { key: 'p/b', value: '1', prev_kv: true },
-    'OK',
-  ],
-  ['an empty value', 'KV.Put', { key: 'p/empty' }, 'OK'],
-  ['an empty previous value', 'KV.Put', { key: 'p/empty', value: 'x', prev_kv: true }, 'OK'],
-  ['a key of one zero byte', 'KV.Put', { key: '\x00', value: 'zero' }, 'OK'],
-  ['a key of bytes that are no UTF-8', 'KV.Put', { key: 'p/\xc3\x28\xff', value: '\xfe' }, 'OK'],
-  ['a key of 10 kB', 'KV.Put', { key: `p/${'k'.repeat(10_000)}`, value: 'long key' }, 'OK'],
-  ['a value of 1 MiB', 'KV.Put', { key: 'p/big', value: 'v'.repeat(MEBIBYTE) }, 'OK'],
+  ...calls('KV.Put', {}, 'InvalidArgument', [
+    ['no key', {}],
+    ['no key but a value', { value: 'v' }],
+    [
+      'no key and bad flags: the key comes first',
+      { value: 'v', ignore_value: true, ignore_lease: true, lease: 5 },
+    ],
+  ]),
+  ...calls('KV.Put', {}, 'OK', [
+    ['a first put', { key: 'p/a', value: '1' }],
+    ['the same again: a new version', { key: 'p/a', value: '1' }],
+    ['previous value asked', { key: 'p/a', value: '2', prev_kv: true }],
+    ['previous value asked, there is none', { key: 'p/b', value: '1', prev_kv: true }],
+    ['an empty value', { key: 'p/empty' }],
+    ['an empty previous value', { key: 'p/empty', value: 'x', prev_kv: true }],
+    ['a key of one zero byte', { key: '\x00', value: 'zero' }],
+    ['a key of bytes that are no UTF-8', { key: 'p/\xc3\x28\xff', value: '\xfe' }],
+    ['a key of 10 kB', { key: `p/${'k'.repeat(10_000)}`, value: 'long key' }],
+    ['a value of 1 MiB', { key: 'p/big', value: 'v'.repeat(MEBIBYTE) }],
+  ]),
   ['the big value read', 'KV.Range', { key: 'p/big' }, 'OK'],
-  [
-    'the big value replaced, previous asked',
-    'KV.Put',
-    { key: 'p/big', value: 'small', prev_kv: true },
-    'OK',
-  ],
-  [
-    'the largest request that passes',
-    'KV.Put',
-    { key: 'p/max', value: 'v'.repeat(REQUEST_BYTES_MAX - 64) },
-    'OK',
-  ],
-  [
-    'one that is too large',
-    'KV.Put',
-    { key: 'p/over', value: 'v'.repeat(REQUEST_BYTES_MAX) },
-    'InvalidArgument',
-  ],
-  [
-    'a message over the limit of gRPC',
-    'KV.Put',
-    { key: 'p/over', value: 'v'.repeat(2 * MEBIBYTE) },
-    'ResourceExhausted',
-  ],
+  ...calls('KV.Put', {}, 'OK', [
+    ['the big value replaced, previous asked', { key: 'p/big', value: 'small', prev_kv: true }],
+    [
+      'the largest request that passes',
+      { key: 'p/max', value: 'v'.repeat(REQUEST_BYTES_MAX - 64) },
+    ],
+    [
+      'one that is too large',
+      { key: 'p/over', value: 'v'.repeat(REQUEST_BYTES_MAX) },
+      'InvalidArgument',
+    ],
+    [
+      'a message over the limit of gRPC',
+      { key: 'p/over', value: 'v'.repeat(2 * MEBIBYTE) },
+      'ResourceExhausted',
+    ],
+  ]),
 
   ['ignore value keeps it', 'KV.Put', { key: 'p/a', ignore_value: true }, 'OK'],
   ['ignore value with previous', 'KV.Put', { key: 'p/a', ignore_value: true, prev_kv: true }, 'OK'],
   ['read after ignore value', 'KV.Range', { key: 'p/a' }, 'OK'],
-  [
-    'ignore value on a missing key',
-    'KV.Put',
-    { key: 'p/missing', ignore_value: true },
-    'InvalidArgument',
-  ],
-  [
-    'ignore value but a value',
-    'KV.Put',
-    { key: 'p/a', value: 'x', ignore_value: true },
-    'InvalidArgument',
-  ],
-  ['unknown lease', 'KV.Put', { key: 'p/a', value: 'x', lease: 99 }, 'NotFound'],
-  ['unknown negative lease', 'KV.Put', { key: 'p/a', value: 'x', lease: -99 }, 'NotFound'],
-  [
-    'unknown lease and ignore value on a missing key',
-    'KV.Put',
-    { key: 'p/missing', ignore_value: true, lease: 99 },
-    'NotFound',
-  ],
+  ...calls('KV.Put', {}, 'NotFound', [
+    ['ignore value on a missing key', { key: 'p/missing', ignore_value: true }, 'InvalidArgument'],
+    ['ignore value but a value', { key: 'p/a', value: 'x', ignore_value: true }, 'InvalidArgument'],
+    ['unknown lease', { key: 'p/a', value: 'x', lease: 99 }],
+    ['unknown negative lease', { key: 'p/a', value: 'x', lease: -99 }],
+    [
+      'unknown lease and ignore value on a missing key',
+      { key: 'p/missing', ignore_value: true, lease: 99 },
+    ],
+  ]),
   ['grant 81', 'Lease.LeaseGrant', { ID: 81, TTL: 3600 }, 'OK'],
   ['grant 82', 'Lease.LeaseGrant', { ID: 82, TTL: 3600 }, 'OK'],
   ['attach', 'KV.Put', { key: 'p/leased', value: '1', lease: 81 }, 'OK'],
@@ -87,19 +67,11 @@ const puts: Row[] = [
   ['ignore lease keeps it', 'KV.Put', { key: 'p/leased', value: '3', ignore_lease: true }, 'OK'],
   ['read after ignore lease', 'KV.Range', { key: 'p/leased' }, 'OK'],
   ['ignore both', 'KV.Put', { key: 'p/leased', ignore_lease: true, ignore_value: true }, 'OK'],
-  [
-    'ignore lease but a lease',
-    'KV.Put',
-    { key: 'p/leased', value: 'x', ignore_lease: true, lease: 81 },
-    'InvalidArgument',
-  ],
-  [
-    'ignore lease on a missing key',
-    'KV.Put',
-    { key: 'p/missing', value: 'x', ignore_lease: true },
-    'InvalidArgument',
-  ],
-  ['move to another lease', 'KV.Put', { key: 'p/leased', value: '4', lease: 82 }, 'OK'],
+  ...calls('KV.Put', {}, 'InvalidArgument', [
+    ['ignore lease but a lease', { key: 'p/leased', value: 'x', ignore_lease: true, lease: 81 }],
+    ['ignore lease on a missing key', { key: 'p/missing', value: 'x', ignore_lease: true }],
+    ['move to another lease', { key: 'p/leased', value: '4', lease: 82 }, 'OK'],
+  ]),
   ['81 has no key now', 'Lease.LeaseTimeToLive', { ID: 81, keys: true }, 'OK'],
   ['82 has it', 'Lease.LeaseTimeToLive', { ID: 82, keys: true }, 'OK'],
   ['detach by a put without lease', 'KV.Put', { key: 'p/leased', value: '5', prev_kv: true }, 'OK'],
@@ -113,27 +85,26 @@ const puts: Row[] = [
 ];
 
 const deletes: Row[] = [
-  ['set up 1', 'KV.Put', { key: 'd/a', value: '1' }, 'OK'],
-  ['set up 2', 'KV.Put', { key: 'd/b', value: '2' }, 'OK'],
-  ['set up 3', 'KV.Put', { key: 'd/c', value: '3' }, 'OK'],
-  ['set up 4', 'KV.Put', { key: 'd/d', value: '4' }, 'OK'],
-  ['set up 5', 'KV.Put', { key: 'd/e', value: '5' }, 'OK'],
-  ['set up a leased one', 'KV.Put', { key: 'd/f', value: '6', lease: 81 }, 'OK'],
-  ['no key', 'KV.DeleteRange', {}, 'InvalidArgument'],
-  ['no key but an end', 'KV.DeleteRange', { range_end: 'd0' }, 'InvalidArgument'],
-  ['a missing key: no new revision', 'KV.DeleteRange', { key: 'd/missing' }, 'OK'],
-  ['a missing key with previous', 'KV.DeleteRange', { key: 'd/missing', prev_kv: true }, 'OK'],
-  ['one key', 'KV.DeleteRange', { key: 'd/a' }, 'OK'],
-  ['the same again', 'KV.DeleteRange', { key: 'd/a' }, 'OK'],
-  ['one key with previous', 'KV.DeleteRange', { key: 'd/b', prev_kv: true }, 'OK'],
-  [
-    'an interval that ends before it starts',
-    'KV.DeleteRange',
-    { key: 'd/z', range_end: 'd/a' },
-    'OK',
-  ],
-  ['an interval that is empty', 'KV.DeleteRange', { key: 'd/c', range_end: 'd/c' }, 'OK'],
-  ['half open: only c', 'KV.DeleteRange', { key: 'd/c', range_end: 'd/d', prev_kv: true }, 'OK'],
+  ...calls('KV.Put', {}, 'OK', [
+    ['set up 1', { key: 'd/a', value: '1' }],
+    ['set up 2', { key: 'd/b', value: '2' }],
+    ['set up 3', { key: 'd/c', value: '3' }],
+    ['set up 4', { key: 'd/d', value: '4' }],
+    ['set up 5', { key: 'd/e', value: '5' }],
+    ['set up a leased one', { key: 'd/f', value: '6', lease: 81 }],
+  ]),
+  ...calls('KV.DeleteRange', {}, 'OK', [
+    ['no key', {}, 'InvalidArgument'],
+    ['no key but an end', { range_end: 'd0' }, 'InvalidArgument'],
+    ['a missing key: no new revision', { key: 'd/missing' }],
+    ['a missing key with previous', { key: 'd/missing', prev_kv: true }],
+    ['one key', { key: 'd/a' }],
+    ['the same again', { key: 'd/a' }],
+    ['one key with previous', { key: 'd/b', prev_kv: true }],
+    ['an interval that ends before it starts', { key: 'd/z', range_end: 'd/a' }],
+    ['an interval that is empty', { key: 'd/c', range_end: 'd/c' }],
+    ['half open: only c', { key: 'd/c', range_end: 'd/d', prev_kv: true }],
+  ]),
   ['what is left', 'KV.Range', { key: 'd/', range_end: 'd0' }, 'OK'],
   [
     'several with previous, in key order',

@@ -1,7 +1,7 @@
 // Txn: compares of every target and result, on present and missing keys, single and ranged.
 // Leaves the little store that the other tables of transactions go on with.
 
-import type { Row, Table } from '../rows.js';
+import { calls, type Row, type Table } from '../rows.js';
 import {
   CREATE,
   EQUAL,
@@ -16,260 +16,135 @@ import {
 } from './operations.js';
 
 const setUp: Row[] = [
-  ['set up a', 'KV.Put', { key: 't/a', value: 'one' }, 'OK', { save: { ta: 'header.revision' } }],
-  ['set up b', 'KV.Put', { key: 't/b', value: 'two' }, 'OK', { save: { tb: 'header.revision' } }],
-  [
-    'set up b again',
-    'KV.Put',
-    { key: 't/b', value: 'three' },
-    'OK',
-    { save: { tb2: 'header.revision' } },
-  ],
+  ...calls('KV.Put', {}, 'OK', [
+    ['set up a', { key: 't/a', value: 'one' }, 'OK', { save: { ta: 'header.revision' } }],
+    ['set up b', { key: 't/b', value: 'two' }, 'OK', { save: { tb: 'header.revision' } }],
+    ['set up b again', { key: 't/b', value: 'three' }, 'OK', { save: { tb2: 'header.revision' } }],
+  ]),
   ['set up lease 91', 'Lease.LeaseGrant', { ID: 91, TTL: 3600 }, 'OK'],
   ['set up leased', 'KV.Put', { key: 't/l', value: 'l', lease: 91 }, 'OK'],
 ];
 
 const compares: Row[] = [
-  [
-    'version equal',
-    'KV.Txn',
-    whether({ key: 't/b', target: VERSION, result: EQUAL, version: 2 }),
-    'OK',
-  ],
-  [
-    'version not equal',
-    'KV.Txn',
-    whether({ key: 't/b', target: VERSION, result: NOT_EQUAL, version: 2 }),
-    'OK',
-  ],
-  [
-    'version greater',
-    'KV.Txn',
-    whether({ key: 't/b', target: VERSION, result: GREATER, version: 1 }),
-    'OK',
-  ],
-  [
-    'version less',
-    'KV.Txn',
-    whether({ key: 't/b', target: VERSION, result: LESS, version: 2 }),
-    'OK',
-  ],
-  [
-    'version of a missing key is 0',
-    'KV.Txn',
-    whether({ key: 't/none', target: VERSION, result: EQUAL, version: 0 }),
-    'OK',
-  ],
-  [
-    'version greater than a negative',
-    'KV.Txn',
-    whether({ key: 't/none', target: VERSION, result: GREATER, version: -1 }),
-    'OK',
-  ],
-  [
-    'create equal',
-    'KV.Txn',
-    whether({ key: 't/b', target: CREATE, result: EQUAL, create_revision: '$tb' }),
-    'OK',
-  ],
-  [
-    'create greater',
-    'KV.Txn',
-    whether({ key: 't/b', target: CREATE, result: GREATER, create_revision: '$tb' }),
-    'OK',
-  ],
-  [
-    'create of a missing key is 0',
-    'KV.Txn',
-    whether({ key: 't/none', target: CREATE, result: EQUAL, create_revision: 0 }),
-    'OK',
-  ],
-  [
-    'mod equal',
-    'KV.Txn',
-    whether({ key: 't/b', target: MOD, result: EQUAL, mod_revision: '$tb2' }),
-    'OK',
-  ],
-  [
-    'mod less',
-    'KV.Txn',
-    whether({ key: 't/b', target: MOD, result: LESS, mod_revision: '$tb2+1' }),
-    'OK',
-  ],
-  [
-    'mod not equal to the largest',
-    'KV.Txn',
-    whether({ key: 't/b', target: MOD, result: NOT_EQUAL, mod_revision: '9223372036854775807' }),
-    'OK',
-  ],
-  [
-    'value equal',
-    'KV.Txn',
-    whether({ key: 't/a', target: VALUE, result: EQUAL, value: 'one' }),
-    'OK',
-  ],
-  [
-    'value greater bytewise',
-    'KV.Txn',
-    whether({ key: 't/a', target: VALUE, result: GREATER, value: 'on' }),
-    'OK',
-  ],
-  [
-    'value less than ff',
-    'KV.Txn',
-    whether({ key: 't/a', target: VALUE, result: LESS, value: '\xff' }),
-    'OK',
-  ],
-  [
-    'value not equal',
-    'KV.Txn',
-    whether({ key: 't/a', target: VALUE, result: NOT_EQUAL, value: 'one' }),
-    'OK',
-  ],
-  [
-    'value of a missing key never holds',
-    'KV.Txn',
-    whether({ key: 't/none', target: VALUE, result: EQUAL, value: '' }),
-    'OK',
-  ],
-  [
-    'value of a missing key, not equal: neither',
-    'KV.Txn',
-    whether({ key: 't/none', target: VALUE, result: NOT_EQUAL, value: 'x' }),
-    'OK',
-  ],
-  ['lease equal', 'KV.Txn', whether({ key: 't/l', target: LEASE, result: EQUAL, lease: 91 }), 'OK'],
-  [
-    'lease greater than 0',
-    'KV.Txn',
-    whether({ key: 't/l', target: LEASE, result: GREATER, lease: 0 }),
-    'OK',
-  ],
-  [
-    'lease of an unleased key',
-    'KV.Txn',
-    whether({ key: 't/a', target: LEASE, result: EQUAL, lease: 0 }),
-    'OK',
-  ],
-  [
-    'lease of a missing key',
-    'KV.Txn',
-    whether({ key: 't/none', target: LEASE, result: EQUAL, lease: 0 }),
-    'OK',
-  ],
-  [
-    'no value to compare with counts as 0',
-    'KV.Txn',
-    whether({ key: 't/b', target: VERSION, result: GREATER }),
-    'OK',
-  ],
-  [
-    'no value to compare with, target value',
-    'KV.Txn',
-    whether({ key: 't/b', target: VALUE, result: GREATER }),
-    'OK',
-  ],
-  [
-    'the value of another target counts as 0',
-    'KV.Txn',
-    whether({ key: 't/b', target: VERSION, result: EQUAL, mod_revision: 2 }),
-    'OK',
-  ],
-  [
-    'the value of another target counts as empty',
-    'KV.Txn',
-    whether({ key: 't/b', target: VALUE, result: NOT_EQUAL, version: 2 }),
-    'OK',
-  ],
-  [
-    'an unknown result holds',
-    'KV.Txn',
-    whether({ key: 't/b', target: VERSION, result: 9, version: 77 }),
-    'OK',
-  ],
-  [
-    'a negative result holds',
-    'KV.Txn',
-    whether({ key: 't/b', target: VERSION, result: -1, version: 77 }),
-    'OK',
-  ],
-  [
-    'an unknown target is equal',
-    'KV.Txn',
-    whether({ key: 't/b', target: 9, result: EQUAL, version: 77 }),
-    'OK',
-  ],
-  [
-    'an unknown target is not greater',
-    'KV.Txn',
-    whether({ key: 't/b', target: 9, result: GREATER, version: 77 }),
-    'OK',
-  ],
-  [
-    'range: all hold',
-    'KV.Txn',
-    whether({ key: 't/', range_end: 't0', target: VERSION, result: GREATER, version: 0 }),
-    'OK',
-  ],
-  [
-    'range: one does not',
-    'KV.Txn',
-    whether({ key: 't/', range_end: 't0', target: VERSION, result: EQUAL, version: 1 }),
-    'OK',
-  ],
-  [
-    'range: of nothing, version 0',
-    'KV.Txn',
-    whether({ key: 't/x', range_end: 't/y', target: VERSION, result: EQUAL, version: 0 }),
-    'OK',
-  ],
-  [
-    'range: of nothing, value',
-    'KV.Txn',
-    whether({ key: 't/x', range_end: 't/y', target: VALUE, result: NOT_EQUAL, value: 'q' }),
-    'OK',
-  ],
-  [
-    'range: end 0',
-    'KV.Txn',
-    whether({ key: 't/', range_end: '\x00', target: CREATE, result: GREATER, create_revision: 0 }),
-    'OK',
-  ],
-  [
-    'range: end before key',
-    'KV.Txn',
-    whether({ key: 't/b', range_end: 't/a', target: MOD, result: EQUAL, mod_revision: 0 }),
-    'OK',
-  ],
-  [
-    'range: by lease',
-    'KV.Txn',
-    whether({ key: 't/', range_end: 't0', target: LEASE, result: NOT_EQUAL, lease: 91 }),
-    'OK',
-  ],
-  [
-    'two compares, one fails',
-    'KV.Txn',
-    {
-      compare: [
-        { key: 't/a', target: VERSION, version: 1 },
-        { key: 't/a', target: VERSION, version: 2 },
-      ],
-    },
-    'OK',
-  ],
-  [
-    'an empty key in a compare',
-    'KV.Txn',
-    whether({ target: VERSION, version: 1 }),
-    'InvalidArgument',
-  ],
-  [
-    'an empty key in the second compare',
-    'KV.Txn',
-    { compare: [{ key: 't/a' }, {}] },
-    'InvalidArgument',
-  ],
+  ...calls('KV.Txn', {}, 'OK', [
+    ['version equal', whether({ key: 't/b', target: VERSION, result: EQUAL, version: 2 })],
+    ['version not equal', whether({ key: 't/b', target: VERSION, result: NOT_EQUAL, version: 2 })],
+    ['version greater', whether({ key: 't/b', target: VERSION, result: GREATER, version: 1 })],
+    ['version less', whether({ key: 't/b', target: VERSION, result: LESS, version: 2 })],
+    [
+      'version of a missing key is 0',
+      whether({ key: 't/none', target: VERSION, result: EQUAL, version: 0 }),
+    ],
+    [
+      'version greater than a negative',
+      whether({ key: 't/none', target: VERSION, result: GREATER, version: -1 }),
+    ],
+    [
+      'create equal',
+      whether({ key: 't/b', target: CREATE, result: EQUAL, create_revision: '$tb' }),
+    ],
+    [
+      'create greater',
+      whether({ key: 't/b', target: CREATE, result: GREATER, create_revision: '$tb' }),
+    ],
+    [
+      'create of a missing key is 0',
+      whether({ key: 't/none', target: CREATE, result: EQUAL, create_revision: 0 }),
+    ],
+    ['mod equal', whether({ key: 't/b', target: MOD, result: EQUAL, mod_revision: '$tb2' })],
+    ['mod less', whether({ key: 't/b', target: MOD, result: LESS, mod_revision: '$tb2+1' })],
+    [
+      'mod not equal to the largest',
+      whether({ key: 't/b', target: MOD, result: NOT_EQUAL, mod_revision: '9223372036854775807' }),
+    ],
+    ['value equal', whether({ key: 't/a', target: VALUE, result: EQUAL, value: 'one' })],
+    [
+      'value greater bytewise',
+      whether({ key: 't/a', target: VALUE, result: GREATER, value: 'on' }),
+    ],
+    ['value less than ff', whether({ key: 't/a', target: VALUE, result: LESS, value: '\xff' })],
+    ['value not equal', whether({ key: 't/a', target: VALUE, result: NOT_EQUAL, value: 'one' })],
+    [
+      'value of a missing key never holds',
+      whether({ key: 't/none', target: VALUE, result: EQUAL, value: '' }),
+    ],
+    [
+      'value of a missing key, not equal: neither',
+      whether({ key: 't/none', target: VALUE, result: NOT_EQUAL, value: 'x' }),
+    ],
+    ['lease equal', whether({ key: 't/l', target: LEASE, result: EQUAL, lease: 91 })],
+    ['lease greater than 0', whether({ key: 't/l', target: LEASE, result: GREATER, lease: 0 })],
+    ['lease of an unleased key', whether({ key: 't/a', target: LEASE, result: EQUAL, lease: 0 })],
+    ['lease of a missing key', whether({ key: 't/none', target: LEASE, result: EQUAL, lease: 0 })],
+    [
+      'no value to compare with counts as 0',
+      whether({ key: 't/b', target: VERSION, result: GREATER }),
+    ],
+    [
+      'no value to compare with, target value',
+      whether({ key: 't/b', target: VALUE, result: GREATER }),
+    ],
+    [
+      'the value of another target counts as 0',
+      whether({ key: 't/b', target: VERSION, result: EQUAL, mod_revision: 2 }),
+    ],
+    [
+      'the value of another target counts as empty',
+      whether({ key: 't/b', target: VALUE, result: NOT_EQUAL, version: 2 }),
+    ],
+    ['an unknown result holds', whether({ key: 't/b', target: VERSION, result: 9, version: 77 })],
+    ['a negative result holds', whether({ key: 't/b', target: VERSION, result: -1, version: 77 })],
+    ['an unknown target is equal', whether({ key: 't/b', target: 9, result: EQUAL, version: 77 })],
+    [
+      'an unknown target is not greater',
+      whether({ key: 't/b', target: 9, result: GREATER, version: 77 }),
+    ],
+    [
+      'range: all hold',
+      whether({ key: 't/', range_end: 't0', target: VERSION, result: GREATER, version: 0 }),
+    ],
+    [
+      'range: one does not',
+      whether({ key: 't/', range_end: 't0', target: VERSION, result: EQUAL, version: 1 }),
+    ],
+    [
+      'range: of nothing, version 0',
+      whether({ key: 't/x', range_end: 't/y', target: VERSION, result: EQUAL, version: 0 }),
+    ],
+    [
+      'range: of nothing, value',
+      whether({ key: 't/x', range_end: 't/y', target: VALUE, result: NOT_EQUAL, value: 'q' }),
+    ],
+    [
+      'range: end 0',
+      whether({
+        key: 't/',
+        range_end: '\x00',
+        target: CREATE,
+        result: GREATER,
+        create_revision: 0,
+      }),
+    ],
+    [
+      'range: end before key',
+      whether({ key: 't/b', range_end: 't/a', target: MOD, result: EQUAL, mod_revision: 0 }),
+    ],
+    [
+      'range: by lease',
+      whether({ key: 't/', range_end: 't0', target: LEASE, result: NOT_EQUAL, lease: 91 }),
+    ],
+    [
+      'two compares, one fails',
+      {
+        compare: [
+          { key: 't/a', target: VERSION, version: 1 },
+          { key: 't/a', target: VERSION, version: 2 },
+        ],
+      },
+    ],
+    ['an empty key in a compare', whether({ target: VERSION, version: 1 }), 'InvalidArgument'],
+    ['an empty key in the second compare', { compare: [{ key: 't/a' }, {}] }, 'InvalidArgument'],
+  ]),
 ];
 
 export const txnCompare: Table = {

@@ -1,6 +1,6 @@
 // What changes keys, seen by watchers: transactions, leases that end, big values, compactions.
 
-import { times, type Row } from '../rows.js';
+import { calls, type Row, times } from '../rows.js';
 import { del, get, nested, put } from './operations.js';
 import { CAUGHT_UP, create, erase, txn, watch, write } from './stream-acts.js';
 
@@ -150,9 +150,11 @@ const leases: Row[] = [
 ];
 
 const compactions: Row[] = [
-  ['k: 1', 'KV.Put', { key: 'k/a', value: '1' }, 'OK', { save: { k1: 'header.revision' } }],
-  ['k: 2', 'KV.Put', { key: 'k/a', value: '2' }, 'OK'],
-  ['k: 3', 'KV.Put', { key: 'k/a', value: '3' }, 'OK'],
+  ...calls('KV.Put', { key: 'k/a' }, 'OK', [
+    ['k: 1', { value: '1' }, 'OK', { save: { k1: 'header.revision' } }],
+    ['k: 2', { value: '2' }],
+    ['k: 3', { value: '3' }],
+  ]),
   ['k: gone', 'KV.DeleteRange', { key: 'k/a' }, 'OK'],
   ['k: 4', 'KV.Put', { key: 'k/a', value: '4' }, 'OK'],
   watch(
