@@ -39,6 +39,14 @@ test('forms of a flag', () => {
   assert.deepEqual(parse('put', 'a', '--prev-kv', '--', '--b').operands, ['a', '--b']);
 });
 
+test('reading a flag that the command does not declare is a bug', () => {
+  const { flags } = parse('get', 'a');
+  for (const read of ['isGiven', 'text', 'boolean', 'integer', 'durationMs', 'list'] as const) {
+    assert.throws(() => flags[read]('prefx'), /AssertionError: the command has no flag --prefx/);
+  }
+  assert.deepEqual([flags.isDeclared('prefix'), flags.isDeclared('lease')], [true, false]);
+});
+
 test('lists go on, everything else is replaced', () => {
   const { flags } = parse('get', '--endpoints=a,b', '--endpoints', 'c', '--rev=1', '--rev=2', 'k');
   assert.deepEqual(flags.list('endpoints'), ['a', 'b', 'c']);

@@ -4,6 +4,7 @@
 //
 // Complaints are Go's words: people search for them. Source: spf13/pflag flag.go.
 
+import { fail } from '../../base/assert.js';
 import { parseBoolean, parseDurationMs, parseInteger } from '../../config/flag-values.js';
 import type { FlagRow } from './flag-row.js';
 import { quote } from './go-text.js';
@@ -14,7 +15,7 @@ const INT64_END = 2n ** 63n;
 const UINT64_END = 2n ** 64n;
 const UINT32_END = 2n ** 32n;
 
-/** Values by flag name; what nobody gave has its standard value. */
+/** Values by flag name; an omitted flag has its default. An undeclared name is a bug. */
 export class FlagValues {
   private readonly rows: ReadonlyMap<string, FlagRow>;
   private readonly given: Map<string, string>;
@@ -24,12 +25,17 @@ export class FlagValues {
     this.given = new Map(given);
   }
 
+  /** For code that several commands share, where only some of them have the flag. */
+  isDeclared(name: string): boolean {
+    return this.rows.has(name);
+  }
+
   isGiven(name: string): boolean {
-    return this.given.has(name);
+    return this.given.has(this.row(name).name);
   }
 
   text(name: string): string {
-    return this.given.get(name) ?? this.rows.get(name)?.standard ?? '';
+    return this.given.get(name) ?? this.row(name).standard;
   }
 
   boolean(name: string): boolean {
@@ -52,7 +58,11 @@ export class FlagValues {
 
   /** From the environment; a value on the command line is never replaced. */
   set(name: string, value: string): void {
-    this.given.set(name, value);
+    this.given.set(this.row(name).name, value);
+  }
+
+  private row(name: string): FlagRow {
+    return this.rows.get(name) ?? fail(`the command has no flag --${name}`);
   }
 }
 

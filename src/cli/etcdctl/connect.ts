@@ -1,8 +1,8 @@
 // From the global flags to a client: endpoints, TLS, and who is asking.
 
-import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { encryptedKeyError, normalizePem } from '../../base/pem.js';
+import { encryptedKeyError } from '../../base/pem.js';
+import { TlsContexts } from '../../host/node/tls/tls-contexts.js';
 import { pairComplaint } from '../../rpc/tls/tls-files.js';
 import { Client } from '../../client/client.js';
 import type { Account, TlsOptions } from '../../client/client.js';
@@ -73,19 +73,17 @@ function readPair(certPath = '', keyPath = ''): { certificatePem: string; keyPem
   const [certificatePem, keyPem] = [readPem(certPath), readPem(keyPath)];
   const encrypted = encryptedKeyError(keyPem, keyPath);
   if (encrypted !== undefined) throw badArguments(`tls: ${encrypted}`);
-  const error = pairComplaint(certificatePem, keyPem) ?? mismatch(certificatePem, keyPem);
+  const pair = { certificatePem, keyPem };
+  const context = new TlsContexts().of({
+    ...pair,
+    alpn: [],
+    serverName: '',
+    skipVerification: false,
+  });
+  const error =
+    pairComplaint(certificatePem, keyPem) ?? ('message' in context ? context.message : undefined);
   if (error !== undefined) throw badArguments(`${error} (certificate ${certPath}, key ${keyPath})`);
-  return { certificatePem, keyPem };
-}
-
-function mismatch(certificatePem: string, keyPem: string): string | undefined {
-  try {
-    const certificate = new X509Certificate(normalizePem(certificatePem));
-    if (certificate.checkPrivateKey(createPrivateKey(normalizePem(keyPem)))) return undefined;
-    return 'tls: private key does not match public key';
-  } catch (error) {
-    return `tls: ${(error as Error).message}`;
-  }
+  return pair;
 }
 
 function readPem(path = ''): string {
@@ -103,7 +101,8 @@ function withMechanism(
   side: FlagSide,
 ): Account | undefined {
   const name = `${side}sasl-mechanism`;
-  const saslMechanism = flags.text(name).toUpperCase();
+  // make-mirror has no --dest-sasl-mechanism.
+  const saslMechanism = flags.isDeclared(name) ? flags.text(name).toUpperCase() : '';
   if (saslMechanism === '') return account;
   if (saslMechanism === 'SCRAM-SHA-256' || saslMechanism === 'PLAIN') {
     if (account !== undefined && 'user' in account) return { ...account, saslMechanism };

@@ -102,7 +102,7 @@ async function connectBoth(call: Invocation): Promise<MirrorOptions> {
     );
   }
   const isSame = !flags.boolean('no-dest-prefix') && destinationPrefix === '';
-  const isEndless = !flags.boolean('once');
+  const isEndless = !(flags.isDeclared('once') && flags.boolean('once'));
   return {
     destination: remoteOf(
       call,
