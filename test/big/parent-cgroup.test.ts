@@ -12,7 +12,7 @@ test('a limit on the parent cgroup', (t) => {
   const folder = temporaryFolder(t, 'cgroup');
   const node = limitedLauncher(t, process.execPath, { limitBytes, folder, child: 'service' });
   const skip = requireTool('a writable memory cgroup', node !== undefined);
-  if (skip) return t.skip(skip);
+  if (node === undefined) return t.skip(`${skip}`);
   const script = `const { tell } = await import('${new URL('../doubles/told-server.js', import.meta.url)}');
     console.log((await tell([])).settings.member.valueCacheBytes);`;
   const output = execFileSync(node, ['--input-type=module', '--eval', script], {
