@@ -10,7 +10,7 @@ const CASES = [
   ['main', ['--peer=missing', '--rows=put-1'], 2, /^cannot run --peer missing: .*\nBuild Go etcd/],
   ['sizes', ['--rows=idle,nope'], 2, /^unknown scenario "nope"; choose from cold, 256B/],
   ['watch', ['--scenes=nope', '--record'], 2, /^--record needs --peer/],
-  ['nope', [], 2, /^unknown benchmark "nope"\nUsage.*micro\/wal/s],
+  ['nope', [], 2, /^unknown benchmark "nope"\nUsage.*micro\/mvcc/s],
   ['cluster', ['--nope'], 2, /^Unknown option '--nope'.*\nFlags/],
 ];
 

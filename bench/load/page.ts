@@ -49,10 +49,14 @@ export function writeTable(
   rows: readonly (readonly string[])[],
 ): void {
   const { when, machine, node } = facts;
-  const [titles = [], ...lines] = rows.map((cells) => `| ${cells.join(' | ')} |`);
-  const rule = `|${rows[0]?.map(() => '---').join('|')}|`;
   const head = `${when.slice(0, 10)}, ${machine}, Node ${node}.\n`;
-  replaceFigures(path, beginOf(script), `${[head, titles, rule, ...lines].join('\n')}\n`);
+  replaceFigures(path, beginOf(script), `${head}\n${markdownTable(rows)}`);
+}
+
+/** The first row has the titles. */
+function markdownTable(rows: readonly (readonly string[])[]): string {
+  const [titles, ...lines] = rows.map((cells) => `| ${cells.join(' | ')} |\n`);
+  return `${titles}|${'---|'.repeat(rows[0].length)}\n${lines.join('')}`;
 }
 
 function replaceFigures(path: string, begin: string, text: string): void {
@@ -66,19 +70,19 @@ function replaceFigures(path: string, begin: string, text: string): void {
 function marksTable(marks: readonly Mark[]): string {
   const lines = marks.map(({ name, wanted, value, isMet }) => {
     const verdict = isMet === undefined ? 'not measured' : isMet ? 'met' : '**missed**';
-    return `| ${name} | ${wanted} | ${value?.toFixed(2) ?? ''} | ${verdict} |`;
+    return [name, wanted, value?.toFixed(2) ?? '', verdict];
   });
-  return `| Ratio of etcd-ts to Go etcd | Target | Measured | Result |\n|---|---|---|---|\n${lines.join('\n')}\n`;
+  return markdownTable([['Ratio of etcd-ts to Go etcd', 'Target', 'Measured', 'Result'], ...lines]);
 }
 
 function rowsTable(results: readonly RowResult[]): string {
   const titles = ['Scenario', 'Server', ...COLUMNS.map((column) => column.title)];
   const lines = results.flatMap(({ row, samples }) =>
-    Object.entries(samples).map(
-      ([server, all]) =>
-        `| ${[row, serverLabel(server), ...COLUMNS.map((column) => column.show(all))].join(' | ')} |`,
-    ),
+    Object.entries(samples).map(([server, all]) => [
+      row,
+      serverLabel(server),
+      ...COLUMNS.map((column) => column.show(all)),
+    ]),
   );
-  const rule = titles.map(() => '---').join('|');
-  return `| ${titles.join(' | ')} |\n|${rule}|\n${lines.join('\n')}\n`;
+  return markdownTable([titles, ...lines]);
 }

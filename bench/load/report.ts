@@ -27,57 +27,15 @@ export const COLUMNS: readonly {
   { title: 'ops/s', show: (all) => fixed(mean(all, 'perSecond'), 0) },
   { title: 'p50 ms', show: (all) => fixed(mean(all, 'p50Ms'), 2) },
   { title: 'p99 ms', show: (all) => fixed(mean(all, 'p99Ms'), 2) },
-  {
-    title: 'max ms',
-    show: (all) =>
-      fixed(
-        most(all, (one) => one.longestMs),
-        1,
-      ),
-  },
+  { title: 'max ms', show: maximum(1, (one) => one.longestMs) },
   { title: 'CPU µs', show: (all) => fixed(mean(all, 'cpuUs'), 1) },
   { title: 'B/key', show: (all) => fixed(mean(all, 'bytesPerKey'), 0) },
   { title: 'start ms', show: (all) => fixed(mean(all, 'restartMs'), 0) },
-  {
-    title: 'loop',
-    show: (all) =>
-      fixed(
-        most(all, (one) => one.longest?.loopDelayMs),
-        1,
-      ),
-  },
-  {
-    title: 'commit',
-    show: (all) =>
-      fixed(
-        most(all, (one) => one.longest?.commitMs),
-        1,
-      ),
-  },
-  {
-    title: 'GC',
-    show: (all) =>
-      fixed(
-        most(all, (one) => one.longest?.gcMs),
-        1,
-      ),
-  },
-  {
-    title: 'readAt',
-    show: (all) =>
-      fixed(
-        most(all, (one) => one.longest?.readAtMs),
-        1,
-      ),
-  },
-  {
-    title: 'load CPU',
-    show: (all) =>
-      fixed(
-        most(all, (one) => one.generatorCpu),
-        2,
-      ),
-  },
+  { title: 'loop', show: maximum(1, (one) => one.longest?.loopDelayMs) },
+  { title: 'commit', show: maximum(1, (one) => one.longest?.commitMs) },
+  { title: 'GC', show: maximum(1, (one) => one.longest?.gcMs) },
+  { title: 'readAt', show: maximum(1, (one) => one.longest?.readAtMs) },
+  { title: 'load CPU', show: maximum(2, (one) => one.generatorCpu) },
 ];
 
 type Samples = readonly Sample[];
@@ -90,6 +48,10 @@ function mean(samples: Samples, figure: Figure): number | undefined {
 function most(samples: Samples, pick: (one: Sample) => number | undefined): number | undefined {
   const found = samples.map(pick).filter((value) => value !== undefined);
   return found.length === 0 ? undefined : Math.max(...found);
+}
+
+function maximum(digits: number, pick: (one: Sample) => number | undefined) {
+  return (all: Samples): string => fixed(most(all, pick), digits);
 }
 
 function fixed(value: number | undefined, digits: number): string {

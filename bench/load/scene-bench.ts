@@ -59,10 +59,10 @@ export interface SceneBench {
 }
 
 /** A scene that needs one server, which is there when it begins. */
-export function onServer(
+export function onServer<Result = Record<string, Figures>>(
   flags: readonly string[],
-  measure: (server: ServerProcess) => Promise<Record<string, Figures>>,
-): Scene {
+  measure: (server: ServerProcess) => Promise<Result>,
+): (kind: ServerKind, folder: string) => Promise<Result> {
   return async (kind, folder) => {
     const server = new ServerProcess(kind, folder, { flags });
     try {

@@ -14,8 +14,8 @@ import { dataFolder, parseFlags } from '../load/command-line.js';
 import type { Figures } from '../load/figures-table.js';
 import { Load } from '../load/generator.js';
 import { FILL_ROWS, PUT_RANDOM } from '../load/requests.js';
-import { kindsOf, mediansOf } from '../load/scene-bench.js';
-import { ServerProcess } from '../load/server-process.js';
+import { kindsOf, mediansOf, onServer } from '../load/scene-bench.js';
+import type { ServerProcess } from '../load/server-process.js';
 
 const MIB = 1_048_576;
 const WARM_UP_MS = 1500;
@@ -38,7 +38,7 @@ function clear(): void {
 }
 
 /** Kills the server at the end. */
-async function withServer<Result>(
+function withServer<Result>(
   hasBackup: boolean,
   use: (server: ServerProcess) => Promise<Result>,
 ): Promise<Result> {
@@ -46,13 +46,7 @@ async function withServer<Result>(
     `--quota-backend-bytes=${8192 * MIB}`,
     ...(hasBackup ? [`--backup-url=${url}`, keyFlag] : []),
   ];
-  const server = new ServerProcess(kindsOf({}, false)[0], folder, { flags });
-  try {
-    await server.timedStart();
-    return await use(server);
-  } finally {
-    await server.kill9();
-  }
+  return onServer(flags, use)(kindsOf({}, false)[0], folder);
 }
 
 /** Puts until the server is killed, and records when each revision was acknowledged. */
@@ -162,11 +156,7 @@ async function measureMemory(): Promise<void> {
   console.log(`| ${title} | ${off.toFixed(0)} | ${on.toFixed(0)} | ≤ 128 more |`);
 }
 
-try {
-  writeFileSync(join(root, 'key'), randomBytes(32).toString('hex'));
-  console.log('| Measurement | No backup | Backup | Target |\n|---|---|---|---|');
-  await measureSpeed();
-  await measureMemory();
-} finally {
-  rmSync(root, { recursive: true, force: true });
-}
+writeFileSync(join(root, 'key'), randomBytes(32).toString('hex'));
+console.log('| Measurement | No backup | Backup | Target |\n|---|---|---|---|');
+await measureSpeed();
+await measureMemory();

@@ -7,8 +7,6 @@
 // Ratios of one run count.
 
 import { execFile } from 'node:child_process';
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -16,8 +14,7 @@ import { Etcd3 } from 'etcd3';
 import { Client } from '../../src/client/client.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { pause } from '../load/rows.js';
-import { ServerProcess } from '../load/server-process.js';
-import { ROOT } from '../../test/harness/oracles.js';
+import { kindsOf, onServer } from '../load/scene-bench.js';
 
 const PROGRAM = fileURLToPath(import.meta.url);
 const OPEN_REQUESTS = 100;
@@ -101,31 +98,21 @@ async function loadInProcess(turn: Turn): Promise<Figures> {
   return JSON.parse(stdout) as Figures;
 }
 
-async function compare(measuredMs: number, rounds: number): Promise<void> {
-  const folder = dataFolder();
-  const command = [process.execPath, '--max-semi-space-size=16', join(ROOT, 'bin', 'etcd')];
-  const server = new ServerProcess({ name: 'ours', command, hasProbe: false }, folder);
-  try {
-    await server.timedStart();
-    const url = `http://127.0.0.1:${server.clientPort}`;
-    await fill(url);
-    console.log('| Row | Library | ops/s | client CPU µs |\n|---|---|---|---|');
-    for (const operation of Object.keys(OPERATIONS)) {
-      const turns = Object.keys(LIBRARIES).map((name) => ({ name, figures: [] as Figures[] }));
-      for (let round = 0; round < rounds; round++) {
-        for (const { name, figures } of turns) {
-          figures.push(await loadInProcess({ name, operation, url, measuredMs }));
-        }
-      }
+async function compare(url: string, measuredMs: number, rounds: number): Promise<void> {
+  await fill(url);
+  console.log('| Row | Library | ops/s | client CPU µs |\n|---|---|---|---|');
+  for (const operation of Object.keys(OPERATIONS)) {
+    const turns = Object.keys(LIBRARIES).map((name) => ({ name, figures: [] as Figures[] }));
+    for (let round = 0; round < rounds; round++) {
       for (const { name, figures } of turns) {
-        const perSecond = mean(figures.map((each) => each.perSecond)).toFixed(0);
-        const cpuUs = mean(figures.map((each) => each.cpuUs)).toFixed(1);
-        console.log(`| ${operation} | ${name} | ${perSecond} | ${cpuUs} |`);
+        figures.push(await loadInProcess({ name, operation, url, measuredMs }));
       }
     }
-  } finally {
-    await server.kill9();
-    rmSync(folder, { recursive: true, force: true });
+    for (const { name, figures } of turns) {
+      const perSecond = mean(figures.map((each) => each.perSecond)).toFixed(0);
+      const cpuUs = mean(figures.map((each) => each.cpuUs)).toFixed(1);
+      console.log(`| ${operation} | ${name} | ${perSecond} | ${cpuUs} |`);
+    }
   }
 }
 
@@ -151,5 +138,9 @@ const { values } = parseFlags({
     turn: { type: 'string' },
   },
 });
-if (values.turn === undefined) await compare(Number(values.seconds) * 1000, Number(values.rounds));
-else console.log(JSON.stringify(await load(JSON.parse(values.turn) as Turn)));
+if (values.turn === undefined) {
+  const [kind] = kindsOf({ node: '--max-semi-space-size=16' }, false);
+  await onServer([], ({ clientUrl }) =>
+    compare(clientUrl, Number(values.seconds) * 1000, Number(values.rounds)),
+  )(kind, dataFolder());
+} else console.log(JSON.stringify(await load(JSON.parse(values.turn) as Turn)));

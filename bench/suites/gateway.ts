@@ -5,15 +5,13 @@
 // Each of 50 connections asks for the next answer when it has the last one. The client shares the
 // machine with the server, so the CPU time of a call says more than the calls a second.
 
-import { rmSync } from 'node:fs';
 import net from 'node:net';
-import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { type Figures, printTable, type Results, tableOf } from '../load/figures-table.js';
 import { pause } from '../load/rows.js';
-import { ServerProcess } from '../load/server-process.js';
-import { ROOT } from '../../test/harness/oracles.js';
+import type { ServerProcess } from '../load/server-process.js';
+import { kindsOf, onServer } from '../load/scene-bench.js';
 
 const CONNECTIONS = 50;
 const KEYS = 1000;
@@ -99,26 +97,15 @@ const { values } = parseFlags({
   },
 });
 
-const COMMANDS = {
-  ours: [process.execPath, '--max-semi-space-size=16', join(ROOT, 'bin', 'etcd')],
-  ...(values.peer !== undefined && { etcd: [values.peer] }),
-};
 for (let round = 0; round < Number(values.rounds); round++) {
   const results: Results = {};
-  for (const [name, command] of Object.entries(COMMANDS)) {
-    const folder = dataFolder();
-    const kind = name as keyof typeof COMMANDS;
-    const server = new ServerProcess({ name: kind, command, hasProbe: false }, folder);
-    try {
-      await server.timedStart();
+  for (const kind of kindsOf({ ...values, node: '--max-semi-space-size=16' }, false)) {
+    await onServer([], async (server) => {
       for (const scene of Object.keys(SCENES)) {
         results[scene] ??= {};
-        results[scene][kind] = await load(server, scene, Number(values.seconds) * 1000);
+        results[scene][kind.name] = await load(server, scene, Number(values.seconds) * 1000);
       }
-    } finally {
-      await server.kill9();
-      rmSync(folder, { recursive: true, force: true });
-    }
+    })(kind, dataFolder());
   }
   printTable(tableOf(Object.keys(SCENES), results, {}));
 }

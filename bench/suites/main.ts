@@ -196,7 +196,7 @@ if (plan.rows.has('sizes')) {
   const flags = (['peer', 'dir', 'rounds'] as const).flatMap((name) =>
     values[name] === undefined ? [] : [`--${name}=${values[name]}`],
   );
-  const program = join(ROOT, 'dist', 'bench', 'load', 'sizes.js');
+  const program = join(ROOT, 'dist', 'bench', 'suites', 'sizes.js');
   execFileSync(process.execPath, [program, ...flags, ...(values.record ? ['--record'] : [])], {
     stdio: 'inherit',
   });

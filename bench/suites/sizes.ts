@@ -8,7 +8,6 @@ import { measure, put, type Workload } from '../load/benchmark-tool.js';
 import { parseFlags } from '../load/command-line.js';
 import type { Figures, Marks } from '../load/figures-table.js';
 import { onServer, runScenes, SCENE_OPTIONS, type Scene } from '../load/scene-bench.js';
-import { ServerProcess } from '../load/server-process.js';
 
 const update = (valueBytes: number): string[] => [
   'put',
@@ -86,17 +85,11 @@ function sceneOf(rows: Readonly<Record<string, Workload>>): Scene {
   });
 }
 
-const idle: Scene = async (kind, folder) => {
-  const server = new ServerProcess(kind, folder);
-  try {
-    await server.timedStart();
-    const cpuMs = server.cpuMs();
-    await sleep(1000);
-    return { idle: { 'CPU to start, ms': cpuMs, 'RSS, MiB': server.residentBytes() / 2 ** 20 } };
-  } finally {
-    await server.kill9();
-  }
-};
+const idle = onServer([], async (server) => {
+  const cpuMs = server.cpuMs();
+  await sleep(1000);
+  return { idle: { 'CPU to start, ms': cpuMs, 'RSS, MiB': server.residentBytes() / 2 ** 20 } };
+});
 
 const { values } = parseFlags({
   options: { ...SCENE_OPTIONS, rounds: { type: 'string', default: '3' } },

@@ -33,7 +33,7 @@ export class KeyRanges {
     }
   }
 
-  /** HOT with authentication on: bench/micro/auth. */
+  /** HOT with authentication on: bench/suites/tenants. */
   covers(key: string, rangeEnd: string): boolean {
     const at = this.lastStartAt(key);
     if (rangeEnd === '') return at >= 0 && key < this.ends[at];

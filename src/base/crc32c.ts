@@ -8,7 +8,7 @@
 // dependent step per 16 bytes. 0.9-1.1 GB/s on 4 KiB blocks and larger, 0.75 on 300 bytes; slicing
 // by 8 reaches 0.8-0.9, the plain table 0.4. What is longer than a kilobyte is read in words of
 // four bytes: 1.9 GB/s instead of 1.4 on one core, so 0.2 ms less for a put of 1 MB, on every
-// member. Guarded by bench/micro/wal.ts.
+// member. Guarded by bench/suites/sizes.
 // Source: RFC 3720 appendix B.4 for the check values; Go's hash/crc32 for the chaining.
 
 import { createFold, type Fold, REMAINDER_BYTES } from './crc32c-fold.js';

@@ -83,7 +83,7 @@ function ofMember(handle: MemberHandler): Handler {
   };
 }
 
-/** HOT: bench/micro/raft. */
+/** HOT: bench/load put. */
 function takeAppendAnswer(core: Core, answer: Message, progress: Progress): void {
   progress.recentActive = true;
   if (answer.reject) {

@@ -34,7 +34,7 @@ export function proposeAtLeader(core: Core, proposed: readonly Entry[]): StepRef
 }
 
 /**
- * HOT: bench/micro/raft. Entries without a place are stamped in place, others copied. The leader
+ * HOT: bench/load put. Entries without a place are stamped in place, others copied. The leader
  * acknowledges to itself like a follower, when they are durable.
  */
 export function appendEntries(core: Core, proposed: readonly Entry[]): boolean {

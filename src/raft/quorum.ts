@@ -10,7 +10,7 @@ export type VoteResult = 'VotePending' | 'VoteLost' | 'VoteWon';
 export type AckedBy = (id: bigint) => number | undefined;
 
 /**
- * The largest index that a majority has acknowledged; Infinity for nobody. HOT: bench/micro/raft.
+ * The largest index that a majority has acknowledged; Infinity for nobody. HOT: bench/load put.
  */
 export function majorityCommitted(voters: readonly bigint[], ackedBy: AckedBy): number {
   if (voters.length === 0) return Infinity;

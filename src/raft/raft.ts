@@ -181,7 +181,7 @@ export class Raft {
     return this.proposeEntries([entry(undefined, data)]);
   }
 
-  /** HOT: bench/micro/raft. Everything that came up in a turn; all of it is taken or none. */
+  /** HOT: bench/load put. Everything that came up in a turn; all of it is taken or none. */
   proposeBatch(datas: readonly Uint8Array[]): boolean {
     if (datas.length === 0) return true;
     const entries = new Array<Entry>(datas.length);
@@ -279,7 +279,7 @@ export class Raft {
     );
   }
 
-  /** HOT: bench/micro/raft. Everything since the last call; taking it is accepting it. */
+  /** HOT: bench/load put. Everything since the last call; taking it is accepting it. */
   ready(): Ready {
     const { core } = this;
     const committed = core.log.nextCommitted();

@@ -42,7 +42,7 @@ export function maybeSendAppend(core: Core, progress: Progress, evenIfEmpty: boo
   return true;
 }
 
-/** Appends to everybody else, empty ones too. HOT: bench/micro/raft. */
+/** Appends to everybody else, empty ones too. HOT: bench/load put. */
 export function broadcastAppend(core: Core): void {
   for (const progress of core.tracker.members) {
     if (progress.id !== core.id) sendAppend(core, progress);

@@ -14,7 +14,7 @@ export function entriesBytes(entries: readonly Entry[]): number {
 }
 
 /**
- * HOT: bench/micro/raft. The end of the longest run entries[from, …) that fits in `bytesMax`, at
+ * HOT: bench/load put. The end of the longest run entries[from, …) that fits in `bytesMax`, at
  * most `end`; always at least one entry if there is one.
  */
 export function fittingEnd(

@@ -229,7 +229,7 @@ export class MemoryStableLog implements StableLog {
     return undefined;
   }
 
-  /** HOT: bench/micro/raft. Appends, replacing what is there from the first new index on. */
+  /** HOT: bench/load put. Appends, replacing what is there from the first new index on. */
   append(added: readonly Entry[]): void {
     const first = added[0];
     if (first === undefined) return;

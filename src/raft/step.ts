@@ -44,7 +44,7 @@ function anyRoleTable(): (Handler | undefined)[] {
   return table;
 }
 
-/** HOT: bench/micro/raft. */
+/** HOT: bench/load put. */
 export function step(core: Core, received: Message): StepRefusal | undefined {
   const { term, type } = received;
   if (term !== 0 && term < core.term) {

@@ -120,7 +120,7 @@ export class Unstable {
     this.snapshotInProgress = false;
   }
 
-  /** HOT: bench/micro/raft. Appends, replacing what is there from the first new index on. */
+  /** HOT: bench/load put. Appends, replacing what is there from the first new index on. */
   append(added: readonly Entry[]): void {
     const first = added[0];
     if (first === undefined) return;

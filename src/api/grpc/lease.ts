@@ -272,7 +272,7 @@ class KeepAlive implements CallEvents, SharingStream {
     });
   }
 
-  /** HOT: bench/micro/lease. Nearly always answered at once. */
+  /** HOT: bench/suites/watch. Nearly always answered at once. */
   onMessage(message: Uint8Array): void {
     const { id } = decodeLeaseKeepAliveRequest(message);
     const holder = holderOf(this.server, this.call, id);
