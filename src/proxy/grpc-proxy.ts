@@ -172,10 +172,6 @@ export class GrpcProxy {
     done(error);
   }
 
-  addresses(): readonly Address[] {
-    return this.ports.map((port) => port.address);
-  }
-
   /** Streams end, calls may finish for a while, and nobody finds this proxy any more. */
   stop(done: () => void): void {
     this.watch?.askProgress();

@@ -9,11 +9,8 @@ import { createBorder } from '../../src/host/node/border.js';
 import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
 import { createNodeNetwork } from '../../src/host/node/node-network.js';
 import { VirtualTime } from '../../src/host/memory/virtual-time.js';
-import { SimDrive } from '../../src/sim/world/sim-drive.js';
-import { SimHost } from '../../src/sim/world/sim-host.js';
-import { SimNetwork } from '../../src/sim/world/sim-network.js';
-import { World } from '../../src/sim/world/world.js';
 import { type NetworkUnderTest, networkContract } from './network.js';
+import { simulatedHost } from './simulated-host.js';
 
 /** Only a failing test waits so long. */
 const PATIENCE_MS = 15_000;
@@ -67,30 +64,8 @@ function memoryNetwork(): NetworkUnderTest {
 }
 
 function simNetwork(): NetworkUnderTest {
-  const world = new World(3);
-  const network = new SimNetwork(world);
-  let thrown: unknown;
-  const host = new SimHost({
-    world,
-    number: 1,
-    boot: 1,
-    drive: new SimDrive(),
-    network: (self) => network.attach('m1', self),
-    onFatal: (error) => {
-      thrown = error;
-    },
-  });
-  return {
-    network: host.network,
-    socketPath: '/run/etcd.sock',
-    async until(isDone) {
-      const limitUs = 60_000_000;
-      const came = world.runUntil(() => isDone() || thrown !== undefined, limitUs);
-      if (thrown !== undefined) throw thrown;
-      if (!came) throw new Error('it did not come about');
-    },
-    dispose: () => undefined,
-  };
+  const { host, until } = simulatedHost(3);
+  return { network: host.network, socketPath: '/run/etcd.sock', until, dispose: () => undefined };
 }
 
 networkContract('Node', nodeNetwork);

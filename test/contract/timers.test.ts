@@ -5,11 +5,8 @@ import { createBorder } from '../../src/host/node/border.js';
 import { createJobs } from '../../src/host/jobs.js';
 import { createNodeTimers, nodeClock } from '../../src/host/node/node-clock.js';
 import { VirtualTime } from '../../src/host/memory/virtual-time.js';
-import { SimDrive } from '../../src/sim/world/sim-drive.js';
-import { SimHost } from '../../src/sim/world/sim-host.js';
-import { SimNetwork } from '../../src/sim/world/sim-network.js';
-import { World } from '../../src/sim/world/world.js';
 import { type TimeUnderTest, timersContract } from './timers.js';
+import { simulatedHost } from './simulated-host.js';
 
 function nodeTime(): TimeUnderTest {
   let thrown: unknown;
@@ -55,32 +52,8 @@ function virtualTime(): TimeUnderTest {
 }
 
 function simTime(seed: number, driftPpm: number): TimeUnderTest {
-  const world = new World(seed);
-  const network = new SimNetwork(world);
-  let thrown: unknown;
-  const host = new SimHost({
-    world,
-    number: 1,
-    boot: 1,
-    drive: new SimDrive(),
-    driftPpm,
-    network: (self) => network.attach('m1', self),
-    onFatal: (error) => {
-      thrown = error;
-    },
-  });
-  const { clock, timers, jobs } = host;
-  return {
-    clock,
-    timers,
-    jobs,
-    async until(isDone) {
-      const limitUs = 60_000_000;
-      const came = world.runUntil(() => isDone() || thrown !== undefined, limitUs);
-      if (thrown !== undefined) throw thrown;
-      if (!came) throw new Error('it did not come about');
-    },
-  };
+  const { host, until } = simulatedHost(seed, driftPpm);
+  return { clock: host.clock, timers: host.timers, jobs: host.jobs, until };
 }
 
 timersContract('Node', nodeTime);

@@ -12,10 +12,11 @@ import { concatBytes, fromLatin1, latin1 } from '../../src/base/bytes.js';
 import type { Connection } from '../../src/host/host.js';
 import { createPrng } from '../../src/host/prng.js';
 import { HttpClient } from '../../src/rpc/http/http-client.js';
-import { FrameType, writeFrameHeader } from '../../src/wire/http2/frames.js';
+import { FrameType } from '../../src/wire/http2/frames.js';
 import { HpackEncoder } from '../../src/wire/http2/hpack.js';
 import { grpcMessage } from '../doubles/raw-http2.js';
 import { RpcWorld } from '../doubles/rpc-world.js';
+import { frame } from '../harness/protocols/raw-http2.js';
 
 const SEED = Number(process.env.SEED ?? Date.now() % 2 ** 31);
 const RUNS = Number(process.env.HTTP_RUNS ?? 2000);
@@ -42,13 +43,6 @@ function mutate(bytes: Uint8Array): Uint8Array {
     else mutant = mutant.subarray(0, at);
   }
   return mutant;
-}
-
-function frame(type: number, flags: number, streamId: number, payload: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(9 + payload.length);
-  writeFrameHeader(bytes, 0, payload.length, type, flags, streamId);
-  bytes.set(payload, 9);
-  return bytes;
 }
 
 /** Throws bytes at a connection, torn into pieces; what comes back is dropped. */

@@ -42,20 +42,13 @@ import { type Token, Caller } from './auth-world.js';
 import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
 import type { Call } from './grpc-of-member.js';
 import { healthyCluster, join, promote } from './member-changes.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { startedMember } from '../harness/virtual/member-on-virtual-time.js';
 
 const WHOLE_WATCH = newWatchCreateRequest({ key: '\0', rangeEnd: '\0' });
 const OK = '0 ';
 const NO_USER = `3 ${Errors.userEmpty.message}`;
 const DENIED = `7 ${Errors.permissionDenied.message}`;
 const BAD_TOKEN = `16 ${Errors.invalidAuthToken.message}`;
-
-function started(...args: ConstructorParameters<typeof MemberOnVirtualTime>): MemberOnVirtualTime {
-  const member = new MemberOnVirtualTime(...args);
-  member.start();
-  assert.equal(member.refusal, undefined);
-  return member;
-}
 
 test('every method of etcd is in the table', () => {
   for (const { methods } of SERVICES) {
@@ -66,7 +59,7 @@ test('every method of etcd is in the table', () => {
 test('a method that is not in the table is refused, whoever calls it', () => {
   const methods = new GrpcMethods();
   methods.unary('/etcdserverpb.KV/Invented', () => assert.fail('it was called'));
-  guardMethods(methods, started().running());
+  guardMethods(methods, startedMember().running());
   const method = methods.find('/etcdserverpb.KV/Invented');
   const told: unknown[] = [];
   assert.equal(method?.kind, 'unary');
@@ -76,7 +69,7 @@ test('a method that is not in the table is refused, whoever calls it', () => {
 });
 
 test('each method refuses whom the table refuses', () => {
-  const caller = new Caller(started());
+  const caller = new Caller(startedMember());
   const root = caller.enable();
   caller.addUser('ann', root);
   const ann = caller.login('ann');
@@ -144,7 +137,7 @@ test('a learner becomes a voter by way of a follower, for root alone', () => {
 });
 
 test('a write outlives a change of roles that overtakes it', () => {
-  const member = started();
+  const member = startedMember();
   const caller = new Caller(member);
   const root = caller.enable();
   const call = caller.grpc.open('etcdserverpb.KV/Put', root);
@@ -163,7 +156,7 @@ test('a write outlives a change of roles that overtakes it', () => {
 });
 
 test('leases end with authentication on, in the name of root', () => {
-  const member = started();
+  const member = startedMember();
   const caller = new Caller(member);
   const root = caller.enable();
   caller.does('Lease/LeaseGrant', encodeLeaseGrantRequest({ id: 7n, ttl: 5 }), root);
@@ -176,10 +169,10 @@ test('leases end with authentication on, in the name of root', () => {
 });
 
 test('authentication outlives a restart, tokens do not', () => {
-  const before = started();
+  const before = startedMember();
   const old = new Caller(before).enable();
   before.stop();
-  const member = started({}, before);
+  const member = startedMember({}, before);
   const caller = new Caller(member);
   assert.equal(caller.put('k'), NO_USER);
   assert.equal(caller.put('k', old), BAD_TOKEN);
@@ -188,7 +181,7 @@ test('authentication outlives a restart, tokens do not', () => {
 
 test('a certificate names its client, if that is wanted, and a token counts more', () => {
   for (const clientCertAuth of [false, true]) {
-    const caller = new Caller(started({ clientCertAuth }));
+    const caller = new Caller(startedMember({ clientCertAuth }));
     const root = caller.enable();
     caller.grpc.commonName = 'root';
     assert.equal(caller.put('k'), clientCertAuth ? OK : NO_USER);
@@ -201,7 +194,7 @@ test('a certificate names its client, if that is wanted, and a token counts more
 });
 
 test('no password gets into the log', () => {
-  const member = started();
+  const member = startedMember();
   const caller = new Caller(member);
   const password = 'never written down';
   const written: string[] = [];
@@ -235,7 +228,7 @@ test('no password gets into the log', () => {
 });
 
 test('a stranger gets nothing into the log, and cannot close the cluster for writes', () => {
-  const member = started({ quotaBackendBytes: 200_000 });
+  const member = startedMember({ quotaBackendBytes: 200_000 });
   const caller = new Caller(member);
   const root = caller.enable();
   const server = member.running();
@@ -248,7 +241,7 @@ test('a stranger gets nothing into the log, and cannot close the cluster for wri
 });
 
 test("a name that is guessed is in the log of the member; a login too long is nobody's", () => {
-  const member = started();
+  const member = startedMember();
   const caller = new Caller(member);
   caller.enable();
   const login = (name: string, password: string): string =>
@@ -264,7 +257,7 @@ test("a name that is guessed is in the log of the member; a login too long is no
 });
 
 test('the certificate of a gateway locks nothing', () => {
-  const caller = new Caller(started({ clientCertAuth: true }));
+  const caller = new Caller(startedMember({ clientCertAuth: true }));
   caller.enable();
   caller.grpc.commonName = 'root';
   const request = encodeLockRequest({ name: 'l', lease: 0n });
@@ -282,7 +275,7 @@ test('a read that waits for its client is asked who it is when it goes on', () =
     ['Txn', encodeTxnRequest(txn)],
   ];
   for (const [name, request] of reads) {
-    const member = started();
+    const member = startedMember();
     const methods = new GrpcMethods();
     registerMethods(methods, member.running());
     const method = methods.find(`/etcdserverpb.KV/${name}`);
@@ -310,7 +303,7 @@ test('a read that waits for its client is asked who it is when it goes on', () =
 });
 
 test('a put under a lease needs a right on each key of it, however many rights that takes', () => {
-  const caller = new Caller(started());
+  const caller = new Caller(startedMember());
   const root = caller.enable();
   caller.addUser('ann', root);
   caller.addRole('r', root);
@@ -330,7 +323,7 @@ test('a put under a lease needs a right on each key of it, however many rights t
 });
 
 test('keys of a lease that only the leader knows of are judged, too', () => {
-  const member = started();
+  const member = startedMember();
   const caller = new Caller(member);
   const root = caller.enable();
   caller.addUser('ann', root);
@@ -346,7 +339,7 @@ test('keys of a lease that only the leader knows of are judged, too', () => {
 });
 
 test('a write that the start of authentication overtakes is made in the name of its caller', () => {
-  const member = started({ clientCertAuth: true });
+  const member = startedMember({ clientCertAuth: true });
   const caller = new Caller(member);
   caller.addUser('root');
   caller.giveRole('root', 'root');
@@ -369,7 +362,7 @@ test('a write that the start of authentication overtakes is made in the name of 
 });
 
 test('a login compares once, whatever becomes of other users', () => {
-  const member = started();
+  const member = startedMember();
   const caller = new Caller(member);
   const root = caller.enable();
   const request = encodeAuthenticateRequest({ name: 'root', password: 'root' });
@@ -385,7 +378,7 @@ test('a login compares once, whatever becomes of other users', () => {
 });
 
 test('who can start a member can sign a token for root, and give him another password', () => {
-  const before = started();
+  const before = startedMember();
   new Caller(before).enable();
   before.stop();
   const secret = before.disk.open('/secret', { mode: 'create' });
@@ -393,7 +386,7 @@ test('who can start a member can sign a token for root, and give him another pas
   secret.close();
   const keys = { privateKeyPath: '/secret', publicKeyPath: '' };
   const tokens = { kind: 'jwt', algorithm: 'HS256', ttlMs: 1000, ...keys } as const;
-  const caller = new Caller(started({ tokens }, before));
+  const caller = new Caller(startedMember({ tokens }, before));
   const text = [{ alg: 'HS256' }, { username: 'root', revision: 1 }]
     .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.');

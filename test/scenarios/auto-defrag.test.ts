@@ -6,7 +6,7 @@ import { Errors } from '../../src/base/errors.js';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { startedMember } from '../harness/virtual/member-on-virtual-time.js';
 
 const ON = { autoDefragRatio: 0.5, autoDefragMinBytes: 100_000 };
 const VALUE = 'x'.repeat(50_000);
@@ -17,8 +17,7 @@ const compact = (member) => member.compact(stateOf(member).store.currentRevision
 
 /** Three quarters of its 1 MB are history. */
 function written(options) {
-  const member = new MemberOnVirtualTime(options);
-  member.start();
+  const member = startedMember(options);
   for (let i = 0; i < 20; i++) member.put(`k${i % 5}`, VALUE);
   return member;
 }

@@ -20,7 +20,7 @@ import {
   startedCluster,
   urlOf,
 } from '../harness/virtual/cluster-on-virtual-time.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { MemberOnVirtualTime, startedMember } from '../harness/virtual/member-on-virtual-time.js';
 import { healthyCluster } from './member-changes.js';
 
 function clusterOf(...names: string[]): ReadonlyMap<string, readonly string[]> {
@@ -83,12 +83,10 @@ test('one member of three goes on alone, with its ids and every key that it has'
   const { localId, clusterId } = left.running();
   for (const member of cluster.members.values()) member.abandon();
   const name = left.running().options.name;
-  const alone = new MemberOnVirtualTime(
+  const alone = startedMember(
     { name, advertisePeerUrls: [urlOf(name)], forceNewCluster: true },
     left,
   );
-  alone.start();
-  assert.equal(alone.refusal, undefined);
   assert.deepEqual([alone.running().localId, alone.running().clusterId], [localId, clusterId]);
   const { membership } = alone.running().state;
   assert.deepEqual(
@@ -100,8 +98,7 @@ test('one member of three goes on alone, with its ids and every key that it has'
   assert.equal(alone.get('k'), 'kept');
   assert.equal(alone.put('k', 'alone').kind, 'put');
   alone.abandon();
-  const usual = new MemberOnVirtualTime({ name }, alone);
-  usual.start();
+  const usual = startedMember({ name }, alone);
   assert.equal(usual.get('k'), 'alone');
 });
 
@@ -163,8 +160,7 @@ test('a learner that is left becomes a voter', () => {
   assert.equal(cluster.leader().put('k', 'kept').kind, 'put');
   cluster.time.advance(200);
   for (const member of cluster.members.values()) member.abandon();
-  const alone = new MemberOnVirtualTime({ name: 'b', forceNewCluster: true }, learner);
-  alone.start();
+  const alone = startedMember({ name: 'b', forceNewCluster: true }, learner);
   assert.equal(alone.get('k'), 'kept');
   assert.equal(alone.running().state.membership.isLocalLearner(), false);
 });

@@ -22,7 +22,10 @@ import {
   ClusterOnVirtualTime,
   startedCluster,
 } from '../harness/virtual/cluster-on-virtual-time.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import {
+  type MemberOnVirtualTime,
+  startedMember,
+} from '../harness/virtual/member-on-virtual-time.js';
 
 const SEED = Number(process.env.CORRUPTION_SEED ?? Date.now() % 1_000_000);
 const STEPS = 150;
@@ -142,8 +145,7 @@ test('members that lag, restart and take turns are not accused', () => {
 });
 
 test('a question that comes to its end when the member does is not answered', () => {
-  const member = new MemberOnVirtualTime();
-  member.start();
+  const member = startedMember();
   let ready: (body: Uint8Array) => void = () => assert.fail('the body is read');
   let isAborted = false;
   const exchange: Partial<HttpExchange> = {

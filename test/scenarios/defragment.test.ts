@@ -14,7 +14,7 @@ import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../src/wire/gen/e
 import { decodeHealthCheckResponse, ServingStatus } from '../../src/wire/gen/health.js';
 import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
 import { GrpcOfMember } from './grpc-of-member.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { MemberOnVirtualTime, startedMember } from '../harness/virtual/member-on-virtual-time.js';
 
 const DEFRAGMENT = 'etcdserverpb.Maintenance/Defragment';
 const isTemporary = (name: string): boolean => name.includes('tmp');
@@ -53,16 +53,13 @@ test('a client has the database defragmented, and all of it is there after a res
   assert.equal(member.hash(), hash);
   member.put('after', 'x');
   member.stop();
-  const again = new MemberOnVirtualTime({}, member);
-  again.start();
-  assert.equal(again.refusal, undefined);
+  const again = startedMember({}, member);
   assert.equal(again.get('after'), 'x');
   assert.equal(again.get('k1'), '4'.repeat(30_000));
 });
 
 test('a full member takes writes again after compaction, defragmentation and disarming', () => {
-  const member = new MemberOnVirtualTime({ quotaBackendBytes: 3_000_000 });
-  member.start();
+  const member = startedMember({ quotaBackendBytes: 3_000_000 });
   const isFull = (): boolean => {
     const outcome = member.put('k', 'x'.repeat(100_000));
     return isEtcdError(outcome) && outcome === Errors.noSpace;
@@ -83,8 +80,7 @@ test('a full member takes writes again after compaction, defragmentation and dis
 test('with its gate the health service says so meanwhile', () => {
   for (const isOn of [false, true]) {
     const featureGates = { ...GATES_STANDARD, StopGRPCServiceOnDefrag: isOn };
-    const member = new MemberOnVirtualTime({ featureGates });
-    member.start();
+    const member = startedMember({ featureGates });
     const grpc = new GrpcOfMember(member);
     const watch = grpc.open('grpc.health.v1.Health/Watch');
     watch.send(EMPTY);
@@ -102,9 +98,7 @@ test('a start defragments if that frees as much as was said', () => {
   const hash = member.hash();
   member.stop();
   const freeMebibytes = (mebibytes: number): number => {
-    const again = new MemberOnVirtualTime({ bootstrapDefragMebibytes: mebibytes }, member);
-    again.start();
-    assert.equal(again.refusal, undefined);
+    const again = startedMember({ bootstrapDefragMebibytes: mebibytes }, member);
     assert.equal(again.hash(), hash);
     const bytes = again.running().state.backend.sizeBytes();
     again.stop();
@@ -151,9 +145,7 @@ test('a start that is ended while it defragments leaves nothing that writes', ()
   writesCount = 0;
   time.advance(1000);
   assert.equal(writesCount, 0);
-  const again = new MemberOnVirtualTime({}, member);
-  again.start();
-  assert.equal(again.refusal, undefined);
+  const again = startedMember({}, member);
   assert.equal(again.running().state.backend.sizeBytes(), sizeBytes, 'it was given up');
   assert.equal(again.hash(), hash);
 });

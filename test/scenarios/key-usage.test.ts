@@ -9,11 +9,10 @@ import {
   newKeyUsageRequest,
 } from '../../src/wire/gen/etcdts.js';
 import { GrpcOfMember } from './grpc-of-member.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { startedMember } from '../harness/virtual/member-on-virtual-time.js';
 
 function filled() {
-  const member = new MemberOnVirtualTime();
-  member.start();
+  const member = startedMember();
   for (let i = 0; i < 30; i++) member.put(`/a/${i % 10}`, 'x'.repeat(99_996));
   const grpc = new GrpcOfMember(member);
   const scan = (request = {}) => {

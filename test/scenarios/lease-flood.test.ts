@@ -6,7 +6,10 @@ import { test } from 'node:test';
 import { isEtcdError } from '../../src/base/errors.js';
 import { encodeLeaseGrantRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import {
+  type MemberOnVirtualTime,
+  startedMember,
+} from '../harness/virtual/member-on-virtual-time.js';
 
 const LEASES = 100_000;
 const SHORT = 20_000;
@@ -38,8 +41,7 @@ function grantAll(member: MemberOnVirtualTime): { firstMs: number; lastMs: numbe
 }
 
 test('twenty thousand leases that end together', () => {
-  const member = new MemberOnVirtualTime({ quotaBackendBytes: -1 });
-  member.start();
+  const member = startedMember({ quotaBackendBytes: -1 });
   const { firstMs, lastMs } = grantAll(member);
   assert.ok(lastMs - firstMs < 1000, `granted within ${lastMs - firstMs} ms`);
   const { time } = member;

@@ -15,16 +15,12 @@ import {
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import {
+  type MemberOnVirtualTime,
+  startedMember,
+} from '../harness/virtual/member-on-virtual-time.js';
 
 const SECOND_US = 1_000_000;
-
-function started(...args: ConstructorParameters<typeof MemberOnVirtualTime>): MemberOnVirtualTime {
-  const member = new MemberOnVirtualTime(...args);
-  member.start();
-  assert.equal(member.refusal, undefined);
-  return member;
-}
 
 function grant(member: MemberOnVirtualTime, id: bigint, ttl: number): Outcome {
   return member.write(RequestKind.leaseGrant, encodeLeaseGrantRequest({ id, ttl }));
@@ -59,7 +55,7 @@ function secondsLeft(member: MemberOnVirtualTime, id: bigint): number {
 }
 
 test('a lease that nobody renews takes its keys along, in one revision', () => {
-  const member = started();
+  const member = startedMember();
   assert.deepEqual(grant(member, 7n, 10), { kind: 'lease', id: 7n, ttlSeconds: 10 });
   for (const key of ['b', 'a', 'c']) assert.equal(putOn(member, 7n, key).kind, 'put');
   member.put('free', '1');
@@ -77,7 +73,7 @@ test('a lease that nobody renews takes its keys along, in one revision', () => {
 });
 
 test('a renewed lease lives on; one that has expired cannot be renewed', () => {
-  const member = started();
+  const member = startedMember();
   grant(member, 7n, 10);
   putOn(member, 7n, 'a');
   for (let i = 0; i < 5; i++) {
@@ -93,12 +89,12 @@ test('a renewed lease lives on; one that has expired cannot be renewed', () => {
 });
 
 test('after a restart every lease begins anew, with the grace of an election', () => {
-  const member = started();
+  const member = startedMember();
   grant(member, 7n, 60);
   putOn(member, 7n, 'a');
   member.time.advance(50_000);
   member.abandon();
-  const again = started({}, member);
+  const again = startedMember({}, member);
   const left = secondsLeft(again, 7n);
   assert.ok(left > 60 && left <= 61, `${left} s`);
   again.time.advance(60_000);
@@ -108,13 +104,13 @@ test('after a restart every lease begins anew, with the grace of an election', (
 });
 
 test('the least time is one and a half election timeouts, in whole seconds', () => {
-  const member = started({ electionTimeoutMs: 5000 });
+  const member = startedMember({ electionTimeoutMs: 5000 });
   assert.deepEqual(grant(member, 7n, 1), { kind: 'lease', id: 7n, ttlSeconds: 8 });
   assert.deepEqual(grant(member, 8n, 9), { kind: 'lease', id: 8n, ttlSeconds: 9 });
 });
 
 test('revoking is final, and says so', () => {
-  const member = started();
+  const member = startedMember();
   grant(member, 7n, 60);
   const { store } = member.running().state;
   const before = store.currentRevision;
@@ -127,7 +123,7 @@ test('revoking is final, and says so', () => {
 });
 
 test('a put on a lease that has ended is taken, and goes with it', () => {
-  const member = started();
+  const member = startedMember();
   grant(member, 7n, 10);
   const { lessor } = member.running().state;
   // Rounds are half a second apart: somewhere in between the lease has ended and is still there.
@@ -141,7 +137,7 @@ test('a put on a lease that has ended is taken, and goes with it', () => {
 });
 
 test('while the cluster is corrupt nothing is deleted, not even what has expired', () => {
-  const member = started();
+  const member = startedMember();
   const alarm = (action: number): void => {
     const request = { action, memberId: 1n, alarm: AlarmType.corrupt };
     member.write(RequestKind.alarm, encodeAlarmRequest(request));

@@ -7,12 +7,10 @@ import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import type { DiskOperation } from '../../src/sim/world/disk-faults.js';
 import { SimDisk } from '../../src/sim/world/sim-disk.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { MemberOnVirtualTime, startedMember } from '../harness/virtual/member-on-virtual-time.js';
 
 test('a new member founds its cluster and serves what was written', () => {
-  const member = new MemberOnVirtualTime();
-  member.start();
-  assert.equal(member.refusal, undefined);
+  const member = startedMember();
   assert.equal(member.put('a', '1').kind, 'put');
   assert.equal(member.get('a'), '1');
   assert.equal(member.get('b'), undefined);
@@ -22,14 +20,11 @@ test('a new member founds its cluster and serves what was written', () => {
 });
 
 test('a member that was stopped comes back with everything', () => {
-  const member = new MemberOnVirtualTime();
-  member.start();
+  const member = startedMember();
   for (let i = 0; i < 300; i++) member.put(`k${i % 50}`, `v${i}`);
   const hash = member.hash();
   member.stop();
-  const again = new MemberOnVirtualTime({}, member);
-  again.start();
-  assert.equal(again.refusal, undefined);
+  const again = startedMember({}, member);
   assert.equal(again.hash(), hash);
   assert.equal(again.get('k49'), 'v299');
   again.put('after', 'x');
@@ -37,13 +32,12 @@ test('a member that was stopped comes back with everything', () => {
 });
 
 test('own snapshots let old log go, and the member starts from them', () => {
-  const member = new MemberOnVirtualTime({
+  const member = startedMember({
     snapshotCount: 100,
     snapshotCatchupEntries: 10,
     walSegmentBytes: 16_384,
     walsMax: 1,
   });
-  member.start();
   for (let i = 0; i < 1000; i++) member.put(`k${i % 50}`, 'x'.repeat(100));
   member.time.advance(60_000);
   const wals = member.disk.list('/data/member/wal').filter((name) => name.endsWith('.wal'));
@@ -52,22 +46,17 @@ test('own snapshots let old log go, and the member starts from them', () => {
   assert.ok(snaps.length >= 1 && snaps.length <= 5, snaps.join());
   const hash = member.hash();
   member.stop();
-  const again = new MemberOnVirtualTime({}, member);
-  again.start();
-  assert.equal(again.refusal, undefined);
+  const again = startedMember({}, member);
   assert.equal(again.hash(), hash);
 });
 
 test('a member whose log is far ahead of its database applies it all and then serves', () => {
   const options = { backendBatchIntervalMs: 1_000_000, backendBatchOperationsMax: 1_000_000 };
-  const member = new MemberOnVirtualTime(options);
-  member.start();
+  const member = startedMember(options);
   for (let i = 0; i < 6000; i++) member.put(`k${i % 50}`, `v${i}`);
   const hash = member.hash();
   member.abandon();
-  const again = new MemberOnVirtualTime({}, member);
-  again.start();
-  assert.equal(again.refusal, undefined);
+  const again = startedMember({}, member);
   assert.equal(again.hash(), hash);
 });
 
@@ -109,14 +98,11 @@ test('a clock that went back names requests twice: entries of the run before ans
 });
 
 test("an entry of etcd's own tests changes nothing, and stops nobody", () => {
-  const member = new MemberOnVirtualTime({ backendBatchIntervalMs: 1_000_000 });
-  member.start();
+  const member = startedMember({ backendBatchIntervalMs: 1_000_000 });
   const DOWNGRADE_VERSION_TEST = 9900;
   assert.equal(member.write(DOWNGRADE_VERSION_TEST, new Uint8Array(0)).kind, 'done');
   member.abandon();
-  const again = new MemberOnVirtualTime({}, member);
-  again.start();
-  assert.equal(again.refusal, undefined);
+  const again = startedMember({}, member);
   assert.equal(again.put('a', '1').kind, 'put');
 });
 
@@ -129,14 +115,12 @@ test('without syncs a member serves as ever, and a clean stop keeps everything',
   };
   const later = (delayUs: number, run: () => void): void => void time.after(delayUs / 1000, run);
   const disk = new SimDisk({ drive, prng: createPrng(1), later, faults: { judge } });
-  const member = new MemberOnVirtualTime({ unsafeNoFsync: true }, { time, disk });
-  member.start();
+  const member = startedMember({ unsafeNoFsync: true }, { time, disk });
   syncs.length = 0;
   for (let i = 0; i < 100; i++) member.put(`k${i}`, 'v');
   time.advance(1000);
   assert.deepEqual(syncs, []);
   member.stop();
-  const again = new MemberOnVirtualTime({}, member);
-  again.start();
+  const again = startedMember({}, member);
   assert.equal(again.get('k99'), 'v');
 });

@@ -10,7 +10,7 @@ import {
   newWatchRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { Caller } from './auth-world.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { startedMember } from '../harness/virtual/member-on-virtual-time.js';
 
 const OIDC = {
   ...{ issuer: 'https://id.invalid', audience: 'etcd', algorithms: ['RS256'] },
@@ -18,8 +18,7 @@ const OIDC = {
 };
 
 test('an idle stream has its OIDC token verified again, and loses it with its key', () => {
-  const member = new MemberOnVirtualTime();
-  member.start();
+  const member = startedMember();
   const caller = new Caller(member);
   caller.enable();
   const { state, log } = member.running();

@@ -10,7 +10,10 @@ import { SimDisk } from '../../src/sim/world/sim-disk.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { encodePutRequest, newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import {
+  type MemberOnVirtualTime,
+  startedMember,
+} from '../harness/virtual/member-on-virtual-time.js';
 
 const VALUE_BYTES = 1000;
 /** The log's disk, in writes of that size. */
@@ -32,9 +35,7 @@ function memberOnSlowDisk(): MemberOnVirtualTime {
         ? (sizeBytes * 1000) / VALUE_BYTES / WRITES_PER_MS
         : 100,
   });
-  const member = new MemberOnVirtualTime({ walSegmentBytes: 64_000_000 }, { time, disk });
-  member.start();
-  return member;
+  return startedMember({ walSegmentBytes: 64_000_000 }, { time, disk });
 }
 
 class Client {

@@ -7,7 +7,7 @@ import { Errors } from '../../src/base/errors.js';
 import type { Outcome } from '../../src/server/state/applied.js';
 import { urlOf } from '../harness/virtual/cluster-on-virtual-time.js';
 import { add, healthyCluster, join, membersOf, promote, remove } from './member-changes.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import { startedMember } from '../harness/virtual/member-on-virtual-time.js';
 
 function urls(outcome: Outcome): string[] {
   return membersOf(outcome)
@@ -16,8 +16,7 @@ function urls(outcome: Outcome): string[] {
 }
 
 test('a member alone adds a learner, and lets it go again', () => {
-  const member = new MemberOnVirtualTime();
-  member.start();
+  const member = startedMember();
   const added = membersOf(add(member, 'b', true));
   const learner = added.find((one) => one.isLearner) ?? assert.fail('no learner');
   assert.deepEqual(learner.peerUrls, [urlOf('b')]);
@@ -35,15 +34,13 @@ test('a member alone adds a learner, and lets it go again', () => {
 });
 
 test('a member that is alone with a voter to come adds no further one', () => {
-  const member = new MemberOnVirtualTime();
-  member.start();
+  const member = startedMember();
   assert.equal(urls(add(member, 'b')).length, 2);
   assert.equal(add(member, 'c'), Errors.memberNotEnoughStarted);
 });
 
 test('peer URLs are judged before they reach the log', () => {
-  const member = new MemberOnVirtualTime();
-  member.start();
+  const member = startedMember();
   const { localId } = member.running();
   const update = (peerUrls: string[]): Outcome =>
     member.awaited((server, answer) =>

@@ -8,7 +8,10 @@ import { SNAPSHOT_STALL_MS, SNAPSHOTS_READ_MAX } from '../../src/base/limits.js'
 import { checkFile } from '../../src/storage/bolt/check.js';
 import { decodeHashResponse, decodeSnapshotResponse } from '../../src/wire/gen/etcdserverpb.js';
 import { type Call, GrpcOfMember } from './grpc-of-member.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import {
+  type MemberOnVirtualTime,
+  startedMember,
+} from '../harness/virtual/member-on-virtual-time.js';
 
 const SNAPSHOT = 'etcdserverpb.Maintenance/Snapshot';
 const EMPTY = new Uint8Array(0);
@@ -17,8 +20,7 @@ const VALUE = 'x'.repeat(12_000);
 const BLOB_BYTES = 32_768;
 
 function founded(): { member: MemberOnVirtualTime; grpc: GrpcOfMember } {
-  const member = new MemberOnVirtualTime();
-  member.start();
+  const member = startedMember();
   for (let i = 0; i < KEYS; i++) member.put(`k${i}`, VALUE);
   return { member, grpc: new GrpcOfMember(member) };
 }

@@ -29,7 +29,10 @@ import {
   newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import {
+  type MemberOnVirtualTime,
+  startedMember,
+} from '../harness/virtual/member-on-virtual-time.js';
 
 const SEED = Number(process.env.UPKEEP_SEED ?? Date.now() % 1_000_000);
 const STEPS = 200;
@@ -60,9 +63,7 @@ class Upkeep {
   private started(drive: SimDrive, time: VirtualTime): MemberOnVirtualTime {
     const later = (delayUs: number, run: () => void): void => void time.after(delayUs / 1000, run);
     const disk = new SimDisk({ drive, prng: createPrng(this.prng.u32()), later });
-    const member = new MemberOnVirtualTime(OPTIONS, { time, disk });
-    member.start();
-    assert.equal(member.refusal, undefined);
+    const member = startedMember(OPTIONS, { time, disk });
     for (const [key, number] of this.written) {
       const found = Number(member.get(key)?.split(' ')[0]);
       assert.ok(found >= number, `${key} is of write ${found}, ${number} was acknowledged`);

@@ -10,6 +10,7 @@ import { assertServes, startServer } from '../../harness/built-server.js';
 import { assertDocumented } from '../../harness/documented.js';
 import type { MemberProcess } from '../../harness/member-process.js';
 import { PREFACE } from '../../harness/protocols/raw-http2.js';
+import { exchange } from '../../harness/protocols/peer-requests.js';
 
 interface Row {
   readonly name: string;
@@ -95,27 +96,6 @@ const ROWS: readonly Row[] = [
   },
   { name: 'no HTTP at all', request: '\r\n\r\n\r\n', status: undefined },
 ];
-
-/** What the server says until it closes. */
-function exchange(port: number, request: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const socket = net.connect({ host: '127.0.0.1', port });
-    let answer = '';
-    const timer = setTimeout(() => {
-      socket.destroy();
-      reject(new Error(`the connection stays open; it said ${JSON.stringify(answer)}`));
-    }, 15_000);
-    socket.on('data', (chunk: Buffer) => {
-      answer += chunk.toString('latin1');
-    });
-    socket.on('error', () => undefined);
-    socket.on('close', () => {
-      clearTimeout(timer);
-      resolve(answer);
-    });
-    socket.write(Buffer.from(request, 'latin1'));
-  });
-}
 
 function statusOf(answer: string): number | undefined {
   const found = /^HTTP\/1\.1 (\d{3}) /.exec(answer)?.[1];

@@ -13,30 +13,18 @@ import type { Prng } from '../../../src/host/prng.js';
 import { VirtualTime } from '../../../src/host/memory/virtual-time.js';
 import { GrpcServer } from '../../../src/rpc/grpc/grpc-server.js';
 import { GrpcMethods } from '../../../src/rpc/server-call.js';
-import { FrameType, writeFrameHeader, writeU32 } from '../../../src/wire/http2/frames.js';
+import { FrameType } from '../../../src/wire/http2/frames.js';
 import { HpackEncoder } from '../../../src/wire/http2/hpack.js';
 import { grpcFields, grpcMessage } from '../../doubles/raw-http2.js';
 import { fuzz, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
 import { Socket } from './socket.js';
+import { frame, u32 } from '../../harness/protocols/raw-http2.js';
 
 const ECHO = '/test.Test/Echo';
 const CHAT = '/test.Test/Chat';
 /** A refused request of ten bytes is answered with headers, words and a reset. */
 const ANSWER_BYTES_MAX = 4096;
 const ANSWER_BYTES_PER_BYTE = 64;
-
-function frame(type: number, flags: number, streamId: number, payload: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(9 + payload.length);
-  writeFrameHeader(bytes, 0, payload.length, type, flags, streamId);
-  bytes.set(payload, 9);
-  return bytes;
-}
-
-function u32(...values: number[]): Uint8Array {
-  const bytes = new Uint8Array(4 * values.length);
-  values.forEach((value, i) => writeU32(bytes, 4 * i, value));
-  return bytes;
-}
 
 const SETTINGS = [
   new Uint8Array(0),

@@ -6,6 +6,7 @@
 
 import assert from 'node:assert/strict';
 import { createPrng, type Prng } from '../../../src/host/prng.js';
+import { concatBytes } from '../../../src/base/bytes.js';
 
 export const SEED = Number(process.env.FUZZ_SEED ?? Date.now() % 2 ** 31);
 const FIRST = Number(process.env.FUZZ_FIRST ?? 0);
@@ -85,13 +86,5 @@ export function pick<Item>(items: readonly Item[], random: Prng): Item {
 }
 
 export function joined(...parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
-  let length = 0;
-  for (const part of parts) length += part.length;
-  const bytes = new Uint8Array(length);
-  let at = 0;
-  for (const part of parts) {
-    bytes.set(part, at);
-    at += part.length;
-  }
-  return bytes;
+  return concatBytes(parts) as Uint8Array<ArrayBuffer>;
 }

@@ -355,7 +355,16 @@ function hexOf(id: bigint): string {
  * Sends the request; the head is enough of a stream that never ends. The real server may keep a
  * connection open for 5 s after its answer, which nobody waits for.
  */
-export function askPeerPort(port: number, request: Buffer): Promise<PeerAnswer> {
+export async function askPeerPort(port: number, request: Buffer): Promise<PeerAnswer> {
+  return parseAnswer(await exchange(port, request, isComplete));
+}
+
+/** Returns what the server sends until it closes the connection, or until `isEnough`. */
+export function exchange(
+  port: number,
+  request: Buffer | string,
+  isEnough = (_text: string) => false,
+): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = net.connect({ host: '127.0.0.1', port });
     let text = '';
@@ -365,14 +374,14 @@ export function askPeerPort(port: number, request: Buffer): Promise<PeerAnswer> 
     }, 15_000);
     socket.on('data', (chunk: Buffer) => {
       text += chunk.toString('latin1');
-      if (isComplete(text)) socket.destroy();
+      if (isEnough(text)) socket.destroy();
     });
     socket.on('error', () => undefined);
     socket.on('close', () => {
       clearTimeout(timer);
-      resolve(parseAnswer(text));
+      resolve(text);
     });
-    socket.write(request);
+    socket.write(request, 'latin1');
   });
 }
 

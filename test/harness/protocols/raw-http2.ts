@@ -165,10 +165,6 @@ export class RawConnection {
     this.socket.pause();
   }
 
-  readAgain(): void {
-    this.socket.resume();
-  }
-
   of(type: number): Frame[] {
     return this.frames.filter((one) => one.type === type);
   }

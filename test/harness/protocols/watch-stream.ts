@@ -62,10 +62,6 @@ export class WatchStream {
     this.send(encodeWatchRequest(newWatchRequest({ progressRequest })));
   }
 
-  halfClose(): void {
-    this.stream.end();
-  }
-
   /** Does not read until `resume`. */
   pause(): void {
     this.stream.pause();

@@ -234,4 +234,14 @@ function bigints(_key: string, value: unknown): unknown {
   return typeof value === 'bigint' ? value.toString(16) : value;
 }
 
+/** A member that has booted and serves. */
+export function startedMember(
+  ...args: ConstructorParameters<typeof MemberOnVirtualTime>
+): MemberOnVirtualTime {
+  const member = new MemberOnVirtualTime(...args);
+  member.start();
+  assert.equal(member.refusal, undefined);
+  return member;
+}
+
 function ignore(): void {}
