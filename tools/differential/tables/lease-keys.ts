@@ -3,7 +3,7 @@
 
 import type { Literal } from '../literal.js';
 import type { CodeName, Row } from '../rows.js';
-import { del, EQUAL, get, GREATER, LEASE, LESS, nested, put } from './operations.js';
+import { del, EQUAL, get, GREATER, is, LEASE, LESS, nested, put } from './operations.js';
 
 function keysOf(name: string, ID: number): Row {
   return [name, 'Lease.LeaseTimeToLive', { ID, keys: true }, 'OK'];
@@ -109,15 +109,15 @@ const transactions: Row[] = [
     'InvalidArgument',
   ),
   txnOn('txn: compare a lease', {
-    compare: [{ key: 'la/d', target: LEASE, result: EQUAL, lease: 552 }],
+    compare: [is('la/d', LEASE, EQUAL, 552)],
     success: [get('la/d')],
   }),
   txnOn('txn: a lease less than the largest', {
-    compare: [{ key: 'la/d', target: LEASE, result: LESS, lease: '9223372036854775807' }],
+    compare: [is('la/d', LEASE, LESS, '9223372036854775807')],
     success: [get('la/d')],
   }),
   txnOn('txn: a lease more than a negative one', {
-    compare: [{ key: 'la/d', target: LEASE, result: GREATER, lease: -1 }],
+    compare: [is('la/d', LEASE, GREATER, -1)],
     success: [get('la/d')],
   }),
   txnOn('txn: a key that is not there has lease 0', {

@@ -30,6 +30,13 @@ export function nested(txn: Literal): Literal {
   return { request_txn: txn };
 }
 
+/** The field of a compare that holds the operand, by target. */
+const OPERANDS = ['version', 'create_revision', 'mod_revision', 'value', 'lease'];
+
+export function is(key: string, target: number, result: number, operand: string | number): Literal {
+  return { key, target, result, [OPERANDS[target]]: operand };
+}
+
 /** A transaction that only tells whether one compare holds. */
 export function whether(compare: Literal): Literal {
   return {

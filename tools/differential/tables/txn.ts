@@ -2,12 +2,12 @@
 // of txn-compare.
 
 import { calls, type Row, type Table } from '../rows.js';
-import { EQUAL, VALUE, VERSION, del, get, nested, put } from './operations.js';
+import { del, EQUAL, get, is, nested, put, VALUE, VERSION } from './operations.js';
 
 const branches: Row[] = [
   ...calls('KV.Txn', {}, 'OK', [
     ['nothing at all', {}],
-    ['only a compare', { compare: [{ key: 't/a', target: VERSION, result: EQUAL, version: 9 }] }],
+    ['only a compare', { compare: [is('t/a', VERSION, EQUAL, 9)] }],
     ['only a read', { success: [get('t/a')] }],
     ['reads in both branches', { success: [get('t/a')], failure: [get('t/b')] }],
     ['serializable reads', { success: [get('t/', { range_end: 't0', serializable: true })] }],
