@@ -17,7 +17,8 @@ const USAGE = `npm run robustness -- [options]
   --scenario NAME  EtcdHighTraffic, EtcdTrafficDeleteLeases, KubernetesHighTraffic or
                    KubernetesLowTraffic (default), then /ClusterOfSize3 (default) or /ClusterOfSize1
   --busy-machine   require no minimum request rate, and time requests out after 5 s instead of 200 ms
-The members run on the first node in PATH.`;
+The members run on the first node in PATH. Seven faults wait until a follower behind a black hole needs
+a snapshot, which requires a high request rate. The -afterDowntime variants reach the same failpoints.`;
 
 const { values } = parseArgs({
   options: {
@@ -50,6 +51,8 @@ function serverIn(folder: string): string {
 async function runFault(bed: TestBed, fault: string, log: string): Promise<boolean> {
   rmSync(log, { force: true });
   const env = {
+    // The log of a failed run then includes the members' output.
+    EXPECT_DEBUG: 'true',
     FAULT: fault,
     SCENARIO: values.scenario,
     BUSY_MACHINE: values['busy-machine'] ? 'true' : '',
