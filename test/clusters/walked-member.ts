@@ -6,12 +6,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Client } from '../../src/client/client.js';
-import { freePort, MemberProcess } from '../harness/member-process.js';
+import type { Client } from '../../src/client/client.js';
+import { freePort, type MemberProcess } from '../harness/member-process.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { IdentityProvider } from '../harness/identity-provider.js';
-import { OUR_ETCD } from '../harness/oracles.js';
 import { STORED, WIDE } from './walked-methods.js';
+import { startServer } from '../harness/built-server.js';
+import { openClient } from '../harness/open-client.js';
 
 export interface Caller {
   readonly kind: 'root' | 'user' | 'tenant' | 'no login' | 'withdrawn key';
@@ -50,8 +51,7 @@ export class WalkedMember {
     await this.provider.start();
     this.t.after(() => this.provider.stop());
     const metrics = await freePort();
-    this.process = new MemberProcess({
-      binary: OUR_ETCD,
+    this.process = await startServer(this.t, {
       dataDir: join(this.folder, 'data'),
       env: { NODE_OPTIONS: `--max-old-space-size=${HEAP_MIB_MAX}` },
       flags: [
@@ -60,8 +60,6 @@ export class WalkedMember {
         ...['--bcrypt-cost=4', '--enable-pprof', '--auth-token-ttl=3600', '--unsafe-no-fsync'],
       ],
     });
-    this.t.after(() => this.process.kill9());
-    await this.process.start();
     this.ports = { client: this.process.clientPort, peer: this.process.peerPort, metrics };
     await this.addUsers();
     this.root = this.connect({ user: 'root', password: 'p' });
@@ -72,9 +70,7 @@ export class WalkedMember {
   connect(account?: object): Client {
     const endpoints = this.process.clientUrl;
     const limits = { timeoutMs: PATIENCE_MS, connectTimeoutMs: PATIENCE_MS };
-    const client = new Client({ endpoints, ...limits, ...(account && { account }) });
-    this.t.after(() => client.close());
-    return client;
+    return openClient(this.t, { endpoints, ...limits, ...(account && { account }) });
   }
 
   private async addUsers(): Promise<void> {

@@ -5,8 +5,6 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RELEASE } from '../../src/base/version.js';
-import { MemberProcess } from '../harness/member-process.js';
-import { OUR_ETCD } from '../harness/oracles.js';
 import { ConsolePage } from '../harness/browser/console-page.js';
 import {
   type Cases,
@@ -17,6 +15,7 @@ import {
   VIEWS,
 } from './stage.js';
 import { until } from '../harness/eventually.js';
+import { newMember } from '../harness/built-server.js';
 
 async function moveLeaderTo({ page, cluster, ids, client }: Stage, index: number): Promise<void> {
   const { name } = cluster.member(index);
@@ -109,14 +108,12 @@ export const CLUSTER_CASES: Cases = {
 
   async 'a member is added, promoted and removed'({ page, folder }, t) {
     const name = '<i>d';
-    const member = new MemberProcess({
-      binary: OUR_ETCD,
+    const member = newMember(t, {
       name,
       dataDir: join(folder, 'd'),
       discovery: [],
       flags: PATIENT_ELECTIONS,
     });
-    t.after(() => member.kill9());
     await member.choosePorts();
     await page.go('#cluster');
     await page.click('button', 'Add member');

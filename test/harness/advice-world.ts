@@ -4,13 +4,14 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { Client } from '../../src/client/client.js';
+import type { Client } from '../../src/client/client.js';
 import { OUR_ETCD } from './built-server.js';
 import { foundersIn, statusOf } from './cluster-processes.js';
 import { MemberProcess } from './member-process.js';
 import { Operator } from './operator.js';
 import { temporaryFolder } from './folders.js';
 import { until } from './eventually.js';
+import { openClient } from './open-client.js';
 
 const FLAGS = ['--election-timeout=800', '--bcrypt-cost=4'];
 const SECRET = 'the value as it was written';
@@ -49,9 +50,7 @@ export class World {
 
   clientOf(member = this.members.find(({ isRunning }) => isRunning)): Client {
     const { account } = this;
-    const client = new Client({ endpoints: member.clientUrl, timeoutMs: 30_000, account });
-    this.t.after(() => client.close());
-    return client;
+    return openClient(this.t, { endpoints: member.clientUrl, timeoutMs: 30_000, account });
   }
 
   async put(key: string, value: string): Promise<void> {

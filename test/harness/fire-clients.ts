@@ -6,6 +6,7 @@
 // write acknowledged before it began, and a linearizable read is not older than those either.
 
 import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
 import { Client, EtcdError } from '../../src/client/client.js';
 import type { ResponseHeader } from '../../src/wire/gen/etcdserverpb.js';
 
@@ -151,8 +152,4 @@ export class FireClients {
       return undefined;
     }
   }
-}
-
-function pause(delayMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, delayMs));
 }

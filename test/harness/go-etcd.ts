@@ -10,6 +10,7 @@ export const skip = skipWithout(oracles);
 export const GO_ETCD = oracles?.etcd ?? '';
 export const GO_ETCDCTL = oracles?.etcdctl ?? '';
 export const GO_ETCDUTL = oracles?.etcdutl ?? '';
+export const GO_BBOLT = oracles?.bbolt ?? '';
 
 /** Runs Go's etcdctl against one member. The command must succeed. */
 export function goEtcdctl({ clientUrl }: { clientUrl: string }, ...args: string[]): string {

@@ -13,7 +13,7 @@ import {
   encodeRangeRequest,
   newRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { imageOf, OUR_ETCD } from '../harness/built-server.js';
+import { imageOf, newMember } from '../harness/built-server.js';
 import {
   copyOf,
   databasePath,
@@ -22,7 +22,6 @@ import {
   segmentPaths,
 } from '../harness/disks/data-directory.js';
 import { GrpcConnection } from '../harness/protocols/grpc-call.js';
-import { MemberProcess } from '../harness/member-process.js';
 import { CONCURRENCY } from '../harness/disks/refusals.js';
 import { mapDatabase } from './database-map.js';
 import { makeRotFiles, type RotFile, RotWorld, type Verdict } from './rot-world.js';
@@ -113,8 +112,7 @@ test('flipped bits are refused, or harmless, or where no checksum is', () => {
 /** Starts the built server on the directory; all keys and values, or undefined: it refused. */
 async function contentOf(t: TestContext, dataDir: string): Promise<string | undefined> {
   const before = imageOf(join(dataDir, 'member'));
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir });
-  t.after(() => member.kill9());
+  const member = newMember(t, { dataDir });
   await member.choosePorts();
   member.spawn();
   const serves = await member.untilServing().then(

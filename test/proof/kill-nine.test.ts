@@ -7,8 +7,8 @@
 // failure would take is proved by proof-of-sync.test.ts and by the simulation.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { createPrng, type Prng } from '../../src/host/prng.js';
 import {
   decodeRangeResponse,
@@ -16,10 +16,9 @@ import {
   newRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { GrpcConnection } from '../harness/protocols/grpc-call.js';
-import { MemberProcess } from '../harness/member-process.js';
-import { temporaryFolder } from '../harness/folders.js';
-import { OUR_ETCD } from '../harness/oracles.js';
+import type { MemberProcess } from '../harness/member-process.js';
 import { type Acknowledged, PutLoad, valueOf } from './put-load.js';
+import { newMember } from '../harness/built-server.js';
 
 const SEED = Number(process.env.KILL_SEED ?? Date.now() % 1_000_000);
 const KILLS = Number(process.env.KILL_COUNT ?? 100);
@@ -60,12 +59,7 @@ test(`${KILLS} times kill -9, and nothing acknowledged is lost`, async (t) => {
 /** One member on one directory. */
 async function killedOften(t: TestContext, seed: number, kills: number): Promise<Counts> {
   const random = createPrng(seed);
-  const member = new MemberProcess({
-    binary: OUR_ETCD,
-    dataDir: join(temporaryFolder(t, 'kills'), 'data'),
-    flags: ['--snapshot-count=1000', '--max-wals=1'],
-  });
-  t.after(() => member.kill9());
+  const member = newMember(t, { flags: ['--snapshot-count=1000', '--max-wals=1'] });
   await member.choosePorts();
   const loads: Promised[] = [];
   const counts: Counts = { load: 0, boot: 0, acknowledged: 0, unacknowledged: 0 };
@@ -139,8 +133,4 @@ async function readAll(member: MemberProcess, name: string): Promise<Map<string,
     found.set(key, Number(modRevision));
   }
   return found;
-}
-
-function pause(delayMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, delayMs));
 }

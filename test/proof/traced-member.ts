@@ -14,9 +14,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { MemberProcess } from '../harness/member-process.js';
+import type { MemberProcess } from '../harness/member-process.js';
 import { temporaryFolder } from '../harness/folders.js';
 import type { Life } from './sync-judge.js';
+import { newMember } from '../harness/built-server.js';
 
 const CALLS = [
   ...['execve', 'openat', 'mkdir', 'rename', 'renameat', 'renameat2', 'unlink', 'rmdir'],
@@ -55,8 +56,7 @@ export class TracedMember {
     const program = options.program.map((word) => `'${word}'`).join(' ');
     writeFileSync(binary, `#!/bin/sh\nexec ${strace} ${program} "$@"\n`, { mode: 0o755 });
     const { flags, env = {} } = options;
-    this.member = new MemberProcess({ binary, dataDir: this.dataDir, flags, env });
-    t.after(() => this.member.kill9());
+    this.member = newMember(t, { binary, dataDir: this.dataDir, flags, env });
   }
 
   /** One life: from a start to SIGKILL, with `load` in between. */

@@ -6,13 +6,10 @@
 // a watcher for it. So every key is written once, and who deletes one leaves a key that names it:
 // the keys that are there at the end tell all that ever happened.
 
-import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../harness/member-process.js';
-import { temporaryFolder } from '../harness/folders.js';
-import { OUR_ETCD } from '../harness/oracles.js';
+import { test } from 'node:test';
 import { FIRST_KEY, Follower, historyOf, LAST_KEY } from './follower.js';
 import { OnceWriter } from './once-writer.js';
+import { startServer } from '../harness/built-server.js';
 
 const KILLS = Number(process.env.WATCH_KILLS ?? 6);
 const WRITERS = 12;
@@ -20,7 +17,7 @@ const WRITERS = 12;
 const WRITES_PER_LIFE = 1500;
 
 test('watchers follow a member through kill -9, and miss nothing', async (t) => {
-  const member = await startedMember(t);
+  const member = await startServer(t, { flags: ['--snapshot-count=2000'] });
   const writers = Array.from({ length: WRITERS }, (_, i) => new OnceWriter(`w/${i}`));
   const followers = [
     new Follower('all', FIRST_KEY, LAST_KEY),
@@ -56,14 +53,3 @@ test('watchers follow a member through kill -9, and miss nothing', async (t) => 
       followers.map(({ name, events }) => `${name} ${events} events`).join(', '),
   );
 });
-
-async function startedMember(t: TestContext): Promise<MemberProcess> {
-  const member = new MemberProcess({
-    binary: OUR_ETCD,
-    dataDir: join(temporaryFolder(t, 'watch-history'), 'data'),
-    flags: ['--snapshot-count=2000'],
-  });
-  t.after(() => member.kill9());
-  await member.start();
-  return member;
-}

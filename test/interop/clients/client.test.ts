@@ -9,6 +9,8 @@ import { Client, EtcdError, get, put } from '../../../src/client/client.js';
 import { freePort, MemberProcess } from '../../harness/member-process.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
+import { newMember, startServer } from '../../harness/built-server.js';
+import { clientOf, openClient } from '../../harness/open-client.js';
 
 const oracles = findOracles();
 const KILLS = 3;
@@ -28,10 +30,7 @@ const SERVERS = [
 
 for (const { name, binary, skip, flags } of SERVERS) {
   test(`the client library on ${name}`, { skip }, async (t) => {
-    const dataDir = join(temporaryFolder(t, 'client'), 'data');
-    const member = new MemberProcess({ binary, dataDir, flags });
-    t.after(() => member.kill9());
-    await member.start();
+    const member = await startServer(t, { binary, flags });
     await t.test('killed under load', (subtest) => killUnderLoad(subtest, member));
     await t.test('compactions under a watch', (subtest) => compactUnderWatch(subtest, member));
     await t.test('locks and elections under churn', (subtest) => churn(subtest, member));
@@ -49,14 +48,12 @@ test('three members, one of them killed after the other', { skip: SERVERS[1].ski
   const members = names.map((name, i) => {
     const [peerPort = 0, clientPort = 0] = ports.slice(2 * i);
     const dataDir = join(folder, name);
-    return new MemberProcess({
+    return newMember(t, {
       ...{ binary: SERVERS[1].binary, dataDir, name, initialCluster, peerPort, clientPort },
     });
   });
-  t.after(() => Promise.all(members.map((member) => member.kill9())));
   await Promise.all(members.map((member) => member.start()));
-  const client = new Client({ endpoints: members.map((member) => member.clientUrl) });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints: members.map((member) => member.clientUrl) });
 
   const watch = client.watch({ prefix: 'n/' });
   await watch.begun;
@@ -93,18 +90,14 @@ for (const { name, binary, skip } of SERVERS) {
 }
 
 async function loseTokens(t: TestContext, binary: string): Promise<void> {
-  const dataDir = join(temporaryFolder(t, 'client-auth'), 'data');
-  const member = new MemberProcess({ binary, dataDir });
-  t.after(() => member.kill9());
-  await member.start();
-  const { auth } = newClient(t, member).rpc;
+  const member = await startServer(t, { binary });
+  const { auth } = clientOf(t, member).rpc;
   await auth.userAdd({ name: 'root', password: 'secret' });
   await auth.roleAdd({ name: 'root' });
   await auth.userGrantRole({ user: 'root', role: 'root' });
   await auth.authEnable();
   const account = { user: 'root', password: 'secret' };
-  const client = new Client({ endpoints: member.clientUrl, account });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints: member.clientUrl, account });
   const watch = client.watch('a');
   await watch.begun;
   const session = await client.openSession({ ttlSeconds: 5 });
@@ -125,20 +118,13 @@ async function loseTokens(t: TestContext, binary: string): Promise<void> {
   }
   assert.deepEqual(texts, ['1', '2']);
   await session.close();
-  const stranger = new Client({
+  const stranger = openClient(t, {
     endpoints: member.clientUrl,
     account: { ...account, password: 'x' },
   });
-  t.after(() => stranger.close());
   await assert.rejects(stranger.kv.get('a'), (error) => {
     return error instanceof EtcdError && error.reason === 'authFailed';
   });
-}
-
-function newClient(t: TestContext, member: MemberProcess): Client {
-  const client = new Client({ endpoints: member.clientUrl });
-  t.after(() => client.close());
-  return client;
 }
 
 /** Revisions by key, as acknowledged; what was not is unknown. */
@@ -155,7 +141,7 @@ async function write(client: Client, writer: number, acknowledged: Map<string, n
 }
 
 async function killUnderLoad(t: TestContext, member: MemberProcess): Promise<void> {
-  const client = newClient(t, member);
+  const client = clientOf(t, member);
   const session = await client.openSession({ ttlSeconds: 60 });
   await client.kv.put('session', 'alive', { lease: session });
   const watch = client.watch({ prefix: 'load/' });
@@ -205,7 +191,7 @@ async function killUnderLoad(t: TestContext, member: MemberProcess): Promise<voi
 
 /** Who listens misses nothing; who begins in what is gone is told so. */
 async function compactUnderWatch(t: TestContext, member: MemberProcess): Promise<void> {
-  const client = newClient(t, member);
+  const client = clientOf(t, member);
   const watch = client.watch({ prefix: 'compacted/' });
   const first = await watch.begun;
   const written: number[] = [];
@@ -238,14 +224,14 @@ async function addOne(client: Client, isHeld: Parameters<typeof client.kv.txn>[0
 }
 
 async function churn(t: TestContext, member: MemberProcess): Promise<void> {
-  const observer = newClient(t, member);
+  const observer = clientOf(t, member);
   let added = 0;
   const fences: number[] = [];
   const leaders = observer.election('leader').observe();
   const work = async (worker: number): Promise<void> => {
     for (let round = 0; round < 4; round++) {
       t.signal.throwIfAborted();
-      const client = newClient(t, member);
+      const client = clientOf(t, member);
       const session = await client.openSession({ ttlSeconds: 2 });
       const lock = await client.lock('churn', { session });
       fences.push(lock.revision);
@@ -275,7 +261,7 @@ async function churn(t: TestContext, member: MemberProcess): Promise<void> {
 }
 
 async function scan(t: TestContext, member: MemberProcess): Promise<void> {
-  const client = newClient(t, member);
+  const client = clientOf(t, member);
   let next = 0;
   const fill = async (): Promise<void> => {
     while (next < SCANNED_KEYS) {

@@ -15,14 +15,15 @@ import {
   newRangeRequest,
 } from '../../../src/wire/gen/etcdserverpb.js';
 import { framed } from '../../harness/protocols/grpc-call.js';
-import { freePort, MemberProcess } from '../../harness/member-process.js';
+import { freePort } from '../../harness/member-process.js';
 import { AnswerTap } from '../etcd/answer-tap.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD } from '../../harness/oracles.js';
 import { requireTool } from '../../harness/required-tools.js';
+import { GO_ETCD, skip } from '../../harness/go-etcd.js';
+import { startServer } from '../../harness/built-server.js';
 
 const run = promisify(execFile);
-const oracles = findOracles();
 
 const PUT = framed(encodePutRequest(newPutRequest({ key: 'a', value: Buffer.from('b') })));
 const RANGE = framed(encodeRangeRequest(newRangeRequest({ key: 'a' })));
@@ -36,9 +37,7 @@ const STREAMS = 20;
 
 test('h2load posts Range bodies', { skip: requireTool('h2load') }, async (t) => {
   const folder = temporaryFolder(t, 'h2load');
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data') });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { dataDir: join(folder, 'data') });
   const load = async (body: Buffer, requests: number): Promise<Map<string, number>> => {
     const tap = await AnswerTap.open(member.clientPort);
     t.after(() => tap.close());
@@ -96,9 +95,7 @@ async function answersOf(
   const folder = temporaryFolder(t, 'curl');
   const [clientPort, peerPort] = options.ports;
   const dataDir = join(folder, 'data');
-  const member = new MemberProcess({ binary: options.binary, dataDir, clientPort, peerPort });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { binary: options.binary, dataDir, clientPort, peerPort });
   await member.untilStorageVersion();
   const answers = new Map<string, string>();
   for (const { name, path, flags, body } of EXCHANGES) {
@@ -113,12 +110,12 @@ async function answersOf(
   return answers;
 }
 
-const skipCurl = requireTool('curl') || skipWithout(oracles);
+const skipCurl = requireTool('curl') || skip;
 
 test('curl gets the bytes of etcd', { skip: skipCurl }, async (t) => {
   // One after the other on the same ports: the ids of cluster and member follow from them.
   const ports = [await freePort(), await freePort()] as const;
-  const expected = await answersOf(t, { binary: oracles?.etcd ?? '', ports });
+  const expected = await answersOf(t, { binary: GO_ETCD, ports });
   assert.match(expected.get('range') ?? '', /grpc-status: 0/);
   assert.deepEqual(await answersOf(t, { binary: OUR_ETCD, ports }), expected);
   console.log(`curl: ${expected.size} of ${EXCHANGES.length} answers equal`);

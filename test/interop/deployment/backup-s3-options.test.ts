@@ -13,11 +13,11 @@ import { promisify } from 'node:util';
 import { S3 } from '@aws-sdk/client-s3';
 import { resultOf } from '../../../src/restore/archive-reader.js';
 import { archiveAt, untilArchived } from '../../harness/backup-archive.js';
-import { MemberProcess } from '../../harness/member-process.js';
 import { Authority } from '../../harness/authority.js';
 import { startRelay } from '../etcd/http-relay.js';
-import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
+import { ROOT } from '../../harness/oracles.js';
 import { KMS_KEY_ID, MINIO, type S3Server, startS3 } from './s3-server.js';
+import { startServer } from '../../harness/built-server.js';
 
 const skip = MINIO === undefined && 'MinIO is not installed';
 const folder = mkdtempSync(join(tmpdir(), 'etcd-backup-'));
@@ -215,9 +215,7 @@ test('a member backs up through HTTPS_PROXY, and a refusal names the proxy', {
   const env = { https_proxy: proxy.url, NODE_EXTRA_CA_CERTS: ca.cert };
   const url = `s3://bucket/tunnel?endpoint=https://localhost:${server.port}`;
   const flags = [`--backup-url=${url}`];
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'data'), flags, env });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { dataDir: join(folder, 'data'), flags, env });
   await untilArchived('s3://bucket/tunnel', 1);
   await member.stop();
   assert.equal(proxy.requests[0]?.url, `localhost:${server.port}`);

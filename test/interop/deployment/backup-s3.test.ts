@@ -23,6 +23,7 @@ import { startCluster } from '../../harness/cluster-processes.js';
 import { OUR_ETCD } from '../../harness/oracles.js';
 import { MINIO, type S3Server, startS3 } from './s3-server.js';
 import { until } from '../../harness/eventually.js';
+import { openClient } from '../../harness/open-client.js';
 
 const skip = MINIO === undefined && 'MinIO is not installed';
 const folder = mkdtempSync(join(tmpdir(), 'etcd-backup-'));
@@ -104,8 +105,7 @@ test('S3 requests are retried, and errors name their cause', { skip }, async (t)
 test('an encrypted base of several parts is restored', { skip }, async (t) => {
   const url = 's3://bucket/multipart';
   const member = (await startCluster(t, { binaries: [OUR_ETCD] })).member(0);
-  const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
-  t.after(() => client.close());
+  const client = openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
   for (let i = 0; i < 12; i++) await client.kv.put(`k${i}`, randomBytes(1_000_000));
   await member.stop();
   await member.start([`--backup-url=${url}`, `--backup-key-file=${keyFile}`]);

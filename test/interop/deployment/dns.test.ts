@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Client } from '../../../src/client/client.js';
-import { MemberProcess } from '../../harness/member-process.js';
 import { serveNames } from '../../harness/name-server.js';
 import { Authority } from '../../harness/authority.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
+import { newMember } from '../../harness/built-server.js';
 
 const isInside = process.env.NETWORK_OF_ITS_OWN !== undefined;
 const oracles = findOracles();
@@ -54,9 +54,8 @@ test('founders of both programs find each other in DNS, and etcdctl them', { ski
   const folder = temporaryFolder(t, 'dns');
   const members = [OUR_ETCD, oracles?.etcd ?? '', OUR_ETCD].map((binary, i) => {
     const place = { name: `m${i}`, dataDir: join(folder, `m${i}`), peerPort: 2380 + i };
-    return new MemberProcess({ binary, ...place, discovery: ['--discovery-srv=ex.test'] });
+    return newMember(t, { binary, ...place, discovery: ['--discovery-srv=ex.test'] });
   });
-  t.after(() => Promise.all(members.map((member) => member.kill9())));
   for (const { name, peerPort } of members) {
     targets.push({ name: `${name}.ex.test`, port: peerPort });
   }
@@ -107,9 +106,8 @@ async function meetSecurely(
   const members = [OUR_ETCD, oracles?.etcd ?? ''].map((binary, i) => {
     const place = { name: `s${i}`, dataDir: join(folder, `s${i}`), peerPort: 2390 + i };
     targets.push({ name: `s${i}.sec.test`, port: place.peerPort });
-    return new MemberProcess({ binary, ...place, ...how });
+    return newMember(t, { binary, ...place, ...how });
   });
-  t.after(() => Promise.all(members.map((member) => member.kill9())));
   await Promise.all(members.map((member) => member.start()));
   // The real one would not know the other any more after a restart.
   const [ours] = members;

@@ -7,7 +7,6 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Client } from '../../../src/client/client.js';
 import { tell } from '../../doubles/told-server.js';
 import { startServer } from '../../harness/built-server.js';
 import { freePort } from '../../harness/member-process.js';
@@ -17,6 +16,7 @@ import { newMember } from '../../harness/installed-package.js';
 import { ApiServer, findApiServer } from './kube-apiserver.js';
 import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
 import { until } from '../../harness/eventually.js';
+import { openClient } from '../../harness/open-client.js';
 
 const INVALID = { reason: 'invalidAuthToken' };
 
@@ -24,11 +24,8 @@ const INVALID = { reason: 'invalidAuthToken' };
 async function startMember(t, user, flags, env = {}) {
   const member = await newMember(t, OUR_ETCD, env);
   await member.start(['--oidc-audience=etcd', ...flags]);
-  const connect = (account) => {
-    const client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000, account });
-    t.after(() => client.close());
-    return client;
-  };
+  const connect = (account) =>
+    openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000, account });
   const add = ['user', 'add', user, '--no-password', '--command-timeout=60s'];
   execFileSync(join(ROOT, 'bin', 'etcdctl'), [`--endpoints=${member.clientUrl}`, ...add]);
   const { auth } = connect().rpc;

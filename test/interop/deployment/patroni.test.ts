@@ -8,13 +8,11 @@
 
 import assert from 'node:assert/strict';
 import http from 'node:http';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../../harness/member-process.js';
-import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { GO_ETCD, skip } from '../../harness/go-etcd.js';
+import { startServer } from '../../harness/built-server.js';
 
-const oracles = findOracles();
 const SCOPE = '/service/pg/';
 const b = (text: string): string => Buffer.from(text).toString('base64');
 const text = (bytes = ''): string => Buffer.from(bytes, 'base64').toString();
@@ -185,11 +183,8 @@ async function withUsers(url: string): Promise<unknown[]> {
   return story;
 }
 
-async function storyOf(t: TestContext, binary: string, name: string): Promise<unknown[]> {
-  const dataDir = join(temporaryFolder(t, `patroni-${name}`), 'data');
-  const member = new MemberProcess({ binary, dataDir, flags: ['--bcrypt-cost', '4'] });
-  t.after(() => member.kill9());
-  await member.start();
+async function storyOf(t: TestContext, binary: string): Promise<unknown[]> {
+  const member = await startServer(t, { binary, flags: ['--bcrypt-cost', '4'] });
   return [...(await withoutUsers(member.clientUrl)), ...(await withUsers(member.clientUrl))];
 }
 
@@ -224,9 +219,9 @@ const STORY = [
 ];
 
 test('a leader of PostgreSQL is chosen as Patroni does it', async (t) => {
-  assert.deepEqual(await storyOf(t, OUR_ETCD, 'ours'), STORY);
+  assert.deepEqual(await storyOf(t, OUR_ETCD), STORY);
 });
 
-test('the real server tells the same', { skip: skipWithout(oracles) }, async (t) => {
-  assert.deepEqual(await storyOf(t, oracles?.etcd ?? '', 'real'), STORY);
+test('the real server tells the same', { skip }, async (t) => {
+  assert.deepEqual(await storyOf(t, GO_ETCD), STORY);
 });

@@ -12,10 +12,10 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Item, Kind } from '../../../tools/compatibility/inventory.js';
 import { framed, GrpcConnection } from '../../harness/protocols/grpc-call.js';
-import { freePort, MemberProcess } from '../../harness/member-process.js';
-import { temporaryFolder } from '../../harness/folders.js';
+import { freePort } from '../../harness/member-process.js';
 import { runWorkload } from './observability/metrics-workload.js';
 import { askProgram, type Oracles, ROOT } from '../../harness/oracles.js';
+import { startServer } from '../../harness/built-server.js';
 
 export interface Questions {
   /** `/etcdserverpb.KV/Range` */
@@ -105,9 +105,8 @@ export async function askEtcd(
   }
 
   const metricsPort = await freePort();
-  const member = new MemberProcess({
+  const member = await startServer(t, {
     binary: programs.etcd,
-    dataDir: join(temporaryFolder(t, 'asked'), 'data'),
     flags: [
       '--metrics=extensive',
       // With it there are pages for debugging.
@@ -115,8 +114,6 @@ export async function askEtcd(
       `--listen-metrics-urls=http://127.0.0.1:${metricsPort}`,
     ],
   });
-  t.after(() => member.kill9());
-  await member.start();
   const ports = {
     client: member.clientUrl,
     metrics: `http://127.0.0.1:${metricsPort}`,

@@ -7,22 +7,15 @@ import { spawn } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Client } from '../../../src/client/client.js';
+import type { Client } from '../../../src/client/client.js';
 import { caPem, serverKeyPem, serverPem } from '../../harness/certificates.js';
 import { freePort, type MemberOptions, MemberProcess } from '../../harness/member-process.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { GO_ETCD, skip } from '../../harness/go-etcd.js';
+import { clientOf } from '../../harness/open-client.js';
 
-const oracles = findOracles();
-const REAL_ETCD = oracles?.etcd ?? '';
-const options = { skip: skipWithout(oracles) };
 const END_MS = 45_000;
-
-function clientOf(t: TestContext, member: MemberProcess): Client {
-  const client = new Client({ endpoints: member.clientUrl });
-  t.after(() => client.close());
-  return client;
-}
 
 async function makeMember(
   t: TestContext,
@@ -113,10 +106,10 @@ const REFUSED: readonly (readonly string[])[] = [
 /** Go prints what is advertised there, which is exactly what does not lack anything. */
 const SURPLUS = /^(--initial-advertise-peer-urls has .* but missing from --initial-cluster=).*/;
 
-test('starts that cannot succeed end with the same code and words', options, async (t) => {
+test('starts that cannot succeed end with the same code and words', { skip }, async (t) => {
   for (const args of REFUSED) {
     const [theirs, ours] = await Promise.all([
-      wordsOf(t, REAL_ETCD, args),
+      wordsOf(t, GO_ETCD, args),
       wordsOf(t, OUR_ETCD, args),
     ]);
     await t.test(args.join(' '), () => {
@@ -130,18 +123,18 @@ test('starts that cannot succeed end with the same code and words', options, asy
 /** A real cluster of one that clients of every test may ask; `b` is its name. */
 async function realCluster(t: TestContext): Promise<MemberProcess> {
   const flags = ['--unsafe-no-fsync', '--strict-reconfig-check=false'];
-  const member = await makeMember(t, REAL_ETCD, { name: 'b', flags });
+  const member = await makeMember(t, GO_ETCD, { name: 'b', flags });
   await member.start();
   return member;
 }
 
-test('a cluster that runs does not take in everybody', options, async (t) => {
+test('a cluster that runs does not take in everybody', { skip }, async (t) => {
   const running = await realCluster(t);
   const { cluster } = clientOf(t, running).rpc;
   const own = [...OWN, '--initial-cluster-state=existing'];
   const both = `--initial-cluster=a=${A},b=${running.peerUrl}`;
   const compare = async (name: string, args: readonly string[]): Promise<void> => {
-    const [theirs, ours] = [await wordsOf(t, REAL_ETCD, args), await wordsOf(t, OUR_ETCD, args)];
+    const [theirs, ours] = [await wordsOf(t, GO_ETCD, args), await wordsOf(t, OUR_ETCD, args)];
     await t.test(name, () => assert.deepEqual(ours, theirs));
   };
   await compare('not added', [...own, both]);
@@ -157,27 +150,27 @@ test('a cluster that runs does not take in everybody', options, async (t) => {
   await cluster.memberRemove({ id: member?.id ?? 0n });
 });
 
-test('a founder that has lost its data is known to the others', options, async (t) => {
+test('a founder that has lost its data is known to the others', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'lost');
   const lost = await makeMember(t, OUR_ETCD, { name: 'lost', dataDir: join(folder, 'lost') });
-  const kept = await makeMember(t, REAL_ETCD, { name: 'kept', dataDir: join(folder, 'kept') });
+  const kept = await makeMember(t, GO_ETCD, { name: 'kept', dataDir: join(folder, 'kept') });
   const initialCluster = `--initial-cluster=lost=${lost.peerUrl},kept=${kept.peerUrl}`;
   await Promise.all([lost.start([initialCluster]), kept.start([initialCluster])]);
   await lost.kill9();
   const own = ['--name=lost', `--initial-advertise-peer-urls=${lost.peerUrl}`, initialCluster];
-  const theirs = await wordsOf(t, REAL_ETCD, own);
+  const theirs = await wordsOf(t, GO_ETCD, own);
   assert.match(theirs.words, /^member [0-9a-f]+ has already been bootstrapped$/);
   assert.deepEqual(await wordsOf(t, OUR_ETCD, own), theirs);
 });
 
 // ------------------------------------------------------------------------------- left alone
 
-test('--force-new-cluster leaves the same members, ids and content', options, async (t) => {
+test('--force-new-cluster leaves the same members, ids and content', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'forced');
   const names = ['a', 'b', 'c'];
   const ports = await Promise.all(names.map(() => freePort()));
   const initialCluster = names.map((name, i) => `${name}=http://127.0.0.1:${ports[i]}`).join();
-  for (const binary of [REAL_ETCD, OUR_ETCD]) {
+  for (const binary of [GO_ETCD, OUR_ETCD]) {
     const home = join(folder, binary === OUR_ETCD ? 'ours' : 'theirs');
     const members = await Promise.all(
       names.map((name, i) => {
@@ -191,7 +184,7 @@ test('--force-new-cluster leaves the same members, ids and content', options, as
     // A clean end: after a crash the real one drops what it does not know to be committed.
     for (const member of members) await member.stop();
     const copies = await Promise.all(
-      [REAL_ETCD, OUR_ETCD].map(async (judge, i) => {
+      [GO_ETCD, OUR_ETCD].map(async (judge, i) => {
         const dataDir = join(home, `copy-${i}`);
         cpSync(join(home, 'b'), dataDir, { recursive: true });
         const copy = await makeMember(t, judge, { name: 'b', dataDir });
@@ -217,15 +210,15 @@ async function describe(client: Client) {
 
 // ----------------------------------------------------------------- founders of both programs
 
-test('founders of both programs meet in a registry', options, async (t) => {
-  for (const binary of [REAL_ETCD, OUR_ETCD]) {
+test('founders of both programs meet in a registry', { skip }, async (t) => {
+  for (const binary of [GO_ETCD, OUR_ETCD]) {
     const registry = await makeMember(t, binary, { name: 'registry' });
     await registry.start();
     await clientOf(t, registry).kv.put('/_etcd/registry/both/_config/size', '3');
     const discovery = ['--discovery-token=both', `--discovery-endpoints=${registry.clientUrl}`];
     const members = await Promise.all([
       makeMember(t, OUR_ETCD, { name: 'a', discovery }),
-      makeMember(t, REAL_ETCD, { name: 'b', discovery }),
+      makeMember(t, GO_ETCD, { name: 'b', discovery }),
       makeMember(t, OUR_ETCD, { name: 'c', discovery }),
     ]);
     await Promise.all(members.map((member) => member.start()));
@@ -235,11 +228,11 @@ test('founders of both programs meet in a registry', options, async (t) => {
   }
 });
 
-test('a registry behind TLS and a password', options, async (t) => {
+test('a registry behind TLS and a password', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'secure');
   const files = { 'ca.pem': caPem, 'server.pem': serverPem, 'server-key.pem': serverKeyPem };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  const registry = await makeMember(t, REAL_ETCD, { name: 'registry' });
+  const registry = await makeMember(t, GO_ETCD, { name: 'registry' });
   const secureUrl = `https://localhost:${await freePort()}`;
   await registry.start([
     `--listen-client-urls=${registry.clientUrl},${secureUrl}`,
@@ -268,10 +261,10 @@ test('a registry behind TLS and a password', options, async (t) => {
   assert.match(lost.logText, /failed to join discovery cluster \(open \/nowhere\.pem: ENOENT\)/);
 });
 
-test('members of one program join a cluster of the other', options, async (t) => {
+test('members of one program join a cluster of the other', { skip }, async (t) => {
   for (const [first, second] of [
-    [REAL_ETCD, OUR_ETCD],
-    [OUR_ETCD, REAL_ETCD],
+    [GO_ETCD, OUR_ETCD],
+    [OUR_ETCD, GO_ETCD],
   ] as const) {
     const flags = ['--strict-reconfig-check=false'];
     const running = await makeMember(t, first, { name: 'a', flags });

@@ -9,18 +9,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { SIGNED_TOKENS_SECRET } from '../../../tools/differential/tables/signed-tokens.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import type { MemberProcess } from '../../harness/member-process.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import {
-  findInteropProgram,
-  findOracles,
-  OUR_ETCD,
-  ROOT,
-  skipWithout,
-} from '../../harness/oracles.js';
+import { findInteropProgram, OUR_ETCD, ROOT } from '../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, skip } from '../../harness/go-etcd.js';
+import { newMember } from '../../harness/built-server.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
 const TOOL = join(ROOT, 'dist', 'tools', 'differential', 'main.js');
 const SEED = process.env.DIFFERENTIAL_SEED ?? '20240607';
 const RANDOM = process.env.DIFFERENTIAL_RANDOM ?? '10000';
@@ -37,19 +31,9 @@ async function startPair(
   flags: readonly string[],
   shared: readonly string[] = [],
 ) {
-  const folder = temporaryFolder(t, 'differential');
   const both = [...BOTH_FLAGS, ...shared];
-  const theirs = new MemberProcess({
-    binary: oracles?.etcd ?? '',
-    dataDir: join(folder, 'theirs'),
-    flags: [...REAL_FLAGS, ...both],
-  });
-  const ours = new MemberProcess({
-    binary,
-    dataDir: join(folder, 'ours'),
-    flags: [...flags, ...both],
-  });
-  t.after(() => Promise.all([theirs.kill9(), ours.kill9()]));
+  const theirs = newMember(t, { binary: GO_ETCD, flags: [...REAL_FLAGS, ...both] });
+  const ours = newMember(t, { binary, flags: [...flags, ...both] });
   await Promise.all([theirs.start(), ours.start()]);
   for (const member of [theirs, ours]) await member.untilStorageVersion();
   return { theirs, ours };
@@ -88,16 +72,16 @@ test('the schema of the tool is what the real etcd registers', { skip }, () => {
 });
 
 test('two real servers do not differ', { skip }, async (t) => {
-  const pair = await startPair(t, oracles?.etcd ?? '', REAL_FLAGS);
+  const pair = await startPair(t, GO_ETCD, REAL_FLAGS);
   const { status, output } = await runTool(pair, ['--identical', '--random', '1000']);
   console.log(output);
   assert.equal(status, 0);
 });
 
 test('a planted difference is found', { skip }, async (t) => {
-  const pair = await startPair(t, oracles?.etcd ?? '', REAL_FLAGS);
+  const pair = await startPair(t, GO_ETCD, REAL_FLAGS);
   const flags = ['put', 'r/a', 'planted', '--endpoints', pair.ours.clientUrl];
-  assert.equal(spawnSync(oracles?.etcdctl ?? '', flags).status, 0);
+  assert.equal(spawnSync(GO_ETCDCTL, flags).status, 0);
   const { status, output } = await runTool(pair, ['--identical', '--tables', '--only', 'range']);
   assert.equal(status, 1);
   assert.match(output, /^DIFFERENT range: set up: first version of a/m);
@@ -116,7 +100,7 @@ async function compare(
   flags: readonly string[],
   shared: readonly string[] = [],
 ): Promise<void> {
-  const isReal = OUR_ETCD === oracles?.etcd;
+  const isReal = OUR_ETCD === GO_ETCD;
   const pair = await startPair(t, OUR_ETCD, isReal ? REAL_FLAGS : [], shared);
   const own = ['--seed', SEED, ...(isReal ? ['--identical'] : [])];
   const { status, output } = await runTool(pair, [...flags, ...own]);

@@ -18,21 +18,19 @@ import {
   type PortRequest,
   underAlarm,
 } from './http-requests.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
 import { askPlainly, type Place } from './plain-http.js';
+import { GO_ETCD, skip } from '../../harness/go-etcd.js';
+import { newMember } from '../../harness/built-server.js';
 
-const oracles = findOracles();
-const options = { skip: skipWithout(oracles) };
 const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
-const BINARIES = [oracles?.etcd ?? '', OUR_ETCD];
+const BINARIES = [GO_ETCD, OUR_ETCD];
 
 type Places = Partial<Record<PortName, Place>>;
 type Flags = Omit<MemberOptions, 'binary' | 'dataDir'>;
 
 async function start(t: TestContext, binary: string, flags: Flags = {}): Promise<MemberProcess> {
-  const dataDir = join(temporaryFolder(t, 'http'), 'data');
-  const member = new MemberProcess({ binary, dataDir, ...flags });
-  t.after(() => member.kill9());
+  const member = newMember(t, { binary, ...flags });
   await member.choosePorts();
   return member;
 }
@@ -72,7 +70,7 @@ async function compare(places: readonly Places[], all: readonly PortRequest[]): 
   assert.deepEqual(wrong, [], wrong.join('\n\n'));
 }
 
-test('a member with one port for clients', options, async (t) => {
+test('a member with one port for clients', { skip }, async (t) => {
   const places = BINARIES.map(async (binary) => {
     const member = await start(t, binary);
     await member.start();
@@ -86,7 +84,7 @@ test('a member with one port for clients', options, async (t) => {
   ]);
 });
 
-test('a member with a port for each purpose', options, async (t) => {
+test('a member with a port for each purpose', { skip }, async (t) => {
   const places = BINARIES.map(async (binary) => {
     const [http, metrics] = [await freePort(), await freePort()];
     const socket = join(temporaryFolder(t, 'socket'), 'http.sock');
@@ -105,7 +103,7 @@ test('a member with a port for each purpose', options, async (t) => {
   await compare(await Promise.all(places), MANY_PORTS);
 });
 
-test('a member without a leader', options, async (t) => {
+test('a member without a leader', { skip }, async (t) => {
   const places = BINARIES.map(async (binary) => {
     const [peerPort, metrics, nobody] = [await freePort(), await freePort(), await freePort()];
     const initialCluster = `m1=http://127.0.0.1:${peerPort},m2=http://127.0.0.1:${nobody}`;
@@ -123,7 +121,7 @@ async function untilAnswered(port: number): Promise<void> {
   await eventually(async () => assert.match((await askPlainly(port, { lines })).status, /200/));
 }
 
-test('a learner', options, async (t) => {
+test('a learner', { skip }, async (t) => {
   const places = BINARIES.map(async (binary) => {
     const voter = await start(t, binary);
     await voter.start();

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import {
   appendEntries,
   copyOf,
@@ -13,7 +13,7 @@ import {
 } from '../../harness/disks/data-directory.js';
 import { GrpcConnection } from '../../harness/protocols/grpc-call.js';
 import { putEntry, requestEntry } from '../../harness/disks/log-entries.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import type { MemberProcess } from '../../harness/member-process.js';
 import {
   encodeLeaseGrantRequest,
   encodeLeaseKeepAliveRequest,
@@ -28,11 +28,9 @@ import {
   decodeLeaseInternalResponse,
   encodeLeaseInternalRequest,
 } from '../../../src/wire/gen/leasepb.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
-
-const oracles = findOracles();
-const skip = skipWithout(oracles);
-const REAL_ETCD = oracles?.etcd ?? '';
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { GO_BBOLT, GO_ETCD, goEtcdctl, skip } from '../../harness/go-etcd.js';
+import { startServer } from '../../harness/built-server.js';
 
 const LONG = 0x1234n;
 const HALF_GONE = 0x7fffffff_00000002n;
@@ -62,13 +60,6 @@ const REQUESTS: readonly Partial<InternalRaftRequest>[] = [
   { leaseCheckpoint: newLeaseCheckpointRequest({ checkpoints: [HALF, UNKNOWN] }) },
 ];
 
-function ctl(member: MemberProcess, ...args: string[]): string {
-  const flags = ['--endpoints', member.clientUrl, ...args];
-  const result = spawnSync(oracles?.etcdctl ?? '', flags, { encoding: 'utf8' });
-  assert.equal(result.status, 0, `etcdctl ${args.join(' ')}: ${result.stderr}`);
-  return result.stdout;
-}
-
 interface Seen {
   readonly hash: string;
   readonly leases: string;
@@ -79,7 +70,7 @@ interface Seen {
 function look(member: MemberProcess): Seen {
   const told = [LONG, HALF_GONE].map((id) => {
     const hex = BigInt.asUintN(64, id).toString(16);
-    const text = ctl(member, 'lease', 'timetolive', hex, '--keys');
+    const text = goEtcdctl(member, 'lease', 'timetolive', hex, '--keys');
     const left = Number(/remaining\((\d+)s\)/.exec(text)?.[1]);
     const most = id === HALF_GONE ? LEFT_SECONDS : GRANTED_SECONDS;
     // An election timeout of one second is added after each start.
@@ -88,8 +79,8 @@ function look(member: MemberProcess): Seen {
     return keys.split(' ').sort().join(' ');
   });
   return {
-    hash: ctl(member, 'endpoint', 'hashkv').split(', ').slice(1).join(', '),
-    leases: ctl(member, 'lease', 'list'),
+    hash: goEtcdctl(member, 'endpoint', 'hashkv').split(', ').slice(1).join(', '),
+    leases: goEtcdctl(member, 'lease', 'list'),
     keys: told,
   };
 }
@@ -100,16 +91,9 @@ function records(member: MemberProcess): string[] {
   return [LONG, HALF_GONE, REVOKED].map((id) => {
     const key = BigInt.asUintN(64, id).toString(16).padStart(16, '0');
     const args = ['get', '--parse-format=hex', '--format=hex', path, 'lease', key];
-    const result = spawnSync(oracles?.bbolt ?? '', args, { encoding: 'utf8' });
+    const result = spawnSync(GO_BBOLT, args, { encoding: 'utf8' });
     return `${result.status} ${result.stdout}`;
   });
-}
-
-async function start(t: TestContext, binary: string, dataDir: string): Promise<MemberProcess> {
-  const member = new MemberProcess({ binary, dataDir });
-  t.after(() => member.kill9());
-  await member.start();
-  return member;
 }
 
 test('one log with leases means the same to both servers', { skip }, async (t) => {
@@ -118,8 +102,8 @@ test('one log with leases means the same to both servers', { skip }, async (t) =
     putEntry({ index, term, key: 'first', value: '1' }),
     ...REQUESTS.map((request, i) => requestEntry({ index: index + 1 + i, term }, request)),
   ]);
-  const theirs = await start(t, REAL_ETCD, copyOf(t, template));
-  const ours = await start(t, OUR_ETCD, copyOf(t, template));
+  const theirs = await startServer(t, { binary: GO_ETCD, dataDir: copyOf(t, template) });
+  const ours = await startServer(t, { dataDir: copyOf(t, template) });
   const expected = look(theirs);
   assert.deepEqual(expected.keys, ['x', 'y z']);
   assert.deepEqual(look(ours), expected);
@@ -133,16 +117,16 @@ test('one log with leases means the same to both servers', { skip }, async (t) =
   assert.deepEqual(records(ours), written);
 
   theirs.useBinary(OUR_ETCD);
-  ours.useBinary(REAL_ETCD);
+  ours.useBinary(GO_ETCD);
   await Promise.all([theirs.start(), ours.start()]);
   assert.deepEqual([look(theirs), look(ours)], [expected, expected]);
 
   // What the checkpoint took is given back by a renewal, and stays so after the next start.
   const id = BigInt.asUintN(64, HALF_GONE).toString(16);
-  assert.match(ctl(theirs, 'lease', 'keep-alive', '--once', id), /TTL\(100000\)/);
+  assert.match(goEtcdctl(theirs, 'lease', 'keep-alive', '--once', id), /TTL\(100000\)/);
   await theirs.kill9();
   await theirs.start();
-  assert.match(ctl(theirs, 'lease', 'timetolive', id), /remaining\((100000|99\d\d\d)s\)/);
+  assert.match(goEtcdctl(theirs, 'lease', 'timetolive', id), /remaining\((100000|99\d\d\d)s\)/);
 });
 
 interface Answer {
@@ -184,13 +168,13 @@ function withoutTimeLeft(body: Buffer): string {
 
 test('what members ask each other about leases', { skip }, async (t) => {
   const template = await makeTemplate(t);
-  const theirs = await start(t, REAL_ETCD, copyOf(t, template));
-  const ours = await start(t, OUR_ETCD, copyOf(t, template));
+  const theirs = await startServer(t, { binary: GO_ETCD, dataDir: copyOf(t, template) });
+  const ours = await startServer(t, { dataDir: copyOf(t, template) });
   for (const member of [theirs, ours]) {
     const connection = new GrpcConnection(member.clientUrl);
     const grant = encodeLeaseGrantRequest({ id: 5n, ttl: 600 });
     await connection.unary('/etcdserverpb.Lease/LeaseGrant', grant);
-    ctl(member, 'put', 'k', 'v', '--lease=5');
+    goEtcdctl(member, 'put', 'k', 'v', '--lease=5');
     connection.close();
   }
   const renewal = (id: bigint): Uint8Array => encodeLeaseKeepAliveRequest({ id });

@@ -2,16 +2,12 @@
 // first is gone, kill -9 included. Otherwise a swap of binaries could have both write.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../../harness/member-process.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
-
-const oracles = findOracles();
-const skip = skipWithout(oracles);
-const REAL_ETCD = oracles?.etcd ?? '';
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { GO_ETCD, goEtcdctl, skip } from '../../harness/go-etcd.js';
+import { newMember } from '../../harness/built-server.js';
 
 /** Both say this after ten seconds; it is the one sign of life of a waiting server. */
 const WAITING = /db file is flocked by another process, or taking too long/;
@@ -24,42 +20,34 @@ interface Order {
 }
 
 const ORDERS: readonly Order[] = [
-  { name: 'ours holds, the real one waits', holder: OUR_ETCD, waiter: REAL_ETCD },
-  { name: 'the real one holds, ours waits', holder: REAL_ETCD, waiter: OUR_ETCD },
+  { name: 'ours holds, the real one waits', holder: OUR_ETCD, waiter: GO_ETCD },
+  { name: 'the real one holds, ours waits', holder: GO_ETCD, waiter: OUR_ETCD },
   { name: 'ours holds, another of ours waits', holder: OUR_ETCD, waiter: OUR_ETCD },
 ];
-
-function etcdctl(member: MemberProcess, ...args: string[]): string {
-  const flags = ['--endpoints', member.clientUrl, ...args];
-  const result = spawnSync(oracles?.etcdctl ?? '', flags, { encoding: 'utf8' });
-  assert.equal(result.status, 0, `etcdctl ${args.join(' ')}: ${result.stderr}`);
-  return result.stdout;
-}
 
 async function holdAndWait(t: TestContext, order: Order): Promise<void> {
   const folder = temporaryFolder(t, 'lock');
   const dataDir = join(folder, 'data');
-  const holder = new MemberProcess({ binary: order.holder, dataDir });
-  const waiter = new MemberProcess({
+  const holder = newMember(t, { binary: order.holder, dataDir });
+  const waiter = newMember(t, {
     binary: order.waiter,
     dataDir,
     logPath: join(folder, 'waiter.log'),
   });
-  t.after(() => Promise.all([holder.kill9(), waiter.kill9()]));
   await holder.start();
-  etcdctl(holder, 'put', 'before', 'the second came');
+  goEtcdctl(holder, 'put', 'before', 'the second came');
 
   await waiter.choosePorts();
   waiter.spawn();
   await waiter.untilLogged(WAITING, WAITING_TIMEOUT_MS);
   assert.ok(waiter.isRunning, 'the waiter gave up');
   assert.equal(await waiter.isServing(), false, 'two servers serve from one directory');
-  etcdctl(holder, 'put', 'while', 'it waited');
+  goEtcdctl(holder, 'put', 'while', 'it waited');
 
   await holder.kill9();
   await waiter.untilServing();
-  assert.equal(etcdctl(waiter, 'get', 'before', '--print-value-only'), 'the second came\n');
-  assert.equal(etcdctl(waiter, 'get', 'while', '--print-value-only'), 'it waited\n');
+  assert.equal(goEtcdctl(waiter, 'get', 'before', '--print-value-only'), 'the second came\n');
+  assert.equal(goEtcdctl(waiter, 'get', 'while', '--print-value-only'), 'it waited\n');
 
   // And the other way round: the killed one comes back and must wait for the new holder.
   holder.spawn();
@@ -67,7 +55,7 @@ async function holdAndWait(t: TestContext, order: Order): Promise<void> {
   assert.equal(await holder.isServing(), false, 'the lock was lost when the first was killed');
   await waiter.stop();
   await holder.untilServing();
-  assert.equal(etcdctl(holder, 'get', 'while', '--print-value-only'), 'it waited\n');
+  assert.equal(goEtcdctl(holder, 'get', 'while', '--print-value-only'), 'it waited\n');
 }
 
 test('one data directory, two servers: the second waits', { skip, concurrency: true }, (t) =>

@@ -2,9 +2,7 @@
 // must be the same, or the one in which ours is better on purpose.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../../harness/member-process.js';
 import {
   askPeerPort,
   type Ids,
@@ -12,10 +10,9 @@ import {
   type PeerAnswer,
   prepareIds,
 } from '../../harness/protocols/peer-requests.js';
-import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
-
-const oracles = findOracles();
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { GO_ETCD, skip } from '../../harness/go-etcd.js';
+import { startServer } from '../../harness/built-server.js';
 
 interface Asked {
   readonly port: number;
@@ -23,9 +20,7 @@ interface Asked {
 }
 
 async function start(t: TestContext, binary: string): Promise<Asked> {
-  const member = new MemberProcess({ binary, dataDir: join(temporaryFolder(t, 'peers'), 'data') });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { binary });
   return { port: member.peerPort, ids: await prepareIds(member) };
 }
 
@@ -34,8 +29,8 @@ async function answerOf({ port, ids }: Asked, request: (ids: Ids) => Buffer): Pr
   return { says, headers: headers.map((line) => line.replace(ids.cluster, 'CLUSTER')) };
 }
 
-test('the peer port says what 3.7.3 says', { skip: skipWithout(oracles) }, async (t) => {
-  const real = await start(t, oracles?.etcd ?? '');
+test('the peer port says what 3.7.3 says', { skip }, async (t) => {
+  const real = await start(t, GO_ETCD);
   const ours = await start(t, OUR_ETCD);
   const differences: string[] = [];
   for (const { name, request, says, realSays } of PEER_REQUESTS) {

@@ -14,14 +14,12 @@ import {
   startCluster,
   statusOf,
 } from '../../harness/cluster-processes.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import type { MemberProcess } from '../../harness/member-process.js';
 import { Authority, type KeptPair } from '../../harness/authority.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
-
-const oracles = findOracles();
-const REAL_ETCD = oracles?.etcd ?? '';
-const options = { skip: skipWithout(oracles) };
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { GO_ETCD, skip } from '../../harness/go-etcd.js';
+import { newMember } from '../../harness/built-server.js';
 
 const HERE = 'subjectAltName=DNS:localhost,IP:127.0.0.1';
 const FOR_BOTH_ENDS = 'extendedKeyUsage=serverAuth,clientAuth';
@@ -88,8 +86,7 @@ async function join4th(
   const dataDir = join(temporaryFolder(t, 'late'), 'late');
   const flags = [...how.flags, '--initial-cluster-state=existing'];
   const place = { name: 'late', dataDir, peerScheme: 'https', discovery: [] } as const;
-  const late = new MemberProcess({ ...how, ...place, flags });
-  t.after(() => late.kill9());
+  const late = newMember(t, { ...how, ...place, flags });
   await late.choosePorts();
   const client = new Client({ endpoints: members[0]?.clientUrl ?? '' });
   await client.rpc.cluster.memberAdd({ peerUrls: [late.peerUrl] }).finally(() => client.close());
@@ -99,10 +96,10 @@ async function join4th(
 }
 
 for (const [binaries, binary, name] of [
-  [[OUR_ETCD, REAL_ETCD, REAL_ETCD], REAL_ETCD, 'one of ours, two real ones; a real one joins'],
-  [[REAL_ETCD, OUR_ETCD, OUR_ETCD], OUR_ETCD, 'two of ours, a real one; one of ours joins'],
+  [[OUR_ETCD, GO_ETCD, GO_ETCD], GO_ETCD, 'one of ours, two real ones; a real one joins'],
+  [[GO_ETCD, OUR_ETCD, OUR_ETCD], OUR_ETCD, 'two of ours, a real one; one of ours joins'],
 ] as const) {
-  test(`over TLS: ${name}`, options, async (t) => {
+  test(`over TLS: ${name}`, { skip }, async (t) => {
     const more = ['--snapshot-catchup-entries=10', '--strict-reconfig-check=false'];
     const flags = [...createWorld(t).flags, ...more];
     const cluster = await startCluster(t, { binaries, flags, peerScheme: 'https' });
@@ -146,14 +143,13 @@ function refusalsOf(member: MemberProcess): unknown[] {
   });
 }
 
-test('over TLS: both refuse the same visitors, in the same words', options, async (t) => {
+test('over TLS: both refuse the same visitors, in the same words', { skip }, async (t) => {
   const { ca, flags, visitors } = createWorld(t);
   const folder = temporaryFolder(t, 'alone');
-  const members = [REAL_ETCD, OUR_ETCD].map((binary, i) => {
+  const members = [GO_ETCD, OUR_ETCD].map((binary, i) => {
     const dataDir = join(folder, `${i}`);
-    return new MemberProcess({ binary, dataDir, flags, peerScheme: 'https' });
+    return newMember(t, { binary, dataDir, flags, peerScheme: 'https' });
   });
-  t.after(() => Promise.all(members.map((member) => member.kill9())));
   await Promise.all(members.map((member) => member.start()));
   for (const member of members) {
     for (const [name, pair] of Object.entries(visitors)) {
@@ -169,11 +165,11 @@ test('over TLS: both refuse the same visitors, in the same words', options, asyn
 });
 
 for (const [binary, who, version] of [
-  [REAL_ETCD, 'a real one', 'TLS1.3'],
-  [REAL_ETCD, 'a real one', 'TLS1.2'],
+  [GO_ETCD, 'a real one', 'TLS1.3'],
+  [GO_ETCD, 'a real one', 'TLS1.2'],
   [OUR_ETCD, 'one of ours', 'TLS1.3'],
 ] as const) {
-  test(`over ${version}: whom ${who} refuses is told where to look`, options, async (t) => {
+  test(`over ${version}: whom ${who} refuses is told where to look`, { skip }, async (t) => {
     const { flags, visitors } = createWorld(t);
     const founders = { binaries: [binary, OUR_ETCD], flags, peerScheme: 'https' } as const;
     const cluster = await foundersIn(temporaryFolder(t, 'cluster'), founders);

@@ -10,16 +10,15 @@ import { promisify } from 'node:util';
 import { Code } from '../../../src/base/errors.js';
 import { Client, EtcdError } from '../../../src/client/client.js';
 import { startCluster } from '../../harness/cluster-processes.js';
-import { MemberProcess } from '../../harness/member-process.js';
 import { type ProxyKind, startProxy } from '../../harness/proxy-process.js';
 import { type Command, run } from './commands/etcdctl-commands.js';
 import { type Printed, runEtcdctl, SIGNALED } from './commands/etcdctl-run.js';
 import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, GO_ETCDUTL, skip } from '../../harness/go-etcd.js';
+import { startServer } from '../../harness/built-server.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
 const OUR_ETCDCTL = join(ROOT, 'bin', 'etcdctl');
 
 const MISTAKES = [
@@ -47,7 +46,7 @@ const MISTAKES = [
 test('what cannot be done is told in the words of the real proxies', { skip }, async () => {
   const tellBoth = async (line: string): Promise<void> => {
     const [real, ours] = await Promise.all(
-      [oracles?.etcd ?? '', OUR_ETCD].map((program) => outputOf(program, line.split(' '))),
+      [GO_ETCD, OUR_ETCD].map((program) => outputOf(program, line.split(' '))),
     );
     assert.equal(ours, real, line);
   };
@@ -91,19 +90,16 @@ const COMMANDS: readonly Command[] = [
 
 /** Through whom, and to whom, `COMMANDS` are told; the first is the judge. */
 const CHAINS = [
-  { etcdctl: oracles?.etcdctl, proxy: oracles?.etcd, server: oracles?.etcd },
-  { etcdctl: oracles?.etcdctl, proxy: OUR_ETCD, server: OUR_ETCD },
-  { etcdctl: OUR_ETCDCTL, proxy: OUR_ETCD, server: oracles?.etcd },
+  { etcdctl: GO_ETCDCTL, proxy: GO_ETCD, server: GO_ETCD },
+  { etcdctl: GO_ETCDCTL, proxy: OUR_ETCD, server: OUR_ETCD },
+  { etcdctl: OUR_ETCDCTL, proxy: OUR_ETCD, server: GO_ETCD },
 ];
 
 async function printAll(
   t: TestContext,
   { etcdctl = '', proxy: binary = '', server = '' }: (typeof CHAINS)[number],
 ): Promise<readonly Printed[]> {
-  const dataDir = join(temporaryFolder(t, 'grpc-proxy'), 'data');
-  const member = new MemberProcess({ binary: server, dataDir });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { binary: server });
   await member.untilStorageVersion();
   const endpoints = [member.clientUrl];
   const flags = ['--namespace=team/'];
@@ -136,7 +132,7 @@ test('members die behind both proxies, and nobody misses anything', { skip }, as
     startProxy(t, OUR_ETCD, { kind, endpoints, flags });
   const gateway = await start('gateway', ['--retry-delay=200ms']);
   const grpcProxy = await start('grpc-proxy', []);
-  const programs = [oracles?.etcdctl ?? '', OUR_ETCDCTL];
+  const programs = [GO_ETCDCTL, OUR_ETCDCTL];
   const watches = [gateway, grpcProxy].flatMap(({ address }) =>
     programs.map((program) => watchAll(t, program, address)),
   );
@@ -161,7 +157,7 @@ test('members die behind both proxies, and nobody misses anything', { skip }, as
     const [program = ''] = programs;
     const path = join(folder, `${at}.db`);
     await promisify(execFile)(program, ['--endpoints', address, 'snapshot', 'save', path]);
-    const { stdout } = await promisify(execFile)(oracles?.etcdutl ?? '', [
+    const { stdout } = await promisify(execFile)(GO_ETCDUTL, [
       ...['snapshot', 'status', path, '-w', 'json'],
     ]);
     assert.equal(JSON.parse(stdout).revision, last, program);

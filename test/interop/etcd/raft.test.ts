@@ -5,13 +5,13 @@
 // the first seed, `RAFT_SCENARIOS` the number of scenarios.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { generateScenario, type GeneratedScenario } from '../../harness/raft/raft-generator.js';
 import { findInteropProgram, skipWithout } from '../../harness/oracles.js';
+import { outputOf } from '../../harness/program-output.js';
 
 interface Answer {
   readonly file: string;
@@ -23,7 +23,6 @@ const DIRECTIVES_MIN = 10_000;
 const SCENARIOS_COUNT = Number(process.env.RAFT_SCENARIOS ?? 200);
 const DIRECTIVES_PER_SCENARIO = 80;
 const FIRST_SEED = Number(process.env.RAFT_SEED ?? 1);
-const OUTPUT_BYTES_MAX = 1_073_741_824;
 /** Files in one call: the command line has a limit, and so has a string. */
 const FILES_PER_CALL = 500;
 
@@ -71,12 +70,7 @@ function askGo(
     writeFileSync(path, text);
     return path;
   });
-  const { status, stdout, stderr } = spawnSync(goProgram, files, {
-    encoding: 'utf8',
-    maxBuffer: OUTPUT_BYTES_MAX,
-  });
-  assert.equal(status, 0, stderr);
-  return stdout
+  return outputOf(goProgram, files)
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line) as Answer);

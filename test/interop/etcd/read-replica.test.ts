@@ -5,7 +5,6 @@ import { execFileSync, spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Client } from '../../../src/client/client.js';
 import { createNodeHost } from '../../../src/host/node/node-host.js';
 import { createPrng } from '../../../src/host/prng.js';
 import type { History } from '../../../src/sim/checkers/history.js';
@@ -14,7 +13,7 @@ import {
   type RecordedWatch,
 } from '../../../src/sim/workloads/recorded-clients.js';
 import { encodeKeyValue } from '../../../src/wire/gen/mvccpb.js';
-import { MemberProcess } from '../../harness/member-process.js';
+import type { MemberProcess } from '../../harness/member-process.js';
 import {
   type ClusterProcesses,
   etcdctlAt,
@@ -22,19 +21,17 @@ import {
 } from '../../harness/cluster-processes.js';
 import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, ROOT, skipWithout } from '../../harness/oracles.js';
+import { ROOT } from '../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, skip } from '../../harness/go-etcd.js';
+import { startServer } from '../../harness/built-server.js';
+import { clientOf } from '../../harness/open-client.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
 const SEED = Number(process.env.INTEROP_SEED ?? 1);
 const REQUESTS_PER_PHASE = 200;
 
 async function goCluster(t: TestContext, flags: readonly string[] = []): Promise<ClusterProcesses> {
   t.after(() => cluster.kill9());
-  const cluster: ClusterProcesses = await threeMembersIn(
-    temporaryFolder(t, 'replica'),
-    oracles?.etcd ?? '',
-  );
+  const cluster: ClusterProcesses = await threeMembersIn(temporaryFolder(t, 'replica'), GO_ETCD);
   await cluster.start(flags);
   return cluster;
 }
@@ -131,8 +128,7 @@ test('a replica adds a console, logins, leases and a backup to Go members', { sk
       [replica, a],
       [a, replica],
     ]) {
-      const client = new Client({ endpoints: issuer.clientUrl });
-      t.after(() => client.close());
+      const client = clientOf(t, issuer);
       const { token } = await eventually(() =>
         client.rpc.auth.authenticate({ name: 'root', password: 'secret' }),
       );
@@ -157,7 +153,7 @@ test('a replica adds a console, logins, leases and a backup to Go members', { sk
     'without a quorum the replica is not ready, and clientv3 is notified',
     async (inner) => {
       const args = [`--endpoints=${replica.clientUrl}`, root, 'watch', '--rev=1', 'watched'];
-      const watcher = spawn(oracles?.etcdctl ?? '', args);
+      const watcher = spawn(GO_ETCDCTL, args);
       inner.after(() => watcher.kill());
       let output = '';
       for (const stream of [watcher.stdout, watcher.stderr]) {
@@ -193,9 +189,7 @@ test('a replica adds a console, logins, leases and a backup to Go members', { sk
     await etcdctl(a, root, 'del', 'key');
     const dataDir = join(folder, 'restored');
     await etcdutl('restore', archive, `--data-dir=${dataDir}`, `--revision=${header.revision}`);
-    const restored = new MemberProcess({ binary: oracles?.etcd ?? '', dataDir });
-    inner.after(() => restored.kill9());
-    await restored.start();
+    const restored = await startServer(inner, { binary: GO_ETCD, dataDir });
     assert.equal(await etcdctl(restored, root, 'get', 'key', '--print-value-only'), 'wanted');
   });
 });

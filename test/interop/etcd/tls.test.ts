@@ -11,11 +11,11 @@ import { promisify } from 'node:util';
 import { freePort, MemberProcess } from '../../harness/member-process.js';
 import { Authority, type KeptPair } from '../../harness/authority.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, skip } from '../../harness/go-etcd.js';
+import { newMember } from '../../harness/built-server.js';
 
-const oracles = findOracles();
-const options = { skip: skipWithout(oracles) };
-const BINARIES = [oracles?.etcd ?? '', OUR_ETCD];
+const BINARIES = [GO_ETCD, OUR_ETCD];
 /** They mostly wait for their elections. */
 const STARTS_AT_ONCE = 5;
 const FOR_CLIENTS = 'extendedKeyUsage=clientAuth';
@@ -60,9 +60,7 @@ interface Secure {
 
 /** Speaks TLS beside plain traffic on one port, and on a port for metrics. */
 async function start(t: TestContext, binary: string, world: World): Promise<Secure> {
-  const dataDir = join(temporaryFolder(t, 'tls'), 'data');
-  const member = new MemberProcess({ binary, dataDir });
-  t.after(() => member.kill9());
+  const member = newMember(t, { binary });
   await member.choosePorts();
   const client = member.clientUrl.replace('http', 'https');
   const metrics = `https://127.0.0.1:${await freePort()}`;
@@ -107,7 +105,7 @@ async function reasonAfter({ member }: Secure, fromBytes: number): Promise<strin
   return String(error).replace(/ \(possibly because .*\)$| \[[\d ]+\]$|: current time .*$/, '');
 }
 
-test('the same clients are let in, the others refused alike', options, async (t) => {
+test('the same clients are let in, the others refused alike', { skip }, async (t) => {
   const world = createWorld(t);
   const both = await startBoth(t, world);
   const ca = readFileSync(world.ca);
@@ -175,10 +173,10 @@ async function run(program: string, args: readonly string[]): Promise<string> {
     .replace(/\b[0-9a-f]{15,16}\b|\b\d{17,20}\b/g, '<id>');
 }
 
-test('a certificate is the same user, for the real etcdctl and ours', options, async (t) => {
+test('a certificate is the same user, for the real etcdctl and ours', { skip }, async (t) => {
   const world = createWorld(t);
   const both = await startBoth(t, world);
-  const programs = [oracles?.etcdctl ?? '', join(ROOT, 'bin', 'etcdctl')];
+  const programs = [GO_ETCDCTL, join(ROOT, 'bin', 'etcdctl')];
   const argumentsFor = (one: Secure, who: string, command: string): string[] => {
     // Clients try a refused connection again for as long as they may.
     const isRefused = who === 'revoked';
@@ -220,7 +218,7 @@ async function askGateway(world: World, url: string, who: string): Promise<strin
   return `${stdout.slice(-3)} ${stdout.slice(0, -3).replaceAll(', "', ',"')}`;
 }
 
-test('what is wrong with certificates ends the start with the same words', options, async (t) => {
+test('what is wrong with certificates ends the start with the same words', { skip }, async (t) => {
   const world = createWorld(t);
   const folder = temporaryFolder(t, 'bad');
   const file = (name: string, text: string): string => {
@@ -245,9 +243,7 @@ test('what is wrong with certificates ends the start with the same words', optio
     ['--auto-tls', '--self-signed-cert-validity=0'],
   ];
   const endOf = async (binary: string, flags: readonly string[]): Promise<string> => {
-    const dataDir = join(temporaryFolder(t, 'end'), 'data');
-    const member = new MemberProcess({ binary, dataDir });
-    t.after(() => member.kill9());
+    const member = newMember(t, { binary });
     await member.choosePorts();
     member.spawn([`--listen-client-urls=${member.clientUrl.replace('http', 'https')}`, ...flags]);
     const { code } = await member.ended(20_000);

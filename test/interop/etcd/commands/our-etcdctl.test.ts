@@ -7,7 +7,6 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../../../harness/member-process.js';
 import {
   ADMINISTRATION_COMMANDS,
   type Command,
@@ -18,11 +17,10 @@ import { CRASHES, MISTAKES } from './etcdctl-mistakes.js';
 import { type Printed, runEtcdctl } from './etcdctl-run.js';
 import { ACCESS, SESSIONS } from './etcdctl-sessions.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, GO_ETCDUTL, skip } from '../../../harness/go-etcd.js';
+import { newMember } from '../../../harness/built-server.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
-const REAL_ETCDCTL = oracles?.etcdctl ?? '';
 const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
 const OUR_ETCDCTL = join(ROOT, 'bin', 'etcdctl');
 
@@ -67,7 +65,7 @@ async function compare(commands: readonly Command[], endpoints: Endpoints): Prom
 
 async function complaintsOf(command: Command, endpoints: Endpoints): Promise<string[]> {
   const [expected, got] = await Promise.all([
-    runEtcdctl({ etcdctl: REAL_ETCDCTL, endpoint: endpoints.real, command }),
+    runEtcdctl({ etcdctl: GO_ETCDCTL, endpoint: endpoints.real, command }),
     runEtcdctl({ etcdctl: OUR_ETCDCTL, endpoint: endpoints.ours, command }),
   ]);
   const line = `etcdctl ${command.args.join(' ')}`;
@@ -96,11 +94,9 @@ function differencesOf(line: string, expected: Printed, got: Printed): string[] 
 
 async function startTwo(t: TestContext, binary: string): Promise<Endpoints> {
   const folder = temporaryFolder(t, 'our-etcdctl');
-  const members = ['real', 'ours'].map(
-    (name) =>
-      new MemberProcess({ binary, dataDir: join(folder, name), flags: ['--bcrypt-cost=4'] }),
+  const members = ['real', 'ours'].map((name) =>
+    newMember(t, { binary, dataDir: join(folder, name), flags: ['--bcrypt-cost=4'] }),
   );
-  t.after(() => Promise.all(members.map((member) => member.kill9())));
   await Promise.all(members.map((member) => member.start()));
   for (const member of members) await member.untilStorageVersion();
   const [real, ours] = members.map((member) => member.clientUrl);
@@ -112,35 +108,35 @@ test('our etcdctl: help and mistakes', { skip }, () =>
 );
 
 test('our etcdctl on the real server', { skip }, async (t) => {
-  const endpoints = await startTwo(t, oracles?.etcd ?? '');
+  const endpoints = await startTwo(t, GO_ETCD);
   const commands = [...KEY_COMMANDS, ...UPKEEP_COMMANDS, ...ADMINISTRATION_COMMANDS, ...CRASHES];
   await compare(commands, endpoints);
 });
 
 test('our etcdctl: watches, locks, elections', { skip }, async (t) => {
-  await compare(SESSIONS, await startTwo(t, oracles?.etcd ?? ''));
+  await compare(SESSIONS, await startTwo(t, GO_ETCD));
 });
 
 test('our etcdctl: users and roles', { skip }, async (t) => {
-  await compare(ACCESS, await startTwo(t, oracles?.etcd ?? ''));
+  await compare(ACCESS, await startTwo(t, GO_ETCD));
 });
 
 test('our etcdctl: a snapshot is what the real one saves', { skip }, async (t) => {
-  for (const binary of [oracles?.etcd ?? '', OUR_ETCD]) await compareSnapshots(t, binary);
+  for (const binary of [GO_ETCD, OUR_ETCD]) await compareSnapshots(t, binary);
 });
 
 async function compareSnapshots(t: TestContext, binary: string): Promise<void> {
   const { real: endpoint } = await startTwo(t, binary);
   const folder = temporaryFolder(t, 'snapshot');
   const put: Command = { args: ['put', 'a', 'b'] };
-  await runEtcdctl({ etcdctl: REAL_ETCDCTL, endpoint, command: put });
+  await runEtcdctl({ etcdctl: GO_ETCDCTL, endpoint, command: put });
   const told: string[] = [];
-  for (const etcdctl of [REAL_ETCDCTL, OUR_ETCDCTL]) {
+  for (const etcdctl of [GO_ETCDCTL, OUR_ETCDCTL]) {
     const path = join(folder, 'snapshot.db');
     const command: Command = { args: ['snapshot', 'save', path] };
     const { status, stdout, stderr } = await runEtcdctl({ etcdctl, endpoint, command });
     assert.equal(status, 0, stderr);
-    const checked = spawnSync(oracles?.etcdutl ?? '', ['snapshot', 'status', path]);
+    const checked = spawnSync(GO_ETCDUTL, ['snapshot', 'status', path]);
     told.push(`${stdout}${stderr}${checked.stdout}${checked.stderr}`);
     assert.deepEqual(readdirSync(folder), ['snapshot.db']);
   }

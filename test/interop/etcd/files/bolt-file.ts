@@ -2,8 +2,9 @@
 // bbolt tool. Only for files that no process holds.
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readSync } from 'node:fs';
+import { outputOf } from '../../../harness/program-output.js';
 
 export interface BoltMeta {
   readonly txid: bigint;
@@ -25,7 +26,6 @@ const PAGE_HEADER_BYTES = 16;
 const MAGIC = 0xed0cdaed;
 const FNV_OFFSET = 0xcbf29ce484222325n;
 const FNV_PRIME = 0x100000001b3n;
-const OUTPUT_BYTES_MAX = 256 * 1_048_576;
 
 /** The valid meta page with the higher transaction, as bbolt chooses it. */
 export function boltMeta(path: string): BoltMeta {
@@ -63,12 +63,7 @@ function fnv64(bytes: Uint8Array): bigint {
 
 /** `bbolt check` must say OK. */
 export function assertBoltClean(bbolt: string, path: string): void {
-  const result = spawnSync(bbolt, ['check', path], {
-    encoding: 'utf8',
-    maxBuffer: OUTPUT_BYTES_MAX,
-  });
-  assert.equal(result.status, 0, `bbolt check ${path}: ${result.stdout}${result.stderr}`);
-  assert.match(result.stdout, /^OK$/m);
+  assert.match(outputOf(bbolt, ['check', path]), /^OK$/m);
 }
 
 /**
@@ -76,10 +71,7 @@ export function assertBoltClean(bbolt: string, path: string): void {
  * 2 … high-water, each once.
  */
 export function boltPages(bbolt: string, path: string): BoltPages {
-  const output = execFileSync(bbolt, ['pages', path], {
-    encoding: 'utf8',
-    maxBuffer: OUTPUT_BYTES_MAX,
-  });
+  const output = outputOf(bbolt, ['pages', path]);
   const counts = { leaf: 0, branch: 0, free: 0, freelist: 0, meta: 0, overflow: 0 };
   let next = 0;
   for (const line of output.split('\n')) {

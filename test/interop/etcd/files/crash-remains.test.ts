@@ -8,17 +8,17 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createPrng } from '../../../../src/host/prng.js';
 import type { SimDrive } from '../../../../src/sim/world/sim-drive.js';
-import { MemberProcess } from '../../../harness/member-process.js';
+import type { MemberProcess } from '../../../harness/member-process.js';
 import { crash, nameOf, REMAINDERS } from '../../../harness/crashes/crash-sweep.js';
 import type { Finding } from '../../../harness/crashes/ledger.js';
 import { judgeRemains } from '../../../harness/crashes/remains.js';
 import { Script } from '../../../harness/crashes/script.js';
 import { assertBoltClean } from './bolt-file.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, skipWithout } from '../../../harness/oracles.js';
 import { writeOut } from './written-drive.js';
+import { GO_BBOLT, GO_ETCD, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
 
-const oracles = findOracles();
 const SEED = Number(process.env.REMAINS_SEED ?? 5);
 const STOPS = Number(process.env.REMAINS_STOPS ?? 200);
 /** Of some 1500 moments of the script; the first STOPS are taken. */
@@ -67,20 +67,15 @@ async function hashOf(member: MemberProcess, revision: number): Promise<Record<s
 async function judgeByEtcd(t: TestContext, remains: Remains, folder: string): Promise<void> {
   const { drive, finding } = remains;
   writeOut(drive, '/data', folder);
-  assertBoltClean(oracles?.bbolt ?? '', join(folder, 'member', 'snap', 'db'));
-  const binary = oracles?.etcd ?? '';
-  const member = new MemberProcess({ binary, dataDir: folder, flags: FLAGS });
-  t.after(() => member.kill9());
-  await member.start();
+  assertBoltClean(GO_BBOLT, join(folder, 'member', 'snap', 'db'));
+  const member = await startServer(t, { binary: GO_ETCD, dataDir: folder, flags: FLAGS });
   const { hash, hash_revision: revision } = await hashOf(member, finding.revision);
   await member.kill9();
   assert.deepEqual([Number(revision), hash], [finding.revision, finding.hash], finding.where);
   rmSync(folder, { recursive: true });
 }
 
-test('the real etcd starts from what a crash has left', {
-  skip: skipWithout(oracles),
-}, async (t) => {
+test('the real etcd starts from what a crash has left', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'remains');
   const remains = drawRemains();
   assert.equal(remains.length, STOPS);

@@ -8,17 +8,14 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../../../harness/member-process.js';
+import { test } from 'node:test';
+import type { MemberProcess } from '../../../harness/member-process.js';
 import { assertBoltClean, boltMeta, boltPages, hasInterruptedCompaction } from './bolt-file.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
+import { OUR_ETCD } from '../../../harness/oracles.js';
 import { Workload } from '../workload.js';
-
-const oracles = findOracles();
-const skip = skipWithout(oracles);
-const bbolt = oracles?.bbolt ?? '';
-const realEtcd = oracles?.etcd ?? '';
+import { GO_BBOLT, GO_ETCD, skip } from '../../../harness/go-etcd.js';
+import { newMember } from '../../../harness/built-server.js';
 
 const SEED = Number(process.env.FILES_SEED ?? 7);
 const OPERATIONS = Number(process.env.FILES_OPERATIONS ?? 50_000);
@@ -49,21 +46,15 @@ function database(member: MemberProcess): string {
   return join(member.dataDir, 'member', 'snap', 'db');
 }
 
-function startOn(t: TestContext, dataDir: string, flags: readonly string[]): MemberProcess {
-  const member = new MemberProcess({ binary: OUR_ETCD, dataDir, flags });
-  t.after(() => member.kill9());
-  return member;
-}
-
 /** Looks at the files of a member that has ended, and counts what changed since the last look. */
 function inspect(member: MemberProcess, counters: Counters, leavesBefore: number): number {
   const path = database(member);
-  assertBoltClean(bbolt, path);
-  const pages = boltPages(bbolt, path);
+  assertBoltClean(GO_BBOLT, path);
+  const pages = boltPages(GO_BBOLT, path);
   counters.splits += Math.max(0, pages.leaf - leavesBefore);
   counters.merges += Math.max(0, leavesBefore - pages.leaf);
   counters.overflowPages = Math.max(counters.overflowPages, pages.overflow);
-  if (hasInterruptedCompaction(bbolt, path)) counters.interruptedCompactions += 1;
+  if (hasInterruptedCompaction(GO_BBOLT, path)) counters.interruptedCompactions += 1;
   const wals = readdirSync(join(member.dataDir, 'member', 'wal'));
   const sequences = wals.map((name) => /^([0-9a-f]{16})-[0-9a-f]{16}\.wal$/.exec(name)?.[1]);
   for (const sequence of sequences) {
@@ -101,7 +92,7 @@ async function handOver(member: MemberProcess, workload: Workload, binary: strin
   await workload.verify();
   const before = await workload.hashes();
   await member.stop();
-  assertBoltClean(bbolt, database(member));
+  assertBoltClean(GO_BBOLT, database(member));
   member.useBinary(binary);
   await member.start();
   workload.connect(member.clientUrl);
@@ -112,7 +103,7 @@ async function handOver(member: MemberProcess, workload: Workload, binary: strin
 }
 
 test('files: writes, kills and compactions, then the real etcd and back', { skip }, async (t) => {
-  const member = startOn(t, join(temporaryFolder(t, 'files'), 'data'), FLAGS);
+  const member = newMember(t, { dataDir: join(temporaryFolder(t, 'files'), 'data'), flags: FLAGS });
   const workload = new Workload({
     seed: SEED,
     workers: 32,
@@ -147,12 +138,12 @@ test('files: writes, kills and compactions, then the real etcd and back', { skip
   for (const [name, count] of Object.entries(counters)) assert.ok(count > 0, `${name} is 0`);
 
   await member.start();
-  await handOver(member, workload, realEtcd);
+  await handOver(member, workload, GO_ETCD);
   await writeMore(workload, 3_000);
   await handOver(member, workload, OUR_ETCD);
   await writeMore(workload, 1_000);
   await member.kill9();
-  assertBoltClean(bbolt, database(member));
+  assertBoltClean(GO_BBOLT, database(member));
 });
 
 async function writeMore(workload: Workload, operations: number): Promise<void> {
@@ -162,7 +153,10 @@ async function writeMore(workload: Workload, operations: number): Promise<void> 
 }
 
 test('files: the log alone rebuilds the database', { skip }, async (t) => {
-  const member = startOn(t, join(temporaryFolder(t, 'wal-alone'), 'data'), []);
+  const member = newMember(t, {
+    dataDir: join(temporaryFolder(t, 'wal-alone'), 'data'),
+    flags: [],
+  });
   const workload = new Workload({
     seed: SEED + 1,
     workers: 16,
@@ -182,7 +176,7 @@ test('files: the log alone rebuilds the database', { skip }, async (t) => {
   const snapshots = readdirSync(join(member.dataDir, 'member', 'snap'));
   assert.ok(!snapshots.some((name) => name.endsWith('.snap')), 'a snapshot was made already');
   rmSync(database(member));
-  member.useBinary(realEtcd);
+  member.useBinary(GO_ETCD);
   await member.start();
   assert.ok(existsSync(database(member)));
   workload.connect(member.clientUrl);
@@ -196,7 +190,10 @@ test('files: the log alone rebuilds the database', { skip }, async (t) => {
 test('files: freed pages are used again', { skip }, async (t) => {
   const CYCLES = 20;
   const WARM_UP_CYCLES = 5;
-  const member = startOn(t, join(temporaryFolder(t, 'pages'), 'data'), ['--snapshot-count=1000']);
+  const member = newMember(t, {
+    dataDir: join(temporaryFolder(t, 'pages'), 'data'),
+    flags: ['--snapshot-count=1000'],
+  });
   await member.start();
   const workload = new Workload({
     seed: SEED + 2,
@@ -213,8 +210,8 @@ test('files: freed pages are used again', { skip }, async (t) => {
     sizes.push(await workload.databaseBytes());
   }
   await member.stop();
-  assertBoltClean(bbolt, database(member));
-  boltPages(bbolt, database(member));
+  assertBoltClean(GO_BBOLT, database(member));
+  boltPages(GO_BBOLT, database(member));
   const settled = sizes.slice(WARM_UP_CYCLES);
   const [first = 0] = settled;
   const growth = Math.max(...settled) / first;

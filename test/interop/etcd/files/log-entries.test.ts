@@ -6,7 +6,6 @@
 // log would get are judged by Go's decoder. None may be refused.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { registerMethods } from '../../../../src/api/listener.js';
@@ -37,7 +36,7 @@ import { RandomRequests } from '../../../doubles/random-requests.js';
 import { fuzz, pick, SEED } from '../../../harness/inputs/inputs.js';
 import { brokenMessage } from '../../../harness/inputs/messages.js';
 import { MemberOnVirtualTime } from '../../../harness/virtual/member-on-virtual-time.js';
-import { findInteropProgram, skipWithout } from '../../../harness/oracles.js';
+import { askProgram, findInteropProgram, skipWithout } from '../../../harness/oracles.js';
 
 const program = findInteropProgram('protobufcheck');
 const SAMPLES = 60;
@@ -120,13 +119,7 @@ function loggedEntry(data: Uint8Array, index: number): Uint8Array {
 }
 
 function judged(lines: readonly string[]): void {
-  const result = spawnSync(program ?? '', [], {
-    input: `${lines.join('\n')}\n`,
-    encoding: 'latin1',
-    maxBuffer: 2 ** 30,
-  });
-  assert.equal(result.status, 0, result.stderr);
-  const answers = result.stdout.trimEnd().split('\n');
+  const answers = askProgram(program ?? '', lines);
   assert.equal(answers.length, lines.length);
   const refused = answers.flatMap((answer, i) => (answer === 'ok' ? [] : [[answer, lines[i]]]));
   assert.deepEqual(refused.slice(0, 3), [], `Go refuses ${refused.length} that we accept`);

@@ -9,13 +9,13 @@ import { promisify } from 'node:util';
 import { MemberProcess } from '../../../harness/member-process.js';
 import { etcdctlAt } from '../../../harness/cluster-processes.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, GO_ETCDUTL, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
-const SERVERS = [oracles?.etcd ?? '', OUR_ETCD];
-const ETCDCTLS = [oracles?.etcdctl ?? '', join(ROOT, 'bin', 'etcdctl')];
-const ETCDUTLS = [oracles?.etcdutl ?? '', join(ROOT, 'bin', 'etcdutl')];
+const SERVERS = [GO_ETCD, OUR_ETCD];
+const ETCDCTLS = [GO_ETCDCTL, join(ROOT, 'bin', 'etcdctl')];
+const ETCDUTLS = [GO_ETCDUTL, join(ROOT, 'bin', 'etcdutl')];
 
 const KEYS = 300;
 
@@ -28,9 +28,7 @@ const execute = promisify(execFile);
 
 /** A server with some history, the last of it a deletion that is compacted. */
 async function filledMember(t: TestContext, binary: string, dataDir: string) {
-  const member = new MemberProcess({ binary, dataDir });
-  t.after(() => member.kill9());
-  await member.start();
+  const member = await startServer(t, { binary, dataDir });
   const puts = Array.from({ length: KEYS }, (_, i) => `put key${i % 200} ${'v'.repeat(i + 1)}`);
   for (let at = 0; at < KEYS; at += 100) {
     // Conditions, changes if they hold, changes if not: each part ends with an empty line.
@@ -72,9 +70,7 @@ test('every snapshot is restored by both, and served by both', { skip }, async (
         const found = await hashOfFile(ETCDUTLS[1 - k] ?? '', join(dataDir, 'member/snap/db'));
         assert.equal(found, expected.hash, `${dataDir}: the file`);
         // Each of the eight by one server, so that each server has some of each kind.
-        const member = new MemberProcess({ binary: SERVERS[(i + j + k) % 2] ?? '', dataDir });
-        t.after(() => member.kill9());
-        await member.start();
+        const member = await startServer(t, { binary: SERVERS[(i + j + k) % 2] ?? '', dataDir });
         assert.deepEqual(await hashAt(member.clientUrl), expected, `${dataDir}: served`);
         assert.equal(await etcdctlAt(member.clientUrl, 'get', 'after'), 'after\nthe compaction\n');
         await member.kill9();

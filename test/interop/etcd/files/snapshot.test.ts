@@ -2,37 +2,24 @@
 // them sound and restores them, and either server goes on from there with the same history.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { Client, put } from '../../../../src/client/client.js';
-import { MemberProcess } from '../../../harness/member-process.js';
 import { boltMeta } from './bolt-file.js';
 import { type Command, run } from '../commands/etcdctl-commands.js';
 import { runEtcdctl } from '../commands/etcdctl-run.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../../../harness/oracles.js';
+import { GO_ETCD, GO_ETCDCTL, GO_ETCDUTL, skip } from '../../../harness/go-etcd.js';
+import { newMember, startServer } from '../../../harness/built-server.js';
+import { clientOf } from '../../../harness/open-client.js';
+import { outputOf } from '../../../harness/program-output.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
-const ETCDCTLS = [oracles?.etcdctl ?? '', join(ROOT, 'bin', 'etcdctl')];
-const SERVERS = [OUR_ETCD, oracles?.etcd ?? ''];
+const ETCDCTLS = [GO_ETCDCTL, join(ROOT, 'bin', 'etcdctl')];
+const SERVERS = [OUR_ETCD, GO_ETCD];
 const KEYS = 300;
 const WRITERS = 8;
-
-async function started(t: TestContext, binary: string, dataDir: string): Promise<MemberProcess> {
-  const member = new MemberProcess({ binary, dataDir });
-  t.after(() => member.kill9());
-  await member.start();
-  return member;
-}
-
-function clientOf(t: TestContext, member: MemberProcess): Client {
-  const client = new Client({ endpoints: [member.clientUrl] });
-  t.after(() => client.close());
-  return client;
-}
 
 /** Clients that write on until they are told to end. */
 function writing(client: Client): () => Promise<number> {
@@ -55,14 +42,12 @@ function writing(client: Client): () => Promise<number> {
 }
 
 function etcdutl(...args: readonly string[]): string {
-  const { status, stdout, stderr } = spawnSync(oracles?.etcdutl ?? '', args, { encoding: 'utf8' });
-  assert.equal(status, 0, `etcdutl ${args.join(' ')}: ${stderr}`);
-  return stdout;
+  return outputOf(GO_ETCDUTL, args);
 }
 
 test('snapshots under writes, restored by etcdutl', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'snapshots');
-  const member = await started(t, OUR_ETCD, join(folder, 'data'));
+  const member = await startServer(t, { binary: OUR_ETCD, dataDir: join(folder, 'data') });
   const client = clientOf(t, member);
   for (let i = 0; i < KEYS; i++) await client.kv.put(`k${i}`, 'x'.repeat(i * 10));
   await client.rpc.kv.compact({ revision: KEYS - 50, physical: true });
@@ -85,7 +70,7 @@ test('snapshots under writes, restored by etcdutl', { skip }, async (t) => {
     for (const [j, binary] of SERVERS.entries()) {
       const dataDir = join(folder, `restored-${i}-${j}`);
       etcdutl('snapshot', 'restore', path, '--data-dir', dataDir);
-      const restored = clientOf(t, await started(t, binary, dataDir));
+      const restored = clientOf(t, await startServer(t, { binary, dataDir }));
       const { hash, compactRevision } = await restored.rpc.maintenance.hashKv({ revision });
       assert.deepEqual(
         { hash, compactRevision },
@@ -96,9 +81,7 @@ test('snapshots under writes, restored by etcdutl', { skip }, async (t) => {
 });
 
 test('both servers have one hash for the database of one directory', { skip }, async (t) => {
-  const dataDir = join(temporaryFolder(t, 'hash'), 'data');
-  const member = new MemberProcess({ binary: '', dataDir });
-  t.after(() => member.kill9());
+  const member = newMember(t, { binary: '' });
   const hashes: number[] = [];
   for (const binary of [...SERVERS].reverse()) {
     member.useBinary(binary);
@@ -116,7 +99,7 @@ test('both servers have one hash for the database of one directory', { skip }, a
 test('our defragmentation leaves as many bytes as that of etcdutl', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'defragmented');
   const dataDir = join(folder, 'data');
-  const member = await started(t, OUR_ETCD, dataDir);
+  const member = await startServer(t, { binary: OUR_ETCD, dataDir });
   const client = clientOf(t, member);
   for (let i = 0; i < 60; i++) {
     const puts = Array.from({ length: 100 }, (_, j) =>

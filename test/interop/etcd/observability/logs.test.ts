@@ -2,14 +2,11 @@
 // what the real one says, ours says with the same words and fields.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Client } from '../../../../src/client/client.js';
-import { MemberProcess } from '../../../harness/member-process.js';
-import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
-
-const oracles = findOracles();
+import { OUR_ETCD } from '../../../harness/oracles.js';
+import { GO_ETCD, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
+import { clientOf } from '../../../harness/open-client.js';
 
 /** Lines about parts that only the real server has, and errors that are none. */
 const NOT_OURS: readonly RegExp[] = [
@@ -35,12 +32,8 @@ const NOT_OUR_FIELDS = new Set([
 
 /** Level and words → names of the fields. */
 async function lifeOf(t: TestContext, binary: string): Promise<Map<string, Set<string>>> {
-  const dataDir = join(temporaryFolder(t, 'logs'), 'data');
-  const member = new MemberProcess({ binary, dataDir, flags: ['--snapshot-count=10'] });
-  t.after(() => member.kill9());
-  await member.start();
-  const client = new Client({ endpoints: member.clientUrl });
-  t.after(() => client.close());
+  const member = await startServer(t, { binary, flags: ['--snapshot-count=10'] });
+  const client = clientOf(t, member);
   for (let i = 0; i < 20; i++) await client.kv.put(`k${i % 3}`, 'v');
   await client.rpc.kv.compact({ revision: 12, physical: true });
   await client.rpc.maintenance.defragment({});
@@ -60,10 +53,8 @@ async function lifeOf(t: TestContext, binary: string): Promise<Map<string, Set<s
   return lines;
 }
 
-test('what the real server logs in a life, ours does', {
-  skip: skipWithout(oracles),
-}, async (t) => {
-  const [theirs, ours] = await Promise.all([lifeOf(t, oracles?.etcd ?? ''), lifeOf(t, OUR_ETCD)]);
+test('what the real server logs in a life, ours does', { skip }, async (t) => {
+  const [theirs, ours] = await Promise.all([lifeOf(t, GO_ETCD), lifeOf(t, OUR_ETCD)]);
   const wrong: string[] = [];
   let equal = 0;
   for (const [line, names] of theirs) {

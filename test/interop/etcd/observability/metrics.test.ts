@@ -3,15 +3,12 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { metricValues } from '../../../doubles/metric-values.js';
-import { MemberProcess } from '../../../harness/member-process.js';
-import { temporaryFolder } from '../../../harness/folders.js';
 import { runWorkload } from './metrics-workload.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
-
-const oracles = findOracles();
+import { OUR_ETCD } from '../../../harness/oracles.js';
+import { GO_ETCD, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
 
 /** Counts that the same requests do not determine, or that we mean to have otherwise. */
 const DIFFERENT: readonly (readonly [series: RegExp, why: string])[] = [
@@ -55,11 +52,8 @@ interface Side {
   readonly added: ReadonlyMap<string, number>;
 }
 
-async function measure(t: TestContext, binary: string, name: string): Promise<Side> {
-  const dataDir = join(temporaryFolder(t, `metrics-${name}`), 'data');
-  const member = new MemberProcess({ binary, dataDir, flags: ['--metrics', 'extensive'] });
-  t.after(() => member.kill9());
-  await member.start();
+async function measure(t: TestContext, binary: string): Promise<Side> {
+  const member = await startServer(t, { binary, flags: ['--metrics', 'extensive'] });
   const read = async (): Promise<string> => (await fetch(`${member.clientUrl}/metrics`)).text();
   // The version of the cluster is the last thing that a new member writes by itself.
   while (!(await read()).includes('etcd_cluster_version{cluster_version="3.7"} 1'));
@@ -75,11 +69,8 @@ async function measure(t: TestContext, binary: string, name: string): Promise<Si
   return { page, added: new Map(added) };
 }
 
-test('metrics are those of 3.7.3', { skip: skipWithout(oracles) }, async (t) => {
-  const [theirs, ours] = await Promise.all([
-    measure(t, oracles?.etcd ?? '', 'real'),
-    measure(t, OUR_ETCD, 'ours'),
-  ]);
+test('metrics are those of 3.7.3', { skip }, async (t) => {
+  const [theirs, ours] = await Promise.all([measure(t, GO_ETCD), measure(t, OUR_ETCD)]);
 
   await t.test('families, types, labels, bounds, help texts', () => {
     const [real, own] = [familiesOn(theirs.page), familiesOn(ours.page)];

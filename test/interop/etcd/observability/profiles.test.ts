@@ -2,24 +2,14 @@
 // that the real etcd's has.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MemberProcess } from '../../../harness/member-process.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
-
-const oracles = findOracles();
-const options = { skip: skipWithout(oracles) };
-
-async function start(t: TestContext, binary: string, flags: string[] = []): Promise<MemberProcess> {
-  const dataDir = join(temporaryFolder(t, 'profiles'), 'data');
-  const member = new MemberProcess({ binary, dataDir, flags });
-  t.after(() => member.kill9());
-  await member.start();
-  return member;
-}
+import { OUR_ETCD } from '../../../harness/oracles.js';
+import { GO_ETCD, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
+import { outputOf } from '../../../harness/program-output.js';
 
 /** The table that `go tool pprof` makes of it. */
 async function topOf(t: TestContext, url: string): Promise<string> {
@@ -28,13 +18,11 @@ async function topOf(t: TestContext, url: string): Promise<string> {
   const path = join(temporaryFolder(t, 'profile'), 'profile');
   writeFileSync(path, new Uint8Array(await answer.arrayBuffer()));
   const args = ['tool', 'pprof', '-top', '-nodecount=500', path];
-  const { status, stdout, stderr } = spawnSync('go', args, { encoding: 'utf8' });
-  assert.equal(status, 0, stderr);
-  return stdout;
+  return outputOf('go', args);
 }
 
-test('go tool pprof reads our profiles', options, async (t) => {
-  const member = await start(t, OUR_ETCD, ['--enable-pprof']);
+test('go tool pprof reads our profiles', { skip }, async (t) => {
+  const member = await startServer(t, { flags: ['--enable-pprof'] });
   const url = `${member.clientUrl}/debug/pprof`;
   assert.match(await (await fetch(url)).text(), /href="heap"/);
   let isOver = false;
@@ -59,9 +47,9 @@ test('go tool pprof reads our profiles', options, async (t) => {
   while ((await next()).status !== 200);
 });
 
-test('/debug/vars has the names of the real one', options, async (t) => {
-  const pages = [oracles?.etcd ?? '', OUR_ETCD].map(async (binary) => {
-    const member = await start(t, binary);
+test('/debug/vars has the names of the real one', { skip }, async (t) => {
+  const pages = [GO_ETCD, OUR_ETCD].map(async (binary) => {
+    const member = await startServer(t, { binary });
     const answer = await fetch(`${member.clientUrl}/debug/vars`);
     const page: Record<string, object> = JSON.parse(await answer.text());
     const status = Object.entries(page['raft.status'] ?? {});

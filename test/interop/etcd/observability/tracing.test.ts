@@ -2,7 +2,6 @@
 // what it gets of them: names, kinds, attributes, events, parents.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import {
   decodeExportTraceServiceRequest,
@@ -11,13 +10,11 @@ import {
   type Span,
 } from '../../../../src/wire/gen/otlp.js';
 import { SpanCollector } from '../../../doubles/span-collector.js';
-import { MemberProcess } from '../../../harness/member-process.js';
-import { temporaryFolder } from '../../../harness/folders.js';
-import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
+import { OUR_ETCD } from '../../../harness/oracles.js';
 import { makeTracedCalls, TRACE } from './tracing-calls.js';
+import { GO_ETCD, skip } from '../../../harness/go-etcd.js';
+import { startServer } from '../../../harness/built-server.js';
 
-const oracles = findOracles();
-const skip = skipWithout(oracles);
 const FLAGS = [
   '--enable-distributed-tracing',
   '--distributed-tracing-service-name=shop',
@@ -77,20 +74,17 @@ function byCall(collector: SpanCollector): Map<string, unknown> {
 async function spansOf(t: TestContext, binary: string): Promise<SpanCollector> {
   const collector = await SpanCollector.open();
   t.after(() => collector.close());
-  const member = new MemberProcess({
+  const member = await startServer(t, {
     binary,
-    dataDir: join(temporaryFolder(t, 'tracing'), 'data'),
     flags: [...FLAGS, `--distributed-tracing-address=${collector.target}`],
   });
-  t.after(() => member.kill9());
-  await member.start();
   await makeTracedCalls(member.clientUrl);
   await member.stop();
   return collector;
 }
 
 test('a collector gets the same spans from both', { skip }, async (t) => {
-  const real = await spansOf(t, oracles?.etcd ?? '');
+  const real = await spansOf(t, GO_ETCD);
   const ours = await spansOf(t, OUR_ETCD);
   for (const bytes of real.requests) {
     const again = encodeExportTraceServiceRequest(decodeExportTraceServiceRequest(bytes));
