@@ -40,7 +40,7 @@ import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
 import { coversTenantKeys, isRevoked, type WatchGrant } from './watch-grants.js';
 import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from './watch-messages.js';
-import { WatchPace } from './watch-pace.js';
+import { WatchPace } from '../../mvcc/watch/watch-pace.js';
 import type { WatchServer } from '../server-views.js';
 
 /** Watch id of what concerns no single watcher. */

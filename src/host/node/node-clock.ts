@@ -6,7 +6,7 @@
 // microtask or process.nextTick would run after each single event and batch nothing: 100 sockets
 // that become readable together make 1.5 batches here and 100 there. Nothing is waited for in
 // between, so a lone request pays nothing measurable (both ways 60-200 µs a round trip over
-// loopback, within the noise of a run; bench/micro/turn.ts). Asked for from a timer, the poll that
+// loopback, within the noise of a run). Asked for from a timer, the poll that
 // comes before the check phase does not block either.
 //
 // `after(0)` is an immediate too: it runs after the events that are ready now, and one asked for in

@@ -1,3 +1,5 @@
+// When a connection counts as busy, and that all watchers of a revision get the same verdict.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WatchPace } from './watch-pace.js';
