@@ -1,4 +1,4 @@
-// `npm run bench -- NAME [flags]`: runs one benchmark in a process of its own. See docs/reference/BENCHMARKS.md.
+// `npm run bench -- NAME [flags]`: runs one benchmark in a process of its own. See bench/README.md.
 
 import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';

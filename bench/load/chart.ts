@@ -1,8 +1,9 @@
 // Draws docs/images/benchmarks.svg from the recorded results: one bar per scenario and metric, for how many
 // times better the winner is, on a logarithmic scale.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ROOT } from '../../test/harness/oracles.js';
 import type { Results } from './figures-table.js';
 
 interface Section {
@@ -22,18 +23,13 @@ const SECTIONS: Readonly<Record<string, Section>> = {
       memory: /RSS/,
     },
   },
+  serial: {
+    title: 'Three members with TLS',
+    columns: { throughput: /\/s$/, 'CPU time': /^CPU/, 'serial CPU time': /^serial/ },
+  },
   sizes: {
     title: 'One member, from a cold start',
     columns: { throughput: /\/s$/, 'CPU time': /^CPU/, p99: /^p99/, memory: /RSS/ },
-  },
-  scale: {
-    title: 'Large databases',
-    columns: {
-      restart: /^restart/,
-      'new member': /^new member/,
-      'put p99': /^put p99/,
-      memory: /RSS/,
-    },
   },
 };
 const LABEL_WIDTH = 215;
@@ -84,12 +80,11 @@ function sectionElements({ title, columns }: Section, results: Results, top: num
   return [text(12, top, title, ' font-weight="bold"'), ...heads, ...lines];
 }
 
-export function writeChart(root: string): void {
+export function writeChart(recorded: Readonly<Record<string, Results>>): void {
   const elements: string[] = [];
   let height = 2.5 * ROW_HEIGHT;
   for (const [name, section] of Object.entries(SECTIONS)) {
-    const path = join(root, 'bench', 'results', `benchmarks-${name}.json`);
-    const results: Results = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
+    const results = recorded[name];
     elements.push(...sectionElements(section, results, height));
     height += (Object.keys(results).length + 1.5) * ROW_HEIGHT;
   }
@@ -104,5 +99,5 @@ export function writeChart(root: string): void {
     ...elements,
     '</svg>',
   ];
-  writeFileSync(join(root, 'docs', 'images', 'benchmarks.svg'), `${lines.join('\n')}\n`);
+  writeFileSync(join(ROOT, 'docs', 'images', 'benchmarks.svg'), `${lines.join('\n')}\n`);
 }

@@ -16,7 +16,7 @@ function usageOf({ options = {} }: ParseArgsConfig): string {
   const flags = Object.entries(options).map(([name, { type, default: value }]) =>
     type === 'boolean' ? `  --${name}` : `  --${name} VALUE${value ? ` (default ${value})` : ''}`,
   );
-  return ['Flags (see docs/reference/BENCHMARKS.md):', ...flags].join('\n');
+  return ['Flags (see bench/README.md):', ...flags].join('\n');
 }
 
 /** Like `parseArgs`, but handles --help and exits on an invalid flag. */

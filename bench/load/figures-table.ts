@@ -5,7 +5,7 @@
 export type Figures = Readonly<Record<string, number>>;
 
 /** By scene, then by server. */
-export type Results = Record<string, Partial<Record<'ours' | 'etcd', Figures>>>;
+export type Results = Record<string, { ours?: Figures; etcd?: Figures; when?: string }>;
 
 /** The most that a figure may be: ours, or ours divided by etcd's; or the least of that ratio. */
 export interface Mark {

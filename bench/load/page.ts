@@ -1,88 +1,59 @@
-// The figures of a run as tables of docs/reference/BENCHMARKS.md, between two marks; the prose around them is
-// written by hand and stays.
+// What `--record` writes: the figures as JSON, their full table in bench/README.md, and the selected
+// rows and the chart of docs/reference/BENCHMARKS.md. The prose around the tables is written by hand.
 
-import { readFileSync, writeFileSync } from 'node:fs';
-import { COLUMNS, type Mark, type RowResult, serverLabel } from './report.js';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../../test/harness/oracles.js';
+import { writeChart } from './chart.js';
+import { type Marks, type Results, tableOf } from './figures-table.js';
+import { PUBLISHED } from './published.js';
 
-/** What comes before the figures that a benchmark records. */
-const beginOf = (script: string): string =>
-  `<!-- figures: npm run bench -- ${script} --peer interop/bin/etcd --record -->\n`;
 const END = '<!-- end of figures -->';
 
-export interface RunFacts {
-  readonly when: string;
-  readonly node: string;
-  readonly machine: string;
-  readonly seconds: number;
+const pathOf = (script: string): string =>
+  join(ROOT, 'bench', 'results', `benchmarks-${script}.json`);
+
+function recorded(script: string): Results {
+  return existsSync(pathOf(script)) ? JSON.parse(readFileSync(pathOf(script), 'utf8')) : {};
 }
 
-export function writePage(
-  path: string,
-  facts: RunFacts,
-  run: { readonly marks: readonly Mark[]; readonly results: readonly RowResult[] },
-): void {
-  const { when, node, machine } = facts;
-  const text = [
-    `${when.slice(0, 10)}, ${machine}, Node ${node}.\n`,
-    marksTable(run.marks),
-    rowsTable(run.results),
-  ].join('\n');
-  replaceFigures(path, beginOf('main'), text);
+/** Rows that were not measured now keep their figures and their date. */
+export function record(script: string, order: readonly string[], now: Results, marks: Marks): void {
+  const when = `${new Date().toISOString().slice(0, 10)}, Node ${process.versions.node}`;
+  const before = recorded(script);
+  const rows = order.filter((row) => row in now || row in before);
+  const all: Results = Object.fromEntries(
+    rows.map((row) => [row, row in now ? { ...now[row], when } : before[row]]),
+  );
+  writeFileSync(pathOf(script), `${JSON.stringify(all, undefined, 2)}\n`);
+  const table = tableOf(rows, all, marks).map((cells, at) => [
+    ...cells,
+    at === 0 ? 'Recorded' : (all[cells[0]].when ?? ''),
+  ]);
+  const command = `npm run bench -- ${script} --peer interop/bin/etcd --record`;
+  replaceFigures(join('bench', 'README.md'), command, table);
+  for (const section of Object.keys(PUBLISHED)) publish(section);
+  writeChart(Object.fromEntries(['kubernetes', 'serial', 'sizes'].map((it) => [it, recorded(it)])));
 }
 
-/** The benches of scenes. */
-export type SceneScript =
-  | 'watch'
-  | 'cluster'
-  | 'overload'
-  | 'upkeep'
-  | 'sizes'
-  | 'serial'
-  | 'kubernetes'
-  | 'scale';
-
-/** The table of a bench of scenes: rows of cells, the titles first. */
-export function writeTable(
-  path: string,
-  script: SceneScript,
-  facts: Omit<RunFacts, 'seconds'>,
-  rows: readonly (readonly string[])[],
-): void {
-  const { when, machine, node } = facts;
-  const head = `${when.slice(0, 10)}, ${machine}, Node ${node}.\n`;
-  replaceFigures(path, beginOf(script), `${head}\n${markdownTable(rows)}`);
+function publish(section: string): void {
+  const rows = PUBLISHED[section].flatMap(([script, row, label, ...metrics]) =>
+    tableOf([row], recorded(script), {})
+      .filter(([, metric]) => metrics.includes(metric))
+      .map((cells) => [label, ...cells.slice(1, 5)]),
+  );
+  const titles = ['Workload', 'Metric', 'etcd-ts', 'Go etcd', 'Ratio'];
+  replaceFigures(join('docs', 'reference', 'BENCHMARKS.md'), section, [titles, ...rows]);
 }
 
 /** The first row has the titles. */
-function markdownTable(rows: readonly (readonly string[])[]): string {
-  const [titles, ...lines] = rows.map((cells) => `| ${cells.join(' | ')} |\n`);
-  return `${titles}|${'---|'.repeat(rows[0].length)}\n${lines.join('')}`;
-}
-
-function replaceFigures(path: string, begin: string, text: string): void {
-  const page = readFileSync(path, 'utf8');
+function replaceFigures(file: string, name: string, rows: readonly (readonly string[])[]): void {
+  const begin = `<!-- figures: ${name} -->\n`;
+  const page = readFileSync(join(ROOT, file), 'utf8');
   const from = page.indexOf(begin);
   const to = page.indexOf(END, from);
-  if (from < 0 || to < from) throw new Error(`${path} has no place for figures`);
-  writeFileSync(path, `${page.slice(0, from)}${begin}\n${text}\n${page.slice(to)}`);
-}
-
-function marksTable(marks: readonly Mark[]): string {
-  const lines = marks.map(({ name, wanted, value, isMet }) => {
-    const verdict = isMet === undefined ? 'not measured' : isMet ? 'met' : '**missed**';
-    return [name, wanted, value?.toFixed(2) ?? '', verdict];
-  });
-  return markdownTable([['Ratio of etcd-ts to Go etcd', 'Target', 'Measured', 'Result'], ...lines]);
-}
-
-function rowsTable(results: readonly RowResult[]): string {
-  const titles = ['Scenario', 'Server', ...COLUMNS.map((column) => column.title)];
-  const lines = results.flatMap(({ row, samples }) =>
-    Object.entries(samples).map(([server, all]) => [
-      row,
-      serverLabel(server),
-      ...COLUMNS.map((column) => column.show(all)),
-    ]),
-  );
-  return markdownTable([titles, ...lines]);
+  if (from < 0 || to < from) throw new Error(`${file} has no place for the figures of ${name}`);
+  const [titles, ...lines] = rows.map((cells) => `| ${cells.join(' | ')} |\n`);
+  const table = `${titles}|${'---|'.repeat(rows[0].length)}\n${lines.join('')}`;
+  writeFileSync(join(ROOT, file), `${page.slice(0, from)}${begin}\n${table}\n${page.slice(to)}`);
 }

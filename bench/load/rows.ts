@@ -1,13 +1,8 @@
-// The rows of the load bench. Each is measured on both servers in turn, A B A B, so that a machine
-// that gets slower does so for both.
-//
-// Small rows run on a server with 10,000 keys, all on the same two processes; `grow`, `memory` and
-// `restart` belong together: a server is filled with a million keys, left alone for a minute, and
-// started again.
+// The workloads of the main benchmark. All but `grow` run on a server with 10,000 keys.
 
-import type { LoadFigures, LoadShape } from './generator.js';
+import type { Figures } from './figures-table.js';
+import type { LoadShape } from './generator.js';
 import { Load } from './generator.js';
-import type { Longest } from './probe.js';
 import {
   FILL_LEASE,
   FILL_ROWS,
@@ -20,27 +15,6 @@ import {
   ROW_KEYS,
 } from './requests.js';
 import type { ServerProcess } from './server-process.js';
-
-/** One run of a row on one server; what a row does not measure is missing. */
-export interface Sample {
-  readonly perSecond?: number;
-  readonly p50Ms?: number;
-  readonly p99Ms?: number;
-  readonly longestMs?: number;
-  /** Server CPU per request. */
-  readonly cpuUs?: number;
-  readonly generatorCpu?: number;
-  readonly bytesPerKey?: number;
-  readonly restartMs?: number;
-  readonly longest?: Longest;
-}
-
-export interface Durations {
-  readonly warmUpMs: number;
-  readonly measuredMs: number;
-  readonly idleMs: number;
-  readonly grownKeys: number;
-}
 
 export const LOAD_ROWS: Readonly<Record<string, () => Omit<LoadShape, 'requestsMax'>>> = {
   'put-100x10': () => ({ connections: 100, streams: 10, request: FILL_ROWS() }),
@@ -55,7 +29,8 @@ export const LOAD_ROWS: Readonly<Record<string, () => Omit<LoadShape, 'requestsM
   'renew-100x10': () => ({ connections: 100, streams: 10, request: renewLease() }),
 };
 
-export const BIG_ROWS = ['grow', 'memory', 'restart'] as const;
+export const GROWN_KEYS = 1_000_000;
+const WARM_UP_MS = 1000;
 
 export function pause(delayMs: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, delayMs));
@@ -75,44 +50,34 @@ export async function fillRows(server: Pick<ServerProcess, 'clientPort'>): Promi
 export async function runLoad(
   server: ServerProcess,
   row: string,
-  durations: Durations,
-): Promise<Sample> {
-  const shape = LOAD_ROWS[row]?.();
-  if (shape === undefined) throw new Error(`no such row: ${row}`);
-  const load = new Load(server.clientPort, { ...shape, isSecure: server.isSecure });
-  await pause(durations.warmUpMs);
-  await server.takeLongest();
-  const cpuMs = server.cpuMs();
+  measuredMs: number,
+): Promise<Figures> {
+  const load = new Load(server.clientPort, { ...LOAD_ROWS[row](), isSecure: server.isSecure });
+  await pause(WARM_UP_MS);
   load.reset();
-  await pause(durations.measuredMs);
-  const figures = load.figures();
-  const usedMs = server.cpuMs() - cpuMs;
-  load.close();
-  return sampleOf(figures, usedMs, await server.takeLongest());
+  return measure(server, load, pause(measuredMs));
 }
 
-/** From an empty server to `grownKeys` random keys. */
-export async function grow(server: ServerProcess, durations: Durations): Promise<Sample> {
-  await server.takeLongest();
+/** From an empty server to GROWN_KEYS random keys. */
+export function grow(server: ServerProcess): Promise<Figures> {
+  const shape = { connections: 100, streams: 10, request: PUT_RANDOM(), requestsMax: GROWN_KEYS };
+  const load = new Load(server.clientPort, shape);
+  return measure(server, load, load.finished);
+}
+
+async function measure(server: ServerProcess, load: Load, end: Promise<unknown>): Promise<Figures> {
   const cpuMs = server.cpuMs();
-  const load = new Load(server.clientPort, {
-    connections: 100,
-    streams: 10,
-    request: PUT_RANDOM(),
-    requestsMax: durations.grownKeys,
-  });
-  await load.finished;
-  const figures = load.figures();
+  await server.takeLongest();
+  await end;
+  const { requests, perSecond, p50Ms, p99Ms } = load.figures();
   const usedMs = server.cpuMs() - cpuMs;
   load.close();
-  return sampleOf(figures, usedMs, await server.takeLongest());
-}
-
-function sampleOf(figures: LoadFigures, usedMs: number, longest: Longest | undefined): Sample {
-  const { requests, ...shown } = figures;
+  const longest = await server.takeLongest();
   return {
-    ...shown,
-    cpuUs: (usedMs * 1000) / requests,
-    ...(longest === undefined ? {} : { longest }),
+    'ops/s': perSecond,
+    'p50, ms': p50Ms,
+    'p99, ms': p99Ms,
+    'CPU per request, µs': (usedMs * 1000) / requests,
+    ...(longest && { 'max event-loop delay, ms': longest.loopDelayMs }),
   };
 }

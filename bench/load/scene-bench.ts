@@ -3,20 +3,17 @@
 //
 //   --peer PATH     the real etcd's binary; without it only our side is measured
 //   --rows a,b      only these scenarios; --scenes is an alias
-//   --record        writes the figures of these scenes into bench/results, and the table of
-//                   BENCHMARKS.md
+//   --record        writes the figures of these scenes into bench/results, and the tables (page.ts)
 //   --dir FOLDER    where the data directories are made (and removed); the system's temporary one
 //   --flags FLAGS   for etcd-ts alone, such as --flags=--io-threads=2
 //   --node FLAGS    for our server's Node, such as --node="--cpu-prof --cpu-prof-dir=/tmp/profiles"
 
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { cpus } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { dataFolder, selectScenarios } from './command-line.js';
 import { type Figures, type Marks, printTable, type Results, tableOf } from './figures-table.js';
-import { type SceneScript, writeTable } from './page.js';
+import { record } from './page.js';
 import { type ServerKind, ServerProcess } from './server-process.js';
-import { writeChart } from './chart.js';
 import { ROOT } from '../../test/harness/oracles.js';
 
 const PROBE = join(ROOT, 'dist', 'bench', 'load', 'probe.js');
@@ -47,13 +44,15 @@ export interface SceneValues {
 export type Scene = (kind: ServerKind, folder: string) => Promise<Record<string, Figures>>;
 
 export interface SceneBench {
-  readonly script: SceneScript;
+  readonly script: string;
   readonly scenes: Readonly<Record<string, Scene>>;
   /** Of the table, in their order; those of the scenes' names otherwise. */
   readonly rows?: readonly string[];
   readonly marks: Marks;
   /** Runs of each scenario on each server, alternately. The table has their medians. */
   readonly rounds?: number;
+  /** Scenarios that are too long for more than one round. */
+  readonly once?: readonly string[];
   /** Runs etcd-ts without the event-loop probe, which costs CPU that Go etcd does not pay. */
   readonly isUnprobed?: boolean;
 }
@@ -87,7 +86,8 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
       const scene = scenes[name];
       const measured: Results = {};
       const runs = new Map<string, Figures[]>();
-      for (const kind of Array.from({ length: bench.rounds ?? 1 }, () => kinds).flat()) {
+      const rounds = bench.once?.includes(name) ? 1 : (bench.rounds ?? 1);
+      for (const kind of Array.from({ length: rounds }, () => kinds).flat()) {
         const place = join(folder, `${name}-${kind.name}`);
         for (const [row, figures] of Object.entries(await scene(kind, place))) {
           const all = [...(runs.get(`${kind.name} ${row}`) ?? []), figures];
@@ -102,7 +102,8 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-  if (values.record === true) record(bench, results);
+  if (values.record === true)
+    record(bench.script, bench.rows ?? Object.keys(scenes), results, marks);
 }
 
 export function mediansOf(runs: readonly Figures[]): Figures {
@@ -124,20 +125,4 @@ export function kindsOf({ node, flags, peer }: SceneValues, hasProbe: boolean): 
     isProfiled: nodeFlags.length > 0,
   };
   return peer === undefined ? [ours] : [ours, { name: 'etcd', command: [peer], hasProbe: false }];
-}
-
-/** Rows that were not measured now stay as they are. */
-function record({ script, scenes, rows, marks }: SceneBench, results: Results): void {
-  const path = join(ROOT, 'bench', 'results', `benchmarks-${script}.json`);
-  const known = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Results) : {};
-  for (const [row, measured] of Object.entries(results))
-    known[row] = { ...known[row], ...measured };
-  const order = rows ?? Object.keys(scenes);
-  const ordered = Object.fromEntries(order.map((row) => [row, known[row]]));
-  writeFileSync(path, `${JSON.stringify(ordered, undefined, 2)}\n`);
-  const machine = `${cpus().length} cores, ${process.platform} ${process.arch}`;
-  const facts = { when: new Date().toISOString(), node: process.version, machine };
-  const table = tableOf(order, known, marks);
-  writeTable(join(ROOT, 'docs', 'reference', 'BENCHMARKS.md'), script, facts, table);
-  writeChart(ROOT);
 }

@@ -12,12 +12,10 @@
 //   --keys N        that who comes back has missed, for `catch-up`; 1,000,000
 //   --server PATH   another launcher of our server (to compare two builds, give one as --peer)
 //   --record        writes the figures of these rows into bench/results, and the
-//                   table of BENCHMARKS.md
+//                   tables (page.ts)
 
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { cpus } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { type ClusterProcesses, foundersIn } from '../../test/harness/cluster-processes.js';
 import { OUR_ETCD } from '../../test/harness/oracles.js';
 import { CLUSTER_LOADS, measureLoad } from './cluster-loads.js';
@@ -30,12 +28,10 @@ import {
   tableOf,
 } from '../load/figures-table.js';
 import { HEARTBEAT_FLAGS, heartbeats } from '../load/heartbeats.js';
-import { writeTable } from '../load/page.js';
+import { record } from '../load/page.js';
 import { catchUp, failovers } from '../load/recovery.js';
 import { restarts } from '../load/restarts.js';
 
-const DOCS = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..', 'docs');
-const RECORD = join(DOCS, '..', 'bench', 'results', 'benchmarks-cluster.json');
 const LOADS = Object.keys(CLUSTER_LOADS);
 const ROWS = [...LOADS, 'heartbeats', 'failover', 'restarts', 'catch-up'];
 
@@ -155,11 +151,4 @@ for (const row of selectScenarios(values.rows, ROWS)) {
   await runRow(row);
   printTable(tableOf([row], results, MARKS).slice(1));
 }
-if (values.record === true) {
-  const known = existsSync(RECORD) ? (JSON.parse(readFileSync(RECORD, 'utf8')) as Results) : {};
-  const all = { ...known, ...results };
-  writeFileSync(RECORD, `${JSON.stringify(all, undefined, 2)}\n`);
-  const machine = `${cpus().length} cores, ${process.platform} ${process.arch}`;
-  const facts = { when: new Date().toISOString(), node: process.version, machine };
-  writeTable(join(DOCS, 'reference', 'BENCHMARKS.md'), 'cluster', facts, tableOf(ROWS, all, MARKS));
-}
+if (values.record === true) record('cluster', ROWS, results, MARKS);

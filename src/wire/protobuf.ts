@@ -362,7 +362,7 @@ export class Writer {
 
   varint(value: number): void {
     const bytes = this.bytes;
-    // Up to three bytes by hand: lengths and most counters. HOT: bench/micro/protobuf.
+    // Up to three bytes by hand: lengths and most counters. HOT: bench/suites/main.
     if (value < 0 || value >= 0x20_0000) {
       this.at -= sizeVarint(value);
       writeVarint(bytes, this.at, value);

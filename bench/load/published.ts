@@ -1,0 +1,63 @@
+// The rows of docs/reference/BENCHMARKS.md, by section. Keep the rows in which Go etcd is better.
+
+type Row = readonly [script: string, row: string, label: string, ...metrics: string[]];
+
+const [RATE, OPS, P99] = ['requests/s', 'ops/s', 'p99, ms'];
+const [CPU, SERIAL] = ['CPU per request, µs', 'serial CPU per request, µs'];
+const PEAK = 'peak RSS, MiB';
+const RESTARTS = ['restart, s', 'restart after kill -9, s'];
+const STEPS = ['fill', 'compaction', 'defragmentation', 'backup', 'restart'];
+
+const sizes = (row: string, ...metrics: string[]): Row => ['sizes', row, row, ...metrics];
+const serial = (row: string, ...metrics: string[]): Row => ['serial', row, row, ...metrics];
+
+export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
+  kubernetes: [
+    ['kubernetes', 'Kubernetes, saturated', 'saturated', 'updates/s', CPU, SERIAL],
+    ['kubernetes', 'Kubernetes, saturated', 'saturated', 'RSS per member, MiB'],
+    ['kubernetes', 'Kubernetes, equal load', '200 updates/s', 'write p50, ms', 'write p99, ms'],
+    ['kubernetes', 'Kubernetes, equal load', '200 updates/s', 'watch p99, ms', 'list page p50, ms'],
+  ],
+  cluster: [
+    serial('update 8 KB, watched', RATE, CPU, SERIAL),
+    serial('put 256 B', RATE, CPU, SERIAL),
+    serial('put 40 KB', RATE, SERIAL),
+    serial('put, one client', RATE, CPU),
+    serial('lock and txn', RATE, CPU),
+    ['cluster', 'failover', 'kill -9 of the leader until the next put', 'median, ms'],
+  ],
+  sustained: [
+    ['main', 'put-100x10', 'put, 1,000 in flight', OPS, P99, CPU],
+    ['main', 'put-1', 'put, one client', OPS, P99],
+    ['main', 'range-100x10', 'linearizable read, 1,000 in flight', OPS, P99, CPU],
+    ['main', 'range-1', 'linearizable read, one client', OPS, P99],
+    ['main', 'memory', 'memory with 1,000,000 keys', 'per key, B'],
+  ],
+  sizes: [
+    sizes('first puts', RATE, P99, PEAK),
+    sizes('put 256 B', RATE, P99, PEAK),
+    sizes('put 8 KiB', RATE, P99, PEAK),
+    sizes('list 500 x 8 KiB', RATE, P99),
+    sizes('list 20,000 x 8 KiB', RATE, PEAK),
+    sizes('put 64 KiB', RATE, PEAK),
+    sizes('put 1 MB', RATE, PEAK),
+    sizes('txn of 64 puts', RATE, P99),
+    sizes('watch, 1,000 on one key', RATE, PEAK),
+    sizes('idle', 'CPU to start, ms', 'RSS, MiB'),
+  ],
+  watches: [
+    ['watch', 'fan-out-1000', 'one put to 1,000 streams', 'delivery to all, p50, ms'],
+    ['watch', 'flow', '50 puts in flight to 100 streams', 'events/s', 'CPU per event, µs'],
+    ['watch', 'idle', '100,000 idle watchers', 'memory per watcher, B'],
+  ],
+  large: [
+    ['scale', 'restart-1M-keys', '1,000,000 keys of 256 B', ...RESTARTS],
+    ['scale', 'restart-8GiB', '8 GiB', ...RESTARTS, 'new member, s'],
+    [
+      'scale',
+      'lifecycle-20GiB',
+      '20 GiB',
+      ...STEPS.flatMap((it) => [`${it}, s`, `${it}: ${PEAK}`]),
+    ],
+  ],
+};
