@@ -170,6 +170,8 @@ export const CHECKPOINT_ENTRY_COST_BYTES = 256;
 export const CHECKPOINT_SIZE_FACTOR = 4;
 /** At a clean stop, a checkpoint is due this many times sooner. */
 export const CHECKPOINT_STOP_DIVISOR = 4;
+/** A checkpoint is written in pieces of at least this size. */
+export const CHECKPOINT_WRITE_BYTES = 1_048_576;
 /** A checkpoint is synced in parts, so that no sync of the WAL waits behind all of it. */
 export const CHECKPOINT_SYNC_BYTES = 8 * 1_048_576;
 /** From a boot that used a checkpoint to the background check of the database. */
@@ -252,7 +254,7 @@ export const PEER_REDIAL_MS = 100;
 /** The message before the database of a snapshot (etcd: snapshotLimitByte of 3.6). */
 export const PEER_SNAPSHOT_HEAD_BYTES_MAX = 64 * 1_048_576;
 /** A snapshot is read, sent and written in pieces of this size. */
-export const PEER_SNAPSHOT_PIECE_BYTES = 262_144;
+export const PEER_SNAPSHOT_PIECE_BYTES = 1_048_576;
 /** Pieces that its sender holds: one is being read while the others leave. */
 export const PEER_SNAPSHOT_PIECES_SENT_MAX = 3;
 /** What its receiver gathers at most while it writes; then the sender is held back. */

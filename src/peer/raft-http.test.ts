@@ -218,7 +218,7 @@ test('messages wait for a reader that is slow, and are dropped for one that has 
 
 // -------------------------------------------------------------------------------------- snapshots
 
-const DATABASE_BYTES = 3_000_001;
+const DATABASE_BYTES = 12_000_001;
 
 /** A file that says where it is read; counts what was read and is not written yet. */
 class Database implements SnapshotSource, SnapshotTarget {
@@ -302,7 +302,7 @@ test('a database goes over no faster than it is written', () => {
   assert.equal(database.end_, 'ended');
   assert.equal(database.releases, 1);
   assert.equal(taken[0]?.snapshot?.data?.length, 5000);
-  assert.ok(database.aheadBytesMax < 2_000_000, `${database.aheadBytesMax} bytes in between`);
+  assert.ok(database.aheadBytesMax < 8_000_000, `${database.aheadBytesMax} bytes in between`);
   const { a, b } = pair;
   assert.equal(a.figure('snapshot_send_success{To="2"}'), 1);
   assert.equal(a.figure('snapshot_send_inflights_total{To="2"}'), 0);

@@ -8,6 +8,7 @@ import { createPrng } from '../../host/prng.js';
 import { describeKeys } from '../../sim/checkers/checkpoint-checker.js';
 import { DamagedIndexFile, IndexDecoder, IndexEncoder } from './index-file.js';
 import { KeyIndex } from './key-index.js';
+import { TreeCursor } from './key-tree.js';
 
 /** Makes random changes, and remembers them as the database would. */
 class History {
@@ -77,7 +78,6 @@ function decode(bytes: Uint8Array, id = 'id') {
   index.beginRestore();
   const decoder = new IndexDecoder(index, id, file);
   while (!decoder.advance(() => true));
-  index.finishRestore(() => false);
   return { index, ...decoder.position };
 }
 
@@ -97,6 +97,14 @@ for (const [seed, first] of [1, 2 ** 31 - 9000, 2 ** 53 - 100_000].entries()) {
       index.setStoredBytes(id, sizeBytes);
       index.leased.set(id, lease);
     }
+    index.finishRestore(() => false);
+    const cursor = new TreeCursor();
+    const keys = [];
+    for (let has = index.seek(cursor, ''); has; has = index.tree.step(cursor)) {
+      keys.push(index.key(index.tree.current(cursor)));
+    }
+    assert.deepEqual(keys, [...new Set(keys)].sort());
+    assert.equal(keys.length, history.index.keysCount());
     const oldest = compactRevision;
     assert.deepEqual(describeKeys(index, oldest), describeKeys(history.index, oldest));
     assert.equal(index.tree.liveCount(), history.index.liveCount);

@@ -205,6 +205,7 @@ export class IndexDecoder {
       }
       this.readBlock();
       this.isDone = this.at === this.end;
+      if (this.isDone) this.index.endSorted();
       if (pastBudget()) break;
     }
     return this.isDone;

@@ -82,7 +82,8 @@ export class KeyIndex {
   readonly raises: number[] = [];
   /** During a restore the tree is left alone; it is built in one go at the end. */
   private isTreeBuilt = true;
-  private isRestoreSorted = false;
+  /** The records below this one were restored in key order. */
+  private sortedEnd = 1;
   private build: TreeBuild | undefined;
 
   constructor(seed: number) {
@@ -326,11 +327,14 @@ export class KeyIndex {
     return known;
   }
 
-  /** About `count` calls of `restoreNew` follow, in key order, and then `finishRestore`. */
+  /** About `count` calls of `restoreNew` follow, in key order, and then `endSorted`. */
   expectSorted(count: number): void {
     assert(this.records.usedCount === 0, 'only an empty index is restored');
-    this.isRestoreSorted = true;
     this.hash.expect(count);
+  }
+
+  endSorted(): void {
+    this.sortedEnd = this.records.end;
   }
 
   /** A key that the index does not have yet, with its newest change. */
@@ -362,7 +366,7 @@ export class KeyIndex {
    */
   finishRestore(pastBudget: () => boolean): boolean {
     if (this.isTreeBuilt) return true;
-    this.build ??= this.tree.beginBuild(this.records.end, this.isRestoreSorted);
+    this.build ??= this.tree.beginBuild(this.records.end, this.sortedEnd);
     if (!this.build.run(pastBudget)) return false;
     this.tree.adopt(this.build);
     this.build = undefined;

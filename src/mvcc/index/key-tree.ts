@@ -209,12 +209,12 @@ export class KeyTree {
   }
 
   /** Begins to fill an empty tree with all records below `end`; `adopt` takes the result. */
-  beginBuild(end: number, isSorted: boolean): TreeBuild {
+  beginBuild(end: number, sortedEnd: number): TreeBuild {
     assert(
       this.isRootLeaf(this.root) && this.leaves.word(this.root, LEAF_COUNT) === 0,
       'only an empty tree is built',
     );
-    return new TreeBuild(this.nodes, this.records, this.bytes, end, isSorted);
+    return new TreeBuild(this.nodes, this.records, this.bytes, { end, sortedEnd });
   }
 
   adopt(build: TreeBuild): void {

@@ -3,7 +3,7 @@
 // revision order would each search the tree; it goes in slices, since a received snapshot is built
 // up while the member goes on answering.
 
-import { KEY_LEAF } from './key-record.js';
+import { KEY_LEAF, KEY_LENGTH, KEY_PLACE } from './key-record.js';
 import type { KeyBytes } from './key-bytes.js';
 import { KeySort } from './key-sort.js';
 import type { Slab } from './slab.js';
@@ -33,24 +33,34 @@ export class TreeBuild {
   private readonly nodes: TreeNodes;
   private readonly records: Slab;
   private readonly ids: Uint32Array;
-  private readonly sort: KeySort | undefined;
+  private readonly sort: KeySort;
+  private readonly bytes: KeyBytes;
+  private sortedEnd: number;
   /** The row under work: its nodes so far; `below` are the finished ones under it. */
   private row: number[] = [];
   private below: number[] = [];
   private nextRecord = 0;
 
-  /** From all records below `end`, all in use. */
-  constructor(nodes: TreeNodes, records: Slab, bytes: KeyBytes, end: number, isSorted: boolean) {
+  /** From all records below `end`, all in use. Those below `sortedEnd` are in key order. */
+  constructor(
+    nodes: TreeNodes,
+    records: Slab,
+    bytes: KeyBytes,
+    { end, sortedEnd }: { readonly end: number; readonly sortedEnd: number },
+  ) {
     this.nodes = nodes;
     this.records = records;
+    this.bytes = bytes;
     this.ids = new Uint32Array(end - 1);
     for (let id = 1; id < end; id++) this.ids[id - 1] = id;
-    this.sort = isSorted ? undefined : new KeySort(this.ids, records, bytes);
+    this.sort = new KeySort(this.ids.subarray(sortedEnd - 1), records, bytes);
+    this.sortedEnd = sortedEnd;
   }
 
   /** True when all is built; else called again in a later slice. */
   run(pastBudget: () => boolean): boolean {
-    if (this.sort?.run(pastBudget) === false) return false;
+    if (!this.sort.run(pastBudget)) return false;
+    if (this.sortedEnd > 1) this.merge();
     if (this.height === 0 && !this.buildLeaves(pastBudget)) return false;
     while (this.row.length < this.rowEnd()) {
       this.buildInner();
@@ -63,6 +73,28 @@ export class TreeBuild {
   /** The topmost node. */
   root(): number {
     return this.row[0];
+  }
+
+  /** Merges the two sorted parts of `ids`. Only a boot has two, so this need not yield. */
+  private merge(): void {
+    const { ids, records, bytes, sortedEnd } = this;
+    const isAfter = (id: number): boolean =>
+      bytes.compareProbe(records.word(id, KEY_PLACE), records.word(id, KEY_LENGTH)) > 0;
+    let at = 0;
+    let next = 1;
+    for (let i = sortedEnd - 1; i < ids.length; i++) {
+      const id = ids[i];
+      bytes.setProbeStored(records.word(id, KEY_PLACE), records.word(id, KEY_LENGTH));
+      // Doubling and then halving the step skips a long run in few comparisons.
+      for (let step = 1, isGrowing = true; step > 0; step = isGrowing ? step * 2 : step >> 1) {
+        const end = next + step;
+        if (end <= sortedEnd && isAfter(end - 1)) while (next < end) ids[at++] = next++;
+        else isGrowing = false;
+      }
+      ids[at++] = id;
+    }
+    while (next < sortedEnd) ids[at++] = next++;
+    this.sortedEnd = 1;
   }
 
   private buildLeaves(pastBudget: () => boolean): boolean {

@@ -53,7 +53,7 @@ export class CheckpointLoading implements Resumption {
       this.reading ??= this.begin(database);
       if (this.reading === undefined) return undefined;
       const { id, keysCrc, reached, records, decoder } = this.reading;
-      if (!decoder.advance(pastBudget) || !records.finishSome(pastBudget)) return 'again';
+      if (!decoder.advance(pastBudget)) return 'again';
       if (decoder.crc !== keysCrc) return this.reject('the database names another index file');
       const { position, sizeBytes, entryCount } = decoder;
       records.resumeAfter(position.revision);

@@ -1,7 +1,8 @@
-// Writes the key index to a new checkpoint file and syncs it: one block at a time, so that it
+// Writes the key index to a new checkpoint file and syncs it: in slices and pieces, so that it
 // neither delays requests nor needs memory in proportion to the index.
 
-import { CHECKPOINT_SYNC_BYTES } from '../../base/limits.js';
+import { concatBytes } from '../../base/bytes.js';
+import { CHECKPOINT_SYNC_BYTES, CHECKPOINT_WRITE_BYTES } from '../../base/limits.js';
 import { type DiskDone, DiskError, type DiskFile, type Host, type Job } from '../../host/host.js';
 import { IndexEncoder, type IndexPosition } from '../../mvcc/index/index-file.js';
 import type { KeyIndex } from '../../mvcc/index/key-index.js';
@@ -24,6 +25,8 @@ export class CheckpointWrite {
   private readonly encoder: IndexEncoder;
   private readonly job: Job;
   private file: DiskFile | undefined;
+  private readonly blocks: Uint8Array[] = [];
+  private blocksBytes = 0;
   private sizeBytes = 0;
   private syncedBytes = 0;
   private isOver = false;
@@ -35,14 +38,14 @@ export class CheckpointWrite {
     this.task = task;
     this.done = done;
     this.encoder = new IndexEncoder(task.index, this.id, task.position);
-    this.job = host.jobs.start('low', () => {
+    this.job = host.jobs.start('low', (pastBudget) => {
       try {
-        this.writeBlock(this.file ?? this.create());
+        return this.advance(this.file ?? this.create(), pastBudget);
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
         this.end(error);
+        return 'done';
       }
-      return this.isOver ? 'done' : 'wait';
     });
   }
 
@@ -66,29 +69,40 @@ export class CheckpointWrite {
     return this.file;
   }
 
-  private writeBlock(file: DiskFile): void {
-    const block = this.encoder.nextBlock();
-    if (block === undefined) {
-      const { id, sizeBytes } = this;
-      const saved = {
-        id,
-        sizeBytes,
-        keysCrc: this.encoder.crc,
-        entryCount: this.encoder.entryCount,
-      };
-      file.sync(this.step(() => this.end(saved)));
-      return;
-    }
-    const next = this.step(() => this.job.wake());
-    const written = this.step(() => {
-      this.sizeBytes += block.length;
-      if (this.sizeBytes - this.syncedBytes < CHECKPOINT_SYNC_BYTES) next(undefined);
-      else {
-        this.syncedBytes = this.sizeBytes;
-        file.sync(next);
+  /** Encodes blocks until the slice is over, or there are enough of them for a write. */
+  private advance(file: DiskFile, pastBudget: () => boolean): 'again' | 'wait' {
+    do {
+      const block = this.encoder.nextBlock();
+      if (block !== undefined) {
+        this.blocks.push(block.slice());
+        this.blocksBytes += block.length;
       }
+      if (block === undefined || this.blocksBytes >= CHECKPOINT_WRITE_BYTES) {
+        this.writeBlocks(file, block === undefined);
+        return 'wait';
+      }
+    } while (!pastBudget());
+    return 'again';
+  }
+
+  private writeBlocks(file: DiskFile, isLast: boolean): void {
+    const { id, encoder } = this;
+    const bytes = concatBytes(this.blocks.splice(0));
+    const sizeBytes = this.sizeBytes + bytes.length;
+    const next = this.step(() => {
+      if (isLast) this.end({ id, sizeBytes, keysCrc: encoder.crc, entryCount: encoder.entryCount });
+      else this.job.wake();
     });
-    file.writeAt(block, this.sizeBytes, written);
+    const written = this.step(() => {
+      if (isLast || sizeBytes - this.syncedBytes >= CHECKPOINT_SYNC_BYTES) {
+        this.syncedBytes = sizeBytes;
+        file.sync(next);
+      } else next(undefined);
+    });
+    if (bytes.length === 0) written(undefined);
+    else file.writeAt(bytes, this.sizeBytes, written);
+    this.sizeBytes = sizeBytes;
+    this.blocksBytes = 0;
   }
 
   private step(next: () => void): DiskDone {

@@ -26,6 +26,7 @@ export function checkCheckpoint(drive: SimDrive, booted: Booted): void {
   const walk = new Walk({ ...readMeta(file, 4096), file, visitors: new Map([['key', visitor]]) });
   walk.advance(() => false);
   rebuilt.finish();
+  records.finish();
   const stamp = readStamp(disk, paths.indexDir, file);
   if (typeof stamp === 'string') violation(`checkpoint: it was used although ${stamp}`);
   const page =

@@ -28,6 +28,7 @@ const MEMBER = {
   snapshotCount: 100_000,
   walSegmentBytes: 65_536,
   pageCacheBytes: 262_144,
+  checkpointCostBytes: 16_384,
 };
 const MISSED_WRITES = 150;
 const WRITES_BEFORE = 20;
