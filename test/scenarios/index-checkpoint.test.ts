@@ -202,3 +202,15 @@ test('large entries cause a snapshot, so that boot reads little of the WAL', () 
   fill(member, 'a');
   assert.equal(member.lines.filter((line) => line.includes('saved snapshot to disk')).length, 3);
 });
+
+test('a boot from a checkpoint does not retry a failed sync of the database', () => {
+  const member = filled();
+  member.stop();
+  const sync = member.disk.syncDirectoryNow;
+  member.disk.syncDirectoryNow = (path) => {
+    member.disk.syncDirectoryNow = sync;
+    throw new DiskError('EIO', 'fsync', path);
+  };
+  member.start();
+  assert.equal(member.refusal, 'fsync /data/member/snap: EIO');
+});

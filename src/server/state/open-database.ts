@@ -12,7 +12,7 @@ import { countCommit, type StorageMetrics } from '../../storage/metrics.js';
 import { CheckpointStamper } from '../../storage/backend/checkpoint-stamp.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import { compactionRevision } from '../../storage/schema.js';
-import { DiskError, type Host } from '../../host/host.js';
+import type { Host } from '../../host/host.js';
 import { CheckpointLoading, type SavedCheckpoint } from './checkpoint-loading.js';
 import { DatabaseCheck } from './database-check.js';
 import type { MemberOptions } from '../../config/member-options.js';
@@ -49,7 +49,11 @@ export interface Resumed {
   readonly check: DatabaseCheck;
 }
 
-export type OpenedDone = (refusal: string | undefined, opened: Opened | undefined) => void;
+export type OpenedDone = (
+  refusal: string | undefined,
+  opened: Opened | undefined,
+  isDamaged?: boolean,
+) => void;
 
 /** `cancel` ends a wait for the lock or the pass over the file; `done` then gets a refusal. */
 export function openDatabase(
@@ -79,11 +83,11 @@ export function openDatabase(
     },
   };
   return openBackend(host, { ...options, resumption: loading }, visitors, (refusal, backend) => {
-    if (backend === undefined) done(refusal?.message, undefined);
+    if (backend === undefined) done(refusal?.message, undefined, refusal?.kind === 'damaged');
     else if (damage === undefined) done(undefined, { backend, records: records() });
     else {
       backend.abandon();
-      done(`the database is corrupt: ${damage}`, undefined);
+      done(`the database is corrupt: ${damage}`, undefined, true);
     }
   });
 }
@@ -96,17 +100,17 @@ export function resumeDatabase(
 ): { cancel(): void } {
   const { logger: log, directory, hashSeed } = options;
   const loading = new CheckpointLoading({ disk: host.disk, log, directory, hashSeed });
-  let isCanceled = false;
-  const finish: OpenedDone = (refusal, opened) => {
+  const finish: OpenedDone = (refusal, opened, isDamaged) => {
     loading.close();
-    if (loading.loaded === undefined || isCanceled) {
+    // A failed read or sync of the database is never retried.
+    if (loading.loaded === undefined || (opened === undefined && isDamaged !== true)) {
       done(refusal, opened);
       return;
     }
     const { records: _, revision, compactRevision, ...checkpoint } = loading.loaded;
     const problem = opened && compactionProblem(opened.backend, compactRevision);
     if (opened === undefined || problem !== undefined) {
-      // Only a full read decides that a database is refused.
+      // Only a full read decides that a database is damaged.
       opened?.backend.abandon();
       loading.reject(problem ?? refusal ?? '');
       opening = openDatabase(host, options, done);
@@ -118,12 +122,7 @@ export function resumeDatabase(
     done(undefined, { ...opened, resumed: { checkpoint, check: new DatabaseCheck(backend) } });
   };
   let opening = openDatabase(host, options, finish, loading);
-  return {
-    cancel: () => {
-      isCanceled = true;
-      opening.cancel();
-    },
-  };
+  return { cancel: () => opening.cancel() };
 }
 
 function compactionProblem(backend: Backend, compactRevision: number): string | undefined {
@@ -133,7 +132,7 @@ function compactionProblem(backend: Backend, compactRevision: number): string | 
     if (finished <= compactRevision && compactRevision <= Math.max(finished, scheduled)) return;
     return `it is compacted at revision ${compactRevision}, and the database at ${finished}`;
   } catch (error) {
-    if (!(error instanceof DamagedFile) && !(error instanceof DiskError)) throw error;
+    if (!(error instanceof DamagedFile)) throw error;
     return error.message;
   }
 }
