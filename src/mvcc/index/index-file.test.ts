@@ -22,8 +22,18 @@ class History {
     const random = createPrng(seed);
     this.random = random;
     this.main = main;
+    // The hash reads only the ends of a long key, so these overflow one chain.
+    const colliding = Array.from(
+      { length: seed === 0 ? 80 : 0 },
+      (_, i) => `${'c'.repeat(200)}${i + 10}${'c'.repeat(200)}`,
+    );
     const short = () => `/k${'\0\xff/'[random.below(3)]}${random.below(keyCount)}`;
-    this.keys = ['hot', 'x'.repeat(keyCount * 30), ...Array.from({ length: keyCount }, short)];
+    this.keys = [
+      'hot',
+      ...colliding,
+      'x'.repeat(keyCount * 30),
+      ...Array.from({ length: keyCount }, short),
+    ];
   }
 
   change(count: number): void {

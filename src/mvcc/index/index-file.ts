@@ -3,7 +3,7 @@
 //   file     blocks, then an empty block
 //   block    u32 length | u32 CRC-32C | payload. The CRCs are chained, starting from the file's ID.
 //   payload  varints. No key or history entry is split between blocks.
-//   header   revision, compact revision, approximate key count, count of raises, the raises
+//   header   revision, compact revision, count of raises, the raises
 //   key      bytes shared with the previous key, length of the rest, the rest; the newest change;
 //            record size; history entries * 2 + has a lease; the lease in 8 bytes; the entries
 //   entry    main, sub * 2 + is a tombstone; or 0, create revision, version (key-history.ts)
@@ -60,7 +60,7 @@ export class IndexEncoder {
   constructor(index: KeyIndex, id: string, position: IndexPosition) {
     this.index = index;
     this.crc = crc32c(0, fromLatin1(id));
-    const header = [position.revision, position.compactRevision, index.keysCount()];
+    const header = [position.revision, position.compactRevision];
     const numbers = [...header, index.raises.length, ...index.raises];
     this.reserve(numbers.length * VARINT_BYTES_MAX);
     for (const number of numbers) this.write(number);
@@ -192,7 +192,6 @@ export class IndexDecoder {
     this.crc = crc32c(0, fromLatin1(id));
     this.readBlock();
     this.position = { revision: this.read(), compactRevision: this.read() };
-    index.expectSorted(Math.min(this.read(), this.sizeBytes));
     for (let count = this.read(); count > 0; count--) index.raise(this.read());
   }
 

@@ -87,9 +87,20 @@ export class KeyHash {
     return true;
   }
 
-  /** Sizes an empty table for `count` records. */
-  expect(count: number): void {
-    while (this.bucketsCount < Math.min(count, BUCKETS_MAX)) this.double(1);
+  /** Links all records below `end` into an empty table, without walking any chain. */
+  addAll(end: number): void {
+    assert(this.linkedCount === 0, 'only an empty table is filled at once');
+    while (this.bucketsCount < Math.min(end, BUCKETS_MAX)) this.double(1);
+    const lengths = new Uint8Array(this.bucketsCount);
+    for (let id = 1; id < end; id++) {
+      const bucket = this.bucketOf(this.records.word(id, KEY_HASH));
+      if (lengths[bucket] === CHAIN_MAX) this.outsideCount++;
+      else {
+        lengths[bucket]++;
+        this.push(bucket, id);
+        this.linkedCount++;
+      }
+    }
   }
 
   /** Takes a record out of its chain, or counts it out if it is in none. */

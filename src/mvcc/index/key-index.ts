@@ -327,20 +327,17 @@ export class KeyIndex {
     return known;
   }
 
-  /** About `count` calls of `restoreNew` follow, in key order, and then `endSorted`. */
-  expectSorted(count: number): void {
-    assert(this.records.usedCount === 0, 'only an empty index is restored');
-    this.hash.expect(count);
-  }
-
+  /** After the last `restoreNew`: its keys can be found from now on. */
   endSorted(): void {
     this.sortedEnd = this.records.end;
+    this.hash.addAll(this.sortedEnd);
+    if (this.hash.outsideCount > 0) this.finishRestore(() => false);
   }
 
-  /** A key that the index does not have yet, with its newest change. */
+  /** The next key of an index that is restored in key order, with its newest change. */
   restoreNew(key: Uint8Array, keyLength: number, change: FirstChange): KeyId {
     this.bytes.setProbeBytes(key, 0, keyLength);
-    return this.addKey(this.bytes.hashProbe(), change);
+    return this.addRecord(this.bytes.hashProbe(), change);
   }
 
   /** The next entry of that key's history, oldest first (key-history.ts). */
@@ -408,6 +405,15 @@ export class KeyIndex {
 
   /** A record for the probe, which no record has. */
   private addKey(hash: number, change: FirstChange): KeyId {
+    const id = this.addRecord(hash, change);
+    const isLinked = this.hash.add(id, !this.isTreeBuilt);
+    // Restoring keys that collide on purpose: from here on the tree is kept as always.
+    if (this.isTreeBuilt) this.tree.insert(id);
+    else if (!isLinked) this.finishRestore(() => false);
+    return id;
+  }
+
+  private addRecord(hash: number, change: FirstChange): KeyId {
     const records = this.records;
     const id = records.take();
     records.setDouble(id, KEY_MAIN, change.main);
@@ -417,10 +423,6 @@ export class KeyIndex {
     records.setWord(id, KEY_HASH, hash);
     records.setWord(id, KEY_PLACE, this.bytes.storeProbe());
     records.setWord(id, KEY_LENGTH, this.bytes.probeBytes);
-    const isLinked = this.hash.add(id, !this.isTreeBuilt);
-    // Restoring keys that collide on purpose: from here on the tree is kept as always.
-    if (this.isTreeBuilt) this.tree.insert(id);
-    else if (!isLinked) this.finishRestore(() => false);
     if (!change.isTombstone) this.liveCount++;
     if (change.main > this.newestMain) this.newestMain = change.main;
     return id;

@@ -26,7 +26,7 @@ import { decodeMeta, type Meta, PAGE_HEADER_BYTES, viewOf } from '../bolt/page.j
 import { ReachedPages } from '../bolt/reached-pages.js';
 
 /** Changes with the format of any of the files. */
-const MAGIC = 0x31_58_44_49;
+const MAGIC = 0x32_58_44_49;
 const MAGIC_AT = 128;
 const ID_AT = 132;
 const WRITER_AT = 148;
