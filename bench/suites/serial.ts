@@ -23,15 +23,15 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   updates: {
     row: 'update 8 KB, watched',
     command: ['put', '--key-size=32', '--key-space-size=5000', '--val-size=8000'],
-    ...{ connections: 3, clients: 96, total: 10_000, isWatched: true },
+    ...{ connections: 3, clients: 96, total: 7000, isWatched: true },
   },
-  '256B': { row: 'put 256 B', command: put(256), connections: 99, clients: 1000, total: 30_000 },
-  '40KB': { row: 'put 40 KB', command: put(40_000), connections: 3, clients: 32, total: 2000 },
-  one: { row: 'put, one client', command: put(256), connections: 1, clients: 1, total: 2000 },
+  '256B': { row: 'put 256 B', command: put(256), connections: 99, clients: 1000, total: 20_000 },
+  '40KB': { row: 'put 40 KB', command: put(40_000), connections: 3, clients: 32, total: 1500 },
+  one: { row: 'put, one client', command: put(256), connections: 1, clients: 1, total: 1500 },
   lock: {
     row: 'lock and txn',
     command: ['stm', '--stm-locker=lock-rpc'],
-    ...{ connections: 3, clients: 16, total: 500 },
+    ...{ connections: 3, clients: 16, total: 400 },
   },
 };
 
