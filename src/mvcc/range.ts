@@ -107,8 +107,13 @@ function isSynthesised(request: RangeRequest): boolean {
 }
 
 /** The stored record of a change; valid this turn only. */
-export function readRecord(source: RecordSource, main: Revision, sub: number): Uint8Array {
-  const record = source.backend.getRevision(main, sub);
+export function readRecord(
+  source: RecordSource,
+  main: Revision,
+  sub: number,
+  isOnePass = false,
+): Uint8Array {
+  const record = source.backend.getRevision(main, sub, false, isOnePass);
   if (record === undefined) fail(`range failed to find revision pair ${main}_${sub}`);
   return record;
 }

@@ -261,12 +261,10 @@ export class Store {
    * one is unlikely to be read again, so it stays out of the page cache.
    */
   replacedRecord(key: string, revision: Revision, isLarge: boolean): Uint8Array | undefined {
-    const { index, backend } = this.source;
+    const { index } = this.source;
     const id = index.find(key);
     if (id === 0 || !index.get(id, revision - 1)) return undefined;
-    const record = backend.getRevision(index.foundMain, index.foundSub, false, isLarge);
-    assert(record !== undefined, 'an indexed revision is stored');
-    return record;
+    return readRecord(this.source, index.foundMain, index.foundSub, isLarge);
   }
 
   /** Published changes from `from` on, as stored; a record is valid this turn only. */

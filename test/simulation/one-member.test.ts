@@ -32,8 +32,9 @@ function* failuresOf(
   sabotage: Sabotage,
   seam: Seam = 'direct',
   from = 1,
+  count = SEEDS_MAX,
 ): Generator<string, undefined> {
-  for (let seed = from; seed < from + SEEDS_MAX; seed++) {
+  for (let seed = from; seed < from + count; seed++) {
     const { failure } = simulate({ seed, seam, sabotage });
     if (failure !== undefined) yield failure;
   }
@@ -104,7 +105,7 @@ test('a start that trusts what a killed process left in the page cache', () => {
       if (path.endsWith('.wal')) file.syncNow = () => undefined;
     });
   // Few seeds do harm, because the next write repeats the log's last block and so makes it durable.
-  assert.match(failuresOf({ host }, 'direct', 100).next().value ?? 'none found', /^rule 3/);
+  assert.match(failuresOf({ host }, 'direct', 100, 200).next().value ?? 'none found', /^rule 3/);
 });
 
 test('a log that acknowledges before it has written', () => {

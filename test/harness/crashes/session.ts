@@ -104,11 +104,12 @@ export class Session {
     if (!this.world.runUntil(isDone, PATIENCE_US)) violation(`${what} does not come to an end`);
   }
 
-  /** `answered` never runs if the member dies before it answers. */
+  /** `answered` never runs if the member is failing, or dies before it answers. */
   ask(request: Request, answered: (answer: DirectAnswer) => void): void {
     const bytes = encodeRequest(request);
     const call = { path: methodOf(request), bytes, timeoutMs: REQUEST_TIMEOUT_MS };
-    assert.ok(this.member.call(call, answered) !== undefined, 'a member that serves is asked');
+    assert.ok(this.isReady, 'a member that has started is asked');
+    this.member.call(call, answered);
   }
 
   /** The answer to one request, which must be a good one. */
