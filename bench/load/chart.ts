@@ -85,6 +85,7 @@ export function writeChart(recorded: Readonly<Record<string, Results>>): void {
   let height = 2.5 * ROW_HEIGHT;
   for (const [name, section] of Object.entries(SECTIONS)) {
     const results = recorded[name];
+    if (Object.keys(results).length === 0) continue;
     elements.push(...sectionElements(section, results, height));
     height += (Object.keys(results).length + 1.5) * ROW_HEIGHT;
   }
