@@ -63,9 +63,11 @@ test('one host dies, its neighbour goes on', () => {
   const { printed } = run(`
     const first = createNodeHost({ onFatal: (error) => console.log('first:', error.message) });
     const second = createNodeHost({ onFatal: (error) => console.log('second:', error.message) });
-    first.timers.endOfTurn(() => { throw new Error('bug'); });
-    first.timers.after(5, () => console.log('never'));
-    second.timers.after(10, () => console.log('alive'));
+    first.timers.endOfTurn(() => {
+      first.timers.after(5, () => console.log('never'));
+      second.timers.after(10, () => console.log('alive'));
+      throw new Error('bug');
+    });
   `);
   assert.equal(printed, 'first: bug\nalive\n');
 });

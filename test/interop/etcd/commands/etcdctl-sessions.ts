@@ -17,8 +17,8 @@ const HISTORY: readonly Command[] = [
   run('put w3 d'),
 ];
 
-/** The last key of the history, in every format. */
-const LAST = /w3|dzM=|\\x77\\x33/;
+/** The end of the history's last event, in every format. Go's etcdctl writes each line separately. */
+const LAST = /w3\nd\n|"dzM=".*\n|\\x77\\x33\n\\x64\n|"w3"[^]*"Lease" : 0+\n|w3[^\n"]/;
 const FROM_START: readonly string[] = [
   ...['', '--prev-kv', '--hex', '--hex --prev-kv', '-w json', '-w json --prev-kv'],
   ...['-w fields --prev-kv', '-w fields --hex', '-w protobuf'],
