@@ -139,6 +139,7 @@ const BUDGETED_SIZES = {
   REMAINS_STOPS: '80',
   ROT_FLIPS: '30000',
   SERVER_BYTES_ROUNDS: '1000',
+  SWEPT_STARTS_ONE_IN: '100',
 };
 
 function slowSuites() {

@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { assertSwept, sweepCrashes } from '../harness/crashes/crash-sweep.js';
 import { completeSeed } from '../harness/crashes/script.js';
 
-test('a crash at each odd disk operation, and within one start in twenty', () => {
+test('a crash at each odd disk operation, and within some of the starts', () => {
   const isStop = (operation: number): boolean => operation % 2 === 1;
-  assertSwept(sweepCrashes({ seed: completeSeed(2), isStop, sweptStartsOneIn: 20 }));
+  const sweptStartsOneIn = Number(process.env.SWEPT_STARTS_ONE_IN ?? 20);
+  assertSwept(sweepCrashes({ seed: completeSeed(2), isStop, sweptStartsOneIn }));
 });
