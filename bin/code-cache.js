@@ -123,7 +123,7 @@ function cachedScript(name, bundle) {
 }
 
 /** Built-in modules that take milliseconds to load, and that most commands never use. */
-const RARELY_USED = /^node:(child_process|dns|worker_threads|zlib)$/;
+const RARELY_USED = /^node:(child_process|crypto|dns|fs\/promises|os|tls|worker_threads|zlib)$/;
 
 /** A bundle reads an import from its module object at each use, so loading can wait until then. */
 function lazily(load) {

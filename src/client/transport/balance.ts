@@ -147,7 +147,7 @@ export class Balance {
     if (this.isClosed || this.links.length === 0) return;
     this.health.setEnabled(this.links.length > 1);
     // The first to be ready gets the first call, and of a thousand etcdctl each makes but one.
-    const first = this.options.host.random.below(this.links.length);
+    const first = this.links.length > 1 ? this.options.host.random.below(this.links.length) : 0;
     for (const link of [...this.links.slice(first), ...this.links.slice(0, first)]) link.connect();
   }
 

@@ -79,15 +79,13 @@ export class NodeConnection implements Connection, Reader {
 
   /** Of TLS; without it, or when nothing was agreed on, undefined. */
   get alpn(): string | undefined {
-    const protocol = this.socket instanceof TLSSocket ? this.socket.alpnProtocol : undefined;
+    const protocol = isTls(this.socket) ? this.socket.alpnProtocol : undefined;
     return typeof protocol === 'string' ? protocol : undefined;
   }
 
   get peerCertificate(): PeerCertificate | undefined {
     if (this.isUnverified) return undefined;
-    return this.socket instanceof TLSSocket
-      ? this.ports.peers.certificateOf(this.socket)
-      : undefined;
+    return isTls(this.socket) ? this.ports.peers.certificateOf(this.socket) : undefined;
   }
 
   start(events: ConnectionEvents): void {
@@ -258,6 +256,11 @@ export class NodeConnection implements Connection, Reader {
 export function networkErrorOf(error: NodeJS.ErrnoException): NetworkError {
   if (error instanceof NetworkError) return error;
   return tlsErrorOf(error) ?? new NetworkError(error.code ?? 'EIO', error.message);
+}
+
+/** Unlike `instanceof`, this does not make etcdctl load Node's TLS module for a plain connection. */
+function isTls(socket: Socket): socket is TLSSocket {
+  return 'encrypted' in socket;
 }
 
 function unixPathOf(address: Address): string | undefined {

@@ -46,11 +46,16 @@ export function createNodeHost({ onFatal, reusesPorts = false }: NodeHostOptions
   const network = createNodeNetwork(border, { reusesPorts });
   const disk = process.platform === 'win32' ? new WindowsDisk(border) : new NodeDisk(border);
   const passwords = createNodePasswords(border);
+  let random: Host['random'] | undefined;
   return {
     clock: nodeClock,
     timers,
     jobs: createJobs(nodeClock, timers),
-    random: createNodeRandom(),
+    // Seeding it loads Node's crypto module, which a short client program may not need.
+    get random() {
+      random ??= createNodeRandom();
+      return random;
+    },
     disk,
     network,
     crypto: createNodeCrypto(),

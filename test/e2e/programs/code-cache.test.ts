@@ -7,6 +7,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import { startServer } from '../../harness/built-server.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ROOT } from '../../harness/oracles.js';
 
@@ -99,4 +100,15 @@ test('the code cache', async (t) => {
     fs.writeFileSync(bundle, source.replaceAll('API version', 'API VERSION'));
     assert.match(await start(), /API VERSION/);
   });
+});
+
+test('a put over a plain connection loads neither the TLS nor the crypto module', async (t) => {
+  const { clientUrl } = await startServer(t);
+  const probe = join(temporaryFolder(t, 'modules'), 'probe.cjs');
+  fs.writeFileSync(probe, `process.on('exit', () => console.error(process.moduleLoadList.join()))`);
+  const args = ['-r', probe, join(ROOT, 'bin/etcdctl'), '--endpoints', clientUrl, 'put', 'a', 'b'];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
+  assert.equal(stdout, 'OK\n');
+  assert.match(stderr, /NativeModule net,/);
+  assert.doesNotMatch(stderr, /NativeModule (tls|crypto),/);
 });

@@ -11,7 +11,6 @@ import { tlsError } from './tls-words.js';
 import { decodePem, encodePem, encryptedKeyError, normalizePem } from '../../../base/pem.js';
 import { TrustStore } from '../x509/trust-store.js';
 
-const { SSL_OP_NO_RENEGOTIATION, SSL_OP_NO_TICKET } = constants;
 const KEY_MISMATCH = 'tls: private key does not match public key';
 
 /** Why OpenSSL does not take something in, in the words of Go. */
@@ -91,6 +90,6 @@ function contextOptions(options: TlsServerOptions | TlsClientOptions): SecureCon
     ...(cipherSuites !== undefined && { ciphers: cipherSuites.join(':') }),
     minVersion: minVersion ?? 'TLSv1.2',
     ...(maxVersion !== undefined && { maxVersion }),
-    secureOptions: SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET,
+    secureOptions: constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_TICKET,
   };
 }

@@ -4,7 +4,6 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import tls from 'node:tls';
 import { TrustStore } from './trust-store.js';
 
 const BUNDLES = [
@@ -34,6 +33,8 @@ export function readCas(): readonly string[] {
 
 /** Node 22.15 and later also read the macOS keychain and the Windows certificate store. */
 function nodeCas(): readonly string[] {
+  // A default import would load the module for every etcdctl command.
+  const tls = process.getBuiltinModule('node:tls');
   const { getCACertificates: get } = tls as { getCACertificates?: (type: string) => string[] };
   if (get !== undefined) return [...get('default'), ...get('system')];
   const options = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
