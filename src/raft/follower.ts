@@ -46,6 +46,7 @@ export function handleAppend(core: Core, append: Message): undefined {
     acknowledge(core, append.from, log.committed);
     return undefined;
   }
+  const committedBefore = log.committed;
   const last = log.maybeAppend({
     prevTerm: append.logTerm,
     prevIndex: append.index,
@@ -53,7 +54,10 @@ export function handleAppend(core: Core, append: Message): undefined {
     commit: append.commit,
   });
   if (last !== undefined) {
-    acknowledge(core, append.from, last);
+    // These entries were acknowledged when they arrived. If that was lost, the leader asks again after
+    // each heartbeat, and the commit index cannot advance past `last`, so it gets an answer.
+    const isCommitOnly = append.entries.length === 0 && log.committed > committedBefore;
+    if (!(isCommitOnly && core.settings.skipsCommitAcks)) acknowledge(core, append.from, last);
     return undefined;
   }
   refuseAppend(core, append);

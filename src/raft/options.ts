@@ -46,6 +46,10 @@ export interface RaftOptions {
   readonly trustsOneVoter?: boolean;
   /** Send the heartbeats that confirm a read only to voters. Go's leader also sends them to learners. */
   readonly readsSkipLearners?: boolean;
+  /** Do not acknowledge an append that only advances the commit index. Go's follower does. */
+  readonly skipsCommitAcks?: boolean;
+  /** Answer a voter's read without heartbeats if that voter and the leader are a quorum. */
+  readonly readsCountSender?: boolean;
   readonly disableProposalForwarding?: boolean;
   readonly disableConfChangeValidation?: boolean;
   /** A leader that removes or demotes itself becomes a follower at once. */
@@ -65,6 +69,8 @@ export interface Settings {
   readonly leaseReads: boolean;
   readonly trustsOneVoter: boolean;
   readonly readsSkipLearners: boolean;
+  readonly skipsCommitAcks: boolean;
+  readonly readsCountSender: boolean;
   readonly disableProposalForwarding: boolean;
   readonly disableConfChangeValidation: boolean;
   readonly stepDownOnRemoval: boolean;
@@ -83,6 +89,8 @@ export function settingsOf(options: RaftOptions): Settings {
     leaseReads: options.leaseReads ?? false,
     trustsOneVoter: options.trustsOneVoter ?? false,
     readsSkipLearners: options.readsSkipLearners ?? false,
+    skipsCommitAcks: options.skipsCommitAcks ?? false,
+    readsCountSender: options.readsCountSender ?? false,
     disableProposalForwarding: options.disableProposalForwarding ?? false,
     disableConfChangeValidation: options.disableConfChangeValidation ?? false,
     stepDownOnRemoval: options.stepDownOnRemoval ?? false,

@@ -149,3 +149,20 @@ test('with readsSkipLearners, a learner receives only the regular heartbeats', (
     assert.deepEqual(recipients(), [2n, 3n]);
   }
 });
+
+test('with readsCountSender, a read needs no heartbeats only if its sender completes a quorum', () => {
+  const answer = (voters: number, from: bigint, readsCountSender = true): string => {
+    const leader = at(openCluster(voters, { readsCountSender }), 0);
+    leader.raft.applyConfChange(newConfChange({ type: ConfChangeType.addLearnerNode, nodeId: 9n }));
+    turn(leader);
+    const entries = [{ type: undefined, term: 0, index: 0, data: bytes('r') }];
+    leader.raft.step({ ...message(Kind.readIndex, 1n), from, entries });
+    return kinds(turn(leader).slice(0, 1));
+  };
+  assert.equal(answer(3, 3n), '3 MsgReadIndexResp');
+  assert.equal(answer(2, 2n), '2 MsgReadIndexResp');
+  assert.equal(answer(3, 3n, false), '2 MsgHeartbeat');
+  assert.equal(answer(4, 3n), '2 MsgHeartbeat');
+  // The leader itself, a learner, and a stranger.
+  for (const from of [1n, 9n, 7n]) assert.equal(answer(3, from), '2 MsgHeartbeat');
+});

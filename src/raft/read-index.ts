@@ -13,6 +13,7 @@ import { RAFT_READS_WAITING_MAX } from '../base/limits.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import type { Core } from './core.js';
 import { Kind, message, NOBODY, Presence } from './messages.js';
+import { jointVote } from './quorum.js';
 import { broadcastHeartbeat } from './replication.js';
 
 /** From our own clients, or passed on by a follower. */
@@ -52,7 +53,11 @@ export function acknowledgeReads(core: Core, from: bigint, context: Uint8Array):
 
 /** We do not know whether we still lead: the next echo of a quorum tells. */
 function startRead(core: Core, request: Message): void {
-  if (core.settings.leaseReads || core.tracker.oneVoter() === core.id) {
+  if (
+    core.settings.leaseReads ||
+    core.tracker.oneVoter() === core.id ||
+    isConfirmed(core, request)
+  ) {
     answerRead(core, request, core.log.committed);
     return;
   }
@@ -60,6 +65,18 @@ function startRead(core: Core, request: Message): void {
   core.reads.add(request, core.log.committed);
   core.reads.acknowledgeOwn(core.id);
   broadcastHeartbeat(core, core.settings.readsSkipLearners);
+}
+
+/**
+ * A follower sends a read only to the leader of its own term, so its term was no higher than ours after
+ * the read began. That is all that its answer to a heartbeat would prove. If it and we are a quorum, no
+ * later leader had been elected by then.
+ */
+function isConfirmed(core: Core, { from }: Message): boolean {
+  if (!core.settings.readsCountSender || from === NOBODY || from === core.id) return false;
+  const { incoming, outgoing } = core.tracker.configuration;
+  const votes = new Map<bigint, boolean>().set(core.id, true).set(from, true);
+  return jointVote(incoming, outgoing, votes) === 'VoteWon';
 }
 
 /** To whom it came from; our own become read states. */

@@ -511,6 +511,8 @@ class Boot {
       checkQuorum: true,
       preVote: member.preVote,
       readsSkipLearners: member.learnersMax > FEW_LEARNERS_MAX,
+      readsCountSender: true,
+      skipsCommitAcks: true,
     });
   }
 

@@ -85,14 +85,17 @@ export class CoreRules {
     const { incoming: voters } = raft.configuration;
     const isSame = raft.configuration === this.readers;
     this.readers = raft.configuration;
-    const passedOn = messages.filter(({ type }) => type === MessageType.readIndexResp).length;
-    const count = readStates.length + passedOn;
+    const passedOn = messages.filter(({ type }) => type === MessageType.readIndexResp);
+    const count = readStates.length + passedOn.length;
     // Who is alone asks nobody; and in the turn of a change nobody can tell who was asked.
     if (count === 0 || voters.length === 1 || !isSame) return;
     if (raft.termAt(raft.committedIndex) !== term) {
       violation(`${name} answers a read before it has committed an entry of its term ${term}`);
     }
-    this.readsAnswered += count;
+    // Of up to three voters, the leader and the sender of a read are a majority.
+    const isSmall = voters.length <= 3 && voters.includes(raft.id);
+    const confirmedBySender = passedOn.filter(({ to }) => isSmall && voters.includes(to)).length;
+    this.readsAnswered += count - confirmedBySender;
     const others = voters.filter((id) => id !== raft.id);
     const sure = others.filter((id) => this.confirmed(term, id) >= this.readsAnswered).length;
     if (sure >= Math.floor(voters.length / 2)) return;

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { at, bytes, openCluster, settle } from '../../test/harness/raft/raft-member.js';
+import { Kind } from './messages.js';
+
+test('with skipsCommitAcks, a follower acknowledges a proposal once', () => {
+  for (const skipsCommitAcks of [false, true]) {
+    const members = openCluster(3, { skipsCommitAcks });
+    let acks = 0;
+    at(members, 0).raft.propose(bytes('a'));
+    settle(members, ({ type, from }) => {
+      if (type === Kind.appResp && from === 2n) acks++;
+      return false;
+    });
+    assert.equal(acks, skipsCommitAcks ? 1 : 2);
+    assert.deepEqual(at(members, 1).applied, ['a']);
+  }
+});
+
+test('with skipsCommitAcks, the next heartbeat makes up for a lost acknowledgement', () => {
+  const members = openCluster(3, { skipsCommitAcks: true });
+  const { raft } = at(members, 0);
+  raft.propose(bytes('a'));
+  settle(members, ({ type, from }) => type === Kind.appResp && from === 2n);
+  raft.transferLeadership(2n);
+  raft.tick();
+  settle(members);
+  assert.equal(at(members, 1).raft.role, 'StateLeader');
+});
