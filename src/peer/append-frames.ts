@@ -26,12 +26,20 @@ import {
   writeMessage,
 } from '../wire/gen/raftpb.js';
 import { Reader, Writer } from '../wire/protobuf.js';
+import { writeVarint } from '../wire/varint.js';
 import { readMessage } from './message-frames.js';
 import { BadFrame, SizedItems } from './sized-items.js';
 
 const FrameType = { heartbeat: 0, entries: 1, message: 2 } as const;
 const TYPE_BYTES = 1;
 const NUMBER_BYTES = 8;
+/** The tag of an entry's last field. */
+const DATA_TAG = 0x22;
+/** From this size on, an entry's data is sent from where it is instead of being copied. */
+export const REFERENCED_BYTES_MIN = 4096;
+
+/** The bytes of a frame, in pieces. */
+export type Frame = readonly Uint8Array[];
 
 export const APPEND_HEARTBEAT = new Uint8Array([FrameType.heartbeat]);
 
@@ -40,14 +48,14 @@ export class EntriesFrames {
   private readonly arena: Arena | undefined;
   private entries: readonly Entry[] = [];
   private commit: Index = -1;
-  private frame: Uint8Array = APPEND_HEARTBEAT;
+  private frame: Frame = [];
 
   constructor(arena?: Arena) {
     this.arena = arena;
   }
 
   /** HOT: bench/load. */
-  frameOf(entries: readonly Entry[], commit: Index): Uint8Array {
+  frameOf(entries: readonly Entry[], commit: Index): Frame {
     if (commit === this.commit && areSame(entries, this.entries)) return this.frame;
     this.frame = this.encode(entries, commit);
     this.entries = entries;
@@ -55,22 +63,34 @@ export class EntriesFrames {
     return this.frame;
   }
 
-  private encode(entries: readonly Entry[], commit: Index): Uint8Array {
+  private encode(entries: readonly Entry[], commit: Index): Frame {
     let sizeBytes = TYPE_BYTES + (2 + entries.length) * NUMBER_BYTES;
-    for (const entry of entries) sizeBytes += sizeEntry(entry);
-    const frame = this.arena?.take(sizeBytes) ?? new Uint8Array(sizeBytes);
-    frame[0] = FrameType.entries;
-    writeU64BigEndian(frame, TYPE_BYTES, entries.length);
-    const writer = new Writer(frame, TYPE_BYTES + NUMBER_BYTES);
+    for (const entry of entries) sizeBytes += sizeEntry(entry) - (referenced(entry)?.length ?? 0);
+    const bytes = this.arena?.take(sizeBytes) ?? new Uint8Array(sizeBytes);
+    bytes[0] = FrameType.entries;
+    writeU64BigEndian(bytes, TYPE_BYTES, entries.length);
+    const writer = new Writer(bytes, TYPE_BYTES + NUMBER_BYTES);
+    const pieces: Uint8Array[] = [];
+    let pieceStart = 0;
     for (const entry of entries) {
-      const start = writer.at;
+      writeU64BigEndian(bytes, writer.at, sizeEntry(entry));
       writer.at += NUMBER_BYTES;
-      writeEntry(entry, writer);
-      writeU64BigEndian(frame, start, writer.at - start - NUMBER_BYTES);
+      const data = referenced(entry);
+      writeEntry(data === undefined ? entry : { ...entry, data: undefined }, writer);
+      if (data === undefined) continue;
+      bytes[writer.at] = DATA_TAG;
+      writer.at = writeVarint(bytes, writer.at + 1, data.length);
+      pieces.push(bytes.subarray(pieceStart, writer.at), data);
+      pieceStart = writer.at;
     }
-    writeU64BigEndian(frame, writer.at, commit);
-    return frame;
+    writeU64BigEndian(bytes, writer.at, commit);
+    pieces.push(pieceStart === 0 ? bytes : bytes.subarray(pieceStart));
+    return pieces;
   }
+}
+
+function referenced({ data }: Entry): Uint8Array | undefined {
+  return data !== undefined && data.length >= REFERENCED_BYTES_MIN ? data : undefined;
 }
 
 /** Entries are never changed, and those between two equal ones are equal. */
@@ -88,7 +108,7 @@ export class AppendEncoder {
     this.frames = frames;
   }
 
-  encode(message: Message): Uint8Array {
+  encode(message: Message): Frame {
     const { term, logTerm, index, entries, commit } = message;
     if (index === this.index && logTerm === this.term && term === logTerm) {
       this.index += entries.length;
@@ -101,7 +121,7 @@ export class AppendEncoder {
     frame[0] = FrameType.message;
     writeU64BigEndian(frame, TYPE_BYTES, sizeBytes);
     writeMessage(message, new Writer(frame, TYPE_BYTES + NUMBER_BYTES));
-    return frame;
+    return [frame];
   }
 }
 

@@ -68,13 +68,13 @@ test('a sign of life of older releases has all its zeros', () => {
 test('appends that follow each other are short', () => {
   const encoder = new AppendEncoder(new EntriesFrames());
   const first = append({ term: 2, logTerm: 2, index: 10, commit: 10 });
-  assert.equal(encoder.encode(first)[0], 2, 'the first of a connection is whole');
+  assert.equal(encoder.encode(first)[0][0], 2, 'the first of a connection is whole');
   const put = bytes(PUT_ENTRY.slice(12));
   const entries = [{ type: undefined, term: 2, index: 11, data: put }];
   const second = append({ term: 2, logTerm: 2, index: 10, entries, commit: 10 });
-  assert.equal(hexOf(encoder.encode(second)), SHORT_FRAMES[0]);
+  assert.equal(hexOf(Buffer.concat(encoder.encode(second))), SHORT_FRAMES[0]);
   const third = append({ term: 2, logTerm: 2, index: 11, commit: 11 });
-  assert.equal(hexOf(encoder.encode(third)), SHORT_FRAMES[1]);
+  assert.equal(hexOf(Buffer.concat(encoder.encode(third))), SHORT_FRAMES[1]);
 });
 
 test('followers that keep up share the bytes', () => {
@@ -92,6 +92,26 @@ test('followers that keep up share the bytes', () => {
   assert.notDeepEqual(encoders[0]?.encode(later), one);
 });
 
+test('large data is sent without a copy, and read back between small entries', () => {
+  const large = (index: number) => entry(index, 2, `${index}`.repeat(20_000));
+  const entries = [large(2), large(3), entry(4, 2, 'x'), entry(5, 2), large(6)];
+  const sent = [
+    append({ term: 2, logTerm: 2, index: 1 }),
+    append({ term: 2, logTerm: 2, index: 1, entries, commit: 1 }),
+  ];
+  const encoder = new AppendEncoder(new EntriesFrames());
+  const pieces = sent.flatMap((message) => encoder.encode(message));
+  const referenced = entries.filter(({ data }) => data !== undefined && pieces.includes(data));
+  assert.deepEqual(
+    referenced.map(({ index }) => index),
+    [2, 3, 6],
+  );
+  for (const size of [7, 16_384, 100_000]) {
+    const read = readAll(new AppendFrames(ENDS), Buffer.concat(pieces), size);
+    assert.deepEqual(read.map(contentOf), sent.map(contentOf), `in pieces of ${size}`);
+  }
+});
+
 test('what one end encodes the other reads, over breaks of term and place', () => {
   const sent = [
     append({ term: 2, logTerm: 1, index: 4, entries: [entry(5, 2), entry(6, 2, 'x')], commit: 4 }),
@@ -102,7 +122,10 @@ test('what one end encodes the other reads, over breaks of term and place', () =
     append({ term: 3, logTerm: 3, index: 7, entries: [entry(8, 3, '')], commit: 7 }),
   ];
   const encoder = new AppendEncoder(new EntriesFrames());
-  const frames = sent.flatMap((message) => [new Uint8Array([0]), encoder.encode(message)]);
+  const frames = sent.flatMap((message) => [
+    new Uint8Array([0]),
+    Buffer.concat(encoder.encode(message)),
+  ]);
   assert.deepEqual(
     frames.filter((_frame, at) => at % 2 === 1).map((frame) => frame[0]),
     [2, 1, 1, 2, 2, 1],

@@ -1,7 +1,7 @@
 // A byte stream taken apart into items, where each item tells the size of the next: what both
 // formats of raft streams are made of.
 //
-// Bytes come in pieces of any size. Each piece is copied once, into memory that the items may keep
+// Bytes come in pieces of any size. Each item is copied once, into memory that its reader may keep
 // views of; an item that is spread over pieces is put together, in memory that grows with what has
 // arrived, never with what was announced.
 
@@ -20,6 +20,8 @@ export class BadFrame extends Error {}
 
 /** Up to here memory for an announced item is taken at once. */
 const TAKEN_AT_ONCE_BYTES = 1_048_576;
+/** Types, counts and sizes. */
+const LOOP_BYTES_MAX = 8;
 
 export class SizedItems {
   private readonly take: TakeItem;
@@ -29,7 +31,7 @@ export class SizedItems {
   /** What has arrived of it, if that was not all. */
   private kept: Uint8Array = EMPTY_BYTES;
   private keptBytes = 0;
-  /** Behind the last item. */
+  /** Behind the last item: a view of the last piece. */
   rest: Uint8Array = EMPTY_BYTES;
   /** Why nothing is read any more. */
   complaint: string | undefined = undefined;
@@ -45,7 +47,7 @@ export class SizedItems {
     try {
       const at = this.keptBytes > 0 ? this.complete(piece) : 0;
       // Behind the last byte there may still be an item of no bytes.
-      if (at < piece.length || this.sizeBytes === 0) this.takeAll(this.owned(piece, at));
+      if (at < piece.length || this.sizeBytes === 0) this.takeAll(piece, at);
     } catch (error) {
       if (!(error instanceof BadFrame || error instanceof ProtobufError)) throw error;
       this.complaint = error.message;
@@ -53,18 +55,17 @@ export class SizedItems {
     }
   }
 
-  private owned(piece: Uint8Array, start: number): Uint8Array {
-    const bytes = this.arena.take(piece.length - start);
-    bytes.set(start === 0 ? piece : piece.subarray(start));
-    return bytes;
-  }
-
-  private takeAll(bytes: Uint8Array): void {
-    let at = 0;
+  private takeAll(bytes: Uint8Array, start: number): void {
+    let at = start;
     while (this.sizeBytes !== ITEMS_END && bytes.length - at >= this.sizeBytes) {
-      const end = at + this.sizeBytes;
-      this.next(this.take(bytes, at, end));
-      at = end;
+      const { sizeBytes } = this;
+      // V8 keeps the shortest arrays on its own heap, where a loop is the fastest copy.
+      const item =
+        sizeBytes <= LOOP_BYTES_MAX ? new Uint8Array(sizeBytes) : this.arena.take(sizeBytes);
+      if (sizeBytes > LOOP_BYTES_MAX) item.set(bytes.subarray(at, at + sizeBytes));
+      else for (let i = 0; i < sizeBytes; i++) item[i] = bytes[at + i];
+      at += sizeBytes;
+      this.next(this.take(item, 0, sizeBytes));
     }
     if (this.sizeBytes === ITEMS_END) this.rest = bytes.subarray(at);
     else if (at < bytes.length) this.keep(bytes.subarray(at));

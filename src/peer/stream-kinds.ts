@@ -9,6 +9,7 @@ import {
   AppendEncoder,
   AppendFrames,
   type EntriesFrames,
+  type Frame,
 } from './append-frames.js';
 import { encodeMessageFrame, MESSAGE_HEARTBEAT, MessageFrames } from './message-frames.js';
 
@@ -32,7 +33,7 @@ export interface StreamKind {
   readonly title: string;
   readonly heartbeat: Uint8Array;
   /** A new one for each connection. */
-  readonly encoder: (memory: FrameMemory) => (message: Message) => Uint8Array;
+  readonly encoder: (memory: FrameMemory) => (message: Message) => Frame;
   readonly reader: (ends: { readonly from: MemberId; readonly to: MemberId }) => FrameReader;
 }
 
@@ -42,8 +43,7 @@ export const MESSAGE_STREAM: StreamKind = {
   heartbeat: MESSAGE_HEARTBEAT,
   encoder:
     ({ arena }) =>
-    (message) =>
-      encodeMessageFrame(message, arena),
+    (message) => [encodeMessageFrame(message, arena)],
   reader: () => new MessageFrames(),
 };
 

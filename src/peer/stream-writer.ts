@@ -13,11 +13,12 @@ import { hex } from '../base/units.js';
 import type { TimerHandle } from '../host/host.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import type { Message } from '../wire/gen/raftpb.js';
+import { type Frame, REFERENCED_BYTES_MIN } from './append-frames.js';
 import type { LocalMember } from './local-member.js';
 import type { FrameMemory, StreamKind } from './stream-kinds.js';
 import type { RemoteMember } from './stream-reader.js';
 
-/** Small frames are copied into pieces of this size. */
+/** Frames are written without waiting for more once they have this size. */
 const JOINED_BYTES_MAX = 65_536;
 
 export class StreamWriter {
@@ -26,9 +27,10 @@ export class StreamWriter {
   private readonly kind: StreamKind;
   private readonly memory: FrameMemory;
   private exchange: HttpExchange | undefined = undefined;
-  private encode: (message: Message) => Uint8Array;
+  private encode: (message: Message) => Frame;
   /** Of this turn. */
   private frames: Uint8Array[] = [];
+  private framesBytes = 0;
   /** Held back by a full socket. */
   private waiting: Message[] = [];
   private isFull = false;
@@ -82,30 +84,25 @@ export class StreamWriter {
     this.cut();
   }
 
-  private push(frame: Uint8Array): void {
-    this.frames.push(frame);
+  private push(frame: Frame): void {
+    const isFirst = this.frames.length === 0;
+    for (const piece of frame) {
+      this.frames.push(piece);
+      this.framesBytes += piece.length;
+    }
     // A large one travels while our own log encodes the same entries, which takes a millisecond.
-    if (frame.length >= JOINED_BYTES_MAX) this.flush();
-    else if (this.frames.length === 1) this.local.timers.endOfTurn(this.flush);
+    if (this.framesBytes >= JOINED_BYTES_MAX) this.flush();
+    else if (isFirst) this.local.timers.endOfTurn(this.flush);
   }
 
   private readonly flush = (): void => {
     const { frames } = this;
     if (this.exchange === undefined || frames.length === 0) return;
+    this.remote.figures.sentBytes.value += this.framesBytes;
     this.frames = [];
-    if (!this.write(frames)) this.waitForRoom();
+    this.framesBytes = 0;
+    if (!this.exchange.write(...joinSmall(frames))) this.waitForRoom();
   };
-
-  /** False: the socket is full. */
-  private write(frames: readonly Uint8Array[]): boolean {
-    const { sentBytes } = this.remote.figures;
-    let hasRoom = true;
-    for (const piece of joinSmall(frames)) {
-      sentBytes.value += piece.length;
-      hasRoom = this.exchange?.write(piece) ?? true;
-    }
-    return hasRoom;
-  }
 
   private waitForRoom(): void {
     this.isFull = true;
@@ -119,25 +116,16 @@ export class StreamWriter {
   private drained(): void {
     this.stall?.cancel();
     const { waiting } = this;
-    for (let at = 0; at < waiting.length; ) {
-      const frames: Uint8Array[] = [];
-      for (let sizeBytes = 0; at < waiting.length && sizeBytes < JOINED_BYTES_MAX; at++) {
-        const frame = this.encode(waiting[at] as Message);
-        frames.push(frame);
-        sizeBytes += frame.length;
-      }
-      if (this.write(frames)) continue;
-      this.waiting = waiting.slice(at);
-      this.waitForRoom();
-      return;
-    }
-    this.waiting = [];
     this.isFull = false;
+    let at = 0;
+    while (at < waiting.length && !this.isFull) this.push(this.encode(waiting[at++] as Message));
+    this.flush();
+    this.waiting = waiting.slice(at);
   }
 
   /** At once, and then regularly: the reader gives up a silent stream. */
   private beat(): void {
-    if (!this.isFull) this.push(this.kind.heartbeat);
+    if (!this.isFull) this.push([this.kind.heartbeat]);
     this.heartbeat = this.local.timers.after(PEER_HEARTBEAT_MS, () => this.beat());
   }
 
@@ -155,6 +143,7 @@ export class StreamWriter {
     this.exchange?.abort();
     this.exchange = undefined;
     this.frames = [];
+    this.framesBytes = 0;
     this.waiting = [];
     this.isFull = false;
     this.heartbeat?.cancel();
@@ -170,21 +159,17 @@ export class StreamWriter {
   }
 }
 
-/** Neighbours up to JOINED_BYTES_MAX together become one piece: each piece is a system call. */
-function joinSmall(frames: readonly Uint8Array[]): readonly Uint8Array[] {
-  if (frames.length === 1) return frames;
-  const pieces: Uint8Array[] = [];
+/** Copies each run of small pieces into one, which is cheaper than passing them to the socket. */
+function joinSmall(pieces: Frame): Frame {
+  if (pieces.length === 1) return pieces;
+  const joined: Uint8Array[] = [];
   let start = 0;
-  let sizeBytes = 0;
-  for (let at = 0; at <= frames.length; at++) {
-    const frameBytes = frames[at]?.length ?? JOINED_BYTES_MAX;
-    if (at > start && sizeBytes + frameBytes > JOINED_BYTES_MAX) {
-      const group = frames.slice(start, at);
-      pieces.push(group.length === 1 ? (group[0] as Uint8Array) : concatBytes(group));
-      start = at;
-      sizeBytes = 0;
-    }
-    sizeBytes += frameBytes;
+  for (let at = 0; at <= pieces.length; at++) {
+    if (at < pieces.length && pieces[at].length < REFERENCED_BYTES_MIN) continue;
+    if (at > start)
+      joined.push(at === start + 1 ? pieces[start] : concatBytes(pieces.slice(start, at)));
+    if (at < pieces.length) joined.push(pieces[at]);
+    start = at + 1;
   }
-  return pieces;
+  return joined;
 }

@@ -229,9 +229,7 @@ export class MessageReader {
     } else if (this.length >= OWN_BUFFER_BYTES_MIN && 2 * arrived >= this.length) {
       this.message = takeWithRoom(this.length);
     } else {
-      this.message = new Uint8Array(
-        Math.min(this.length, Math.max(COLLECT_BYTES_START, 2 * arrived)),
-      );
+      this.message = new Uint8Array(Math.min(this.length, Math.max(COLLECT_BYTES_START, arrived)));
     }
   }
 
@@ -255,7 +253,7 @@ export class MessageReader {
   private roomFor(sizeBytes: number): Uint8Array {
     const message = this.message as Uint8Array;
     if (sizeBytes <= message.length) return message;
-    const grownBytes = Math.max(sizeBytes, 2 * message.length);
+    const grownBytes = 2 * sizeBytes;
     const larger =
       grownBytes < this.length ? new Uint8Array(grownBytes) : takeWithRoom(this.length);
     larger.set(message.subarray(0, this.filled));

@@ -218,6 +218,8 @@ export class Http1Reader {
 
   /** Lines of the chunked coding: size, the end behind the data, trailers. */
   private readLine(bytes: Uint8Array, start: number, bytesMax: number): number {
+    const plainEnd = this.keptBytes === 0 ? this.readPlainLine(bytes, start) : -1;
+    if (plainEnd >= 0) return plainEnd;
     const lineEnd = bytes.indexOf(LF, start);
     const piece = bytes.subarray(start, lineEnd < 0 ? bytes.length : lineEnd);
     if (this.keptBytes + piece.length > bytesMax) throw new Problem(400, 'chunk line too long');
@@ -232,6 +234,31 @@ export class Http1Reader {
     }
     this.takeLine(line.slice(0, -1));
     return lineEnd + 1;
+  }
+
+  /**
+   * HOT: each Raft message. Reads the end of a chunk, or a size of up to seven lowercase digits, without
+   * making a string. Returns -1 for any other line.
+   */
+  private readPlainLine(bytes: Uint8Array, start: number): number {
+    let at = start;
+    let sizeBytes = 0;
+    for (; at < bytes.length && at < start + 7; at++) {
+      const byte = bytes[at];
+      if (byte >= 0x30 && byte <= 0x39) sizeBytes = 16 * sizeBytes + byte - 0x30;
+      else if (byte >= 0x61 && byte <= 0x66) sizeBytes = 16 * sizeBytes + byte - 0x57;
+      else break;
+    }
+    if (at + 2 > bytes.length || bytes[at] !== CR || bytes[at + 1] !== LF) return -1;
+    if (this.state === State.chunkEnd && at === start) {
+      this.state = State.chunkLine;
+    } else if (this.state === State.chunkLine && sizeBytes > 0) {
+      this.left = sizeBytes;
+      this.state = State.chunkData;
+    } else {
+      return -1;
+    }
+    return at + 2;
   }
 
   private takeLine(line: string): void {
@@ -432,12 +459,17 @@ const CHUNK_END = fromLatin1('\r\n');
 export const LAST_CHUNK = fromLatin1('0\r\n\r\n');
 
 /** A piece of a chunked body. Small ones become one array: one call of the socket, not three. */
-export function chunkOf(bytes: Uint8Array): readonly Uint8Array[] {
-  const start = `${bytes.length.toString(16)}\r\n`;
-  if (bytes.length > HTTP1_COPIED_BYTES_MAX) return [fromLatin1(start), bytes, CHUNK_END];
-  const chunk = new Uint8Array(start.length + bytes.length + CHUNK_END.length);
-  const at = writeLatin1(start, chunk, 0);
-  chunk.set(bytes, at);
-  chunk.set(CHUNK_END, at + bytes.length);
+export function chunkOf(...pieces: Uint8Array[]): readonly Uint8Array[] {
+  let sizeBytes = 0;
+  for (const piece of pieces) sizeBytes += piece.length;
+  const start = `${sizeBytes.toString(16)}\r\n`;
+  if (sizeBytes > HTTP1_COPIED_BYTES_MAX) return [fromLatin1(start), ...pieces, CHUNK_END];
+  const chunk = new Uint8Array(start.length + sizeBytes + CHUNK_END.length);
+  let at = writeLatin1(start, chunk, 0);
+  for (const piece of pieces) {
+    chunk.set(piece, at);
+    at += piece.length;
+  }
+  chunk.set(CHUNK_END, at);
   return [chunk];
 }

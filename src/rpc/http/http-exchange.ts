@@ -56,7 +56,7 @@ export interface HttpExchange {
   /** An answer in pieces: its head leaves now. Chunked, unless there is a Content-Length. */
   start(status: number, headers: readonly HttpHeader[]): void;
   /** False: much waits to be sent; `onDrain` tells when to go on. The bytes must not change. */
-  write(bytes: Uint8Array): boolean;
+  write(...pieces: Uint8Array[]): boolean;
   onDrain(run: () => void): void;
   end(): void;
   /** Cuts the connection (or resets the stream): an answer that cannot be finished. */

@@ -212,9 +212,10 @@ export class Http1Exchange implements HttpExchange {
     this.owner.write([this.encode(status, fields)]);
   }
 
-  write(bytes: Uint8Array): boolean {
-    if (this.answer !== 'started' || this.framing === 'none' || bytes.length === 0) return true;
-    return this.owner.write(this.framing === 'chunked' ? chunkOf(bytes) : [bytes]);
+  write(...pieces: Uint8Array[]): boolean {
+    if (this.answer !== 'started' || this.framing === 'none') return true;
+    if (pieces.every(({ length }) => length === 0)) return true;
+    return this.owner.write(this.framing === 'chunked' ? chunkOf(...pieces) : pieces);
   }
 
   onDrain(run: () => void): void {

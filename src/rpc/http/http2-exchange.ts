@@ -200,9 +200,9 @@ export class Http2Exchange implements HttpExchange, StreamEvents {
     this.stream.sendHeaders({ fields, isShared: false });
   }
 
-  write(bytes: Uint8Array): boolean {
+  write(...pieces: Uint8Array[]): boolean {
     if (this.answer !== 'started' || !this.hasBody) return true;
-    this.stream.sendData(bytes);
+    for (const piece of pieces) this.stream.sendData(piece);
     return !this.stream.isFull();
   }
 

@@ -40,7 +40,9 @@ function appendFrames(random: Prng): Uint8Array[] {
     );
     const place = { term, logTerm: term, index, commit: index };
     frames.push(
-      encoder.encode(newMessage({ type: MessageType.app, ...ENDS, ...place, entries })),
+      Buffer.concat(
+        encoder.encode(newMessage({ type: MessageType.app, ...ENDS, ...place, entries })),
+      ),
       ...(random.chance(1, 4) ? [APPEND_STREAM.heartbeat] : []),
     );
     index += entries.length;
