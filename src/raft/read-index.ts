@@ -53,11 +53,8 @@ export function acknowledgeReads(core: Core, from: bigint, context: Uint8Array):
 
 /** We do not know whether we still lead: the next echo of a quorum tells. */
 function startRead(core: Core, request: Message): void {
-  if (
-    core.settings.leaseReads ||
-    core.tracker.oneVoter() === core.id ||
-    isConfirmed(core, request)
-  ) {
+  const hasQuorum = core.tracker.oneVoter() === core.id || isConfirmed(core, request);
+  if (core.settings.leaseReads || hasQuorum) {
     answerRead(core, request, core.log.committed);
     return;
   }

@@ -152,6 +152,13 @@ export const RAFT_BUGS: readonly Bug[] = [
     says: /^m\d+ answers a read, and \d+ others/,
   },
   {
+    name: 'the sender of a read confirms it without a quorum',
+    mistake: 'what holds for three voters is taken to hold for five, and for learners',
+    simulation: 'cluster',
+    edits: [{ file: 'src/raft/read-index.ts', find: "=== 'VoteWon'", replace: "!== 'VoteLost'" }],
+    says: /^m\d+ answers a read, and \d+ others/,
+  },
+  {
     name: 'a read joins the round under way',
     mistake: 'one round serves all who wait when it ends',
     simulation: 'cluster unrest',
