@@ -1,3 +1,5 @@
+// What a follower acknowledges.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { at, bytes, openCluster, settle } from '../../test/harness/raft/raft-member.js';
