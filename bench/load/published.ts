@@ -24,8 +24,6 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
     serial('put 40 KB', RATE, SERIAL),
     serial('put, one client', RATE, CPU),
     serial('lock and txn', RATE, CPU),
-    ['cluster', 'put-100x10', 'put, 1,000 in flight', OPS, P99, CPU],
-    ['cluster', 'put-1', 'put, one client', OPS, P99],
     ['cluster', 'failover', 'kill -9 of the leader until the next put', 'median, ms'],
   ],
   sustained: [
@@ -53,8 +51,6 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
     ['watch', 'idle', '100,000 idle watchers', 'memory per watcher, B'],
   ],
   large: [
-    ['scale', '8GiB', '8 GiB', 'fill, s', 'put p99, ms', 'RSS, MiB', 'defragmentation, s'],
-    ['scale', '8GiB', '8 GiB, reading the whole database', 'restart, s', 'new member, s'],
     ['scale', 'restart-1M-keys', '1,000,000 keys of 256 B', ...RESTARTS],
     ['scale', 'restart-8GiB', '8 GiB', ...RESTARTS, 'new member, s'],
     [

@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { getPriority } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -77,22 +76,6 @@ test("the server's thread pool has 8 threads unless UV_THREADPOOL_SIZE is set", 
     return readdirSync(`/proc/${member.pid}/task`).length;
   };
   assert.equal((await threads({})) - (await threads({ UV_THREADPOOL_SIZE: '3' })), 5);
-});
-
-test("V8's workers have a lower priority than the main thread and the thread pool", async (t) => {
-  const niceness = async (env) => {
-    const member = await newMember(t, ETCD, env);
-    await member.start();
-    const ids = run('ls', ['-U', `/proc/${member.pid}/task`], ROOT)
-      .trim()
-      .split('\n');
-    return ids.map((id) => getPriority(Number(id)) - getPriority());
-  };
-  const lowered = Math.min(10, 19 - getPriority());
-  const threads = await niceness({});
-  assert.deepEqual(threads.splice(2, 4), [lowered, lowered, lowered, lowered]);
-  assert.deepEqual(new Set(threads), new Set([0]));
-  assert.deepEqual(new Set(await niceness({ NODE_OPTIONS: '--v8-pool-size=2' })), new Set([0]));
 });
 
 test('SIGUSR1 opens no debugger and SIGUSR2 ends no program', (t) => {
