@@ -80,6 +80,8 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
   const kinds = kindsOf(values, bench.isUnprobed !== true);
   const folder = dataFolder(values.dir);
   const results: Results = {};
+  let running = '';
+  process.once('exit', (status) => status !== 0 && console.error(`failed in ${running}`));
   printTable(tableOf([], {}, marks));
   try {
     for (const name of names) {
@@ -88,6 +90,7 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
       const runs = new Map<string, Figures[]>();
       const rounds = bench.once?.includes(name) ? 1 : (bench.rounds ?? 1);
       for (const kind of Array.from({ length: rounds }, () => kinds).flat()) {
+        running = `${name} on ${kind.name === 'ours' ? 'etcd-ts' : 'Go etcd'}`;
         const place = join(folder, `${name}-${kind.name}`);
         for (const [row, figures] of Object.entries(await scene(kind, place))) {
           const all = [...(runs.get(`${kind.name} ${row}`) ?? []), figures];

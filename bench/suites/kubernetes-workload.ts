@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, compare, get, put } from '../../src/client/client.js';
+import { hasReason } from '../../src/client/calls/etcd-error.js';
 import { createPrng } from '../../src/host/prng.js';
 import { Latencies } from '../load/latencies.js';
 
@@ -44,6 +45,18 @@ function inParallel(count: number, run: (index: number) => Promise<void>): Promi
   return Promise.all(Array.from({ length: count }, (_, index) => run(index)));
 }
 
+/** Repeats a write that the server has timed out. The wait counts towards its latency. */
+async function patiently<Result>(write: (isRepeated: boolean) => Promise<Result>): Promise<Result> {
+  for (let isRepeated = false; ; isRepeated = true) {
+    try {
+      return await write(isRepeated);
+    } catch (error) {
+      if (!hasReason(error, 'timeout')) throw error;
+      console.error('a write timed out, and is repeated');
+    }
+  }
+}
+
 export class KubernetesWorkload {
   private readonly clients: readonly Client[];
   /** By object; 0 while an update is in flight. */
@@ -69,7 +82,7 @@ export class KubernetesWorkload {
         const then = Array.from({ length }, (_, i) =>
           put(keyOf(first + i), objectValue(first + i, 0)),
         );
-        const { revision } = await this.client(writer).kv.txn({ then });
+        const { revision } = await patiently(() => this.client(writer).kv.txn({ then }));
         revisions.fill(revision, first, first + length);
       }
     });
@@ -103,10 +116,12 @@ export class KubernetesWorkload {
       every(durationMs, () => this.compact()),
       every(EVENT_INTERVAL_MS, async (count, dueMs) => {
         const client = this.client(count);
-        if (count % EVENTS_PER_LEASE === 0) lease = client.grantLease(EVENT_TTL_SECONDS);
-        await client.kv.put(`/registry/events/${dueMs}`, CONTENT.subarray(0, 600), {
-          lease: await lease,
-        });
+        if (count % EVENTS_PER_LEASE === 0)
+          lease = patiently(() => client.grantLease(EVENT_TTL_SECONDS));
+        const options = { lease: await lease };
+        await patiently(() =>
+          client.kv.put(`/registry/events/${dueMs}`, CONTENT.subarray(0, 600), options),
+        ).catch((error) => assert.ok(hasReason(error, 'leaseNotFound'), error));
       }),
     ]);
     await stopWatching();
@@ -126,11 +141,18 @@ export class KubernetesWorkload {
     const isUnchanged = compare(key, 'modRevision', '=', revisions[object]);
     revisions[object] = 0;
     const then = [put(key, objectValue(object, startMs))];
-    const result = await this.client(writer).kv.txn({ if: [isUnchanged], then, else: [get(key)] });
-    assert.ok(result.succeeded, `${key} has an unexpected revision`);
+    const revision = await patiently(async (isRepeated) => {
+      const result = await this.client(writer).kv.txn({
+        if: [isUnchanged],
+        then,
+        else: [get(key)],
+      });
+      assert.ok(result.succeeded || isRepeated, `${key} has an unexpected revision`);
+      return result.succeeded ? result.revision : (result.results[0]?.modRevision ?? 0);
+    });
     phase.writes.add(performance.now() - startMs);
-    revisions[object] = result.revision;
-    this.revision = Math.max(this.revision, result.revision);
+    revisions[object] = revision;
+    this.revision = Math.max(this.revision, revision);
   }
 
   /** Returns a function that waits until every API server has seen every update. */
@@ -172,6 +194,9 @@ export class KubernetesWorkload {
   private async compact(): Promise<void> {
     const revision = this.compactAt;
     this.compactAt = this.revision;
-    if (revision > 0) await this.client(0).kv.compact(revision, { physical: true });
+    if (revision === 0) return;
+    await patiently(() => this.client(0).kv.compact(revision, { physical: true })).catch((error) =>
+      assert.ok(hasReason(error, 'compacted'), error),
+    );
   }
 }
