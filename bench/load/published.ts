@@ -6,7 +6,6 @@ const [RATE, OPS, P99] = ['requests/s', 'ops/s', 'p99, ms'];
 const [CPU, SERIAL] = ['CPU per request, µs', 'serial CPU per request, µs'];
 const PEAK = 'peak RSS, MiB';
 const RESTARTS = ['restart, s', 'restart after kill -9, s'];
-const STEPS = ['fill', 'compaction', 'defragmentation', 'backup', 'restart'];
 
 const sizes = (row: string, ...metrics: string[]): Row => ['sizes', row, row, ...metrics];
 const serial = (row: string, ...metrics: string[]): Row => ['serial', row, row, ...metrics];
@@ -53,11 +52,5 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
   large: [
     ['scale', 'restart-1M-keys', '1,000,000 keys of 256 B', ...RESTARTS],
     ['scale', 'restart-8GiB', '8 GiB', ...RESTARTS, 'new member, s'],
-    [
-      'scale',
-      'lifecycle-20GiB',
-      '20 GiB',
-      ...STEPS.flatMap((it) => [`${it}, s`, `${it}: ${PEAK}`]),
-    ],
   ],
 };
