@@ -19,6 +19,7 @@ import { METHOD_TABLES } from '../wire/gen/methods.js';
 import type { BalanceOptions } from './transport/balance.js';
 import { Caller, type Calls, type RequestOptions } from './calls/calls.js';
 import type { ClientPort } from './calls/call-port.js';
+import { CONNECTIONS } from './calls/connection-hint.js';
 import { Connection } from './transport/connection.js';
 import type { Account } from './transport/credentials.js';
 import { type Endpoint, parseEndpoint, type TlsOptions } from './calls/endpoint.js';
@@ -83,6 +84,7 @@ export type {
   Service,
   ServiceEndpoint,
 } from './recipes/services.js';
+export type { SubscribeOptions, Topic, TopicInfo, TopicMessage } from './recipes/topic.js';
 export type { ReadWriteLock, Semaphore } from './recipes/shared-locks.js';
 export type { ClientPort } from './calls/call-port.js';
 export type { Calls, Stream, Unary } from './calls/calls.js';
@@ -227,8 +229,10 @@ export class Client extends Scope {
     this.alarms = new Alarms(this.rpc.maintenance);
     this.snapshots = new Snapshots(this.rpc.maintenance);
     this.current = endpoints;
+    if (!(connection instanceof Connection)) return;
+    CONNECTIONS.set(this, connection);
     // The loop rejects when the client is closed.
-    if (connection instanceof Connection) this.discover(connection, options).catch(() => undefined);
+    this.discover(connection, options).catch(() => undefined);
   }
 
   /** The endpoints in use. */

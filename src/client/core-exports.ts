@@ -7,7 +7,7 @@ export type {
   RequestOp,
   ResponseOp,
 } from '../wire/gen/etcdserverpb.js';
-export type { Cache } from './keyspace/cache.js';
+export type { Cache, CacheEvent, DeletedKey } from './keyspace/cache.js';
 export type { RequestOptions } from './calls/calls.js';
 export type { CoreScope } from './core-scope.js';
 export type { Account } from './transport/credentials.js';

@@ -19,6 +19,7 @@ import { hasReason } from './calls/etcd-error.js';
 import { unlessIndex } from './calls/operations.js';
 import { PriorityQueue, Queue } from './recipes/queues.js';
 import { Service } from './recipes/services.js';
+import { Topic } from './recipes/topic.js';
 import { ReadWriteLock, Semaphore } from './recipes/shared-locks.js';
 
 export class Scope extends CoreScope {
@@ -92,6 +93,11 @@ export class Scope extends CoreScope {
   /** A queue that delivers the lowest priority number first. */
   priorityQueue(name: string): PriorityQueue {
     return new PriorityQueue(this.caller, this.space, name);
+  }
+
+  /** Ordered messages that every subscriber receives. */
+  topic(name: string): Topic {
+    return new Topic(this.caller, this.space, name);
   }
 
   /** Registers and discovers the instances of a service. */

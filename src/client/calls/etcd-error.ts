@@ -14,6 +14,7 @@ export type ClientReason =
   | keyof typeof Code
   | 'closed'
   | 'conflict'
+  | 'fellBehind'
   | 'keyExists'
   | 'locked'
   | 'lockLost'
@@ -25,6 +26,7 @@ export type ClientReason =
 export interface ClientStatus extends GrpcStatus {
   readonly reason?: Reason;
   readonly compactRevision?: number | undefined;
+  readonly hint?: string | undefined;
 }
 
 export class EtcdError extends Error {
@@ -37,6 +39,8 @@ export class EtcdError extends Error {
   declare readonly compactRevision?: number;
   /** From a tenant's rate limit: the time after which a request is admitted again. */
   declare readonly retryAfterMs?: number;
+  /** If no endpoint is connected: a line for each, with the cause and the option to set. */
+  declare readonly hint?: string;
 
   constructor(status: ClientStatus, cause?: unknown) {
     super(status.message, cause === undefined ? undefined : { cause });
@@ -44,6 +48,7 @@ export class EtcdError extends Error {
     this.reason = status.reason ?? REASONS.get(status.message) ?? reasonOfCode(status);
     if (status.compactRevision !== undefined) this.compactRevision = status.compactRevision;
     if (status.retryAfterMs !== undefined) this.retryAfterMs = status.retryAfterMs;
+    if (status.hint !== undefined) this.hint = status.hint;
   }
 
   /** The code's name as Go prints it: `NotFound`. */

@@ -26,12 +26,22 @@ interface Change {
   readonly kv: Message | undefined;
 }
 
+/** What a deletion reports: the key and `modRevision`. */
+export interface DeletedKey extends KeyValue {
+  json(this: 'a deleted key has no value; check that type is "put"'): never;
+}
+
+/** Checking `type` tells the compiler whether `kv.json()` can work. */
+export type CacheEvent =
+  | (WatchEvent & { readonly type: 'put' })
+  | { readonly type: 'delete'; readonly kv: DeletedKey; readonly previous: KeyValue | undefined };
+
 export class Cache extends Printable implements Iterable<KeyValue> {
   private readonly caller: Caller;
   private readonly space: KeySpace;
   private readonly range: KeyRange;
   private readonly entries = new Map<string, KeyValue>();
-  private readonly listeners = new Set<(event: WatchEvent) => void>();
+  private readonly listeners = new Set<(event: CacheEvent) => void>();
   private readonly waiters = new Set<() => void>();
   private readonly ended = new AbortController();
   /** Undefined while the range is being loaded. */
@@ -90,7 +100,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   }
 
   /** Runs `listener` for each change, after its whole revision is applied. Returns an unsubscriber. */
-  onChange(listener: (event: WatchEvent) => void): () => void {
+  onChange(listener: (event: CacheEvent) => void): () => void {
     asFunction(listener, 'listener');
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -215,13 +225,13 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   }
 
   private apply(changes: readonly Change[], revision: number): void {
-    const events = changes.map(({ type, kv: message = newKeyValue() }): WatchEvent => {
+    const events = changes.map(({ type, kv: message = newKeyValue() }): CacheEvent => {
       // The value is copied, because a view would keep its whole network buffer alive.
       const kv = new KeyValue({ ...message, value: message.value.slice() }, this.space.prefix);
       const previous = this.entries.get(message.key);
       if (type === EventType.put) this.entries.set(message.key, kv);
       else this.entries.delete(message.key);
-      return { type: type === EventType.put ? 'put' : 'delete', kv, previous };
+      return { type: type === EventType.put ? 'put' : 'delete', kv, previous } as CacheEvent;
     });
     if (revision !== this.revision) this.wake();
     this.currentRevision = revision;

@@ -18,6 +18,7 @@ import type { WheelItem } from '../../rpc/deadline-wheel.js';
 import { ChannelShared, GrpcChannel, type GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import type { Keepalive } from '../../rpc/grpc/http2-socket.js';
 import { DEADLINE_EXCEEDED } from '../../wire/grpc-request.js';
+import type { ConnectionFailure } from '../calls/connection-hint.js';
 import type { Tried } from '../calls/call-port.js';
 import { EndpointHealth } from './endpoint-health.js';
 import type { Endpoint } from '../calls/endpoint.js';
@@ -71,6 +72,12 @@ export class Balance {
 
   get endpointCount(): number {
     return this.links.length;
+  }
+
+  /** Why each endpoint is unusable; empty if one is connected. */
+  failures(): ConnectionFailure[] {
+    if (this.links.some((link) => link.isGreeted())) return [];
+    return this.links.flatMap((link) => link.failure ?? []);
   }
 
   /** The next ready channel in turn; undefined: none is ready. */
@@ -210,10 +217,16 @@ class Link {
   /** Of a pause, or of our patience with a new connection. */
   private timer: TimerHandle | undefined = undefined;
   private isClosed = false;
+  /** Of the last attempt to connect, until one succeeds. */
+  failure: ConnectionFailure | undefined = undefined;
 
   constructor(balance: Balance, endpoint: Endpoint) {
     this.balance = balance;
     this.endpoint = endpoint;
+  }
+
+  isGreeted(): boolean {
+    return this.channel?.isGreeted() === true;
   }
 
   ready(): GrpcChannel | undefined {
@@ -243,7 +256,9 @@ class Link {
     });
     this.channel = channel;
     this.open.add(channel);
+    let isGreeted = false;
     channel.onClose((error) => {
+      if (!isGreeted && !this.isClosed) this.failure = { endpoint: this.endpoint, error };
       this.onLost(channel, error);
       this.report('disconnected', error);
     });
@@ -252,6 +267,8 @@ class Link {
     this.timer = timers.after(options.connectTimeoutMs, () => channel.close());
     channel.onGreeted(() => {
       this.endTimer();
+      isGreeted = true;
+      this.failure = undefined;
       this.pauseMs = 0;
       this.balance.lastError = undefined;
       this.balance.onReady();

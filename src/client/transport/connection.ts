@@ -17,6 +17,7 @@ import type {
 import { Access, type AccessOptions } from './access.js';
 import type { ChannelDone } from './balance.js';
 import type { ClientPort, StreamOptions, Target, UnaryDone } from '../calls/call-port.js';
+import { connectionHint, type ConnectionFailure, OPTION_NAMES } from '../calls/connection-hint.js';
 import type { Endpoint } from '../calls/endpoint.js';
 import { EtcdError } from '../calls/etcd-error.js';
 import { LaterStream } from './later-stream.js';
@@ -75,7 +76,14 @@ export class Connection implements ClientPort {
 
   errorOf(status: GrpcStatus): EtcdError {
     const mayBeLost = status.code === Code.unavailable || status.code === Code.deadlineExceeded;
-    return new EtcdError(status, mayBeLost ? this.access.balance.lastError : undefined);
+    if (!mayBeLost) return new EtcdError(status);
+    const hints = this.failures().map((failure) => connectionHint(failure, OPTION_NAMES));
+    const hint = hints.length > 0 ? hints.join('\n') : undefined;
+    return new EtcdError({ ...status, hint }, this.access.balance.lastError);
+  }
+
+  failures(): ConnectionFailure[] {
+    return this.access.balance.failures();
   }
 
   /** Becomes the cause of the calls that time out for lack of endpoints. */

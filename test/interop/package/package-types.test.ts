@@ -13,7 +13,7 @@ import { Client, type KeyValue, get, missing, put } from 'etcd-ts/client';
 import { type EtcdOptions, startCluster, startEtcd } from 'etcd-ts/embed';
 import { EtcdError } from 'etcd-ts';
 import { Raft } from 'etcd-ts/raft';
-import type { Cache, Leadership, Member, ResponseWatch, etcdserverpb } from 'etcd-ts';
+import type { Cache, Leadership, Member, ResponseWatch, WatchEvent, etcdserverpb } from 'etcd-ts';
 import { Client as WebClient } from 'etcd-ts/web';
 import { Client as OnlyClient } from 'etcd-ts-client';
 import { Client as OnlyWebClient } from 'etcd-ts-client/web';
@@ -24,6 +24,13 @@ export type Named = [Leadership, Member, ResponseWatch, etcdserverpb.StatusRespo
 export async function portOf(): Promise<number | undefined> {
   await using client = new WebClient();
   using cache: Cache = await client.cache({ prefix: '' });
+  cache.onChange(({ type, kv }) => {
+    const key: KeyValue = kv;
+    // @ts-expect-error: a deletion has no value
+    kv.json();
+    return type === 'put' ? kv.json<number>() : key.text;
+  });
+  cache.onChange((event: WatchEvent) => event.kv.key);
   return cache.get('server')?.json<{ port: number }>().port;
 }
 export const nameOf = (error: EtcdError): string => error.codeName;
