@@ -798,3 +798,17 @@ export const BACKUP_RETRY_MS = 1000;
 export const BACKUP_RETRY_MS_MAX = 300_000;
 /** How long a graceful stop waits for the last upload. */
 export const BACKUP_STOP_MS = 5000;
+
+// ------------------------------------------------------------------------------------ the v2 API
+
+/** Each level is a comparison of a transaction, which has at most 128 by default. */
+export const V2_PATH_DEPTH_MAX = 100;
+export const V2_TTL_SECONDS_MAX = 1_000_000_000;
+/** A form may be this many times as long as --max-request-bytes, because of its escapes. */
+export const V2_FORM_SHARE = 3;
+export const V2_LISTING_BYTES_MAX = 16 * 1_048_576;
+/** Includes reading the body and waiting for other writes to the key. Watches have no limit. */
+export const V2_REQUEST_MS = 30_000;
+/** Only writes through other members can make an attempt fail. */
+export const V2_WRITE_ATTEMPTS_MAX = 200;
+export const V2_LOGINS_MAX = 1000;

@@ -46,6 +46,8 @@ export interface DiscoveryPorts {
 
 export interface DiscoveryQuestion {
   readonly token: string;
+  /** Of a v2 discovery URL, which has the members' keys directly in it. */
+  readonly directory?: string | undefined;
   readonly localId: MemberId;
   /** This member alone. */
   readonly own: InitialCluster;
@@ -83,11 +85,11 @@ class Discovery {
   ) {
     this.ports = ports;
     this.done = done;
-    const { token, localId, own } = question;
+    const { token, directory, localId, own } = question;
     // A token that was pasted with slashes means the same keys on every member.
-    const home = cleanPath(`/_etcd/registry/${token}`);
+    const home = directory ?? cleanPath(`/_etcd/registry/${token}`);
     this.sizeKey = `${home}/_config/size`;
-    this.membersPrefix = `${home}/members`;
+    this.membersPrefix = directory ?? `${home}/members`;
     this.ownKey = `${this.membersPrefix}/${hex(localId)}`;
     this.ownValue = initialClusterText(own);
   }

@@ -14,6 +14,8 @@ export function discoveryComplaint(read: OptionReader): string | undefined {
   const endpoints = read.set('discovery-endpoints');
   const isRegistry = endpoints.length > 0;
   const ways = [initialClusterOf(read) !== '', read.text('discovery-srv') !== '', isRegistry];
+  if (read.text('discovery') !== '' && ways.includes(true))
+    return '--discovery cannot be combined with --initial-cluster, --discovery-endpoints or --discovery-srv';
   if (ways.filter((isSet) => isSet).length > 1) {
     return 'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery-endpoints" or "discovery-srv"';
   }
@@ -38,9 +40,14 @@ export function clusterOptions(
 > {
   const cluster = parseInitialCluster(initialClusterOf(read));
   const isWrong = typeof cluster === 'string';
+  const hint = /\S\s+\S/.test(initialClusterOf(read))
+    ? ' (separate the members in --initial-cluster with commas, without spaces)'
+    : '';
   return {
     initialCluster: isWrong ? new Map() : cluster,
-    initialClusterComplaint: isWrong ? `error setting up initial cluster: ${cluster}` : undefined,
+    initialClusterComplaint: isWrong
+      ? `error setting up initial cluster: ${cluster}${hint}`
+      : undefined,
     initialClusterState: read.text('initial-cluster-state') === 'existing' ? 'existing' : 'new',
     initialClusterToken: read.text('initial-cluster-token'),
     discovery: discoveryOf(read),
@@ -57,6 +64,7 @@ function initialClusterOf(read: OptionReader): string {
   const isOpen = read.isFile ? isStandard : !read.isGiven('initial-cluster');
   const isSrv =
     read.text('discovery-srv') !== '' || (read.text('discovery-srv-name') !== '' && !read.isFile);
+  if (isOpen && read.text('discovery') !== '') return '';
   if (isOpen && (isSrv || read.set('discovery-endpoints').length > 0)) return '';
   const name = read.text('name');
   // A member that was only given a name founds a cluster of itself.
@@ -70,12 +78,14 @@ function discoveryOf(read: OptionReader): DiscoveryOptions | undefined {
     return { kind: 'srv', domain, serviceName: read.text('discovery-srv-name') };
   }
   const endpoints = read.set('discovery-endpoints');
-  if (endpoints.length === 0) return undefined;
+  const url = read.text('discovery');
+  if (endpoints.length === 0 && url === '') return undefined;
   const intervalMs = read.durationMs('discovery-keepalive-time');
   const timeoutMs = read.durationMs('discovery-keepalive-timeout');
   return {
     kind: 'registry',
-    token: read.text('discovery-token'),
+    token: url || read.text('discovery-token'),
+    ...(url !== '' && { isUrl: true }),
     endpoints,
     dialTimeoutMs: read.durationMs('discovery-dial-timeout'),
     requestTimeoutMs: read.durationMs('discovery-request-timeout'),

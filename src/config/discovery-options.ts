@@ -12,6 +12,8 @@ export interface SrvDiscovery {
 export interface RegistryDiscovery {
   readonly kind: 'registry';
   readonly token: string;
+  /** The token is a v2 discovery URL, and there are no endpoints. */
+  readonly isUrl?: boolean;
   readonly endpoints: readonly string[];
   readonly dialTimeoutMs: number;
   readonly requestTimeoutMs: number;

@@ -30,6 +30,7 @@ export interface HttpSettings {
   readonly hostWhitelist?: readonly string[];
   /** Whether to serve the JSON gateway under /v3/. Defaults to true. */
   readonly hasGateway?: boolean;
+  readonly hasV2?: boolean;
   /** The web console's file contents by name. Without them, the console is not served. */
   readonly consoleFiles?: Readonly<Record<string, string>>;
 }

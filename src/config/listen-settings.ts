@@ -34,6 +34,7 @@ export function listenSettings(read: OptionReader, dataDir: string): ListenSetti
       corsOrigins: read.urls('cors'),
       hostWhitelist: read.set('host-whitelist').filter((name) => name !== ''),
       hasGateway: read.boolean('enable-grpc-gateway'),
+      hasV2: read.boolean('enable-v2'),
     },
     concurrentStreamsMax: read.integer('max-concurrent-streams'),
     keepalive: {

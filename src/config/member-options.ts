@@ -86,6 +86,8 @@ export interface MemberOptions {
 
   /** Applied entries between two snapshots on disk. */
   readonly snapshotCount: number;
+  /** Time between snapshots by the clock; 0: none. */
+  readonly snapshotIntervalMs: number;
   /** The restore cost of the records between two snapshots; boot reads their entries from the WAL. */
   readonly snapshotCostBytes: number;
   /** Entries kept in the raft log behind a snapshot, for slow followers. */
@@ -166,6 +168,7 @@ export const MEMBER_DEFAULTS = {
   initialElectionTickAdvance: true,
   downgradeCheckMs: 5000,
   snapshotCount: 10_000,
+  snapshotIntervalMs: 0,
   snapshotCostBytes: 256 * 1_048_576,
   snapshotCatchupEntries: 5000,
   snapshotsMax: 5,

@@ -140,6 +140,13 @@ export const CLUSTER_OPTIONS = optionRows([
     help: 'Suffix to the dns srv name queried when bootstrapping.',
   },
   {
+    name: 'discovery',
+    isExtension: true,
+    type: 'string',
+    standard: '',
+    help: 'V2 discovery: URL of the directory in which the initial members register.',
+  },
+  {
     name: 'discovery-fallback',
     type: 'choice',
     standard: 'exit',

@@ -31,6 +31,13 @@ export const MEMBER_OPTIONS = optionRows([
     help: 'Number of committed transactions to trigger a snapshot to disk.',
   },
   {
+    name: 'snapshot-interval',
+    isExtension: true,
+    type: 'uint32',
+    standard: '0',
+    help: 'Also take a snapshot this many seconds apart, if entries were applied since the last one. 0 disables it.',
+  },
+  {
     name: 'heartbeat-interval',
     type: 'uint',
     standard: String(MEMBER_DEFAULTS.heartbeatIntervalMs),
@@ -185,6 +192,13 @@ export const MEMBER_OPTIONS = optionRows([
     type: 'bool',
     standard: 'true',
     help: 'Enable GRPC gateway.',
+  },
+  {
+    name: 'enable-v2',
+    isExtension: true,
+    type: 'bool',
+    standard: 'false',
+    help: 'Serve the v2 key API on top of v3 keys.',
   },
   {
     name: 'raft-read-timeout',

@@ -26,9 +26,9 @@ export function scalingError(read: OptionReader): string | undefined {
 }
 
 function joinError(read: OptionReader): string | undefined {
-  const conflict = (['initial-cluster', 'discovery-srv', 'discovery-endpoints'] as const).find(
-    (name) => read.isGiven(name) && read.text(name) !== '',
-  );
+  const conflict = (
+    ['initial-cluster', 'discovery', 'discovery-srv', 'discovery-endpoints'] as const
+  ).find((name) => read.isGiven(name) && read.text(name) !== '');
   if (conflict !== undefined) return `--join cannot be combined with --${conflict}`;
   if (read.boolean('force-new-cluster'))
     return '--join cannot be combined with --force-new-cluster';

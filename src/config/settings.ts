@@ -85,6 +85,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     initialElectionTickAdvance: read.boolean('initial-election-tick-advance'),
     downgradeCheckMs: read.durationMs('downgrade-check-time'),
     snapshotCount: read.integerOr('snapshot-count'),
+    snapshotIntervalMs: 1000 * read.integer('snapshot-interval'),
     snapshotCatchupEntries: read.integerOr('snapshot-catchup-entries'),
     snapshotsMax: read.integer('max-snapshots'),
     walsMax: read.integer('max-wals'),

@@ -15,6 +15,7 @@ const UNITS: Readonly<Record<string, string>> = {
   'heartbeat-interval': 'Ms',
   'election-timeout': 'Ms',
   'auth-token-ttl': 'Seconds',
+  'snapshot-interval': 'Seconds',
 };
 
 /** About the process, its command line or its log, which are the program's own business. */

@@ -10,6 +10,11 @@ export interface FlagOptions {
   readonly walDir?: string;
   /** Number of committed transactions to trigger a snapshot to disk. Default: `10000`. */
   readonly snapshotCount?: number;
+  /**
+   * Also take a snapshot this many seconds apart, if entries were applied since the last one. 0
+   * disables it. Default: `0`.
+   */
+  readonly snapshotIntervalSeconds?: number;
   /** Time (in milliseconds) of a heartbeat interval. Default: `100`. */
   readonly heartbeatIntervalMs?: number;
   /** Time (in milliseconds) for an election to timeout. Default: `1000`. */
@@ -59,6 +64,8 @@ export interface FlagOptions {
   readonly socketReusePort?: boolean;
   /** Enable GRPC gateway. Default: `true`. */
   readonly enableGrpcGateway?: boolean;
+  /** Serve the v2 key API on top of v3 keys. Default: `false`. */
+  readonly enableV2?: boolean;
   /** Read timeout set on each peer connection, at least 5s. Default: `5s`. */
   readonly raftReadTimeoutMs?: number;
   /** Write timeout set on each peer connection, at least 5s. Default: `5s`. */
@@ -110,6 +117,8 @@ export interface FlagOptions {
   readonly discoverySrv?: string;
   /** Suffix to the dns srv name queried when bootstrapping. */
   readonly discoverySrvName?: string;
+  /** V2 discovery: URL of the directory in which the initial members register. */
+  readonly discovery?: string;
   /** Reject reconfiguration requests that would cause quorum loss. Default: `true`. */
   readonly strictReconfigCheck?: boolean;
   /** Enable the raft Pre-Vote algorithm. Default: `true`. */

@@ -40,7 +40,7 @@ const FLAGS_ABOUT_OTHERS = [
     'initial-cluster',
     'initial-cluster-state',
   ],
-  ...['discovery-srv', 'discovery-endpoints'],
+  ...['discovery', 'discovery-srv', 'discovery-endpoints'],
 ];
 const FLAGS_OF_PORTS = [
   'listen-client-urls',
@@ -111,7 +111,7 @@ export class ToldOptions {
 
   /** Who is told of no founders founds a cluster of itself. */
   found(founders: ReadonlyMap<string, readonly string[]> = this.itself()): void {
-    const isTold = ['initial-cluster', 'discovery-srv', 'discovery-endpoints', 'join'];
+    const isTold = ['initial-cluster', 'discovery', 'discovery-srv', 'discovery-endpoints', 'join'];
     if (isTold.some((name) => this.texts.has(name))) return;
     this.texts.set('initial-cluster', initialClusterText(founders));
   }

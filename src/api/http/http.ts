@@ -8,13 +8,14 @@ import { SERVER_VERSION, versionText } from '../../base/version.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import { HttpRoutes } from '../../rpc/http/http-routes.js';
-import { TEXT_TYPE } from '../../rpc/http/plain-error.js';
+import { plainError, TEXT_TYPE } from '../../rpc/http/plain-error.js';
 import {
   IMPLEMENTATION_PATH,
   implementationText,
 } from '../../server/membership/implementations.js';
 import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
 import type { AuditLog } from '../grpc/audit-log.js';
+import { addV2 } from '../v2/v2-routes.js';
 import { addConsole } from './console.js';
 import { addDebugPages } from './debug-pages.js';
 import type { HttpOptions } from './front-door.js';
@@ -27,6 +28,7 @@ import { type ProbePorts, Probes } from './probes.js';
 import type { ConsoleServer, PeerServer, StatusView } from '../server-views.js';
 
 const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
+const V2_IS_OFF = '404 page not found\nThe v2 API is off; start etcd with --enable-v2.\n';
 
 /** What plain HTTP stands on. */
 export interface HttpPorts extends ProbePorts {
@@ -54,6 +56,8 @@ export function clientRoutes(ports: HttpPorts): {
   client.get('/version', (exchange) => version(server, exchange));
   addDebugPages(client, server, ports.options.process);
   addPages(client, ports);
+  if (ports.options.hasV2) addV2(client, ports);
+  else client.below('/v2/', (exchange) => plainError(exchange, 404, V2_IS_OFF));
   return { client, metrics };
 }
 

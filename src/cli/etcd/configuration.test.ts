@@ -108,9 +108,10 @@ const ROWS: readonly Row[] = [
       'enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint',
   },
   {
-    args: ['--discovery=https://discovery.etcd.io/x'],
-    code: 2,
-    words: 'flag provided but not defined: -discovery',
+    args: ['--discovery=http://127.0.0.1:1/x', '--initial-cluster=a=http://127.0.0.1:2'],
+    code: 1,
+    words:
+      '--discovery cannot be combined with --initial-cluster, --discovery-endpoints or --discovery-srv',
   },
   {
     args: ['--discovery-proxy=x'],

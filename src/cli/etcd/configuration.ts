@@ -62,7 +62,9 @@ export async function configure(around: Surroundings): Promise<Configuration> {
   const early = earlyLog(around);
   const leftover = rest[0];
   if (leftover !== undefined) {
-    return refuse(around, early, `${quote(leftover)} is not a valid flag`);
+    const isListItem = /^,|:\/\//.test(leftover);
+    const hint = isListItem ? LIST_HINT : undefined;
+    return refuse(around, early, `${quote(leftover)} is not a valid flag`, hint);
   }
   if (values.get('version') !== undefined && new OptionReader(values).boolean('version')) {
     around.print(version());
@@ -86,6 +88,21 @@ function misused(around: Surroundings, refusal: FlagRefusal): Configuration {
   around.complain(`${refusal.message}\n${hint}${USAGE}`);
   return { kind: 'end', exitCode: 2 };
 }
+
+const LIST_HINT =
+  'write a list without spaces, as in --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380';
+
+/** By the start of Go etcd's error. */
+const CERTIFICATE_HINTS = [
+  [
+    'TLS key/cert',
+    'add --cert-file and --key-file, or --auto-tls; or use http:// in the client URLs',
+  ],
+  [
+    'cannot listen on TLS',
+    'add --peer-cert-file and --peer-key-file, or --peer-auto-tls; or use http:// in the peer URLs',
+  ],
+] as const;
 
 /** Flags that have no key, and count beside a file. */
 const BESIDE_FILE = ['raft-read-timeout', 'raft-write-timeout'];
@@ -162,7 +179,8 @@ function decide(
   if (typeof settings !== 'string') {
     return { kind: 'start', settings, program: programSettings(read), log };
   }
-  log.fatal('discovery failed', { error: settings });
+  const hint = CERTIFICATE_HINTS.find(([start]) => settings.startsWith(start))?.[1];
+  log.fatal('discovery failed', { error: settings, ...(hint && { hint }) });
   return { kind: 'end', exitCode: 1 };
 }
 

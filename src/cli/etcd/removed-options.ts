@@ -4,17 +4,11 @@
 
 import { OPTIONS } from '../../config/options.js';
 
-const DISCOVERY =
-  'v2 discovery has been removed; use v3 discovery (--discovery-token, ' +
-  '--discovery-endpoints) or DNS discovery (--discovery-srv)';
-const SECOND_API = 'the v2 API has been removed; use the v3 API';
 const SECOND_PROXY = 'the v2 proxy has been removed; connect clients directly to the members';
 
 const REMOVED: Readonly<Record<string, string>> = {
-  discovery: DISCOVERY,
-  'discovery-proxy': DISCOVERY,
-  'enable-v2': SECOND_API,
-  'experimental-enable-v2v3': SECOND_API,
+  'discovery-proxy': 'the --discovery URL must be reachable without an HTTP proxy',
+  'experimental-enable-v2v3': 'use --enable-v2 instead',
   proxy: SECOND_PROXY,
   'ca-file': 'use --trusted-ca-file and --client-cert-auth instead',
   'peer-ca-file': 'use --peer-trusted-ca-file and --peer-client-cert-auth instead',

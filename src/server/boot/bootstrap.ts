@@ -31,6 +31,7 @@ import { type BootstrapPorts, joinCluster } from './join.js';
 import { askCluster } from './other-members.js';
 import { openRegistry } from './registry.js';
 import { selfJoin } from './self-join.js';
+import { openUrlRegistry } from './url-registry.js';
 
 /** Once, later; a text says why the member does not start. */
 export type BootstrapDone = (result: Founding | string) => void;
@@ -140,18 +141,20 @@ class Bootstrap {
 
   private discover(options: RegistryDiscovery, own: InitialCluster, localId: MemberId): void {
     const { host, log } = this.ports;
-    log.info('Bootstrapping cluster using v3 discovery.', {
+    log.info(`Bootstrapping cluster using ${options.isUrl ? 'v2' : 'v3'} discovery.`, {
       'discovery-token': options.token,
       'discovery-endpoints': options.endpoints,
     });
     const refuse = (words: string): void => this.end(`failed to join discovery cluster (${words})`);
-    const registry = openRegistry(host, options);
-    if (typeof registry === 'string') {
-      refuse(registry);
+    const opened = options.isUrl ? openUrlRegistry(host, options) : openRegistry(host, options);
+    if (typeof opened === 'string') {
+      refuse(opened);
       return;
     }
+    const { registry, directory } =
+      'registry' in opened ? opened : { registry: opened, directory: undefined };
     const ports = { timers: host.timers, log, registry };
-    const question = { token: options.token, localId, own };
+    const question = { token: options.token, directory, localId, own };
     this.pending.push(
       discoverFounders(ports, question, (cluster) => {
         if (typeof cluster === 'string') {

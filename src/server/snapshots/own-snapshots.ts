@@ -34,6 +34,8 @@ export interface OwnSnapshotsPorts {
   /** A member is being sent a snapshot, and needs the log behind it. */
   readonly isLogNeeded: () => boolean;
   readonly lastV2Index: () => Index;
+  /** Runs its argument between two groups of applied entries. */
+  readonly whenApplied: (run: () => void) => void;
   readonly onFatal: (error: DiskError) => void;
 }
 
@@ -52,6 +54,8 @@ export class OwnSnapshots {
   private receivedIndex: Index = 0;
   private stopped = false;
   private purgeTimer: TimerHandle | undefined;
+  private intervalTimer: TimerHandle | undefined;
+  private appliedIndex: Index = 0;
 
   constructor(ports: OwnSnapshotsPorts, startIndex: Index) {
     this.ports = ports;
@@ -70,11 +74,26 @@ export class OwnSnapshots {
   start(): void {
     this.release(this.diskIndex);
     this.purge();
+    this.awaitInterval();
   }
 
   stop(): void {
     this.stopped = true;
     this.purgeTimer?.cancel();
+    this.intervalTimer?.cancel();
+  }
+
+  private awaitInterval(): void {
+    const { timers, options, whenApplied } = this.ports;
+    if (options.snapshotIntervalMs === 0 || this.stopped) return;
+    this.intervalTimer = timers.after(options.snapshotIntervalMs, () =>
+      whenApplied(() => {
+        this.awaitInterval();
+        const isInstalling = this.receivedIndex > this.diskIndex;
+        if (this.stopped || this.writing || isInstalling) return;
+        if (this.appliedIndex > this.diskIndex) this.write(this.appliedIndex);
+      }),
+    );
   }
 
   private purge(): void {
@@ -101,6 +120,7 @@ export class OwnSnapshots {
 
   /** Called after each group of applied entries. */
   onApplied(applied: Index): void {
+    this.appliedIndex = applied;
     if (applied - this.memoryIndex > RAFT_LOG_COMPACT_ENTRIES) this.cutMemory(applied);
     const isReplayed = applied >= this.ports.state().backend.consistentIndex();
     const hasV2Entries = isReplayed && this.obsoleteIndex() > this.diskIndex;

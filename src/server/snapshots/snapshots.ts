@@ -62,6 +62,7 @@ export class Snapshots {
         termOf,
         isLogNeeded,
         lastV2Index,
+        whenApplied: ports.whenApplied,
         onFatal,
       },
       snapshotIndex,

@@ -40,9 +40,9 @@ const CLIENT = '--listen-client-urls';
 const ROWS: readonly Row[] = [
   { args: ['--nope'], code: 2, words: 'flag provided but not defined: -nope' },
   {
-    args: ['--discovery=https://discovery.etcd.io/x'],
+    args: ['--discovery-proxy=http://127.0.0.1:1'],
     code: 2,
-    words: 'flag provided but not defined: -discovery',
+    words: 'flag provided but not defined: -discovery-proxy',
   },
   { args: ['start'], code: 1, words: '"start" is not a valid flag' },
   { args: ['--election-timeout=0'], code: 1, words: '--election-timeout must be >0 (set to 0ms)' },

@@ -69,7 +69,7 @@ const EXCHANGES: readonly Exchange[] = [
   { name: 'version', path: '/version', flags: ['--http1.1'] },
   { name: 'health', path: '/health', flags: ['--http1.1'] },
   { name: 'may I ask', path: '/v3/any', flags: ['--http1.1', '-X', 'OPTIONS'] },
-  { name: 'no such page', path: '/v2/keys', flags: ['--http1.1'] },
+  { name: 'no such page', path: '/v1/keys', flags: ['--http1.1'] },
   { name: 'wrong method', path: '/version', flags: ['--http1.1', '-X', 'DELETE'] },
   // HTTP/2 on the client port is gRPC's, and etcd says so.
   { name: 'version over HTTP/2', path: '/version', flags: [PRIOR] },

@@ -75,7 +75,7 @@ const B = 'http://127.0.0.1:2';
 const OWN = ['--name=a', `--initial-advertise-peer-urls=${A}`];
 
 const REFUSED: readonly (readonly string[])[] = [
-  ['--discovery=https://discovery.etcd.io/x'],
+  ['--discovery-proxy=http://127.0.0.1:1'],
   ['--discovery-proxy=x'],
   ['--discovery-fallback=proxy'],
   ['--discovery-fallback=foo'],

@@ -72,7 +72,7 @@ const PATHS: readonly string[] = [
   'POST /version',
   'GET /version HTTP/1.0',
   'GET /',
-  'GET /v2/keys',
+  'GET /v1/keys',
   'GET /members',
   'GET /config/local/log',
   'GET //version',

@@ -1,0 +1,100 @@
+// GET /v2/keys: a file, or a directory with its children, at one revision.
+
+import { V2_LISTING_BYTES_MAX } from '../../base/limits.js';
+import {
+  newRangeRequest,
+  newRequestOp,
+  type RangeRequest,
+  type RequestOp,
+  type TxnResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import { kvMethods } from '../../wire/gen/methods.js';
+import type { V2Call } from './v2-call.js';
+import { V2Error } from './v2-errors.js';
+import {
+  decodeNode,
+  isHidden,
+  type NodeJson,
+  nodeJson,
+  pathsTo,
+  subtreeOf,
+  V2_PREFIX,
+  type V2Node,
+} from './v2-nodes.js';
+import type { V2Request } from './v2-request.js';
+import { type Chain, lookUp } from './v2-rules.js';
+
+const FIRST_PAGE_KEYS = 8;
+const PAGE_KEYS_MAX = 1024;
+const PAGE_BYTES = 1_048_576;
+/** About what a node's JSON adds to its path and value. */
+const NODE_BYTES = 100;
+
+export function rangeOp(fields: Partial<RangeRequest>): RequestOp {
+  return newRequestOp({ requestRange: newRangeRequest(fields) });
+}
+
+export function chainReads(path: string, serializable = false): RequestOp[] {
+  return pathsTo(path).map((step) => rangeOp({ key: V2_PREFIX + step, serializable }));
+}
+
+/** The response starts with those to `chainReads(path)`. */
+export function chainOf(path: string, { responses }: TxnResponse): Chain {
+  return pathsTo(path).map((_, at) => {
+    const kv = responses[at].responseRange?.kvs[0];
+    return kv && decodeNode(kv);
+  });
+}
+
+export function read(call: V2Call, request: V2Request): void {
+  const { path, flags } = request;
+  const serializable = !flags.has('quorum');
+  // The root has no key, but a transaction without a read could not be serializable.
+  const success =
+    path === ''
+      ? [rangeOp({ key: `${V2_PREFIX}/`, serializable })]
+      : chainReads(path, serializable);
+  call.unary(kvMethods.txn, { success }, (response) => {
+    call.index = response.header?.revision ?? 0;
+    const found = lookUp(path, chainOf(path, response));
+    if (found instanceof V2Error) call.fail(found);
+    else if (found.isDirectory) list(call, found, flags.has('recursive'));
+    else call.respond(200, { action: 'get', node: nodeJson(found, call.nowMs) });
+  });
+}
+
+/** Siblings come in key order, so every listing is sorted. */
+function list(call: V2Call, top: V2Node, isRecursive: boolean): void {
+  const { nowMs } = call;
+  const node = nodeJson(top, nowMs);
+  const directories = new Map<string, NodeJson>([[top.path, node]]);
+  let sizeBytes = 0;
+  const add = (child: V2Node): void => {
+    const parent = directories.get(child.path.slice(0, child.path.lastIndexOf('/')));
+    if (parent === undefined || isHidden(top.path, child.path)) return;
+    const json = nodeJson(child, nowMs);
+    parent.nodes ??= [];
+    parent.nodes.push(json);
+    if (isRecursive && child.isDirectory) directories.set(child.path, json);
+    sizeBytes += child.path.length + child.value.length + NODE_BYTES;
+  };
+  const range = { ...subtreeOf(top.path), revision: call.index, serializable: true };
+  const readPage = (key: string, limit: number): void =>
+    call.unary(kvMethods.range, { ...range, key, limit }, ({ kvs, more }) => {
+      for (const kv of kvs) add(decodeNode(kv));
+      if (sizeBytes > V2_LISTING_BYTES_MAX) {
+        const cause = `the listing exceeds ${V2_LISTING_BYTES_MAX} bytes; read a subdirectory`;
+        return call.fail(new V2Error('invalidForm', cause));
+      }
+      const last = kvs.at(-1)?.key;
+      if (!more || last === undefined) return call.respond(200, { action: 'get', node });
+      call.ports.budget.hold(call, sizeBytes);
+      const slash = isRecursive ? -1 : last.indexOf('/', range.key.length);
+      const pageBytes = kvs.reduce((sum, kv) => sum + kv.key.length + kv.value.length, 0);
+      const next = Math.min(PAGE_KEYS_MAX, 2 * limit, Math.ceil((limit * PAGE_BYTES) / pageBytes));
+      // A page that ends inside a child's subtree continues after that subtree.
+      if (slash < 0) readPage(`${last}\0`, next);
+      else readPage(`${last.slice(0, slash)}0`, Math.min(next, FIRST_PAGE_KEYS));
+    });
+  readPage(range.key, FIRST_PAGE_KEYS);
+}

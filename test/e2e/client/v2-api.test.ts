@@ -1,0 +1,120 @@
+// The v2 API where it has no counterpart in etcd 3.5: leases, compaction, v3 users and limits.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Client } from '../../../src/client/client.js';
+import { startCluster, startEtcd } from '../../../src/embed/etcd.js';
+
+function open({ endpoints }, method: string, target: string, form?: string, user?: string) {
+  const headers = {
+    'Content-Type': 'application/x-www-form-urlencoded',
+    ...(user && { Authorization: `Basic ${btoa(user)}` }),
+  };
+  return fetch(`${endpoints[0]}/v2/keys${target}`, { method, body: form, headers });
+}
+const ask = async (...args: Parameters<typeof open>) => (await open(...args)).json();
+
+test('without the flag, the 404 names it', async () => {
+  await using etcd = await startEtcd();
+  const response = await open(etcd, 'GET', '/a');
+  assert.equal(response.status, 404);
+  assert.match(await response.text(), /--enable-v2/);
+});
+
+test('a directory expires with its contents, and a refresh wakes no watcher', async () => {
+  await using etcd = await startEtcd({ enableV2: true });
+  await ask(etcd, 'PUT', '/d', 'dir=true&ttl=2');
+  await ask(etcd, 'PUT', '/d/plain/deep', 'value=1');
+  await ask(etcd, 'PUT', '/d/longer', 'value=1&ttl=600');
+  await ask(etcd, 'PUT', '/kept', 'value=1&ttl=600');
+  const watch = await open(etcd, 'GET', '/?wait=true&recursive=true');
+  for (let i = 0; i < 5; i++) await ask(etcd, 'PUT', '/kept', 'refresh=true&ttl=600');
+  assert.equal((await ask(etcd, 'PUT', '/kept', 'prevExist=false&ttl=600')).errorCode, 105);
+  const { action, node } = await watch.json();
+  assert.deepEqual([action, node.key, node.dir], ['expire', '/d', true]);
+  assert.equal(await etcd.client.kv.count({ prefix: '' }), 1);
+  assert.equal((await etcd.client.listLeases()).length, 1);
+
+  await etcd.client.kv.compact(node.modifiedIndex);
+  const cleared = await ask(etcd, 'GET', '/kept?wait=true&waitIndex=2');
+  assert.deepEqual([cleared.errorCode, cleared.index], [401, node.modifiedIndex]);
+});
+
+test('concurrent writers on all members lose no update and no order', async () => {
+  await using cluster = await startCluster({ enableV2: true });
+  const on = (at: number) => cluster.members[at % 3];
+  const posted = await Promise.all(
+    Array.from({ length: 45 }, (_, i) => ask(on(i), 'POST', '/q', `value=${i}`)),
+  );
+  const { nodes } = (await ask(on(0), 'GET', '/q?quorum=true')).node;
+  const indexes = posted.map(({ node }) => node.createdIndex).sort((a, b) => a - b);
+  assert.deepEqual(
+    nodes.map(({ createdIndex }) => createdIndex),
+    indexes,
+  );
+  const claims = await Promise.all(
+    Array.from({ length: 9 }, (_, i) => open(on(i), 'PUT', '/x/leader', 'prevExist=false&ttl=600')),
+  );
+  assert.deepEqual(claims.map(({ status }) => status).sort(), [201, ...Array(8).fill(412)]);
+});
+
+test('permissions of v3 users apply, also after a change of password', async () => {
+  await using etcd = await startEtcd({ enableV2: true, bcryptCost: 4 });
+  const { auth } = etcd.client.rpc;
+  for (const name of ['root', 'pg']) {
+    await auth.userAdd({ name, password: 'a:b' });
+    await auth.roleAdd({ name });
+    await auth.userGrantRole({ user: name, role: name });
+  }
+  await auth.roleGrantPermission({
+    name: 'pg',
+    perm: { permType: 2, key: '/_etcd/v2/service/pg', rangeEnd: '/_etcd/v2/service/ph' },
+  });
+  await auth.roleGrantPermission({
+    name: 'pg',
+    perm: { permType: 0, key: '/_etcd/v2/service', rangeEnd: '' },
+  });
+  await auth.authEnable({});
+  const status = async (user, method = 'PUT', target = '/service/pg/leader?ttl=600') =>
+    (await open(etcd, method, target, undefined, user)).status;
+  assert.equal(await status('root:a:b', 'PUT', '/service?dir=true'), 201);
+  assert.deepEqual(
+    [await status(undefined), await status('pg:wrong'), await status('pg:a:b')],
+    [401, 401, 201],
+  );
+  for (const target of ['/service', '/other', '/?wait=true&recursive=true'])
+    assert.equal(await status('pg:a:b', 'GET', target), 401, target);
+  assert.equal(
+    await status('pg:a:b', 'GET', '/service/pg?wait=true&recursive=true&waitIndex=1'),
+    200,
+  );
+  await using root = new Client({
+    endpoints: etcd.endpoints,
+    account: { user: 'root', password: 'a:b' },
+  });
+  await root.rpc.auth.userChangePassword({ name: 'pg', password: 'a:b' });
+  assert.equal(await status('pg:a:b'), 200);
+  await root.rpc.auth.userChangePassword({ name: 'pg', password: 'new' });
+  assert.deepEqual([await status('pg:a:b'), await status('pg:new')], [401, 200]);
+});
+
+test('input past a limit is refused with its cause', async () => {
+  await using etcd = await startEtcd({ enableV2: true });
+  const causeOf = async (...args) => (await ask(etcd, ...args)).cause;
+  assert.match(
+    await causeOf('PUT', '/a', `value=${'x'.repeat(1_600_000)}`),
+    /request is too large/,
+  );
+  assert.match(await causeOf('PUT', '/a'.repeat(101), 'value=1'), /more than 100 levels/);
+  assert.equal((await ask(etcd, 'PUT', '/a'.repeat(100), 'value=1')).action, 'set');
+  for (let i = 0; i < 17; i++)
+    await ask(etcd, 'PUT', `/big/sub/${i}`, `value=${'x'.repeat(1_000_000)}`);
+  await ask(etcd, 'PUT', '/big/z', 'value=1');
+  assert.match(await causeOf('GET', '/big?recursive=true'), /listing exceeds/);
+  const { nodes } = (await ask(etcd, 'GET', '/big')).node;
+  assert.deepEqual(
+    nodes.map(({ key }) => key),
+    ['/big/sub', '/big/z'],
+  );
+  assert.equal((await ask(etcd, 'GET', '/big/sub/0')).node.value.length, 1_000_000);
+});
