@@ -4,13 +4,12 @@
 import { rethrow } from '../base/assert.js';
 import { Client } from '../client/client.js';
 import { createNodeHost } from '../host/node/node-host.js';
-import { EmbeddedMember } from './embedded-member.js';
+import { EmbeddedMember, POLL_MS } from './embedded-member.js';
 import type { ClusterOptions } from './etcd-options.js';
-import type { EtcdCluster } from './running-etcd.js';
+import type { Etcd, EtcdCluster } from './running-etcd.js';
+import { ageLeases } from './time-travel.js';
 
 const FREE_PORT = '127.0.0.1:0';
-/** Between two looks for a leader: an election takes ten times as long and more. */
-const LOOK_MS = 10;
 
 export class EmbeddedCluster implements EtcdCluster {
   readonly members: readonly EmbeddedMember[];
@@ -49,16 +48,82 @@ export class EmbeddedCluster implements EtcdCluster {
     return this.members.flatMap((member) => member.endpoints);
   }
 
-  leader(): Promise<EmbeddedMember> {
-    return new Promise((resolve, reject) => {
-      const look = (): void => {
-        const leader = this.members.find((member) => member.isLeader);
-        if (leader !== undefined) resolve(leader);
-        else if (this.isStopped) reject(new Error('the cluster has been stopped'));
-        else this.clientHost.timers.after(LOOK_MS, look);
-      };
-      look();
+  async leader(): Promise<EmbeddedMember> {
+    for (; !this.isStopped; await this.pause()) {
+      // A leader that is cut off takes an election timeout to notice.
+      const [leader] = this.members
+        .filter((member) => member.isLeader && this.hasQuorum(member))
+        .sort((a, b) => (b.life.server?.term ?? 0) - (a.life.server?.term ?? 0));
+      if (leader !== undefined) return leader;
+    }
+    throw new Error('the cluster has been stopped');
+  }
+
+  partition(...groups: readonly (readonly Etcd[])[]): void {
+    if (groups.length === 0 || !groups.every(Array.isArray))
+      throw new TypeError('partition takes one array of members for each side');
+    for (const member of groups.flat()) this.own(member);
+    const sideOf = (member: Etcd): number => groups.findIndex((group) => group.includes(member));
+    for (const member of this.members) {
+      const others = this.members.filter((other) => sideOf(other) !== sideOf(member));
+      member.faults.cutOff(others.flatMap((other) => other.peerAddresses));
+      member.faults.apply();
+    }
+  }
+
+  heal(): void {
+    for (const member of this.members) {
+      member.faults.cutOff([]);
+      member.heal();
+    }
+  }
+
+  async elect(wanted?: Etcd): Promise<EmbeddedMember> {
+    let target = wanted === undefined ? undefined : this.own(wanted);
+    for (; ; await this.pause()) {
+      const leader = await this.leader();
+      if (leader === target) return leader;
+      const candidates = this.members.filter(
+        (member) =>
+          member !== leader && member.life.server !== undefined && areLinked(leader, member),
+      );
+      target ??= candidates[0];
+      const id = candidates.find((member) => member === target)?.life.server?.localId;
+      if (id === undefined)
+        throw new Error(
+          `${target?.name ?? 'no other member'} ${target ? 'cannot' : 'can'} be reached by the leader`,
+        );
+      // Raft ignores a request for the transfer in progress, and starts again after one has failed.
+      leader.life.enter(() =>
+        leader.life.server?.administration.leadership.moveTo(id, () => undefined).cancel(),
+      );
+    }
+  }
+
+  advanceTime(ms: number): Promise<void> {
+    return ageLeases(ms, {
+      leader: async () => {
+        const leader = await this.leader();
+        return () => (this.hasQuorum(leader) ? leader.life.server : undefined);
+      },
+      pause: () => this.pause(),
     });
+  }
+
+  private own(member: Etcd): EmbeddedMember {
+    const found = this.members.find((each) => each === member);
+    if (found === undefined) throw new TypeError('expected an element of cluster.members');
+    return found;
+  }
+
+  /** As far as the injected faults go. Members that the test has removed or stopped count as linked. */
+  private hasQuorum(member: EmbeddedMember): boolean {
+    const linked = this.members.filter((other) => areLinked(member, other));
+    return 2 * linked.length > this.members.length;
+  }
+
+  private pause(): Promise<void> {
+    return new Promise((resolve) => void this.clientHost.timers.after(POLL_MS, resolve));
   }
 
   /** Nothing is to last, so nobody need hand over or finish. */
@@ -83,4 +148,11 @@ export class EmbeddedCluster implements EtcdCluster {
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
+}
+
+function areLinked(a: EmbeddedMember, b: EmbeddedMember): boolean {
+  if (a.faults.isFrozen || b.faults.isFrozen) return false;
+  if (a === b) return true;
+  if (a.faults.isolated.has('peers') || b.faults.isolated.has('peers')) return false;
+  return b.peerAddresses.every((address) => a.faults.reaches(address));
 }

@@ -6,25 +6,32 @@
 import { rethrow } from '../base/assert.js';
 import { type Logger, loggerTo, silentLogger } from '../base/log.js';
 import { Client } from '../client/client.js';
-import type { Disk, Host } from '../host/host.js';
+import { listenAddresses } from '../config/listen-addresses.js';
+import type { Address, Disk, Host } from '../host/host.js';
 import { createNodeHost } from '../host/node/node-host.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { EtcdOptions, LogEntry } from './etcd-options.js';
+import { Faults, type Side } from './faults.js';
 import { Life } from './life.js';
 import { AWAY, ENDED, LocalPort } from './local-port.js';
 import type { Etcd } from './running-etcd.js';
 import { DiskInMemory } from './disk-in-memory.js';
+import { ageLeases, checkDuration } from './time-travel.js';
 import { ToldOptions } from './told-options.js';
+
+/** Between two checks of a condition that a test waits for. */
+export const POLL_MS = 10;
 
 export class EmbeddedMember implements Etcd {
   readonly client: Client;
   readonly told: ToldOptions;
+  readonly faults = new Faults();
   private readonly log: Logger;
   /** Goes on when the member's own is closed. */
   private readonly clientHost = createNodeHost({ onFatal: rethrow });
   private readonly port = new LocalPort(this.clientHost);
   private memory: DiskInMemory | undefined;
-  private life: Life;
+  life: Life;
   private keepsAlive = true;
   /** The last stop or restart that was asked for: one begins when the one before has ended. */
   private lastChange: Promise<void> = Promise.resolve();
@@ -54,6 +61,47 @@ export class EmbeddedMember implements Etcd {
 
   get ended(): Promise<Error | undefined> {
     return this.life.ended;
+  }
+
+  get peerAddresses(): readonly Address[] {
+    return listenAddresses(this.told.read.urls('listen-peer-urls'));
+  }
+
+  freeze(): void {
+    this.faults.isFrozen = true;
+    this.faults.apply();
+  }
+
+  resume(): void {
+    this.faults.isFrozen = false;
+    this.faults.apply();
+  }
+
+  isolate(from?: Side): void {
+    for (const side of sidesOf(from)) this.faults.isolated.add(side);
+    this.faults.apply();
+  }
+
+  setLatency(ms: number, to?: Side): void {
+    checkDuration(ms);
+    for (const side of sidesOf(to)) this.faults.latencyMs[side] = ms;
+  }
+
+  heal(): void {
+    this.faults.heal();
+    this.resume();
+  }
+
+  advanceTime(ms: number): Promise<void> {
+    return ageLeases(ms, {
+      leader: async () => {
+        const { life } = this;
+        if (!life.isLeader || this.faults.isFrozen)
+          throw new Error('only a running leader can advance the time; use cluster.advanceTime()');
+        return () => (this.faults.isFrozen ? undefined : life.server);
+      },
+      pause: () => new Promise((resolve) => void this.clientHost.timers.after(POLL_MS, resolve)),
+    });
   }
 
   /** Before the start, so that other founders can be told of them. */
@@ -125,6 +173,8 @@ export class EmbeddedMember implements Etcd {
     };
     const life = new Life({
       reusesPorts: read.boolean('socket-reuse-port'),
+      faults: this.faults,
+      peerAddresses: () => this.peerAddresses,
       diskOf: isInMemory ? diskInMemory : ({ disk }) => disk,
       failed: (error) => this.port.detach(ENDED, error),
     });
@@ -141,16 +191,24 @@ export class EmbeddedMember implements Etcd {
   private async end(): Promise<void> {
     this.port.detach(ENDED);
     this.life.kill();
+    this.faults.isFrozen = false;
     await this.life.ended;
   }
 
   /** What is under way may end; `refusal` is what the client hears from then on. */
   private async finish(refusal: GrpcStatus): Promise<void> {
     const { life, port } = this;
+    this.resume();
     port.retire(refusal, () => life.stop());
     await life.ended;
     port.detach(refusal);
   }
+}
+
+function sidesOf(side: Side | undefined): readonly Side[] {
+  if (side === undefined) return ['peers', 'clients'];
+  if (side === 'peers' || side === 'clients') return [side];
+  throw new TypeError(`the side must be 'peers' or 'clients', got ${String(side)}`);
 }
 
 /** What goes wrong in the program's own function is not the member's fault, and no secret either. */

@@ -4,8 +4,10 @@
 // is closed under it, and lets go of what it had open; so ends also one that is killed.
 
 import type { Logger } from '../base/log.js';
-import type { Disk, Host } from '../host/host.js';
+import type { Address, Disk, Host } from '../host/host.js';
 import { createNodeHost, type NodeHost } from '../host/node/node-host.js';
+import type { Server } from '../server/server.js';
+import type { Faults } from './faults.js';
 import type { ReachableMember } from './local-port.js';
 import { Member } from './member.js';
 import { complaint } from './option-texts.js';
@@ -19,6 +21,8 @@ const REMOVED = 'the member has been permanently removed from the cluster';
 
 export interface LifeOptions {
   readonly reusesPorts: boolean;
+  readonly faults: Faults;
+  readonly peerAddresses: () => readonly Address[];
   /** Where its files are, of the host that it lives on. */
   readonly diskOf: (host: Host) => Disk;
   /** It ends by itself, and from now on answers nobody; its files may still be open. */
@@ -67,6 +71,7 @@ export class Life {
         ...{
           host: {
             ...host,
+            ...this.options.faults.wrap(host, this.options.peerAddresses()),
             disk,
             logins: createNodeLogins(host.enter),
             backups: createNodeBackups(host.enter),
@@ -90,6 +95,15 @@ export class Life {
 
   get isLeader(): boolean {
     return !this.isClosed && this.member?.server?.isLeader() === true;
+  }
+
+  get server(): Server | undefined {
+    return this.isClosed ? undefined : this.member?.server;
+  }
+
+  /** Runs it like a callback of the member: an exception stops the member. */
+  enter(run: () => void): void {
+    this.host.enter(run);
   }
 
   keepAlive(isOn: boolean): void {

@@ -22,6 +22,17 @@ export interface Etcd extends AsyncDisposable {
   kill(): Promise<void>;
   /** Starts it again, after `stop` if it runs: same addresses, same data (also in memory). */
   restart(): Promise<void>;
+  /** Pauses the member like a suspended process: it keeps its connections, and neither reads nor sends. */
+  freeze(): void;
+  resume(): void;
+  /** Holds up all traffic with its peers, its clients or both. */
+  isolate(from?: 'peers' | 'clients'): void;
+  /** Delays the traffic with its peers, its clients or both by `ms` in each direction. */
+  setLatency(ms: number, to?: 'peers' | 'clients'): void;
+  /** Ends its isolation, latency and freeze. */
+  heal(): void;
+  /** Lets `ms` pass for all leases, and resolves once those that expired are revoked. It must lead. */
+  advanceTime(ms: number): Promise<void>;
   /** From now on the program may end although it runs. */
   unref(): this;
   ref(): this;
@@ -34,6 +45,14 @@ export interface EtcdCluster extends AsyncDisposable {
   readonly endpoints: readonly string[];
   /** Who leads; waits while nobody does. */
   leader(): Promise<Etcd>;
+  /** Holds up the traffic between groups of members. Those in no group form one more. */
+  partition(...groups: readonly (readonly Etcd[])[]): void;
+  /** Ends the partition and the faults of all members. */
+  heal(): void;
+  /** Makes `member` the leader, or any other than the present one, and resolves with it. */
+  elect(member?: Etcd): Promise<Etcd>;
+  /** Lets `ms` pass for all leases, and resolves once those that expired are revoked. */
+  advanceTime(ms: number): Promise<void>;
   /** Ends every member, and the client. */
   stop(): Promise<void>;
   unref(): this;

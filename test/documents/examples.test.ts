@@ -45,6 +45,12 @@ test('examples', { timeout: 180_000 }, async (t) => {
     assert.equal(await kv.count({ prefix: 'services/' }), 0);
   });
 
+  await t.test('a worker that ignores a lost lock', async () => {
+    const program = start('lost-lock');
+    await program.prints('the careless worker overwrote the report');
+    await program.prints('the fenced worker left the report alone');
+  });
+
   await t.test('live configuration', async () => {
     const program = start('live-configuration');
     await program.prints('log-level=info pool-size=10');

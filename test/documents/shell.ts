@@ -51,10 +51,11 @@ export class Shell {
     this.complaints = '';
     this.say(line);
     await this.until(
-      () => this.output.endsWith(`${MARK}\n`),
+      () => this.output.includes(`${MARK}\n`),
       () => `${place} did not end well`,
     );
-    return this.output.slice(0, -MARK.length - 1);
+    // The reporter of node:test can still write after the mark.
+    return this.output.slice(0, this.output.indexOf(`${MARK}\n`));
   }
 
   say(line: string): void {
