@@ -17,6 +17,8 @@ _@NAME@() {
   while IFS=$'\\t' read -r candidate _; do
     [[ $candidate == :* ]] || COMPREPLY+=("$candidate")
   done < <("\${COMP_WORDS[0]}" __complete "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)
+  [[ \${COMPREPLY[0]} == */ ]] && compopt -o nospace 2>/dev/null
+  return 0
 }
 complete -o default -F _@NAME@ @NAME@`;
 
@@ -73,9 +75,13 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The lines that answer a script; `words` are those behind the program's name. */
-export function completionLines(root: AnyRow, words: readonly string[]): string[] {
+export function completionLines(
+  root: AnyRow,
+  words: readonly string[],
+  operands: readonly string[] = [],
+): string[] {
   const typed = words.at(-1) ?? '';
-  const candidates = candidatesFor(root, words.slice(0, -1), typed);
+  const candidates = [...candidatesFor(root, words.slice(0, -1), typed), ...operands];
   return [...candidates.filter((candidate) => candidate.startsWith(typed)), NO_FILE_NAMES];
 }
 

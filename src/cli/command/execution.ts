@@ -38,7 +38,7 @@ export interface Program<Call> {
   readonly outputs: Outputs;
   readonly callOf: (parts: CallParts) => Call;
   /** Throws what is neither a failure nor the world's: a fault of this program. */
-  readonly failureOf: (error: unknown) => Promise<Failure>;
+  readonly failureOf: (error: unknown, call: Call) => Promise<Failure>;
   readonly close: (call: Call) => void;
 }
 
@@ -100,7 +100,7 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
     await (await load())(call);
     return ExitCode.success;
   } catch (error) {
-    const failure = await program.failureOf(error);
+    const failure = await program.failureOf(error, call);
     if (failure.message !== '') outputs.errors.line(`Error: ${failure.message}`);
     return failure.exitCode;
   } finally {

@@ -10,6 +10,11 @@ import type { FlagRow } from './flag-row.js';
 import { quote } from './go-text.js';
 
 const HELP_FLAG = 'help';
+/** A command that has one of these flags accepts the other name, too. */
+const SYNONYMS = new Map([
+  ['rev', 'revision'],
+  ['revision', 'rev'],
+]);
 /** Integers of flags are Go's int64. */
 const INT64_END = 2n ** 63n;
 const UINT64_END = 2n ** 64n;
@@ -117,7 +122,9 @@ class FlagReader {
     if (/^[-=]/.test(body)) return `bad flag syntax: ${arg}`;
     const equals = body.indexOf('=');
     const name = equals < 0 ? body : body.slice(0, equals);
-    const row = this.rowOf((each) => each.name === name);
+    const row =
+      this.rowOf((each) => each.name === name) ??
+      this.rowOf((each) => each.name === SYNONYMS.get(name));
     if (row === undefined) return `unknown flag: --${name}`;
     if (equals >= 0) return this.take(row, body.slice(equals + 1));
     if (row.type === 'bool') return this.take(row, 'true');

@@ -9,13 +9,15 @@ import { Input } from './input.js';
 import { Invocation } from './invocation.js';
 
 /** Whatever is neither a failure nor an answer of the cluster is a fault of this program. */
-async function failureOf(error: unknown): Promise<Failure> {
+async function failureOf(error: unknown, call: Invocation): Promise<Failure> {
+  call.hints.report();
   if (error instanceof Failure) return error;
   const { EtcdError } = await import('../../client/client.js');
   if (!(error instanceof EtcdError)) throw error;
   const { explain } = await import('./explain.js');
   const isLogin = error.reason === 'authFailed' || error.reason === 'noPasswordUser';
-  return new Failure(isLogin ? ExitCode.badConnection : ExitCode.error, explain(error));
+  const exitCode = isLogin ? ExitCode.badConnection : ExitCode.error;
+  return new Failure(exitCode, explain(error, call));
 }
 
 const outputs = standardOutputs();

@@ -15,6 +15,7 @@ import type { Printer, ResultKind, Results } from './printers/results.js';
 import type { AnyRow } from '../command/command-row.js';
 import type { CommandContext, FlagSide, Surroundings } from './command-context.js';
 import { argumentBytes } from './argument-bytes.js';
+import { ConnectionHints } from './connection-hints.js';
 
 /** Calls without a limit of their own, in the sense of --command-timeout. */
 export const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
@@ -36,6 +37,7 @@ export class Invocation implements CommandContext {
   readonly args: readonly string[];
   readonly flags: FlagValues;
   readonly surroundings: Surroundings;
+  readonly hints = new ConnectionHints((line) => this.warn(line));
   private printer: Printer = {};
   private readonly clients: Client[] = [];
   private hasReadEnvironment = false;
@@ -63,6 +65,12 @@ export class Invocation implements CommandContext {
   /** Operands that are keys or values: their bytes, one a character. */
   get byteOperands(): readonly string[] {
     return argumentBytes(this.operands);
+  }
+
+  /** Whether Go etcd lacks the command, so that its errors need not look like Go's. */
+  get isExtension(): boolean {
+    const top = this.root.commands?.find(({ name }) => name === this.names[1]);
+    return top?.isExtension === true || this.command.isExtension === true;
   }
 
   get format(): string {
@@ -100,6 +108,8 @@ export class Invocation implements CommandContext {
     const { createClient } = await import('./connect.js');
     const client = await createClient(this, endpoints ?? (await this.endpoints()), side);
     this.clients.push(client);
+    // `doctor` has the causes in its report.
+    if (this.command.name !== 'doctor') this.hints.add(client, side);
     return client;
   }
 

@@ -17,6 +17,7 @@ export const POINT_FLAGS: readonly FlagRow[] = [
 
 export const BACKUP_LIST: CommandRow<Call> = {
   name: 'list',
+  examples: '  etcdutl backup list file:///var/backups/etcd',
   operands: '<url>',
   operandCount: 1,
   summary: 'Lists the ranges of revisions and times that can be restored',
@@ -26,11 +27,13 @@ export const BACKUP_LIST: CommandRow<Call> = {
 export const BACKUP_VERIFY: CommandRow<Call> = {
   ...BACKUP_LIST,
   name: 'verify',
+  examples: '  etcdutl backup verify file:///var/backups/etcd',
   summary: 'Downloads a backup and checks that no object is missing or damaged',
 };
 
 export const BACKUP_RELEASE: CommandRow<Call> = {
   name: 'release',
+  examples: '  etcdutl backup release file:///var/backups/etcd --timeline 1',
   operands: '<url> --timeline {number or ID}',
   operandCount: 1,
   summary: 'Lets a timeline that the cluster does not continue expire after the retention period',
@@ -39,6 +42,8 @@ export const BACKUP_RELEASE: CommandRow<Call> = {
 
 export const BACKUP_RESTORE: CommandRow<Call> = {
   name: 'restore',
+  examples:
+    '  etcdutl backup restore file:///var/backups/etcd --data-dir restored.etcd --revision 1200',
   operands: '<url> --data-dir {output dir} [options]',
   operandCount: 1,
   summary: 'Restores a revision, a time or the latest state to an etcd directory',

@@ -71,7 +71,7 @@ test('a dial timeout of 0 is none', async (t) => {
   assert.equal(await printed(t, server, 'put a b --dial-timeout=0s'), 'OK\n');
 });
 
-test('a server that dies in the middle of a put: one line', async (t) => {
+test('a server that dies in the middle of a put', async (t) => {
   const server = await startServer(t);
   const { pid } = server;
   assert.ok(pid !== undefined);
@@ -82,7 +82,7 @@ test('a server that dies in the middle of a put: one line', async (t) => {
   await server.kill9();
   const refused = new Etcdctl(t, server, 'put a b --command-timeout=300ms');
   assert.equal(await refused.exit(), 1);
-  assert.equal(refused.stderr, 'Error: context deadline exceeded\n');
+  assert.match(refused.stderr, /^Hint: .*ECONNREFUSED.*\nError: context deadline exceeded\n$/);
 });
 
 test('a watch goes on after a restart, and ends where history is gone', async (t) => {

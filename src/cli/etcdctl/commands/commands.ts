@@ -10,6 +10,7 @@ import { COMPACTION, DEL, GET, LEASE, PUT, TXN, WATCH } from './keys/commands-ke
 import { CHECK, COMPLETION, HELP, MAKE_MIRROR, OPTIONS } from './tools/commands-tools.js';
 import { SNAPSHOT, VERSION } from './tools/commands-tools.js';
 import { INCR, TENANT } from './tenants/commands-tenants.js';
+import { TOPIC } from './topics/commands-topics.js';
 import type { CommandRow } from './command-row.js';
 import { flag } from '../../command/flag-row.js';
 
@@ -123,6 +124,7 @@ export const ROOT: CommandRow = {
     ROLE,
     TENANT,
     INCR,
+    TOPIC,
     CHECK,
     COMPLETION,
     DOWNGRADE,

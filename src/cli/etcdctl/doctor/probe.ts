@@ -32,6 +32,7 @@ interface TextRequest {
   readonly timeoutMs: number;
   readonly headers?: readonly (readonly [string, string])[];
   readonly body?: Uint8Array;
+  readonly bodyBytesMax?: number;
 }
 
 const METRICS_BYTES_MAX = 32 * 1_048_576;
@@ -98,7 +99,7 @@ function statusOf(response: StatusResponse, fallback: MemberStatus | undefined):
 export function fetchText(
   call: Invocation,
   url: string,
-  { target, timeoutMs, headers = [], body }: TextRequest,
+  { target, timeoutMs, headers = [], body, bodyBytesMax = METRICS_BYTES_MAX }: TextRequest,
 ): Promise<string | Error> {
   const endpoint = parseEndpoint(url, tlsOf(call.flags, ''));
   if (endpoint === undefined) return Promise.resolve(new Error('invalid URL'));
@@ -120,7 +121,7 @@ export function fetchText(
         headers: [['Host', authority], ...headers],
         ...(body && { body }),
       },
-      { timeoutMs, bodyBytesMax: METRICS_BYTES_MAX },
+      { timeoutMs, bodyBytesMax },
       (error, response) => {
         host.close();
         resolve(error ?? (response ? fromUtf8(response.body) : ''));

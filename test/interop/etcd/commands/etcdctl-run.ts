@@ -165,13 +165,15 @@ function withoutNumbers(line: string): string {
 
 /**
  * Go's client library tells each failed attempt, and its way to read passwords fails aloud without
- * a terminal; of what etcdctl logs itself the words stay.
+ * a terminal; of what etcdctl logs itself the words stay. etcd-ts adds hints instead (C11).
  */
 function withoutLog(stderr: string): string {
   return stderr
     .replace(EXTENSION_HELP, '')
     .split('\n')
-    .filter((line) => !/^\{"level":.*"logger":"(etcd-)?client"|^stty: |: \[core\] /.test(line))
+    .filter(
+      (line) => !/^\{"level":.*"logger":"(etcd-)?client"|^Hint: |^stty: |: \[core\] /.test(line),
+    )
     .map((line) => line.replace(/^\{"level":"(\w+)","ts":"[^"]*","caller":"[^"]*"/, '{"$1"'))
     .map((line) => line.replace(/,"stacktrace":.*$/, '}'))
     .map(replaced)

@@ -12,6 +12,8 @@ export async function enable(call: Invocation): Promise<void> {
   try {
     await auth.authEnable({}, limit);
   } catch (error) {
+    if (error instanceof EtcdError && error.reason === 'rootUserNotExist')
+      call.warn('Hint: run "etcdctl user add root" first');
     if (!(error instanceof EtcdError) || error.reason !== 'rootRoleNotExist') throw error;
     await auth.roleAdd({ name: 'root' }, limit);
     await auth.userGrantRole({ user: 'root', role: 'root' }, limit);

@@ -4,10 +4,11 @@ import { fromLatin1 } from '../../../../base/bytes.js';
 import { printableJson } from '../../../../base/unprintable.js';
 import type { Client } from '../../../../client/client.js';
 import { prefixEnd } from '../../../../client/calls/keys.js';
+import { type ReadRange, scanKeys } from '../../../../transfer/key-scan.js';
 import type { KeyValue } from '../../../../wire/gen/mvccpb.js';
 import { badArguments } from '../../../command/failure.js';
 import type { Invocation } from '../../invocation.js';
-import { prefixRange } from '../../key-range.js';
+import { type KeyRange, prefixRange } from '../../key-range.js';
 import { bytesField } from '../../transfer/export-format.js';
 import { requireTextOrJson, textOf } from '../text-output.js';
 
@@ -67,35 +68,43 @@ export async function history(call: Invocation): Promise<void> {
   if (key === undefined || more.length > 0) throw badArguments('history takes one argument, a key');
   await requireTextOrJson(call);
   const client = await call.connect(undefined);
-  const { header, kvs } = await client.rpc.kv.range({ key, keysOnly: true }, call.limit);
-  const end = kvs[0]?.modRevision ?? header?.revision ?? 0;
-  let printed = 0;
-  const print = (kv: KeyValue | undefined): void => {
-    if (kv === undefined || kv.modRevision <= printed) return;
-    printed = kv.modRevision;
-    call.say(versionLine(call, kv));
-  };
-  for (let start = 1; printed < end; ) {
-    start = await replay(client, { key, start, end }, print);
+  const read: ReadRange = (request) => client.rpc.kv.range(request, call.limit);
+  const isPrefix = call.flags.boolean('prefix');
+  const range = isPrefix ? prefixRange(key) : { key, rangeEnd: '' };
+  const { header, kvs } = await read({ ...range, keysOnly: true, limit: 1 });
+  const end = (isPrefix ? undefined : kvs[0]?.modRevision) ?? header?.revision ?? 0;
+  // A response has whole revisions, so a replay always stops between two.
+  let replayed = 0;
+  for (let start = 1; replayed < end; ) {
+    const [known, base] = [replayed, start];
+    start = await replay(client, { ...range, start, end }, (kv) => {
+      // The read below has printed the puts of the compaction revision, but not its deletions.
+      if (kv.modRevision > (kv.version === 0 ? known : Math.max(known, base)))
+        call.say(versionLine(call, kv));
+      replayed = Math.max(replayed, kv.modRevision);
+    });
     if (start === 0) return;
     call.warn(`Warning: versions replaced or deleted before revision ${start} have been compacted`);
-    print((await client.rpc.kv.range({ key, revision: start }, call.limit)).kvs[0]);
+    const printed = Math.max(replayed, base);
+    for await (const kv of scanKeys(read, { ...range, revision: start }))
+      if (kv.modRevision > printed) call.say(versionLine(call, kv));
+    if (start >= end && !isPrefix && kvs.length > 0) return;
   }
 }
 
 /** Returns the compaction revision if `start` is before it, and otherwise 0. */
 async function replay(
   client: Client,
-  { key, start, end }: { key: string; start: number; end: number },
-  print: (kv: KeyValue | undefined) => void,
+  { start, end, ...range }: KeyRange & { start: number; end: number },
+  print: (kv: KeyValue) => void,
 ): Promise<number> {
-  const watch = client.watchResponses({ key, startRevision: start });
+  const watch = client.watchResponses({ ...range, startRevision: start });
   // The server ignores progress requests until the watch has caught up.
   const timer = setInterval(() => watch.askProgress(), PROGRESS_EACH_MS);
   try {
     for await (const { events, header, compactRevision, canceled } of watch) {
       if (compactRevision > 0) return compactRevision;
-      for (const { kv } of events) print(kv);
+      for (const { kv } of events) if (kv !== undefined) print(kv);
       if (!canceled && (events.at(-1)?.kv?.modRevision ?? header?.revision ?? 0) >= end) break;
     }
     return 0;
@@ -106,12 +115,15 @@ async function replay(
 
 function versionLine(
   call: Invocation,
-  { modRevision: revision, version, value }: KeyValue,
+  { key, modRevision: revision, version, value }: KeyValue,
 ): string {
+  const name = call.flags.boolean('prefix') ? fromLatin1(key) : undefined;
   if (call.format !== 'json') {
-    return `revision ${revision} ${version === 0 ? 'DELETE' : `PUT ${textOf(call, value)}`}`;
+    const words = [...(name ? [name] : []), ...(version === 0 ? [] : [value])];
+    const type = version === 0 ? 'DELETE' : 'PUT';
+    return [`revision ${revision} ${type}`, ...words.map((word) => textOf(call, word))].join(' ');
   }
   const fields =
     version === 0 ? { type: 'DELETE' } : { type: 'PUT', version, ...bytesField('value', value) };
-  return printableJson({ revision, ...fields });
+  return printableJson({ revision, ...(name && bytesField('key', name)), ...fields });
 }

@@ -10,6 +10,7 @@ const REVISION = flag('rev', 'uint', 'Read the keys at this revision');
 const ROWS: readonly CommandRow[] = [
   {
     name: 'ls',
+    examples: '  etcdctl ls /registry/',
     operands: '[prefix]',
     summary: 'Lists the keys and directories under a prefix',
     flags: [
@@ -20,6 +21,7 @@ const ROWS: readonly CommandRow[] = [
   },
   {
     name: 'du',
+    examples: '  etcdctl du /registry/ --depth 2',
     operands: '[prefix]',
     summary: 'Shows the space that keys and their history use, by directory',
     flags: [
@@ -31,6 +33,7 @@ const ROWS: readonly CommandRow[] = [
   },
   {
     name: 'doctor',
+    examples: '  etcdctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379',
     summary: 'Checks the cluster for problems and prints how to fix them',
     flags: [
       flag('backup-url', 'string', 'After a quorum loss, compare the survivors with this backup'),
@@ -40,12 +43,15 @@ const ROWS: readonly CommandRow[] = [
   },
   {
     name: 'history',
+    examples: '  etcdctl history /config/ --prefix',
     operands: '<key>',
     summary: 'Prints the stored versions and deletions of a key, oldest first',
+    flags: [flag('prefix', 'bool', 'Print the history of all keys with this prefix')],
     load: async () => (await import('./browse.js')).history,
   },
   {
     name: 'rollback',
+    examples: '  etcdctl rollback /config/ --revision 1200 --yes',
     operands: '<prefix>',
     operandCount: 1,
     summary: 'Puts the keys under a prefix back to an earlier revision',
@@ -57,6 +63,7 @@ const ROWS: readonly CommandRow[] = [
         "Read the old keys from this backup URL, not from the cluster's history",
       ),
       flag('yes', 'bool', 'Write the changes instead of only showing them'),
+      flag('list', 'bool', 'With --yes, list every change even if there are more than 100'),
       flag('include-leased', 'bool', 'Also change keys on live leases, such as held locks'),
       flag('skip-leased', 'bool', 'Leave keys on live leases as they are'),
     ],
@@ -64,12 +71,14 @@ const ROWS: readonly CommandRow[] = [
   },
   {
     name: 'unlock',
+    examples: '  etcdctl unlock deploy',
     operands: '<lockname>',
     summary: 'Releases the current holder of a lock and prints its key',
     load: async () => (await import('./unlock.js')).unlock,
   },
   {
     name: 'export',
+    examples: '  etcdctl export config.jsonl --prefix /config/',
     operands: '[file]',
     summary: 'Writes keys and values as JSON Lines to a file or standard output',
     flags: [flag('prefix', 'string', 'Export only the keys with this prefix'), REVISION],
@@ -77,13 +86,31 @@ const ROWS: readonly CommandRow[] = [
   },
   {
     name: 'import',
+    examples: '  etcdctl import config.jsonl',
     operands: '[file]',
     summary: 'Checks an export from a file or standard input, then writes its keys',
     flags: [flag('dry-run', 'bool', 'Check the input, permissions and size limit without writing')],
     load: async () => (await import('./export.js')).importKeys,
   },
   {
+    name: 'copy-v2',
+    examples: '  etcdctl copy-v2 --from http://10.0.0.1:2379 --hidden /_private',
+    operandCount: 0,
+    summary: 'Copies the v2 keys of etcd 3.5 to the v3 keys that --enable-v2 serves',
+    flags: [
+      flag(
+        'from',
+        'string',
+        'Client URL of an etcd 3.5 member with the v2 API (default: the first endpoint)',
+      ),
+      flag('from-user', 'string', 'username:password for the v2 API'),
+      flag('hidden', 'strings', 'Paths of hidden keys and directories to copy, too'),
+    ],
+    load: async () => (await import('./copy-v2.js')).copyV2,
+  },
+  {
     name: 'migrate',
+    examples: '  etcdctl migrate 10.1.0.1:2379 --prefix /config/ --once',
     operands: '<destination endpoints>',
     summary: 'Replicates keys to another cluster, resuming where it stopped',
     flags: [
@@ -146,7 +173,10 @@ export const COMMAND_HINTS: ReadonlyMap<string, string> = new Map([
   ['rmdir', `${V2} Use "etcdctl del DIR/ --prefix", which deletes every key in the directory.`],
   ['exec-watch', `${V2} Use "etcdctl watch KEY -- COMMAND".`],
   ['cluster-health', `${V2} Use "etcdctl endpoint health --cluster".`],
-  ['backup', `${V2} Use "etcdctl snapshot save FILE".`],
+  [
+    'backup',
+    'Use "etcdutl backup" to list, verify or restore a continuous backup, or "etcdctl snapshot save FILE" to take a snapshot.',
+  ],
   ['restore', 'Use "etcdctl snapshot restore FILE --data-dir DIR".'],
   ['delete', 'Use "etcdctl del KEY".'],
   ['list', 'Use "etcdctl ls PREFIX".'],

@@ -12,7 +12,7 @@ import { pipeline } from 'node:stream/promises';
 import { EMPTY_BYTES } from '../../../../base/bytes.js';
 import { EtcdError } from '../../../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
-import { bytesOf, systemWords } from '../../../command/go-text.js';
+import { bytesOf, quote, systemWords } from '../../../command/go-text.js';
 import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
@@ -63,7 +63,13 @@ export async function exportKeys(call: Invocation): Promise<void> {
   } finally {
     progress.end();
   }
-  call.warn(`exported ${count} keys at revision ${range.revision}`);
+  const prefix = call.flags.text('prefix');
+  const place = path === STANDARD_STREAM ? 'standard output' : `the file ${quote(path)}`;
+  const scope =
+    prefix === ''
+      ? 'these are all keys; to choose some, add --prefix PREFIX'
+      : `these are the keys with the prefix ${quote(prefix)}`;
+  call.warn(`exported ${count} keys at revision ${range.revision} to ${place} (${scope})`);
 }
 
 /** Replaces a regular file only once the new one is complete and durable. */
@@ -181,7 +187,7 @@ function failureOf(error: unknown, path: string, outcome: string): unknown {
     return new Failure(ExitCode.error, `${error.message} (${outcome})`);
   if (error instanceof Failure) return new Failure(error.exitCode, `${error.message} (${outcome})`);
   if (error instanceof EtcdError)
-    return new Failure(ExitCode.error, `${explain(error)} (${outcome})`);
+    return new Failure(ExitCode.error, `${explain(error, { isExtension: true })} (${outcome})`);
   const { code, message, syscall } = error as NodeJS.ErrnoException;
   return syscall === undefined
     ? error

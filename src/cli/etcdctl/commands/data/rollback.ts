@@ -19,6 +19,9 @@ import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
 import { prefixRange } from '../../key-range.js';
 
+/** With --yes, more changes than this are summarized. */
+const LISTED_MAX = 100;
+
 interface Source {
   readonly revision: number;
   /** Absent if they are read from the cluster's history. */
@@ -37,7 +40,10 @@ export async function rollback(call: Invocation): Promise<void> {
     skipped.length === 0
       ? whole
       : { ...whole, changes: whole.changes.filter((change) => !isLeased(change)) };
-  for (const change of plan.changes)
+  const isListed =
+    plan.changes.length <= LISTED_MAX || !call.flags.boolean('yes') || call.flags.boolean('list');
+  if (!isListed) call.out.line(summaryOf(plan));
+  for (const change of isListed ? plan.changes : [])
     call.out.line(
       `${change.action} ${quote(change.key)}${isLeased(change) ? ' (live lease)' : ''}`,
     );
@@ -64,6 +70,13 @@ export async function rollback(call: Invocation): Promise<void> {
       'the conflicting keys changed during the rollback and were not overwritten',
     );
   }
+}
+
+function summaryOf({ changes }: RollbackPlan): string {
+  const counts = new Map<string, number>();
+  for (const { action } of changes) counts.set(action, (counts.get(action) ?? 0) + 1);
+  const parts = [...counts].map(([action, count]) => `${action} ${count} keys`);
+  return `${parts.join(', ')} (--list prints each)`;
 }
 
 function leaseObjection({ flags }: Invocation, { changes }: RollbackPlan): string | undefined {
@@ -139,7 +152,7 @@ async function apply(
     if (!(error instanceof EtcdError)) throw error;
     throw new Failure(
       ExitCode.error,
-      `${explain(error)} (the rollback is incomplete, and it is safe to repeat)`,
+      `${explain(error, call)} (the rollback is incomplete, and it is safe to repeat)`,
     );
   } finally {
     progress.end();

@@ -34,7 +34,11 @@ export async function putRequestOf(
   }
   const lease = parseInteger(flags.text('lease'), { base: 16 });
   if (typeof lease === 'string') {
-    throw badArguments(`bad lease ID (${lease}), expecting ID in Hex`);
+    const hint =
+      flags.text('lease') === ''
+        ? '\nHint: --lease is empty; give it the ID that "etcdctl lease grant TTL" prints, or leave it out'
+        : '';
+    throw badArguments(`bad lease ID (${lease}), expecting ID in Hex${hint}`);
   }
   return newPutRequest({
     key,

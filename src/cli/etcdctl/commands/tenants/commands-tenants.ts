@@ -15,6 +15,7 @@ const LIMIT_FLAGS = [
 
 export const INCR: CommandRow = {
   name: 'incr',
+  examples: '  etcdctl incr visits 5',
   isExtension: true,
   operands: '<key> [delta]',
   summary: 'Atomically adds delta (default 1) to a counter and prints the new value',
@@ -30,6 +31,7 @@ export const TENANT: CommandRow = {
   commands: [
     {
       name: 'add',
+      examples: '  etcdctl tenant add shop --max-bytes 64MiB',
       operands: '<tenant name> [options]',
       summary: 'Adds a tenant with its own key space',
       flags: LIMIT_FLAGS,
@@ -37,6 +39,7 @@ export const TENANT: CommandRow = {
     },
     {
       name: 'update',
+      examples: '  etcdctl tenant update shop --max-rps 500',
       operands: '<tenant name> [options]',
       summary: 'Changes the limits of a tenant',
       flags: LIMIT_FLAGS,
@@ -44,29 +47,34 @@ export const TENANT: CommandRow = {
     },
     {
       name: 'get',
+      examples: '  etcdctl tenant get shop',
       operands: '<tenant name>',
       summary: 'Shows the users, limits and usage of a tenant',
       load: async () => (await import('./tenant.js')).get,
     },
     {
       name: 'list',
+      examples: '  etcdctl tenant list -w table',
       summary: 'Lists all tenants',
       load: async () => (await import('./tenant.js')).list,
     },
     {
       name: 'delete',
+      examples: '  etcdctl tenant delete shop',
       operands: '<tenant name>',
       summary: 'Deletes a tenant with all its keys and leases',
       load: async () => (await import('./tenant.js')).remove,
     },
     {
       name: 'add-user',
+      examples: '  etcdctl tenant add-user shop alice',
       operands: '<tenant name> <user name>',
       summary: 'Confines an existing user to a tenant',
       load: async () => (await import('./tenant.js')).addUser,
     },
     {
       name: 'remove-user',
+      examples: '  etcdctl tenant remove-user shop alice',
       operands: '<tenant name> <user name>',
       summary: 'Removes a user from a tenant',
       load: async () => (await import('./tenant.js')).removeUser,

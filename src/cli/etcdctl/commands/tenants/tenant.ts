@@ -2,6 +2,7 @@
 
 import { Code } from '../../../../base/errors.js';
 import { EtcdError } from '../../../../client/calls/etcd-error.js';
+import type { Client } from '../../../../client/client.js';
 import type { TenantLimitsRequest } from '../../../../wire/gen/etcdts.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { quote } from '../../../command/go-text.js';
@@ -12,9 +13,7 @@ export async function add(call: Invocation): Promise<void> {
   const { rpc } = await call.connect('tenantChange');
   const response = await rpc.tenant.tenantAdd(request, call.limit).catch(explain);
   call.print('tenantChange', { response, summary: `Tenant ${request.name} created` });
-  if (!(await rpc.auth.authStatus({}, call.limit)).enabled) {
-    call.warn('Warning: tenants are not isolated until you run `etcdctl auth enable`');
-  }
+  await warnIfOpen(call, rpc.auth);
 }
 
 export async function update(call: Invocation): Promise<void> {
@@ -53,6 +52,7 @@ export async function addUser(call: Invocation): Promise<void> {
   const { rpc } = await call.connect('tenantChange');
   const response = await rpc.tenant.tenantAddUser({ name, user }, call.limit).catch(explain);
   call.print('tenantChange', { response, summary: `User ${user} added to tenant ${name}` });
+  await warnIfOpen(call, rpc.auth);
 }
 
 export async function removeUser(call: Invocation): Promise<void> {
@@ -60,6 +60,14 @@ export async function removeUser(call: Invocation): Promise<void> {
   const { rpc } = await call.connect('tenantChange');
   const response = await rpc.tenant.tenantRemoveUser({ name, user }, call.limit).catch(explain);
   call.print('tenantChange', { response, summary: `User ${user} removed from tenant ${name}` });
+  call.warn(
+    "Warning: the tenant's key space and limits no longer apply to this user; its other roles still do",
+  );
+}
+
+async function warnIfOpen(call: Invocation, auth: Client['rpc']['auth']): Promise<void> {
+  if ((await auth.authStatus({}, call.limit)).enabled) return;
+  call.warn('Warning: tenants are not isolated until you run `etcdctl auth enable`');
 }
 
 function operandsOf(call: Invocation, ...expected: string[]): readonly string[] {

@@ -58,7 +58,7 @@ export async function migrate(call: Invocation): Promise<void> {
     const hint = needsState
       ? ' (the user needs readwrite on the destination prefix and on --state-key as a prefix, which is under __etcd-ts/migrate/ by default)'
       : '';
-    throw new Failure(ExitCode.error, `${side}: ${explain(error)}${hint}`);
+    throw new Failure(ExitCode.error, `${side}: ${explain(error, call)}${hint}`);
   }
 }
 

@@ -7,6 +7,7 @@ import type { CommandRow } from '../command-row.js';
 export const OFFLINE_SNAPSHOT_COMMANDS: readonly CommandRow[] = [RESTORE, STATUS].map((row) => ({
   ...row,
   isExtension: true,
+  examples: `  etcdctl snapshot ${row.name} backup.db${row === RESTORE ? ' --data-dir restored.etcd' : ''}`,
   flags: [...(row.flags ?? []), LOCK_TIMEOUT],
   load: async () => async (call) => {
     await call.prepare(undefined);

@@ -1,0 +1,105 @@
+// `copy-v2`: copies the v2 keys of etcd 3.5 into the v3 keys that --enable-v2 serves.
+
+import {
+  encodeNode,
+  NO_ACTION,
+  type NodeJson,
+  pathsTo,
+  subtreeOf,
+  V2_PREFIX,
+} from '../../../../api/v2/v2-nodes.js';
+import { BatchWriter, DEFAULT_TXN_OPS } from '../../../../transfer/batch-writer.js';
+import { ExitCode, Failure } from '../../../command/failure.js';
+import { bytesOf, quote } from '../../../command/go-text.js';
+import { fetchText } from '../../doctor/probe.js';
+import type { Invocation } from '../../invocation.js';
+import { remoteOf } from '../remotes.js';
+
+const LISTING_BYTES_MAX = 500_000_000;
+
+export async function copyV2(call: Invocation): Promise<void> {
+  const remote = remoteOf(call, 'copy-v2', await call.connect(undefined));
+  const { rpc } = remote.client;
+  const { count } = await rpc.kv.range({ ...subtreeOf(''), countOnly: true }, call.limit);
+  if (count > 0) {
+    throw new Failure(
+      ExitCode.error,
+      `nothing was copied: the cluster already has ${count} keys under ${V2_PREFIX}/; if they are from an earlier copy that no client has changed, delete them first`,
+    );
+  }
+  const nodes = await readSource(call);
+  const writer = new BatchWriter(
+    ({ changes }, pack) => remote.txn({ success: pack(changes) }),
+    DEFAULT_TXN_OPS,
+  );
+  /** The lease of each directory's contents, and when it expires. */
+  const limits = new Map<string, { lease: bigint; expirationMs: number }>();
+  // A parent sorts before its children.
+  for (const path of [...nodes.keys()].sort()) {
+    const { dir, value = '', ttl = 0, expiration } = nodes.get(path) ?? {};
+    const expirationMs = expiration === undefined ? 0 : Date.now() + 1000 * Math.max(1, ttl);
+    let limit = limits.get(path.slice(0, path.lastIndexOf('/'))) ?? {
+      lease: 0n,
+      expirationMs: Infinity,
+    };
+    if (expirationMs !== 0 && expirationMs < limit.expirationMs) {
+      const { id } = await remote.retry((options) => rpc.lease.leaseGrant({ ttl }, options));
+      limit = { lease: id, expirationMs };
+    }
+    if (dir) limits.set(path, limit);
+    const stored = {
+      isDirectory: dir === true,
+      action: NO_ACTION,
+      expirationMs,
+      createdIndex: 0,
+      value: bytesOf(value),
+    };
+    await writer.add({
+      changes: [{ key: V2_PREFIX + bytesOf(path), value: encodeNode(stored), lease: limit.lease }],
+    });
+    // Before a short lease can expire.
+    if (expirationMs !== 0) await writer.flush();
+  }
+  await writer.flush();
+  call.say(`copied ${nodes.size} keys and directories`);
+  call.warn(
+    'Warning: the v2 API does not list names that start with "_"; only those given with --hidden were copied',
+  );
+}
+
+/** Every node by its path. */
+async function readSource(call: Invocation): Promise<Map<string, NodeJson>> {
+  const { flags } = call;
+  const source = flags.text('from') || (await call.endpoints())[0];
+  const user = flags.text('from-user');
+  const headers =
+    user === ''
+      ? []
+      : [['Authorization', `Basic ${Buffer.from(user).toString('base64')}`] as const];
+  const nodes = new Map<string, NodeJson>();
+  const add = ({ nodes: children = [], ...node }: NodeJson): void => {
+    for (const parent of pathsTo(node.key ?? ''))
+      if (!nodes.has(parent)) nodes.set(parent, { dir: true });
+    if (node.key !== undefined) nodes.set(node.key, node);
+    for (const child of children) add(child);
+  };
+  for (const path of ['', ...flags.list('hidden')]) {
+    const names = path.split('/').filter(Boolean).map(encodeURIComponent);
+    const target = `/v2/keys/${names.join('/')}?recursive=true&quorum=true`;
+    const text = await fetchText(call, source, {
+      target,
+      headers,
+      bodyBytesMax: LISTING_BYTES_MAX,
+      ...call.limit,
+    });
+    if (text instanceof Error || !text.startsWith('{"action":"get"')) {
+      const cause = text instanceof Error ? text.message : quote(text.slice(0, 200).trim());
+      throw new Failure(
+        ExitCode.error,
+        `nothing was copied: cannot read ${target} from ${source}: ${cause}`,
+      );
+    }
+    add(JSON.parse(text).node);
+  }
+  return nodes;
+}

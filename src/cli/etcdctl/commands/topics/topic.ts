@@ -1,0 +1,87 @@
+// `topic`: publish and subscribe.
+
+import { fromLatin1, utf8 } from '../../../../base/bytes.js';
+import { printableJson } from '../../../../base/unprintable.js';
+import type { Topic } from '../../../../client/client.js';
+import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { quote } from '../../../command/go-text.js';
+import type { Invocation } from '../../invocation.js';
+import { bytesField } from '../../transfer/export-format.js';
+import { requireTextOrJson, textOf } from '../text-output.js';
+
+const POSITIVE = /^[1-9]\d{0,14}$/;
+
+async function open(call: Invocation): Promise<Topic> {
+  if (call.operands[0] === '') throw badArguments('the topic name is empty');
+  await requireTextOrJson(call);
+  return (await call.connect(undefined)).topic(call.operands[0]);
+}
+
+export async function publish(call: Invocation): Promise<void> {
+  const [name, given, ...more] = call.byteOperands;
+  if (name === undefined || more.length > 0)
+    throw badArguments(
+      'topic publish takes a topic, and one message as an argument or on standard input',
+    );
+  const value = given === undefined ? await call.surroundings.input.whole() : fromLatin1(given);
+  const sequence = await (await open(call)).publish(value, call.limit);
+  call.say(call.format === 'json' ? printableJson({ sequence }) : String(sequence));
+}
+
+export async function subscribe(call: Invocation): Promise<void> {
+  const { flags } = call;
+  const [name, start] = [flags.text('name'), flags.text('from')];
+  if (start !== 'next' && start !== 'oldest' && !POSITIVE.test(start))
+    throw badArguments(`--from ${quote(start)} is not next, oldest or a sequence number`);
+  if (flags.isGiven('name') && name === '') throw badArguments('--name is empty');
+  const from = start === 'next' || start === 'oldest' ? start : Number(start);
+  const topic = await open(call);
+  let left = flags.integer('count');
+  for await (const message of await topic.subscribe({
+    ...call.limit,
+    from,
+    ...(name && { name }),
+  })) {
+    const { sequence, value } = message;
+    call.say(
+      call.format === 'json'
+        ? printableJson({ sequence, ...bytesField('value', value) })
+        : `${sequence} ${textOf(call, value)}`,
+    );
+    // A message counts as delivered once standard output has taken it.
+    await new Promise((resolve) =>
+      process.stdout.write('', (error) => error || resolve(undefined)),
+    );
+    await message.ack();
+    if (--left === 0) return;
+  }
+}
+
+export async function unsubscribe(call: Invocation): Promise<void> {
+  const [topic, name] = call.operands;
+  if (name === '' || !(await (await open(call)).unsubscribe(name, call.limit)))
+    throw new Failure(ExitCode.error, `topic ${quote(topic)} has no subscriber ${quote(name)}`);
+  call.say('OK');
+}
+
+export async function retain(call: Invocation): Promise<void> {
+  const [, count] = call.operands;
+  if (!POSITIVE.test(count))
+    throw badArguments(`${quote(count)} is not a positive number of messages`);
+  await (await open(call)).retain(Number(count), call.limit);
+  call.say('OK');
+}
+
+export async function info(call: Invocation): Promise<void> {
+  const found = await (await open(call)).info(call.limit);
+  if (call.format === 'json') return call.say(printableJson(found));
+  const { first, last, retention, subscribers } = found;
+  call.say(
+    `${first > last ? 'no messages' : `messages ${first} to ${last}`}, retention ${retention}`,
+  );
+  for (const { name, acknowledged } of subscribers) {
+    const lost = first - 1 - acknowledged;
+    const state = `${last - acknowledged} behind${lost > 0 ? `, ${lost} of them deleted` : ''}`;
+    call.say(`subscriber ${textOf(call, utf8(name))}: ${state}`);
+  }
+}

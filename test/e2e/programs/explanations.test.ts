@@ -1,0 +1,190 @@
+// What the programs say about common mistakes, and the conveniences of the added commands.
+// biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
+
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Client, put } from '../../../src/client/client.js';
+import { Authority } from '../../harness/authority.js';
+import { newMember, startServer } from '../../harness/built-server.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import { freePort } from '../../harness/member-process.js';
+import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
+
+const ETCDCTL = join(ROOT, 'bin', 'etcdctl');
+
+function run(program: string, args: string[], options = {}) {
+  return new Promise<{ status: unknown; stdout: string; stderr: string }>((resolve) => {
+    execFile(program, args, options, (error, stdout, stderr) =>
+      resolve({ status: error?.code ?? 0, stdout, stderr }),
+    );
+  });
+}
+
+/** A line that ends with a space has an empty last word, as in a shell that completes it. */
+const etcdctlOn = (endpoint: string, cwd?: string) => (line: string) =>
+  run(ETCDCTL, line.split(' '), {
+    cwd,
+    env: { PATH: process.env.PATH, ETCDCTL_ENDPOINTS: endpoint },
+  });
+
+test('a failed connection names the endpoint, the cause and the setting', async (t) => {
+  const authority = new Authority(join(temporaryFolder(t, 'hints'), 'tls'));
+  const { cert, key } = authority.issue('server', {
+    subject: '/CN=server',
+    extensions: ['subjectAltName=IP:127.0.0.1'],
+  });
+  const secure = newMember(t, { clientPort: await freePort(), peerPort: await freePort() });
+  const url = `https://127.0.0.1:${secure.clientPort}`;
+  secure.spawn([
+    ...[`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`],
+    ...[`--cert-file=${cert}`, `--key-file=${key}`],
+    ...[`--trusted-ca-file=${authority.cert}`, '--client-cert-auth'],
+  ]);
+  const plain = await startServer(t);
+  const ca = `--cacert=${authority.cert}`;
+  const ready = await etcdctlOn(url)(
+    `get a ${ca} --cert=${cert} --key=${key} --command-timeout=60s`,
+  );
+  assert.equal(ready.status, 0, ready.stderr);
+  const closed = `127.0.0.1:${await freePort()}`;
+  const rows = [
+    [closed, 'get a', /ECONNREFUSED.*; check that etcd runs there, or set --endpoints$/],
+    [closed, 'endpoint health', /ECONNREFUSED/],
+    [url, 'get a', /unknown authority; set --cacert to the CA of the server$/],
+    [url, `get a ${ca}`, /requires a client certificate, set --cert and --key$/],
+    [
+      url.replace('https', 'http'),
+      'get a',
+      /if the server uses TLS, use https:\/\/ and set --cacert$/,
+    ],
+    [plain.clientUrl.replace('http', 'https'), 'get a', /does not use TLS, use http:\/\//],
+  ] as const;
+  for (const [endpoint, line, advice] of rows) {
+    const { status, stderr } = await etcdctlOn(endpoint)(`${line} --command-timeout=1s`);
+    assert.equal(status, 1, stderr);
+    const hints = stderr.split('\n').filter((each) => each.startsWith('Hint: '));
+    assert.equal(hints.length, 1, stderr);
+    assert.ok(hints[0].startsWith(`Hint: cannot connect to ${endpoint}: `), stderr);
+    assert.match(hints[0], advice);
+    assert.match(stderr, /\nError: .*\n$/);
+  }
+
+  const watch = spawn(ETCDCTL, ['watch', 'a', `--endpoints=${closed}`]);
+  t.after(() => watch.kill());
+  assert.match(String(await once(watch.stderr, 'data')), /^Hint: .*ECONNREFUSED/);
+
+  const client = new Client({
+    endpoints: url,
+    tls: { caPem: readFileSync(authority.cert, 'utf8') },
+  });
+  t.after(() => client.close());
+  await assert.rejects(client.kv.get('a', { timeoutMs: 1000 }), {
+    message: 'context deadline exceeded',
+    hint: /^cannot connect to https:.*set options.tls.certificatePem and keyPem$/,
+  });
+});
+
+test('etcdctl says what it did, or what to type', async (t) => {
+  const server = await startServer(t, { flags: ['--bcrypt-cost=4'] });
+  const etcdctl = etcdctlOn(server.clientUrl, temporaryFolder(t, 'export'));
+  const client = new Client(server.clientUrl);
+  t.after(() => client.close());
+  const stdout = async (line: string) => (await etcdctl(line)).stdout;
+  const stderr = async (line: string) => (await etcdctl(line)).stderr;
+  await client.kv.txn({ then: [put('app/b', '1'), put('app/db/a', '2'), put('app/$(x)', '3')] });
+  await client.kv.put('other', '4');
+
+  await t.test('mistakes', async () => {
+    assert.match(await stderr('backup list'), /Use "etcdutl backup" to list/);
+    assert.match(await stderr('auth enable'), /^Hint: run "etcdctl user add root" first\nError: /);
+    assert.match(await stderr('put a b --lease='), /\nHint: --lease is empty; .*lease grant/);
+  });
+  await t.test('export', async () => {
+    assert.match(await stderr('export app'), /^exported 4 keys .* to the file "app" .*--prefix/);
+    assert.match(await stderr('export --prefix=app/'), /standard output .*the prefix "app\/"/);
+  });
+  await t.test('both spellings of the revision', async () => {
+    assert.equal(await stdout('ls --revision 2'), 'app/\n');
+    assert.equal(await stdout('get other --revision=2'), '');
+    assert.match(await stdout('rollback other --rev 2'), /^delete "other"\n/);
+  });
+  await t.test('tenants', async () => {
+    assert.match(await stderr('tenant get nope'), /^Error: (?!rpc error).*nope/);
+    await client.rpc.auth.userAdd({ name: 'alice', password: 'x' });
+    await etcdctl('tenant add shop');
+    assert.match(await stderr('tenant add-user shop alice'), /not isolated until/);
+    assert.match(await stderr('tenant remove-user shop alice'), /limits no longer apply/);
+  });
+  await t.test('completion', async () => {
+    const { members } = await client.rpc.cluster.memberList({});
+    assert.equal(await stdout('__complete get a'), 'app/\n:4\n');
+    assert.equal(await stdout('__complete get --hex app/'), 'app/b\napp/db/\n:4\n');
+    assert.equal(await stdout('__complete put other '), ':4\n');
+    assert.equal(await stdout('__complete get --limit '), ':4\n');
+    assert.equal(await stdout('__complete member remove '), `${members[0].id.toString(16)}\n:4\n`);
+    assert.equal(await stdout('__complete tenant add-user '), 'shop\n:4\n');
+    assert.equal(await stdout('__complete tenant add-user shop a'), 'alice\n:4\n');
+    assert.equal(await stdout('__complete get --user=alice a'), ':4\n');
+    const unreachable = await etcdctlOn(`127.0.0.1:${await freePort()}`)('__complete get ');
+    assert.deepEqual(unreachable, { status: 0, stdout: ':4\n', stderr: '' });
+  });
+  await t.test('history of a prefix', async () => {
+    const { revision } = await client.kv.txn({ then: [put('h/b', '1'), put('h/a', '1')] });
+    await client.rpc.kv.txn({
+      success: [
+        { requestPut: { key: 'h/c', value: Buffer.from('2') } },
+        { requestDeleteRange: { key: 'h/b' } },
+      ],
+    });
+    await client.kv.put('h/a', '3');
+    const lines = (...rows: [number, string][]) =>
+      rows.map(([at, text]) => `revision ${revision + at} ${text}\n`).join('');
+    const later = lines([1, 'PUT h/c 2'], [1, 'DELETE h/b'], [2, 'PUT h/a 3']);
+    assert.equal(
+      await stdout('history h/ --prefix'),
+      lines([0, 'PUT h/b 1'], [0, 'PUT h/a 1']) + later,
+    );
+    await client.rpc.kv.compact({ revision: revision + 1, physical: true });
+    assert.equal(await stdout('history h/ --prefix'), lines([0, 'PUT h/a 1']) + later);
+  });
+  await t.test('a large rollback', async () => {
+    const { revision } = await client.kv.put('mark', '');
+    const then = Array.from({ length: 101 }, (_, i) => put(`many/${i}`, ''));
+    const linesOf = async (flags: string) =>
+      (await stdout(`rollback many/ --revision=${revision} ${flags}`)).trimEnd().split('\n');
+    await client.kv.txn({ then });
+    assert.deepEqual(await linesOf('--yes'), [
+      'delete 101 keys (--list prints each)',
+      '101 to change, 0 skipped, 0 unchanged',
+      `rolled back 101 of 101 keys to revision ${revision}`,
+    ]);
+    await client.kv.txn({ then });
+    assert.equal((await linesOf('--yes --list')).length, 103);
+  });
+});
+
+test('the server says what to type instead of the mistakes in guides', async (t) => {
+  const cwd = temporaryFolder(t, 'mistakes');
+  const [client, peer] = [await freePort(), await freePort()];
+  const urls = (clientScheme = 'http', peerScheme = 'http') => [
+    `--listen-client-urls=${clientScheme}://127.0.0.1:${client}`,
+    `--advertise-client-urls=${clientScheme}://127.0.0.1:${client}`,
+    `--listen-peer-urls=${peerScheme}://127.0.0.1:${peer}`,
+  ];
+  const [a, b] = [`a=http://127.0.0.1:${peer}`, `b=http://127.0.0.1:${client}`];
+  const rows = [
+    [[...urls(), '--initial-cluster', `${a},`, b], /write a list without spaces/],
+    [[...urls(), `--initial-cluster=${a} ${b}`], /with commas, without spaces/],
+    [urls('https'), /add --cert-file and --key-file, or --auto-tls/],
+    [urls('http', 'https'), /add --peer-cert-file and --peer-key-file, or --peer-auto-tls/],
+  ] as const;
+  for (const [args, advice] of rows) {
+    const { status, stderr } = await run(OUR_ETCD, [...args], { cwd, timeout: 60_000 });
+    assert.equal(status, 1, stderr);
+    assert.match(stderr, advice);
+  }
+});

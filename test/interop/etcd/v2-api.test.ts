@@ -1,0 +1,212 @@
+// The v2 API and v2 discovery, compared with Go etcd 3.5 and used together with Go members.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { Client } from '../../../src/client/client.js';
+import { createPrng } from '../../../src/host/prng.js';
+import { newMember, startServer } from '../../harness/built-server.js';
+import { startCluster } from '../../harness/cluster-processes.js';
+import {
+  findInteropProgram,
+  findOracles,
+  OUR_ETCD,
+  ROOT,
+  skipWithout,
+} from '../../harness/oracles.js';
+
+const GO_35 = findInteropProgram('etcd-3.5');
+const GO_37 = findOracles()?.etcd;
+const skip = skipWithout(GO_35);
+const V2 = ['--enable-v2', '--unsafe-no-fsync'];
+const SEED = Number(process.env.INTEROP_SEED ?? Date.now() % 1_000_000);
+
+async function ask(member, method: string, target: string, form?: string, headers = {}) {
+  const response = await fetch(`${member.clientUrl}/v2/keys${target}`, {
+    method,
+    body: form,
+    headers: { 'Content-Type': 'application/x-www-form-urlencoded', ...headers },
+  });
+  const index = Number(response.headers.get('x-etcd-index'));
+  return {
+    status: response.status,
+    index,
+    type: response.headers.get('content-type'),
+    body: await response.json(),
+  };
+}
+
+/** Leaves out times. */
+function comparable(response): string {
+  return JSON.stringify(response, (name, value) =>
+    name === 'expiration' ? 'time' : name === 'ttl' ? Math.round(value / 1000) : value,
+  );
+}
+
+test(`random requests have the responses and events of etcd 3.5 (seed ${SEED})`, {
+  skip,
+}, async (t) => {
+  const members = await Promise.all(
+    [GO_35, OUR_ETCD].map((binary) => startServer(t, { binary, flags: V2 })),
+  );
+  // From here on, both count the same indexes.
+  for (const member of members) while ((await ask(member, 'PUT', '/start', 'value=1')).index < 20);
+  const prng = createPrng(SEED);
+  const pick = (items) => items[prng.below(items.length)];
+  const some = (oneIn: number, text: string) => (prng.chance(1, oneIn) ? [text] : []);
+  const lastIndexes = new Map<string, number>();
+  const statuses = new Set<number>();
+  let lastIndex = 20;
+  for (let step = 0; step < 1500; step++) {
+    const names = Array.from({ length: pick([0, 1, 1, 2, 2, 2, 3]) }, () =>
+      pick(['a', 'b', 'a.b', '_h', '%C3%A9']),
+    );
+    const path = `/${names.join('/')}`;
+    const method = pick(['GET', 'GET', 'PUT', 'PUT', 'PUT', 'PUT', 'POST', 'DELETE', 'DELETE']);
+    const isRefresh = prng.chance(1, 12);
+    const fields = [
+      'sorted=true',
+      ...(isRefresh ? ['refresh=true'] : []),
+      ...some(isRefresh ? 10 : 1, `value=${pick(['1', '2', '', '%3C%C3%A9+%26'])}`),
+      ...some(isRefresh ? 1 : 4, `ttl=${pick(['5000', '9000', '20000', ''])}`),
+      ...some(5, 'dir=true'),
+      ...some(3, 'recursive=true'),
+      ...some(5, `prevExist=${pick(['true', 'false'])}`),
+      ...some(7, `prevValue=${pick(['1', '2'])}`),
+      ...some(7, `prevIndex=${pick([lastIndexes.get(path) ?? 0, 3])}`),
+      ...some(
+        15,
+        pick([
+          'noValueOnSuccess=true',
+          'quorum=true',
+          'ttl=x',
+          'dir=x',
+          'prevIndex=-1',
+          'prevValue=',
+          'x=%zz',
+          'a;b',
+          'refresh=',
+        ]),
+      ),
+    ].join('&');
+    const [target, form] =
+      method === 'PUT' || method === 'POST' ? [path, fields] : [`${path}?${fields}`];
+    const [theirs, ours] = await Promise.all(
+      members.map((member) => ask(member, method, target, form)),
+    );
+    const line = `step ${step}: ${method} ${path} ${fields}`;
+    // etcd 3.5 cannot update a directory either, and reports an internal error.
+    if (theirs.body.errorCode === 300) assert.equal(ours.body.errorCode, 102, line);
+    else assert.equal(comparable(ours), comparable(theirs), line);
+    statuses.add(ours.body.errorCode ?? ours.status);
+    if (ours.body.errorCode || method === 'GET') continue;
+    assert.equal(ours.index, ++lastIndex);
+    lastIndexes.set(path, ours.index);
+    if (path.includes('_') || (isRefresh && ours.body.action !== 'create')) continue;
+    const watch = `/?wait=true&recursive=true&waitIndex=${ours.index}`;
+    const [their, our] = await Promise.all(members.map((member) => ask(member, 'GET', watch)));
+    if (their.body.action === 'compareAndDelete') their.body.action = 'delete';
+    assert.equal(comparable(our), comparable(their), `the event of ${line}`);
+  }
+  for (const status of [200, 201, 100, 101, 102, 104, 105, 107, 108, 202, 209, 210, 211])
+    assert.ok(statuses.has(status), `no response had ${status}`);
+  for (const path of ['/v2/members', '/v2/members/leader']) {
+    const [theirs, ours] = await Promise.all(
+      members.map(async ({ clientUrl }) => (await fetch(clientUrl + path)).text()),
+    );
+    const shape = (text: string) => text.replace(/"id":"\w+"|:\d+/g, '');
+    assert.equal(shape(ours), shape(theirs));
+  }
+});
+
+test('copy-v2 before the swap keeps the keys of etcd 3.5', { skip }, async (t) => {
+  const member = await startServer(t, { binary: GO_35, flags: V2 });
+  await ask(member, 'PUT', '/app/%C3%A9', 'value=%C3%BC');
+  await ask(member, 'PUT', '/app/_lock/owner', 'value=me&ttl=9000');
+  await ask(member, 'PUT', '/empty', 'dir=true&ttl=9000');
+  for (let i = 0; i < 30; i++) await ask(member, 'PUT', '/app/counter', `value=${i}`);
+  await ask(member, 'POST', '/queue', 'value=old');
+  const contents = async () =>
+    JSON.stringify(
+      await Promise.all(
+        ['', '/app/_lock'].map(
+          async (path) => (await ask(member, 'GET', `${path}?recursive=true&sorted=true`)).body,
+        ),
+      ),
+      (name, value) =>
+        /Index$|^expiration$/.test(name)
+          ? undefined
+          : name === 'ttl'
+            ? Math.round(value / 1000)
+            : value,
+    );
+  const before = await contents();
+  const copy = (...args: string[]) =>
+    promisify(execFile)(join(ROOT, 'bin', 'etcdctl'), [
+      'copy-v2',
+      `--endpoints=${member.clientUrl}`,
+      ...args,
+    ]);
+  await assert.rejects(copy('--hidden=/_typo'), /nothing was copied: cannot read .*Key not found/);
+  assert.equal((await copy('--hidden=/app/_lock')).stdout, 'copied 8 keys and directories\n');
+  await assert.rejects(copy(), /nothing was copied: the cluster already has 8 keys/);
+  await member.stop();
+  member.useBinary(OUR_ETCD);
+  await member.start();
+  assert.equal(await contents(), before);
+  await ask(member, 'POST', '/queue', 'value=new');
+  const { nodes } = (await ask(member, 'GET', '/queue?sorted=true')).body.node;
+  assert.deepEqual(
+    nodes.map(({ value }) => value),
+    ['old', 'new'],
+  );
+});
+
+for (const [name, binary] of [
+  ['etcd 3.5', GO_35],
+  ['etcd-ts', OUR_ETCD],
+]) {
+  test(`etcd-ts and etcd 3.5 bootstrap one cluster from a URL on ${name}`, { skip }, async (t) => {
+    const service = await startServer(t, { binary, flags: V2 });
+    const discovery = [`--discovery=${service.clientUrl}/v2/keys/discovery/token`];
+    const founder = (name: string, binary = OUR_ETCD) => newMember(t, { name, binary, discovery });
+    await assert.rejects(founder('early').start(), /size key not found/);
+    await ask(service, 'PUT', '/discovery/token/_config/size', 'value=3');
+    const members = [founder('a'), founder('b', GO_35), founder('c')];
+    await Promise.all(members.map((member) => member.start()));
+    await using client = new Client(members[0].clientUrl);
+    assert.deepEqual(
+      (await client.rpc.cluster.memberList({})).members.map(({ name }) => name).sort(),
+      ['a', 'b', 'c'],
+    );
+    await assert.rejects(founder('late').start(), /cluster is full/);
+  });
+}
+
+test('after v2 and topic writes, a Go member has the same hash', { skip }, async (t) => {
+  const cluster = await startCluster(t, { binaries: [OUR_ETCD, GO_37] });
+  const [ours, theirs] = cluster.members;
+  await ours.stop();
+  await ours.start(['--enable-v2']);
+  await ask(ours, 'PUT', '/a/b', 'value=1&ttl=600');
+  await ask(ours, 'PUT', '/a/b', 'refresh=true&ttl=600');
+  await ask(ours, 'POST', '/a/queue', 'value=1');
+  await ask(ours, 'DELETE', '/a/queue?recursive=true');
+  await using viaGo = new Client(theirs.clientUrl);
+  await using viaOurs = new Client(ours.clientUrl);
+  const messages = await viaGo.topic('t').subscribe({ name: 's' });
+  await viaGo.topic('t').retain(2);
+  for (const client of [viaGo, viaOurs, viaGo]) {
+    await client.topic('t').publish('m');
+    await (await messages.next()).value.ack();
+  }
+  const { revision } = await viaOurs.kv.put('last', '');
+  await viaGo.kv.get('last');
+  const [a, b] = await Promise.all(
+    [viaGo, viaOurs].map(({ rpc }) => rpc.maintenance.hashKv({ revision })),
+  );
+  assert.ok(revision > 10);
+  assert.equal(a.hash, b.hash);
+});
