@@ -180,7 +180,7 @@ function decide(
     return { kind: 'start', settings, program: programSettings(read), log };
   }
   const hint = CERTIFICATE_HINTS.find(([start]) => settings.startsWith(start))?.[1];
-  log.fatal('discovery failed', { error: settings, ...(hint && { hint }) });
+  log.fatal('discovery failed', { ...(hint && { hint }), error: settings });
   return { kind: 'end', exitCode: 1 };
 }
 
