@@ -95,6 +95,8 @@ export class CoreRules {
     // Of up to three voters, the leader and the sender of a read are a majority.
     const isSmall = voters.length <= 3 && voters.includes(raft.id);
     const confirmedBySender = passedOn.filter(({ to }) => isSmall && voters.includes(to)).length;
+    // Earlier reads were checked against the voters of their time.
+    if (count === confirmedBySender) return;
     this.readsAnswered += count - confirmedBySender;
     const others = voters.filter((id) => id !== raft.id);
     const sure = others.filter((id) => this.confirmed(term, id) >= this.readsAnswered).length;
