@@ -52,6 +52,8 @@ export function routeRows(memberId: bigint): Record<PortName, Record<string, Rou
       // The walk of the methods covers the paths below these two.
       '/v3/': { ...OPEN, status: 404 },
       '/v3beta/': { ...OPEN, status: 404 },
+      // Without --enable-v2. Its calls are local gRPC calls, which the walk of the methods covers.
+      '/v2/': { ...OPEN, status: 404 },
       '/console': { ...OPEN, status: 307 },
       '/console/': { ...OPEN, suffix: 'console.js' },
       '/console/session': { access: 'login', status: 200 },
