@@ -171,7 +171,9 @@ for (const seed of [1, 2]) {
     const story: Story = { random: createPrng(seed), callers, ...counts };
     const clients = NAMES.map((name) => new Client(story, name, write));
     clients.push(new Client(story, 'root', administer));
-    for (let ms = 0; ms < DURATION_MS; ms++) {
+    // A call that a cut has swallowed holds up its client for seconds, so the run may need longer.
+    const isThin = (): boolean => story.changesCount <= 30;
+    for (let ms = 0; ms < DURATION_MS || (isThin() && ms < 3 * DURATION_MS); ms++) {
       if (ms % CUT_EVERY_MS === CUT_EVERY_MS - CUT_MS) {
         const away = story.random.below(members.length);
         cluster.cut(members[away] ?? assert.fail());
