@@ -166,7 +166,8 @@ const execute = promisify(execFile);
 async function run(program: string, args: readonly string[]): Promise<string> {
   const outcome = await execute(program, [...args]).catch((error) => error);
   const lines = `${outcome.stdout}${outcome.stderr}`.split('\n');
-  const shown = lines.filter((line) => !line.startsWith('{'));
+  // Go's etcdctl logs why it cannot connect, and ours prints a hint (C11 in DIFFERENCES.md).
+  const shown = lines.filter((line) => !/^(\{|Hint: )/.test(line));
   return `${outcome.code ?? 0} ${shown.join('\n')}`
     .replace(/127\.0\.0\.1:\d+/g, '<address>')
     .replace(/took = [\d.]+(µs|ms|s)/g, 'took')
