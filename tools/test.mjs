@@ -144,6 +144,7 @@ const BUDGETED_SIZES = {
 
 function slowSuites() {
   const mutants = join('dist', 'tools', 'mutants', 'main.js');
+  const share = `--one-in=${IS_BUDGETED ? 4 : 1}`;
   const fuzz = testFiles('test/fuzz').filter((file) => file !== FUZZ_OF_SERVER);
   return {
     computing: [
@@ -155,7 +156,7 @@ function slowSuites() {
       onReleaseNode(tests('fuzz', fuzz)),
       onReleaseNode(tests('simulation tests, slow', testFiles('test/simulation').filter(isSlow))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
-      onReleaseNode(program('mutants', '--single-threaded-gc', mutants, '--known')),
+      onReleaseNode(program('mutants', '--single-threaded-gc', mutants, '--known', share)),
     ],
     waiting: [
       tests('compatibility', testFiles('test/compatibility'), { env: IN_MEMORY }),

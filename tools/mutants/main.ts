@@ -7,7 +7,7 @@
 //
 // --known starts at the seed that found a mutant last, which only saves time: any change to the order of
 // events gives every seed another run, so the search goes far enough to succeed from any start. --record
-// updates those seeds.
+// updates those seeds. --one-in N searches for every Nth mutant, and checks that the others still apply.
 //
 // Prints a table; exit 1 if a bug is not found. Runs on all cores, one thread each.
 
@@ -17,7 +17,7 @@ import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
 import type { Bug } from './bug.js';
 import { BUGS } from './bugs.js';
-import { copyWith, type RunSeed, runnerWithout } from './mutated-copy.js';
+import { copyWith, type RunSeed, runnerWithout, sourcesWith } from './mutated-copy.js';
 
 const STARTS = '1,20001,7000001';
 const SEEDS_MAX = 40;
@@ -106,6 +106,7 @@ function settings(): Settings {
       only: { type: 'string', default: '' },
       from: { type: 'string', default: STARTS },
       seeds: { type: 'string', default: String(SEEDS_MAX) },
+      'one-in': { type: 'string', default: '1' },
       record: { type: 'boolean', default: false },
       known: { type: 'boolean', default: false },
     },
@@ -114,8 +115,10 @@ function settings(): Settings {
   const searches = starts.map((from) => ({ from, seedsMax: Number(values.seeds) }));
   const searchesFor = (bug: Bug): readonly Search[] =>
     values.known ? [{ from: firstSeeds[bug.name] ?? 1, seedsMax: KNOWN_SEEDS_MAX }] : searches;
+  const chosen = BUGS.filter((bug) => bug.name.includes(values.only));
+  if (isMainThread) for (const bug of chosen) sourcesWith(bug);
   return {
-    bugs: BUGS.filter((bug) => bug.name.includes(values.only)),
+    bugs: chosen.filter((_, at) => at % Number(values['one-in']) === 0),
     isRecording: values.record,
     searchesFor,
   };
