@@ -5,7 +5,7 @@
 //   --rows a,b      only these scenarios; --scenes is an alias
 //   --record        writes the figures of these scenes into bench/results, and the tables (page.ts)
 //   --dir FOLDER    where the data directories are made (and removed); the system's temporary one
-//   --flags FLAGS   for etcd-ts alone, such as --flags=--io-threads=2
+//   --flags FLAGS   for etcd-ts alone, such as --flags=--snapshot-count=1000
 //   --node FLAGS    for our server's Node, such as --node="--cpu-prof --cpu-prof-dir=/tmp/profiles"
 
 import { rmSync } from 'node:fs';

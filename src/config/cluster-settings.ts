@@ -1,5 +1,5 @@
-// The flags by which a member finds its cluster: the founders by name, by DNS or by a registry.
-// Only one of the three may be said. Source: etcd server/embed/config.go.
+// The flags by which a member finds its cluster: the founders by name, by DNS or by a v2 or v3
+// discovery service. Only one of them may be given. Source: etcd server/embed/config.go.
 
 import { initialClusterText, parseInitialCluster } from '../cluster/initial-cluster.js';
 import type { DiscoveryOptions, RegistryDiscovery } from './discovery-options.js';

@@ -2,7 +2,8 @@
 //
 // Before the first commit of its own term a leader does not know what is committed, and keeps reads
 // aside. After that a read is either confirmed by a round of heartbeats (reads.ts) or, with lease
-// reads, answered from the lease; the only voter need not ask anybody. Source: Raft thesis §6.4.
+// reads, answered from the lease; the only voter need not ask anybody, nor need a leader that is a
+// quorum together with the follower that asks (`readsCountSender`). Source: Raft thesis §6.4.
 //
 // Go's leader answers at once where there is one voter. That may be another member, which has
 // removed this one and leads by now; and one that has just become the last may not know yet that

@@ -1,4 +1,4 @@
-// GET /v2/keys?wait=true: a v3 watch, of whose events each revision gives at most one v2 event.
+// GET /v2/keys?wait=true: translates the events of a v3 watch.
 
 import { Code } from '../../base/errors.js';
 import type { LocalCall } from '../../rpc/grpc/local-call.js';
