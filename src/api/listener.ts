@@ -2,9 +2,10 @@
 //
 // Ports are bound first, before anything on disk is touched, so that a taken port changes nothing.
 // The client port accepts at once and answers when the member is ready (`release`), as etcd's does:
-// an orchestrator sees an open port early, and no request fails in between. The peer port answers
-// from the first moment, if only that there is no member yet: founders that start together ask each
-// other, and need not wait. Opening all ports succeeds or fails as a whole.
+// an orchestrator sees an open port early, and no request fails in between (http/startup-hold.ts
+// has the exceptions). The peer port answers from the first moment, if only that there is no
+// member yet: founders that start together ask each other,
+// and need not wait. Opening all ports succeeds or fails as a whole.
 // Source: etcd server/embed/{etcd,serve}.go.
 
 import { Errors, STALE_REPLICA } from '../base/errors.js';
@@ -12,11 +13,12 @@ import {
   CONNECTIONS_RESERVED,
   GRPC_OVERHEAD_BYTES,
   METRICS_CONNECTIONS_MAX,
+  STARTUP_HOLD_MS,
 } from '../base/limits.js';
 import { BOOTSTRAPPING } from '../peer/ports.js';
 import type { Logger } from '../base/log.js';
 import type { Registry } from '../base/metrics.js';
-import { type Address, type Host, NetworkError } from '../host/host.js';
+import { type Address, type Host, NetworkError, type TimerHandle } from '../host/host.js';
 import { bindError } from '../rpc/bind-error.js';
 import { CallMetrics } from '../rpc/grpc/call-metrics.js';
 import type { StartSpan } from '../rpc/call-trace.js';
@@ -37,6 +39,7 @@ import { registerElection } from './grpc/election.js';
 import { HealthService } from './grpc/health.js';
 import { FrontDoor, type HttpOptions } from './http/front-door.js';
 import { clientRoutes, peerRoutes } from './http/http.js';
+import { StartupHold } from './http/startup-hold.js';
 import { InProcess } from './grpc/in-process.js';
 import { Interceptor } from './grpc/interceptor.js';
 import { registerKv } from './grpc/kv.js';
@@ -156,6 +159,11 @@ export class Listener {
   private services: Services | undefined;
   private isStopping = false;
   private startingText = STARTING;
+  /** Until the member is ready. */
+  private hold: StartupHold | undefined = new StartupHold((exchange) =>
+    this.answerClient(exchange),
+  );
+  private holdTimer: TimerHandle | undefined;
 
   constructor(options: ListenerOptions) {
     this.options = options;
@@ -191,7 +199,8 @@ export class Listener {
     this.clientHttp = new HttpServer({
       clock,
       timers,
-      handle: (exchange) => this.answerClient(exchange),
+      handle: (exchange) =>
+        this.hold ? this.hold.handle(exchange, this.server) : this.answerClient(exchange),
       headerTimeoutMs: HEADER_TIMEOUT_MS,
     });
     this.metricsHttp = new HttpServer({
@@ -227,6 +236,9 @@ export class Listener {
     const openNext = (position: number): void => {
       const next = wanted[position];
       if (next === undefined) {
+        this.holdTimer = this.options.host.timers.after(STARTUP_HOLD_MS, () => {
+          for (const port of this.clientPorts) port.releaseHttp1();
+        });
         done(undefined);
         return;
       }
@@ -300,9 +312,10 @@ export class Listener {
     }
     this.services = registerMethods(this.methods, server);
     const isStopping = (): boolean => this.isStopping;
+    const isStarting = (): boolean => this.hold !== undefined;
     const options = this.options.http ?? {};
     this.routes = {
-      ...clientRoutes({ server, grpc, isStopping, options, audit }),
+      ...clientRoutes({ server, grpc, isStopping, isStarting, options, audit }),
       peer: peerRoutes(server, { server, grpc, isStopping, options, audit }),
     };
     // Those of locks and elections (as in etcd) and of extensions are listed with their first call.
@@ -317,7 +330,15 @@ export class Listener {
   /** The member is ready: clients are answered from now on. */
   release(): void {
     this.services?.begin();
+    const waiting = this.endHold();
+    this.hold = undefined;
+    for (const exchange of waiting) this.answerClient(exchange);
     for (const port of this.clientPorts) port.release();
+  }
+
+  private endHold(): HttpExchange[] {
+    this.holdTimer?.cancel();
+    return this.hold?.take() ?? [];
   }
 
   clientAddresses(): readonly Address[] {
@@ -334,6 +355,7 @@ export class Listener {
    */
   stop(graceMs: number, done: () => void): void {
     this.isStopping = true;
+    for (const exchange of this.endHold()) exchange.abort();
     let open = 3;
     const one = (): void => {
       open -= 1;
@@ -357,6 +379,7 @@ export class Listener {
 
   /** Cuts everything at once: nothing more is answered. */
   cut(): void {
+    this.endHold();
     this.closePorts(() => undefined);
     this.grpc.close();
     this.clientHttp.close();
@@ -407,7 +430,11 @@ export class Listener {
     if (credentials === undefined) return undefined;
     const alpn = [...(grpc === undefined ? [] : ['h2']), ...(http === undefined ? [] : [HTTP1])];
     const server = { credentials, alpn, checksAddress };
-    return securePort({ ...server, log, clock: host.clock, endpoint: 'client' });
+    return {
+      ...securePort({ ...server, log, clock: host.clock, endpoint: 'client' }),
+      // HTTP/2 waits for the start, so browsers and probes, which offer both, get HTTP/1.1 until then.
+      options: () => credentials.server(this.hold ? alpn.toReversed() : alpn),
+    };
   }
 
   private closePorts(done: () => void): void {

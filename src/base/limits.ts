@@ -599,6 +599,10 @@ export const GATEWAY_WRITE_CHARACTERS_PER_TURN = 262_144;
 export const SNIFF_BYTES_MAX = 4096;
 /** How long it may take to send them, and to finish a TLS handshake. */
 export const SNIFF_TIMEOUT_MS = 10_000;
+/** A start that takes longer serves probes, metrics and the console before the member is ready. */
+export const STARTUP_HOLD_MS = 3000;
+/** Read from a gRPC connection that waits for the member's start, to notice when it closes. */
+export const HELD_BYTES_MAX = 16 * 1024;
 /** Handshakes that are begun in one turn: each takes about a millisecond; the others wait. */
 export const HANDSHAKES_PER_TURN_MAX = 4;
 /** Who refused one is left alone for so long: members try to reach each other 30 times a second. */

@@ -9,14 +9,15 @@
 //
 // Only the first 4096 bytes are looked at, and for ten seconds at most. A held port accepts and
 // reads nothing until it is released: etcd's clients may connect before the member is ready, and
-// wait.
+// wait. After `releaseHttp1`, only HTTP/2 connections wait: a gRPC client that has not received the
+// server's SETTINGS keeps its calls on other members.
 //
 // Handshakes cost more than anything else that a stranger can ask for: a few are begun in each
 // turn, and the others wait, so that a crowd of clients can come back without stopping the member.
 // Source: etcd server/embed/serve.go (cmux), as seen on the wire of etcd 3.7.
 
 import { concatBytes, EMPTY_BYTES } from '../base/bytes.js';
-import { HANDSHAKES_PER_TURN_MAX, SNIFF_TIMEOUT_MS } from '../base/limits.js';
+import { HANDSHAKES_PER_TURN_MAX, HELD_BYTES_MAX, SNIFF_TIMEOUT_MS } from '../base/limits.js';
 import type {
   Address,
   Connection,
@@ -67,6 +68,8 @@ export interface Port {
   readonly address: Address;
   /** A held port begins to serve. */
   release(): void;
+  /** A held port begins to serve HTTP/1. */
+  releaseHttp1(): void;
   /** Accepts no more; open connections go on. */
   close(done?: () => void): void;
   connectionsCount(): number;
@@ -98,6 +101,8 @@ class SharedPort implements Port {
   readonly options: PortOptions;
   listener: Listener | undefined = undefined;
   private isHeld: boolean;
+  /** While HTTP/2 is held: the connections that wait, and how each continues. */
+  heldHttp2: Map<Sniffer, () => void> | undefined;
   /** Connections whose protocol is not known yet. */
   private readonly sniffers = new Set<Sniffer>();
   /** Those of them that wait for their handshake. */
@@ -107,6 +112,7 @@ class SharedPort implements Port {
   constructor(options: PortOptions) {
     this.options = options;
     this.isHeld = options.held ?? false;
+    if (this.isHeld) this.heldHttp2 = new Map();
   }
 
   get address(): Address {
@@ -122,6 +128,13 @@ class SharedPort implements Port {
   }
 
   release(): void {
+    const held = [...(this.heldHttp2?.values() ?? [])];
+    this.heldHttp2 = undefined;
+    for (const resume of held) resume();
+    this.releaseHttp1();
+  }
+
+  releaseHttp1(): void {
     if (!this.isHeld) return;
     this.isHeld = false;
     for (const sniffer of [...this.sniffers]) sniffer.begin();
@@ -141,6 +154,7 @@ class SharedPort implements Port {
   forget(sniffer: Sniffer): void {
     this.sniffers.delete(sniffer);
     this.waiting.delete(sniffer);
+    this.heldHttp2?.delete(sniffer);
   }
 
   /** `handshake` is called when it is its turn. */
@@ -198,6 +212,7 @@ class Sniffer implements ConnectionEvents {
     this.bytes = concatBytes([this.bytes, bytes]);
     if (this.lacksTls()) return this.refuse(this.peer(), NO_HANDSHAKE);
     const protocol = this.isWaiting ? 'more' : protocolOf(this.bytes);
+    if (this.bytes.length > HELD_BYTES_MAX && this.isWaiting) this.connection.pause();
     if (protocol === 'more') return;
     const { tls, plain } = this.port.options;
     if (this.isSecure) this.judge(protocol);
@@ -275,7 +290,14 @@ class Sniffer implements ConnectionEvents {
 
   private handOn(protocol: FirstProtocol, peer: Peer): void {
     const { grpc, http } = this.port.options;
-    if (protocol === 'http2' && grpc !== undefined) {
+    if (protocol === 'http2' && grpc !== undefined && this.port.heldHttp2 !== undefined) {
+      this.isWaiting = true;
+      this.timer?.cancel();
+      this.port.heldHttp2.set(this, () => {
+        this.connection.resume();
+        this.handOn(protocol, peer);
+      });
+    } else if (protocol === 'http2' && grpc !== undefined) {
       this.finish();
       const rest = this.bytes.subarray(CLIENT_PREFACE.length);
       grpc.accept(this.connection, peer, rest, this.isSecure ? http : undefined);

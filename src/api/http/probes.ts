@@ -7,7 +7,14 @@
 // finishes. Bodies are Go's, byte for byte. Source: etcd server/etcdserver/api/etcdhttp/health.go.
 
 import { utf8 } from '../../base/bytes.js';
-import { type EtcdError, Errors, isEtcdError, STALE_REPLICA } from '../../base/errors.js';
+import {
+  Code,
+  type EtcdError,
+  Errors,
+  etcdError,
+  isEtcdError,
+  STALE_REPLICA,
+} from '../../base/errors.js';
 import type { Registry } from '../../base/metrics.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
@@ -19,6 +26,8 @@ export interface ProbePorts {
   readonly server: MemberView;
   /** No new client is taken any more. */
   readonly isStopping: () => boolean;
+  /** Clients are not served yet. */
+  readonly isStarting?: () => boolean;
 }
 
 /** `complaint` undefined: all is well. */
@@ -28,6 +37,8 @@ interface Check {
   readonly name: string;
   readonly run: (ports: ProbePorts, verdict: Verdict) => void;
 }
+
+const STARTING = etcdError(Code.unavailable, 'the member is starting');
 
 const LOCAL_READ: Check = {
   name: 'serializable_read',
@@ -183,11 +194,15 @@ function readLocally(server: MemberView, done: (refusal: EtcdError | undefined) 
 
 /** Linearizable: a majority must answer, and this member be up to date. */
 function readWithOthers(
-  { server, isStopping }: ProbePorts,
+  { server, isStopping, isStarting }: ProbePorts,
   done: (refusal: EtcdError | undefined) => void,
 ): void {
   if (isStopping()) {
     done(Errors.stopped);
+    return;
+  }
+  if (isStarting?.()) {
+    done(server.lead === 0n ? Errors.noLeader : STARTING);
     return;
   }
   if (server.replica?.isServing === false) {

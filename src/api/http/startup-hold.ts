@@ -1,0 +1,57 @@
+// HTTP requests on a client port while the member starts.
+//
+// An ordinary start is short, and every request waits for it, as in Go etcd. A start without a
+// quorum lasts as long as the incident, so after STARTUP_HOLD_MS the probes, the metrics and the
+// console respond. All other requests keep waiting.
+
+import { Code, etcdError } from '../../base/errors.js';
+import type { HttpExchange } from '../../rpc/http/http-exchange.js';
+import { plainError } from '../../rpc/http/plain-error.js';
+import { respondStatus } from '../console/caller.js';
+import type { MemberView } from '../server-views.js';
+
+const MONITORING = /^\/(metrics|health|(livez|readyz)(\/\w+)?)$/;
+const CONSOLE_FILE = /^\/console(\/(\w+\.\w+)?)?$/;
+const LOADING = 'the member is starting: it is loading its data or contacting its peers\n';
+const NEVER_READY = etcdError(
+  Code.unavailable,
+  'The member is starting for the first time, and has not reached a quorum or caught up with it. ' +
+    'Check that its peers are running and that their peer URLs are reachable.',
+);
+
+export class StartupHold {
+  private readonly waiting = new Set<HttpExchange>();
+  private readonly serve: (exchange: HttpExchange) => void;
+
+  constructor(serve: (exchange: HttpExchange) => void) {
+    this.serve = serve;
+  }
+
+  /** `server` is undefined until the member has opened its data. */
+  handle(exchange: HttpExchange, server: MemberView | undefined): void {
+    const path = exchange.encodedPath;
+    const isPublic = MONITORING.test(path) || CONSOLE_FILE.test(path);
+    const isConsole = path.startsWith('/console/') || exchange.header('x-etcd-console') === '1';
+    if (!isPublic && !isConsole) {
+      this.waiting.add(exchange);
+      exchange.onClose(() => this.waiting.delete(exchange));
+    } else if (server === undefined) plainError(exchange, 503, LOADING);
+    else if (isPublic || hasBeenReady(server)) this.serve(exchange);
+    else respondStatus(exchange, NEVER_READY);
+  }
+
+  /** Returns the requests that are still waiting, and forgets them. */
+  take(): HttpExchange[] {
+    const waiting = [...this.waiting];
+    this.waiting.clear();
+    return waiting;
+  }
+}
+
+/**
+ * A member publishes its client URLs through Raft before it first serves. Until it has applied that
+ * entry, its copy of the auth store may be empty, which would read as "authentication is off".
+ */
+function hasBeenReady({ state, localId }: MemberView): boolean {
+  return (state.membership.member(localId)?.clientUrls.length ?? 0) > 0;
+}
