@@ -112,3 +112,34 @@ for (const writes of [0, 3, 20]) {
     );
   }
 }
+
+for (const [state, handled, writes] of [
+  ['is handling a buffered message', 1, 5],
+  ['is handling the last message', 3, 5],
+  ['is idle', 4, 5],
+  ['is idle, and the topic stays shorter', 4, 1],
+] as const) {
+  scenario(
+    `after a restore, a subscriber that ${state} skips nothing`,
+    1,
+    async (cluster, client) => {
+      const topic = client.topic('t');
+      await topic.publish('kept');
+      const [named, unnamed] = [await topic.subscribe({ name: 'a' }), await topic.subscribe()];
+      await cluster.sleep(500);
+      const backup = cluster.leader().drive.copy();
+      await times(3, (i) => topic.publish(`lost ${i}`));
+      for (let i = 0; i < Math.min(3, handled); i++) await named.next();
+      for (let i = 0; i < 3; i++) await unnamed.next();
+      const idle = handled > 3 ? named.next() : undefined;
+      await cluster.sleep(500);
+      const writer = (await restart(cluster, backup, 0)).topic('t');
+      await times(writes, (i) => writer.publish(`new ${i}`));
+      for (let i = 0; i < writes; i++) {
+        const { value } = await ((i === 0 && idle) || named.next());
+        assert.deepEqual([value.sequence, value.text], [i + 2, `new ${i}`]);
+      }
+      await assert.rejects(unnamed.next(), /deleted or restored/);
+    },
+  );
+}

@@ -57,6 +57,16 @@ scenario('retention binds every publisher, and a gap is an error', 1, async (clu
   await assert.rejects(topic.publish('x'), /"t\/head" does not hold a number/);
 });
 
+scenario('a message that leaves the retention while it is handled counts', 1, async (_, client) => {
+  const topic = client.topic('t');
+  await topic.retain(1);
+  const messages = await topic.subscribe({ name: 'a' });
+  for (const text of ['one', 'two', 'three']) {
+    await topic.publish(text);
+    assert.equal((await messages.next()).value.text, text);
+  }
+});
+
 for (const fault of MEMBER_FAULTS) {
   scenario(
     `subscribers see one order without gaps: leader ${fault}`,

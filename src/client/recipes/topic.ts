@@ -8,16 +8,19 @@
 // One transaction advances the head, adds the message and deletes the one that leaves the retention. So
 // the stored messages have no gaps, and a subscriber that finds one has fallen behind. Subscribers read
 // keys and use a watch only to wake up, so compaction does not affect them.
+//
+// After a restore, a sequence number can belong to another message. A position therefore advances only
+// over the message that was delivered, and a named subscriber that is ahead of its position returns to it.
 // biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
 import { Code } from '../../base/errors.js';
 import { asCount, asName, type Check, checkOptions, REQUEST_CHECKS } from '../calls/arguments.js';
 import type { RequestOptions } from '../calls/calls.js';
-import { clientError } from '../calls/etcd-error.js';
+import { clientError, hasReason } from '../calls/etcd-error.js';
 import type { KeyValue } from '../calls/key-value.js';
 import { bytesOf, del, get, list, type Operation, put, type Value } from '../calls/operations.js';
 import { persistently, withDeadline } from '../calls/waits.js';
-import { compare, missing } from '../keyspace/txn.js';
+import { type Condition, compare, missing } from '../keyspace/txn.js';
 import { nextEvent } from '../streams/next-event.js';
 import { Recipe } from './recipe.js';
 
@@ -48,6 +51,8 @@ export interface TopicInfo {
 
 const DEFAULT_RETENTION = 1000;
 const PAGE_MESSAGES = 32;
+/** A restored cluster may reuse revisions too, so short messages are also compared by value. */
+const COMPARED_BYTES_MAX = 1024;
 
 const asStart: Check = (value, name) =>
   value === 'next' || value === 'oldest' ? value : asCount(value, name);
@@ -204,58 +209,101 @@ export class Topic extends Recipe {
   ): AsyncGenerator<TopicMessage, void, undefined> {
     const { caller, kv, headKey } = this;
     const limits = { signal, requireLeader };
+    /** The message before `next`, as this subscriber has seen it. */
+    let previous: KeyValue | undefined;
     for (let next = start; ; ) {
       // A closed range of keys, so that the server counts only one page.
       const page = list({ from: this.keyOf(next), to: this.keyOf(next + PAGE_MESSAGES) });
+      const before = get(this.keyOf(next - 1));
+      const position = get(positionKey ?? headKey);
       const { results, revision } = await persistently(caller, limits, () =>
-        kv.txn({ then: [get(headKey), page] }, limits),
-      );
-      const last = numberIn(results[0], 0);
-      if (next > last + 1) throw this.aheadError(next, last);
-      if (next > last) {
-        await nextEvent(
-          caller,
-          { ...this.space.range(headKey), startRevision: revision + 1 },
+        kv.txn(
+          {
+            if: previous ? this.isSame(previous) : [missing(this.keyOf(next - 1))],
+            then: [get(headKey), page, position],
+            else: [get(headKey), page, position, before],
+          },
           limits,
-        );
+        ),
+      );
+      const [head, messages, stored, other] = results;
+      const last = numberIn(head, 0);
+      const acknowledged = positionKey && stored ? numberIn(stored, 0) : undefined;
+      if (acknowledged !== undefined && acknowledged + 1 < next) {
+        next = acknowledged + 1;
+        previous = undefined;
         continue;
       }
-      const found = results[1]?.kvs ?? [];
+      if (next > last + 1) throw this.aheadError(next, last);
+      if (previous && other && acknowledged === undefined) throw this.replacedError(next - 1);
+      previous = other ?? previous;
+      if (next > last) {
+        const range = { ...this.space.range(headKey), startRevision: revision + 1 };
+        // The next read finds out what a restore means for this subscriber.
+        await nextEvent(caller, range, limits).catch((error: unknown) => {
+          if (!hasReason(error, 'restored')) throw error;
+        });
+        continue;
+      }
+      const found = messages?.kvs ?? [];
       if (found.length === 0) throw this.behindError(next);
-      for (const stored of found) {
-        if (stored.key !== this.keyOf(next)) throw this.behindError(next);
+      for (const message of found) {
+        if (message.key !== this.keyOf(next)) throw this.behindError(next);
         signal?.throwIfAborted();
         const sequence = next++;
-        let acknowledged: Promise<void> | undefined;
-        const ack = (): Promise<void> => {
-          acknowledged ??= this.store(positionKey, sequence, limits);
-          return acknowledged;
+        previous = message;
+        let isCurrent: Promise<boolean> | undefined;
+        const store = (): Promise<boolean> => {
+          isCurrent ??= this.store(positionKey, { sequence, message }, limits);
+          return isCurrent;
         };
         yield {
           sequence,
-          value: stored.value,
+          value: message.value,
           get text() {
-            return stored.text;
+            return message.text;
           },
-          json: () => stored.json(),
-          ack,
+          json: () => message.json(),
+          ack: async () => void (await store()),
         };
-        await ack();
+        if (!(await store())) break;
       }
     }
   }
 
-  /** Only advances a position that exists, so it is safe to repeat and does not undo `unsubscribe`. */
+  private isSame({ key, modRevision, value }: KeyValue): Condition[] {
+    const byValue = value.length <= COMPARED_BYTES_MAX ? [compare(key, 'value', '=', value)] : [];
+    return [compare(key, 'modRevision', '=', modRevision), ...byValue];
+  }
+
+  /**
+   * Advances the position by one, so it is safe to repeat and does not undo `unsubscribe`. Resolves
+   * with false if the topic no longer has this message at this place.
+   */
   private async store(
     key: string | undefined,
-    sequence: number,
+    { sequence, message }: { sequence: number; message: KeyValue },
     limits: RequestOptions,
-  ): Promise<void> {
-    if (key === undefined) return;
+  ): Promise<boolean> {
+    if (key === undefined) return true;
     const position = digits(sequence);
-    await persistently(this.caller, limits, () =>
-      this.writeIf(compare(key, 'value', '<', position), [put(key, position)], limits),
-    );
+    const isNext = compare(key, 'value', '=', digits(sequence - 1));
+    const leftRetention = [missing(message.key), compare(this.headKey, 'value', '>', position)];
+    for (const evidence of [this.isSame(message), leftRetention]) {
+      const { succeeded, results } = await persistently(this.caller, limits, () =>
+        this.kv.txn(
+          { if: [isNext, ...evidence], then: [put(key, position)], else: [get(key)] },
+          limits,
+        ),
+      );
+      if (succeeded || numberIn(results[0], sequence) >= sequence) return true;
+    }
+    return false;
+  }
+
+  private replacedError(sequence: number): Error {
+    const message = `message ${sequence} of topic ${JSON.stringify(this.name)} is no longer the one that this subscriber saw, because the topic was deleted or restored; subscribe again, and choose where to start with "from"`;
+    return clientError(Code.dataLoss, 'restored', message);
   }
 
   private behindError(next: number): Error {
