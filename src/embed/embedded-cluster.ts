@@ -55,6 +55,8 @@ export class EmbeddedCluster implements EtcdCluster {
         .filter((member) => member.isLeader && this.hasQuorum(member))
         .sort((a, b) => (b.life.server?.term ?? 0) - (a.life.server?.term ?? 0));
       if (leader !== undefined) return leader;
+      if (!this.members.some((member) => this.hasQuorum(member)))
+        throw new Error('no member can lead: the injected faults leave no majority connected');
     }
     throw new Error('the cluster has been stopped');
   }
@@ -63,6 +65,8 @@ export class EmbeddedCluster implements EtcdCluster {
     if (groups.length === 0 || !groups.every(Array.isArray))
       throw new TypeError('partition takes one array of members for each side');
     for (const member of groups.flat()) this.own(member);
+    if (new Set(groups.flat()).size < groups.flat().length)
+      throw new TypeError('partition takes each member at most once');
     const sideOf = (member: Etcd): number => groups.findIndex((group) => group.includes(member));
     for (const member of this.members) {
       const others = this.members.filter((other) => sideOf(other) !== sideOf(member));

@@ -10,7 +10,9 @@ export interface TimeTravelPorts {
 
 export function checkDuration(ms: unknown): void {
   if (typeof ms !== 'number' || !Number.isFinite(ms) || ms < 0)
-    throw new TypeError(`ms must be a number of milliseconds, got ${String(ms)}`);
+    throw new TypeError(
+      `ms must be a number of milliseconds, got ${typeof ms === 'number' ? ms : typeof ms}`,
+    );
 }
 
 /** Only the leader knows when leases expire, and its successor starts them anew, so that one ages too. */

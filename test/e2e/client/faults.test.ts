@@ -98,3 +98,13 @@ test('advanceTime expires exactly the leases that are due', async (t) => {
     await assert.rejects(etcd.advanceTime(-1), TypeError);
   }
 });
+
+test('without a majority, calls that need a leader reject', { timeout: 60_000 }, async () => {
+  await using cluster = await startCluster();
+  const [a, b, c] = cluster.members;
+  assert.throws(() => cluster.partition([a], [a, b]), /at most once/);
+  assert.throws(() => a.setLatency('100'), /got string/);
+  cluster.partition([a], [b], [c]);
+  await assert.rejects(cluster.leader(), /no majority/);
+  await assert.rejects(cluster.advanceTime(1000), /no majority/);
+});

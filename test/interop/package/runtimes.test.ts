@@ -2,7 +2,7 @@
 // timers. The test installs these tools from npm.
 
 import assert from 'node:assert/strict';
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startServer } from '../../harness/built-server.js';
@@ -100,4 +100,14 @@ test('other runtimes and test runners', { skip: process.platform !== 'linux' }, 
       run(join(modules, '.bin', name), args, project);
     });
   }
+  await t.test('the example of TESTING.md, adapted to Vitest as the page says', () => {
+    const page = readFileSync(join(ROOT, 'docs/developing/TESTING.md'), 'utf8');
+    const example = /```js\n(.*?)```/s
+      .exec(page)[1]
+      .replace("'node:test'", "'vitest'")
+      .replaceAll('t.after', 't.onTestFinished');
+    writeFileSync(join(project, 'faults.test.mjs'), example);
+    const args = ['run', '--no-color', '--testTimeout=90000', 'faults'];
+    assert.match(run(join(modules, '.bin', 'vitest'), args, project), /Tests +2 passed/);
+  });
 });
