@@ -2,7 +2,7 @@
 // tree), and the programs and libraries are bundled under dist/bin/ (build-bundles.mjs). Types are
 // checked elsewhere (`npm run types`).
 //
-//   node tools/build.mjs [--quiet] [--if-stale] [--anew] [--bundles | PATH…]
+//   node tools/build.mjs [--quiet] [--progress] [--if-stale] [--anew] [--bundles | PATH…]
 //
 // --bundles builds only what the package ships. PATHs build only these files, and no bundles.
 //
@@ -83,6 +83,7 @@ const onlyBundles = args.includes('--bundles');
 if (args.includes('--if-stale') && !isStale(onlyBundles)) process.exit(0);
 
 installMissing();
+if (args.includes('--progress')) console.error('Building etcd-ts.');
 const { build } = await import('esbuild');
 const startedMs = Date.now();
 const whole = paths.length === 0 && !onlyBundles;

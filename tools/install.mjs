@@ -21,6 +21,7 @@ const OVERRIDES = [
 export function installMissing() {
   const names = Object.keys({ ...MANIFEST.dependencies, ...MANIFEST.devDependencies });
   if (names.every((name) => existsSync(join(ROOT, 'node_modules', name)))) return;
+  console.error('Installing the development dependencies; this can take a minute.');
   const command = existsSync(join(ROOT, 'node_modules')) ? 'install --no-save' : 'ci';
   const flags = ['--ignore-scripts', '--no-audit', '--no-fund', ...OVERRIDES].join(' ');
   // npm is a batch file on Windows, which needs a shell. Stdout is reserved for the caller.

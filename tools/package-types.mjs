@@ -30,7 +30,8 @@ if (changedMs(join(TYPES, 'package.json')) > changedMs(join(ROOT, 'dist', '.bund
   process.exit(0);
 
 installMissing();
-const compilation = ['-p', 'tsconfig.package.json', '--outDir', DECLARED];
+// `npm run types` checks them; an installation from git need not wait for that.
+const compilation = ['-p', 'tsconfig.package.json', '--noCheck', '--outDir', DECLARED];
 const { status } = spawnSync(process.execPath, [COMPILER, ...compilation], {
   cwd: ROOT,
   stdio: 'inherit',

@@ -11,5 +11,5 @@ function run(command, args) {
 
 export function makeReady() {
   installMissing();
-  run(process.execPath, [join(ROOT, 'tools', 'build.mjs'), '--quiet', '--if-stale']);
+  run(process.execPath, [join(ROOT, 'tools', 'build.mjs'), '--quiet', '--progress', '--if-stale']);
 }

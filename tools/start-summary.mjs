@@ -11,6 +11,8 @@ const ROUTINE_WARNINGS = [
   'simple token is not cryptographically signed',
   'grpc service status changed',
 ];
+/** Raft's timer fired before the first write was durable, as it can right after an installation. */
+const EARLY_ELECTION = /cannot campaign at term \d+ since there are still pending configuration/;
 const SLOW_START_MS = 5000;
 const FULL_LOG = 'npm start -- --log-level=info';
 
@@ -88,7 +90,7 @@ export function printSummary(log, { args, cwd }) {
     } else if (entry.msg === 'now serving peer/client/metrics') {
       clearInterval(slowStart);
       console.log(summary({ listenUrls: entry['listen-client-urls'], dataDir, args, cwd }));
-    } else if (entry.level === 'info') {
+    } else if (entry.level === 'info' || EARLY_ELECTION.test(entry.msg)) {
       dataDir = entry['data-dir'] ?? dataDir;
       lastEntry = entry;
     } else if (!ROUTINE_WARNINGS.some((start) => entry.msg.startsWith(start))) {

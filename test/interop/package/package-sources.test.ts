@@ -1,7 +1,7 @@
 // Installs the package from a git URL and from a clone that has neither node_modules nor dist.
 
 import assert from 'node:assert/strict';
-import { existsSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { temporaryFolder } from '../../harness/folders.js';
@@ -62,6 +62,12 @@ test('an unbuilt clone installs', async (t) => {
     assert.equal(run('git', ['status', '--porcelain'], clone), '');
   });
   await t.test('npm install FOLDER', (t) => assertInstallsLocally(t, clone));
+  await t.test('npm start says when it installs and builds', () => {
+    rmSync(join(clone, 'node_modules', 'preact'), { recursive: true });
+    const start = () => run('sh', ['-c', 'npm start -s -- --version 2>&1'], clone);
+    assert.match(start(), /^Installing the .*\nBuilding etcd-ts.\netcd Version/s);
+    assert.match(start(), /^etcd Version/);
+  });
 });
 
 test("the systemd recipe's tarball installs a copy, which ProtectHome does not hide", async (t) => {
