@@ -18,4 +18,5 @@ findTestProgram('e2e');
 spawnSync('go', ['tool', '-n', 'pprof']);
 findPythonPackages('etcd3-python');
 findPythonPackages('scramp');
+findPythonPackages('patroni');
 console.log(`built: etcd, etcdctl, etcdutl, bbolt, tests of etcd, ${folders.join(', ')}`);
