@@ -9,3 +9,6 @@ export interface KeySpace {
   /** Translates a lease ID in either direction, and preserves 0. */
   readonly lease: (id: LeaseId) => LeaseId;
 }
+
+/** The v2 API stores each node at this prefix plus its path. */
+export const V2_PREFIX = '/_etcd/v2';

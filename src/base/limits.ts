@@ -815,4 +815,6 @@ export const V2_LISTING_BYTES_MAX = 16 * 1_048_576;
 export const V2_REQUEST_MS = 30_000;
 /** Only writes through other members can make an attempt fail. */
 export const V2_WRITE_ATTEMPTS_MAX = 200;
+/** Events that one watch translates before other work gets the event loop. */
+export const V2_EVENTS_PER_STEP = 64;
 export const V2_LOGINS_MAX = 1000;

@@ -88,6 +88,7 @@ export interface MemberOptions {
   readonly snapshotCount: number;
   /** Time between snapshots by the clock; 0: none. */
   readonly snapshotIntervalMs: number;
+  readonly servesV2: boolean;
   /** The restore cost of the records between two snapshots; boot reads their entries from the WAL. */
   readonly snapshotCostBytes: number;
   /** Entries kept in the raft log behind a snapshot, for slow followers. */
@@ -169,6 +170,7 @@ export const MEMBER_DEFAULTS = {
   downgradeCheckMs: 5000,
   snapshotCount: 10_000,
   snapshotIntervalMs: 0,
+  servesV2: false,
   snapshotCostBytes: 256 * 1_048_576,
   snapshotCatchupEntries: 5000,
   snapshotsMax: 5,

@@ -8,7 +8,7 @@ import { Code, etcdError } from '../../base/errors.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import { respondStatus } from '../console/caller.js';
-import type { MemberView } from '../server-views.js';
+import type { StatusView } from '../server-views.js';
 
 const MONITORING = /^\/(metrics|health|(livez|readyz)(\/\w+)?)$/;
 const CONSOLE_FILE = /^\/console(\/(\w+\.\w+)?)?$/;
@@ -28,7 +28,7 @@ export class StartupHold {
   }
 
   /** `server` is undefined until the member has opened its data. */
-  handle(exchange: HttpExchange, server: MemberView | undefined): void {
+  handle(exchange: HttpExchange, server: StatusView | undefined): void {
     const path = exchange.encodedPath;
     const isPublic = MONITORING.test(path) || CONSOLE_FILE.test(path);
     const isConsole = path.startsWith('/console/') || exchange.header('x-etcd-console') === '1';
@@ -52,6 +52,6 @@ export class StartupHold {
  * A member publishes its client URLs through Raft before it first serves. Until it has applied that
  * entry, its copy of the auth store may be empty, which would read as "authentication is off".
  */
-function hasBeenReady({ state, localId }: MemberView): boolean {
+function hasBeenReady({ state, localId }: StatusView): boolean {
   return (state.membership.member(localId)?.clientUrls.length ?? 0) > 0;
 }

@@ -17,7 +17,7 @@ import type { BodyBudget, BodyHolder } from '../gateway/body-budget.js';
 import { metadataOf } from '../grpc/user-request.js';
 import type { StatusView } from '../server-views.js';
 import { V2Error } from './v2-errors.js';
-import { type NodeJson, textOf } from './v2-nodes.js';
+import { type NodeJson, textOf, V2_PREFIX } from './v2-nodes.js';
 
 export interface V2Ports {
   readonly server: StatusView;
@@ -33,6 +33,10 @@ export interface V2Event {
   readonly node?: NodeJson | undefined;
   readonly prevNode?: NodeJson | undefined;
 }
+
+const TOO_MUCH_IN_FLIGHT =
+  'too many large v2 requests and responses are in progress on this member; try again';
+const LACKS_PERMISSION = `Insufficient credentials: the user needs permission for this path below ${V2_PREFIX}, and to read each directory above it`;
 
 export const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 
@@ -77,7 +81,7 @@ export class V2Call implements BodyHolder {
 
   giveUp(): void {
     if (this.isOver) this.exchange.abort();
-    else this.refuse(Errors.tooManyRequests);
+    else this.fail(new V2Error('internal', TOO_MUCH_IN_FLIGHT));
   }
 
   /** Makes a v3 call. If it fails, that is the response, and `done` is not called. */
@@ -227,15 +231,12 @@ export class V2Call implements BodyHolder {
   }
 
   private refuse({ code, message }: GrpcStatus): void {
-    const denials = [
-      Errors.userEmpty,
-      Errors.authFailed,
-      Errors.permissionDenied,
-      Errors.invalidAuthToken,
-    ];
+    const denials = [Errors.userEmpty, Errors.authFailed, Errors.invalidAuthToken];
     const isDenied =
       code === Code.unauthenticated || denials.some((one) => message.endsWith(one.message));
-    if (isDenied) this.fail(new V2Error('unauthorized', 'Insufficient credentials'));
+    if (message.endsWith(Errors.permissionDenied.message))
+      this.fail(new V2Error('unauthorized', LACKS_PERMISSION));
+    else if (isDenied) this.fail(new V2Error('unauthorized', 'Insufficient credentials'));
     else this.fail(new V2Error('internal', latin1(utf8(message))));
   }
 

@@ -10,10 +10,11 @@
 // Paths and values are latin1 strings, one character for each byte.
 
 import { fromLatin1, fromUtf8, latin1 } from '../../base/bytes.js';
+import { V2_PREFIX } from '../../base/key-space.js';
 import { timeText } from '../../host/calendar.js';
 import type { KeyValue } from '../../wire/gen/mvccpb.js';
 
-export const V2_PREFIX = '/_etcd/v2';
+export { V2_PREFIX };
 /** For a refresh, and for a directory that was created as a parent. */
 export const NO_ACTION = '-';
 

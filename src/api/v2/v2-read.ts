@@ -83,8 +83,8 @@ function list(call: V2Call, top: V2Node, isRecursive: boolean): void {
     call.unary(kvMethods.range, { ...range, key, limit }, ({ kvs, more }) => {
       for (const kv of kvs) add(decodeNode(kv));
       if (sizeBytes > V2_LISTING_BYTES_MAX) {
-        const cause = `the listing exceeds ${V2_LISTING_BYTES_MAX} bytes; read a subdirectory`;
-        return call.fail(new V2Error('invalidForm', cause));
+        const cause = `the listing exceeds ${V2_LISTING_BYTES_MAX} bytes; read a subdirectory, or list the v3 keys below ${range.key} with etcdctl`;
+        return call.fail(new V2Error('invalidField', cause));
       }
       const last = kvs.at(-1)?.key;
       if (!more || last === undefined) return call.respond(200, { action: 'get', node });

@@ -1,6 +1,8 @@
 // GET /v2/keys?wait=true: translates the events of a v3 watch.
 
+import { concatBytes } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
+import { V2_EVENTS_PER_STEP } from '../../base/limits.js';
 import type { LocalCall } from '../../rpc/grpc/local-call.js';
 import {
   decodeWatchResponse,
@@ -9,7 +11,8 @@ import {
   newWatchRequest,
   type WatchResponse,
 } from '../../wire/gen/etcdserverpb.js';
-import { type Event, EventType } from '../../wire/gen/mvccpb.js';
+import { decodeEvent, type Event, EventType } from '../../wire/gen/mvccpb.js';
+import { Reader } from '../../wire/protobuf.js';
 import { jsonLine, type V2Call, type V2Event } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
 import {
@@ -20,51 +23,77 @@ import {
   nodeJson,
   subtreeOf,
   V2_PREFIX,
+  type V2Node,
 } from './v2-nodes.js';
 import type { V2Request } from './v2-request.js';
+
+const TAG_EVENTS = 0x5a;
+/** Only responses with events are longer. */
+const CONTROL_BYTES_MAX = 4096;
 
 export function watch(call: V2Call, request: V2Request): void {
   const { path, flags, waitIndex } = request;
   const { exchange } = call;
   let stream: LocalCall | undefined;
   let hasBegun = false;
+  /** The rest of the current response. The v3 stream is paused meanwhile. */
+  let pending: Iterator<V2Event | undefined> | undefined;
+  let isFull = false;
   const finish = (): void => {
     exchange.end();
     call.end();
   };
-  const onResponse = (response: WatchResponse): void => {
-    if (response.canceled && !hasBegun) {
+  const send = (): void => {
+    for (let count = 0; count < V2_EVENTS_PER_STEP; count++) {
+      if (call.isOver || isFull || pending === undefined) return;
+      const { done, value: event } = pending.next();
+      if (done) {
+        pending = undefined;
+        stream?.resume();
+      } else if (event !== undefined) {
+        isFull = !exchange.write(jsonLine(event));
+        if (!flags.has('stream')) finish();
+      }
+    }
+    if (!isFull) call.ports.server.host.timers.after(0, send);
+  };
+  const onControl = (response: WatchResponse): void => {
+    const oldest = call.ports.server.state.store.compactRevision;
+    if (response.canceled && hasBegun) finish();
+    else if (response.canceled) {
       const status = { code: Code.unknown, message: response.cancelReason };
       call.retryOrRefuse(status, () => watch(call, request));
-      return;
-    }
-    if (response.canceled) {
-      finish();
-      return;
-    }
-    if (response.created) {
+    } else if (waitIndex > 0 && waitIndex < oldest) {
       call.index = response.header?.revision ?? 0;
-      const oldest = call.ports.server.state.store.compactRevision;
-      if (waitIndex > 0 && waitIndex < oldest) {
-        call.fail(
-          new V2Error(
-            'indexCleared',
-            `the requested history has been cleared [${oldest}/${waitIndex}]`,
-          ),
-        );
-        return;
-      }
+      const cause = `the requested history has been cleared [${oldest}/${waitIndex}]`;
+      call.fail(new V2Error('indexCleared', cause));
+    } else {
+      call.index = response.header?.revision ?? 0;
       hasBegun = true;
       call.begin(200);
-      exchange.onDrain(() => stream?.resume());
+      exchange.onDrain(() => {
+        if (!isFull) return;
+        isFull = false;
+        send();
+      });
     }
-    for (const event of eventsOf(path, response.events, call.nowMs)) {
-      if (!exchange.write(jsonLine(event))) stream?.pause();
-      if (!flags.has('stream')) {
-        finish();
-        return;
-      }
+  };
+  // One revision can have any number of events, so they are decoded only as they are sent.
+  const onChunks = (chunks: readonly Uint8Array[]): void => {
+    let sizeBytes = 0;
+    const isShort = chunks.every(({ length }) => {
+      sizeBytes += length;
+      return sizeBytes <= CONTROL_BYTES_MAX;
+    });
+    const parts = isShort ? [concatBytes(chunks)] : chunks;
+    const response = isShort ? decodeWatchResponse(parts[0]) : undefined;
+    if (response?.created || response?.canceled) {
+      onControl(response);
+      return;
     }
+    stream?.pause();
+    pending = translate(path, eventsIn(parts), call.nowMs);
+    send();
   };
   const createRequest = newWatchCreateRequest({
     key: V2_PREFIX + path,
@@ -75,7 +104,8 @@ export function watch(call: V2Call, request: V2Request): void {
   call.stream(
     '/etcdserverpb.Watch/Watch',
     {
-      onMessage: (bytes) => onResponse(decodeWatchResponse(bytes)),
+      onChunks,
+      onMessage: (bytes) => onChunks([bytes]),
       onStatus: (status) =>
         hasBegun ? finish() : call.retryOrRefuse(status, () => watch(call, request)),
     },
@@ -86,32 +116,57 @@ export function watch(call: V2Call, request: V2Request): void {
   );
 }
 
-/** The deletion of a directory stands for that of its contents. */
-function eventsOf(base: string, events: readonly Event[], nowMs: number): V2Event[] {
-  const deleted = new Set(
-    events.flatMap(({ type, kv }) =>
-      type === EventType.put ? [] : `${kv?.modRevision} ${kv?.key}`,
-    ),
-  );
-  return events.flatMap(({ type, kv, prevKv }): V2Event | [] => {
-    if (kv === undefined) return [];
-    const node = decodeNode(kv);
-    const isBelow = node.path === base || node.path.startsWith(`${base}/`);
-    if (!isBelow || isHidden(base, node.path)) return [];
-    const previous = prevKv && decodeNode(prevKv);
-    const prevNode = previous && nodeJson(previous, nowMs);
-    if (type === EventType.put)
-      return node.action === NO_ACTION
-        ? []
-        : { action: node.action, node: nodeJson(node, nowMs), prevNode };
-    if (deleted.has(`${kv.modRevision} ${kv.key.slice(0, kv.key.lastIndexOf('/'))}`)) return [];
-    const hasExpired =
-      previous !== undefined && previous.expirationMs !== 0 && previous.expirationMs <= nowMs;
-    if (prevNode !== undefined && hasExpired) prevNode.ttl = undefined;
-    return {
-      action: hasExpired ? 'expire' : 'delete',
-      node: deletedJson(previous ?? node, kv.modRevision),
-      prevNode,
-    };
-  });
+/** Each chunk of a WatchResponse with events consists of whole fields. */
+function* eventsIn(chunks: readonly Uint8Array[]): Generator<Event> {
+  for (const chunk of chunks) {
+    for (const reader = new Reader(chunk); reader.at < reader.end; ) {
+      const tag = reader.tag();
+      if (tag === TAG_EVENTS) yield decodeEvent(reader.view());
+      else reader.skip(tag);
+    }
+  }
+}
+
+/**
+ * Yields undefined for an event that v2 does not show. The deletion of a directory stands for that
+ * of its contents, which follow it in the same revision.
+ */
+function* translate(
+  base: string,
+  events: Iterable<Event>,
+  nowMs: number,
+): Generator<V2Event | undefined> {
+  const deleted = new Map<string, number>();
+  for (const { type, kv, prevKv } of events) {
+    if (kv === undefined) continue;
+    const path = kv.key.slice(V2_PREFIX.length);
+    const isShown = (path === base || path.startsWith(`${base}/`)) && !isHidden(base, path);
+    const previous = isShown && prevKv ? decodeNode(prevKv) : undefined;
+    const isPut = type === EventType.put;
+    if (!isPut && previous?.isDirectory !== false) deleted.set(path, kv.modRevision);
+    const parent = path.slice(0, path.lastIndexOf('/'));
+    const isImplied = !isPut && deleted.get(parent) === kv.modRevision;
+    yield isShown && !isImplied ? eventOf(isPut, decodeNode(kv), previous, nowMs) : undefined;
+  }
+}
+
+function eventOf(
+  isPut: boolean,
+  node: V2Node,
+  previous: V2Node | undefined,
+  nowMs: number,
+): V2Event | undefined {
+  const prevNode = previous && nodeJson(previous, nowMs);
+  if (isPut) {
+    const { action } = node;
+    return action === NO_ACTION ? undefined : { action, node: nodeJson(node, nowMs), prevNode };
+  }
+  const hasExpired =
+    previous !== undefined && previous.expirationMs !== 0 && previous.expirationMs <= nowMs;
+  if (prevNode !== undefined && hasExpired) prevNode.ttl = undefined;
+  return {
+    action: hasExpired ? 'expire' : 'delete',
+    node: deletedJson(previous ?? node, node.modifiedIndex),
+    prevNode,
+  };
 }

@@ -52,7 +52,7 @@ import {
   type Resumed,
   resumeDatabase,
 } from '../state/open-database.js';
-import { checkV2Membership, hasV2Keys, isOfEtcd35 } from './v2-store.js';
+import { checkV2KeysCopied, checkV2Membership, hasV2Keys, isOfEtcd35 } from './v2-store.js';
 import { V2_KEYS_WARNING } from '../state/v2-requests.js';
 
 export interface BootOptions {
@@ -347,8 +347,11 @@ class Boot {
     if (end !== undefined) return end.message;
     const entries = checkEntries(replay, consistentIndex);
     if (entries !== undefined || !isOfEtcd35(backend)) return entries;
-    const { host, log } = this.options;
-    if (hasV2Keys(host.disk, this.paths.snapDir, replay)) {
+    const { host, log, member } = this.options;
+    const isInSnapshot = hasV2Keys(host.disk, this.paths.snapDir, replay);
+    const uncopied = member.servesV2 && checkV2KeysCopied(isInSnapshot, replay, records.index);
+    if (uncopied) return uncopied;
+    if (isInSnapshot) {
       log.warn(V2_KEYS_WARNING, { 'snapshot-index': replay.snapshot.index });
     }
     return checkV2Membership(backend, replay);

@@ -5,9 +5,13 @@
 // use only the database, and would compute the wrong quorum.
 
 import { fromUtf8 } from '../../base/bytes.js';
+import { V2_PREFIX } from '../../base/key-space.js';
 import { hex, type MemberId } from '../../base/units.js';
 import { configurationOf } from '../../cluster/membership.js';
 import type { Disk } from '../../host/host.js';
+import type { KeyIndex } from '../../mvcc/index/key-index.js';
+import type { Entry } from '../../wire/gen/raftpb.js';
+import { decodeV2Request, writesV2Key } from '../state/v2-requests.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import { snapFileName } from '../../storage/datadir.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
@@ -30,6 +34,26 @@ export function hasV2Keys(disk: Disk, snapDir: string, { snapshot }: WalReplay):
   } finally {
     file.close();
   }
+}
+
+/** With --enable-v2, clients would take the missing keys for deleted, and the upgrade may be final. */
+export function checkV2KeysCopied(
+  isInSnapshot: boolean,
+  { entries }: WalReplay,
+  index: KeyIndex,
+): string | undefined {
+  const writesKey = (entry: Entry): boolean => {
+    const request = decodeV2Request(entry);
+    return request !== undefined && writesV2Key(request);
+  };
+  if (!isInSnapshot && !entries.some(writesKey)) return undefined;
+  // The index is not sorted yet.
+  for (let id = 1; id < index.recordsEnd(); id++)
+    if (index.isKey(id) && index.key(id).startsWith(`${V2_PREFIX}/`)) return undefined;
+  return (
+    'this etcd 3.5 data directory has v2 keys that were not copied, so --enable-v2 would serve none of them; ' +
+    'start etcd 3.5 again and run `etcdctl copy-v2`, or start once without --enable-v2 to discard them'
+  );
 }
 
 /** Compares the database with the last snapshot, for members that no later entry mentions. */

@@ -19,7 +19,7 @@ const METHODS = ['PUT', 'POST', 'DELETE', 'QGET', 'SYNC'];
 const ATTRIBUTES_PATH = /^\/0\/members\/([0-9a-f]{1,16})\/attributes$/;
 
 export const V2_KEYS_WARNING =
-  'found keys written with the v2 API, which are not served and are left out of new snapshots; if you need them, go back to etcd 3.5 and run `etcdctl copy-v2`';
+  'found keys written with the v2 API, which are not served and are left out of new snapshots; unless you have copied them, run `etcdctl copy-v2 --from URL` against an etcd 3.5 member, or against 3.5 on a copy of the data directory from before this start';
 
 export interface V2Request {
   method: string;

@@ -82,6 +82,7 @@ test('permissions of v3 users apply, also after a change of password', async () 
     [await status(undefined), await status('pg:wrong'), await status('pg:a:b')],
     [401, 401, 201],
   );
+  assert.match((await ask(etcd, 'GET', '/other', undefined, 'pg:a:b')).cause, /needs permission/);
   for (const target of ['/service', '/other', '/?wait=true&recursive=true'])
     assert.equal(await status('pg:a:b', 'GET', target), 401, target);
   assert.equal(
@@ -117,4 +118,30 @@ test('input past a limit is refused with its cause', async () => {
     ['/big/sub', '/big/z'],
   );
   assert.equal((await ask(etcd, 'GET', '/big/sub/0')).node.value.length, 1_000_000);
+});
+
+test('a large revision reaches a stream in order, and a deleted directory is one event', async () => {
+  await using etcd = await startEtcd({ enableV2: true, maxTxnOps: 2000 });
+  const names = Array.from({ length: 2000 }, (_, i) => `/big/${String(i).padStart(4, '0')}`);
+  await ask(etcd, 'PUT', '/big', 'dir=true');
+  const stream = await open(etcd, 'GET', '/big?wait=true&recursive=true&stream=true');
+  await etcd.client.rpc.kv.txn({
+    success: names.map((name) => ({
+      requestPut: { key: `/_etcd/v2${name}`, value: Buffer.alloc(600, 'x') },
+    })),
+  });
+  const waiter = await open(etcd, 'GET', '/big?wait=true&recursive=true');
+  await ask(etcd, 'DELETE', '/big?recursive=true');
+  await ask(etcd, 'PUT', '/big', 'value=end');
+  const { action, node } = await waiter.json();
+  assert.deepEqual([action, node.key], ['delete', '/big']);
+  let text = '';
+  for await (const part of stream.body) {
+    text += Buffer.from(part);
+    if (text.includes('"end"') && text.endsWith('\n')) break;
+  }
+  assert.deepEqual(
+    text.match(/^\{"action":"\w+","node":\{"key":"[^"]*/gm).map((line) => line.split('"').at(-1)),
+    [...names, '/big', '/big'],
+  );
 });

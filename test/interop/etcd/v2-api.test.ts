@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -20,6 +21,7 @@ import {
 const GO_35 = findInteropProgram('etcd-3.5');
 const GO_37 = findOracles()?.etcd;
 const skip = skipWithout(GO_35);
+const PAGE = readFileSync(join(ROOT, 'docs/developing/V2_API.md'), 'utf8');
 const V2 = ['--enable-v2', '--unsafe-no-fsync'];
 const SEED = Number(process.env.INTEROP_SEED ?? Date.now() % 1_000_000);
 
@@ -125,6 +127,7 @@ test('copy-v2 before the swap keeps the keys of etcd 3.5', { skip }, async (t) =
   const member = await startServer(t, { binary: GO_35, flags: V2 });
   await ask(member, 'PUT', '/app/%C3%A9', 'value=%C3%BC');
   await ask(member, 'PUT', '/app/_lock/owner', 'value=me&ttl=9000');
+  await ask(member, 'PUT', '/_private', 'value=1');
   await ask(member, 'PUT', '/empty', 'dir=true&ttl=9000');
   for (let i = 0; i < 30; i++) await ask(member, 'PUT', '/app/counter', `value=${i}`);
   await ask(member, 'POST', '/queue', 'value=old');
@@ -150,8 +153,21 @@ test('copy-v2 before the swap keeps the keys of etcd 3.5', { skip }, async (t) =
       ...args,
     ]);
   await assert.rejects(copy('--hidden=/_typo'), /nothing was copied: cannot read .*Key not found/);
-  assert.equal((await copy('--hidden=/app/_lock')).stdout, 'copied 8 keys and directories\n');
-  await assert.rejects(copy(), /nothing was copied: the cluster already has 8 keys/);
+  await ask(member, 'PUT', '/z', `value=${'x'.repeat(2_000_000)}`);
+  await assert.rejects(
+    copy(),
+    /^Error: key "\/_etcd\/v2\/z" is too large.*\(nothing was copied\)$/m,
+  );
+  await ask(member, 'DELETE', '/z');
+
+  await member.stop();
+  member.useBinary(OUR_ETCD);
+  await assert.rejects(member.start(), /has v2 keys that were not copied/);
+  member.useBinary(GO_35);
+  await member.start();
+  const [, ...documented] = /^bin\/etcdctl copy-v2 --endpoints \S+ (\S+) (\S+)$/m.exec(PAGE);
+  assert.equal((await copy(...documented)).stdout, 'copied 9 keys and directories\n');
+  await assert.rejects(copy(), /nothing was copied: the cluster already has 9 keys/);
   await member.stop();
   member.useBinary(OUR_ETCD);
   await member.start();
@@ -172,7 +188,7 @@ for (const [name, binary] of [
     const service = await startServer(t, { binary, flags: V2 });
     const discovery = [`--discovery=${service.clientUrl}/v2/keys/discovery/token`];
     const founder = (name: string, binary = OUR_ETCD) => newMember(t, { name, binary, discovery });
-    await assert.rejects(founder('early').start(), /size key not found/);
+    await assert.rejects(founder('early').start(), /curl -X PUT URL.*size key not found/);
     await ask(service, 'PUT', '/discovery/token/_config/size', 'value=3');
     const members = [founder('a'), founder('b', GO_35), founder('c')];
     await Promise.all(members.map((member) => member.start()));

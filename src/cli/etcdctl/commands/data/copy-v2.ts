@@ -9,12 +9,16 @@ import {
   V2_PREFIX,
 } from '../../../../api/v2/v2-nodes.js';
 import { BatchWriter, DEFAULT_TXN_OPS } from '../../../../transfer/batch-writer.js';
+import type { Remote } from '../../../../transfer/remote.js';
 import { ExitCode, Failure } from '../../../command/failure.js';
 import { bytesOf, quote } from '../../../command/go-text.js';
 import { fetchText } from '../../doctor/probe.js';
 import type { Invocation } from '../../invocation.js';
 import { remoteOf } from '../remotes.js';
+import { failureOf, rehearse } from './export.js';
 
+const DELETE_COMMAND = `"etcdctl del --prefix ${V2_PREFIX}/"`;
+const FROM_HINT = 'if etcd 3.5 is at another URL, add --from URL';
 const LISTING_BYTES_MAX = 500_000_000;
 
 export async function copyV2(call: Invocation): Promise<void> {
@@ -24,10 +28,37 @@ export async function copyV2(call: Invocation): Promise<void> {
   if (count > 0) {
     throw new Failure(
       ExitCode.error,
-      `nothing was copied: the cluster already has ${count} keys under ${V2_PREFIX}/; if they are from an earlier copy that no client has changed, delete them first`,
+      `nothing was copied: the cluster already has ${count} keys under ${V2_PREFIX}/; if they are from an earlier copy that no client has changed, delete them first with ${DELETE_COMMAND}`,
     );
   }
   const nodes = await readSource(call);
+  let outcome = 'nothing was copied';
+  try {
+    const largestHeader = { expirationMs: Number.MAX_SAFE_INTEGER };
+    const records = [...nodes].map(([path, node]) => recordOf(path, node, largestHeader));
+    await rehearse(remote, records, () => undefined);
+    outcome = `the copy is incomplete; before you repeat it, run ${DELETE_COMMAND}`;
+    await write(remote, nodes);
+  } catch (error) {
+    throw failureOf(error, '', outcome);
+  }
+  call.say(`copied ${nodes.size} keys and directories`);
+  call.warn(
+    'Warning: the v2 API does not list names that start with "_"; only those given with --hidden were copied',
+  );
+}
+
+function recordOf(
+  path: string,
+  { dir, value = '' }: NodeJson,
+  { expirationMs }: { expirationMs: number },
+): { key: string; value: Uint8Array } {
+  const node = { isDirectory: dir === true, action: NO_ACTION, createdIndex: 0, expirationMs };
+  return { key: V2_PREFIX + bytesOf(path), value: encodeNode({ ...node, value: bytesOf(value) }) };
+}
+
+async function write(remote: Remote, nodes: ReadonlyMap<string, NodeJson>): Promise<void> {
+  const { rpc } = remote.client;
   const writer = new BatchWriter(
     ({ changes }, pack) => remote.txn({ success: pack(changes) }),
     DEFAULT_TXN_OPS,
@@ -36,7 +67,8 @@ export async function copyV2(call: Invocation): Promise<void> {
   const limits = new Map<string, { lease: bigint; expirationMs: number }>();
   // A parent sorts before its children.
   for (const path of [...nodes.keys()].sort()) {
-    const { dir, value = '', ttl = 0, expiration } = nodes.get(path) ?? {};
+    const node = nodes.get(path) ?? {};
+    const { dir, ttl = 0, expiration } = node;
     const expirationMs = expiration === undefined ? 0 : Date.now() + 1000 * Math.max(1, ttl);
     let limit = limits.get(path.slice(0, path.lastIndexOf('/'))) ?? {
       lease: 0n,
@@ -47,30 +79,20 @@ export async function copyV2(call: Invocation): Promise<void> {
       limit = { lease: id, expirationMs };
     }
     if (dir) limits.set(path, limit);
-    const stored = {
-      isDirectory: dir === true,
-      action: NO_ACTION,
-      expirationMs,
-      createdIndex: 0,
-      value: bytesOf(value),
-    };
     await writer.add({
-      changes: [{ key: V2_PREFIX + bytesOf(path), value: encodeNode(stored), lease: limit.lease }],
+      changes: [{ ...recordOf(path, node, { expirationMs }), lease: limit.lease }],
     });
     // Before a short lease can expire.
     if (expirationMs !== 0) await writer.flush();
   }
   await writer.flush();
-  call.say(`copied ${nodes.size} keys and directories`);
-  call.warn(
-    'Warning: the v2 API does not list names that start with "_"; only those given with --hidden were copied',
-  );
 }
 
 /** Every node by its path. */
 async function readSource(call: Invocation): Promise<Map<string, NodeJson>> {
   const { flags } = call;
   const source = flags.text('from') || (await call.endpoints())[0];
+  const hint = flags.text('from') ? '' : `; ${FROM_HINT}`;
   const user = flags.text('from-user');
   const headers =
     user === ''
@@ -96,10 +118,12 @@ async function readSource(call: Invocation): Promise<Map<string, NodeJson>> {
       const cause = text instanceof Error ? text.message : quote(text.slice(0, 200).trim());
       throw new Failure(
         ExitCode.error,
-        `nothing was copied: cannot read ${target} from ${source}: ${cause}`,
+        `nothing was copied: cannot read ${target} from ${source}: ${cause}${hint}`,
       );
     }
     add(JSON.parse(text).node);
   }
+  if (nodes.size === 0)
+    throw new Failure(ExitCode.error, `nothing was copied: ${source} lists no v2 keys${hint}`);
   return nodes;
 }

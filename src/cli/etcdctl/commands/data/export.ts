@@ -56,10 +56,11 @@ export async function exportKeys(call: Invocation): Promise<void> {
         : { key, value, lease: { id: id.toString(16), ttl } };
     }
   }
+  const hint = path.endsWith('/') ? '; the argument is a file, and --prefix chooses the keys' : '';
   try {
     await writeLines(path, exportLines(range.revision, records()));
   } catch (error) {
-    throw failureOf(error, path, 'the export did not complete');
+    throw failureOf(error, path, `the export did not complete${hint}`);
   } finally {
     progress.end();
   }
@@ -69,7 +70,9 @@ export async function exportKeys(call: Invocation): Promise<void> {
     prefix === ''
       ? 'these are all keys; to choose some, add --prefix PREFIX'
       : `these are the keys with the prefix ${quote(prefix)}`;
-  call.warn(`exported ${count} keys at revision ${range.revision} to ${place} (${scope})`);
+  call.warn(
+    `exported ${count} ${count === 1 ? 'key' : 'keys'} at revision ${range.revision} to ${place} (${scope})`,
+  );
 }
 
 /** Replaces a regular file only once the new one is complete and durable. */
@@ -128,7 +131,7 @@ async function* withProgress(
 }
 
 /** etcd checks the permissions and size of both branches, so the branch not taken tests a write. */
-async function rehearse(
+export async function rehearse(
   remote: Remote,
   records: readonly ExportRecord[],
   report: (done: number) => void,
@@ -182,7 +185,7 @@ function pathOf({ operands, command }: Invocation): string {
   return operands[0] ?? STANDARD_STREAM;
 }
 
-function failureOf(error: unknown, path: string, outcome: string): unknown {
+export function failureOf(error: unknown, path: string, outcome: string): unknown {
   if (error instanceof TransferError)
     return new Failure(ExitCode.error, `${error.message} (${outcome})`);
   if (error instanceof Failure) return new Failure(error.exitCode, `${error.message} (${outcome})`);
