@@ -16,6 +16,8 @@ export function discoveryComplaint(read: OptionReader): string | undefined {
   const ways = [initialClusterOf(read) !== '', read.text('discovery-srv') !== '', isRegistry];
   if (read.text('discovery') !== '' && ways.includes(true))
     return '--discovery cannot be combined with --initial-cluster, --discovery-endpoints or --discovery-srv';
+  if (/^[^/]*\/\/[^/]*@/.test(read.text('discovery')))
+    return '--discovery takes no credentials; for a service with authentication, use --discovery-endpoints and --discovery-user';
   if (ways.filter((isSet) => isSet).length > 1) {
     return 'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery-endpoints" or "discovery-srv"';
   }

@@ -49,15 +49,24 @@ export function standardOutputs(): Outputs {
   };
 }
 
+function exitAfterWriteError({ code, message }: NodeJS.ErrnoException): void {
+  if (code !== 'EPIPE')
+    process.stderr.write(`Error: cannot write to standard output: ${message}\n`);
+  process.exit(ExitCode.error);
+}
+
 /** Runs the program on this process' arguments, and ends the process. */
 export function runToExit<Call>(program: Program<Call>): void {
   const { out, errors } = program.outputs;
   // A reader that has seen enough (`etcdctl get … | head`) ends the program, as it ends others.
-  process.stdout.on('error', () => process.exit(ExitCode.error));
+  process.stdout.on('error', exitAfterWriteError);
   void execute(program, process.argv.slice(2)).then((exitCode) => {
     out.flush();
     errors.flush();
-    process.stdout.write('', () => process.stderr.write('', () => process.exit(exitCode)));
+    process.stdout.write('', (error) => {
+      if (error) exitAfterWriteError(error);
+      process.stderr.write('', () => process.exit(exitCode));
+    });
   });
 }
 

@@ -9,7 +9,8 @@ const MASK = '***';
 /** The value of what is called `name`, as it may be told. */
 export function maskValue(name: string, value: string): string {
   if (SECRET_NAME.test(name)) return value === '' ? '' : MASK;
-  return ACCOUNT_NAME.test(name) ? value.replace(/:.*$/s, `:${MASK}`) : value;
+  if (ACCOUNT_NAME.test(name)) return value.replace(/:.*$/s, `:${MASK}`);
+  return value.replace(/(:\/\/[^:/@]*):[^/]*@/g, `$1:${MASK}@`);
 }
 
 /** A command line as it may be told. */

@@ -16,6 +16,7 @@ import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js
 import { OptionReader } from '../../config/option-reader.js';
 import { explainRemoved } from './removed-options.js';
 import { maskArguments } from '../command/secrets.js';
+import { withHint } from './start-hints.js';
 import type { ServerLog } from '../log/server-log.js';
 import { type Settings, settle } from '../../config/settings.js';
 import { type TracingSettings, tracingSettings } from './tracing.js';
@@ -92,18 +93,6 @@ function misused(around: Surroundings, refusal: FlagRefusal): Configuration {
 const LIST_HINT =
   'write a list without spaces, as in --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380';
 
-/** By the start of Go etcd's error. */
-const CERTIFICATE_HINTS = [
-  [
-    'TLS key/cert',
-    'add --cert-file and --key-file, or --auto-tls; or use http:// in the client URLs',
-  ],
-  [
-    'cannot listen on TLS',
-    'add --peer-cert-file and --peer-key-file, or --peer-auto-tls; or use http:// in the peer URLs',
-  ],
-] as const;
-
 /** Flags that have no key, and count beside a file. */
 const BESIDE_FILE = ['raft-read-timeout', 'raft-write-timeout'];
 
@@ -179,8 +168,7 @@ function decide(
   if (typeof settings !== 'string') {
     return { kind: 'start', settings, program: programSettings(read), log };
   }
-  const hint = CERTIFICATE_HINTS.find(([start]) => settings.startsWith(start))?.[1];
-  log.fatal('discovery failed', { ...(hint && { hint }), error: settings });
+  log.fatal('discovery failed', withHint(settings));
   return { kind: 'end', exitCode: 1 };
 }
 

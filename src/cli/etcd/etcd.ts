@@ -17,6 +17,7 @@ import { InitDaemon } from '../command/init-daemon.js';
 import { processView } from '../command/process-view.js';
 import type { Settings } from '../../config/settings.js';
 import { withPermissionAdvice } from './permission-advice.js';
+import { withHint } from './start-hints.js';
 import { logReady, logStart } from './start-log.js';
 import { openServerLog, type ServerLog } from '../log/server-log.js';
 import { openTracing } from './tracing.js';
@@ -76,7 +77,7 @@ function serve({ settings, program, log }: Start): void {
     failed: (message, isFlagError) => {
       // etcd's words for whatever keeps a member from starting, from where it calls startEtcd.
       log.fatal(isFlagError ? 'failed to verify flags' : 'discovery failed', {
-        error: withPermissionAdvice(message, settings.member.dataDir),
+        ...withHint(withPermissionAdvice(message, settings.member.dataDir)),
       });
       process.exit(1);
     },

@@ -57,7 +57,10 @@ function withRemovedFlags(refusal: FlagRefusal, args: readonly string[]): FlagRe
     const advice = BY_NAME.has(name) || IGNORED.has(name) ? undefined : explainRemoved(name);
     return advice === undefined ? [] : [`--${name}: ${advice}`];
   });
-  if (refusal.kind === 'help' || lines.length === 0) return { refusal };
+  if (refusal.kind === 'help') return { refusal };
+  if (/^invalid value .* for flag -snapshot-interval:/.test(refusal.message))
+    lines.unshift('--snapshot-interval: give a number of seconds, such as 300');
+  if (lines.length === 0) return { refusal };
   return { refusal: { ...refusal, hint: lines.join('\n') } };
 }
 

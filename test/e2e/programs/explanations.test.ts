@@ -102,6 +102,16 @@ test('etcdctl says what it did, or what to type', async (t) => {
     assert.match(await stderr('backup list'), /Use "etcdutl backup" to list/);
     assert.match(await stderr('auth enable'), /^Hint: run "etcdctl user add root" first\nError: /);
     assert.match(await stderr('put a b --lease='), /\nHint: --lease is empty; .*lease grant/);
+    assert.match(await stderr('lease revoke '), /\nHint: the lease ID is empty/);
+    assert.match(await stderr('history app/'), /no history; .* add --prefix/);
+    assert.equal(await stderr('history other'), '');
+    assert.match(await stderr('export app/'), /--prefix chooses the keys/);
+    assert.match(await stderr('copy-v2'), /nothing was copied: .*add --from URL/);
+    const full = await run('sh', ['-c', '"$0" version > /dev/full', ETCDCTL]);
+    assert.match(full.stderr, /cannot write to standard output: ENOSPC/);
+    const closed = etcdctlOn(`127.0.0.1:${await freePort()}`);
+    const { stderr: lost } = await closed('topic publish t m --command-timeout=100ms');
+    assert.match(lost, /may have been published/);
   });
   await t.test('export', async () => {
     assert.match(await stderr('export app'), /^exported 4 keys .* to the file "app" .*--prefix/);
@@ -181,10 +191,14 @@ test('the server says what to type instead of the mistakes in guides', async (t)
     [[...urls(), `--initial-cluster=${a} ${b}`], /with commas, without spaces/],
     [urls('https'), /add --cert-file and --key-file, or --auto-tls/],
     [urls('http', 'https'), /add --peer-cert-file and --peer-key-file, or --peer-auto-tls/],
+    [[...urls(), `--discovery=http://root:hunter2@127.0.0.1:${peer}/a`], /takes no credentials/],
   ] as const;
+  const seconds = await run(OUR_ETCD, [...urls(), '--snapshot-interval', '5m'], { cwd });
+  assert.match(seconds.stderr, /give a number of seconds/);
   for (const [args, advice] of rows) {
     const { status, stderr } = await run(OUR_ETCD, [...args], { cwd, timeout: 60_000 });
     assert.equal(status, 1, stderr);
     assert.match(stderr, advice);
+    assert.doesNotMatch(stderr, /hunter2/);
   }
 });

@@ -16,13 +16,15 @@ export function writeOut(drive: SimDrive, path: string, target: string): void {
   for (const name of node.entries.keys()) writeOut(drive, `${path}/${name}`, join(target, name));
 }
 
+const ZEROS = new Uint8Array(PIECE_BYTES);
+
 function writeFile({ view }: SimInode, target: string): void {
   const file = openSync(target, 'w', 0o600);
   ftruncateSync(file, view.sizeBytes);
   for (let at = 0; at < view.sizeBytes; at += PIECE_BYTES) {
     const piece = new Uint8Array(PIECE_BYTES);
     const sizeBytes = view.read(piece, at);
-    if (piece.some((byte) => byte !== 0)) writeSync(file, piece, 0, sizeBytes, at);
+    if (Buffer.compare(piece, ZEROS) !== 0) writeSync(file, piece, 0, sizeBytes, at);
   }
   closeSync(file);
 }

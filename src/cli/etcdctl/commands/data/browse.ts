@@ -83,6 +83,10 @@ export async function history(call: Invocation): Promise<void> {
         call.say(versionLine(call, kv));
       replayed = Math.max(replayed, kv.modRevision);
     });
+    if (start === 0 && replayed === 0 && base === 1) {
+      const hint = isPrefix ? '' : '; for the keys that start with it, add --prefix';
+      call.warn(`the ${isPrefix ? 'prefix' : 'key'} has no history${hint}`);
+    }
     if (start === 0) return;
     call.warn(`Warning: versions replaced or deleted before revision ${start} have been compacted`);
     const printed = Math.max(replayed, base);

@@ -68,8 +68,12 @@ export async function keepAlive(call: Invocation): Promise<void> {
 
 function leaseOperand(call: Invocation, complaint: string): bigint {
   const id = parseInteger(onlyOperand(call, complaint), { base: 16 });
-  if (typeof id === 'string') throw badArguments(`bad lease ID arg (${id}), expecting ID in Hex`);
-  return id;
+  if (typeof id !== 'string') return id;
+  const hint =
+    call.operands[0] === ''
+      ? '\nHint: the lease ID is empty; "etcdctl lease list" prints the IDs'
+      : '';
+  throw badArguments(`bad lease ID arg (${id}), expecting ID in Hex${hint}`);
 }
 
 /** These commands have exit codes and words of their own for what the server refuses. */

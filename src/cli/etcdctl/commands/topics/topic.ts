@@ -1,8 +1,9 @@
 // `topic`: publish and subscribe.
 
 import { fromLatin1, utf8 } from '../../../../base/bytes.js';
+import { Code } from '../../../../base/errors.js';
 import { printableJson } from '../../../../base/unprintable.js';
-import type { Topic } from '../../../../client/client.js';
+import type { EtcdError, Topic } from '../../../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { quote } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
@@ -24,7 +25,12 @@ export async function publish(call: Invocation): Promise<void> {
       'topic publish takes a topic, and one message as an argument or on standard input',
     );
   const value = given === undefined ? await call.surroundings.input.whole() : fromLatin1(given);
-  const sequence = await (await open(call)).publish(value, call.limit);
+  const topic = await open(call);
+  const sequence = await topic.publish(value, call.limit).catch((error: EtcdError) => {
+    if (error.code === Code.deadlineExceeded || error.code === Code.unavailable)
+      call.warn('Warning: the message may have been published; check with "etcdctl topic info"');
+    throw error;
+  });
   call.say(call.format === 'json' ? printableJson({ sequence }) : String(sequence));
 }
 

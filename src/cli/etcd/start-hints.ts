@@ -1,0 +1,26 @@
+// What to do about a failed start. The errors themselves are Go etcd's, byte for byte.
+
+const HINTS: readonly (readonly [RegExp, string])[] = [
+  [
+    /^TLS key\/cert/,
+    'add --cert-file and --key-file, or --auto-tls; or use http:// in the client URLs',
+  ],
+  [
+    /^cannot listen on TLS/,
+    'add --peer-cert-file and --peer-key-file, or --peer-auto-tls; or use http:// in the peer URLs',
+  ],
+  [
+    /discovery: size key (not found|is bad)/,
+    'store the number of members first: "etcdctl put /_etcd/registry/TOKEN/_config/size 3", or for a discovery URL "curl -X PUT URL/_config/size -d value=3"',
+  ],
+  [
+    /has already been bootstrapped$/,
+    'the cluster knows this member, but its data is missing; check --data-dir, or replace the member with --join and --join-replace',
+  ],
+];
+
+/** Log fields for `error`. */
+export function withHint(error: string): { hint?: string; error: string } {
+  const hint = HINTS.find(([pattern]) => pattern.test(error))?.[1];
+  return { ...(hint && { hint }), error };
+}
