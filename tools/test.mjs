@@ -142,7 +142,11 @@ const BUDGETED_SIZES = {
   SWEPT_STARTS_ONE_IN: '100',
 };
 
+/** Interop tests that build and install, and that no timer disturbs. They fill the computing lane. */
+const isPackaging = (file) => /(package-sources|package-types|standalone)\.test\.js$/.test(file);
+
 function slowSuites() {
+  const interop = testFiles('test/interop');
   const mutants = join('dist', 'tools', 'mutants', 'main.js');
   const share = `--one-in=${IS_BUDGETED ? 4 : 1}`;
   const fuzz = testFiles('test/fuzz').filter((file) => file !== FUZZ_OF_SERVER);
@@ -156,6 +160,7 @@ function slowSuites() {
       onReleaseNode(tests('fuzz', fuzz)),
       onReleaseNode(tests('simulation tests, slow', testFiles('test/simulation').filter(isSlow))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
+      tests('interop, packaging', interop.filter(isPackaging), { env: IN_MEMORY, atOnce: 1 }),
       onReleaseNode(program('mutants', '--single-threaded-gc', mutants, '--known', share)),
     ],
     waiting: [
@@ -164,7 +169,11 @@ function slowSuites() {
       tests('clusters', testFiles('test/clusters'), { env: IN_MEMORY }),
       tests('proof', [...testFiles('test/proof'), FUZZ_OF_SERVER], { figures: true }),
       tests('big things', testFiles('test/big'), { figures: true }),
-      tests('interop', testFiles('test/interop'), { figures: true, env: IN_MEMORY }),
+      tests(
+        'interop',
+        interop.filter((file) => !isPackaging(file)),
+        { figures: true, env: IN_MEMORY },
+      ),
       tests('console', testFiles('test/console'), { env: IN_MEMORY }),
       tests('documents', testFiles('test/documents'), { env: IN_MEMORY }),
     ],
