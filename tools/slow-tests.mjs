@@ -1,5 +1,5 @@
 // Test files that take too long for `npm test`, although their folders are part of it.
-// `npm run test:slow` runs them.
+// `npm test -- --slow` runs them.
 
 const SLOW_TESTS = new Set([
   'src/auth/key-ranges',
