@@ -15,6 +15,9 @@ import { backoffMs } from '../calls/transient.js';
 import { onAbort } from '../calls/waits.js';
 import type { GatewayJson } from './json-messages.js';
 
+const ERROR_BODY_CHARACTERS_MAX = 8192;
+const ERROR_TEXT_CHARACTERS_MAX = 500;
+
 export interface GatewayCall {
   readonly route: string;
   readonly request: object;
@@ -229,12 +232,22 @@ async function post(
   const body = JSON.stringify(request);
   const response = await fetch(`${url}/v3/${route}`, { method: 'POST', headers, body, signal });
   if (response.ok) return response;
-  const json = await parseBody(response).catch(() => undefined);
+  throw await errorOfResponse(response, response.status < 500 ? Code.unknown : Code.unavailable);
+}
+
+/** The gRPC status in a failed response, or else an error with `code` that quotes the body. */
+export async function errorOfResponse(response: Response, code: StatusCode): Promise<EtcdError> {
+  const body = await response.text().catch(() => '');
+  const json = await parseBody(new Response(body)).catch(() => undefined);
+  // A proxy explains itself in HTML.
+  const text = body
+    .slice(0, ERROR_BODY_CHARACTERS_MAX)
+    .replace(/<(head|style|script)\b.*?(<\/\1>|$)|<[^>]*>/gis, ' ')
+    .replace(/\s+/g, ' ')
+    .trim()
+    .slice(0, ERROR_TEXT_CHARACTERS_MAX);
   const message = `etcdclient: ${response.url} responded with HTTP ${response.status}`;
-  throw (
-    errorIn(json) ??
-    new EtcdError({ code: response.status < 500 ? Code.unknown : Code.unavailable, message })
-  );
+  return errorIn(json) ?? new EtcdError({ code, message: text ? `${message}: ${text}` : message });
 }
 
 export function pageOrigin(): string | undefined {
