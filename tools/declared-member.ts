@@ -2,7 +2,7 @@
 // The pages about them are made from it, so that nobody writes down twice what there is.
 
 import { RaftHandler } from '../src/peer/raft-handler.js';
-import { clientRoutes, peerRoutes } from '../src/api/http/http.js';
+import { memberRoutes } from '../src/api/http/http.js';
 import { registerMethods } from '../src/api/listener.js';
 import { sampleState } from '../src/api/http/state-metrics.js';
 import { silentLogger } from '../src/base/log.js';
@@ -46,7 +46,7 @@ export function declaredMember(): DeclaredMember {
   registerMethods(methods, server);
   const process = { commandLine: [], memory: () => ({}), openProfiler: () => ({}) as Profiler };
   const ports = { server, grpc: {} as GrpcServer, isStopping: () => false, options: { process } };
-  const { client, metrics: watchers } = clientRoutes(ports);
+  const { client, metrics: watchers, peer } = memberRoutes(ports);
   const raft = new RaftHandler({} as never, {} as never).routes;
   sampleState(registry, server);
   sampleServerProcess(registry);
@@ -58,7 +58,7 @@ export function declaredMember(): DeclaredMember {
     paths: {
       client: client.paths(),
       metrics: watchers.paths(),
-      peer: [...raft.paths(), ...peerRoutes(server).paths()],
+      peer: [...raft.paths(), ...peer.paths()],
     },
   };
 }

@@ -38,7 +38,7 @@ import { registerUsage } from './grpc/usage.js';
 import { registerElection } from './grpc/election.js';
 import { HealthService } from './grpc/health.js';
 import { FrontDoor, type HttpOptions } from './http/front-door.js';
-import { clientRoutes, peerRoutes } from './http/http.js';
+import { memberRoutes } from './http/http.js';
 import { StartupHold } from './http/startup-hold.js';
 import { InProcess } from './grpc/in-process.js';
 import { Interceptor } from './grpc/interceptor.js';
@@ -314,10 +314,7 @@ export class Listener {
     const isStopping = (): boolean => this.isStopping;
     const isStarting = (): boolean => this.hold !== undefined;
     const options = this.options.http ?? {};
-    this.routes = {
-      ...clientRoutes({ server, grpc, isStopping, isStarting, options, audit }),
-      peer: peerRoutes(server, { server, grpc, isStopping, options, audit }),
-    };
+    this.routes = memberRoutes({ server, grpc, isStopping, isStarting, options, audit });
     // Those of locks and elections (as in etcd) and of extensions are listed with their first call.
     this.calls.list((path) => !path.startsWith('/v3') && !path.startsWith('/etcdts.'));
   }

@@ -739,6 +739,19 @@ export const REVISION_TIMES_MAX = 4096;
 /** The console's charts: one hour of samples. */
 export const CONSOLE_SAMPLE_MS = 5000;
 export const CONSOLE_SAMPLES_MAX = 720;
+/** As many samples at this multiple of the interval cover a day. */
+export const CONSOLE_DAY_SAMPLE_EVERY = 24;
+/** A digest of changes: in total, per revision, and the largest value that it includes. */
+export const CONSOLE_DIGEST_MAX = {
+  events: 500,
+  bytes: 1_048_576,
+  revisionEvents: 20,
+  revisionBytes: 131_072,
+  valueBytes: 65_536,
+} as const;
+/** The watch behind a digest checks its progress this often, and has this deadline. */
+export const CONSOLE_DIGEST_POLL_MS = 10;
+export const CONSOLE_DIGEST_TIMEOUT_MS = 30_000;
 /** The console reports a peer that takes longer to respond as unreachable. */
 export const CONSOLE_PEER_TIMEOUT_MS = 2000;
 /** Bounds how often open consoles make a member query its peers. */

@@ -73,4 +73,50 @@ export interface MetricSample {
   readonly dbSize: number;
   readonly dbSizeInUse: number;
   readonly leaderChanges: number;
+  /** Of one core. Null, like the resident memory, in a member without process metrics. */
+  readonly cpuPercent: number | null;
+  readonly memoryBytes: number | null;
 }
+
+export interface HistoryMessage {
+  /** Oldest first. */
+  readonly samples: readonly MetricSample[];
+}
+
+/** The changes of a key range, from revision `from` up to but not including `before`. */
+export interface ChangesQuery {
+  readonly key: string;
+  readonly rangeEnd: string;
+  readonly from: number;
+  readonly before: number;
+}
+
+export interface DigestValue {
+  /** Absent if the value is too large. */
+  readonly value: string | undefined;
+  readonly sizeBytes: number;
+  readonly createRevision: number;
+  readonly modRevision: number;
+  readonly version: number;
+  readonly lease: string | undefined;
+}
+
+export interface DigestEvent {
+  readonly key: string;
+  /** Absent for a delete. */
+  readonly current: DigestValue | undefined;
+  readonly previous: DigestValue | undefined;
+}
+
+export interface DigestRevision {
+  readonly revision: number;
+  /** Of all its events in the range. `events` has the first ones. */
+  readonly count: number;
+  readonly events: readonly DigestEvent[];
+}
+
+/** Newest first and complete from `from`, or why the watch was canceled. */
+export type ChangesMessage =
+  | { readonly from: number; readonly revisions: readonly DigestRevision[] }
+  | { readonly compactRevision: number }
+  | { readonly cancelReason: string };

@@ -1,4 +1,4 @@
-// The metric history reports each interval on its own, and keeps one hour.
+// The metric history reports each interval on its own, and keeps an hour and a day.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -7,9 +7,12 @@ import { newMemberMetrics } from '../../server/metrics/metrics.js';
 import type { MemberView } from '../server-views.js';
 import { MetricHistory } from './metric-history.js';
 
-test('samples cover their own interval, and only an hour is kept', () => {
+test('samples cover their own interval, and only an hour and a day are kept', () => {
   const time = new VirtualTime();
   const metrics = newMemberMetrics();
+  const { registry } = metrics;
+  registry.sampled('counter', 'process_cpu_seconds_total', '', () => 7 + time.monotonicUs() / 4e6);
+  registry.sampled('gauge', 'process_resident_memory_bytes', '', () => 123_456_789);
   const history = new MetricHistory({
     host: { clock: time, timers: time },
     metrics,
@@ -28,7 +31,9 @@ test('samples cover their own interval, and only an hour is kept', () => {
   metrics.peers.roundTrip.of('ab').observe(0.001);
   metrics.peers.roundTrip.of('cd');
   time.advance(5000);
-  const [busy, idle] = history.samples;
+  const samplesOf = (isDay) => history.after(0, isDay).samples;
+  const [busy, idle] = samplesOf(false);
+  assert.deepEqual(samplesOf(true), [busy, idle]);
   assert.deepEqual(busy, {
     timeMs: idle.timeMs - 5000,
     readsPerSecond: 5,
@@ -41,12 +46,20 @@ test('samples cover their own interval, and only an hour is kept', () => {
     dbSize: 8192,
     dbSizeInUse: 4096,
     leaderChanges: 2,
+    cpuPercent: 25,
+    memoryBytes: 123_456_789,
   });
   assert.deepEqual([idle.writesPerSecond, idle.latencyP99Ms, idle.leaderChanges], [0, null, 0]);
 
   time.advance(7_200_000);
-  assert.equal(history.samples.length, 720);
-  assert.equal(history.samples.at(-1)?.timeMs, idle.timeMs + 7_200_000);
+  assert.equal(samplesOf(false).length, 720);
+  assert.equal(samplesOf(false).at(-1)?.timeMs, idle.timeMs + 7_200_000);
   assert.equal(history.lastContactUs('ab'), probedUs);
   assert.equal(history.lastContactUs('cd'), undefined);
+
+  const [first, second] = samplesOf(true);
+  assert.equal(second.timeMs - first.timeMs, 120_000);
+  assert.deepEqual([first.leaderChanges, first.cpuPercent, first.readsPerSecond], [2, 25, 0.21]);
+  time.advance(86_400_000);
+  assert.equal(samplesOf(true).length, 720);
 });

@@ -1,27 +1,37 @@
-// The last hour of a few metrics, for the console's charts.
+// The last hour and the last day of a few metrics, for the console's charts.
 //
 // It reads counters that the member keeps anyway, so requests pay nothing for it.
 
-import { CONSOLE_SAMPLE_MS, CONSOLE_SAMPLES_MAX } from '../../base/limits.js';
+import {
+  CONSOLE_DAY_SAMPLE_EVERY,
+  CONSOLE_SAMPLE_MS,
+  CONSOLE_SAMPLES_MAX,
+} from '../../base/limits.js';
 import type { Histogram } from '../../base/metrics.js';
-import type { MetricSample } from '../../wire/console-messages.js';
+import type { HistoryMessage, MetricSample } from '../../wire/console-messages.js';
 import type { MemberView } from '../server-views.js';
 
 const READ_TYPES = new Set(['Range', 'ReadonlyTxn']);
+const PROCESS_METRICS = /^process_(cpu_seconds_total|resident_memory_bytes)$/;
 
 export class MetricHistory {
-  /** Oldest first. */
-  readonly samples: MetricSample[] = [];
   private readonly server: MemberView;
-  private readonly previous = new Map<Histogram, Float64Array>();
+  private readonly hour: Sampler;
+  private readonly day: Sampler;
   private readonly contacts = new Map<string, { readonly total: number; readonly atUs: number }>();
-  private leaderChanges = 0;
-  private sampledUs: number;
+  private sampleCount = 0;
 
   constructor(server: MemberView) {
     this.server = server;
-    this.sampledUs = server.host.clock.monotonicUs();
+    this.hour = new Sampler(server);
+    this.day = new Sampler(server);
     this.schedule();
+  }
+
+  /** In its first hour, a member describes the day with the finer samples. */
+  after(afterMs: number, isDay: boolean): HistoryMessage {
+    const { samples } = isDay && this.sampleCount > CONSOLE_SAMPLES_MAX ? this.day : this.hour;
+    return { samples: samples.filter(({ timeMs }) => timeMs > afterMs) };
   }
 
   /** When the peer last responded to a probe, rounded down to a sample. */
@@ -33,7 +43,8 @@ export class MetricHistory {
     this.server.host.timers.after(CONSOLE_SAMPLE_MS, () => {
       if (this.server.isRunning()) {
         this.recordContacts();
-        if (this.samples.push(this.sample()) > CONSOLE_SAMPLES_MAX) this.samples.shift();
+        this.hour.add();
+        if (++this.sampleCount % CONSOLE_DAY_SAMPLE_EVERY === 0) this.day.add();
       }
       this.schedule();
     });
@@ -42,8 +53,29 @@ export class MetricHistory {
   private recordContacts(): void {
     for (const { values, value } of this.server.metrics.peers.roundTrip.series()) {
       if (value.sum === (this.contacts.get(values[0])?.total ?? 0)) continue;
-      this.contacts.set(values[0], { total: value.sum, atUs: this.sampledUs });
+      this.contacts.set(values[0], { total: value.sum, atUs: this.hour.sampledUs });
     }
+  }
+}
+
+/** Each sample covers the time since the previous one. */
+class Sampler {
+  /** Oldest first. */
+  readonly samples: MetricSample[] = [];
+  sampledUs: number;
+  private readonly server: MemberView;
+  private readonly previous = new Map<Histogram, Float64Array>();
+  private leaderChanges = 0;
+  private cpuSeconds: number;
+
+  constructor(server: MemberView) {
+    this.server = server;
+    this.sampledUs = server.host.clock.monotonicUs();
+    this.cpuSeconds = readProcess(server).cpuSeconds ?? 0;
+  }
+
+  add(): void {
+    if (this.samples.push(this.sample()) > CONSOLE_SAMPLES_MAX) this.samples.shift();
   }
 
   private sample(): MetricSample {
@@ -68,6 +100,9 @@ export class MetricHistory {
     const syncs = this.increase(walSync);
     const leaderChanges = metrics.server.leaderChanges.value - this.leaderChanges;
     this.leaderChanges += leaderChanges;
+    const { cpuSeconds, memoryBytes } = readProcess(this.server);
+    const cpuPercent = cpuSeconds && round((100 * (cpuSeconds - this.cpuSeconds)) / seconds);
+    this.cpuSeconds = cpuSeconds ?? 0;
     return {
       timeMs: Math.floor(host.clock.wallUs() / 1000),
       readsPerSecond: round(requests.reads / seconds),
@@ -80,6 +115,8 @@ export class MetricHistory {
       dbSize: state.backend.sizeBytes(),
       dbSizeInUse: state.backend.sizeInUseBytes(),
       leaderChanges,
+      cpuPercent,
+      memoryBytes,
     };
   }
 
@@ -89,6 +126,19 @@ export class MetricHistory {
     this.previous.set(histogram, histogram.counts.slice());
     return Array.from(histogram.counts, (count, i) => count - (before?.[i] ?? 0));
   }
+}
+
+/** Only the `etcd` program registers these metrics. An embedded member shares its process. */
+function readProcess(server: MemberView): Record<'cpuSeconds' | 'memoryBytes', number | null> {
+  const page = server.metrics.registry.page(PROCESS_METRICS);
+  const read = (line: RegExp): number | null => {
+    const text = line.exec(page)?.[1];
+    return text === undefined ? null : Number(text);
+  };
+  return {
+    cpuSeconds: read(/^process_cpu_seconds_total (\S+)$/m),
+    memoryBytes: read(/^process_resident_memory_bytes (\S+)$/m),
+  };
 }
 
 /** Interpolates within a bucket, like Prometheus's histogram_quantile. */

@@ -25,7 +25,9 @@ import {
   sendStatus,
   sessionOf,
 } from './caller.js';
-import { MetricHistory } from './metric-history.js';
+import { sendChanges } from './changes.js';
+import { PEER_HISTORY_PATH, sendHistory, sendHistoryToPeer } from './history-route.js';
+import type { MetricHistory } from './metric-history.js';
 import {
   jsonOf,
   localStatus,
@@ -48,9 +50,12 @@ const NO_HASH_QUERY = etcdError(
   'the query must be member=ID&revision=NUMBER, in decimal',
 );
 
-export function addConsoleRoutes(routes: HttpRoutes, ports: ConsolePorts): void {
+export function addConsoleRoutes(
+  routes: HttpRoutes,
+  ports: ConsolePorts,
+  history: MetricHistory,
+): void {
   const { server } = ports;
-  const history = new MetricHistory(server);
   const report = new PeerReport(server, history);
   const add = (
     method: string,
@@ -68,15 +73,8 @@ export function addConsoleRoutes(routes: HttpRoutes, ports: ConsolePorts): void 
     sendJson(request, sessionOf(server, identity)),
   );
   add('GET', 'cluster', 'user', (request) => report.get((message) => sendJson(request, message)));
-  add('GET', 'history', 'user', (request) => {
-    const afterMs = /^(?:after=(\d+))?$/.exec(request.exchange.query);
-    if (afterMs === null) {
-      sendStatus(request, etcdError(Code.invalidArgument, 'the query must be after=MILLISECONDS'));
-      return;
-    }
-    const samples = history.samples.filter(({ timeMs }) => timeMs > Number(afterMs[1] ?? 0));
-    sendJson(request, { samples });
-  });
+  add('GET', 'history', 'user', (request) => sendHistory(server, history, request));
+  add('POST', 'changes', 'user', (request) => sendChanges(ports, request));
   add('GET', 'hash', 'root', (request) => sendHash(ports, request));
   for (const action of ACTIONS) {
     add('POST', action, 'root', (request) =>
@@ -85,7 +83,11 @@ export function addConsoleRoutes(routes: HttpRoutes, ports: ConsolePorts): void 
   }
 }
 
-export function addConsolePeerRoutes(routes: HttpRoutes, ports: ConsolePorts): void {
+export function addConsolePeerRoutes(
+  routes: HttpRoutes,
+  ports: ConsolePorts,
+  history: MetricHistory,
+): void {
   const { server } = ports;
   const add = (method: string, path: string, run: (exchange: HttpExchange) => void): void =>
     routes.any(path, (exchange) => {
@@ -94,6 +96,7 @@ export function addConsolePeerRoutes(routes: HttpRoutes, ports: ConsolePorts): v
       else if (acceptMethod(exchange, method)) run(exchange);
     });
   add('GET', PEER_STATUS_PATH, (exchange) => respondJson(exchange, localStatus(server)));
+  add('GET', PEER_HISTORY_PATH, (exchange) => sendHistoryToPeer(history, exchange));
   for (const action of ACTIONS) {
     const path = `/members/console/${action}`;
     add('POST', path, (exchange) => {

@@ -36,15 +36,22 @@ const CERTIFICATE_WORDS =
 /** Routes of an earlier etcd that clients still use. */
 const OLD_PREFIX = '/v3beta/';
 
-/** Everything below /v3/. */
+/** The same methods for the web console, which may come with any client certificate. */
+const CONSOLE_PREFIX = '/console/v3/';
+const CROSS_SITE =
+  'the console refuses cross-site requests with a client certificate; a proxy must forward the Host header';
+
+/** Everything below /v3/, and below /console/v3/ if there is a console. */
 export function addGateway(
   routes: HttpRoutes,
   ports: { readonly server: MemberView; readonly grpc: GrpcServer },
+  hasConsole = false,
 ): void {
   const gateway = new Gateway(ports.server, ports.grpc);
   for (const prefix of ['/v3/', OLD_PREFIX]) {
     routes.below(prefix, (exchange) => gateway.answer(exchange));
   }
+  if (hasConsole) routes.below(CONSOLE_PREFIX, (exchange) => gateway.answerConsole(exchange));
 }
 
 class Gateway {
@@ -60,9 +67,23 @@ class Gateway {
   answer(exchange: HttpExchange): void {
     const { path } = exchange;
     const plainPath = path.startsWith(OLD_PREFIX) ? path.replace('beta', '') : path;
-    const method = GATEWAY_METHODS.get(plainPath);
     if (this.isMisled(exchange)) plainError(exchange, 400, `${CERTIFICATE_WORDS}\n`);
-    else if (plainPath === '/v3/watch/catchup' && exchange.method === 'POST') {
+    else this.serve(exchange, plainPath);
+  }
+
+  /**
+   * As below /v3/, only a token identifies the caller. The certificate opens the connection, and a
+   * browser presents it for any site, so another site must not reach the login through it.
+   */
+  answerConsole(exchange: HttpExchange): void {
+    if (this.isMisled(exchange) && !isSameOrigin(exchange))
+      refuse(new PlainClient(exchange, false), Code.permissionDenied, CROSS_SITE);
+    else this.serve(exchange, `/v3/${exchange.path.slice(CONSOLE_PREFIX.length)}`);
+  }
+
+  private serve(exchange: HttpExchange, plainPath: string): void {
+    const method = GATEWAY_METHODS.get(plainPath);
+    if (plainPath === '/v3/watch/catchup' && exchange.method === 'POST') {
       const client = new CatchUpClient(exchange, this.server.host.timers);
       this.begin(exchange, GATEWAY_METHODS.get('/v3/watch'), client);
     } else if (wantsWebSocket(exchange)) {
@@ -103,6 +124,14 @@ class Gateway {
     const { peer, host: authority } = exchange;
     new GatewayCall({ grpc, bodies }, method, client, { peer, authority, ...head });
   }
+}
+
+/** A browser sends Origin with every POST and WebSocket, and Sec-Fetch-Site with most of them. */
+function isSameOrigin(exchange: HttpExchange): boolean {
+  const site = exchange.header('sec-fetch-site');
+  if (site !== undefined) return site === 'same-origin';
+  const origin = exchange.header('origin');
+  return origin === undefined || origin.replace(/^https?:\/\//, '') === exchange.host;
 }
 
 function refuse(client: GatewayClient, code: StatusCode, message: string): void {

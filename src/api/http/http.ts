@@ -13,6 +13,7 @@ import {
   IMPLEMENTATION_PATH,
   implementationText,
 } from '../../server/membership/implementations.js';
+import { MetricHistory } from '../console/metric-history.js';
 import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
 import type { AuditLog } from '../grpc/audit-log.js';
 import { addV2 } from '../v2/v2-routes.js';
@@ -39,12 +40,12 @@ export interface HttpPorts extends ProbePorts {
   readonly audit?: AuditLog | undefined;
 }
 
-/** What clients may ask, and what those may ask who only watch over the member. */
-export function clientRoutes(ports: HttpPorts): {
-  readonly client: HttpRoutes;
-  readonly metrics: HttpRoutes;
-} {
+/** The routes of the client, metrics and peer ports. */
+export function memberRoutes(
+  ports: HttpPorts & { readonly server: PeerServer },
+): Record<'client' | 'metrics' | 'peer', HttpRoutes> {
   const { server } = ports;
+  const peer = peerRoutes(server, ports);
   const client = new HttpRoutes();
   const metrics = new HttpRoutes();
   const probes = new Probes(ports);
@@ -55,27 +56,30 @@ export function clientRoutes(ports: HttpPorts): {
   }
   client.get('/version', (exchange) => version(server, exchange));
   addDebugPages(client, server, ports.options.process);
-  addPages(client, ports);
+  addPages({ client, peer }, ports);
   if (ports.options.hasV2) addV2(client, ports);
   else client.below('/v2/', (exchange) => plainError(exchange, 404, V2_IS_OFF));
-  return { client, metrics };
+  return { client, metrics, peer };
 }
 
 /** What people and programs without gRPC ask. */
-function addPages(routes: HttpRoutes, ports: HttpPorts): void {
+function addPages(
+  { client: routes, peer }: Record<'client' | 'peer', HttpRoutes>,
+  ports: HttpPorts,
+): void {
   const { hasGateway = true, consoleFiles } = ports.options;
   if (!hasGateway) return;
-  addGateway(routes, ports);
+  addGateway(routes, ports, consoleFiles !== undefined);
   if (consoleFiles === undefined) return;
   addConsole(routes, ports.server, consoleFiles);
-  addConsoleRoutes(routes, ports);
+  const history = new MetricHistory(ports.server);
+  addConsoleRoutes(routes, ports, history);
+  addConsolePeerRoutes(peer, ports, history);
 }
 
 /** What the other members may ask. */
 export function peerRoutes(server: PeerServer, ports?: HttpPorts): HttpRoutes {
   const routes = new HttpRoutes();
-  if (ports?.options.consoleFiles && ports.options.hasGateway !== false)
-    addConsolePeerRoutes(routes, ports);
   routes.get('/version', (exchange) => version(server, exchange));
   routes.get('/members', (exchange) => members(server, exchange));
   routes.get(IMPLEMENTATION_PATH, (exchange) =>
