@@ -16,7 +16,7 @@ import { KeysPage } from './pages/keys/keys-page.js';
 import { LeasesPage } from './pages/leases-page.js';
 import { Login } from './pages/login.js';
 import { SpacePage } from './pages/space-page.js';
-import { AppContext, type Dialog } from './ui/context.js';
+import { AppContext, type Dialog, type Notice } from './ui/context.js';
 import { Button, Empty } from './ui/controls.js';
 import { DialogView } from './ui/dialog.js';
 import { useVersion } from './ui/hooks.js';
@@ -50,10 +50,11 @@ function Console(): VNode {
   const { gateway, monitor } = services;
   const { session, isLoginRequired } = monitor;
   const [theme, toggleTheme] = useTheme();
-  const [notice, notify] = useState('');
+  const [notice, notify] = useState<Notice>('');
+  const { text, undo } = typeof notice === 'string' ? { text: notice, undo: undefined } : notice;
   const [dialog, setDialog] = useState<Dialog | undefined>(undefined);
   const open = (next: Dialog): void => {
-    notify('');
+    if (undo === undefined || undo === next) notify('');
     setDialog(next);
   };
   const router = useRouter(session?.isRoot === false ? 'keys' : 'overview', open);
@@ -63,7 +64,9 @@ function Console(): VNode {
     document.title = key === undefined ? `${titleOf(page)}, etcd` : keyText(key);
   }, [page, key]);
   useLayoutEffect(() => setDialog(undefined), [page, isLoginRequired]);
+  useLayoutEffect(() => notify(''), [session?.user]);
   useLayoutEffect(() => {
+    if (undo !== undefined) return undefined;
     const timer = setTimeout(() => notify(''), NOTICE_MS);
     return () => clearTimeout(timer);
   }, [notice]);
@@ -92,9 +95,14 @@ function Console(): VNode {
         <DialogView key={dialog} dialog={dialog} close={() => setDialog(undefined)} />
       )}
       <output class="notice">
-        {notice && (
+        {text && (
           <span>
-            {notice}
+            {text}
+            {undo && !isLoginRequired && (
+              <Button class="undo" onClick={() => open(undo)}>
+                Undo
+              </Button>
+            )}
             <Button aria-label="Dismiss" onClick={() => notify('')}>
               ×
             </Button>

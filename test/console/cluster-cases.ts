@@ -53,9 +53,25 @@ export const CLUSTER_CASES: Cases = {
     await page.click('summary', 'passed');
     await page.read('.finding', '3 of 3 voters up');
     await page.read('.tile', hasAuth ? ' ago' : 'No backup');
-    await page.evaluate(`until(() => document.querySelectorAll('.chart canvas').length === 5)`);
-    assert.match(await page.read('.chart', 'Database size'), /File [\d.]+ [KM]iB/);
-    assert.match(await page.read('.chart', 'Leader changes'), /Changes [1-9]/);
+  },
+
+  async 'charts show every member, with CPU, memory and a choice of range'({ page }) {
+    await page.go('#overview');
+    await page.read('.chart canvas');
+    await page.read('[aria-label=Memory] .legend:last-of-type', 'MiB');
+    for (const [title, value] of [
+      ['Database size', '[\\d.]+ [KM]iB'],
+      ['Memory', '[\\d.]+ MiB'],
+      ['CPU', '[\\d.]+%'],
+      ['Leader changes', '[1-9]'],
+    ]) {
+      const legends = await page.readAll(`[aria-label="${title}"] .legend`);
+      assert.match(legends.join(), new RegExp(`^a ${value},b ${value},c ${value}$`));
+    }
+    for (const range of ['24 h', '5 min']) {
+      await page.click('[aria-label="Time range"] button', range);
+      await page.read(`.plot[aria-label="CPU, last ${range}"] canvas`);
+    }
   },
 
   async 'Cluster shows the etcd-ts release'({ page }) {
@@ -200,5 +216,26 @@ export const CLUSTER_CASES: Cases = {
     await page.click('button', 'Disable authentication');
     await page.submit('Disable', { confirmation: 'disable' });
     await page.read('h2', 'Authentication is disabled');
+  },
+};
+
+/** With authentication, the header and the pages have the most buttons. */
+export const PHONE_CASES: Cases = {
+  async 'every page fits a phone, with all its actions'({ page }) {
+    await page.show({ width: 375, height: 667 });
+    const clipped = {};
+    for (const [place, selector] of Object.entries(VIEWS)) {
+      await page.go(`#${place}`);
+      await page.read(selector);
+      const found = await page.evaluate(`[
+        ...[...document.querySelectorAll('button, .button, nav a, input')]
+          .filter((one) => one.getBoundingClientRect().right > innerWidth),
+        ...[...document.querySelectorAll('html, main, nav, .table, .panel')]
+          .filter((one) => one.scrollWidth > one.clientWidth),
+      ].map((one) => one.tagName + ' ' + one.innerText.slice(0, 20))`);
+      if (String(found) !== '') Object.assign(clipped, { [place]: found });
+    }
+    await page.show({ width: 1280, height: 900 });
+    assert.deepEqual(clipped, {});
   },
 };

@@ -3,7 +3,7 @@
 
 import { test } from 'node:test';
 import { ACCESS_CASES, LOGIN_CASES } from './access-cases.js';
-import { CLUSTER_CASES } from './cluster-cases.js';
+import { CLUSTER_CASES, PHONE_CASES } from './cluster-cases.js';
 import { openBrowser, skip } from '../harness/browser/console-page.js';
 import { KEY_CASES } from './key-cases.js';
 import { PROXY_CASES } from './proxy-cases.js';
@@ -18,7 +18,7 @@ test('the console on a cluster', { skip }, async (t) => {
       await populate(stage);
       const cases = {
         ...KEY_CASES,
-        ...PROXY_CASES,
+        ...(hasAuth && { ...PROXY_CASES, ...PHONE_CASES }),
         ...ROUTE_CASES,
         ...ACCESS_CASES,
         ...(hasAuth && LOGIN_CASES),

@@ -10,6 +10,11 @@ import { temporaryFolder } from '../harness/folders.js';
 import type { Browser } from '../harness/browser/browser.js';
 import { ConsolePage, openBrowser, skip } from '../harness/browser/console-page.js';
 import { ask, base64, fillStore, put, remove } from '../harness/browser/demo-store.js';
+import { installCertificates } from '../harness/browser/certificate-store.js';
+import { requireTool } from '../harness/required-tools.js';
+import { mutualTls } from './certificate-scene.js';
+import { undo } from './undo-scene.js';
+import { volume } from './volume-scenes.js';
 
 type Scene = (t: TestContext, browser: Browser) => Promise<void>;
 
@@ -261,11 +266,17 @@ const SCENES: Readonly<Record<string, Scene>> = {
   'a hundred thousand keys are not read': size,
   'a learner reports that the voters are gone': learner,
   'a read replica is labeled, and has no Promote button': readReplica,
+  'large and lopsided stores': volume,
+  'Undo restores deleted keys and overwrites nothing': undo,
 };
 
 test('the console', { skip }, async (t) => {
-  const browser = openBrowser(t);
+  const noStore = requireTool('pk12util');
+  const browser = openBrowser(t, noStore ? undefined : installCertificates);
   for (const [name, scene] of Object.entries(SCENES)) {
     await t.test(name, (own) => scene(own, browser));
   }
+  await t.test('a password logs in with mutual TLS', { skip: noStore }, (own) =>
+    mutualTls(own, browser),
+  );
 });

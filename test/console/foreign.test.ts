@@ -74,13 +74,19 @@ test('the console on the real etcd', { skip: skip || noGo }, async (t) => {
   await page.read('.event', 'max_connections: 200 → 300');
   await put(member.clientUrl, '/service/new', 'x');
   await page.read('.event.created', '/service/new');
+  // Without a digest, the page narrows its watch to the newest revisions.
+  await page.go('#leases');
+  for (let i = 0; i < 5; i++) await put(member.clientUrl, '/large', String(i).repeat(1_048_576));
+  await page.go('#changes');
+  await page.read('footer', 'Older changes are not loaded');
+  assert.deepEqual(await page.readAll('.event .gist'), ['1.0 MiB → 1.0 MiB']);
   await page.go('#cluster');
   await page.read('.page h2', 'm1 is the leader of a single-member cluster');
   await page.click('button', 'Defragment');
   await page.submit('Defragment');
   await page.read('.notice', 'Defragmented: m1.');
   // It has none of the console's own routes.
-  await page.close(/\/console\/(times|session|cluster|defragment)/);
+  await page.close(/\/console\/(times|session|cluster|changes|defragment)/);
 });
 
 test('a Go etcd peer is reported and administered', {

@@ -215,8 +215,7 @@ export const KEY_CASES: Cases = {
     await page.read('dialog .complaint', 'Nothing was deleted.');
     await page.click('[name=force]');
     await page.submit('Delete keys');
-    const revision = /revision (\d+)/.exec(await page.read('dialog', 'Deleted 3 keys'))?.[1] ?? '';
-    await page.click('dialog button', 'Close');
+    const revision = /revision (\d+)/.exec(await page.read('.notice', 'Deleted 3 keys'))?.[1] ?? '';
     assert.deepEqual(await contents(stage, '/undo'), { 0: 'old' });
 
     await client.kv.put('/undo/new', 'new');

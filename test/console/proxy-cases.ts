@@ -22,6 +22,10 @@ async function startNginx({ folder, url }: Stage, port: number): Promise<() => P
       server {
         listen 127.0.0.1:${port};
         location /etcd/ { proxy_pass ${url}/; }
+        location /refusing/ { proxy_pass ${url}/; }
+        location ~ ^/refusing/.*v3/ { return 400 'Connect to the VPN first.'; }
+        location /closed/ { proxy_pass ${url}/; }
+        location /closed/console/session { return 403 '<h1>Closed for maintenance</h1>'; }
         location /upgraded/ {
           proxy_pass ${url}/;
           proxy_http_version 1.1;
@@ -79,5 +83,11 @@ export const PROXY_CASES: Cases = {
     const upgraded = await openTab(stage, `http://127.0.0.1:${port}/upgraded/${place}`);
     await upgraded.read('.panel .badge', 'Live');
     await upgraded.close(NETWORK_ERRORS);
+
+    const refused = await openTab(stage, `http://127.0.0.1:${port}/refusing/console/`);
+    await refused.read('.login .complaint', 'HTTP 400: Connect to the VPN first.');
+    await refused.devtools('Page.navigate', { url: `http://127.0.0.1:${port}/closed/console/` });
+    await refused.read('main', 'HTTP 403: Closed for maintenance');
+    await refused.close(NETWORK_ERRORS);
   },
 };

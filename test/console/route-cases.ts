@@ -29,6 +29,9 @@ export const ROUTE_CASES: Cases = {
       assert.match(await send('POST', `${url}/console/${name}`, own), /^405/);
     }
     assert.match(await send('GET', `${url}/console/history?after=x`, root), /^400.*after=/);
+    assert.match(await send('GET', `${url}/console/history?after=0&member=1`, root), /^404/);
+    for (const body of ['', 'null', '{"key":1,"from":1,"before":2}', '{"from":0,"before":2}'])
+      assert.match(await send('POST', `${url}/console/changes`, own, body), /^400.*body must be/);
     const hash = `${url}/console/hash?member=`;
     assert.match(await send('GET', `${hash}${ids[1]}&revision=0`, root), /^200.*"hash":\d/);
     assert.match(await send('GET', `${hash}${ids[1]}`, root), /^400.*revision=NUMBER/);
@@ -88,6 +91,9 @@ export const ROUTE_CASES: Cases = {
       const watched = await catchUp('/locks/deploy', headers);
       assert.match(watched, error);
       assert.doesNotMatch(watched, /events/);
+      const query = JSON.stringify({ key: base64('/locks/deploy'), from: 1, before: 1000 });
+      const own = { ...headers, ...OWN_PAGE };
+      assert.match(await send('POST', `${url}/console/changes`, own, query), error);
       for (const name of READS) {
         assert.match(
           await send('GET', `${url}/console/${name}`, headers),

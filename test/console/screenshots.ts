@@ -5,11 +5,16 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Client } from '../../src/client/web/web.js';
 import { openBrowser } from '../harness/browser/console-page.js';
-import { populate, startStage, VIEWS } from './stage.js';
+import { base64 } from '../harness/browser/demo-store.js';
+import { PASSWORD, populate, startStage, VIEWS } from './stage.js';
 
 const [folder = 'screenshots', loadSeconds = '60'] = process.argv.slice(2);
-const DESK = { width: 1280, height: 900 };
+const DESK = { width: 1280, height: 1120 };
+const PHONE = { width: 375, height: 1120 };
+const KINDS = { pods: 900, events: 500, secrets: 420, configmaps: 260, replicasets: 150 };
+const NAMESPACES = ['checkout', 'kube-system', 'monitoring', 'search', 'ingress', 'batch'];
 
 test('screenshots', async (t) => {
   mkdirSync(folder, { recursive: true });
@@ -24,26 +29,43 @@ test('screenshots', async (t) => {
   const saveAll = async (state: string): Promise<void> => {
     for (const place of Object.keys(VIEWS)) {
       const [name] = place.split('?');
-      await page.go(`#${state === 'empty' ? name : place.replace('space', 'space?in=/registry/')}`);
+      await page.go(`#${state === 'empty' ? name : place}`);
       await save(`${state}-${name}`);
     }
   };
+  await page.show(DESK);
   await saveAll('empty');
   await populate(stage);
+  for (const [kind, size] of Object.entries(KINDS)) {
+    for (const [rank, namespace] of [...NAMESPACES, NAMESPACES[size % 4]].entries()) {
+      const value = base64(
+        'x'.repeat(Math.round((100 * size) / (rank < NAMESPACES.length ? rank + 2 : 3))),
+      );
+      const success = Array.from({ length: 25 }, (_, i) => ({
+        request_put: { key: base64(`/registry/${kind}/${namespace}/app-${i}`), value },
+      }));
+      await client.call('kv/txn', { success });
+    }
+  }
   await client.call('tenant/add', { name: 'shop', max_keys: 1000, max_bytes: 2 ** 26 });
   await client.call('tenant/user/add', { name: 'shop', user: 'guest' });
+  const others = [1, 2].map((i) => new Client({ endpoints: cluster.member(i).clientUrl }));
+  for (const other of others) await other.login('root', PASSWORD);
   for (let second = 0; second < Number(loadSeconds); second++) {
     for (let i = 0; i < 6 + 5 * Math.sin(second / 6); i++) {
-      await client.kv.put(`jobs/worker-${i}`, 'busy '.repeat(200));
+      await client.kv.put(`/registry/leases/nodes/worker-${i}`, 'busy '.repeat(200));
       for (const key of ['/app/color', '/own/color']) await client.kv.get(key);
+      await others[i % 3 === 0 ? 0 : 1].kv.get('/app/color');
     }
     await sleep(1000);
   }
   await saveAll('healthy');
   await page.show({ ...DESK, isDark: true });
   await saveAll('dark');
-  await page.show({ width: 390, height: 844 });
+  await page.show(PHONE);
   await saveAll('phone');
+  await page.show({ ...PHONE, isDark: true });
+  await saveAll('phone-dark');
   await page.show(DESK);
 
   await page.go('#keys?key=/registry/deployments/shop/web');
@@ -63,6 +85,24 @@ test('screenshots', async (t) => {
   await save('editor');
   await page.go('#overview');
   await page.submit('Discard');
+
+  await page.go('#changes?in=/registry/pods/');
+  await save('large-changes');
+  await page.go('#leases?key=deploy');
+  await save('lease-search');
+  await page.go('#keys?in=flags/');
+  await page.click('button', 'Delete prefix');
+  await page.submit('Preview');
+  await page.submit('Delete keys', { confirmation: 'flags/' });
+  await page.read('.notice', 'Undo');
+  await page.show({ ...PHONE, height: 667 });
+  await page.screenshot(join(folder, 'phone-undo.png'));
+  await client.kv.put('flags/new-checkout', 'on');
+  await page.click('.notice button', 'Undo');
+  await page.read('dialog', 'Skipped');
+  await save('phone-undo-skipped');
+  await page.show(DESK);
+  await page.go('#overview');
 
   await cluster.member(2).stop();
   await page.read('.incident', 'is unreachable');

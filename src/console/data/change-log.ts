@@ -1,25 +1,24 @@
 // What happened to a key, or to all keys below a prefix: newest first, further back on request.
 //
 // etcd can only tell history forwards, from some revision to now. So it is read in windows that end
-// where the known part begins, each four times as long as the one before: who wants the last few
+// where the known part begins, each eight times as long as the one before: who wants the last few
 // changes does not make the server read a million, and who wants all reads each about twice. Values
 // are not kept; a version's value can be asked for at its revision.
 
+import { readWindow } from './change-window.js';
 import type { Gateway } from './gateway.js';
 import type { KeyRange } from './key-set.js';
 import { type Moment, Moments } from './moments.js';
-import { type Change, watch } from './watch-socket.js';
+import type { Change } from './watch-socket.js';
 
-const WINDOW_REVISIONS = 1000;
-const WINDOW_GROWTH = 4;
+const WINDOW_REVISIONS = 64;
+const WINDOW_GROWTH = 8;
 /** Further back is read when somebody asks again: the server looks at all that lies between. */
 const REVISIONS_AT_ONCE = 100_000;
+/** No further window is read once this many bytes, as `costOf` counts them, have arrived. */
+const COST_AT_ONCE = 131_072;
 /** A list that grows while somebody looks at it loses its other end. */
-const MOMENTS_MAX = 1000;
-
-type Window =
-  | { readonly moments: readonly Moment[]; readonly from: number }
-  | { compacted: number };
+const ROWS_MAX = 1000;
 
 export class ChangeLog {
   /** Newest first. */
@@ -52,62 +51,51 @@ export class ChangeLog {
     this.fresh = new Moments();
     // So much has come that some was let go: the list begins anew behind the gap.
     if (fresh.keptFrom > 0) moments.length = 0;
+    let rowsLeft = Math.max(ROWS_MAX, moments.flatMap(({ rows }) => rows).length);
     moments.unshift(...added);
-    if (moments.length > MOMENTS_MAX) moments.length = MOMENTS_MAX;
+    const excess = moments.findIndex(({ rows }) => {
+      rowsLeft -= rows.length;
+      return rowsLeft < 0;
+    });
+    if (excess > 0) moments.length = excess;
     else if (fresh.keptFrom === 0) return;
     this.knownFrom = moments.at(-1)?.revision ?? this.knownFrom;
     this.isComplete = false;
   }
 
-  /** About so many more, unless they lie very far apart. */
+  /** About so many more, unless they are far apart or a window reaches its size limit. */
   async loadOlder(momentsWanted: number, signal: AbortSignal): Promise<void> {
     const momentsMax = this.moments.length + momentsWanted;
     let readRevisions = 0;
+    let cost = 0;
+    let isWhole = true;
     while (
+      isWhole &&
+      cost < COST_AT_ONCE &&
       !this.isComplete &&
       this.moments.length < momentsMax &&
       readRevisions < REVISIONS_AT_ONCE
     ) {
       const start = Math.max(this.begin, this.knownFrom - this.windowRevisions);
-      const window = await this.read(start, signal);
+      const window = await readWindow(
+        this.gateway,
+        { range: this.range, from: start, before: this.knownFrom },
+        signal,
+      );
       if ('compacted' in window) this.begin = window.compacted;
       else {
         const windowRevisions = this.knownFrom - window.from;
         this.moments.push(...window.moments);
         // One that had too much in it was long enough.
-        const isWhole = window.from === start;
-        this.windowRevisions = isWhole ? this.windowRevisions * WINDOW_GROWTH : windowRevisions;
+        isWhole = window.from === start;
+        this.windowRevisions = isWhole
+          ? Math.min(this.windowRevisions * WINDOW_GROWTH, REVISIONS_AT_ONCE)
+          : windowRevisions;
         this.knownFrom = window.from;
         readRevisions += windowRevisions;
+        cost += window.cost;
       }
       this.isComplete = this.knownFrom <= this.begin;
     }
-  }
-
-  /** From `start` to what is known. */
-  private read(start: number, signal: AbortSignal): Promise<Window> {
-    const before = this.knownFrom;
-    const found = new Moments();
-    return new Promise((resolve, reject) => {
-      const finish = (): void => {
-        end();
-        resolve({ moments: found.newestFirst(), from: Math.max(start, found.keptFrom) });
-      };
-      const options = { ...this.range, startRevision: start };
-      const end = watch(this.gateway, options, {
-        onChanges: (changes) => {
-          const inside = changes.filter(({ revision }) => revision < before);
-          for (const change of inside) found.add(change);
-          if (inside.length < changes.length) finish();
-        },
-        onLevel: finish,
-        onCompacted: (compacted) => resolve({ compacted }),
-        onFailure: reject,
-      });
-      signal.addEventListener('abort', () => {
-        end();
-        reject(new DOMException('the request was canceled', 'AbortError'));
-      });
-    });
   }
 }

@@ -2,15 +2,20 @@
 // the last one.
 
 import type { Gateway } from './gateway.js';
-import { type Change, watch, type WatchOptions } from './watch-socket.js';
+import { type Change, costOf, watch, type WatchOptions } from './watch-socket.js';
 
 export interface FollowingEvents {
   onChanges(changes: readonly Change[]): void;
   /** '': it is there, or there again; else why it waits. */
   onState?(complaint: string): void;
+  /** Changes arrived faster than a page should download them, so the watch has ended. */
+  onOverflow(): void;
 }
 
 const PAUSE_MS = 2000;
+/** A watch may deliver this much at once, and this much per second in the long run. */
+const BURST_BYTES = 1_048_576;
+const BYTES_PER_SECOND = 262_144;
 
 /** Gives back what ends it. */
 export function follow(
@@ -21,14 +26,26 @@ export function follow(
   let { startRevision } = options;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let end = (): void => undefined;
+  let spent = { bytes: 0, atMs: 0 };
   const begin = (): void => {
+    let held: readonly Change[] = [];
     end = watch(
       gateway,
       { ...options, startRevision },
       {
-        onChanges: (changes) => {
-          startRevision = (changes.at(-1)?.revision ?? 0) + 1;
-          events.onChanges(changes);
+        onChanges: (changes, isFragment) => {
+          held = held.concat(changes);
+          if (!isFragment) {
+            startRevision = (changes.at(-1)?.revision ?? 0) + 1;
+            events.onChanges(held);
+            held = [];
+          }
+          const atMs = performance.now();
+          const refund = ((atMs - spent.atMs) * BYTES_PER_SECOND) / 1000;
+          spent = { bytes: Math.max(0, spent.bytes - refund) + costOf(changes), atMs };
+          if (spent.bytes <= BURST_BYTES) return;
+          end();
+          events.onOverflow();
         },
         onOpen: () => events.onState?.(''),
         onCompacted: (revision) => {

@@ -4,11 +4,14 @@
 // is not kept.
 
 import { hasReason } from '../../client/calls/etcd-error.js';
+import { errorOfResponse } from '../../client/web/gateway.js';
 import { Client, EtcdError } from '../../client/web/web.js';
 import { ConsoleClient } from './console-client.js';
 
 /** Above the page: `/v3/` lies beside `/console/`, also behind a proxy that adds a path. */
 const SERVER = new URL('../', document.baseURI).href;
+/** `/console/v3/` is the gateway without its refusal of client certificates that have a CN. */
+const CONSOLE = new URL('./', document.baseURI).href;
 /** One origin may serve several clusters under different paths. */
 const LOGIN_ITEM = `etcd login ${SERVER}`;
 const TIMEOUT_MS = 30_000;
@@ -21,7 +24,8 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [/revision has been compacted/, 'This revision has been compacted and is no longer available.'],
   [/future revision/, 'This revision does not exist yet.'],
   [/permission denied$/, 'Permission denied.'],
-  [/authentication failed/, 'Invalid user name or password.'],
+  [/invalid user ID or password/, 'Invalid user name or password.'],
+  [/no password user/, 'This user has no password. The console needs a user that has one.'],
   [/no leader/, 'The cluster has no leader: writes and linearizable reads are unavailable.'],
   [/timed out|deadline exceeded/, 'The request timed out: the cluster may have lost quorum.'],
   [/database space exceeded/, 'The database is full: writes are rejected. See the Cluster page.'],
@@ -37,6 +41,11 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
 
 export function explain(error: unknown): string {
   if (!(error instanceof EtcdError)) return error instanceof Error ? error.message : String(error);
+  // After retries, the last response says more than the timeout.
+  if (error.reason === 'deadlineExceeded' && error.cause instanceof EtcdError)
+    return explain(error.cause);
+  const quoted = /^etcdclient: \S+ responded with (HTTP .*)/.exec(error.message)?.[1];
+  if (quoted !== undefined) return `The server responded with ${quoted}`;
   const meaning = MEANINGS.find(([words]) => words.test(error.message))?.[1];
   return meaning ?? error.message.replace(/^etcd(server|client): /, '');
 }
@@ -62,7 +71,8 @@ interface Login {
 
 export class Gateway {
   login: Login | undefined = JSON.parse(storage()?.getItem(LOGIN_ITEM) ?? 'null') ?? undefined;
-  client = this.connect(SERVER);
+  private endpoint = CONSOLE;
+  client = this.connect(this.endpoint);
   /** False once the server has responded to a request but not to a WebSocket. */
   hasSockets = true;
 
@@ -77,38 +87,57 @@ export class Gateway {
     request: object,
     signal: AbortSignal,
   ): Promise<Result> {
-    return this.connect(url ?? SERVER).call<Result>(route, request, {
+    return this.connect(url ?? this.endpoint).call<Result>(route, request, {
       signal,
       timeoutMs: Infinity,
     });
   }
 
   /** Requests a route below /console/. */
-  async fetch<Result>(route: string, signal: AbortSignal, method = 'GET'): Promise<Result> {
+  async fetch<Result>(
+    route: string,
+    signal: AbortSignal,
+    method = 'GET',
+    body?: object,
+  ): Promise<Result> {
     const headers = {
       'x-etcd-console': '1',
       ...(this.login && { authorization: this.login.token }),
     };
-    const response = await fetch(route, { method, headers, signal }).catch((cause) => {
+    const response = await fetch(route, {
+      method,
+      headers,
+      signal,
+      body: JSON.stringify(body),
+    }).catch((cause) => {
       throw new EtcdError({ code: UNAVAILABLE, message: UNREACHABLE }, cause);
     });
-    const json = await response.json().catch(() => undefined);
-    if (response.ok && json !== undefined) return json;
-    const code = response.status === 404 ? UNIMPLEMENTED : UNAVAILABLE;
-    const message = `The server responded with HTTP status ${response.status}.`;
-    throw new EtcdError({ code, message, ...json });
+    if (!response.ok)
+      throw await errorOfResponse(response, response.status === 404 ? UNIMPLEMENTED : UNAVAILABLE);
+    return response.json().catch((cause) => {
+      const message = `The response from ${response.url} is not JSON. Check the proxy in front of etcd.`;
+      throw new EtcdError({ code: UNAVAILABLE, message }, cause);
+    });
   }
 
   async logIn(user: string, password: string): Promise<void> {
-    const token = await new Client({ endpoints: SERVER }).login(user, password);
+    const token = await new Client({ endpoints: this.endpoint }).login(user, password);
     this.setLogin(token === '' ? undefined : { user, token });
   }
 
   setLogin(login: Login | undefined): void {
     this.login = login;
-    this.client = this.connect(SERVER);
+    this.client = this.connect(this.endpoint);
     if (login === undefined) storage()?.removeItem(LOGIN_ITEM);
     else storage()?.setItem(LOGIN_ITEM, JSON.stringify(login));
+  }
+
+  /** A proxy may serve the console's files in front of Go etcd, which has only `/v3/`. */
+  setConsoleRoutes(areServed: boolean): void {
+    const endpoint = areServed ? CONSOLE : SERVER;
+    if (endpoint === this.endpoint) return;
+    this.endpoint = endpoint;
+    this.client = this.connect(endpoint);
   }
 
   private connect(endpoints: string): ConsoleClient {

@@ -10,7 +10,7 @@ import { diffLines } from '../format/line-diff.js';
 import { sizeText } from '../format/quantities.js';
 import type { KeyValue } from './store.js';
 import { plainText, valueTexts } from '../format/value-text.js';
-import type { Change } from './watch-socket.js';
+import type { Change, Version } from './watch-socket.js';
 
 const VALUE_BYTES_MAX = 65_536;
 const SIDE_CHARACTERS_MAX = 60;
@@ -25,13 +25,12 @@ export function gistOf({ kind, current, previous }: Change): string {
   if (current === undefined) return '';
   if (previous === undefined) return firstLine(current);
   const moved = leaseText(previous, current);
-  return [differenceOf(previous.value, current.value), moved]
-    .filter((one) => one !== '')
-    .join(', ');
+  return [differenceOf(previous, current), moved].filter((one) => one !== '').join(', ');
 }
 
 /** Of a new value: what it begins with. */
-function firstLine({ value }: Pick<KeyValue, 'value'>): string {
+function firstLine({ value, omittedBytes }: Version): string {
+  if (omittedBytes !== undefined) return sizeText(omittedBytes);
   if (value.length === 0) return 'empty';
   const text = plainText(value.subarray(0, HEAD_BYTES)) ?? plainText(value);
   return (
@@ -40,17 +39,17 @@ function firstLine({ value }: Pick<KeyValue, 'value'>): string {
   );
 }
 
-function differenceOf(before: Uint8Array, after: Uint8Array): string {
+function differenceOf(before: Version, after: Version): string {
   const [old, now] = [linesOf(before), linesOf(after)];
   if (old === undefined || now === undefined) {
-    return `${sizeText(before.length)} → ${sizeText(after.length)}`;
+    return [before, after].map((one) => sizeText(one.omittedBytes ?? one.value.length)).join(' → ');
   }
   const all = diffLines(old, now);
   const lines = all.filter(({ kind }) => kind !== 'same');
   if (lines.length === 0) return 'value unchanged';
   // Between a document and a single line, the first difference would be an opening brace.
   if (lines.length === all.length && old.includes('\n') !== now.includes('\n'))
-    return `${firstLine({ value: before })} → ${firstLine({ value: after })}`;
+    return `${firstLine(before)} → ${firstLine(after)}`;
   const telling = lines.filter(({ text }) => !NOISE.test(text));
   const told = telling.length > 0 ? telling : lines;
   const [gone, come] = (['gone', 'new'] as const).map((kind) =>
@@ -94,8 +93,8 @@ function leaseText(before: KeyValue, after: KeyValue): string {
   return after.lease === undefined ? 'lease detached' : 'lease changed';
 }
 
-function linesOf(value: Uint8Array): string | undefined {
-  if (value.length > VALUE_BYTES_MAX) return undefined;
+function linesOf({ value, omittedBytes }: Version): string | undefined {
+  if (omittedBytes !== undefined || value.length > VALUE_BYTES_MAX) return undefined;
   const { formats, textAs } = valueTexts(value);
   const [best = 'hex'] = formats;
   return best === 'hex' ? undefined : textAs(best);

@@ -25,6 +25,8 @@ export interface Moment {
   /** The first ones. */
   readonly rows: readonly ChangeRow[];
   readonly count: number;
+  /** The revision was read only in part, so `count` is a lower bound. */
+  readonly isPartial?: boolean;
 }
 
 interface Gathered {
@@ -79,7 +81,7 @@ export class Moments {
   }
 }
 
-function rowOf(change: Change): ChangeRow {
+export function rowOf(change: Change): ChangeRow {
   const { kind, key, revision, current } = change;
   const writer = current && readKubernetes(current.value)?.writer;
   return { kind, key, revision, version: current?.version ?? 0, gist: gistOf(change), writer };

@@ -15,7 +15,10 @@ type Account = Omit<Session, 'readable' | 'writable'>;
 
 export async function readSession(gateway: Gateway, signal: AbortSignal): Promise<Session> {
   const account = await gateway.fetch<SessionMessage>('session', signal).then(
-    (message): Account => ({ ...message, rights: message.permissions.map(parseRight) }),
+    (message): Account => {
+      gateway.setConsoleRoutes(true);
+      return { ...message, rights: message.permissions.map(parseRight) };
+    },
     (error) => (isUnsupported(error) ? readFromGateway(gateway, signal) : Promise.reject(error)),
   );
   const keysOf = (may: 'mayRead' | 'mayWrite'): KeySet =>
@@ -27,6 +30,7 @@ export async function readSession(gateway: Gateway, signal: AbortSignal): Promis
 
 /** For a proxy that serves the console's files in front of Go etcd. */
 async function readFromGateway(gateway: Gateway, signal: AbortSignal): Promise<Account> {
+  gateway.setConsoleRoutes(false);
   const { leader } = await gateway.call<{ leader?: string }>('maintenance/status', {}, signal);
   const user = gateway.login?.user ?? '';
   const roles = user === '' ? [] : await rolesOfUser(gateway, user, signal);

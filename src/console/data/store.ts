@@ -144,8 +144,8 @@ export class Store implements KeySource {
   }
 
   /** Reads a range at one revision, in pages. A page's count includes all later pages. */
-  async *scan(options: ReadOptions): AsyncGenerator<RangeAnswer> {
-    const next = { ...options, limit: SCAN_KEYS_FIRST };
+  async *scan(options: ReadOptions, firstKeys = SCAN_KEYS_FIRST): AsyncGenerator<RangeAnswer> {
+    const next = { ...options, limit: firstKeys };
     for (;;) {
       const page = await this.range(next);
       const { keyValues, count, revision } = page;

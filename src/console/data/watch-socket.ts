@@ -18,18 +18,24 @@ import { type Event, EventType, newKeyValue } from '../../wire/gen/mvccpb.js';
 import { explain, type Gateway } from './gateway.js';
 import { type KeyValue, keyValueOf } from './store.js';
 
+export interface Version extends KeyValue {
+  /** The size of a value that was too large to be sent. `value` is then empty. */
+  readonly omittedBytes?: number | undefined;
+}
+
 export interface Change {
   readonly kind: 'created' | 'changed' | 'deleted';
   readonly key: string;
   readonly revision: number;
   /** undefined: it was deleted. */
-  readonly current: KeyValue | undefined;
+  readonly current: Version | undefined;
   /** undefined: it was created, or what was before has been compacted. */
-  readonly previous: KeyValue | undefined;
+  readonly previous: Version | undefined;
 }
 
 export interface WatchEvents {
-  onChanges(changes: readonly Change[]): void;
+  /** After a fragment, more changes of the same revision may follow. */
+  onChanges(changes: readonly Change[], isFragment: boolean): void;
   /** Nothing is missing up to now. */
   onLevel?(): void;
   /** The server has accepted the watch. */
@@ -51,6 +57,20 @@ const NO_WATCH = -1n;
 const PROGRESS_PAUSE_MS = 50;
 const POLL_PAUSE_MS = 1000;
 const CONNECT_TIMEOUT_MS = 10_000;
+const EVENT_OVERHEAD_BYTES = 256;
+
+/** Bytes, with a fixed cost per event, so that one limit bounds both. */
+export function costOf(changes: readonly Change[]): number {
+  return changes.reduce(
+    (sum, { key, current, previous }) =>
+      sum +
+      EVENT_OVERHEAD_BYTES +
+      key.length +
+      (current?.value.length ?? 0) +
+      (previous?.value.length ?? 0),
+    0,
+  );
+}
 
 /** Gives back what ends it. */
 export function watch(gateway: Gateway, options: WatchOptions, events: WatchEvents): () => void {
@@ -62,7 +82,8 @@ export function watch(gateway: Gateway, options: WatchOptions, events: WatchEven
       ended.abort();
       if (response.compactRevision > 0) events.onCompacted(response.compactRevision);
       else events.onFailure(new Error(response.cancelReason || 'the watch ended'));
-    } else if (response.events.length > 0) events.onChanges(response.events.map(changeOf));
+    } else if (response.events.length > 0)
+      events.onChanges(response.events.map(changeOf), response.fragment);
     else if (response.created) events.onOpen?.();
     else if (response.watchId === NO_WATCH) events.onLevel?.();
   };
@@ -94,7 +115,7 @@ async function overSocket(
   const stream = gateway.client.openWatch();
   let timer = setTimeout(() => stream.cancel(), CONNECT_TIMEOUT_MS);
   let isOpen = false;
-  stream.send(createRequest(options, true));
+  stream.send(createRequest(options));
   const askProgress = (): void => {
     stream.send({ progressRequest: {} });
     timer = setTimeout(askProgress, PROGRESS_PAUSE_MS);
@@ -127,7 +148,7 @@ async function byPolling({ gateway, options, signal, take }: Run): Promise<void>
     gateway.hasSockets = false;
     if ((header?.revision ?? 0) < startRevision) take(newWatchResponse({ created: true }));
     else {
-      const request = createRequest({ ...options, startRevision }, false);
+      const request = createRequest({ ...options, startRevision });
       for await (const response of gateway.client.catchUp(request, signal)) {
         const reached =
           response.watchId === NO_WATCH
@@ -141,11 +162,8 @@ async function byPolling({ gateway, options, signal, take }: Run): Promise<void>
   }
 }
 
-function createRequest(
-  { from, end, startRevision }: WatchOptions,
-  fragment: boolean,
-): WatchRequest {
-  const request = { key: from, rangeEnd: end, startRevision, prevKv: true, fragment };
+function createRequest({ from, end, startRevision }: WatchOptions): WatchRequest {
+  const request = { key: from, rangeEnd: end, startRevision, prevKv: true, fragment: true };
   return newWatchRequest({ createRequest: newWatchCreateRequest(request) });
 }
 

@@ -81,7 +81,10 @@ function ChangeList({ range }: { range: KeyRange }): VNode {
     [run],
   );
   const isPaused = start.value?.run === pausedRun;
-  const { log, state, footer } = useChangeLog(range, start.value, { isPaused });
+  const { log, state, footer } = useChangeLog(range, start.value, {
+    isPaused,
+    reload: start.reload,
+  });
   const moments = log?.moments ?? [];
   return (
     <section class="card">
@@ -111,19 +114,23 @@ function ChangeList({ range }: { range: KeyRange }): VNode {
           </li>
           {isByKey
             ? latestByKey(moments)
-            : moments.map(({ revision, rows, count }) => (
+            : moments.map(({ revision, rows, count, isPartial }) => (
                 <li key={revision}>
                   {rows.map((row) => (
                     <Event key={row.key} row={row} count={1} />
                   ))}
                   {count > rows.length && (
                     <p class="quiet">
-                      and {countOf(count - rows.length, 'more key')} in the same transaction
+                      and {isPartial && 'at least '}
+                      {countOf(count - rows.length, 'more key')} in the same transaction
                     </p>
                   )}
                 </li>
               ))}
         </ol>
+      )}
+      {isByKey && moments.some(({ rows, count }) => count > rows.length) && (
+        <p class="quiet">Only the first keys of a large transaction are counted here.</p>
       )}
       {footer}
     </section>

@@ -1,12 +1,13 @@
 // The Leases page: each lease's remaining time and attached keys, ordered by ID.
 
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { hexOf } from '../data/cluster.js';
 import { isDenied } from '../data/gateway.js';
-import { type Lease, leaseText, readLease, secondsLeft } from '../data/leases.js';
+import { LeaseList } from '../data/lease-list.js';
+import { type Lease, leaseText, secondsLeft } from '../data/leases.js';
 import { keyText } from '../format/bytes.js';
-import { countOf } from '../format/quantities.js';
+import { countOf, countText } from '../format/quantities.js';
 import { type Dialog, useApp } from '../ui/context.js';
 import { Action, Bar, Button, Empty, Page, Pending, Table } from '../ui/controls.js';
 import { useInterval, useLoad, useVersion } from '../ui/hooks.js';
@@ -14,11 +15,14 @@ import { placeHash } from '../ui/place.js';
 
 /** Each lease takes a request. */
 const PAGE_LEASES = 50;
+const SEARCHED_LEASES = 500;
+const TYPING_MS = 200;
 const KEYS_SHOWN = 5;
 const POLL_MS = 5000;
 
 export function LeasesPage(): VNode {
-  if (useApp().session.hasLeader) return <Leases />;
+  const { session, place } = useApp();
+  if (session.hasLeader) return <Leases key={place.key} />;
   return (
     <Page title="Leases">
       <Empty title="Leases are unavailable without a leader">
@@ -30,38 +34,46 @@ export function LeasesPage(): VNode {
 }
 
 function Leases(): VNode {
-  const { gateway } = useApp();
+  const { store, place, monitor } = useApp();
+  const list = useMemo(() => new LeaseList(store), [monitor.epoch]);
   const [limit, setLimit] = useState(PAGE_LEASES);
-  const [filter, setFilter] = useState('');
-  const load = async (signal: AbortSignal): Promise<{ count: number; leases: Lease[] }> => {
-    const list = await gateway.call<{ leases?: { ID: string }[] }>('lease/leases', {}, signal);
-    const ids = (list.leases ?? [])
-      .map(({ ID }) => ID)
-      .filter((id) => hexOf(id).padStart(16, '0').includes(filter.trim().toLowerCase()))
-      .sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
-    const leases = await Promise.all(
-      ids.slice(0, limit).map((id) => readLease(gateway, id, signal, true)),
-    );
-    return { count: ids.length, leases: leases.filter((lease) => lease !== undefined) };
-  };
+  const [searchedMax, setSearchedMax] = useState(SEARCHED_LEASES);
+  const [typed, setTyped] = useState(keyText(place.key ?? ''));
   const loaded = useLoad(
-    (signal) => load(signal).catch((error) => (isDenied(error) ? null : Promise.reject(error))),
-    [limit, filter],
+    async (signal) => {
+      const filter = typed.trim();
+      if (filter !== '') await new Promise((resolve) => setTimeout(resolve, TYPING_MS));
+      return list.find({ filter, limit, searchedMax }, signal).then(
+        (matches) => ({ ...matches, filter }),
+        (error) => (isDenied(error) ? null : Promise.reject(error)),
+      );
+    },
+    [limit, searchedMax, typed],
     POLL_MS,
   );
   useInterval(useVersion()[1], 1000);
-  const { count = 0, leases = [] } = loaded.value ?? {};
-  const search = (count > 0 || filter) && (
+  const {
+    total = 0,
+    matching: count = 0,
+    unsearched = 0,
+    leases = [],
+    filter,
+  } = loaded.value ?? {};
+  const search = (total > 0 || typed) && (
     <input
       class="search"
       type="search"
-      aria-label="Filter by lease ID"
-      placeholder="Filter by lease ID"
-      onInput={(event) => setFilter(event.currentTarget.value)}
+      aria-label="Filter by key or lease ID"
+      placeholder="Filter by key or lease ID"
+      spellcheck={false}
+      autocapitalize="off"
+      value={typed}
+      onInput={(event) => setTyped(event.currentTarget.value)}
     />
   );
+  const share = filter ? `${countText(count)} of ` : '';
   return (
-    <Page title={count > 0 ? countOf(count, 'lease') : 'Leases'} actions={search}>
+    <Page title={total > 0 ? share + countOf(total, 'lease') : 'Leases'} actions={search}>
       <Pending of={loaded} />
       {loaded.value === null && (
         <Empty title="You may not list the leases">
@@ -76,7 +88,7 @@ function Leases(): VNode {
       )}
       {count > 0 && (
         <div class="card leases">
-          <Table columns={['ID', 'Time to live', 'Attached keys', 'Actions']}>
+          <Table columns={['ID', 'Time to live', 'Attached keys', 'Actions']} isStacked>
             {leases.map((lease) => (
               <LeaseRow key={lease.id} lease={lease} />
             ))}
@@ -87,6 +99,17 @@ function Leases(): VNode {
             </Button>
           )}
         </div>
+      )}
+      {unsearched > 0 && count <= limit && (
+        <p class="quiet">
+          {countOf(unsearched, 'lease')} checked only by ID and by the start of a key.{' '}
+          <Button
+            disabled={loaded.isBusy}
+            onClick={() => setSearchedMax(searchedMax + SEARCHED_LEASES)}
+          >
+            Search more
+          </Button>
+        </p>
       )}
     </Page>
   );

@@ -26,6 +26,7 @@ export function Login({ gateway, monitor }: { gateway: Gateway; monitor: Monitor
     try {
       await gateway.logIn(String(data.get('user')), String(data.get('password')));
       await monitor.poll();
+      setError('');
     } catch (cause) {
       setError(explain(cause));
     }
@@ -46,7 +47,7 @@ export function Login({ gateway, monitor }: { gateway: Gateway; monitor: Monitor
             required
           />
           <Field label="Password" name="password" type="password" autocomplete="current-password" />
-          <ErrorText>{error}</ErrorText>
+          <ErrorText>{error || monitor.error}</ErrorText>
           <button type="submit" class="main" disabled={isBusy}>
             {isBusy ? 'Logging in…' : 'Log in'}
           </button>

@@ -6,7 +6,7 @@ import { ChangeLog } from '../data/change-log.js';
 import type { Gateway } from '../data/gateway.js';
 import type { KeyRange } from '../data/key-set.js';
 import type { Change } from '../data/watch-socket.js';
-import { countText } from '../format/quantities.js';
+import { countOf, countText } from '../format/quantities.js';
 import { useApp } from './context.js';
 import { Button, ErrorText } from './controls.js';
 import { type LiveState, useFollow, useTask, useVersion } from './hooks.js';
@@ -23,6 +23,13 @@ export interface LogStart {
   readonly log: ChangeLog;
 }
 
+interface LogOptions {
+  readonly isPaused?: boolean;
+  readonly onChanges?: (changes: readonly Change[]) => void;
+  /** Provides a new start. */
+  readonly reload: () => void;
+}
+
 const PAGE_REVISIONS = 100;
 const REDRAW_MS = 250;
 
@@ -33,7 +40,7 @@ export function startLog(gateway: Gateway, range: KeyRange, revision: number): L
 export function useChangeLog(
   range: KeyRange,
   start: LogStart | undefined,
-  { isPaused, onChanges }: { isPaused?: boolean; onChanges?: (changes: readonly Change[]) => void },
+  { isPaused, onChanges, reload }: LogOptions,
 ): Changes {
   const { place } = useApp();
   const [, redraw] = useVersion();
@@ -45,10 +52,9 @@ export function useChangeLog(
       return start?.log;
     });
   useLayoutEffect(loadOlder, [start]);
-  const state = useFollow(
-    [range],
-    isPaused || place.at !== undefined ? undefined : start,
-    (changes) => {
+  const state = useFollow([range], isPaused || place.at !== undefined ? undefined : start, {
+    reload,
+    onChanges: (changes) => {
       onChanges?.(changes);
       start?.log.add(changes);
       if (scheduled.current === start?.log) return;
@@ -59,7 +65,7 @@ export function useChangeLog(
         redraw();
       }, REDRAW_MS);
     },
-  );
+  });
   const log = older.value;
   const footer = (
     <footer class="quiet">
@@ -73,8 +79,13 @@ export function useChangeLog(
   return { log, state, footer };
 }
 
-function endText({ isComplete, begin, knownFrom }: ChangeLog): string {
-  if (!isComplete) return `History loaded back to revision ${countText(knownFrom)}.`;
+function endText({ isComplete, begin, knownFrom, moments }: ChangeLog): string {
+  if (!isComplete) {
+    const shown = moments.reduce((sum, { rows }) => sum + rows.length, 0);
+    const all = moments.reduce((sum, { count }) => sum + count, 0);
+    const part = shown < all ? `${countText(shown)} of ` : '';
+    return `Showing ${part}${countOf(all, 'change')} since revision ${countText(knownFrom)}. Older changes are not loaded.`;
+  }
   if (begin === 1) return 'There are no earlier changes.';
   return `History before revision ${countText(begin)} has been compacted.`;
 }

@@ -1,14 +1,16 @@
-// A time-series chart. Its legend shows the latest values, or those under the pointer.
+// A time-series chart with one line per member. Its legend shows the latest values, or those under the pointer.
 
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { MetricSample } from '../../wire/console-messages.js';
 import { useApp } from './context.js';
+import { Choice } from './controls.js';
 
 export interface ChartSpec {
   readonly title: string;
-  readonly series: readonly (readonly [label: string, field: keyof MetricSample])[];
+  /** By label. The user chooses one if there are several. */
+  readonly fields: Readonly<Record<string, keyof MetricSample>>;
   readonly format: (value: number) => string;
   /** Ticks at powers of two, for bytes and small counts. */
   readonly isBinary?: boolean;
@@ -16,8 +18,22 @@ export interface ChartSpec {
   readonly isEvents?: boolean;
 }
 
+interface Line {
+  readonly label: string;
+  readonly samples: readonly MetricSample[];
+}
+
+interface Period {
+  readonly name: string;
+  readonly startMs: number;
+  readonly endMs: number;
+  /** A line is interrupted where two samples are further apart. */
+  readonly gapMs: number;
+}
+
 const HEIGHT = 140;
-const WINDOW_SECONDS_MIN = 60;
+const TICK_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 240, 360, 720];
+const COLOUR_COUNT = 7;
 const POWERS_OF_TWO = Array.from({ length: 44 }, (_, i) => 2 ** i);
 
 function clock(seconds: number, withSeconds: boolean): string {
@@ -28,8 +44,9 @@ function clock(seconds: number, withSeconds: boolean): string {
 
 function optionsOf(
   spec: ChartSpec,
+  lineCount: number,
   node: HTMLElement,
-  onCursor: (index?: number) => void,
+  onCursor: (timeMs?: number) => void,
 ): uPlot.Options {
   const colour = (name: string): string =>
     getComputedStyle(node).getPropertyValue(`--${name}`).trim();
@@ -38,31 +55,31 @@ function optionsOf(
     font: '11px system-ui, sans-serif',
     ticks: { show: false },
   };
-  const lines = spec.series.map((_, i): uPlot.Series => {
-    const stroke = colour(`series-${i}`);
+  const lines = Array.from({ length: lineCount }, (_, i): uPlot.Series => {
+    const stroke = colour(`member-${i % COLOUR_COUNT}`);
     if (spec.isEvents)
       return {
         fill: stroke,
         stroke,
         points: { show: false },
-        paths: uPlot.paths.bars?.({ size: [0.6, 8, 2] }),
+        paths: uPlot.paths.bars?.({ size: [0.6, 8, 3] }),
       };
     // Points keep a value visible that has a gap on both sides.
-    return { stroke, width: 1.5, points: { show: true, size: 2.5, width: 0, fill: stroke } };
+    return { stroke, width: 1.5, points: { show: true, size: 2, width: 0, fill: stroke } };
   });
   return {
     width: node.clientWidth,
     height: HEIGHT,
     legend: { show: false },
-    cursor: { y: false, drag: { x: false }, sync: { key: 'overview' } },
-    hooks: { setCursor: [({ cursor }) => onCursor(cursor.idx ?? undefined)] },
+    cursor: { y: false, drag: { x: false }, points: { show: false }, sync: { key: 'overview' } },
+    hooks: {
+      setCursor: [
+        ({ cursor: { left = -1 }, posToVal }) =>
+          onCursor(left < 0 ? undefined : 1000 * posToVal(left, 'x')),
+      ],
+    },
     scales: {
-      x: {
-        range: ({ data: [times] }) => {
-          const last = times[times.length - 1] ?? Date.now() / 1000;
-          return [Math.min(times[0] ?? last, last - WINDOW_SECONDS_MIN), last];
-        },
-      },
+      x: { auto: false },
       y: { range: (_plot, _min, max) => [0, 1.15 * (max || 1)] },
     },
     axes: [
@@ -70,9 +87,10 @@ function optionsOf(
         ...axis,
         size: 30,
         gap: 9,
-        space: 58,
+        space: 42,
+        incrs: TICK_MINUTES.map((minutes) => 60 * minutes),
         grid: { show: false },
-        values: (_plot, ticks) => ticks.map((tick) => clock(tick, ticks[1] - ticks[0] < 60)),
+        values: (_plot, ticks) => ticks.map((tick) => clock(tick, false)),
       },
       {
         ...axis,
@@ -87,27 +105,59 @@ function optionsOf(
   };
 }
 
+/** Members sample at different times. uPlot draws across `undefined`, and stops at `null`. */
+function dataOf(
+  lines: readonly Line[],
+  { gapMs }: Period,
+  valueIn: (sample: MetricSample) => number | null,
+): uPlot.AlignedData {
+  const tables = lines.map(({ samples }): uPlot.AlignedData => {
+    const points = samples.flatMap((sample, i) => {
+      const point = { timeMs: sample.timeMs, value: valueIn(sample) };
+      const isAfterGap = i > 0 && sample.timeMs - samples[i - 1].timeMs > gapMs;
+      return isAfterGap ? [{ timeMs: sample.timeMs - gapMs, value: null }, point] : [point];
+    });
+    return [points.map(({ timeMs }) => timeMs / 1000), points.map(({ value }) => value)];
+  });
+  return uPlot.join(tables);
+}
+
+function sampleNear({ samples }: Line, timeMs: number, gapMs: number): MetricSample | undefined {
+  const distance = (sample: MetricSample): number => Math.abs(sample.timeMs - timeMs);
+  return samples
+    .filter((sample) => distance(sample) <= gapMs)
+    .sort((a, b) => distance(a) - distance(b))[0];
+}
+
 export function Chart({
   spec,
-  samples,
+  lines: all,
+  period,
 }: {
   spec: ChartSpec;
-  samples: readonly MetricSample[];
+  lines: readonly Line[];
+  period: Period;
 }): VNode {
   const { theme } = useApp();
   const node = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
-  const [cursor, setCursor] = useState<number | undefined>(undefined);
-  const data = (): uPlot.AlignedData => [
-    samples.map(({ timeMs }) => timeMs / 1000),
-    ...spec.series.map(([, field]) => samples.map((sample) => sample[field])),
-  ];
+  const [cursorMs, setCursorMs] = useState<number | undefined>(undefined);
+  const variants = Object.keys(spec.fields);
+  const [variant, setVariant] = useState(variants[0]);
+  const field = spec.fields[variant];
+  const lines = all.map(({ label, samples }) => ({
+    label,
+    samples: samples.filter(({ timeMs }) => timeMs >= period.startMs),
+  }));
 
-  useEffect(() => plot.current?.setData(data()), [samples]);
   useEffect(() => {
     const element = node.current;
     if (element === null) return undefined;
-    const created = new uPlot(optionsOf(spec, element, setCursor), data(), element);
+    const created = new uPlot(
+      optionsOf(spec, lines.length, element, setCursorMs),
+      undefined,
+      element,
+    );
     const observer = new ResizeObserver(() =>
       created.setSize({ width: element.clientWidth, height: HEIGHT }),
     );
@@ -118,30 +168,39 @@ export function Chart({
       created.destroy();
       plot.current = undefined;
     };
-  }, [theme]);
+  }, [theme, lines.length]);
+  useEffect(() => {
+    const valueIn = (sample: MetricSample): number | null =>
+      spec.isEvents ? sample[field] || null : sample[field];
+    plot.current?.setData(dataOf(lines, period, valueIn), false);
+    plot.current?.setScale('x', { min: period.startMs / 1000, max: period.endMs / 1000 });
+  }, [theme, all, period.name, field]);
 
-  const sample = samples.at(cursor ?? -1);
-  const textOf = (field: keyof MetricSample): string => {
-    const isTotal = spec.isEvents && cursor === undefined;
+  const textOf = (line: Line): string => {
+    const isTotal = spec.isEvents && cursorMs === undefined && line.samples.length > 0;
     const value = isTotal
-      ? samples.reduce((sum, one) => sum + (one[field] ?? 0), 0)
-      : sample?.[field];
+      ? line.samples.reduce((sum, one) => sum + (one[field] ?? 0), 0)
+      : sampleNear(line, cursorMs ?? period.endMs, period.gapMs)?.[field];
     return typeof value === 'number' ? spec.format(value) : '–';
   };
   return (
-    <figure class="card chart">
+    <figure class="card chart" aria-label={spec.title}>
       <figcaption>
-        <h4>
-          {spec.title}{' '}
-          {cursor !== undefined && sample && <small>{clock(sample.timeMs / 1000, true)}</small>}
-        </h4>
-        {spec.series.map(([label, field], i) => (
-          <span key={field} class="legend" style={{ '--swatch': `var(--series-${i})` }}>
-            {label} <b>{textOf(field)}</b>
+        <div class="heading">
+          <h4>
+            {spec.title} {cursorMs !== undefined && <small>{clock(cursorMs / 1000, true)}</small>}
+          </h4>
+          {variants.length > 1 && (
+            <Choice label={spec.title} options={variants} value={variant} onChange={setVariant} />
+          )}
+        </div>
+        {lines.map((line, i) => (
+          <span key={i} class="legend" style={{ '--swatch': `var(--member-${i % COLOUR_COUNT})` }}>
+            {line.label} <b>{textOf(line)}</b>
           </span>
         ))}
       </figcaption>
-      <div ref={node} class="plot" role="img" aria-label={`${spec.title} over time`} />
+      <div ref={node} class="plot" role="img" aria-label={`${spec.title}, last ${period.name}`} />
     </figure>
   );
 }

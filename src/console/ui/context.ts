@@ -28,9 +28,14 @@ export interface Dialog {
   /** Text that the user must type to confirm. */
   readonly confirmation?: string;
   readonly isWide?: boolean;
+  /** `run` starts when the dialog opens. The button repeats it after a failure. */
+  readonly isImmediate?: boolean;
   /** Resolves with a notification, or with the next step. */
-  readonly run?: (form: Form, task: Task) => Promise<string | Dialog>;
+  readonly run?: (form: Form, task: Task) => Promise<Notice | Dialog>;
 }
+
+/** A notice with an Undo button stays until it is dismissed or replaced. */
+export type Notice = string | { readonly text: string; readonly undo: Dialog };
 
 export interface Router {
   readonly place: Place;
@@ -52,7 +57,7 @@ export interface App extends Router {
   readonly session: Session;
   readonly theme: string;
   open(dialog: Dialog): void;
-  notify(message: string): void;
+  notify(notice: Notice): void;
 }
 
 export const AppContext = createContext<App | undefined>(undefined);

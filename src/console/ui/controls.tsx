@@ -14,12 +14,39 @@ const LIVE_STATES: Readonly<Record<LiveState, readonly [Tone | undefined, string
   Polling: ['good', 'WebSockets do not reach the member, so changes are fetched every second.'],
   Connecting: [undefined, 'Starting the watch.'],
   Reconnecting: ['bad', 'The watch was interrupted. This view may be out of date.'],
+  Throttled: [
+    'warn',
+    'Changes are too many or too large to follow, so this view reloads at intervals.',
+  ],
   Stale: ['warn', 'The member has no leader, so its copy may be out of date.'],
   'Not live': [undefined, 'This view does not update by itself.'],
 };
 
 export function Button(props: ComponentProps<'button'>): VNode {
   return <button type="button" {...props} />;
+}
+
+/** A row of buttons, of which one is selected. */
+export function Choice({
+  label,
+  options,
+  value,
+  onChange,
+}: {
+  label: string;
+  options: readonly string[];
+  value: string;
+  onChange: (option: string) => void;
+}): VNode {
+  return (
+    <fieldset class="choice" aria-label={label}>
+      {options.map((option) => (
+        <Button key={option} aria-pressed={option === value} onClick={() => onChange(option)}>
+          {option}
+        </Button>
+      ))}
+    </fieldset>
+  );
 }
 
 /** A button that opens a dialog. */
@@ -103,15 +130,21 @@ export function Empty({ title, children }: Parent & { title: string }): VNode {
   );
 }
 
-/** `numeric` names the right-aligned columns. */
+/** `numeric` names the right-aligned columns. With `isStacked`, a narrow screen shows rows as blocks. */
 export function Table({
   columns,
   numeric = [],
+  isStacked,
   children,
-}: Parent & { columns: readonly (string | false)[]; numeric?: readonly string[] }): VNode {
+}: Parent & {
+  columns: readonly (string | false)[];
+  numeric?: readonly string[];
+  isStacked?: boolean;
+}): VNode {
+  const labels = Object.fromEntries(columns.map((name, i) => [`--label-${i + 1}`, `'${name}'`]));
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
-    <div class="table" tabIndex={0}>
+    <div class={isStacked ? 'table stacked' : 'table'} style={labels} tabIndex={0}>
       <table>
         <thead>
           <tr>

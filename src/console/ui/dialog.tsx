@@ -20,6 +20,7 @@ export function DialogView({ dialog, close }: { dialog: Dialog; close: () => voi
     element
       ?.querySelector<HTMLElement>('input:not([type=checkbox], [hidden]), select, .actions button')
       ?.focus();
+    if (dialog.isImmediate) element?.querySelector('form')?.requestSubmit();
     // Closing returns the focus to the button that opened the dialog.
     return () => element?.close();
   }, []);
@@ -38,7 +39,7 @@ export function DialogView({ dialog, close }: { dialog: Dialog; close: () => voi
         if (kind !== 'read') monitor.refresh();
       });
       if (signal.aborted) return;
-      if (typeof result !== 'string') open(result);
+      if (typeof result !== 'string' && 'title' in result) open(result);
       else {
         close();
         notify(result);

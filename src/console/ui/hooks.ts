@@ -13,7 +13,17 @@ export interface Loaded<Value> {
   readonly isBusy: boolean;
 }
 
-export type LiveState = 'Live' | 'Polling' | 'Connecting' | 'Reconnecting' | 'Stale' | 'Not live';
+export type LiveState =
+  | 'Live'
+  | 'Polling'
+  | 'Connecting'
+  | 'Reconnecting'
+  | 'Throttled'
+  | 'Stale'
+  | 'Not live';
+
+/** The pause after a watch overflowed doubles while that keeps happening. */
+const THROTTLE_MS = { first: 2000, max: 16_000, forgotten: 30_000 };
 
 /** A counter, and a function that increases it and so renders again. */
 export function useVersion(): [number, () => void] {
@@ -75,22 +85,34 @@ export function useLoad<Value>(
   return { ...task, reload };
 }
 
-/** Watches from the revision after `read.revision`. Each new `read` object restarts the watch. */
+/**
+ * Watches from the revision after `read.revision`. Each new `read` object restarts the watch.
+ * After an overflow the watch ends, and `reload` is called to provide a new `read`.
+ */
 export function useFollow(
   ranges: readonly KeyRange[],
   read: { readonly revision: number } | undefined,
-  onChanges: (changes: readonly Change[]) => void,
+  { onChanges, reload }: { onChanges: (changes: readonly Change[]) => void; reload: () => void },
 ): LiveState {
   const { gateway, session, monitor } = useApp();
   const [error, setError] = useState<string | undefined>(undefined);
+  const [throttle, setThrottle] = useState({ read: {}, pauseMs: 0, atMs: 0 });
+  const isThrottled = throttle.read === read;
+  useInterval(reload, isThrottled ? throttle.pauseMs : undefined);
   useLayoutEffect(() => {
     if (read === undefined) return undefined;
+    const onOverflow = (): void => {
+      const atMs = performance.now();
+      const lastMs = atMs - throttle.atMs < THROTTLE_MS.forgotten ? throttle.pauseMs : 0;
+      const pauseMs = Math.min(2 * lastMs || THROTTLE_MS.first, THROTTLE_MS.max);
+      setThrottle({ read, pauseMs, atMs });
+    };
     setError(undefined);
     const stops = ranges.map((range) =>
       follow(
         gateway,
         { ...range, startRevision: read.revision + 1 },
-        { onChanges, onState: setError },
+        { onChanges, onState: setError, onOverflow },
       ),
     );
     return () => {
@@ -100,6 +122,7 @@ export function useFollow(
   if (!session.hasLeader) return 'Stale';
   if (read === undefined) return 'Not live';
   if (error || monitor.error) return 'Reconnecting';
+  if (isThrottled) return 'Throttled';
   if (error === undefined) return 'Connecting';
   return gateway.hasSockets ? 'Live' : 'Polling';
 }

@@ -27,6 +27,8 @@ export interface Place {
   readonly change?: number | undefined;
   /** The store as it was at this revision; undefined: as it is. */
   readonly at?: number | undefined;
+  /** Space shows this prefix itself, even if it does not branch. */
+  readonly isExact?: boolean;
 }
 
 export function parsePlace(hash: string): Place {
@@ -39,15 +41,17 @@ export function parsePlace(hash: string): Place {
     key: key === undefined ? undefined : decodeKey(key),
     change: revisionOf(fields.get('change')),
     at: revisionOf(fields.get('at')),
+    ...(fields.has('exact') && { isExact: true }),
   };
 }
 
-export function placeHash({ page, prefix, key, change, at }: Place): string {
+export function placeHash({ page, prefix, key, change, at, isExact }: Place): string {
   const parts = [
     prefix !== '' && `in=${encodeKey(prefix)}`,
     key !== undefined && `key=${encodeKey(key)}`,
     change !== undefined && `change=${change}`,
     at !== undefined && `at=${at}`,
+    page === 'space' && isExact === true && 'exact',
   ].filter((part) => part !== false);
   return `#${page}${parts.length > 0 ? '?' : ''}${parts.join('&')}`;
 }

@@ -83,8 +83,10 @@ export class Browser {
   private rest = '';
 
   /** Closed with the test: before its folder is removed, which it writes to. */
-  constructor(t: TestContext, program: string) {
+  constructor(t: TestContext, program: string, prepareHome?: (folder: string) => void) {
     t.after(() => this.close());
+    const folder = temporaryFolder(t, 'browser');
+    prepareHome?.(folder);
     // Its sandbox is not for root, and a machine for tests has little shared memory.
     const rootFlags = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
     const flags = [
@@ -98,7 +100,7 @@ export class Browser {
       '--disable-extensions',
       '--disable-component-extensions-with-background-pages',
       '--disable-component-update',
-      `--user-data-dir=${temporaryFolder(t, 'browser')}`,
+      `--user-data-dir=${folder}`,
       // Its own first page takes a second of the processor.
       'about:blank',
     ];
@@ -106,6 +108,7 @@ export class Browser {
       stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'],
       // Its processes are a group, which ends as a whole.
       detached: true,
+      env: { ...process.env, ...(prepareHome && { HOME: folder }) },
     });
     this.input = this.child.stdio[3] as Writable;
     (this.child.stdio[4] as Readable).setEncoding('utf8').on('data', (text) => this.take(text));

@@ -178,6 +178,6 @@ export class ConsolePage {
   }
 }
 
-export function openBrowser(t: TestContext): Browser {
-  return new Browser(t, program ?? '');
+export function openBrowser(t: TestContext, prepareHome?: (folder: string) => void): Browser {
+  return new Browser(t, program ?? '', prepareHome);
 }

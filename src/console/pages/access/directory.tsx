@@ -72,7 +72,7 @@ export function Directory<Details>({
       {names.length === 0 ? (
         <p class="quiet">{emptyText}</p>
       ) : (
-        <Table columns={[noun, ...columns, 'Actions']}>
+        <Table columns={[noun, ...columns, 'Actions']} isStacked>
           {rows.value?.map(({ name, details }) => (
             <tr key={name}>
               <th scope="row">{visible(name)}</th>

@@ -52,6 +52,7 @@ export function ClusterPage(): VNode {
             session.isRoot && 'Actions',
           ]}
           numeric={['Raft index']}
+          isStacked
         >
           {cluster.members.map((member) => (
             <MemberRow key={member.id} cluster={cluster} member={member} />

@@ -1,72 +1,18 @@
-// The Overview page: incidents first, then key numbers, the doctor's findings and the last hour.
+// The Overview page: incidents first, then key numbers, the doctor's findings and the charts.
 
 import type { VNode } from 'preact';
-import { useRef } from 'preact/hooks';
 import { isProblem } from '../../../client/admin/doctor/diagnose.js';
 import type { Finding } from '../../../client/admin/doctor/facts.js';
-import type { MetricSample } from '../../../wire/console-messages.js';
 import { type Cluster, healthOf, hexOf } from '../../data/cluster.js';
 import { metricsOf } from '../../data/findings.js';
-import { isUnsupported } from '../../data/gateway.js';
 import { countOf, countText, durationText, sizeText } from '../../format/quantities.js';
-import { Chart, type ChartSpec } from '../../ui/chart.js';
 import { useApp } from '../../ui/context.js';
-import { Badge, Bar, Card, Empty, Page, Pending, Table, Tile } from '../../ui/controls.js';
+import { Badge, Bar, Card, Page, Table, Tile } from '../../ui/controls.js';
 import { Command } from '../../ui/copy.js';
-import { useLoad } from '../../ui/hooks.js';
+import { Charts } from './charts.js';
 import { headline, Role } from './cluster-page.js';
 import { contactText, Incidents } from './incidents.js';
 import { uploaderOf } from '../../../client/admin/doctor/backup-checks.js';
-
-const HISTORY_MS = 3_600_000;
-const HISTORY_POLL_MS = 5000;
-const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
-const millisecondsText = (ms: number): string =>
-  ms < 1000 ? `${COMPACT.format(ms)} ms` : `${COMPACT.format(ms / 1000)} s`;
-
-const CHARTS: readonly ChartSpec[] = [
-  {
-    title: 'Requests per second',
-    series: [
-      ['Reads', 'readsPerSecond'],
-      ['Writes', 'writesPerSecond'],
-      ['Failed', 'failuresPerSecond'],
-    ],
-    format: COMPACT.format,
-  },
-  {
-    title: 'Request latency',
-    series: [
-      ['p50', 'latencyP50Ms'],
-      ['p99', 'latencyP99Ms'],
-    ],
-    format: millisecondsText,
-  },
-  {
-    title: 'WAL fsync time',
-    series: [
-      ['p50', 'fsyncP50Ms'],
-      ['p99', 'fsyncP99Ms'],
-    ],
-    format: millisecondsText,
-  },
-  {
-    title: 'Database size',
-    series: [
-      ['File', 'dbSize'],
-      ['In use', 'dbSizeInUse'],
-    ],
-    format: sizeText,
-    isBinary: true,
-  },
-  {
-    title: 'Leader changes',
-    series: [['Changes', 'leaderChanges']],
-    format: countText,
-    isBinary: true,
-    isEvents: true,
-  },
-];
 
 const SEVERITIES = {
   critical: { label: 'Critical', tone: 'bad', rank: 0 },
@@ -101,8 +47,7 @@ export function OverviewPage(): VNode {
         </Card>
         <Findings cluster={cluster} />
       </div>
-      <h3>Last hour on member {cluster.local?.label}</h3>
-      <Charts key={cluster.localId} />
+      <Charts cluster={cluster} />
     </Page>
   );
 }
@@ -215,38 +160,6 @@ function findingView(
           <b>{check}:</b> {message}
         </p>
       )}
-    </div>
-  );
-}
-
-function Charts(): VNode {
-  const { gateway } = useApp();
-  const known = useRef<readonly MetricSample[]>([]);
-  const load = async (signal: AbortSignal): Promise<readonly MetricSample[]> => {
-    const route = `history?after=${known.current.at(-1)?.timeMs ?? 0}`;
-    const { samples } = await gateway
-      .fetch<{ samples: MetricSample[] }>(route, signal)
-      .catch((error) => {
-        throw isUnsupported(error) ? new Error('Charts need an etcd-ts member.') : error;
-      });
-    const oldestMs = (samples.at(-1)?.timeMs ?? 0) - HISTORY_MS;
-    known.current = [...known.current, ...samples].filter(({ timeMs }) => timeMs > oldestMs);
-    return known.current;
-  };
-  const history = useLoad(load, [], HISTORY_POLL_MS);
-  const samples = history.value;
-  if (samples === undefined) return <Pending of={history} />;
-  if (samples.length === 0)
-    return (
-      <Empty title="No samples yet">
-        The member has just started. It takes a sample every five seconds.
-      </Empty>
-    );
-  return (
-    <div class="charts">
-      {CHARTS.map((spec) => (
-        <Chart key={spec.title} spec={spec} samples={samples} />
-      ))}
     </div>
   );
 }

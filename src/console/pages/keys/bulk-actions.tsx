@@ -33,6 +33,7 @@ import type { App, Dialog } from '../../ui/context.js';
 import { Badge, Button, Field, Table } from '../../ui/controls.js';
 import { download } from '../../ui/copy.js';
 import { typedKey } from './key-editor.js';
+import { undoPrefixDelete } from './undo-dialogs.js';
 
 const PREVIEW_KEYS = 100;
 const TONES = { create: 'good', update: 'warn', delete: 'bad' } as const;
@@ -246,9 +247,10 @@ function confirmDeletion(
         );
       const deleted = responses[0].responseDeleteRange?.deleted ?? 0;
       if (deleted === 0) return 'The keys were already deleted.';
+      const last = (header?.revision ?? 0) - 1;
       return {
-        title: `Deleted ${countOf(deleted, 'key')}`,
-        body: `To undo this before the next compaction, roll the prefix back to revision ${(header?.revision ?? 0) - 1}.`,
+        text: `Deleted ${countOf(deleted, 'key')} ${scopeText(prefix)} after revision ${last}.`,
+        undo: undoPrefixDelete(app, { prefix, revision: last, count: deleted }),
       };
     },
   };

@@ -15,8 +15,10 @@ import { type Dialog, mayEdit, useApp } from '../../ui/context.js';
 import { Action, Button, LiveBadge, Pending, Pre } from '../../ui/controls.js';
 import { CopyButton } from '../../ui/copy.js';
 import { useInterval, useLoad, useVersion } from '../../ui/hooks.js';
+import { placeHash } from '../../ui/place.js';
 import { type Draft, KeyEditor, whyNotEditable } from './key-editor.js';
 import { KeyHistory } from './key-history.js';
+import { undoKeyDelete } from './undo-dialogs.js';
 
 /** More is shown on request, because browsers lay out every line. */
 const FIRST_CHARACTERS = 200_000;
@@ -41,6 +43,7 @@ export function KeyPanel({
   }, []);
   const changes = useChangeLog(range, start.value, {
     onChanges: (all) => setCurrent(all.at(-1)?.current),
+    reload: start.reload,
   });
   const obstacle = useMemo(() => (current ? whyNotEditable(current.value) : ''), [current]);
   const isViewing = start.value !== undefined && draft === undefined;
@@ -55,12 +58,12 @@ export function KeyPanel({
       );
     return `${value ? 'Restored' : 'Deleted'} ${keyText(name)}.`;
   };
-  const remove = (): Dialog => ({
+  const remove = (deleted: KeyValue): Dialog => ({
     title: `Delete ${keyText(name)}`,
     body: 'Watchers are notified immediately. Previous values remain in the history until compaction.',
     verb: 'Delete key',
     kind: 'destructive',
-    run: () => write(undefined),
+    run: async () => ({ text: await write(undefined), undo: undoKeyDelete(app, deleted) }),
   });
   const restore = (value: Uint8Array): Dialog => ({
     title: `Restore ${keyText(name)}`,
@@ -93,7 +96,7 @@ export function KeyPanel({
               Duplicate
             </Button>
           )}
-          {current && isEditable && <Action dialog={remove}>Delete</Action>}
+          {current && isEditable && <Action dialog={() => remove(current)}>Delete</Action>}
           {isEditable && <span class="quiet">{obstacle}</span>}
         </div>
       )}
@@ -130,7 +133,7 @@ function Fact({
 
 function Value({ current }: { current: KeyValue }): VNode {
   const { times, place, session } = useApp();
-  const { value, modRevision, createRevision, version, lease } = current;
+  const { key, value, modRevision, createRevision, version, lease } = current;
   const [chosen, choose] = useState<Format | undefined>(undefined);
   const [isWhole, setWhole] = useState(false);
   const { formats, textAs, writer } = useMemo(() => valueTexts(value), [value]);
@@ -164,7 +167,11 @@ function Value({ current }: { current: KeyValue }): VNode {
         <Fact label="Size">{sizeText(value.length)}</Fact>
         {lease && (
           <Fact label="Lease">
-            {hexOf(lease)}
+            {place.at === undefined ? (
+              <a href={placeHash({ page: 'leases', prefix: '', key })}>{hexOf(lease)}</a>
+            ) : (
+              hexOf(lease)
+            )}
             {place.at === undefined && session.hasLeader && <TimeToLive key={lease} id={lease} />}
           </Fact>
         )}

@@ -66,12 +66,14 @@ export function useKeyTree(): Listing {
     if (tree.top !== undefined) update((signal) => tree.load(signal));
   }, [tree, key]);
 
+  const restart: Step = async (signal) => {
+    await tree.load(signal);
+    if (!signal.aborted) setFirstRead({ revision: tree.revision });
+  };
+
   useLayoutEffect(() => {
     setFirstRead(undefined);
-    update(async (signal) => {
-      await tree.load(signal);
-      if (!signal.aborted) setFirstRead({ revision: tree.revision });
-    });
+    update(restart);
     return () => queue.controller.abort();
   }, [queue]);
 
@@ -80,14 +82,17 @@ export function useKeyTree(): Listing {
   const ranges = session.readable.clip(rangeOfPrefix(prefix));
   const isLive =
     at === undefined && (tree.top?.count ?? 0) <= LIVE_KEYS_MAX && ranges.length <= LIVE_RANGES_MAX;
-  const state = useFollow(ranges, isLive ? firstRead : undefined, () => {
-    if (queue.isRefreshDue) return;
-    queue.isRefreshDue = true;
-    const refresh: Step = (signal) => {
-      queue.isRefreshDue = false;
-      return tree.load(signal);
-    };
-    setTimeout(() => update(refresh), REFRESH_MS);
+  const state = useFollow(ranges, isLive ? firstRead : undefined, {
+    reload: () => update(restart),
+    onChanges: () => {
+      if (queue.isRefreshDue) return;
+      queue.isRefreshDue = true;
+      const refresh: Step = (signal) => {
+        queue.isRefreshDue = false;
+        return tree.load(signal);
+      };
+      setTimeout(() => update(refresh), REFRESH_MS);
+    },
   });
 
   const shown = useRef(tree);

@@ -1,0 +1,96 @@
+// The dialogs behind Undo: the progress of the restore, and the keys that it skipped.
+
+import type { VNode } from 'preact';
+import { hasReason } from '../../../client/calls/etcd-error.js';
+import { explain } from '../../data/gateway.js';
+import { type KeyValue, rangeOfPrefix } from '../../data/store.js';
+import { Restoration, type Skipped } from '../../data/undo.js';
+import { keyText } from '../../format/bytes.js';
+import { countOf, countText } from '../../format/quantities.js';
+import type { App, Dialog } from '../../ui/context.js';
+
+const UNDO = {
+  body: 'Keys get their previous values and leases. A key that exists again is not overwritten.',
+  verb: 'Undo',
+  isImmediate: true,
+};
+
+/** The value is in memory, so this also works after a compaction. */
+export function undoKeyDelete({ gateway }: App, deleted: KeyValue): Dialog {
+  return {
+    ...UNDO,
+    title: `Undo the delete of ${keyText(deleted.key)}`,
+    run: async (_form, { signal }) => {
+      const work = new Restoration(gateway, signal);
+      await work.restore([deleted]);
+      if (work.restored > 0) return `Restored ${keyText(deleted.key)}.`;
+      return skippedDialog('The key was not restored', work);
+    },
+  };
+}
+
+/** The values are read from the history. `revision` is the last one that has the keys. */
+export function undoPrefixDelete(
+  { gateway, store, monitor }: App,
+  { prefix, revision, count }: { prefix: string; revision: number; count: number },
+): Dialog {
+  return {
+    ...UNDO,
+    title: `Undo the delete of ${countOf(count, 'key')}`,
+    run: async (_form, { signal, report }) => {
+      const work = new Restoration(gateway, signal);
+      const progress = (): string =>
+        `Restored ${countText(work.restored)} of ${countOf(count, 'key')}`;
+      try {
+        for await (const page of store.scan({ ...rangeOfPrefix(prefix), at: revision, signal })) {
+          await work.restore(page.keyValues);
+          report(progress());
+        }
+      } catch (error) {
+        if (hasReason(error, 'compacted')) {
+          throw new Error(
+            `Revision ${revision}, which had the deleted values, has been compacted. ${progress()}. With a continuous backup, use etcdctl rollback --from-backup.`,
+          );
+        }
+        monitor.handle(error);
+        throw new Error(`${progress()}; it is safe to repeat the undo. ${explain(error)}`);
+      }
+      if (work.restored === count) return `Restored ${countOf(count, 'key')}.`;
+      return skippedDialog(progress(), work);
+    },
+  };
+}
+
+function skippedDialog(title: string, { written, expired }: Restoration): Dialog {
+  const verb = written.count === 1 ? 'was' : 'were';
+  return {
+    title,
+    body: (
+      <>
+        <SkippedKeys skipped={written} reason={`that ${verb} written after the delete.`} />
+        <SkippedKeys
+          skipped={expired}
+          reason="whose lease expired or was revoked. A key's history can restore its value without the lease."
+        />
+      </>
+    ),
+  };
+}
+
+function SkippedKeys({ skipped, reason }: { skipped: Skipped; reason: string }): VNode | null {
+  const { count, keys } = skipped;
+  if (count === 0) return null;
+  return (
+    <div class="warning">
+      <p>
+        Skipped {countOf(count, 'key')} {reason}
+      </p>
+      <ul class="mono">
+        {keys.map((key) => (
+          <li key={key}>{keyText(key)}</li>
+        ))}
+      </ul>
+      {count > keys.length && <p>and {countOf(count - keys.length, 'more key')}</p>}
+    </div>
+  );
+}
