@@ -15,6 +15,17 @@ import { librariesIn, licenseTexts, recordLibraries } from './sbom.mjs';
 
 const COPIED = ['index.html', 'icon.svg'];
 
+/** A bundler keeps unused methods. `ConsoleClient` removes those that need these from its type. */
+const WITHOUT_UNUSED_CLASSES = {
+  name: 'without-unused-classes',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'omitted';
+    const filter = /\/(keyspace\/(watch|cache)|streams\/renewal)\.js$/;
+    onResolve({ filter }, ({ path }) => ({ path, namespace }));
+    onLoad({ filter: /^/, namespace }, () => ({ contents: 'export let Watch, Cache, Renewal;' }));
+  },
+};
+
 /** Every file that it is made of. */
 export function consoleSources(root) {
   return ['console', 'client', 'base', 'wire'].flatMap((module) => {
@@ -47,7 +58,7 @@ export async function buildConsole(root, build, isAnew) {
     jsxImportSource: 'preact',
     target: ['chrome111', 'firefox115', 'safari16.4'],
     inject: [join(root, 'tools', 'web-buffer.mjs')],
-    plugins: [WEB_MESSAGES],
+    plugins: [WEB_MESSAGES, WITHOUT_UNUSED_CLASSES],
     minify: true,
     legalComments: 'none',
     logLevel: 'error',

@@ -14,6 +14,13 @@ import { watchMethods } from '../../wire/gen/methods.js';
 import type { UnaryMethod } from '../../wire/method.js';
 
 export class ConsoleClient extends Client {
+  /** tools/build-console.mjs leaves the code of these out of the bundle. */
+  declare readonly watch: never;
+  declare readonly cache: never;
+  declare readonly grantLease: never;
+  declare readonly openSession: never;
+  declare readonly keepAliveResponses: never;
+
   once<Q, A>(method: UnaryMethod<Q, A>, request: Partial<Q>, signal?: AbortSignal): Promise<A> {
     return this.caller.unary({ ...method, isRepeatable: false }, method.create(request), {
       signal,

@@ -1,6 +1,6 @@
 // A treemap of two levels. The table beside it has the links of the first level for the keyboard.
 
-import { type HierarchyRectangularNode, hierarchy, treemap } from 'd3-hierarchy';
+import { type HierarchyRectangularNode, treemapSquarify } from 'd3-hierarchy';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { type Part, totalBytes } from '../data/usage.js';
@@ -8,7 +8,8 @@ import { keyText } from '../format/bytes.js';
 import { countOf, sizeText } from '../format/quantities.js';
 import { placeHash } from './place.js';
 
-type Cell = HierarchyRectangularNode<Part>;
+type Box = Pick<HierarchyRectangularNode<unknown>, 'x0' | 'y0' | 'x1' | 'y1'>;
+type Cell = Box & { readonly part: Part };
 
 const HEADER_HEIGHT = 25;
 const PADDING = 3;
@@ -36,37 +37,50 @@ export function Treemap({ top }: { top: Part }): VNode {
     measure();
     return () => observer.disconnect();
   }, []);
-  const root = hierarchy(top, ({ parts }) => parts).sum((part) =>
-    part.parts.length > 0 ? 0 : totalBytes(part),
-  );
-  const groups = treemap<Part>()
-    .size(size)
-    .round(true)
-    .paddingOuter(({ depth }) => (depth === 0 ? 0 : PADDING))
-    .paddingTop(({ depth }) => (depth === 0 ? 0 : HEADER_HEIGHT))(root).children;
+  const [width, height] = size;
+  const groups = width > 0 ? layOut(top, { x0: 0, y0: 0, x1: width, y1: height }) : [];
   return (
     <div ref={node} class="treemap">
-      {size[0] > 0 &&
-        groups?.flatMap((group) => {
-          const isLarge = Math.min(group.x1 - group.x0, group.y1 - group.y0) >= GROUP_SIZE_MIN;
-          const cells = (isLarge && group.children) || [];
-          return [
-            rectangle(group, cells.length > 0 ? 'group' : 'whole'),
-            ...cells.map((cell) => rectangle(cell, 'cell')),
-          ];
-        })}
+      {groups.flatMap((group) => {
+        const { part, x0, y0, x1, y1 } = group;
+        const inside = {
+          x0: x0 + PADDING,
+          y0: y0 + HEADER_HEIGHT,
+          x1: x1 - PADDING,
+          y1: y1 - PADDING,
+        };
+        const cells = Math.min(x1 - x0, y1 - y0) < GROUP_SIZE_MIN ? [] : layOut(part, inside);
+        return [
+          rectangle(group, cells.length > 0 ? 'group' : 'whole'),
+          ...cells.map((cell) => rectangle(cell, 'cell', part)),
+        ];
+      })}
     </div>
   );
 }
 
-function rectangle({ data: part, parent, x0, x1, y0, y1 }: Cell, kind: string): VNode {
+function layOut({ parts }: Part, { x0, y0, x1, y1 }: Box): Cell[] {
+  const children = parts.map((part) => ({ part, value: totalBytes(part), x0, y0, x1, y1 }));
+  const value = children.reduce((sum, child) => sum + child.value, 0);
+  // The tiling reads only these two fields, and sets the children's corners.
+  treemapSquarify(
+    { value, children } as unknown as HierarchyRectangularNode<unknown>,
+    x0,
+    y0,
+    x1,
+    y1,
+  );
+  return children;
+}
+
+function rectangle({ part, x0, x1, y0, y1 }: Cell, kind: string, parent?: Part): VNode {
   const bytes = totalBytes(part);
   const summary = sizeText(bytes) + (part.kind === 'key' ? '' : ` · ${countOf(part.keys, 'key')}`);
   const labelWidth = kind === 'group' ? CHARACTER_WIDTH * part.label.length + 12 : 0;
   const spareWidth = x1 - x0 - labelWidth - SIZE_WIDTH;
   const isInner = kind === 'cell';
   // The rest of a prefix is divided further on that prefix's own page.
-  const href = partLink(isInner && part.kind === 'rest' && parent ? parent.data : part);
+  const href = partLink((part.kind === 'rest' && parent) || part);
   const style = {
     left: `${x0}px`,
     top: `${y0}px`,
