@@ -749,6 +749,8 @@ export const CONSOLE_DIGEST_MAX = {
   revisionBytes: 131_072,
   valueBytes: 65_536,
 } as const;
+/** What a WebSocket of the console may send before it is closed. */
+export const CONSOLE_SOCKET_MAX = { burstBytes: 2_097_152, bytesPerSecond: 524_288 } as const;
 /** The watch behind a digest checks its progress this often, and has this deadline. */
 export const CONSOLE_DIGEST_POLL_MS = 10;
 export const CONSOLE_DIGEST_TIMEOUT_MS = 30_000;

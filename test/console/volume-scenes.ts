@@ -85,7 +85,7 @@ async function largeHistory(
   await page.read('.badge', 'Throttled');
   await page.read('.events p', 'and 11,980 more keys in the same transaction');
   await page.read('.badge', 'Live');
-  assertBelow(20 * MB, 'a live deletion');
+  assertBelow(8 * MB, 'a live deletion');
 
   await page.go('#cluster');
   for (let i = 0; i < 6; i++) await put(clientUrl, 'large', String(i).repeat(1_048_576));

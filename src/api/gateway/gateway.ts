@@ -37,21 +37,20 @@ const CERTIFICATE_WORDS =
 const OLD_PREFIX = '/v3beta/';
 
 /** The same methods for the web console, which may come with any client certificate. */
-const CONSOLE_PREFIX = '/console/v3/';
+export const CONSOLE_PREFIX = '/console/v3/';
 const CROSS_SITE =
   'the console refuses cross-site requests with a client certificate; a proxy must forward the Host header';
 
-/** Everything below /v3/, and below /console/v3/ if there is a console. */
+/** Everything below /v3/. */
 export function addGateway(
   routes: HttpRoutes,
   ports: { readonly server: MemberView; readonly grpc: GrpcServer },
-  hasConsole = false,
-): void {
+): Gateway {
   const gateway = new Gateway(ports.server, ports.grpc);
   for (const prefix of ['/v3/', OLD_PREFIX]) {
     routes.below(prefix, (exchange) => gateway.answer(exchange));
   }
-  if (hasConsole) routes.below(CONSOLE_PREFIX, (exchange) => gateway.answerConsole(exchange));
+  return gateway;
 }
 
 class Gateway {
@@ -75,19 +74,19 @@ class Gateway {
    * As below /v3/, only a token identifies the caller. The certificate opens the connection, and a
    * browser presents it for any site, so another site must not reach the login through it.
    */
-  answerConsole(exchange: HttpExchange): void {
+  answerConsole(exchange: HttpExchange, socket: SocketClient): void {
     if (this.isMisled(exchange) && !isSameOrigin(exchange))
       refuse(new PlainClient(exchange, false), Code.permissionDenied, CROSS_SITE);
-    else this.serve(exchange, `/v3/${exchange.path.slice(CONSOLE_PREFIX.length)}`);
+    else this.serve(exchange, `/v3/${exchange.path.slice(CONSOLE_PREFIX.length)}`, socket);
   }
 
-  private serve(exchange: HttpExchange, plainPath: string): void {
+  private serve(exchange: HttpExchange, plainPath: string, socket?: SocketClient): void {
     const method = GATEWAY_METHODS.get(plainPath);
     if (plainPath === '/v3/watch/catchup' && exchange.method === 'POST') {
       const client = new CatchUpClient(exchange, this.server.host.timers);
       this.begin(exchange, GATEWAY_METHODS.get('/v3/watch'), client);
     } else if (wantsWebSocket(exchange)) {
-      const client = new SocketClient();
+      const client = socket ?? new SocketClient();
       const isOpen = client.accept(exchange, this.server.host);
       if (isOpen) this.begin(exchange, method, client, socketToken(exchange));
     } else {

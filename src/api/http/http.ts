@@ -13,6 +13,7 @@ import {
   IMPLEMENTATION_PATH,
   implementationText,
 } from '../../server/membership/implementations.js';
+import { MeteredSocket } from '../console/metered-socket.js';
 import { MetricHistory } from '../console/metric-history.js';
 import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
 import type { AuditLog } from '../grpc/audit-log.js';
@@ -20,7 +21,7 @@ import { addV2 } from '../v2/v2-routes.js';
 import { addConsole } from './console.js';
 import { addDebugPages } from './debug-pages.js';
 import type { HttpOptions } from './front-door.js';
-import { addGateway } from '../gateway/gateway.js';
+import { addGateway, CONSOLE_PREFIX } from '../gateway/gateway.js';
 import { answerDowngradeEnabled, answerHash } from './peer-checks.js';
 import { answerLeaseQuestion } from './peer-leases.js';
 import { MetricsPage } from './metrics-page.js';
@@ -69,9 +70,12 @@ function addPages(
 ): void {
   const { hasGateway = true, consoleFiles } = ports.options;
   if (!hasGateway) return;
-  addGateway(routes, ports, consoleFiles !== undefined);
+  const gateway = addGateway(routes, ports);
   if (consoleFiles === undefined) return;
   addConsole(routes, ports.server, consoleFiles);
+  routes.below(CONSOLE_PREFIX, (exchange) =>
+    gateway.answerConsole(exchange, new MeteredSocket(ports.server.host.clock)),
+  );
   const history = new MetricHistory(ports.server);
   addConsoleRoutes(routes, ports, history);
   addConsolePeerRoutes(peer, ports, history);

@@ -47,6 +47,8 @@ const PREFIXES_MAX = 1000;
 /** Of the first level, and of each part of it. */
 const PARTS_MAX = [50, 24];
 const KEYS_MAX = 100;
+/** A key with this share of its prefix is a part of its own. */
+const KEY_SHARE_MIN = 0.02;
 /** Each scan can skip two levels. */
 const SCANS_MAX = 5;
 /** The first view skips a level whose largest prefix has this share, as /registry/ has. */
@@ -75,7 +77,8 @@ export async function readUsage(
   const first = scan.hasMore ? await readScan(gateway, total.path, 1, signal) : scan;
   const outer = partsOf(total, first.prefixes, PARTS_MAX[0], first.hasMore);
   const parts = outer.map((part) => {
-    const inner = part.kind === 'rest' ? keys : [...scan.prefixes, ...keys];
+    const large = keys.filter(({ live }) => live >= KEY_SHARE_MIN * totalBytes(part));
+    const inner = part.kind === 'rest' ? large : [...scan.prefixes, ...large];
     const found = partsOf(part, inner, PARTS_MAX[1], true);
     return { ...part, parts: found.some(({ kind }) => kind !== 'rest') ? found : [] };
   });
