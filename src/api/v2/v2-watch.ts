@@ -1,6 +1,6 @@
 // GET /v2/keys?wait=true: translates the events of a v3 watch.
 
-import { concatBytes } from '../../base/bytes.js';
+import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
 import { V2_EVENTS_PER_STEP } from '../../base/limits.js';
 import type { LocalCall } from '../../rpc/grpc/local-call.js';
@@ -37,17 +37,19 @@ export function watch(call: V2Call, request: V2Request): void {
   let stream: LocalCall | undefined;
   let hasBegun = false;
   /** The rest of the current response. The v3 stream is paused meanwhile. */
-  let pending: Iterator<V2Event | undefined> | undefined;
+  let pending: EventReader | undefined;
   let isFull = false;
   const finish = (): void => {
     exchange.end();
     call.end();
   };
   const send = (): void => {
+    const { nowMs } = call;
     for (let count = 0; count < V2_EVENTS_PER_STEP; count++) {
       if (call.isOver || isFull || pending === undefined) return;
-      const { done, value: event } = pending.next();
-      if (done) {
+      const next = pending.next();
+      const event = next && pending.translate(path, next, nowMs);
+      if (next === undefined) {
         pending = undefined;
         stream?.resume();
       } else if (event !== undefined) {
@@ -92,7 +94,7 @@ export function watch(call: V2Call, request: V2Request): void {
       return;
     }
     stream?.pause();
-    pending = translate(path, eventsIn(parts), call.nowMs);
+    pending = new EventReader(parts);
     send();
   };
   const createRequest = newWatchCreateRequest({
@@ -116,37 +118,45 @@ export function watch(call: V2Call, request: V2Request): void {
   );
 }
 
-/** Each chunk of a WatchResponse with events consists of whole fields. */
-function* eventsIn(chunks: readonly Uint8Array[]): Generator<Event> {
-  for (const chunk of chunks) {
-    for (const reader = new Reader(chunk); reader.at < reader.end; ) {
-      const tag = reader.tag();
-      if (tag === TAG_EVENTS) yield decodeEvent(reader.view());
-      else reader.skip(tag);
+/** The events of one WatchResponse, each of whose chunks consists of whole fields. */
+class EventReader {
+  private readonly chunks: readonly Uint8Array[];
+  private position = 0;
+  private reader = new Reader(EMPTY_BYTES);
+  /** The revision at which each directory was deleted. */
+  private readonly deleted = new Map<string, number>();
+
+  constructor(chunks: readonly Uint8Array[]) {
+    this.chunks = chunks;
+  }
+
+  next(): Event | undefined {
+    for (;;) {
+      const { reader, chunks } = this;
+      if (reader.at < reader.end) {
+        const tag = reader.tag();
+        if (tag === TAG_EVENTS) return decodeEvent(reader.view());
+        reader.skip(tag);
+      } else if (this.position === chunks.length) return undefined;
+      else this.reader = new Reader(chunks[this.position++]);
     }
   }
-}
 
-/**
- * Yields undefined for an event that v2 does not show. The deletion of a directory stands for that
- * of its contents, which follow it in the same revision.
- */
-function* translate(
-  base: string,
-  events: Iterable<Event>,
-  nowMs: number,
-): Generator<V2Event | undefined> {
-  const deleted = new Map<string, number>();
-  for (const { type, kv, prevKv } of events) {
-    if (kv === undefined) continue;
+  /**
+   * Returns undefined for an event that v2 does not show. The deletion of a directory stands for that
+   * of its contents, which follow it in the same revision.
+   */
+  translate(base: string, { type, kv, prevKv }: Event, nowMs: number): V2Event | undefined {
+    if (kv === undefined) return undefined;
     const path = kv.key.slice(V2_PREFIX.length);
-    const isShown = (path === base || path.startsWith(`${base}/`)) && !isHidden(base, path);
-    const previous = isShown && prevKv ? decodeNode(prevKv) : undefined;
+    const isBelow = path === base || path.startsWith(`${base}/`);
+    if (!isBelow || isHidden(base, path)) return undefined;
+    const previous = prevKv && decodeNode(prevKv);
     const isPut = type === EventType.put;
-    if (!isPut && previous?.isDirectory !== false) deleted.set(path, kv.modRevision);
+    if (!isPut && previous?.isDirectory !== false) this.deleted.set(path, kv.modRevision);
     const parent = path.slice(0, path.lastIndexOf('/'));
-    const isImplied = !isPut && deleted.get(parent) === kv.modRevision;
-    yield isShown && !isImplied ? eventOf(isPut, decodeNode(kv), previous, nowMs) : undefined;
+    if (!isPut && this.deleted.get(parent) === kv.modRevision) return undefined;
+    return eventOf(isPut, decodeNode(kv), previous, nowMs);
   }
 }
 
