@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import http2 from 'node:http2';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -12,10 +14,10 @@ import { eventually } from '../harness/eventually.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { freePort } from '../harness/member-process.js';
 import { openClient } from '../harness/open-client.js';
-import { OUR_ETCD } from '../harness/oracles.js';
+import { OUR_ETCD, ROOT } from '../harness/oracles.js';
 import { writeFiles } from '../harness/secure-server.js';
 
-const CONSOLE = { 'x-etcd-console': '1' };
+const CONSOLE = '/console';
 const RANGE = JSON.stringify({ key: btoa('a'), serializable: true });
 
 test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => {
@@ -35,7 +37,7 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
     const response = await fetch(`${a.clientUrl}${path}`, { signal, ...init });
     return `${response.status} ${await response.text()}`;
   };
-  const range = (headers = {}) => request('/v3/kv/range', { method: 'POST', body: RANGE, headers });
+  const range = (base = '') => request(`${base}/v3/kv/range`, { method: 'POST', body: RANGE });
   const startAlone = async () => {
     const fromBytes = a.hasData ? a.logBytes : 0;
     a.spawn();
@@ -45,6 +47,8 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
     assert.match(await request('/health'), /^503 .*RAFT NO LEADER/);
     assert.match(await request('/metrics'), /^etcd_server_has_leader 0$/m);
     assert.match(await request('/console/'), /^200 <!doctype html>/i);
+    for (const name of readdirSync(join(ROOT, 'dist/bin/console')))
+      assert.match(await request(`/console/${name}`), /^200 /, name);
   };
 
   await t.test('before its first start, it does not trust its empty auth store', async () => {

@@ -11,7 +11,7 @@ import { respondStatus } from '../console/caller.js';
 import type { StatusView } from '../server-views.js';
 
 const MONITORING = /^\/(metrics|health|(livez|readyz)(\/\w+)?)$/;
-const CONSOLE_FILE = /^\/console(\/(\w+\.\w+)?)?$/;
+const CONSOLE_FILE = /^\/console(\/([\w-]+\.\w+)?)?$/;
 const LOADING = 'the member is starting: it is loading its data or contacting its peers\n';
 const NEVER_READY = etcdError(
   Code.unavailable,
@@ -31,8 +31,7 @@ export class StartupHold {
   handle(exchange: HttpExchange, server: StatusView | undefined): void {
     const path = exchange.encodedPath;
     const isPublic = MONITORING.test(path) || CONSOLE_FILE.test(path);
-    const isConsole = path.startsWith('/console/') || exchange.header('x-etcd-console') === '1';
-    if (!isPublic && !isConsole) {
+    if (!isPublic && !path.startsWith('/console/')) {
       this.waiting.add(exchange);
       exchange.onClose(() => this.waiting.delete(exchange));
     } else if (server === undefined) plainError(exchange, 503, LOADING);

@@ -132,13 +132,13 @@ class EventReader {
 
   next(): Event | undefined {
     for (;;) {
-      const { reader, chunks } = this;
+      const reader = this.reader;
       if (reader.at < reader.end) {
         const tag = reader.tag();
         if (tag === TAG_EVENTS) return decodeEvent(reader.view());
         reader.skip(tag);
-      } else if (this.position === chunks.length) return undefined;
-      else this.reader = new Reader(chunks[this.position++]);
+      } else if (this.position === this.chunks.length) return undefined;
+      else this.reader = new Reader(this.chunks[this.position++]);
     }
   }
 
