@@ -33,6 +33,7 @@ const PAGE_VIEWS: Readonly<Record<Page, () => ComponentChildren>> = {
   access: AccessPage,
 };
 const THEME_ITEM = 'etcd theme';
+const RESTORED = 'The cluster was restored or replaced, so this page was reloaded.';
 const NOTICE_MS = 12_000;
 
 function Console(): VNode {
@@ -48,7 +49,7 @@ function Console(): VNode {
     };
   }, []);
   const { gateway, monitor } = services;
-  const { session, isLoginRequired } = monitor;
+  const { session, isLoginRequired, restores } = monitor;
   const [theme, toggleTheme] = useTheme();
   const [notice, notify] = useState<Notice>('');
   const { text, undo } = typeof notice === 'string' ? { text: notice, undo: undefined } : notice;
@@ -63,8 +64,9 @@ function Console(): VNode {
   useLayoutEffect(() => {
     document.title = key === undefined ? `${titleOf(page)}, etcd` : keyText(key);
   }, [page, key]);
-  useLayoutEffect(() => setDialog(undefined), [page, isLoginRequired]);
+  useLayoutEffect(() => setDialog(undefined), [page, isLoginRequired, restores]);
   useLayoutEffect(() => notify(''), [session?.user]);
+  useLayoutEffect(() => notify(restores ? RESTORED : ''), [restores]);
   useLayoutEffect(() => {
     if (undo !== undefined) return undefined;
     const timer = setTimeout(() => notify(''), NOTICE_MS);
@@ -84,7 +86,7 @@ function Console(): VNode {
       />
       {isLoginRequired && <Login gateway={gateway} monitor={monitor} />}
       {session && !isLoginRequired && <Banners />}
-      <main key={page} hidden={isLoginRequired}>
+      <main key={page + restores} hidden={isLoginRequired}>
         <h1 class="visually-hidden">{titleOf(page)}</h1>
         {session && <PageView key={session.user} page={page} />}
         {!session && monitor.error && (

@@ -1,6 +1,7 @@
-// Undo after a delete, with keys that were written since, leases that ended, and a compaction.
+// Undo after a delete, with keys that were written since, leases that ended, a compaction and a restore.
 
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import type { TestContext } from 'node:test';
 import { Client } from '../../src/client/web/web.js';
 import type { Browser } from '../harness/browser/browser.js';
@@ -10,7 +11,8 @@ import { startServer } from '../harness/built-server.js';
 import { NETWORK_ERRORS } from './stage.js';
 
 export async function undo(t: TestContext, browser: Browser): Promise<void> {
-  const { clientUrl } = await startServer(t, { flags: ['--max-txn-ops=50'] });
+  const server = await startServer(t, { flags: ['--max-txn-ops=50'] });
+  const { clientUrl } = server;
   const client = new Client({ endpoints: clientUrl, timeoutMs: 60_000 });
   t.after(() => client.close());
   const textOf = async (key: string) => (await client.kv.get(key))?.text;
@@ -73,5 +75,21 @@ export async function undo(t: TestContext, browser: Browser): Promise<void> {
   await compact();
   await page.click('.notice button', 'Undo');
   await page.read('dialog .complaint', 'has been compacted. Restored 0 of 152 keys.');
+  await page.click('dialog button', 'Cancel');
+
+  // A new history at the same address, in which the key has a lower revision.
+  await client.kv.put('/u/0', 'lost');
+  await client.kv.put('/u/1', 'lost');
+  await page.go('keys?in=/u/&key=/u/0');
+  await page.read('.value-view', 'lost');
+  await deleteKey();
+  await server.kill9();
+  rmSync(server.dataDir, { recursive: true });
+  await server.start();
+  await client.kv.put('/u/1', 'restored');
+  await page.read('.notice', 'The cluster was restored or replaced');
+  await page.gone('.notice button', 'Undo');
+  await page.read('main', 'restored');
+  await page.gone('main', 'lost');
   await page.close(NETWORK_ERRORS);
 }

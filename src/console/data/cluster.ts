@@ -76,6 +76,15 @@ export async function readCluster(gateway: Gateway, signal: AbortSignal): Promis
   };
 }
 
+/** A restore starts a new Raft log, and with a new cluster token the members get new IDs. */
+export function isRestored(before: Cluster, { members, local, leader }: Cluster): boolean {
+  if (!leader || !local?.status) return false;
+  // Behind a load balancer, another member's report can be older than the last one.
+  if (local.id === before.localId)
+    return local.status.raftIndex < (before.local?.status?.raftIndex ?? 0);
+  return !members.some(({ id }) => before.members.some((earlier) => earlier.id === id));
+}
+
 export function divergenceOf({ findings }: Cluster): Finding | undefined {
   return findings.find(({ check, severity }) => check === 'consistency' && severity === 'critical');
 }

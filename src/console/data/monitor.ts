@@ -3,7 +3,7 @@
 // A hidden tab keeps polling its session, slowly. That renews a simple token, which matters because
 // a new login is impossible once the quorum is lost.
 
-import { type Cluster, readCluster } from './cluster.js';
+import { type Cluster, isRestored, readCluster } from './cluster.js';
 import { Contents } from './contents.js';
 import { findingsOf } from './findings.js';
 import { explain, needsLogin } from './gateway.js';
@@ -25,6 +25,10 @@ export class Monitor {
   isLoginRequired = false;
   /** Increases when pages must load their data again. */
   epoch = 0;
+  /** How often the cluster was found restored or replaced. Revisions from before mean nothing then. */
+  restores = 0;
+  /** Unlike `cluster`, it outlasts a login. */
+  private lastReport: Cluster | undefined;
   private readonly store: Store;
   private readonly contents: Contents;
   private readonly onChange: () => void;
@@ -93,6 +97,8 @@ export class Monitor {
     }
     const cluster = await readCluster(store.gateway, signal);
     signal.throwIfAborted();
+    if (this.lastReport && isRestored(this.lastReport, cluster)) this.restores++;
+    if (cluster.leader) this.lastReport = cluster;
     if (cluster.nowMs - (this.cluster?.nowMs ?? 0) >= 1000) this.earlierCluster = this.cluster;
     const contents = session.isRoot ? this.contents : undefined;
     this.cluster = { ...cluster, findings: findingsOf(cluster, this.earlierCluster, contents) };

@@ -75,6 +75,7 @@ function Leases(): VNode {
   return (
     <Page title={total > 0 ? share + countOf(total, 'lease') : 'Leases'} actions={search}>
       <Pending of={loaded} />
+      {loaded.value && filter !== typed.trim() && <p class="quiet">Searching…</p>}
       {loaded.value === null && (
         <Empty title="You may not list the leases">
           Listing needs read permission for the keys of all leases. A key's own lease is shown with
@@ -82,11 +83,13 @@ function Leases(): VNode {
         </Empty>
       )}
       {loaded.value && count === 0 && (
-        <Empty title={filter ? 'No lease matches' : 'There are no leases'}>
+        <Empty
+          title={filter ? `No lease matches${unsearched ? ' so far' : ''}` : 'There are no leases'}
+        >
           A lease deletes its keys when it expires. Locks, elections and keys with a TTL use one.
         </Empty>
       )}
-      {count > 0 && (
+      {count > 0 && filter === typed.trim() && (
         <div class="card leases">
           <Table columns={['ID', 'Time to live', 'Attached keys', 'Actions']} isStacked>
             {leases.map((lease) => (

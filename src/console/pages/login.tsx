@@ -76,7 +76,7 @@ function Outage(): VNode | null {
       <h2>No quorum</h2>
       <p>
         This member has no leader, and a login needs one. Tabs that are already logged in keep
-        working.
+        working, unless the member has restarted.
       </p>
       <div class="actions">
         {metrics.active('etcd_network_known_peers').map(({ Local, Remote }) => {

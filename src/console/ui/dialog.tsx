@@ -48,8 +48,9 @@ export function DialogView({ dialog, close }: { dialog: Dialog; close: () => voi
   };
 
   const cancel = (): void => {
-    if (task.isBusy && kind !== 'read')
-      notify(`Canceled. Requests that were already sent may still take effect. ${progress}`);
+    const text = `Canceled. Requests that were already sent may still take effect. ${progress}`;
+    // An undo that was interrupted can be continued.
+    if (task.isBusy && kind !== 'read') notify(dialog.isImmediate ? { text, undo: dialog } : text);
     close();
   };
 

@@ -95,6 +95,14 @@ function NoLeader({ cluster }: { cluster: Cluster }): VNode {
         Writes, linearizable reads and logins fail. You can still{' '}
         <a href="#keys">read this member's copy of the keys</a>.
       </p>
+      {cluster.members.map(
+        ({ id, label, error }) =>
+          error && (
+            <p key={id}>
+              Member {label}: {error}
+            </p>
+          ),
+      )}
       <RecoverySteps cluster={cluster} />
       {session.isRoot && (
         <div class="actions">

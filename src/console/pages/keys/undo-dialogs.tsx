@@ -15,6 +15,8 @@ const UNDO = {
   isImmediate: true,
 };
 
+const RESTORED = 'Nothing was written: the cluster was restored after the delete.';
+
 /** The value is in memory, so this also works after a compaction. */
 export function undoKeyDelete({ gateway }: App, deleted: KeyValue): Dialog {
   return {
@@ -37,11 +39,15 @@ export function undoPrefixDelete(
   return {
     ...UNDO,
     title: `Undo the delete of ${countOf(count, 'key')}`,
+    body: `${UNDO.body} If this tab closes, roll the prefix back to revision ${revision}.`,
     run: async (_form, { signal, report }) => {
       const work = new Restoration(gateway, signal);
       const progress = (): string =>
         `Restored ${countText(work.restored)} of ${countOf(count, 'key')}`;
+      // In the history that had this delete, the next revision has no key under the prefix.
+      const next = { ...rangeOfPrefix(prefix), at: revision + 1, limit: 1, keysOnly: true, signal };
       try {
+        if ((await store.range(next)).keyValues.length > 0) return RESTORED;
         for await (const page of store.scan({ ...rangeOfPrefix(prefix), at: revision, signal })) {
           await work.restore(page.keyValues);
           report(progress());
