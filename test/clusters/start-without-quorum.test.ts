@@ -80,6 +80,10 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
       `https://localhost:${securePort}/livez`,
     ];
     assert.equal((await promisify(execFile)('curl', curl)).stdout, 'ok\n');
+    const status = ['endpoint', 'status', `--endpoints=${a.clientUrl}`];
+    await assert.rejects(promisify(execFile)(join(ROOT, 'bin', 'etcdctl'), status), {
+      stderr: /waiting for a quorum/,
+    });
     assert.deepEqual(finished, []);
     b.spawn();
     assert.match(await held, /^200 .*"count":"1"/);

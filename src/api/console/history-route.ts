@@ -13,6 +13,7 @@ import { jsonOf, recipientHeader } from './peer-report.js';
 
 export const PEER_HISTORY_PATH = '/members/console/history';
 
+const CLOCK_HEADER = 'x-etcd-now-ms';
 const QUERY = /^(?:after=(\d+)(?:&span=(hour|day))?(?:&member=(\d{1,20}))?)?$/;
 const INVALID_QUERY = etcdError(
   Code.invalidArgument,
@@ -32,9 +33,10 @@ export function sendHistory(
   else if (urls === undefined) sendStatus(request, Errors.memberNotFound);
   else {
     const path = `${PEER_HISTORY_PATH}?after=${after}&span=${span}`;
+    const nowMs = Math.floor(server.host.clock.wallUs() / 1000);
     const pending = askMember(
       { askPeer: server.askPeer, log: server.log, timeoutMs: CONSOLE_PEER_TIMEOUT_MS },
-      { urls, path, headers: [recipientHeader(server, id)] },
+      { urls, path, headers: [recipientHeader(server, id), [CLOCK_HEADER, String(nowMs)]] },
       (response) => jsonOf<Partial<HistoryMessage>>(response)?.samples,
       (samples, reason) => {
         const message = `cannot query the member's peer URLs for its samples: ${reason}`;
@@ -48,6 +50,8 @@ export function sendHistory(
 
 export function sendHistoryToPeer(history: MetricHistory, exchange: HttpExchange): void {
   const [query, after = '0', span] = QUERY.exec(exchange.query) ?? [];
+  const nowMs = /^\d{1,15}$/.exec(exchange.header(CLOCK_HEADER) ?? '')?.[0];
   if (query === undefined) respondStatus(exchange, INVALID_QUERY);
-  else respondJson(exchange, history.after(Number(after), span === 'day'));
+  else
+    respondJson(exchange, history.after(Number(after), span === 'day', Number(nowMs) || undefined));
 }

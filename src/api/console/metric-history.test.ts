@@ -34,6 +34,10 @@ test('samples cover their own interval, and only an hour and a day are kept', ()
   const samplesOf = (isDay) => history.after(0, isDay).samples;
   const [busy, idle] = samplesOf(false);
   assert.deepEqual(samplesOf(true), [busy, idle]);
+  const callerNowMs = time.wallUs() / 1000 - 7_200_000 + 300;
+  assert.deepEqual(history.after(busy.timeMs - 7_200_000, false, callerNowMs).samples, [
+    { ...idle, timeMs: idle.timeMs - 7_200_000 },
+  ]);
   assert.deepEqual(busy, {
     timeMs: idle.timeMs - 5000,
     readsPerSecond: 5,

@@ -28,10 +28,20 @@ export class MetricHistory {
     this.schedule();
   }
 
-  /** In its first hour, a member describes the day with the finer samples. */
-  after(afterMs: number, isDay: boolean): HistoryMessage {
+  /**
+   * In its first hour, a member describes the day with the finer samples. With `callerNowMs`, times
+   * are on the caller's clock, to the nearest sample, so that one wrong clock does not shift a chart.
+   */
+  after(afterMs: number, isDay: boolean, callerNowMs?: number): HistoryMessage {
+    const nowMs = this.server.host.clock.wallUs() / 1000;
+    const steps = Math.round(((callerNowMs ?? nowMs) - nowMs) / CONSOLE_SAMPLE_MS);
     const { samples } = isDay && this.sampleCount > CONSOLE_SAMPLES_MAX ? this.day : this.hour;
-    return { samples: samples.filter(({ timeMs }) => timeMs > afterMs) };
+    const shiftMs = steps * CONSOLE_SAMPLE_MS;
+    return {
+      samples: samples
+        .filter(({ timeMs }) => timeMs + shiftMs > afterMs)
+        .map((sample) => ({ ...sample, timeMs: sample.timeMs + shiftMs })),
+    };
   }
 
   /** When the peer last responded to a probe, rounded down to a sample. */

@@ -29,7 +29,10 @@ export function connectionHint(failure: ConnectionFailure, names: SettingNames):
   const cause = failure.error?.message ?? 'the server did not respond';
   // The cause may quote names from the server's certificate.
   const shown = hasUnprintable(cause) ? printableJson(cause) : cause;
-  return `cannot connect to ${failure.endpoint.text}: ${shown}; ${adviceOf(failure, names)}`;
+  const starting = failure.error
+    ? ''
+    : 'it may be starting or waiting for a quorum, see its /readyz; ';
+  return `cannot connect to ${failure.endpoint.text}: ${shown}; ${starting}${adviceOf(failure, names)}`;
 }
 
 function adviceOf({ endpoint, error }: ConnectionFailure, names: SettingNames): string {

@@ -137,7 +137,8 @@ export function versions({ members }: ClusterFacts): Observation[] {
   const releases = [...new Set(members.flatMap(({ metrics }) => releaseOf(metrics) ?? []))].sort();
   const runners = releases.map((release) => {
     const named = members.filter(({ metrics }) => releaseOf(metrics) === release);
-    const names = named.length === members.length ? ['all'] : named.map(({ name }) => name);
+    const names =
+      named.length === members.length ? ['all'] : named.map(({ name }) => name || 'one member');
     return ` etcd-ts ${release} on ${names.join(', ')}.`;
   });
   const message = `Members run ${distinct.join(', ')}.${runners.join('')}`;
