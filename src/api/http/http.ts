@@ -51,8 +51,10 @@ export function memberRoutes(
   const metrics = new HttpRoutes();
   const probes = new Probes(ports);
   const page = new MetricsPage(server.host, server.metrics.registry);
+  probes.addTo(client);
+  // As in Go etcd, the metrics port tries the read also during the start.
+  probes.addTo(metrics, { server, isStopping: ports.isStopping });
   for (const routes of [client, metrics]) {
-    probes.addTo(routes);
     routes.any('/metrics', (exchange) => page.answer(exchange));
   }
   client.get('/version', (exchange) => version(server, exchange));

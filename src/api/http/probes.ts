@@ -26,7 +26,7 @@ export interface ProbePorts {
   readonly server: MemberView;
   /** No new client is taken any more. */
   readonly isStopping: () => boolean;
-  /** Clients are not served yet. */
+  /** The port that was asked does not serve clients yet. */
   readonly isStarting?: () => boolean;
 }
 
@@ -79,18 +79,20 @@ export class Probes {
     this.figures = figuresOf(ports.server.metrics.registry);
   }
 
-  addTo(routes: HttpRoutes): void {
-    routes.get('/health', (exchange) => this.health(exchange));
+  addTo(routes: HttpRoutes, ports = this.ports): void {
+    routes.get('/health', (exchange) => this.health(ports, exchange));
     for (const type of ['livez', 'readyz'] as const) {
       const checks = CHECKS[type];
       routes.get(`/${type}`, (exchange) => {
         const excluded = new URLSearchParams(exchange.query).getAll('exclude');
         this.warnOfUnknown(checks, excluded);
         const wanted = checks.filter(({ name }) => !excluded.includes(name));
-        this.probe(exchange, type, wanted);
+        this.probe(ports, exchange, type, wanted);
       });
       for (const check of checks) {
-        routes.get(`/${type}/${check.name}`, (exchange) => this.probe(exchange, type, [check]));
+        routes.get(`/${type}/${check.name}`, (exchange) =>
+          this.probe(ports, exchange, type, [check]),
+        );
       }
     }
   }
@@ -104,7 +106,12 @@ export class Probes {
     log.warn('some health checks cannot be excluded', { 'missing-health-checks': missing });
   }
 
-  private probe(exchange: HttpExchange, type: string, checks: readonly Check[]): void {
+  private probe(
+    ports: ProbePorts,
+    exchange: HttpExchange,
+    type: string,
+    checks: readonly Check[],
+  ): void {
     const lines: string[] = [];
     let hasFailed = false;
     // One at a time: a new member may learn that it is a learner only during the linearizable read.
@@ -114,7 +121,7 @@ export class Probes {
         return;
       }
       const { name, run } = checks[at];
-      run(this.ports, (complaint) => {
+      run(ports, (complaint) => {
         this.count(type, name, complaint === undefined);
         hasFailed ||= complaint !== undefined;
         const isWell = complaint === undefined;
@@ -142,8 +149,8 @@ export class Probes {
   }
 
   /** Alarms, leader, then a read: the first complaint is the answer. */
-  private health(exchange: HttpExchange): void {
-    const { server } = this.ports;
+  private health(ports: ProbePorts, exchange: HttpExchange): void {
+    const { server } = ports;
     const query = new URLSearchParams(exchange.query);
     const finish = (complaint: string | undefined): void => this.answerHealth(exchange, complaint);
     const alarm = alarmComplaint(server, query.getAll('exclude'));
@@ -153,7 +160,7 @@ export class Probes {
     if (alarm !== undefined) finish(alarm);
     else if (isLocal) readLocally(server, onRead);
     else if (server.lead === 0n) finish('RAFT NO LEADER');
-    else readWithOthers(this.ports, onRead);
+    else readWithOthers(ports, onRead);
   }
 
   private answerHealth(exchange: HttpExchange, complaint: string | undefined): void {
