@@ -1,13 +1,20 @@
 // Does it work on newer Nodes too? `npm test` runs on the one that is installed; this fetches Node 22,
-// 24 and 26 (nodes.mjs), and runs on each the unit tests, the scenarios, a start of the built programs,
+// 24 and 26 (nodes.mjs), and runs on each the unit tests, a start of the built programs,
 // and the package in an empty project. CI runs it after `npm test`, which has built everything.
 //
 //   node tools/other-nodes.mjs
 //
 // Plain JavaScript, as the other programs that only start others.
 import { delimiter, join } from 'node:path';
-import { binOf, HAS_PACKAGES, installNodes, RELEASE_VERSION, VERSIONS } from './nodes.mjs';
-import { runSuite, scenarioTests, slowUnitTests, testArguments, unitTests } from './suites.mjs';
+import { binOf, HAS_PACKAGES, installNodes, VERSIONS } from './nodes.mjs';
+import {
+  isOfHost,
+  runSuite,
+  scenarioTests,
+  slowUnitTests,
+  testArguments,
+  unitTests,
+} from './suites.mjs';
 
 const PROGRAM_TESTS = [
   join('dist', 'test', 'e2e', 'programs', 'quiet-start.test.js'),
@@ -17,11 +24,11 @@ const PROGRAM_TESTS = [
 
 /**
  * The scenarios, the simulator and the storage tests compute on virtual time and use no API of Node.
- * To save time, they run here only on the Node of releases, and of the slow tests only the host's.
+ * Their slow parts run on the Node of releases, so only CI_FULL=true repeats the quick ones here.
  */
-function testsOn(version) {
-  const ofHost = slowUnitTests().filter((file) => file.startsWith(join('dist', 'src', 'host')));
-  if (version === RELEASE_VERSION) return [...unitTests(), ...scenarioTests(), ...ofHost];
+function testsToRun() {
+  const ofHost = slowUnitTests().filter(isOfHost);
+  if (process.env.CI_FULL === 'true') return [...unitTests(), ...scenarioTests(), ...ofHost];
   return [...unitTests().filter((file) => !/src.(sim|mvcc|storage)/.test(file)), ...ofHost];
 }
 
@@ -30,7 +37,7 @@ function runOn(version) {
   const bin = binOf(version);
   // First in the path, so that whatever a test starts by the name `node` is this one, too.
   const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
-  const files = [...testsOn(version), ...PROGRAM_TESTS];
+  const files = [...testsToRun(), ...PROGRAM_TESTS];
   const args = testArguments(files, { atOnce: 1 });
   return runSuite({ name: `Node ${version}`, command: join(bin, 'node'), args, env });
 }

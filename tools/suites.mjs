@@ -65,6 +65,9 @@ export function slowUnitTests() {
   return testFiles('src', 'test/scenarios').filter(isSlow);
 }
 
+/** Tests of the host's use of Node's own APIs, which run on every supported Node. */
+export const isOfHost = (file) => file.startsWith(join('dist', 'src', 'host'));
+
 /** The arguments of a Node that runs test files, so many at a time, each in a process of its own. */
 export function testArguments(files, { atOnce = 2 } = {}) {
   const reporter = join(ROOT, 'tools', 'test-summary.mjs');

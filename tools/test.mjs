@@ -28,6 +28,7 @@ import { binOf, HAS_PACKAGES, installNodes, RELEASE_VERSION } from './nodes.mjs'
 import { isQuick, isSlow } from './slow-tests.mjs';
 import {
   featureSimulations,
+  isOfHost,
   ROOT,
   runSuite,
   scenarioTests,
@@ -156,7 +157,13 @@ function slowSuites() {
       // While servers run that mostly wait: what they leave of the processor is enough for it.
       onReleaseNode(seeds({ from: 1001, ...SLOW_SEEDS })),
       onReleaseNode(tests('sweep', testFiles('test/sweep'), { figures: true })),
-      tests('unit and scenarios, slow', slowUnitTests()),
+      tests('host, slow', slowUnitTests().filter(isOfHost)),
+      onReleaseNode(
+        tests(
+          'unit and scenarios, slow',
+          slowUnitTests().filter((file) => !isOfHost(file)),
+        ),
+      ),
       onReleaseNode(tests('fuzz', fuzz)),
       onReleaseNode(tests('simulation tests, slow', testFiles('test/simulation').filter(isSlow))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
