@@ -157,6 +157,7 @@ function slowSuites() {
       // While servers run that mostly wait: what they leave of the processor is enough for it.
       onReleaseNode(seeds({ from: 1001, ...SLOW_SEEDS })),
       onReleaseNode(tests('sweep', testFiles('test/sweep'), { figures: true })),
+      tests('interop, packaging', interop.filter(isPackaging), { env: IN_MEMORY, atOnce: 1 }),
       tests('host, slow', slowUnitTests().filter(isOfHost)),
       onReleaseNode(
         tests(
@@ -167,7 +168,6 @@ function slowSuites() {
       onReleaseNode(tests('fuzz', fuzz)),
       onReleaseNode(tests('simulation tests, slow', testFiles('test/simulation').filter(isSlow))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
-      tests('interop, packaging', interop.filter(isPackaging), { env: IN_MEMORY, atOnce: 1 }),
       onReleaseNode(program('mutants', '--single-threaded-gc', mutants, '--known', share)),
     ],
     waiting: [
