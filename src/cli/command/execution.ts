@@ -63,8 +63,9 @@ export function runToExit<Call>(program: Program<Call>): void {
   void execute(program, process.argv.slice(2)).then((exitCode) => {
     out.flush();
     errors.flush();
-    process.stdout.write('', (error) => {
-      if (error) exitAfterWriteError(error);
+    process.stdout.write('', (error?: NodeJS.ErrnoException | null) => {
+      // The command has finished, so a reader that has left does not change its exit status.
+      if (error && error.code !== 'EPIPE') exitAfterWriteError(error);
       process.stderr.write('', () => process.exit(exitCode));
     });
   });

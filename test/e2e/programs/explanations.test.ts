@@ -109,6 +109,9 @@ test('etcdctl says what it did, or what to type', async (t) => {
     assert.match(await stderr('copy-v2'), /nothing was copied: .*add --from URL/);
     const full = await run('sh', ['-c', '"$0" version > /dev/full', ETCDCTL]);
     assert.match(full.stderr, /cannot write to standard output: ENOSPC/);
+    const unread = spawn(ETCDCTL, ['version']);
+    unread.stdout.destroy();
+    assert.deepEqual(await once(unread, 'exit'), [0, null]);
     const closed = etcdctlOn(`127.0.0.1:${await freePort()}`);
     const { stderr: lost } = await closed('topic publish t m --command-timeout=100ms');
     assert.match(lost, /may have been published/);
@@ -191,14 +194,17 @@ test('the server says what to type instead of the mistakes in guides', async (t)
     [[...urls(), `--initial-cluster=${a} ${b}`], /with commas, without spaces/],
     [urls('https'), /add --cert-file and --key-file, or --auto-tls/],
     [urls('http', 'https'), /add --peer-cert-file and --peer-key-file, or --peer-auto-tls/],
-    [[...urls(), `--discovery=http://root:hunter2@127.0.0.1:${peer}/a`], /takes no credentials/],
   ] as const;
+  // The variable is logged before it is validated.
+  const env = { ...process.env, ETCD_DISCOVERY: `http://root:hunter2@127.0.0.1:${peer}/a` };
+  const { stderr: refused } = await run(OUR_ETCD, urls(), { cwd, env, timeout: 60_000 });
+  assert.match(refused, /root:\*\*\*@.*takes no credentials/s);
+  assert.doesNotMatch(refused, /hunter2/);
   const seconds = await run(OUR_ETCD, [...urls(), '--snapshot-interval', '5m'], { cwd });
   assert.match(seconds.stderr, /give a number of seconds/);
   for (const [args, advice] of rows) {
     const { status, stderr } = await run(OUR_ETCD, [...args], { cwd, timeout: 60_000 });
     assert.equal(status, 1, stderr);
     assert.match(stderr, advice);
-    assert.doesNotMatch(stderr, /hunter2/);
   }
 });
