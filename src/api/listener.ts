@@ -4,8 +4,8 @@
 // The client port accepts at once and answers when the member is ready (`release`), as etcd's does:
 // an orchestrator sees an open port early, and no request fails in between (http/startup-hold.ts
 // has the exceptions). The peer port answers from the first moment, if only that there is no
-// member yet: founders that start together ask each other,
-// and need not wait. Opening all ports succeeds or fails as a whole.
+// member yet: founders that start together ask each other, and need not wait. Opening all ports
+// succeeds or fails as a whole.
 // Source: etcd server/embed/{etcd,serve}.go.
 
 import { Errors, STALE_REPLICA } from '../base/errors.js';

@@ -61,16 +61,15 @@ export function watch(call: V2Call, request: V2Request): void {
   };
   const onControl = (response: WatchResponse): void => {
     const oldest = call.ports.server.state.store.compactRevision;
+    if (!response.canceled) call.index = response.header?.revision ?? 0;
     if (response.canceled && hasBegun) finish();
     else if (response.canceled) {
       const status = { code: Code.unknown, message: response.cancelReason };
       call.retryOrRefuse(status, () => watch(call, request));
     } else if (waitIndex > 0 && waitIndex < oldest) {
-      call.index = response.header?.revision ?? 0;
       const cause = `the requested history has been cleared [${oldest}/${waitIndex}]`;
       call.fail(new V2Error('indexCleared', cause));
     } else {
-      call.index = response.header?.revision ?? 0;
       hasBegun = true;
       call.begin(200);
       exchange.onDrain(() => {

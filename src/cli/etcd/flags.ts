@@ -19,7 +19,7 @@ export interface GivenOptions {
 
 export type FlagRefusal =
   | { readonly kind: 'help' }
-  /** `hint` explains the flags that have been removed. */
+  /** `hint` explains removed flags and a mistaken unit. */
   | { readonly kind: 'misuse'; readonly message: string; readonly hint?: string };
 
 export type FlagResult =
@@ -43,7 +43,7 @@ export function parseFlags(args: readonly string[]): FlagResult {
     // A lone dash is an argument, not a flag.
     if (arg.length < 2 || !arg.startsWith('-')) break;
     const parsed = parseOne(arg, args[at + 1]);
-    if ('refusal' in parsed) return withRemovedFlags(parsed.refusal, args.slice(at));
+    if ('refusal' in parsed) return withFlagHints(parsed.refusal, args.slice(at));
     at += parsed.consumed;
     if (!IGNORED.has(parsed.name)) add(values, parsed);
   }
@@ -51,7 +51,7 @@ export function parseFlags(args: readonly string[]): FlagResult {
 }
 
 /** Go stops at the first unknown flag. Naming all removed ones saves a failed start for each. */
-function withRemovedFlags(refusal: FlagRefusal, args: readonly string[]): FlagResult {
+function withFlagHints(refusal: FlagRefusal, args: readonly string[]): FlagResult {
   const names = new Set(args.flatMap((arg) => /^--?([\w-]+)(?:=|$)/.exec(arg)?.[1] ?? []));
   const lines = [...names].flatMap((name) => {
     const advice = BY_NAME.has(name) || IGNORED.has(name) ? undefined : explainRemoved(name);
