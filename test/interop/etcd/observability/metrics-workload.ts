@@ -7,6 +7,7 @@ import { Code } from '../../../../src/base/errors.js';
 import {
   AlarmAction,
   AlarmType,
+  decodeSnapshotResponse,
   encodeAlarmRequest,
   encodeCompactionRequest,
   encodeDeleteRangeRequest,
@@ -126,15 +127,20 @@ function alarm(action: number): Uint8Array {
   return encodeAlarmRequest(newAlarmRequest({ action, alarm: AlarmType.nospace }));
 }
 
-/** Each call is over before the next one begins. */
-export async function runWorkload(url: string): Promise<void> {
+/** Each call is over before the next one begins. Returns the size of the snapshot's database. */
+export async function runWorkload(url: string): Promise<number> {
   const connection = new GrpcConnection(url);
+  let databaseBytes = 0;
   try {
     for (const [method, request, code = 0] of CALLS) {
       const path = `/etcdserverpb.${method}`;
       const headers = { 'client-api-version': '3.7' };
       const result = await connection.call({ path, headers, body: framed(request) });
       assert.equal(result.code, code, `${method}: ${result.message}`);
+      if (method === 'Maintenance/Snapshot') {
+        const { blob, remainingBytes } = decodeSnapshotResponse(result.messages[0]);
+        databaseBytes = blob.length + Number(remainingBytes);
+      }
       // Whoever looks while it is raised sees the alarm, and later that it is not.
       if (code === Code.resourceExhausted) await fetch(`${url}/metrics`);
     }
@@ -142,6 +148,7 @@ export async function runWorkload(url: string): Promise<void> {
     await connection.unary('/grpc.health.v1.Health/Check', EMPTY_BYTES);
     await connection.unary('/etcdserverpb.KV/Nothing', EMPTY_BYTES);
     for (const path of ['health', 'livez', 'readyz']) await fetch(`${url}/${path}`);
+    return databaseBytes;
   } finally {
     connection.close();
   }

@@ -25,6 +25,11 @@ const DIFFERENT: readonly (readonly [series: RegExp, why: string])[] = [
   [/^etcd_server_apply_duration.*"(unknown|AuthStatus)"/, 'AuthStatus has no name there'],
 ];
 
+/** Its count follows the size of the database, which depends on when the commit timer fired. */
+const SNAPSHOT_MESSAGES =
+  'grpc_server_msg_sent_total{grpc_method="Snapshot",grpc_service="etcdserverpb.Maintenance",grpc_type="server_stream"}';
+const SNAPSHOT_CHUNK_BYTES = 32_768;
+
 interface Family {
   readonly type: string;
   readonly help: string;
@@ -50,6 +55,7 @@ interface Side {
   readonly page: string;
   /** What the requests have added. */
   readonly added: ReadonlyMap<string, number>;
+  readonly databaseBytes: number;
 }
 
 async function measure(t: TestContext, binary: string): Promise<Side> {
@@ -58,7 +64,7 @@ async function measure(t: TestContext, binary: string): Promise<Side> {
   // The version of the cluster is the last thing that a new member writes by itself.
   while (!(await read()).includes('etcd_cluster_version{cluster_version="3.7"} 1'));
   const before = metricValues(await read());
-  await runWorkload(member.clientUrl);
+  const databaseBytes = await runWorkload(member.clientUrl);
   let page = await read();
   // The server hears of the end of a stream a little later than the client has ended it.
   while (!page.includes('\netcd_debugging_mvcc_watch_stream_total 0\n')) page = await read();
@@ -66,7 +72,7 @@ async function measure(t: TestContext, binary: string): Promise<Side> {
   const added = [...metricValues(page)].map(
     ([series, value]) => [series, value - (before.get(series) ?? 0)] as const,
   );
-  return { page, added: new Map(added) };
+  return { page, added: new Map(added), databaseBytes };
 }
 
 test('metrics are those of 3.7.3', { skip }, async (t) => {
@@ -83,13 +89,19 @@ test('metrics are those of 3.7.3', { skip }, async (t) => {
     const wrong: string[] = [];
     let count = 0;
     for (const series of new Set([...theirs.added.keys(), ...ours.added.keys()])) {
-      if (DIFFERENT.some(([one]) => one.test(series))) continue;
+      if (series === SNAPSHOT_MESSAGES || DIFFERENT.some(([one]) => one.test(series))) continue;
       count++;
       const [real, own] = [theirs.added.get(series) ?? 0, ours.added.get(series) ?? 0];
       if (real !== own) wrong.push(`${series}: theirs ${real}, ours ${own}`);
     }
     assert.deepEqual(wrong, []);
     assert.ok(count > 1000, `${count} series were compared`);
+    // The last message is the checksum.
+    for (const { added, databaseBytes } of [theirs, ours])
+      assert.equal(
+        added.get(SNAPSHOT_MESSAGES),
+        Math.ceil(databaseBytes / SNAPSHOT_CHUNK_BYTES) + 1,
+      );
   });
 
   await t.test('promtool has nothing to say that it does not say of theirs', (one) => {
