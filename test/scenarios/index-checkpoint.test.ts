@@ -190,7 +190,7 @@ test('damage that boot skips stops the member in the background, and the next bo
   write(member, DB, bytes);
   assert.ok(resumes(member));
   member.runUntil(() => member.fatal !== undefined);
-  assert.match(member.fatal?.message ?? '', /the record of revision 22.0 is inconsistent/);
+  assert.match(member.fatal?.message ?? '', /snap\/db is corrupt: the record of revision 22.0 is/);
   member.abandon();
   member.start();
   assert.match(member.refusal ?? '', /corrupt: the record of revision 22.0 is inconsistent/);

@@ -445,8 +445,11 @@ export class Store implements Backend {
     if (!this.hasFailed && !this.isClosed) {
       this.hasFailed = true;
       this.timer?.cancel();
-      if (error instanceof DamagedFile) this.stamper?.discard();
-      this.options.onFatal(error);
+      const { path, onFatal } = this.options;
+      if (error instanceof DamagedFile) {
+        this.stamper?.discard();
+        onFatal(new DamagedFile(`${path} is corrupt: ${error.message}`, { cause: error }));
+      } else onFatal(error);
     }
     return error;
   }
