@@ -26,6 +26,8 @@ export interface V2Ports {
   readonly budget: BodyBudget;
   /** Tokens by the digest of a Basic header, which spares each request a login. */
   readonly tokens: Map<string, string>;
+  /** See `V2Call.inOrder`. */
+  readonly queues: Map<string, Set<() => void>>;
 }
 
 export interface V2Event {
@@ -56,7 +58,7 @@ export class V2Call implements BodyHolder {
   private token: string | undefined;
   private hasLoggedIn = false;
   private readonly deadline: TimerHandle;
-  private readonly endListeners: (() => void)[] = [];
+  private leaveQueue: (() => void) | undefined;
   private pending: LocalCall | undefined;
 
   constructor(ports: V2Ports, exchange: HttpExchange) {
@@ -75,8 +77,20 @@ export class V2Call implements BodyHolder {
     return Math.floor(this.ports.server.host.clock.wallUs() / 1000);
   }
 
-  onEnd(run: () => void): void {
-    this.endListeners.push(run);
+  /** Calls `start` when all earlier requests in the queue of that name have ended. */
+  inOrder(name: string, start: () => void): void {
+    const { queues, server } = this.ports;
+    const waiting = queues.get(name) ?? new Set();
+    const first = (): (() => void) | undefined => waiting.values().next().value;
+    queues.set(name, waiting.add(start));
+    this.leaveQueue = () => {
+      const wasFirst = first() === start;
+      waiting.delete(start);
+      const next = first();
+      if (next === undefined) queues.delete(name);
+      else if (wasFirst) server.host.timers.endOfTurn(next);
+    };
+    if (waiting.size === 1) start();
   }
 
   giveUp(): void {
@@ -172,7 +186,12 @@ export class V2Call implements BodyHolder {
     const given = this.exchange.header('authorization');
     const token = this.token ?? (/^Basic /i.test(given ?? '') ? undefined : given);
     const metadata = metadataOf({ header: () => token });
-    return callLocally(this.ports.grpc, path, { peer, authority, metadata }, events);
+    return callLocally(
+      this.ports.grpc,
+      path,
+      { peer, authority, metadata, dropsTail: true },
+      events,
+    );
   }
 
   private send<Request, Response>(
@@ -245,6 +264,6 @@ export class V2Call implements BodyHolder {
     this.isOver = true;
     this.deadline.cancel();
     this.pending?.cancel();
-    for (const run of this.endListeners) run();
+    this.leaveQueue?.();
   }
 }

@@ -29,6 +29,9 @@ const PAGE_KEYS_MAX = 1024;
 const PAGE_BYTES = 1_048_576;
 /** About what a node's JSON adds to its path and value. */
 const NODE_BYTES = 100;
+/** Larger listings are built one at a time, because each takes several times its size in memory. */
+const SMALL_LISTING_BYTES = 262_144;
+const LARGE_LISTINGS = 'large listings';
 
 export function rangeOp(fields: Partial<RangeRequest>): RequestOp {
   return newRequestOp({ requestRange: newRangeRequest(fields) });
@@ -46,7 +49,7 @@ export function chainOf(path: string, { responses }: TxnResponse): Chain {
   });
 }
 
-export function read(call: V2Call, request: V2Request): void {
+export function read(call: V2Call, request: V2Request, isLarge = false): void {
   const { path, flags } = request;
   const serializable = !flags.has('quorum');
   // The root has no key, but a transaction without a read could not be serializable.
@@ -58,13 +61,19 @@ export function read(call: V2Call, request: V2Request): void {
     call.index = response.header?.revision ?? 0;
     const found = lookUp(path, chainOf(path, response));
     if (found instanceof V2Error) call.fail(found);
-    else if (found.isDirectory) list(call, found, flags.has('recursive'));
+    else if (found.isDirectory) list(call, request, found, isLarge);
     else call.respond(200, { action: 'get', node: nodeJson(found, call.nowMs) });
   });
 }
 
+/** Starts again, so that a request keeps no nodes while it waits. */
+function readLarge(call: V2Call, request: V2Request): void {
+  call.inOrder(LARGE_LISTINGS, () => read(call, request, true));
+}
+
 /** Siblings come in key order, so every listing is sorted. */
-function list(call: V2Call, top: V2Node, isRecursive: boolean): void {
+function list(call: V2Call, request: V2Request, top: V2Node, isLarge: boolean): void {
+  const isRecursive = request.flags.has('recursive');
   const { nowMs } = call;
   const node = nodeJson(top, nowMs);
   const directories = new Map<string, NodeJson>([[top.path, node]]);
@@ -80,18 +89,24 @@ function list(call: V2Call, top: V2Node, isRecursive: boolean): void {
   };
   const range = { ...subtreeOf(top.path), revision: call.index, serializable: true };
   const readPage = (key: string, limit: number): void =>
-    call.unary(kvMethods.range, { ...range, key, limit }, ({ kvs, more }) => {
+    call.unary(kvMethods.range, { ...range, key, limit }, ({ kvs, count }) => {
       for (const kv of kvs) add(decodeNode(kv));
       if (sizeBytes > V2_LISTING_BYTES_MAX) {
         const cause = `the listing exceeds ${V2_LISTING_BYTES_MAX} bytes; read a subdirectory, or list the v3 keys below ${range.key} with etcdctl`;
         return call.fail(new V2Error('invalidField', cause));
       }
+      if (!isLarge && sizeBytes > SMALL_LISTING_BYTES) {
+        call.ports.budget.hold(call, 0);
+        return readLarge(call, request);
+      }
       const last = kvs.at(-1)?.key;
-      if (!more || last === undefined) return call.respond(200, { action: 'get', node });
+      if (kvs.length === count || last === undefined)
+        return call.respond(200, { action: 'get', node });
       call.ports.budget.hold(call, sizeBytes);
       const slash = isRecursive ? -1 : last.indexOf('/', range.key.length);
       const pageBytes = kvs.reduce((sum, kv) => sum + kv.key.length + kv.value.length, 0);
-      const next = Math.min(PAGE_KEYS_MAX, 2 * limit, Math.ceil((limit * PAGE_BYTES) / pageBytes));
+      const fitting = Math.ceil((kvs.length * PAGE_BYTES) / pageBytes);
+      const next = Math.min(PAGE_KEYS_MAX, 2 * limit, fitting);
       // A page that ends inside a child's subtree continues after that subtree.
       if (slash < 0) readPage(`${last}\0`, next);
       else readPage(`${last.slice(0, slash)}0`, Math.min(next, FIRST_PAGE_KEYS));

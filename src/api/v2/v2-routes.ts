@@ -13,7 +13,7 @@ import type { StatusView } from '../server-views.js';
 import { JSON_TYPE, jsonLine, V2Call, type V2Ports } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
 import { read } from './v2-read.js';
-import { parseForm, parseRequest, type V2Request } from './v2-request.js';
+import { parseForm, parseRequest } from './v2-request.js';
 import { watch } from './v2-watch.js';
 import { V2Write } from './v2-write.js';
 
@@ -23,7 +23,13 @@ export function addV2(
   routes: HttpRoutes,
   { server, grpc }: { server: StatusView; grpc: GrpcServer },
 ): void {
-  const keys = new Keys({ server, grpc, budget: new BodyBudget(), tokens: new Map() });
+  const keys = new Keys({
+    server,
+    grpc,
+    budget: new BodyBudget(),
+    tokens: new Map(),
+    queues: new Map(),
+  });
   const route = (path: string, methods: string, handle: HttpHandler): void => {
     const guarded: HttpHandler = (exchange) => {
       if (!methods.split(',').includes(exchange.method))
@@ -65,8 +71,6 @@ function members(server: StatusView, exchange: HttpExchange): void {
 
 class Keys {
   private readonly ports: V2Ports;
-  /** Writes to one path wait for each other here, instead of failing each other's comparisons. */
-  private readonly writers = new Map<string, Set<() => void>>();
 
   constructor(ports: V2Ports) {
     this.ports = ports;
@@ -99,29 +103,13 @@ class Keys {
         if (request instanceof V2Error) call.fail(request);
         else if (request.flags.has('wait')) watch(call, request);
         else if (method === 'GET' || method === 'HEAD') read(call, request);
-        else this.write(call, request);
+        // Writes to one path wait for each other, instead of failing each other's comparisons.
+        else call.inOrder(request.path, () => new V2Write(call, request).start());
       },
       onAbort: () => {
         this.ports.budget.hold(call, 0);
         call.end();
       },
     });
-  }
-
-  private write(call: V2Call, request: V2Request): void {
-    const { ports } = this;
-    const writers = this.writers;
-    const waiting = writers.get(request.path) ?? new Set();
-    const start = (): void => new V2Write(call, request).start();
-    const first = (): (() => void) | undefined => waiting.values().next().value;
-    writers.set(request.path, waiting.add(start));
-    call.onEnd(() => {
-      const wasFirst = first() === start;
-      waiting.delete(start);
-      const next = first();
-      if (next === undefined) writers.delete(request.path);
-      else if (wasFirst) ports.server.host.timers.endOfTurn(next);
-    });
-    if (waiting.size === 1) start();
   }
 }

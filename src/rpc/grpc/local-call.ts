@@ -22,6 +22,7 @@ import type {
   CancelReason,
   GrpcMethod,
   Peer,
+  ResponseTail,
   RunningCall,
   ServerCall,
 } from '../server-call.js';
@@ -39,6 +40,8 @@ export interface LocalCallOptions {
    * Without it answers are taken as fast as they are made.
    */
   readonly gate?: AnswerGate;
+  /** A very large Range response ends after its first records. Its `count` reveals that. */
+  readonly dropsTail?: boolean;
 }
 
 export interface LocalCallEvents {
@@ -375,7 +378,12 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     this.respondChunks([message]);
   }
 
-  respondChunks(chunks: readonly Uint8Array[]): void {
+  get acceptsTail(): boolean {
+    return this.options.dropsTail === true;
+  }
+
+  respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void {
+    tail?.cancel();
     if (this.over) return;
     this.sendChunks(chunks);
     this.finish(Code.ok, '');

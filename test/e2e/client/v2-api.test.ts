@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Client } from '../../../src/client/client.js';
 import { startCluster, startEtcd } from '../../../src/embed/etcd.js';
+import { metricValues } from '../../doubles/metric-values.js';
 
 function open({ endpoints }, method: string, target: string, form?: string, user?: string) {
   const headers = {
@@ -118,6 +119,39 @@ test('input past a limit is refused with its cause', async () => {
     ['/big/sub', '/big/z'],
   );
   assert.equal((await ask(etcd, 'GET', '/big/sub/0')).node.value.length, 1_000_000);
+});
+
+test('a page of large values after many small ones is not read whole', async () => {
+  await using etcd = await startEtcd({ enableV2: true, maxTxnOps: 2000 });
+  const put = (name: string, bytes: number) => ({
+    key: `/_etcd/v2/d/${name}`,
+    value: Buffer.alloc(bytes, 'x'),
+  });
+  await ask(etcd, 'PUT', '/d', 'dir=true');
+  const success = Array.from({ length: 248 }, (_, i) => ({ requestPut: put(`a${i}`, 1) }));
+  await etcd.client.rpc.kv.txn({ success });
+  // Hidden, so that the listing has to continue after them.
+  for (let i = 0; i < 80; i++) await etcd.client.rpc.kv.put(put(`b/_${i}`, 1_000_000));
+  await etcd.client.rpc.kv.put(put('c', 1));
+  const sent = async () =>
+    metricValues(await (await fetch(`${etcd.endpoints[0]}/metrics`)).text()).get(
+      'etcd_network_client_grpc_sent_bytes_total',
+    );
+  const before = await sent();
+  const { nodes } = (await ask(etcd, 'GET', '/d')).node;
+  assert.deepEqual([nodes.length, nodes.at(-1).key], [249, '/d/c']);
+  const readBytes = (await sent()) - before;
+  assert.ok(readBytes > 0 && readBytes < 70_000_000, `${readBytes} bytes were read`);
+});
+
+test('concurrent large listings all succeed', async () => {
+  await using etcd = await startEtcd({ enableV2: true });
+  for (let i = 0; i < 60; i++) await ask(etcd, 'PUT', `/d/${i}`, `value=${'x'.repeat(100_000)}`);
+  const listings = Array.from({ length: 26 }, async () => {
+    const { node, cause } = await ask(etcd, 'GET', '/d');
+    return cause ?? node.nodes.length;
+  });
+  assert.deepEqual(await Promise.all(listings), Array(26).fill(60));
 });
 
 test('a large revision reaches a stream in order, and a deleted directory is one event', async () => {
