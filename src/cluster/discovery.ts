@@ -53,11 +53,14 @@ export interface DiscoveryQuestion {
   readonly own: InitialCluster;
 }
 
+/** `mayHaveRun`: the list was complete, with this member in it, before this process registered. */
+type Done = (cluster: InitialCluster | string, mayHaveRun?: boolean) => void;
+
 /** `done` once, later; a text says what the operator must mend. The registry is closed then. */
 export function discoverFounders(
   ports: DiscoveryPorts,
   question: DiscoveryQuestion,
-  done: (cluster: InitialCluster | string) => void,
+  done: Done,
 ): { cancel(): void } {
   const discovery = new Discovery(ports, question, done);
   discovery.check();
@@ -66,23 +69,20 @@ export function discoverFounders(
 
 class Discovery {
   private readonly ports: DiscoveryPorts;
-  private readonly done: (cluster: InitialCluster | string) => void;
+  private readonly done: Done;
   private readonly sizeKey: string;
   private readonly membersPrefix: string;
   private readonly ownKey: string;
   private readonly ownValue: string;
   private isRegistered = false;
+  private mayHaveRun: boolean | undefined;
   /** In a row. */
   private failures = 0;
   private pause: TimerHandle | undefined;
   /** Members that the log has told of. */
   private readonly told = new Set<string>();
 
-  constructor(
-    ports: DiscoveryPorts,
-    question: DiscoveryQuestion,
-    done: (cluster: InitialCluster | string) => void,
-  ) {
+  constructor(ports: DiscoveryPorts, question: DiscoveryQuestion, done: Done) {
     this.ports = ports;
     this.done = done;
     const { token, directory, localId, own } = question;
@@ -118,6 +118,7 @@ class Discovery {
       const members = entries.filter((entry) => this.isMember(entry));
       const founders = members.slice(0, size);
       const isFounder = founders.some(({ key }) => key === this.ownKey);
+      this.mayHaveRun ??= isFounder && founders.length === size;
       // Somebody has removed our key: it is written again, and may come too late.
       if (!members.some(({ key }) => key === this.ownKey)) this.isRegistered = false;
       if (!isFounder && founders.length === size) this.end('discovery: cluster is full');
@@ -183,7 +184,7 @@ class Discovery {
     }
     this.ports.log.info('discovery joined cluster successfully', { cluster: text });
     this.cancel();
-    this.done(cluster);
+    this.done(cluster, this.mayHaveRun);
   }
 
   private end(complaint: string): void {

@@ -65,6 +65,7 @@ export class ClientCluster {
   readonly members: ClusterMember[] = [];
   /** Applied to the members that start from now on. */
   memberOptions: Partial<MemberOptions> = {};
+  hasV2 = false;
   onPublished: (publication: Publication) => void = () => undefined;
   onLog: (message: string, fields: LogFields) => void = () => undefined;
   extendHost: (host: Host, name: string) => Host = (host) => host;
@@ -181,8 +182,13 @@ export class ClientCluster {
       account: undefined,
       ...flags,
     };
+    return this.bootWith(name, { join, ...options });
+  }
+
+  /** Starts a member without an initial cluster on an empty drive. */
+  bootWith(name: string, options: Partial<MemberOptions>): ClusterMember {
     const shared = this.memberOptions;
-    this.memberOptions = { ...shared, join, ...options };
+    this.memberOptions = { ...shared, ...options };
     this.boot(name, clusterOptions([]));
     this.memberOptions = shared;
     return this.members[this.members.length - 1];
@@ -274,6 +280,7 @@ export class ClientCluster {
       network: this.network,
       drive,
       seam: 'network',
+      hasV2: this.hasV2,
       number: this.members.length + 1,
       hostName: name,
       clientPort: CLIENT_PORT,

@@ -79,6 +79,8 @@ export interface SimulatedMemberOptions {
   readonly events: MemberEvents;
   /** Over the network seam clients may use the direct one all the same. */
   readonly isCalledDirectly?: boolean;
+  /** --enable-v2 (network seam only). */
+  readonly hasV2?: boolean;
   /** The way to the other members (direct seam only); not given: there are none. */
   readonly connectPeers?: (host: SimHost, peerHost: PeerHost) => PeerTransport;
   readonly askPeer?: (host: SimHost) => AskPeer;
@@ -395,6 +397,7 @@ class Life {
         peerAddresses: [address(peerPort)],
         concurrentStreamsMax: STREAMS_MAX,
         keepalive: KEEPALIVE,
+        http: { hasV2: this.options.hasV2 === true },
       },
       ready: () => {
         const server = this.member?.server;

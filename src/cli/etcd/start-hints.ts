@@ -17,6 +17,10 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     /has already been bootstrapped$/,
     'the cluster knows this member, but its data is missing; check --data-dir, or replace the member with --join and --join-replace',
   ],
+  [
+    /has been registered with discovery service/,
+    'this member may have lost its data; check --data-dir, or start its peers first. For a new, empty cluster use a new discovery URL',
+  ],
 ];
 
 /** Log fields for `error`. */

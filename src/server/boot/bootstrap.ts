@@ -156,7 +156,7 @@ class Bootstrap {
     const ports = { timers: host.timers, log, registry };
     const question = { token: options.token, directory, localId, own };
     this.pending.push(
-      discoverFounders(ports, question, (cluster) => {
+      discoverFounders(ports, question, (cluster, mayHaveRun) => {
         if (typeof cluster === 'string') {
           refuse(cluster);
           return;
@@ -166,21 +166,31 @@ class Bootstrap {
         if (hasDuplicateUrl(cluster)) this.end(`discovery cluster ${text} has duplicate url`);
         else if (members.every((one) => one.id !== localId)) {
           refuse(`another member registered with the same name: ${text}`);
+        } else if (options.isUrl && mayHaveRun) {
+          // etcd 3.5 always refuses here. A peer can show that this member has never started.
+          const doubt = `member has been registered with discovery service, but could not find valid cluster configuration in ${this.ports.member.dataDir}`;
+          this.askWhetherKnown(members, localId, doubt);
         } else this.askWhetherKnown(members, localId);
       }),
     );
   }
 
   /** A member that has lost its data must not vote again: others may still count its promises. */
-  private askWhetherKnown(members: readonly MemberRecord[], localId: MemberId): void {
+  private askWhetherKnown(
+    members: readonly MemberRecord[],
+    localId: MemberId,
+    doubt?: string,
+  ): void {
     const { host, log, askPeer } = this.ports;
     const ids = members.map((one) => one.id);
     const clusterId = clusterIdOf((bytes) => host.crypto.sha1(bytes), ids);
     const founding = { localId, clusterId, members, isJoining: false };
     const urls = members.flatMap((one) => (one.id === localId ? [] : one.peerUrls));
     let open = urls.length;
+    /** The result if no peer lists this member. */
+    let result = localId === this.ports.startedAs ? founding : (doubt ?? founding);
     if (open === 0 || localId === this.ports.startedAs) {
-      this.end(founding);
+      this.end(result);
       return;
     }
     if (this.ports.member.waitsForInitialMembers) {
@@ -193,9 +203,10 @@ class Bootstrap {
       const asking = { log, askPeer, timeoutMs: FOUNDER_QUESTION_MS };
       const question = askCluster(asking, url, (running) => {
         open -= 1;
+        if (running?.members.some((one) => one.id === localId)) result = founding;
         if (running?.members.some((one) => one.id === localId && one.clientUrls.length > 0)) {
           this.end(`member ${hex(localId)} has already been bootstrapped`);
-        } else if (open === 0) this.end(founding);
+        } else if (open === 0) this.end(result);
       });
       this.pending.push(question);
     }
