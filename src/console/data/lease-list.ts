@@ -1,10 +1,12 @@
 // Lists leases, and finds them by ID or by attached key.
 //
-// etcd has no index for this, and each lease takes a request. A key or a key prefix leads to its
-// leases directly, however many there are. Any other part of a key is searched lease by lease.
+// A KeyValue names its lease, so a key or a key prefix takes a range read. Any other part of a key
+// is first found in the list of all keys. If that list is too long, the search takes one
+// LeaseTimeToLive request per lease instead.
 
 import { keyOfText, keyText } from '../format/bytes.js';
 import { hexOf } from './cluster.js';
+import type { KeyRange } from './key-set.js';
 import { type Lease, readLease } from './leases.js';
 import { rangeOfPrefix, type Store } from './store.js';
 
@@ -14,6 +16,8 @@ export interface LeaseQuery {
   readonly limit: number;
   /** Leases whose keys may be searched. */
   readonly searchedMax: number;
+  /** If an ID or the start of a key matches, returns that without searching further. */
+  readonly isQuick: boolean;
 }
 
 export interface LeaseMatches {
@@ -34,7 +38,14 @@ const REQUESTS_AT_ONCE = 25;
 const KEYS_FRESH_MS = 60_000;
 /** A listed lease with more keys than this does not read them again with every poll. */
 const POLLED_KEYS_MAX = 100;
-const PREFIX_MAX = { keys: 500, bytes: 1_048_576 };
+/** Bounds the list of all keys. With few leases, a request for each costs less than that list. */
+const LISTED_KEYS_MAX = 10_000;
+const LISTED_KEYS_PER_LEASE = 20;
+/** Bounds the matching keys that are read with their values. */
+const MATCHED_KEYS_MAX = 500;
+const MATCHED_RANGES_MAX = 50;
+/** Each of the two reads ends after the page that reaches this size. */
+const READ_BYTES_MAX = 1_048_576;
 
 export class LeaseList {
   private readonly store: Store;
@@ -45,17 +56,18 @@ export class LeaseList {
   }
 
   async find(query: LeaseQuery, signal: AbortSignal): Promise<LeaseMatches> {
-    const { filter, limit, searchedMax } = query;
+    const { filter, limit, searchedMax, isQuick } = query;
     const ids = await this.readIds(signal);
     const text = filter.toLowerCase();
     const isMatch = (key: string): boolean => keyText(key).toLowerCase().includes(text);
-    const byPrefix = filter === '' ? new Set() : await this.leasesUnder(keyOfText(filter), signal);
-    const found = new Set(
-      ids.filter((id) => byPrefix.has(id) || hexOf(id).padStart(16, '0').includes(text)),
-    );
-    const others = ids.filter((id) => !found.has(id));
+    const found = new Set(ids.filter((id) => hexOf(id).padStart(16, '0').includes(text)));
+    if (filter) await this.addLeases([rangeOfPrefix(keyOfText(filter))], found, signal);
+    const isEnough = found.size > (isQuick ? 0 : limit);
+    const ranges = filter && !isEnough && (await this.findKeys(isMatch, ids.length, signal));
+    const isComplete = ranges && (await this.addLeases(ranges, found, signal));
+    const others = isComplete ? [] : ids.filter((id) => !found.has(id));
     let searched = 0;
-    while (searched < Math.min(others.length, searchedMax) && found.size <= limit) {
+    while (!isEnough && searched < Math.min(others.length, searchedMax) && found.size <= limit) {
       const part = others.slice(searched, searched + REQUESTS_AT_ONCE);
       const keys = await Promise.all(
         part.map(async (id) => this.known.get(id)?.keys ?? (await this.read(id, signal))?.keys),
@@ -63,8 +75,8 @@ export class LeaseList {
       for (const [i, id] of part.entries()) if (keys[i]?.some(isMatch)) found.add(id);
       searched += part.length;
     }
-    const shown = ids.filter((id) => found.has(id)).slice(0, limit);
-    const leases = (await Promise.all(shown.map((id) => this.read(id, signal))))
+    const matching = ids.filter((id) => found.has(id));
+    const leases = (await Promise.all(matching.slice(0, limit).map((id) => this.read(id, signal))))
       .filter((lease) => lease !== undefined)
       .map((lease) => ({
         ...lease,
@@ -72,7 +84,7 @@ export class LeaseList {
       }));
     return {
       total: ids.length,
-      matching: found.size,
+      matching: matching.length,
       unsearched: others.length - searched,
       leases,
     };
@@ -86,19 +98,52 @@ export class LeaseList {
     return leases.map(({ ID }) => ID).sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
   }
 
-  /** A keys-only range does not report leases, so this reads values too. */
-  private async leasesUnder(prefix: string, signal: AbortSignal): Promise<Set<string>> {
-    const ids = new Set<string>();
-    const read = { keys: 0, bytes: 0 };
-    for await (const { keyValues } of this.store.scan({ ...rangeOfPrefix(prefix), signal }, 1)) {
-      for (const { key, value, lease } of keyValues) {
-        if (lease !== undefined) ids.add(lease);
-        read.keys += 1;
-        read.bytes += key.length + value.length;
+  /** The ranges of adjacent keys that match, or undefined if there are too many keys to list. */
+  private async findKeys(
+    isMatch: (key: string) => boolean,
+    leaseCount: number,
+    signal: AbortSignal,
+  ): Promise<KeyRange[] | undefined> {
+    const keysMax = Math.min(LISTED_KEYS_MAX, LISTED_KEYS_PER_LEASE * leaseCount);
+    const ranges: KeyRange[] = [];
+    let from: string | undefined;
+    let bytes = 0;
+    for await (const page of this.store.scan({ ...rangeOfPrefix(''), keysOnly: true, signal })) {
+      for (const { key } of page.keyValues) {
+        bytes += key.length;
+        if (isMatch(key)) {
+          if (from) ranges.pop();
+          from ??= key;
+          ranges.push({ from, end: `${key}\0` });
+        } else from = undefined;
       }
-      if (read.keys >= PREFIX_MAX.keys || read.bytes >= PREFIX_MAX.bytes) break;
+      if (page.count > keysMax || bytes >= READ_BYTES_MAX) return undefined;
     }
-    return ids;
+    return ranges;
+  }
+
+  /**
+   * Adds the leases of the keys in `ranges` to `found`, and returns false if a limit ended that early.
+   * A keys-only range does not report leases, so this reads values too.
+   */
+  private async addLeases(
+    ranges: readonly KeyRange[],
+    found: Set<string>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    let keys = 0;
+    let bytes = 0;
+    for (const range of ranges.slice(0, MATCHED_RANGES_MAX)) {
+      for await (const { keyValues } of this.store.scan({ ...range, signal }, 1)) {
+        for (const { key, value, lease } of keyValues) {
+          if (lease !== undefined) found.add(lease);
+          keys += 1;
+          bytes += key.length + value.length;
+        }
+        if (keys >= MATCHED_KEYS_MAX || bytes >= READ_BYTES_MAX) return false;
+      }
+    }
+    return ranges.length <= MATCHED_RANGES_MAX;
   }
 
   private async read(id: string, signal: AbortSignal): Promise<Lease | undefined> {

@@ -1,7 +1,7 @@
 // The Leases page: each lease's remaining time and attached keys, ordered by ID.
 
 import type { VNode } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { hexOf } from '../data/cluster.js';
 import { isDenied } from '../data/gateway.js';
 import { LeaseList } from '../data/lease-list.js';
@@ -39,11 +39,13 @@ function Leases(): VNode {
   const [limit, setLimit] = useState(PAGE_LEASES);
   const [searchedMax, setSearchedMax] = useState(SEARCHED_LEASES);
   const [typed, setTyped] = useState(keyText(place.key ?? ''));
+  const shownFilter = useRef<string | undefined>(undefined);
   const loaded = useLoad(
     async (signal) => {
       const filter = typed.trim();
       if (filter !== '') await new Promise((resolve) => setTimeout(resolve, TYPING_MS));
-      return list.find({ filter, limit, searchedMax }, signal).then(
+      const isQuick = filter !== shownFilter.current;
+      return list.find({ filter, limit, searchedMax, isQuick }, signal).then(
         (matches) => ({ ...matches, filter }),
         (error) => (isDenied(error) ? null : Promise.reject(error)),
       );
@@ -59,6 +61,11 @@ function Leases(): VNode {
     leases = [],
     filter,
   } = loaded.value ?? {};
+  // The quick result of a new filter stays on the page while the rest is searched.
+  useLayoutEffect(() => {
+    shownFilter.current = filter;
+    if (unsearched > 0) loaded.reload();
+  }, [filter]);
   const search = (total > 0 || typed) && (
     <input
       class="search"
