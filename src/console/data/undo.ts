@@ -12,9 +12,8 @@ import {
   type RequestOp,
 } from '../../wire/gen/etcdserverpb.js';
 import { kvMethods } from '../../wire/gen/methods.js';
-import type { Gateway } from './gateway.js';
 import { readLease } from './leases.js';
-import type { KeyValue } from './store.js';
+import { type KeyValue, rangeOfPrefix, type Store } from './store.js';
 
 export interface Skipped {
   count: number;
@@ -31,12 +30,29 @@ export class Restoration {
   readonly written: Skipped = { count: 0, keys: [] };
   /** Keys whose lease has ended. Without it they would never expire. */
   readonly expired: Skipped = { count: 0, keys: [] };
-  private readonly gateway: Gateway;
+  private readonly store: Store;
   private readonly signal: AbortSignal;
 
-  constructor(gateway: Gateway, signal: AbortSignal) {
-    this.gateway = gateway;
+  constructor(store: Store, signal: AbortSignal) {
+    this.store = store;
     this.signal = signal;
+  }
+
+  /**
+   * Restores the keys of a prefix from `revision`, the last one before their delete. Returns false,
+   * and writes nothing, if the cluster's history does not contain that delete.
+   */
+  async restorePrefix(prefix: string, revision: number, onPage: () => void): Promise<boolean> {
+    const { store, signal } = this;
+    const range = { ...rangeOfPrefix(prefix), signal };
+    // In the history that had this delete, the next revision has no key under the prefix.
+    const next = await store.range({ ...range, at: revision + 1, limit: 1, keysOnly: true });
+    if (next.count > 0) return false;
+    for await (const page of store.scan({ ...range, at: revision })) {
+      await this.restore(page.keyValues);
+      onPage();
+    }
+    return true;
   }
 
   async restore(page: readonly KeyValue[]): Promise<void> {
@@ -50,7 +66,9 @@ export class Restoration {
 
   private async endedLeases(batch: readonly KeyValue[]): Promise<Set<string | undefined>> {
     const ids = [...new Set(batch.flatMap(({ lease }) => lease ?? []))];
-    const leases = await Promise.all(ids.map((id) => readLease(this.gateway, id, this.signal)));
+    const leases = await Promise.all(
+      ids.map((id) => readLease(this.store.gateway, id, this.signal)),
+    );
     return new Set(ids.filter((_, i) => leases[i] === undefined));
   }
 
@@ -58,7 +76,11 @@ export class Restoration {
   private async tryWrite(batch: readonly KeyValue[]): Promise<boolean> {
     try {
       const request = { success: batch.map(putIfAbsent) };
-      const { responses } = await this.gateway.client.once(kvMethods.txn, request, this.signal);
+      const { responses } = await this.store.gateway.client.once(
+        kvMethods.txn,
+        request,
+        this.signal,
+      );
       for (const [i, { key }] of batch.entries()) {
         if (responses[i].responseTxn?.succeeded) this.restored += 1;
         else skip(this.written, key);

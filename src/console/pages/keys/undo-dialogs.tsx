@@ -3,7 +3,7 @@
 import type { VNode } from 'preact';
 import { hasReason } from '../../../client/calls/etcd-error.js';
 import { explain } from '../../data/gateway.js';
-import { type KeyValue, rangeOfPrefix } from '../../data/store.js';
+import type { KeyValue } from '../../data/store.js';
 import { Restoration, type Skipped } from '../../data/undo.js';
 import { keyText } from '../../format/bytes.js';
 import { countOf, countText } from '../../format/quantities.js';
@@ -18,12 +18,12 @@ const UNDO = {
 const RESTORED = 'Nothing was written: the cluster was restored after the delete.';
 
 /** The value is in memory, so this also works after a compaction. */
-export function undoKeyDelete({ gateway }: App, deleted: KeyValue): Dialog {
+export function undoKeyDelete({ store }: App, deleted: KeyValue): Dialog {
   return {
     ...UNDO,
     title: `Undo the delete of ${keyText(deleted.key)}`,
     run: async (_form, { signal }) => {
-      const work = new Restoration(gateway, signal);
+      const work = new Restoration(store, signal);
       await work.restore([deleted]);
       if (work.restored > 0) return `Restored ${keyText(deleted.key)}.`;
       return skippedDialog('The key was not restored', work);
@@ -33,7 +33,7 @@ export function undoKeyDelete({ gateway }: App, deleted: KeyValue): Dialog {
 
 /** The values are read from the history. `revision` is the last one that has the keys. */
 export function undoPrefixDelete(
-  { gateway, store, monitor }: App,
+  { store, monitor }: App,
   { prefix, revision, count }: { prefix: string; revision: number; count: number },
 ): Dialog {
   return {
@@ -41,17 +41,12 @@ export function undoPrefixDelete(
     title: `Undo the delete of ${countOf(count, 'key')}`,
     body: `${UNDO.body} If this tab closes, roll the prefix back to revision ${revision}.`,
     run: async (_form, { signal, report }) => {
-      const work = new Restoration(gateway, signal);
+      const work = new Restoration(store, signal);
       const progress = (): string =>
         `Restored ${countText(work.restored)} of ${countOf(count, 'key')}`;
-      // In the history that had this delete, the next revision has no key under the prefix.
-      const next = { ...rangeOfPrefix(prefix), at: revision + 1, limit: 1, keysOnly: true, signal };
       try {
-        if ((await store.range(next)).keyValues.length > 0) return RESTORED;
-        for await (const page of store.scan({ ...rangeOfPrefix(prefix), at: revision, signal })) {
-          await work.restore(page.keyValues);
-          report(progress());
-        }
+        if (!(await work.restorePrefix(prefix, revision, () => report(progress()))))
+          return RESTORED;
       } catch (error) {
         if (hasReason(error, 'compacted')) {
           throw new Error(
