@@ -14,7 +14,7 @@ import {
   type Stage,
   VIEWS,
 } from './stage.js';
-import { until } from '../harness/eventually.js';
+import { eventually, until } from '../harness/eventually.js';
 import { newMember } from '../harness/built-server.js';
 
 async function moveLeaderTo({ page, cluster, ids, client }: Stage, index: number): Promise<void> {
@@ -58,15 +58,17 @@ export const CLUSTER_CASES: Cases = {
   async 'charts show every member, with CPU, memory and a choice of range'({ page }) {
     await page.go('#overview');
     await page.read('.chart canvas');
-    await page.read('[aria-label=Memory] .legend:last-of-type', 'MiB');
     for (const [title, value] of [
       ['Database size', '[\\d.]+ [KM]iB'],
       ['Memory', '[\\d.]+ MiB'],
       ['CPU', '[\\d.]+%'],
       ['Leader changes', '[1-9]'],
     ]) {
-      const legends = await page.readAll(`[aria-label="${title}"] .legend`);
-      assert.match(legends.join(), new RegExp(`^a ${value},b ${value},c ${value}$`));
+      // A member that responds late has no samples until the next poll.
+      await eventually(async () => {
+        const legends = await page.readAll(`[aria-label="${title}"] .legend`);
+        assert.match(legends.join(), new RegExp(`^a ${value},b ${value},c ${value}$`));
+      });
     }
     for (const range of ['24 h', '5 min']) {
       await page.click('[aria-label="Time range"] button', range);
@@ -219,23 +221,47 @@ export const CLUSTER_CASES: Cases = {
   },
 };
 
+const LONG_PREFIX = `/long/${'prefix'.repeat(10)}/`;
+const LONG_KEY = `${LONG_PREFIX}${'name'.repeat(20)}`;
+const LONG_KEY_VIEWS = {
+  [`keys?key=${LONG_KEY}`]: '.value-view',
+  'changes?in=/long/': '.event',
+  'space?in=/long/': '[aria-label="Largest keys"] a',
+  [`leases?key=${LONG_KEY}`]: '.leases a',
+  'keys?in=/long/': '.tree .folder',
+};
+
+/** Controls outside the screen, containers that scroll sideways, and keys that are cut off. */
+const CLIPPED = `[
+  ...[...document.querySelectorAll('button, .button, nav a, input')]
+    .filter((one) => one.getBoundingClientRect().right > innerWidth),
+  ...[...document.querySelectorAll('html, main, nav, dialog, .table, .panel, .key, .folder')]
+    .filter((one) => one.scrollWidth > one.clientWidth),
+  ...[...document.querySelectorAll('.panel h2')]
+    .filter((one) => one.scrollHeight > one.clientHeight),
+].map((one) => one.tagName + ' ' + one.innerText.slice(0, 20))`;
+
 /** With authentication, the header and the pages have the most buttons. */
 export const PHONE_CASES: Cases = {
-  async 'every page fits a phone, with all its actions'({ page }) {
+  async 'every page fits a phone, with all its actions and whole keys'({ page, client }, t) {
+    for (const key of [LONG_KEY, `${LONG_KEY}s/a`, `${LONG_KEY}s/b`])
+      await client.kv.put(key, 'value', { ttlSeconds: 3600 });
     await page.show({ width: 375, height: 667 });
+    t.after(() => page.show({ width: 1280, height: 900 }));
     const clipped = {};
-    for (const [place, selector] of Object.entries(VIEWS)) {
-      await page.go(`#${place}`);
+    const check = async (name: string, selector: string): Promise<void> => {
       await page.read(selector);
-      const found = await page.evaluate(`[
-        ...[...document.querySelectorAll('button, .button, nav a, input')]
-          .filter((one) => one.getBoundingClientRect().right > innerWidth),
-        ...[...document.querySelectorAll('html, main, nav, .table, .panel')]
-          .filter((one) => one.scrollWidth > one.clientWidth),
-      ].map((one) => one.tagName + ' ' + one.innerText.slice(0, 20))`);
-      if (String(found) !== '') Object.assign(clipped, { [place]: found });
+      const found = await page.evaluate(CLIPPED);
+      if (String(found) !== '') Object.assign(clipped, { [name]: found });
+    };
+    for (const [place, selector] of Object.entries({ ...VIEWS, ...LONG_KEY_VIEWS })) {
+      await page.go(`#${place}`);
+      await check(place, selector);
     }
-    await page.show({ width: 1280, height: 900 });
+    await page.click('button', 'Delete prefix');
+    await page.submit('Preview', { prefix: LONG_PREFIX });
+    await check('Delete prefix', '.preview');
+    await page.click('dialog button', 'Cancel');
     assert.deepEqual(clipped, {});
   },
 };
