@@ -33,6 +33,8 @@ export async function undo(t: TestContext, browser: Browser): Promise<void> {
     await page.click('.panel button', 'Delete');
     await page.submit('Delete key');
     await page.read('.notice', 'Deleted /u/0.');
+    // Until then the panel has the deleted version, which looks the same as a restored one.
+    await page.read('.panel', 'Key not found.');
   };
   const deletePrefix = async (count: number): Promise<void> => {
     await page.click('button', 'Delete prefix');
@@ -85,9 +87,11 @@ export async function undo(t: TestContext, browser: Browser): Promise<void> {
   await deleteKey();
   await server.kill9();
   rmSync(server.dataDir, { recursive: true });
-  await server.start();
-  await client.kv.put('/u/1', 'restored');
-  await page.read('.notice', 'The cluster was restored or replaced');
+  // The notice disappears by itself, so the page waits for it from the start.
+  await Promise.all([
+    page.read('.notice', 'The cluster was restored or replaced'),
+    server.start().then(() => client.kv.put('/u/1', 'restored')),
+  ]);
   await page.gone('.notice button', 'Undo');
   await page.read('main', 'restored');
   await page.gone('main', 'lost');

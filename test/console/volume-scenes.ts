@@ -78,11 +78,11 @@ async function largeHistory(
   assertBelow(2 * MB, 'the next page');
 
   // With the previous values, this revision is 33 MB of JSON.
-  await ask(clientUrl, 'kv/deleterange', {
-    key: base64('/import/'),
-    range_end: base64('/import0'),
-  });
-  await page.read('.badge', 'Throttled');
+  const range = { key: base64('/import/'), range_end: base64('/import0') };
+  // Throttled lasts two seconds, so the page waits for it from before the delete.
+  await page.evaluate(`void (window.throttled = until(() => seen('.badge', 'Throttled')))`);
+  await ask(clientUrl, 'kv/deleterange', range);
+  await page.evaluate('void (await window.throttled)');
   await page.read('.events p', 'and 11,980 more keys in the same transaction');
   await page.read('.badge', 'Live');
   assertBelow(8 * MB, 'a live deletion');
