@@ -4,7 +4,7 @@ import { CONNECTIONS, connectionHint } from '../../client/calls/connection-hint.
 import type { Client } from '../../client/client.js';
 import type { FlagSide } from './command-context.js';
 
-/** A command without a time limit, such as `watch`, reports after this time. */
+/** A command without a time limit, such as `watch`, reports if it has not connected by then. */
 const PATIENCE_MS = 2000;
 
 export class ConnectionHints {
@@ -19,21 +19,25 @@ export class ConnectionHints {
 
   add(client: Client, side: FlagSide): void {
     this.clients.set(client, side);
-    setTimeout(() => this.report(), PATIENCE_MS).unref();
+    setTimeout(() => {
+      if (CONNECTIONS.get(client)?.hasConnected === false) this.reportClient(client, side);
+    }, PATIENCE_MS).unref();
   }
 
   report(): void {
-    for (const [client, side] of this.clients) {
-      const names = {
-        endpoints: side === '' ? '--endpoints' : 'the destination',
-        ca: `--${side}cacert`,
-        pair: `--${side}cert and --${side}key`,
-      };
-      for (const failure of CONNECTIONS.get(client)?.failures() ?? []) {
-        if (this.reported.has(failure.endpoint.text)) continue;
-        this.reported.add(failure.endpoint.text);
-        this.warn(`Hint: ${connectionHint(failure, names)}`);
-      }
+    for (const [client, side] of this.clients) this.reportClient(client, side);
+  }
+
+  private reportClient(client: Client, side: FlagSide): void {
+    const names = {
+      endpoints: side === '' ? '--endpoints' : 'the destination',
+      ca: `--${side}cacert`,
+      pair: `--${side}cert and --${side}key`,
+    };
+    for (const failure of CONNECTIONS.get(client)?.failures() ?? []) {
+      if (this.reported.has(failure.endpoint.text)) continue;
+      this.reported.add(failure.endpoint.text);
+      this.warn(`Hint: ${connectionHint(failure, names)}`);
     }
   }
 }

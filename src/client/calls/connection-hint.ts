@@ -10,7 +10,10 @@ export interface ConnectionFailure {
 }
 
 /** The connection of each client, for etcdctl. It is not part of the library's API. */
-export const CONNECTIONS = new WeakMap<object, { failures(): ConnectionFailure[] }>();
+export const CONNECTIONS = new WeakMap<
+  object,
+  { readonly hasConnected: boolean; failures(): ConnectionFailure[] }
+>();
 
 /** What the caller's user calls each setting. */
 export interface SettingNames {

@@ -60,6 +60,8 @@ export class Balance {
   private readonly waiting = new Set<Waiting>();
   /** Why the last connection failed, for people. */
   lastError: Error | undefined = undefined;
+  /** Whether any endpoint has ever responded. */
+  hasConnected = false;
 
   constructor(options: BalanceOptions) {
     this.options = options;
@@ -271,6 +273,7 @@ class Link {
       this.failure = undefined;
       this.pauseMs = 0;
       this.balance.lastError = undefined;
+      this.balance.hasConnected = true;
       this.balance.onReady();
       this.report('connected');
     });

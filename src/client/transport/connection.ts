@@ -86,6 +86,10 @@ export class Connection implements ClientPort {
     return this.access.balance.failures();
   }
 
+  get hasConnected(): boolean {
+    return this.access.balance.hasConnected;
+  }
+
   /** Becomes the cause of the calls that time out for lack of endpoints. */
   reportDiscoveryFailure(error: Error): void {
     this.access.balance.lastError ??= error;

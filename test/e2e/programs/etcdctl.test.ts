@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { eventually } from '../../harness/eventually.js';
 import { ROOT } from '../../harness/oracles.js';
 import { startServer } from '../../harness/built-server.js';
 import type { MemberProcess } from '../../harness/member-process.js';
@@ -80,7 +81,13 @@ test('a server that dies in the middle of a put', async (t) => {
   assert.equal(await slow.exit(), 1);
   assert.equal(slow.stderr, 'Error: context deadline exceeded\n');
   await server.kill9();
-  const refused = new Etcdctl(t, server, 'put a b --command-timeout=300ms');
+  // If the deadline passes before the connection fails, there is no cause to report.
+  const refused = await eventually(async () => {
+    const run = new Etcdctl(t, server, 'put a b --command-timeout=300ms');
+    await run.exit();
+    assert.notEqual(run.stderr, slow.stderr);
+    return run;
+  });
   assert.equal(await refused.exit(), 1);
   assert.match(refused.stderr, /^Hint: .*ECONNREFUSED.*\nError: context deadline exceeded\n$/);
 });

@@ -10,6 +10,7 @@ import { test } from 'node:test';
 import { Client, put } from '../../../src/client/client.js';
 import { Authority } from '../../harness/authority.js';
 import { newMember, startServer } from '../../harness/built-server.js';
+import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { freePort } from '../../harness/member-process.js';
 import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
@@ -64,7 +65,14 @@ test('a failed connection names the endpoint, the cause and the setting', async 
     [plain.clientUrl.replace('http', 'https'), 'get a', /does not use TLS, use http:\/\//],
   ] as const;
   for (const [endpoint, line, advice] of rows) {
-    const { status, stderr } = await etcdctlOn(endpoint)(`${line} --command-timeout=1s`);
+    // If the deadline passes before the connection fails, there is no cause to report.
+    let timeoutMs = 500;
+    const { status, stderr } = await eventually(async () => {
+      const result = await etcdctlOn(endpoint)(`${line} --command-timeout=${timeoutMs}ms`);
+      timeoutMs += 500;
+      assert.match(result.stderr, /^Hint: /m);
+      return result;
+    });
     assert.equal(status, 1, stderr);
     const hints = stderr.split('\n').filter((each) => each.startsWith('Hint: '));
     assert.equal(hints.length, 1, stderr);
@@ -73,19 +81,30 @@ test('a failed connection names the endpoint, the cause and the setting', async 
     assert.match(stderr, /\nError: .*\n$/);
   }
 
+  // This watch reconnects silently. It starts first, so its hint would be due before the other's.
+  await etcdctlOn(plain.clientUrl)('put a 1');
+  const connected = spawn(ETCDCTL, ['watch', 'a', '--rev=1', `--endpoints=${plain.clientUrl}`]);
+  t.after(() => connected.kill());
+  const warnings = connected.stderr.toArray();
+  await once(connected.stdout, 'data');
+  await plain.kill9();
   const watch = spawn(ETCDCTL, ['watch', 'a', `--endpoints=${closed}`]);
   t.after(() => watch.kill());
   assert.match(String(await once(watch.stderr, 'data')), /^Hint: .*ECONNREFUSED/);
+  connected.kill();
+  assert.equal((await warnings).join(''), '');
 
   const client = new Client({
     endpoints: url,
     tls: { caPem: readFileSync(authority.cert, 'utf8') },
   });
   t.after(() => client.close());
-  await assert.rejects(client.kv.get('a', { timeoutMs: 1000 }), {
-    message: 'context deadline exceeded',
-    hint: /^cannot connect to https:.*set options.tls.certificatePem and keyPem$/,
-  });
+  await eventually(() =>
+    assert.rejects(client.kv.get('a', { timeoutMs: 500 }), {
+      message: 'context deadline exceeded',
+      hint: /^cannot connect to https:.*set options.tls.certificatePem and keyPem$/,
+    }),
+  );
 });
 
 test('etcdctl says what it did, or what to type', async (t) => {
@@ -134,13 +153,16 @@ test('etcdctl says what it did, or what to type', async (t) => {
   });
   await t.test('completion', async () => {
     const { members } = await client.rpc.cluster.memberList({});
-    assert.equal(await stdout('__complete get a'), 'app/\n:4\n');
-    assert.equal(await stdout('__complete get --hex app/'), 'app/b\napp/db/\n:4\n');
+    // Completion offers nothing if the server takes more than a second.
+    const offers = (line: string, expected: string) =>
+      eventually(async () => assert.equal(await stdout(`__complete ${line}`), expected));
+    await offers('get a', 'app/\n:4\n');
+    await offers('get --hex app/', 'app/b\napp/db/\n:4\n');
     assert.equal(await stdout('__complete put other '), ':4\n');
     assert.equal(await stdout('__complete get --limit '), ':4\n');
-    assert.equal(await stdout('__complete member remove '), `${members[0].id.toString(16)}\n:4\n`);
-    assert.equal(await stdout('__complete tenant add-user '), 'shop\n:4\n');
-    assert.equal(await stdout('__complete tenant add-user shop a'), 'alice\n:4\n');
+    await offers('member remove ', `${members[0].id.toString(16)}\n:4\n`);
+    await offers('tenant add-user ', 'shop\n:4\n');
+    await offers('tenant add-user shop a', 'alice\n:4\n');
     assert.equal(await stdout('__complete get --user=alice a'), ':4\n');
     const unreachable = await etcdctlOn(`127.0.0.1:${await freePort()}`)('__complete get ');
     assert.deepEqual(unreachable, { status: 0, stdout: ':4\n', stderr: '' });
