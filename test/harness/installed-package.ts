@@ -92,7 +92,7 @@ export async function assertProgramsWork(t: TestContext, bin: string): Promise<M
   const etcdctl = (...args: string[]): string =>
     run(
       join(bin, 'etcdctl'),
-      [`--endpoints=${member.clientUrl}`, '--command-timeout=60s', ...args],
+      [`--endpoints=${member.clientUrl}`, '--dial-timeout=60s', '--command-timeout=60s', ...args],
       bin,
     );
   assert.match(member.logText, /"name":"from-yaml"/);

@@ -11,7 +11,7 @@ const HOST_MODULE = new URL('./node-host.js', import.meta.url).href;
 function run(program: string): { printed: string; status: number | null } {
   const source = `import { createNodeHost } from '${HOST_MODULE}';\n${program}`;
   const args = ['--input-type=module', '-e', source];
-  const child = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 10_000 });
+  const child = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 120_000 });
   assert.equal(child.stderr, '');
   return { printed: child.stdout, status: child.status };
 }

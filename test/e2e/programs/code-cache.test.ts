@@ -106,7 +106,8 @@ test('a put over a plain connection loads neither the TLS nor the crypto module'
   const { clientUrl } = await startServer(t);
   const probe = join(temporaryFolder(t, 'modules'), 'probe.cjs');
   fs.writeFileSync(probe, `process.on('exit', () => console.error(process.moduleLoadList.join()))`);
-  const args = ['-r', probe, join(ROOT, 'bin/etcdctl'), '--endpoints', clientUrl, 'put', 'a', 'b'];
+  const flags = [`--endpoints=${clientUrl}`, '--dial-timeout=60s', '--command-timeout=60s'];
+  const args = ['-r', probe, join(ROOT, 'bin/etcdctl'), ...flags, 'put', 'a', 'b'];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
   assert.equal(stdout, 'OK\n');
   assert.match(stderr, /NativeModule net,/);

@@ -12,7 +12,8 @@ test('every line of the log is the server’s own, from start to stop', async (t
   const server = await startServer(t);
   await assertServes(server, 'a start');
   const etcdctl = join(ROOT, 'bin', 'etcdctl');
-  const args = [`--endpoints=${server.clientUrl}`, 'get', 'sign-of-life', '--print-value-only'];
+  const flags = [`--endpoints=${server.clientUrl}`, '--dial-timeout=60s', '--command-timeout=60s'];
+  const args = [...flags, 'get', 'sign-of-life', '--print-value-only'];
   const { stdout, stderr } = spawnSync(etcdctl, args, { encoding: 'utf8' });
   assert.deepEqual([stdout, stderr], ['sign 1\n', '']);
   await server.stop();

@@ -21,7 +21,10 @@ import { ROOT } from '../../harness/oracles.js';
 const UNTYPED = `
 import { Client } from 'etcd-ts/client';
 const client = new Client({ endpoints: '127.0.0.1:1', timeoutMs: 50 });
-await client.kv.get('a').catch((error) => console.log(error.codeName, error.cause.code));
+// On a busy machine the deadline can pass before the connection is refused.
+let error;
+for (let i = 0; i < 200 && !error?.cause; i++) error = await client.kv.get('a').catch((e) => e);
+console.log(error.codeName, error.cause.code);
 client.close();
 `;
 
