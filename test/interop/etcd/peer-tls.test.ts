@@ -154,7 +154,11 @@ test('over TLS: both refuse the same visitors, in the same words', { skip }, asy
   for (const member of members) {
     for (const [name, pair] of Object.entries(visitors)) {
       const expected = name === 'member' ? 200 : 'refused';
+      const fromBytes = member.logBytes;
       assert.equal(await visit(member, ca, pair), expected, name);
+      // The alert can reach the client before the line is logged, and the order of lines is compared.
+      if (expected === 'refused')
+        await member.untilLogged(/rejected connection/, 30_000, fromBytes);
     }
     await assert.rejects(fetch(`${member.peerUrl.replace('https', 'http')}/version`));
     await member.untilLogged(/does not look like a TLS handshake/, 5000);

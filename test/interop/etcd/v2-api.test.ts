@@ -10,6 +10,7 @@ import { Client } from '../../../src/client/client.js';
 import { createPrng } from '../../../src/host/prng.js';
 import { newMember, startServer } from '../../harness/built-server.js';
 import { startCluster } from '../../harness/cluster-processes.js';
+import { until } from '../../harness/eventually.js';
 import {
   findInteropProgram,
   findOracles,
@@ -53,6 +54,9 @@ test(`random requests have the responses and events of etcd 3.5 (seed ${SEED})`,
   const members = await Promise.all(
     [GO_35, OUR_ETCD].map((binary) => startServer(t, { binary, flags: V2 })),
   );
+  // etcd 3.5 uses up an index when it stores the cluster version, which can be after it serves.
+  const version = async () => (await fetch(`${members[0].clientUrl}/version`)).json();
+  await until(async () => (await version()).etcdcluster === '3.5.0');
   // From here on, both count the same indexes.
   for (const member of members) while ((await ask(member, 'PUT', '/start', 'value=1')).index < 20);
   const prng = createPrng(SEED);

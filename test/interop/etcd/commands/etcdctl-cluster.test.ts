@@ -144,6 +144,8 @@ async function joinAndLeave(
     run('endpoint health --cluster', { status: 1 }),
   );
   await comparison.change(run('member promote $d'));
+  // The learner may apply its promotion later than the member that responded.
+  await comparison.until(STATUS, /^(?!.*"isLearner":true).*"leader"/s);
   await comparison.ask(run('endpoint status --cluster'), run('endpoint health --cluster'));
   await comparison.change(run('move-leader $d'), run('put k w'), run('member remove $d -w json'));
   const exits = await Promise.all(joining.map((member) => member.ended(PATIENCE_MS)));

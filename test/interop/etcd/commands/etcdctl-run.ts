@@ -81,14 +81,13 @@ function spawned(run: Run): Promise<Printed> {
     const errors: Buffer[] = [];
     let out = Buffer.alloc(0);
     let isWaiting = command.until !== undefined;
-    let meanwhile = '';
+    let meanwhile = Promise.resolve('');
     child.stdout.on('data', (part: Buffer) => {
       out = Buffer.concat([out, part]);
       if (!isWaiting || command.until?.test(out.toString('utf8')) !== true) return;
       isWaiting = false;
-      goOn(run, child).then((text) => {
-        meanwhile = text;
-      }, reject);
+      meanwhile = goOn(run, child);
+      meanwhile.catch(reject);
     });
     child.stderr.on('data', (part: Buffer) => errors.push(part));
     // A program that reads no input may be gone before it has it.
@@ -96,8 +95,12 @@ function spawned(run: Run): Promise<Printed> {
     child.on('close', (code) => {
       clearTimeout(timer);
       const status = code ?? SIGNALED;
-      const stdout = normalized(out, command) + meanwhile;
-      resolve({ status, stdout, stderr: withoutLog(Buffer.concat(errors).toString('utf8')) });
+      const stderr = withoutLog(Buffer.concat(errors).toString('utf8'));
+      // `lease keep-alive` can exit before the `lease revoke` that ended it does.
+      meanwhile.then(
+        (text) => resolve({ status, stdout: normalized(out, command) + text, stderr }),
+        reject,
+      );
     });
     child.stdin.write(command.input ?? '');
     if (!isWaiting) child.stdin.end();

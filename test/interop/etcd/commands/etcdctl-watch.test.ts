@@ -34,9 +34,9 @@ const SCENES: readonly Scene[] = [
   { watch: 'watch a/ --prefix --rev=2', until: END },
   { watch: 'watch a/ b --rev=3 --prev-kv', until: END },
   { watch: 'watch a/1 --rev=2 -w json', until: /"mod_revision":4/ },
-  { watch: 'watch a/ --prefix --rev=2 -w fields', until: /"Key" : "a\/last"/ },
+  { watch: 'watch a/ --prefix --rev=2 -w fields', until: /"Key" : "a\/last"[^]*"Lease" : 0+\n/ },
   { watch: 'watch a/1 --rev=2 -- echo event', until: /(event\n[^]*){2}/ },
-  { watch: 'watch a/3 --rev=$next', writes: WRITES.slice(0, 3), until: /DELETE\na\/3/ },
+  { watch: 'watch a/3 --rev=$next', writes: WRITES.slice(0, 3), until: /DELETE\na\/3\n\n/ },
   { watch: 'watch a/ --prefix --rev=$next', writes: WRITES, until: END },
   {
     watch: 'watch a/ --prefix --prev-kv --rev=$next',
@@ -130,7 +130,10 @@ async function play(member: MemberProcess, scene: Scene): Promise<string> {
     await watching.end();
     throw error;
   }
-  return watching.end();
+  const output = await watching.end();
+  // Another periodic notification can arrive before the signal does.
+  const isPeriodic = scene.watch.includes('--progress-notify');
+  return isPeriodic ? output.replace(/(progress notify: \d+\n)\1+/, '$1') : output;
 }
 
 test('etcdctl watch prints the same against both servers', { skip }, async (t) => {

@@ -86,6 +86,8 @@ test('both servers have one hash for the database of one directory', { skip }, a
   for (const binary of [...SERVERS].reverse()) {
     member.useBinary(binary);
     await member.start();
+    // The hash covers the storage version.
+    await member.untilStorageVersion();
     const client = clientOf(t, member);
     if (hashes.length === 0) {
       for (let i = 0; i < KEYS; i++) await client.kv.put(`k${i % 77}`, 'x'.repeat(i * 10));

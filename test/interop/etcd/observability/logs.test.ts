@@ -23,6 +23,14 @@ const NOT_OURS: readonly RegExp[] = [
   /^info server has stopped; /,
   /^error setting up serving from embedded etcd failed/,
 ];
+/** Lines that Go etcd logs in some runs only. */
+const TIMING_DEPENDENT: readonly RegExp[] = [
+  // A request or a sync took longer than a threshold, the lowest of which is 100 ms.
+  /^info trace$|^warn (apply request took too long|request stats|slow fdatasync)$/,
+  /^warn (waiting for ReadIndex response took too long|ignored out-of-date read index response)/,
+  // The first attempt came before the first backend commit. Go etcd tries again after 4 s.
+  /^warn Failed to detect schema version$|^error failed to update storage version$/,
+];
 /** Fields that tell of Go, or of what can be read off the others. */
 const NOT_OUR_FIELDS = new Set([
   ...['git-sha', 'go-version', 'go-os', 'go-arch', 'max-cpu-set', 'max-cpu-available'],
@@ -33,6 +41,7 @@ const NOT_OUR_FIELDS = new Set([
 /** Level and words → names of the fields. */
 async function lifeOf(t: TestContext, binary: string): Promise<Map<string, Set<string>>> {
   const member = await startServer(t, { binary, flags: ['--snapshot-count=10'] });
+  await member.untilStorageVersion();
   const client = clientOf(t, member);
   for (let i = 0; i < 20; i++) await client.kv.put(`k${i % 3}`, 'v');
   await client.rpc.kv.compact({ revision: 12, physical: true });
@@ -58,7 +67,7 @@ test('what the real server logs in a life, ours does', { skip }, async (t) => {
   const wrong: string[] = [];
   let equal = 0;
   for (const [line, names] of theirs) {
-    if (NOT_OURS.some((one) => one.test(line))) continue;
+    if ([...NOT_OURS, ...TIMING_DEPENDENT].some((one) => one.test(line))) continue;
     const own = ours.get(line);
     const lacking = [...names].filter((name) => !own?.has(name) && !NOT_OUR_FIELDS.has(name));
     const isExpected = own !== undefined && lacking.every((name) => name.startsWith('discovery-'));
