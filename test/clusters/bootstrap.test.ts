@@ -128,7 +128,7 @@ test('a voter and a learner join; flags mean nothing to a member that ran before
   await cluster.memberAdd({ peerUrls: [learner.peerUrl], isLearner: true });
   learner.spawn([existing]);
   await learner.untilLogged(/"ready to serve client requests"/, REFUSAL_MS);
-  const { members } = await cluster.memberList({});
+  const { members } = await cluster.memberList({ linearizable: true });
   assert.deepEqual(members.map(({ name, isLearner }) => `${name} ${isLearner}`).sort(), [
     'm1 false',
     'm2 false',

@@ -46,6 +46,8 @@ async function altered(
   const leader = await cluster.leader();
   const victim = cluster.members.find((member) => member !== leader) ?? assert.fail('nobody');
   const id = (await statusOf(victim)).header?.memberId ?? 0n;
+  // A linearizable read: the follower has applied the puts.
+  await victim.untilServing();
   await victim.stop();
   alter(victim);
   return { cluster, client, victim, id };

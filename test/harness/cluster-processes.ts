@@ -17,6 +17,7 @@ import {
   newStatusRequest,
   type StatusResponse,
 } from '../../src/wire/gen/etcdserverpb.js';
+import { eventually } from './eventually.js';
 import { temporaryFolder } from './folders.js';
 import { findOracles, OUR_ETCD } from './oracles.js';
 import { GrpcConnection } from './protocols/grpc-call.js';
@@ -163,8 +164,12 @@ export class ClusterProcesses {
     return this.members[at] ?? assert.fail(`no member ${at}`);
   }
 
-  /** Who leads, as the members that run see it; they must agree. */
-  async leader(): Promise<MemberProcess> {
+  /** Waits until the running members agree on a leader. */
+  leader(): Promise<MemberProcess> {
+    return eventually(() => this.agreedLeader(), 20);
+  }
+
+  private async agreedLeader(): Promise<MemberProcess> {
     const running = this.members.filter((member) => member.isRunning);
     const statuses = await Promise.all(running.map(statusOf));
     const leaders = new Set(statuses.map((status) => status.leader));

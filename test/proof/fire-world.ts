@@ -66,11 +66,8 @@ export class FireWorld {
   }
 
   /** Once all members agree who it is. */
-  async leader(): Promise<MemberProcess> {
-    for (;;) {
-      const leader = await this.cluster.leader().catch(() => undefined);
-      if (leader !== undefined) return leader;
-    }
+  leader(): Promise<MemberProcess> {
+    return this.cluster.leader();
   }
 
   async followers(): Promise<MemberProcess[]> {

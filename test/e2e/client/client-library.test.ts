@@ -179,8 +179,9 @@ test('a session lives beyond its time to live, and ends with close', async (t) =
 test('a session whose lease is revoked says so', async (t) => {
   const client = clientOf(t, server);
   const session = await client.openSession({ ttlSeconds: 2 });
+  const aborted = new Promise((resolve) => session.signal.addEventListener('abort', resolve));
   await client.revokeLease(session);
-  await new Promise((resolve) => session.signal.addEventListener('abort', resolve));
+  await aborted;
   assert.equal(session.signal.reason.reason, 'leaseNotFound');
 });
 

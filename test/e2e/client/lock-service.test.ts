@@ -63,7 +63,7 @@ test('locks and elections of the server', async (t) => {
       (lease: bigint) => lock.lock({ name: 'x', lease }),
       (lease: bigint) => election.campaign({ name: 'x', lease }),
     ]) {
-      const { id } = await client.grantLease(1);
+      const { id } = await client.grantLease(60);
       const waiting = wait(id);
       const refused = assert.rejects(waiting, { message: 'mutex: session is expired' });
       await untilInLine(client, 'x/', 2);

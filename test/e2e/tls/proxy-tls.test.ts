@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { Client } from '../../../src/client/client.js';
 import { caPem, clientKeyPem, clientPem } from '../../harness/certificates.js';
 import { OUR_ETCD } from '../../harness/built-server.js';
+import { eventually } from '../../harness/eventually.js';
 import { freePort } from '../../harness/member-process.js';
 import { startProxy } from '../../harness/proxy-process.js';
 import { startSecurely } from '../../harness/secure-server.js';
@@ -38,7 +39,7 @@ test('TLS to the cluster and to clients', async (t) => {
   const { revision } = await client.kv.put('a', '1');
   assert.equal(revision, 2);
   await assert.rejects(stranger.kv.get('a'));
-  assert.match(proxy.log, /client didn't provide a certificate/);
+  await eventually(() => assert.match(proxy.log, /client didn't provide a certificate/));
   for (const path of ['/health', '/metrics', '/proxy/metrics']) {
     assert.equal(await statusOf(`${pages}${path}`), 200, path);
   }

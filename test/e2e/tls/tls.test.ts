@@ -17,6 +17,7 @@ import {
   clientKeyPem,
   clientPem,
 } from '../../harness/certificates.js';
+import { eventually } from '../../harness/eventually.js';
 import { ROOT } from '../../harness/oracles.js';
 import { assertServes } from '../../harness/built-server.js';
 import { type SecureServer, startSecurely, writeFiles } from '../../harness/secure-server.js';
@@ -68,9 +69,12 @@ test('a certificate is asked for, and is a user', async (t) => {
   const client = newClient(t, server);
   await client.kv.put('a', '1');
   const mistaken = newClient(t, server, { serverName: 'elsewhere' });
-  await assert.rejects(mistaken.kv.get('a', { timeoutMs: 500 }), ({ cause }: Error) => {
-    return /x509: certificate is valid for localhost, not elsewhere/.test(String(cause));
-  });
+  // The deadline can pass before the handshake fails.
+  await eventually(() =>
+    assert.rejects(mistaken.kv.get('a', { timeoutMs: 500 }), ({ cause }: Error) => {
+      return /x509: certificate is valid for localhost, not elsewhere/.test(String(cause));
+    }),
+  );
   const trusting = newClient(t, server, { serverName: 'elsewhere', skipVerification: true });
   assert.equal((await trusting.kv.get('a'))?.text, '1');
   writeFiles(folder, { 'client.pem': clientPem, 'client.key': clientKeyPem });

@@ -155,13 +155,10 @@ test('50 random revisions are restored after leader kills and target outages', {
   for (const hasOutage of [true, false]) {
     route.failures = hasOutage ? Number.POSITIVE_INFINITY : 0;
     await moreWrites();
-    await until(async () => {
-      const leader = await cluster.leader().catch(() => undefined);
-      await leader?.kill9();
-      await moreWrites();
-      await leader?.start();
-      return leader !== undefined;
-    });
+    const leader = await cluster.leader();
+    await leader.kill9();
+    await moreWrites();
+    await leader.start();
     route.failures = 0;
     await untilArchived(url, latest);
   }
