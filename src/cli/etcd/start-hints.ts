@@ -14,12 +14,16 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     'store the number of members first: "etcdctl put /_etcd/registry/TOKEN/_config/size 3", or for a discovery URL "curl -X PUT URL/_config/size -d value=3"',
   ],
   [
-    /has already been bootstrapped$/,
-    'the cluster knows this member, but its data is missing; check --data-dir, or replace the member with --join and --join-replace',
+    /has already been bootstrapped/,
+    'the cluster knows this member, but its data is missing; check --data-dir, or replace the member with --join and --join-replace, without discovery flags',
   ],
   [
     /has been registered with discovery service/,
-    'this member may have lost its data; check --data-dir, or start its peers first. For a new, empty cluster use a new discovery URL',
+    'this member may have lost its data; check --data-dir, or restore a backup. A new, empty cluster needs a new discovery URL',
+  ],
+  [
+    /discovery: cluster is full/,
+    'to add a member to that cluster, use --join instead of the discovery flags; a new cluster needs a new token or URL',
   ],
 ];
 

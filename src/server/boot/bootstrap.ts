@@ -166,11 +166,7 @@ class Bootstrap {
         if (hasDuplicateUrl(cluster)) this.end(`discovery cluster ${text} has duplicate url`);
         else if (members.every((one) => one.id !== localId)) {
           refuse(`another member registered with the same name: ${text}`);
-        } else if (options.isUrl && mayHaveRun) {
-          // etcd 3.5 always refuses here. A peer can show that this member has never started.
-          const doubt = `member has been registered with discovery service, but could not find valid cluster configuration in ${this.ports.member.dataDir}`;
-          this.askWhetherKnown(members, localId, doubt);
-        } else this.askWhetherKnown(members, localId);
+        } else this.askWhetherKnown(members, localId, options.isUrl && mayHaveRun);
       }),
     );
   }
@@ -179,7 +175,7 @@ class Bootstrap {
   private askWhetherKnown(
     members: readonly MemberRecord[],
     localId: MemberId,
-    doubt?: string,
+    mayHaveRun = false,
   ): void {
     const { host, log, askPeer } = this.ports;
     const ids = members.map((one) => one.id);
@@ -187,13 +183,14 @@ class Bootstrap {
     const founding = { localId, clusterId, members, isJoining: false };
     const urls = members.flatMap((one) => (one.id === localId ? [] : one.peerUrls));
     let open = urls.length;
-    /** The result if no peer lists this member. */
-    let result = localId === this.ports.startedAs ? founding : (doubt ?? founding);
-    if (open === 0 || localId === this.ports.startedAs) {
-      this.end(result);
+    const { member, startedAs } = this.ports;
+    if (open === 0 || localId === startedAs) {
+      // etcd 3.5 refuses every member that its discovery URL already lists.
+      const refusal = `member has been registered with discovery service, but could not find valid cluster configuration in ${member.dataDir}`;
+      this.end(mayHaveRun && localId !== startedAs ? refusal : founding);
       return;
     }
-    if (this.ports.member.waitsForInitialMembers) {
+    if (member.waitsForInitialMembers || mayHaveRun) {
       this.pending.push(
         awaitInitialMembers(this.ports, founding, (error) => this.end(error ?? founding)),
       );
@@ -203,10 +200,9 @@ class Bootstrap {
       const asking = { log, askPeer, timeoutMs: FOUNDER_QUESTION_MS };
       const question = askCluster(asking, url, (running) => {
         open -= 1;
-        if (running?.members.some((one) => one.id === localId)) result = founding;
         if (running?.members.some((one) => one.id === localId && one.clientUrls.length > 0)) {
           this.end(`member ${hex(localId)} has already been bootstrapped`);
-        } else if (open === 0) this.end(result);
+        } else if (open === 0) this.end(founding);
       });
       this.pending.push(question);
     }
