@@ -12,3 +12,5 @@ export interface KeySpace {
 
 /** The v2 API stores each node at this prefix plus its path. */
 export const V2_PREFIX = '/_etcd/v2';
+/** `etcdctl copy-v2` writes this hidden node last. */
+export const V2_COPIED_KEY = `${V2_PREFIX}/_copy-v2-complete`;

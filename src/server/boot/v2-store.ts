@@ -5,7 +5,7 @@
 // use only the database, and would compute the wrong quorum.
 
 import { fromUtf8 } from '../../base/bytes.js';
-import { V2_PREFIX } from '../../base/key-space.js';
+import { V2_COPIED_KEY } from '../../base/key-space.js';
 import { hex, type MemberId } from '../../base/units.js';
 import { configurationOf } from '../../cluster/membership.js';
 import type { Disk } from '../../host/host.js';
@@ -49,9 +49,9 @@ export function checkV2KeysCopied(
   if (!isInSnapshot && !entries.some(writesKey)) return undefined;
   // The index is not sorted yet.
   for (let id = 1; id < index.recordsEnd(); id++)
-    if (index.isKey(id) && index.key(id).startsWith(`${V2_PREFIX}/`)) return undefined;
+    if (index.isKey(id) && index.isLive(id) && index.key(id) === V2_COPIED_KEY) return undefined;
   return (
-    'this etcd 3.5 data directory has v2 keys that were not copied, so --enable-v2 would serve none of them; ' +
+    'this etcd 3.5 data directory has v2 keys that were not copied completely, so clients of --enable-v2 would miss them; ' +
     'start etcd 3.5 again and run `etcdctl copy-v2`, or start once without --enable-v2 to discard them'
   );
 }

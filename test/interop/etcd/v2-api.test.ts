@@ -156,7 +156,10 @@ test('copy-v2 before the swap keeps the keys of etcd 3.5', { skip }, async (t) =
       `--endpoints=${member.clientUrl}`,
       ...args,
     ]);
-  await assert.rejects(copy('--hidden=/_typo'), /nothing was copied: cannot read .*Key not found/);
+  await assert.rejects(
+    copy('--hidden=/_typo'),
+    /nothing was copied: .* has no v2 key "\/_typo"; correct --hidden/,
+  );
   await ask(member, 'PUT', '/z', `value=${'x'.repeat(2_000_000)}`);
   await assert.rejects(
     copy(),
@@ -164,14 +167,27 @@ test('copy-v2 before the swap keeps the keys of etcd 3.5', { skip }, async (t) =
   );
   await ask(member, 'DELETE', '/z');
 
-  await member.stop();
-  member.useBinary(OUR_ETCD);
-  await assert.rejects(member.start(), /has v2 keys that were not copied/);
-  member.useBinary(GO_35);
-  await member.start();
+  const assertRefused = async () => {
+    await member.stop();
+    member.useBinary(OUR_ETCD);
+    await assert.rejects(member.start(), /has v2 keys that were not copied completely/);
+    member.useBinary(GO_35);
+    await member.start();
+  };
+  const viaClient = async (run) => {
+    await using client = new Client(member.clientUrl);
+    await run(client.kv);
+  };
+  await assertRefused();
+  // What an interrupted copy leaves, here after a complete one was deleted.
+  await copy();
+  await viaClient((kv) => kv.delete({ prefix: '/_etcd/v2/' }));
+  await viaClient((kv) => kv.put('/_etcd/v2/app', 'd - 0 0\n'));
+  await assertRefused();
+  await viaClient((kv) => kv.delete({ prefix: '/_etcd/v2/' }));
   const [, ...documented] = /^bin\/etcdctl copy-v2 --endpoints \S+ (\S+) (\S+)$/m.exec(PAGE);
   assert.equal((await copy(...documented)).stdout, 'copied 9 keys and directories\n');
-  await assert.rejects(copy(), /nothing was copied: the cluster already has 9 keys/);
+  await assert.rejects(copy(), /nothing was copied: the cluster already has 10 keys/);
   await member.stop();
   member.useBinary(OUR_ETCD);
   await member.start();

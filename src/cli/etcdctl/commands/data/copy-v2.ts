@@ -8,6 +8,7 @@ import {
   subtreeOf,
   V2_PREFIX,
 } from '../../../../api/v2/v2-nodes.js';
+import { V2_COPIED_KEY } from '../../../../base/key-space.js';
 import { BatchWriter, DEFAULT_TXN_OPS } from '../../../../transfer/batch-writer.js';
 import type { Remote } from '../../../../transfer/remote.js';
 import { ExitCode, Failure } from '../../../command/failure.js';
@@ -86,6 +87,8 @@ async function write(remote: Remote, nodes: ReadonlyMap<string, NodeJson>): Prom
     if (expirationMs !== 0) await writer.flush();
   }
   await writer.flush();
+  await writer.add({ changes: [{ key: V2_COPIED_KEY, value: new Uint8Array(), lease: 0n }] });
+  await writer.flush();
 }
 
 /** Every node by its path. */
@@ -114,6 +117,12 @@ async function readSource(call: Invocation): Promise<Map<string, NodeJson>> {
       bodyBytesMax: LISTING_BYTES_MAX,
       ...call.limit,
     });
+    if (typeof text === 'string' && text.startsWith('{"errorCode":100,')) {
+      throw new Failure(
+        ExitCode.error,
+        `nothing was copied: ${source} has no v2 key ${quote(path)}; correct --hidden`,
+      );
+    }
     if (text instanceof Error || !text.startsWith('{"action":"get"')) {
       const cause = text instanceof Error ? text.message : quote(text.slice(0, 200).trim());
       throw new Failure(
