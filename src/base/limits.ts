@@ -828,6 +828,8 @@ export const V2_FORM_SHARE = 3;
 export const V2_LISTING_BYTES_MAX = 16 * 1_048_576;
 /** Includes reading the body and waiting for other writes to the key. Watches have no limit. */
 export const V2_REQUEST_MS = 30_000;
+/** The part of it that a request may wait for others, so that one which starts has time to finish. */
+export const V2_QUEUE_MS = 20_000;
 /** Only writes through other members can make an attempt fail. */
 export const V2_WRITE_ATTEMPTS_MAX = 200;
 /** Events that one watch translates before other work gets the event loop. */

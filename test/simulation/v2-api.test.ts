@@ -176,16 +176,69 @@ simulate('discovery outlasts restarts of the service and of a member', 1, async 
   assert.match(await refusalOf(cluster, 'a'), /has already been bootstrapped/);
 });
 
-for (const names of [['a'], ['a', 'b', 'c']]) {
-  const name = `a lost disk does not bootstrap again while no peer responds: size ${names.length}`;
-  simulate(name, 1, async ({ cluster, ask }) => {
-    await ask('m1', 'PUT', `/token/_config/size?value=${names.length}`);
-    const members = names.map((one) => discover(cluster, one));
-    await serving(cluster, members);
-    for (const member of members) await cluster.destroy(member);
-    assert.match(await refusalOf(cluster, 'a'), /has been registered with discovery service/);
+simulate('a single member that lost its disk does not bootstrap again', 1, async (world) => {
+  const { cluster, ask } = world;
+  await ask('m1', 'PUT', '/token/_config/size?value=1');
+  const member = discover(cluster, 'a');
+  await serving(cluster, [member]);
+  await cluster.destroy(member);
+  assert.match(await refusalOf(cluster, 'a'), /has been registered with discovery service/);
+});
+
+simulate('a peer that never got the log does not vouch for a lost disk', 1, async (world) => {
+  const { cluster, ask } = world;
+  await ask('m1', 'PUT', '/token/_config/size?value=3');
+  const [a, b] = [discover(cluster, 'a'), discover(cluster, 'b')];
+  await cluster.sleep(1000);
+  for (const name of ['a', 'b']) {
+    cluster.network.cut(name, 'c');
+    cluster.network.cut('c', name);
+  }
+  discover(cluster, 'c');
+  await serving(cluster, [a, b]);
+  await ask('a', 'PUT', '/k?value=acknowledged');
+  await cluster.destroy(a);
+  await cutPower(cluster, b);
+  cluster.network.mend('a', 'c');
+  cluster.network.mend('c', 'a');
+  const empty = discover(cluster, 'a');
+  let refusal = '';
+  empty.onExit = (message) => {
+    refusal = message;
+  };
+  await cluster.sleep(15_000);
+  assert.deepEqual([empty.running.isServing, refusal], [false, '']);
+  b.running.start();
+  await cluster.until(() => refusal !== '');
+  assert.match(refusal, /has already been bootstrapped/);
+});
+
+simulate('members that were killed while they waited can start together', 1, async (world) => {
+  const { cluster, ask } = world;
+  await ask('m1', 'PUT', '/token/_config/size?value=3');
+  const members = [discover(cluster, 'a'), discover(cluster, 'b')];
+  await cluster.sleep(1000);
+  await cutPower(cluster, ...members);
+  members.push(discover(cluster, 'c'));
+  await cluster.sleep(3000);
+  await cutPower(cluster, members[2]);
+  for (const { running } of members.slice(0, 2)) running.start();
+  await cluster.sleep(3000);
+  members[2].running.start();
+  await serving(cluster, members);
+});
+
+simulate('a write that timed out in the queue says that it had no effect', 3, async (world) => {
+  const { cluster, request } = world;
+  await cutPower(cluster, ...cluster.members.slice(1));
+  const causes = await times(8, async (i) => {
+    await cluster.sleep(i * 10);
+    const { body } = await request('m1', 'PUT', '/v2/keys/a?value=1', 60_000);
+    return JSON.parse(fromUtf8(body)).cause;
   });
-}
+  assert.doesNotMatch(causes[0], /no effect/);
+  assert.match(causes[7], /waited 20 s for earlier writes to this key, and had no effect/);
+});
 
 simulate('without a quorum, a restarted member responds to probes only', 3, async (world) => {
   const { cluster, ask, request } = world;

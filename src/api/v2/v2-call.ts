@@ -5,7 +5,7 @@
 import { decodeBase64 } from '../../base/base64.js';
 import { fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes.js';
 import { Code, Errors } from '../../base/errors.js';
-import { V2_LOGINS_MAX, V2_REQUEST_MS } from '../../base/limits.js';
+import { V2_LOGINS_MAX, V2_QUEUE_MS, V2_REQUEST_MS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import { callLocally, type LocalCall, type LocalCallEvents } from '../../rpc/grpc/local-call.js';
@@ -38,7 +38,7 @@ export interface V2Event {
 
 const TOO_MUCH_IN_FLIGHT =
   'too many large v2 requests and responses are in progress on this member; try again';
-const LACKS_PERMISSION = `Insufficient credentials: the user needs permission for this path below ${V2_PREFIX}, and to read each directory above it`;
+const LACKS_PERMISSION = `Insufficient credentials: the user needs permission for this path below ${V2_PREFIX}, and to read each directory above it, which must exist`;
 
 export const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 
@@ -77,13 +77,19 @@ export class V2Call implements BodyHolder {
     return Math.floor(this.ports.server.host.clock.wallUs() / 1000);
   }
 
-  /** Calls `start` when all earlier requests in the queue of that name have ended. */
-  inOrder(name: string, start: () => void): void {
+  /** Calls `run` when all earlier requests in the queue of that name have ended. */
+  inOrder(name: string, awaited: string, run: () => void): void {
     const { queues, server } = this.ports;
+    let patience: TimerHandle | undefined;
+    const start = (): void => {
+      patience?.cancel();
+      run();
+    };
     const waiting = queues.get(name) ?? new Set();
     const first = (): (() => void) | undefined => waiting.values().next().value;
     queues.set(name, waiting.add(start));
     this.leaveQueue = () => {
+      patience?.cancel();
       const wasFirst = first() === start;
       waiting.delete(start);
       const next = first();
@@ -91,6 +97,12 @@ export class V2Call implements BodyHolder {
       else if (wasFirst) server.host.timers.endOfTurn(next);
     };
     if (waiting.size === 1) start();
+    else {
+      const cause = `the request waited ${V2_QUEUE_MS / 1000} s for ${awaited}, and had no effect; try again`;
+      patience = server.host.timers.after(V2_QUEUE_MS, () =>
+        this.fail(new V2Error('internal', cause)),
+      );
+    }
   }
 
   giveUp(): void {

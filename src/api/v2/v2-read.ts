@@ -31,7 +31,7 @@ const PAGE_BYTES = 1_048_576;
 const NODE_BYTES = 100;
 /** Larger listings are built one at a time, because each takes several times its size in memory. */
 const SMALL_LISTING_BYTES = 262_144;
-const LARGE_LISTINGS = 'large listings';
+const LARGE_LISTINGS = 'other large listings';
 
 export function rangeOp(fields: Partial<RangeRequest>): RequestOp {
   return newRequestOp({ requestRange: newRangeRequest(fields) });
@@ -68,7 +68,7 @@ export function read(call: V2Call, request: V2Request, isLarge = false): void {
 
 /** Starts again, so that a request keeps no nodes while it waits. */
 function readLarge(call: V2Call, request: V2Request): void {
-  call.inOrder(LARGE_LISTINGS, () => read(call, request, true));
+  call.inOrder(LARGE_LISTINGS, LARGE_LISTINGS, () => read(call, request, true));
 }
 
 /** Siblings come in key order, so every listing is sorted. */

@@ -18,6 +18,7 @@ import { watch } from './v2-watch.js';
 import { V2Write } from './v2-write.js';
 
 const KEYS = '/v2/keys';
+const EARLIER_WRITES = 'earlier writes to this key';
 
 export function addV2(
   routes: HttpRoutes,
@@ -104,7 +105,7 @@ class Keys {
         else if (request.flags.has('wait')) watch(call, request);
         else if (method === 'GET' || method === 'HEAD') read(call, request);
         // Writes to one path wait for each other, instead of failing each other's comparisons.
-        else call.inOrder(request.path, () => new V2Write(call, request).start());
+        else call.inOrder(request.path, EARLIER_WRITES, () => new V2Write(call, request).start());
       },
       onAbort: () => {
         this.ports.budget.hold(call, 0);

@@ -67,14 +67,13 @@ test('permissions of v3 users apply, also after a change of password', async () 
     await auth.roleAdd({ name });
     await auth.userGrantRole({ user: name, role: name });
   }
-  await auth.roleGrantPermission({
-    name: 'pg',
-    perm: { permType: 2, key: '/_etcd/v2/service/pg', rangeEnd: '/_etcd/v2/service/ph' },
-  });
-  await auth.roleGrantPermission({
-    name: 'pg',
-    perm: { permType: 0, key: '/_etcd/v2/service', rangeEnd: '' },
-  });
+  for (const [permType, key, rangeEnd] of [
+    [0, '/_etcd/v2/service', ''],
+    [2, '/_etcd/v2/service/pg', ''],
+    [2, '/_etcd/v2/service/pg/', '/_etcd/v2/service/pg0'],
+    [0, '/_etcd/v2/service/pg', '/_etcd/v2/service/pg0'],
+  ])
+    await auth.roleGrantPermission({ name: 'pg', perm: { permType, key, rangeEnd } });
   await auth.authEnable({});
   const status = async (user, method = 'PUT', target = '/service/pg/leader?ttl=600') =>
     (await open(etcd, method, target, undefined, user)).status;
@@ -83,6 +82,8 @@ test('permissions of v3 users apply, also after a change of password', async () 
     [await status(undefined), await status('pg:wrong'), await status('pg:a:b')],
     [401, 401, 201],
   );
+  for (const sibling of ['pg2', 'pg-2'])
+    assert.equal(await status('pg:a:b', 'PUT', `/service/${sibling}/leader`), 401);
   assert.match((await ask(etcd, 'GET', '/other', undefined, 'pg:a:b')).cause, /needs permission/);
   for (const target of ['/service', '/other', '/?wait=true&recursive=true'])
     assert.equal(await status('pg:a:b', 'GET', target), 401, target);
