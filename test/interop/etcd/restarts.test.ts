@@ -14,8 +14,8 @@ const FAILED_PERCENT_MAX = 0.1;
 /** For each kind, while the suite has little time. */
 const TIME_MAX_MS = process.env.RESTARTS === undefined ? 15_000 : Number.POSITIVE_INFINITY;
 
-async function restart(t: TestContext, binary: string, flags: string[] = []): Promise<number> {
-  const cluster = await startCluster(t, { binaries: [binary, binary, binary], flags });
+async function restart(t: TestContext, binary: string): Promise<number> {
+  const cluster = await startCluster(t, { binaries: [binary, binary, binary] });
   const figures = await restarts(cluster, { count: COUNT, timeMaxMs: TIME_MAX_MS });
   const told = Object.entries(figures).map(([name, value]) => `${name} ${value.toFixed(2)}`);
   console.log(`${t.name}: ${told.join('; ')}`);
@@ -23,9 +23,7 @@ async function restart(t: TestContext, binary: string, flags: string[] = []): Pr
 }
 
 test('our members', async (t) => {
-  // A stopping leader forwards proposals for one heartbeat. A follower that stalls longer loses its own.
-  const flags = ['--heartbeat-interval=600', '--election-timeout=3000'];
-  const failedPercent = await restart(t, OUR_ETCD, flags);
+  const failedPercent = await restart(t, OUR_ETCD);
   assert.ok(failedPercent <= FAILED_PERCENT_MAX, `${failedPercent} % of the calls failed`);
 });
 
