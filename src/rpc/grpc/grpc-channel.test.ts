@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RpcWorld } from '../../../test/doubles/rpc-world.js';
 import { fromLatin1, latin1 } from '../../base/bytes.js';
+import { ErrorCode } from '../../wire/http2/frames.js';
 import type { CallOptions, ClientStream, GrpcChannel } from './grpc-channel.js';
 import type { ServerCall } from '../server-call.js';
 
@@ -88,6 +89,25 @@ test('metadata and deadline reach the handler', () => {
   world.time.advance(1600);
   assert.deepEqual(lines, ['4 context deadline exceeded ']);
   assert.ok(calls[0]?.isOver());
+});
+
+test('a reset with CANCEL is a timeout from the deadline on, as in grpc-go', () => {
+  const resetAfter = (delayMs: number): string[] => {
+    const world = new RpcWorld();
+    const calls = [];
+    world.methods.unary('/test.Test/Sit', (call) => calls.push(call));
+    const lines = unary(world.channel(), '/test.Test/Sit', '', { timeoutMs: 1001 });
+    world.settle();
+    world.time.advance(delayMs);
+    assert.deepEqual(lines, []);
+    calls[0].stream.reset(ErrorCode.cancel);
+    world.settle();
+    return lines;
+  };
+  assert.deepEqual(resetAfter(1000), [
+    '1 stream terminated by RST_STREAM with error code: CANCEL ',
+  ]);
+  assert.deepEqual(resetAfter(1001), ['4 context deadline exceeded ']);
 });
 
 test('a cancelled call is over at once, here and there', () => {

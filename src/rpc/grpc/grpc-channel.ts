@@ -223,6 +223,10 @@ export class GrpcChannel implements SocketOwner, CallOwner {
     return this.options.receiveBytesMax;
   }
 
+  nowUs(): number {
+    return this.options.clock.monotonicUs();
+  }
+
   lossStatus(): GrpcStatus {
     return this.loss ?? unavailable(`error reading from server: EOF${this.priorGoAway}`);
   }

@@ -55,6 +55,7 @@ export interface CallOwner {
   readonly wheel: DeadlineWheel;
   readonly compression: Compression;
   readonly receiveBytesMax: number;
+  nowUs(): number;
   /** What calls end with when the connection is gone. */
   lossStatus(): GrpcStatus;
   /** A call that had a stream is over. */
@@ -269,6 +270,9 @@ export class GrpcClientCall implements ClientStream, StreamEvents, MessageSink, 
     if (this.over) return;
     if (code === CONNECTION_LOST) return this.end(this.owner.lossStatus());
     if (this.trailerStatus !== undefined) return this.end(this.trailerStatus);
+    // A grpc-go server resets the stream at the deadline, and the wheel fires up to a tick late.
+    const isLate = code === ErrorCode.cancel && this.owner.nowUs() >= this.deadlineUs;
+    if (isLate) return this.end(DEADLINE_EXCEEDED);
     this.end({
       code: RESET_CODES[code] ?? Code.internal,
       message: `stream terminated by RST_STREAM with error code: ${errorName(code)}`,
