@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
+import { setMaxListeners } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -163,7 +164,10 @@ async function underFaults(t: TestContext, cluster: ClusterProcesses): Promise<v
   const endpoints = cluster.members.map(({ clientUrl }) => clientUrl);
   const clients = endpoints.map(() => newClient(t, { endpoints, timeoutMs: 5000 }));
   let pauses = 0;
-  const workload = new RecipeWorkload(clients, () => sleep((pauses++ * 137) % 600));
+  setMaxListeners(0, t.signal);
+  // The signal ends the other loops when one has failed. They would keep the process alive.
+  const pause = () => sleep((pauses++ * 137) % 600, undefined, { signal: t.signal });
+  const workload = new RecipeWorkload(clients, pause);
   await workload.run(async () => {
     const killed = await cluster.leader();
     await killed.kill9();
