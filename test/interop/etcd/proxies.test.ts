@@ -4,6 +4,8 @@
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
@@ -13,7 +15,7 @@ import { startCluster } from '../../harness/cluster-processes.js';
 import { type ProxyKind, startProxy } from '../../harness/proxy-process.js';
 import { type Command, run } from './commands/etcdctl-commands.js';
 import { type Printed, runEtcdctl, SIGNALED } from './commands/etcdctl-run.js';
-import { eventually } from '../../harness/eventually.js';
+import { eventually, until } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
 import { GO_ETCD, GO_ETCDCTL, GO_ETCDUTL, skip } from '../../harness/go-etcd.js';
@@ -145,13 +147,25 @@ test('members die behind both proxies, and nobody misses anything', { skip }, as
     for (let i = 0; i < 10; i++) {
       for (const client of clients) last = await putSurely(client, `${member.name}/${i}`);
     }
+    const logged = (message: string) =>
+      new RegExp(`"${message}","address":"${new URL(member.clientUrl).host}"`);
+    // The gateway notices a dead member only when it routes a connection to it.
+    await until(async () => {
+      const socket = connect(Number(new URL(gateway.url).port), '127.0.0.1');
+      await once(socket, 'connect');
+      socket.destroy();
+      return logged('deactivated endpoint').test(gateway.log);
+    });
     await member.start();
+    await gateway.untilLogged(logged('activated'));
   }
   for (const watch of watches) {
     const revisions = await watch.until(last);
     const all = Array.from({ length: last - 1 }, (_, at) => at + 2);
     assert.deepEqual(revisions, all, watch.program);
   }
+  // A snapshot has what its member has applied, and the proxies choose the member.
+  for (const member of cluster.members) await member.untilServing();
   const folder = temporaryFolder(t, 'gateway');
   for (const [at, { address }] of [gateway, grpcProxy].entries()) {
     const [program = ''] = programs;
@@ -162,7 +176,6 @@ test('members die behind both proxies, and nobody misses anything', { skip }, as
     ]);
     assert.equal(JSON.parse(stdout).revision, last, program);
   }
-  assert.match(gateway.log, /"msg":"activated"/);
 });
 
 const QUICK_ELECTIONS = ['--heartbeat-interval=50', '--election-timeout=500'];
