@@ -57,7 +57,9 @@ export async function runEtcdctl(run: Run): Promise<Printed> {
 
 /** Ids of leases cannot be chosen here: `$lease` stands for the server's first. */
 async function firstLease({ etcdctl, endpoint }: Run): Promise<string> {
-  const { stdout } = await promisify(execFile)(etcdctl, [...flagsFor(endpoint), 'lease', 'list']);
+  // `lease list` ignores --command-timeout.
+  const args = [...flagsFor(endpoint), 'lease', 'list'];
+  const { stdout } = await promisify(execFile)(etcdctl, args, { timeout: PATIENCE_MS });
   return /^[0-9a-f]+$/m.exec(stdout)?.[0] ?? 'none';
 }
 

@@ -84,11 +84,13 @@ const elections: Command[] = [
 
 /** Leases of locks stay in the real server for a while, so this one comes first. */
 const renewals: Command[] = [
-  run('lease grant 1'),
+  // Long enough for a stalled machine. The revocation is noticed after a third of it.
+  run('lease grant 12'),
   run('lease keep-alive $lease', {
-    until: /keepalived with TTL\(2\)\n/,
+    until: /keepalived with TTL\(12\)\n/,
     then: [run('lease revoke $lease')],
   }),
+  run('lease grant 1'),
 ];
 
 export const SESSIONS: readonly Command[] = [
