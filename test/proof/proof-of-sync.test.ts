@@ -12,6 +12,8 @@ import {
   newCompactionRequest,
   newDeleteRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
+import { until } from '../harness/eventually.js';
+import type { MemberProcess } from '../harness/member-process.js';
 import { GrpcConnection } from '../harness/protocols/grpc-call.js';
 import { OUR_ETCD, ROOT } from '../harness/oracles.js';
 import type { Lie } from './lying-disk.js';
@@ -21,6 +23,8 @@ import { TracedMember } from './traced-member.js';
 import { requireTool } from '../harness/required-tools.js';
 
 const skip = requireTool('strace');
+/** In each life of a member. */
+const SNAPSHOTS_MIN = 3;
 
 interface Load {
   readonly name: string;
@@ -31,7 +35,8 @@ interface Load {
 }
 
 /** Puts, and now and then a deletion and a compaction between them. */
-async function loaded(url: string, options: Load): Promise<readonly Acknowledged[]> {
+async function loaded(member: MemberProcess, options: Load): Promise<readonly Acknowledged[]> {
+  const { clientUrl: url, logBytes } = member;
   const { name, puts, bigEvery, bigBytes } = options;
   const load = new PutLoad(url, {
     name,
@@ -53,6 +58,8 @@ async function loaded(url: string, options: Load): Promise<readonly Acknowledged
     assert.equal((await other.unary('/etcdserverpb.KV/Compact', compaction)).code, 0);
   }
   other.close();
+  // Puts do not wait for the syncs of a snapshot, and only a put triggers the next one.
+  await until(() => member.logFrom(logBytes).split('saved snapshot').length > SNAPSHOTS_MIN);
   await load.stop();
   assert.deepEqual(load.refusals, []);
   return load.acknowledged;
@@ -62,7 +69,7 @@ test('the built server promises nothing that is not durable', { skip }, async (t
   const run = new TracedMember(t, { program: [OUR_ETCD], flags: ['--snapshot-count=500'] });
   // 64 MB and a little, so that the log is cut.
   const load = { name: 'built', puts: 2700, bigEvery: 40, bigBytes: 1_000_000 };
-  const acknowledged = await run.live((url) => loaded(url, load));
+  const acknowledged = await run.live(() => loaded(run.member, load));
   const { breaches, counts } = judge({ lives: run.lives, dataDir: run.dataDir, acknowledged });
   assert.deepEqual(breaches, new Map());
   console.log('the built server:', counts);
@@ -87,7 +94,7 @@ async function judged(
   const load = { puts: 450, bigEvery: 10, bigBytes: 20_000 };
   const acknowledged: Acknowledged[] = [];
   for (const name of restarts ? ['first', 'second'] : ['first']) {
-    acknowledged.push(...(await run.live((url) => loaded(url, { ...load, name }))));
+    acknowledged.push(...(await run.live(() => loaded(run.member, { ...load, name }))));
   }
   return judge({ lives: run.lives, dataDir: run.dataDir, acknowledged });
 }

@@ -60,12 +60,12 @@ export class TracedMember {
   }
 
   /** One life: from a start to SIGKILL, with `load` in between. */
-  async live<Result>(load: (url: string) => Promise<Result>): Promise<Result> {
+  async live<Result>(load: () => Promise<Result>): Promise<Result> {
     const databasePath = join(this.dataDir, 'member', 'snap', 'db');
     const database = existsSync(databasePath) ? readFileSync(databasePath) : undefined;
     await this.member.start();
     const { pid } = this.member;
-    const result = await load(this.member.clientUrl);
+    const result = await load();
     await this.member.kill9();
     await this.untilTraced(pid ?? 0);
     const tracePath = `${this.tracePath}-${this.lives.length}`;
