@@ -11,6 +11,7 @@ import {
   newRangeRequest,
   type WatchResponse,
 } from '../../src/wire/gen/etcdserverpb.js';
+import { eventually } from '../harness/eventually.js';
 import { GrpcConnection } from '../harness/protocols/grpc-call.js';
 import { WatchStream } from '../harness/protocols/watch-stream.js';
 
@@ -47,7 +48,9 @@ export class Follower {
       stream.pause();
       setTimeout(() => stream.resume(), this.sleepMs);
     }
-    for (let response = await stream.nextOrEnd(); response; response = await stream.nextOrEnd()) {
+    // A member that is stopped or cut off can be silent for longer than the stream waits.
+    const next = () => eventually(() => stream.nextOrEnd());
+    for (let response = await next(); response; response = await next()) {
       this.take(response);
     }
     stream.close();
