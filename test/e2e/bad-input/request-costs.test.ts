@@ -254,7 +254,7 @@ test('a transaction that reads one value thousands of times gets a clear error',
 });
 
 test('unread responses make the next calls of a connection wait', async (t) => {
-  const { root, openUnread } = await start(t);
+  const { root, call, openUnread } = await start(t);
   await fill(root, 500, 1, (i) => `${String(i).padEnd(10_000, 'x')}/k`);
   const usage = encodeKeyUsageRequest({ prefix: '', depth: 1, limit: 10_000, top: 0 });
   await root.rpc.election.campaign({ name: 'boss', value: Buffer.alloc(1_000_000) });
@@ -271,6 +271,8 @@ test('unread responses make the next calls of a connection wait', async (t) => {
       streams.push(stream);
       // While nothing waits, each call is sent after the response to the one before has started.
       await Promise.race([once(stream, 'response'), sleep(startedCount < i ? 20 : 1000)]);
+      // The member may only be slow. If so, it starts this response before it completes a later one.
+      if (startedCount === i) await call('root', path, request);
     }
     assert.ok(startedCount <= 8, `${startedCount} responses to ${path} are buffered`);
     const trailers = await Promise.all(streams.map((stream) => once(stream.resume(), 'trailers')));
