@@ -161,7 +161,10 @@ test('many lives leave nothing behind, refused ones neither', async (t) => {
 async function runsOut(program: string): Promise<boolean> {
   const text = `
     const { startEtcd } = require(${JSON.stringify(join(ROOT, 'dist', 'bin', 'embed.cjs'))});
-    (async () => { ${program} })().then(() => setTimeout(() => process.exit(3), 300).unref());
+    // A stall of the process counts as one tick, however long it is.
+    let ticks = 0;
+    const tick = () => ++ticks === 6 && process.exit(3);
+    (async () => { ${program} })().then(() => setInterval(tick, 50).unref());
   `;
   const child = spawn(process.execPath, ['-e', text], { stdio: ['ignore', 'pipe', 'pipe'] });
   let said = '';
