@@ -163,7 +163,8 @@ test('a watch ends with its signal, and with cancel', async (t) => {
 
 test('a session lives beyond its time to live, and ends with close', async (t) => {
   const client = clientOf(t, server);
-  const session = await client.openSession({ ttlSeconds: 1 });
+  // The session survives a stall of either process for two thirds of its TTL.
+  const session = await client.openSession({ ttlSeconds: 5 });
   await client.kv.put('mine', 'x', { lease: session });
   const watch = client.watch('mine');
   await watch.begun;
