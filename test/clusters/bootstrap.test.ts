@@ -126,6 +126,8 @@ test('a voter and a learner join; flags mean nothing to a member that ran before
   await assertOneCluster(t, [voter, first]);
 
   await cluster.memberAdd({ peerUrls: [learner.peerUrl], isLearner: true });
+  // The learner may ask either member for the member list.
+  await voter.untilServing();
   learner.spawn([existing]);
   await learner.untilLogged(/"ready to serve client requests"/, REFUSAL_MS);
   const { members } = await cluster.memberList({ linearizable: true });
