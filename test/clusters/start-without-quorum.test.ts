@@ -10,7 +10,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { caPem, serverKeyPem, serverPem } from '../harness/certificates.js';
 import { foundersIn } from '../harness/cluster-processes.js';
-import { eventually } from '../harness/eventually.js';
+import { until } from '../harness/eventually.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { freePort } from '../harness/member-process.js';
 import { openClient } from '../harness/open-client.js';
@@ -88,7 +88,7 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
     b.spawn();
     assert.match(await held, /^200 .*"count":"1"/);
     await settings;
-    await eventually(async () => (await request('/readyz')) === '200 ok\n');
+    await until(async () => (await request('/readyz')) === '200 ok\n');
   });
 
   await t.test('with authentication, the console requires a login', async () => {
