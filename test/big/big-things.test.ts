@@ -24,13 +24,15 @@ import {
   type RangeRequest,
   type RangeResponse,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { GrpcConnection } from '../harness/protocols/grpc-call.js';
+import { framed, GrpcConnection } from '../harness/protocols/grpc-call.js';
 import { MemberProcess } from '../harness/member-process.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { OUR_ETCD } from '../harness/oracles.js';
 import { limitedLauncher } from './memory-limit.js';
 
 const MB = 1_000_000;
+/** A hash or a compaction reads a database that does not fit in the page cache. */
+const CALL_TIMEOUT_MS = 120_000;
 const PUT = '/etcdserverpb.KV/Put';
 
 /** A compaction pauses 10 ms and commits after each batch: with etcd's 1,000 that takes longest. */
@@ -75,7 +77,8 @@ class Client {
   }
 
   async call(method: string, message: Uint8Array): Promise<Uint8Array> {
-    const answer = await this.connection.unary(`/etcdserverpb.${method}`, message);
+    const call = { path: `/etcdserverpb.${method}`, body: framed(message) };
+    const answer = await this.connection.call({ ...call, timeoutMs: CALL_TIMEOUT_MS });
     assert.equal(answer.code, 0, `${method}: ${answer.code} ${answer.message}`);
     return answer.messages[0] ?? new Uint8Array(0);
   }
