@@ -21,7 +21,13 @@ interface Question {
   /** The client keeps its side open. */
   readonly isStream?: boolean;
   readonly needsLeader?: boolean;
+  /** It has no server-side timeout, so the test stops waiting after WAIT_MS. */
+  readonly mayHang?: boolean;
 }
+
+const WAIT_MS = 15_000;
+/** In Go etcd, a read can wait for two ReadIndex rounds of 7 s each. */
+const RESPONSE_TIMEOUT_MS = 60_000;
 
 const LEASE = 77n;
 const watched = rpc.encodeWatchRequest(
@@ -75,7 +81,11 @@ const CALLS: readonly Question[] = [
     path: 'etcdserverpb.Cluster/MemberPromote',
     message: rpc.encodeMemberPromoteRequest({ id: 7n }),
   },
-  { path: 'etcdserverpb.Cluster/MemberRemove', message: rpc.encodeMemberRemoveRequest({ id: 7n }) },
+  {
+    path: 'etcdserverpb.Cluster/MemberRemove',
+    message: rpc.encodeMemberRemoveRequest({ id: 7n }),
+    mayHang: true,
+  },
   {
     path: 'etcdserverpb.Maintenance/MoveLeader',
     message: rpc.encodeMoveLeaderRequest({ targetId: 7n }),
@@ -95,7 +105,8 @@ async function ask(connection: GrpcConnection, question: Question): Promise<stri
   const headers = needsLeader ? { hasleader: 'true' } : {};
   const line = `${path}${needsLeader ? ' hasleader' : ''}`;
   const call = { path: `/${path}`, headers, body: framed(message), holdsOpen: isStream };
-  return connection.call(call).then(
+  const timeoutMs = question.mayHang ? WAIT_MS : RESPONSE_TIMEOUT_MS;
+  return connection.call({ ...call, timeoutMs }).then(
     ({ code, message: words }: CallResult) => `${line}: ${code} ${words}`,
     () => `${line}: goes on`,
   );
@@ -123,7 +134,9 @@ async function answersOf(cluster: ClusterProcesses, survivor: number): Promise<s
   for (const key of ['l/1', 'e/1']) {
     await connection.unary('/etcdserverpb.KV/Put', rpc.encodePutRequest({ ...first, key }));
   }
-  const running = withAndWithoutLeader(STREAMS).map((question) => ask(connection, question));
+  const running = withAndWithoutLeader(STREAMS).map((question) =>
+    ask(connection, { ...question, mayHang: true }),
+  );
   await untilInLine(connection);
   await Promise.all(cluster.members.filter((one) => one !== member).map((one) => one.kill9()));
   const early = await Promise.all(CALLS.map((question) => ask(connection, question)));
