@@ -9,6 +9,7 @@ import { runWorkload } from './metrics-workload.js';
 import { OUR_ETCD } from '../../../harness/oracles.js';
 import { GO_ETCD, skip } from '../../../harness/go-etcd.js';
 import { startServer } from '../../../harness/built-server.js';
+import { until } from '../../../harness/eventually.js';
 
 /** Counts that the same requests do not determine, or that we mean to have otherwise. */
 const DIFFERENT: readonly (readonly [series: RegExp, why: string])[] = [
@@ -16,6 +17,7 @@ const DIFFERENT: readonly (readonly [series: RegExp, why: string])[] = [
   [/^(process|os_fd|go|nodejs)_/, 'each process has its own'],
   [/^etcd_debugging_server_watch_send_loop_/, 'no loop sends events here'],
   [/^etcd_debugging_mvcc_db_compaction_last/, 'time'],
+  [/^etcd_server_slow_read_indexes_total/, 'time'],
   [/^etcd_(debugging_)?disk_backend_commit_/, 'commits come by time'],
   [/^etcd_disk_wal_/, 'what comes together is written together'],
   [/^etcd_mvcc_db_|^etcd_debugging_mvcc_db_total/, 'pages are filled in other ways'],
@@ -29,6 +31,9 @@ const DIFFERENT: readonly (readonly [series: RegExp, why: string])[] = [
 const SNAPSHOT_MESSAGES =
   'grpc_server_msg_sent_total{grpc_method="Snapshot",grpc_service="etcdserverpb.Maintenance",grpc_type="server_stream"}';
 const SNAPSHOT_CHUNK_BYTES = 32_768;
+const SCRAPES = 'promhttp_metric_handler_requests_total{code="200"}';
+const ENDED_WATCHES =
+  'grpc_server_handled_total{grpc_code="Canceled",grpc_method="Watch",grpc_service="etcdserverpb.Watch",grpc_type="bidi_stream"}';
 
 interface Family {
   readonly type: string;
@@ -59,18 +64,31 @@ interface Side {
 }
 
 async function measure(t: TestContext, binary: string): Promise<Side> {
-  const member = await startServer(t, { binary, flags: ['--metrics', 'extensive'] });
+  // On a loaded machine, an apply can exceed the default of 100 ms and be counted as slow.
+  const flags = ['--metrics', 'extensive', '--warning-apply-duration=1h'];
+  const member = await startServer(t, { binary, flags });
   const read = async (): Promise<string> => (await fetch(`${member.clientUrl}/metrics`)).text();
   // The version of the cluster is the last thing that a new member writes by itself.
   while (!(await read()).includes('etcd_cluster_version{cluster_version="3.7"} 1'));
+  // Go etcd sets that metric before it counts the entry. A linearizable read waits for the apply.
+  await member.untilServing();
   const before = metricValues(await read());
   const databaseBytes = await runWorkload(member.clientUrl);
-  let page = await read();
+  let polls = 0;
   // The server hears of the end of a stream a little later than the client has ended it.
-  while (!page.includes('\netcd_debugging_mvcc_watch_stream_total 0\n')) page = await read();
+  await until(async () => {
+    polls++;
+    const values = metricValues(await read());
+    return (
+      values.get('etcd_debugging_mvcc_watch_stream_total') === 0 && values.get(ENDED_WATCHES) === 1
+    );
+  });
+  // A scrape of Go etcd is not atomic, so the last poll may include older values.
+  const page = await read();
   await member.kill9();
   const added = [...metricValues(page)].map(
-    ([series, value]) => [series, value - (before.get(series) ?? 0)] as const,
+    ([series, value]) =>
+      [series, value - (before.get(series) ?? 0) - (series === SCRAPES ? polls : 0)] as const,
   );
   return { page, added: new Map(added), databaseBytes };
 }
