@@ -40,7 +40,9 @@ async function moveLeader(from: MemberProcess, to: MemberProcess): Promise<void>
 /** Ours is the first. */
 async function mixedCluster(t: TestContext, flags: readonly string[]): Promise<ClusterProcesses> {
   const real = oracles?.etcd ?? assert.fail();
-  return startCluster(t, { binaries: [OUR_ETCD, real, real], flags });
+  // A stalled leader must not be replaced.
+  const all = [...flags, '--election-timeout=4000'];
+  return startCluster(t, { binaries: [OUR_ETCD, real, real], flags: all });
 }
 
 test('one of ours and two real members: each leads, and each catches up', options, async (t) => {
@@ -76,7 +78,12 @@ test('one of ours and two real members: each leads, and each catches up', option
   for (const member of cluster.members) await putThrough(member, 5);
   await cluster.assertEqualHashes();
   for (const member of others) {
-    assert.doesNotMatch(member.logText, /"level":"(error|panic|fatal)"/, member.name);
+    // Go etcd logs this if it learns the cluster version before its first backend commit, and retries.
+    const log = member.logText.replace(
+      /^.*"failed to update storage version".*missing term.*$/gm,
+      '',
+    );
+    assert.doesNotMatch(log, /"level":"(error|panic|fatal)"/, member.name);
   }
 });
 

@@ -14,6 +14,8 @@ const FLAGS = [
   '--feature-gates=CompactHashCheck=true',
   '--compact-hash-check-time=500ms',
   '--corrupt-check-time=500ms',
+  // Only the leader runs the checks, so a stalled leader must not be replaced.
+  '--election-timeout=4000',
 ];
 
 test('a leader of either kind finds the others equal', { skip }, async (t) => {

@@ -90,6 +90,8 @@ async function join4th(
   await late.choosePorts();
   const client = new Client({ endpoints: members[0]?.clientUrl ?? '' });
   await client.rpc.cluster.memberAdd({ peerUrls: [late.peerUrl] }).finally(() => client.close());
+  // The new member may fetch the member list from any member, so all must have applied the addition.
+  for (const member of members) await member.untilServing();
   const all = [...members, late].map((member) => `${member.name}=${member.peerUrl}`);
   await late.start([`--initial-cluster=${all.join()}`]);
   return late;
@@ -101,7 +103,8 @@ for (const [binaries, binary, name] of [
 ] as const) {
   test(`over TLS: ${name}`, { skip }, async (t) => {
     const more = ['--snapshot-catchup-entries=10', '--strict-reconfig-check=false'];
-    const flags = [...createWorld(t).flags, ...more];
+    // A stalled leader must not be replaced.
+    const flags = [...createWorld(t).flags, ...more, '--election-timeout=3000'];
     const cluster = await startCluster(t, { binaries, flags, peerScheme: 'https' });
     // The only one of its kind leads, and sends the database to one of the other kind.
     const leader = cluster.member(0);
