@@ -269,6 +269,8 @@ test('members of one program join a cluster of the other', { skip }, async (t) =
     const flags = ['--strict-reconfig-check=false'];
     const running = await makeMember(t, first, { name: 'a', flags });
     await running.start();
+    // The joining member requires a cluster version, and after the addition there is no quorum.
+    await running.untilLogged(/set initial cluster version/, END_MS);
     const joining = await makeMember(t, second, { name: 'b' });
     const { cluster } = clientOf(t, running).rpc;
     await cluster.memberAdd({ peerUrls: [joining.peerUrl] });

@@ -29,6 +29,8 @@ for (const [leader, asked] of [
     const joining = await cluster.joining('d');
     const urls = `--peer-urls=${joining.peerUrl}`;
     await eventually(() => etcdctl('member', 'add', 'd', urls, '--learner'));
+    // The learner may fetch the member list from any voter, so all must have applied the addition.
+    for (const voter of cluster.members.slice(0, 3)) await voter.untilServing();
     joining.spawn();
     const id = await eventually(async () => {
       const found = await cluster.idOf('d');

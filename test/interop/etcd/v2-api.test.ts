@@ -213,10 +213,8 @@ for (const [name, binary] of [
     const members = [founder('a'), founder('b', GO_35), founder('c')];
     await Promise.all(members.map((member) => member.start()));
     await using client = new Client(members[0].clientUrl);
-    assert.deepEqual(
-      (await client.rpc.cluster.memberList({})).members.map(({ name }) => name).sort(),
-      ['a', 'b', 'c'],
-    );
+    const list = await client.rpc.cluster.memberList({ linearizable: true });
+    assert.deepEqual(list.members.map(({ name }) => name).sort(), ['a', 'b', 'c']);
     await assert.rejects(founder('late').start(), /cluster is full/);
   });
 }
