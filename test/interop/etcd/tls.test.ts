@@ -249,7 +249,7 @@ test('what is wrong with certificates ends the start with the same words', { ski
     member.spawn([`--listen-client-urls=${member.clientUrl.replace('http', 'https')}`, ...flags]);
     const { code } = await member.ended(20_000);
     // The real one may still be writing other lines.
-    const lines = member.logText.split('\n').filter((line) => line.includes('"error":'));
+    const lines = member.logText.split('\n').filter((line) => line.includes('"level":"fatal"'));
     const { error } = JSON.parse(lines.at(-1) ?? '{}');
     return `${code} ${error}`.replace(/:\d{5}\b/, '');
   };

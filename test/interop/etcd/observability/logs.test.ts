@@ -28,6 +28,8 @@ const TIMING_DEPENDENT: readonly RegExp[] = [
   // A request or a sync took longer than a threshold, the lowest of which is 100 ms.
   /^info trace$|^warn (apply request took too long|request stats|slow fdatasync)$/,
   /^warn (waiting for ReadIndex response took too long|ignored out-of-date read index response)/,
+  // The first election timeout expired before the bootstrap entry was synced and applied.
+  /^warn ID cannot campaign at term N since there are still pending configuration changes/,
   // The first attempt came before the first backend commit. Go etcd tries again after 4 s.
   /^warn Failed to detect schema version$|^error failed to update storage version$/,
 ];
