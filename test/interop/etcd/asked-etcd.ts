@@ -29,6 +29,8 @@ export interface Questions {
 }
 
 const UNIMPLEMENTED = 12;
+/** Dozens of Node.js processes at once would starve the members of other test files. */
+const PROGRAMS_AT_ONCE = 3;
 /** The real help lists these two, and the server does not know them. */
 const ONLY_LISTED = ['discovery', 'discovery-proxy'];
 
@@ -177,8 +179,17 @@ function matches(text: string, pattern: RegExp, group = 1): string[] {
   return [...text.matchAll(pattern)].map((match) => match[group] ?? '');
 }
 
-/** Both streams: the usage of the server goes to the second. */
+const queues = Array.from({ length: PROGRAMS_AT_ONCE }, () => Promise.resolve(''));
+
 function outputOf(program: string, args: readonly string[]): Promise<string> {
+  const output = queues[0].then(() => run(program, args));
+  queues.shift();
+  queues.push(output);
+  return output;
+}
+
+/** Both streams: the usage of the server goes to the second. */
+function run(program: string, args: readonly string[]): Promise<string> {
   return new Promise((resolve) => {
     execFile(program, args, (error, stdout, stderr) => {
       assert.ok(error === null, `${program} ${args.join(' ')}: ${stderr}`);
