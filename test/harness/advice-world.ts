@@ -79,6 +79,8 @@ export class World {
     const member = await this.spare(name);
     const add = `etcdctl member add ${name} --learner --peer-urls ${member.peerUrl}`;
     const [, cluster] = /ETCD_INITIAL_CLUSTER="(.*)"/.exec(await this.operator.run(add));
+    // The learner may fetch the member list from any member, so all must have applied the addition.
+    for (const voter of this.members) await voter.untilServing();
     this.members.push(member);
     member.spawn([`--initial-cluster=${cluster}`, '--initial-cluster-state=existing']);
     await member.untilLogged(/ready to serve client requests/, 60_000);
