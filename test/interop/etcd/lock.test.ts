@@ -50,8 +50,9 @@ async function holdAndWait(t: TestContext, order: Order): Promise<void> {
   assert.equal(goEtcdctl(waiter, 'get', 'while', '--print-value-only'), 'it waited\n');
 
   // And the other way round: the killed one comes back and must wait for the new holder.
+  const fromBytes = holder.logBytes;
   holder.spawn();
-  await holder.untilLogged(/./, WAITING_TIMEOUT_MS);
+  await holder.untilLogged(WAITING, WAITING_TIMEOUT_MS, fromBytes);
   assert.equal(await holder.isServing(), false, 'the lock was lost when the first was killed');
   await waiter.stop();
   await holder.untilServing();
