@@ -2,10 +2,12 @@
 // bodies compared. Differences that we want are rows of docs/reference/DIFFERENCES.md, and each must show.
 
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { addedMemberId } from '../../../src/cluster/identity.js';
 import { clientFrame, serverFrames } from '../../doubles/websocket-client.js';
 import { GatewayClient } from '../../harness/protocols/gateway-client.js';
 import { AFTER_LOGIN, BEFORE_LOGIN, type GatewayRequest } from './gateway-requests.js';
@@ -112,6 +114,15 @@ async function start(t: TestContext, binary: string): Promise<Side> {
   return { url, names };
 }
 
+/** The ID of an added member depends on the second in which its server handles the request. */
+function nameAddedMember({ names }: Side, sentMs: number): void {
+  const sha1 = (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes).digest();
+  for (let second = Math.floor(sentMs / 1000); second <= Date.now() / 1000; second++) {
+    const id = addedMemberId(sha1, { peerUrls: ['http://127.0.0.1:1'], wallUs: second * 1e6 });
+    names.set(String(id), 'ADDED');
+  }
+}
+
 async function login({ url }: Side, name: string, password: string): Promise<string> {
   const body = JSON.stringify({ name, password });
   const answer = await ask(url, { path: 'auth/authenticate', body });
@@ -140,7 +151,10 @@ test('the gateway says what 3.7.3 says', { skip }, async (t) => {
     const [first = []] = requests;
     for (const [i, { path, body, differs }] of first.entries()) {
       const answers = sides.map(async (side, at) => {
-        return comparable(await ask(side.url, requests[at]?.[i] ?? assert.fail()), side);
+        const sentMs = Date.now();
+        const answer = await ask(side.url, requests[at]?.[i] ?? assert.fail());
+        if (path === 'cluster/member/add') nameAddedMember(side, sentMs);
+        return comparable(answer, side);
       });
       const [theirs, ours] = await Promise.all(answers);
       count++;
