@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { hasReason } from '../../../src/client/calls/etcd-error.js';
 import { Client, EtcdError, get, put } from '../../../src/client/client.js';
 import { freePort, MemberProcess } from '../../harness/member-process.js';
 import { temporaryFolder } from '../../harness/folders.js';
@@ -53,7 +54,9 @@ test('three members, one of them killed after the other', { skip: SERVERS[1].ski
     });
   });
   await Promise.all(members.map((member) => member.start()));
-  const client = openClient(t, { endpoints: members.map((member) => member.clientUrl) });
+  // A put that is forwarded to the killed leader fails only after the server's timeout of 7 s.
+  const endpoints = members.map((member) => member.clientUrl);
+  const client = openClient(t, { endpoints, timeoutMs: START_TIMEOUT_MS });
 
   const watch = client.watch({ prefix: 'n/' });
   await watch.begun;
@@ -223,6 +226,20 @@ async function addOne(client: Client, isHeld: Parameters<typeof client.kv.txn>[0
   return (await client.kv.txn(steps)).succeeded;
 }
 
+function ignoreExpiry(error: unknown): undefined {
+  if (!hasReason(error, 'leaseNotFound', 'lockLost')) throw error;
+}
+
+/** A stall can outlast a short TTL while the client waits for the lock. It then queues again. */
+async function lockInNewSession(client: Client, dies: boolean) {
+  for (;;) {
+    const session = await client.openSession({ ttlSeconds: dies ? 2 : 60 });
+    const locking = client.lock('churn', { session });
+    const lock = await (dies ? locking.catch(ignoreExpiry) : locking);
+    if (lock !== undefined) return { session, lock };
+  }
+}
+
 async function churn(t: TestContext, member: MemberProcess): Promise<void> {
   const observer = clientOf(t, member);
   let added = 0;
@@ -232,17 +249,18 @@ async function churn(t: TestContext, member: MemberProcess): Promise<void> {
     for (let round = 0; round < 4; round++) {
       t.signal.throwIfAborted();
       const client = clientOf(t, member);
-      const session = await client.openSession({ ttlSeconds: 2 });
-      const lock = await client.lock('churn', { session });
+      // One in four dies without a word: its lease ends by itself, and the others go on.
+      const dies = (worker + round) % 4 === 0;
+      const { session, lock } = await lockInNewSession(client, dies);
       fences.push(lock.revision);
       if (await addOne(client, [lock.isHeld])) added++;
-      const leadership = await client.election('leader').campaign(session, `${worker}/${round}`);
-      // One in four dies without a word: its lease ends by itself, and the others go on.
-      if ((worker + round) % 4 === 0) {
+      const campaign = client.election('leader').campaign(session, `${worker}/${round}`);
+      if (dies) {
+        await campaign.catch(ignoreExpiry);
         client.close();
         continue;
       }
-      await leadership.resign();
+      await (await campaign).resign();
       await lock.unlock();
       assert.equal(await addOne(client, [lock.isHeld]), false, 'a late write came through');
       await session.close();
