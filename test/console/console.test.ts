@@ -237,7 +237,8 @@ async function learner(t: TestContext, browser: Browser): Promise<void> {
     await page.read('tr', 'Learner');
     await voter.kill9();
     await page.read('.pulse', 'No quorum');
-    await page.close();
+    // The page can request the voter's samples or hash while the voter is being killed.
+    await page.close(/status of 503.*\/console\/(history|hash)\?/);
   } finally {
     await member.kill9();
   }
