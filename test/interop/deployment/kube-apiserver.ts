@@ -3,9 +3,11 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
+import { once } from 'node:events';
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import https from 'node:https';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from '../../harness/member-process.js';
@@ -155,26 +157,29 @@ export class ApiServer {
     }
   }
 
-  /** Names that are told as added behind a revision, until the returned function is called. */
+  /**
+   * Names that are told as added behind a revision, until the returned function is called.
+   * The server ends a watch that falls behind, so it resumes after the last event, like client-go.
+   */
   watch(revision: string, added: Set<string>): () => void {
-    const path = `${CONFIG_MAPS}?watch=1&resourceVersion=${revision}`;
-    const request = https.request(
-      { ...this.target('GET', path), agent: undefined, rejectUnauthorized: false },
-      (response) => {
-        let rest = '';
-        response.on('error', () => undefined);
-        response.on('data', (chunk: Buffer) => {
-          const lines = `${rest}${chunk.toString()}`.split('\n');
-          rest = lines.pop() ?? '';
-          for (const line of lines) {
-            const event = JSON.parse(line) as { readonly type: string; readonly object: ConfigMap };
-            if (event.type === 'ADDED') added.add(event.object.metadata.name);
-          }
-        });
-      },
-    );
-    request.on('error', () => undefined);
-    request.end();
-    return () => request.destroy();
+    const stopped = new AbortController();
+    const { signal } = stopped;
+    let last = revision;
+    const follow = async (): Promise<void> => {
+      const path = `${CONFIG_MAPS}?watch=1&resourceVersion=${last}`;
+      const options = { agent: undefined, rejectUnauthorized: false, signal };
+      const request = https.request({ ...this.target('GET', path), ...options });
+      const [response] = await once(request.on('error', () => undefined).end(), 'response');
+      for await (const line of createInterface(response)) {
+        const event = JSON.parse(line) as { readonly type?: string; readonly object: ConfigMap };
+        if (event.type !== 'ADDED') continue;
+        added.add(event.object.metadata.name);
+        last = event.object.metadata.resourceVersion;
+      }
+    };
+    void (async () => {
+      for (; !signal.aborted; await pause(50)) await follow().catch(() => undefined);
+    })();
+    return () => stopped.abort();
   }
 }

@@ -36,6 +36,18 @@ async function create(api: ApiServer, prefix: string, count: number): Promise<st
   return done;
 }
 
+/**
+ * If a compaction has overtaken the watch cache while it was disconnected, the API server rebuilds it
+ * and ends all watches. That is over once the cache has an object that was created since.
+ */
+async function untilCacheFollows(api: ApiServer, marker: string): Promise<void> {
+  const path = '/api/v1/namespaces/kube-system/configmaps';
+  await api.until('its cache follows again', async () => {
+    await api.call('POST', path, { metadata: { name: marker } });
+    return (await api.call('GET', `${path}?resourceVersion=0`)).text.includes(`"name":"${marker}"`);
+  });
+}
+
 async function isCompacted(member: MemberProcess): Promise<boolean> {
   const client = new Client({ endpoints: [member.clientUrl] });
   try {
@@ -65,10 +77,7 @@ test('kube-apiserver goes on from etcd to ours and back', { skip }, async (t) =>
   const before = await api.list();
 
   await takeOver(OUR_ETCD);
-  await api.until(
-    'it answers again',
-    async () => (await api.call('GET', CONFIG_MAPS)).status === 200,
-  );
+  await untilCacheFollows(api, 'first');
   const after = await api.list();
   for (const [name, revision] of before.names) assert.equal(after.names.get(name), revision);
 
@@ -84,15 +93,13 @@ test('kube-apiserver goes on from etcd to ours and back', { skip }, async (t) =>
   await pause(200);
   await takeOver(OUR_ETCD);
   const acknowledged = await writing;
+  await untilCacheFollows(api, 'second');
   const all = await api.list();
   const lost = [...written, ...ours, ...acknowledged].filter((name) => !all.names.has(name));
   assert.deepEqual(lost, []);
 
   await takeOver(oracles?.etcd ?? '');
-  await api.until(
-    'it answers again',
-    async () => (await api.call('GET', CONFIG_MAPS)).status === 200,
-  );
+  await untilCacheFollows(api, 'third');
   assert.deepEqual((await api.list()).names, all.names);
   console.log(`kube-apiserver: ran 3 of 3 changes of hands, ${all.names.size} objects`);
 });
