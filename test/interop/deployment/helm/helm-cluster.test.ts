@@ -14,7 +14,7 @@ import { KubernetesCluster } from './kubernetes-cluster.js';
 import { enterOwnNamespaces } from '../../../harness/own-namespaces.js';
 import { requireTool } from '../../../harness/required-tools.js';
 import { Authority } from '../../../harness/authority.js';
-import { eventually } from '../../../harness/eventually.js';
+import { eventually, until } from '../../../harness/eventually.js';
 import { findApiServer } from '../kube-apiserver.js';
 
 const DNS_CACHE_SECONDS = Number(process.env.DNS_CACHE_SECONDS ?? 6);
@@ -157,6 +157,8 @@ async function testSecureRelease(t: TestContext, cluster: KubernetesCluster): Pr
   });
 
   await step(t, 'the rolling update to this chart keeps the quorum', async () => {
+    // DNS can still cache that a pod did not exist when the first one started.
+    await until(() => !db.pods().some(({ dnsName }) => cluster.network.isStale(dnsName)));
     const unreachable: string[] = [];
     cluster.onTerminate = (pod) => {
       if (!db.pods().includes(pod)) return;
@@ -223,11 +225,14 @@ async function testSecureRelease(t: TestContext, cluster: KubernetesCluster): Pr
     assert.equal(atob(kvs[0].value), 'restored');
     assert.equal(now.revision, header.revision + 1_000_000_000);
     assert.ok(!db.pod('db-1').log.includes('$(secret)'), 'the password is not logged');
-    await eventually(() => etcdctl(ROOT_USER, 'put', 'key', 'after the restore'));
+    // An attempt that timed out may have been applied too.
+    const { header: written } = JSON.parse(
+      await eventually(() => etcdctl(ROOT_USER, 'put', 'key', 'after the restore', '-w=json')),
+    );
     await eventually(async () => {
       const key = '--backup-key-file=/etc/etcd/backup-key/key';
       const verified = await db.exec('db-0', 'etcdutl', 'backup', 'verify', 'file:///backup', key);
-      assert.match(verified, new RegExp(`to revision ${now.revision + 1} `));
+      assert.match(verified, new RegExp(`to revision ${written.revision} `));
     });
   });
 
