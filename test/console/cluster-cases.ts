@@ -182,7 +182,7 @@ export const CLUSTER_CASES: Cases = {
     await page.reload();
     assert.match(
       await page.read('.incident', 'reaches 1 of 3 voters'),
-      /Restart the members.*Member a has revision \d+.*--force-new-cluster/s,
+      /Restart the members.*Member a has revision \d+.*etcdctl doctor with --backup-url.*--force-new-cluster/s,
     );
     assert.deepEqual(await page.readAll('tbody code'), ids.map(hexOf));
     await page.read('.chart canvas');

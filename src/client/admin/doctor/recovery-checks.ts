@@ -73,11 +73,11 @@ function archiveInMetrics(members: readonly MemberFacts[]): ArchiveFacts | strin
     return [{ url, timeline: info.timeline, ...position, timeMs, isReported: true }];
   });
   if (new Set(known.map(({ timeline }) => timeline)).size > 1)
-    return 'the members report different timelines; run doctor with --backup-url';
+    return 'the members report different timelines; run etcdctl doctor with --backup-url';
   if (known.length > 0) return known.sort((a, b) => b.appliedIndex - a.appliedIndex)[0];
   const isConfigured = members.some(({ metrics }) => metrics?.samples('etcd_backup_active').length);
   return isConfigured
-    ? 'no member knows what is restorable; run doctor with --backup-url'
+    ? 'no member knows what is restorable; run etcdctl doctor with --backup-url'
     : undefined;
 }
 
@@ -111,7 +111,7 @@ function doubtOf(
   if (archive !== undefined) {
     const isOurs = clusterId === undefined || archive.timeline.split('-')[2] === clusterId;
     if (!isOurs || !canShareHistory(archive, best.status))
-      return `timeline ${archive.timeline} is of another history; select one with --backup-url and --timeline`;
+      return `timeline ${archive.timeline} is of another history; run etcdctl doctor with --backup-url and --timeline to select one`;
     if (archive.appliedIndex > best.status.committedIndex) return undefined;
   }
   return best.isLearner && !best.isEtcdTs
@@ -125,8 +125,9 @@ function force(
 ): Partial<Observation> {
   const [best, ...others] = survivors;
   const known = typeof archive === 'object' ? archive : undefined;
-  let check = 'If there is a backup, first run doctor with --backup-url. ';
-  if (known?.isReported) check = `First confirm this with --backup-url ${shellWord(known.url)}. `;
+  let check = 'If there is a backup, first run etcdctl doctor with --backup-url. ';
+  if (known?.isReported)
+    check = `First run etcdctl doctor with --backup-url ${shellWord(known.url)}. `;
   else if (known !== undefined) check = '';
   return {
     member: best.id,
