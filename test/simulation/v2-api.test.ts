@@ -185,6 +185,23 @@ simulate('a single member that lost its disk does not bootstrap again', 1, async
   assert.match(await refusalOf(cluster, 'a'), /has been registered with discovery service/);
 });
 
+simulate('members that all lost their disks do not bootstrap again', 1, async (world) => {
+  const { cluster, ask } = world;
+  await ask('m1', 'PUT', '/token/_config/size?value=3');
+  const names = ['a', 'b', 'c'];
+  const members = names.map((name) => discover(cluster, name));
+  await serving(cluster, members);
+  for (const member of members) await cluster.destroy(member);
+  const refusals = await Promise.all(names.map((name) => refusalOf(cluster, name)));
+  // A member that exits first leaves the others waiting for it.
+  assert.match(refusals.join(), /has been registered with discovery service/);
+  const running = cluster.members.filter(({ running }) => running.isServing);
+  assert.deepEqual(
+    running.map(({ name }) => name),
+    ['m1'],
+  );
+});
+
 simulate('a peer that never got the log does not vouch for a lost disk', 1, async (world) => {
   const { cluster, ask } = world;
   await ask('m1', 'PUT', '/token/_config/size?value=3');

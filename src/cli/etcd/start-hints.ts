@@ -15,7 +15,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /has already been bootstrapped/,
-    'the cluster knows this member, but its data is missing; check --data-dir, or replace the member with --join and --join-replace, without discovery flags',
+    'the cluster knows this member, but its data is missing; check --data-dir, or replace the member with --join and --join-replace, without discovery flags; if the cluster has lost its quorum, run "etcdctl doctor" first',
   ],
   [
     /has been registered with discovery service/,

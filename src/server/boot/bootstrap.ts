@@ -184,15 +184,19 @@ class Bootstrap {
     const urls = members.flatMap((one) => (one.id === localId ? [] : one.peerUrls));
     let open = urls.length;
     const { member, startedAs } = this.ports;
+    // etcd 3.5 refuses every member that its discovery URL already lists.
+    const refusal = `member has been registered with discovery service, but could not find valid cluster configuration in ${member.dataDir}`;
     if (open === 0 || localId === startedAs) {
-      // etcd 3.5 refuses every member that its discovery URL already lists.
-      const refusal = `member has been registered with discovery service, but could not find valid cluster configuration in ${member.dataDir}`;
       this.end(mayHaveRun && localId !== startedAs ? refusal : founding);
       return;
     }
     if (member.waitsForInitialMembers || mayHaveRun) {
       this.pending.push(
-        awaitInitialMembers(this.ports, founding, (error) => this.end(error ?? founding)),
+        awaitInitialMembers(this.ports, founding, (error, hasRunningPeer) => {
+          // Only with the flag do the members of a new cluster all wait for each other.
+          const isNew = hasRunningPeer || member.waitsForInitialMembers;
+          this.end(error ?? (isNew ? founding : refusal));
+        }),
       );
       return;
     }

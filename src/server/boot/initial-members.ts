@@ -15,18 +15,22 @@ import type { BootstrapPorts } from './join.js';
 import { clusterOf } from './other-members.js';
 
 type Verdict =
-  | { readonly kind: 'unstarted' }
+  | { readonly kind: 'unstarted'; readonly isPeerRunning: boolean }
   | { readonly kind: 'unknown' | 'refused'; readonly reason: string };
 
-/** Calls `done` once, later, with the reason if the member must not bootstrap. */
+/**
+ * Calls `done` once, later, with the reason if the member must not bootstrap. Without a running
+ * peer, all members lack data.
+ */
 export function awaitInitialMembers(
   ports: BootstrapPorts,
   founding: Founding,
-  done: (error: string | undefined) => void,
+  done: (error: string | undefined, hasRunningPeer?: boolean) => void,
 ): Question {
   const { host, log, member } = ports;
   const asking = { ...ports, timeoutMs: FOUNDER_QUESTION_MS + member.electionTimeoutMs };
   const pending = new Map<string, Question>();
+  let hasRunningPeer = false;
   const cancel = (): void => {
     for (const request of pending.values()) request.cancel();
   };
@@ -38,7 +42,8 @@ export function awaitInitialMembers(
       const verdict = parsed ?? { kind: 'unknown', reason: error };
       if (verdict.kind === 'unstarted') {
         pending.delete(name);
-        if (pending.size === 0) done(undefined);
+        hasRunningPeer ||= verdict.isPeerRunning;
+        if (pending.size === 0) done(undefined, hasRunningPeer);
       } else if (verdict.kind === 'refused') {
         cancel();
         done(verdict.reason);
@@ -64,7 +69,7 @@ function verdictOf(
   founding: Founding,
   ownUrls: readonly string[],
 ): Verdict | undefined {
-  if (fromUtf8(response.body) === BOOTSTRAPPING) return { kind: 'unstarted' };
+  if (fromUtf8(response.body) === BOOTSTRAPPING) return { kind: 'unstarted', isPeerRunning: false };
   const running = clusterOf(response);
   return running && runningVerdict(running, founding, ownUrls);
 }
@@ -86,7 +91,8 @@ function runningVerdict(
     const reason = `another initial member runs cluster ${hex(clusterId)}, but these flags would bootstrap cluster ${hex(founding.clusterId)}; correct --initial-cluster, or use --join`;
     return { kind: 'refused', reason };
   }
-  if (own.some(({ id }) => id === founding.localId)) return { kind: 'unstarted' };
+  if (own.some(({ id }) => id === founding.localId))
+    return { kind: 'unstarted', isPeerRunning: true };
   // A peer that has only just bootstrapped has not applied the initial membership yet.
   return { kind: 'unknown', reason: 'it does not list this member; use --join if it was removed' };
 }
