@@ -12,5 +12,7 @@ export interface KeySpace {
 
 /** The v2 API stores each node at this prefix plus its path. */
 export const V2_PREFIX = '/_etcd/v2';
-/** `etcdctl copy-v2` writes this hidden node last. */
+/** `etcdctl copy-v2` writes this hidden node first. No v2 key is served while it exists. */
+export const V2_COPYING_KEY = `${V2_PREFIX}/_copy-v2-unfinished`;
+/** The last transaction of the copy replaces it with this one. */
 export const V2_COPIED_KEY = `${V2_PREFIX}/_copy-v2-complete`;

@@ -1,6 +1,7 @@
 // The routes of the v2 API (--enable-v2): /v2/keys, and the member list for reading.
 
 import { latin1, utf8 } from '../../base/bytes.js';
+import { V2_COPYING_KEY } from '../../base/key-space.js';
 import { V2_FORM_SHARE } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
@@ -19,6 +20,7 @@ import { V2Write } from './v2-write.js';
 
 const KEYS = '/v2/keys';
 const EARLIER_WRITES = 'earlier writes to this key';
+const UNFINISHED_COPY = `etcdctl copy-v2 is running or was interrupted, so keys are missing; wait for it, run it again, or accept the loss with "etcdctl del ${V2_COPYING_KEY}"`;
 
 export function addV2(
   routes: HttpRoutes,
@@ -102,6 +104,8 @@ class Keys {
             : parseRequest(method, path.slice(KEYS.length), fields);
         body = '';
         if (request instanceof V2Error) call.fail(request);
+        else if (this.ports.server.state.store.readKey(V2_COPYING_KEY, 0) !== undefined)
+          call.fail(new V2Error('internal', UNFINISHED_COPY));
         else if (request.flags.has('wait')) watch(call, request);
         else if (method === 'GET' || method === 'HEAD') read(call, request);
         // Writes to one path wait for each other, instead of failing each other's comparisons.

@@ -187,17 +187,54 @@ test('copy-v2 before the swap keeps the keys of etcd 3.5', { skip }, async (t) =
   await viaClient((kv) => kv.delete({ prefix: '/_etcd/v2/' }));
   const [, ...documented] = /^bin\/etcdctl copy-v2 --endpoints \S+ (\S+) (\S+)$/m.exec(PAGE);
   assert.equal((await copy(...documented)).stdout, 'copied 9 keys and directories\n');
-  await assert.rejects(copy(), /nothing was copied: the cluster already has 10 keys/);
+  await assert.rejects(copy(), /has 10 keys .* from a complete copy; to replace it .*etcdctl del/);
   await member.stop();
   member.useBinary(OUR_ETCD);
   await member.start();
   assert.equal(await contents(), before);
+  // The copy is now all that is left, so deleting it must not be suggested.
+  await assert.rejects(copy(), ({ stderr }) => {
+    assert.match(stderr, /from a complete copy; .* is etcd 3\.7\.\d+, which has no v2 store/);
+    assert.doesNotMatch(stderr, /etcdctl del/);
+    return true;
+  });
   await ask(member, 'POST', '/queue', 'value=new');
   const { nodes } = (await ask(member, 'GET', '/queue?sorted=true')).body.node;
   assert.deepEqual(
     nodes.map(({ value }) => value),
     ['old', 'new'],
   );
+});
+
+test('a copy into another cluster is not served until it is complete', { skip }, async (t) => {
+  const source = await startServer(t, { binary: GO_35, flags: V2 });
+  const flags = [...V2, '--quota-backend-bytes=2000000', '--backend-batch-limit=1'];
+  const target = await startServer(t, { binary: OUR_ETCD, flags });
+  await ask(source, 'PUT', '/a', 'value=1');
+  const copy = () =>
+    promisify(execFile)(join(ROOT, 'bin', 'etcdctl'), [
+      'copy-v2',
+      `--endpoints=${target.clientUrl}`,
+      `--from=${source.clientUrl}`,
+    ]);
+  await using client = new Client(target.clientUrl);
+
+  await ask(target, 'PUT', '/own', 'value=1');
+  await assert.rejects(copy(), /has 1 keys .* not from a copy; copy into a cluster without them$/m);
+  await ask(target, 'DELETE', '/own');
+
+  // The quota ends the copy after its first transactions.
+  for (let i = 0; i < 100; i++) await ask(source, 'PUT', `/b${i}`, `value=${'x'.repeat(200_000)}`);
+  await assert.rejects(copy(), /the copy is incomplete/);
+  for (const method of ['GET', 'PUT']) {
+    const { body } = await ask(target, method, '/a');
+    assert.equal(body.errorCode, 300);
+    assert.match(body.cause, /copy-v2 is running or was interrupted/);
+  }
+  await assert.rejects(copy(), /from an unfinished copy; unless it is still running.*etcdctl del/);
+
+  await client.kv.delete('/_etcd/v2/_copy-v2-unfinished');
+  assert.equal((await ask(target, 'GET', '/a')).body.node.value, '1');
 });
 
 for (const [name, binary] of [

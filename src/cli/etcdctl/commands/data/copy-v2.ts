@@ -8,7 +8,7 @@ import {
   subtreeOf,
   V2_PREFIX,
 } from '../../../../api/v2/v2-nodes.js';
-import { V2_COPIED_KEY } from '../../../../base/key-space.js';
+import { V2_COPIED_KEY, V2_COPYING_KEY } from '../../../../base/key-space.js';
 import { BatchWriter, DEFAULT_TXN_OPS } from '../../../../transfer/batch-writer.js';
 import type { Remote } from '../../../../transfer/remote.js';
 import { ExitCode, Failure } from '../../../command/failure.js';
@@ -24,15 +24,10 @@ const LISTING_BYTES_MAX = 500_000_000;
 
 export async function copyV2(call: Invocation): Promise<void> {
   const remote = remoteOf(call, 'copy-v2', await call.connect(undefined));
-  const { rpc } = remote.client;
-  const { count } = await rpc.kv.range({ ...subtreeOf(''), countOnly: true }, call.limit);
-  if (count > 0) {
-    throw new Failure(
-      ExitCode.error,
-      `nothing was copied: the cluster already has ${count} keys under ${V2_PREFIX}/; if they are from an earlier copy that no client has changed, delete them first with ${DELETE_COMMAND}`,
-    );
-  }
-  const nodes = await readSource(call);
+  const existing = await existingKeys(call, remote);
+  // The source is read before any advice to delete: the existing keys may be the only copy.
+  const nodes = await readSource(call, (cause) => refusal(existing?.description, cause));
+  if (existing !== undefined) throw refusal(existing.description, existing.advice);
   let outcome = 'nothing was copied';
   try {
     const largestHeader = { expirationMs: Number.MAX_SAFE_INTEGER };
@@ -47,6 +42,38 @@ export async function copyV2(call: Invocation): Promise<void> {
   call.warn(
     'Warning: the v2 API does not list names that start with "_"; only those given with --hidden were copied',
   );
+}
+
+function refusal(existing: string | undefined, cause: string): Failure {
+  const text = existing === undefined ? cause : `${existing}; ${cause}`;
+  return new Failure(ExitCode.error, `nothing was copied: ${text}`);
+}
+
+async function existingKeys(
+  call: Invocation,
+  { client }: Remote,
+): Promise<{ description: string; advice: string } | undefined> {
+  const countOf = async (range: { key: string }): Promise<number> =>
+    (await client.rpc.kv.range({ ...range, countOnly: true }, call.limit)).count;
+  const count = await countOf(subtreeOf(''));
+  if (count === 0) return undefined;
+  const keys = `the cluster already has ${count} keys under ${V2_PREFIX}/`;
+  if ((await countOf({ key: V2_COPYING_KEY })) > 0) {
+    return {
+      description: `${keys} from an unfinished copy`,
+      advice: `unless it is still running, delete them first with ${DELETE_COMMAND}`,
+    };
+  }
+  if ((await countOf({ key: V2_COPIED_KEY })) > 0) {
+    return {
+      description: `${keys} from a complete copy`,
+      advice: `to replace it and lose every v2 write that etcd-ts has served since, first run ${DELETE_COMMAND}`,
+    };
+  }
+  return {
+    description: `${keys} that are not from a copy`,
+    advice: 'copy into a cluster without them',
+  };
 }
 
 function recordOf(
@@ -66,6 +93,7 @@ async function write(remote: Remote, nodes: ReadonlyMap<string, NodeJson>): Prom
   );
   /** The lease of each directory's contents, and when it expires. */
   const limits = new Map<string, { lease: bigint; expirationMs: number }>();
+  await writer.add({ changes: [{ key: V2_COPYING_KEY, value: new Uint8Array() }] });
   // A parent sorts before its children.
   for (const path of [...nodes.keys()].sort()) {
     const node = nodes.get(path) ?? {};
@@ -87,12 +115,20 @@ async function write(remote: Remote, nodes: ReadonlyMap<string, NodeJson>): Prom
     if (expirationMs !== 0) await writer.flush();
   }
   await writer.flush();
-  await writer.add({ changes: [{ key: V2_COPIED_KEY, value: new Uint8Array(), lease: 0n }] });
+  await writer.add({
+    changes: [
+      { key: V2_COPIED_KEY, value: new Uint8Array() },
+      { key: V2_COPYING_KEY, value: undefined },
+    ],
+  });
   await writer.flush();
 }
 
 /** Every node by its path. */
-async function readSource(call: Invocation): Promise<Map<string, NodeJson>> {
+async function readSource(
+  call: Invocation,
+  refuse: (cause: string) => Failure,
+): Promise<Map<string, NodeJson>> {
   const { flags } = call;
   const source = flags.text('from') || (await call.endpoints())[0];
   const hint = flags.text('from') ? '' : `; ${FROM_HINT}`;
@@ -101,6 +137,11 @@ async function readSource(call: Invocation): Promise<Map<string, NodeJson>> {
     user === ''
       ? []
       : [['Authorization', `Basic ${Buffer.from(user).toString('base64')}`] as const];
+  // Later versions have no v2 store: what etcd-ts lists may be the destination's own keys.
+  const versions = await fetchText(call, source, { target: '/version', ...call.limit });
+  const [, version] = /"etcdserver":"(3\.(?:[6-9]|\d\d)\.\d+)/.exec(String(versions)) ?? [];
+  if (version !== undefined)
+    throw refuse(`${source} is etcd ${version}, which has no v2 store to copy${hint}`);
   const nodes = new Map<string, NodeJson>();
   const add = ({ nodes: children = [], ...node }: NodeJson): void => {
     for (const parent of pathsTo(node.key ?? ''))
@@ -118,21 +159,14 @@ async function readSource(call: Invocation): Promise<Map<string, NodeJson>> {
       ...call.limit,
     });
     if (typeof text === 'string' && text.startsWith('{"errorCode":100,')) {
-      throw new Failure(
-        ExitCode.error,
-        `nothing was copied: ${source} has no v2 key ${quote(path)}; correct --hidden`,
-      );
+      throw refuse(`${source} has no v2 key ${quote(path)}; correct --hidden`);
     }
     if (text instanceof Error || !text.startsWith('{"action":"get"')) {
       const cause = text instanceof Error ? text.message : quote(text.slice(0, 200).trim());
-      throw new Failure(
-        ExitCode.error,
-        `nothing was copied: cannot read ${target} from ${source}: ${cause}${hint}`,
-      );
+      throw refuse(`cannot read ${target} from ${source}: ${cause}${hint}`);
     }
     add(JSON.parse(text).node);
   }
-  if (nodes.size === 0)
-    throw new Failure(ExitCode.error, `nothing was copied: ${source} lists no v2 keys${hint}`);
+  if (nodes.size === 0) throw refuse(`${source} lists no v2 keys${hint}`);
   return nodes;
 }
