@@ -67,6 +67,18 @@ scenario('a message that leaves the retention while it is handled counts', 1, as
   }
 });
 
+scenario('a name inside the keys of another topic is rejected', 1, async (_, client) => {
+  const inside = { reason: 'invalidArgument', message: /collide with those of topic "a\/é"/ };
+  for (const rest of ['messages', 'messages/', 'messages/x', 'subscribers', 'subscribers/x/y']) {
+    assert.throws(() => client.topic(`a/é/${rest}`), inside);
+    assert.throws(() => client.within('a/é/').topic(rest), inside);
+  }
+  const names = ['t', 't/', 't/u', 't/head', 't/retention', 't/messages2', 'messages', '/messages'];
+  for (const name of names) await client.topic(name).publish('x');
+  const one = { first: 1, last: 1, retention: 1000, subscribers: [] };
+  for (const name of names) assert.deepEqual(await client.topic(name).info(), one);
+});
+
 for (const fault of MEMBER_FAULTS) {
   scenario(
     `subscribers see one order without gaps: leader ${fault}`,

@@ -13,11 +13,13 @@
 // over the message that was delivered, and a named subscriber that is ahead of its position returns to it.
 // biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
+import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
 import { asCount, asName, type Check, checkOptions, REQUEST_CHECKS } from '../calls/arguments.js';
-import type { RequestOptions } from '../calls/calls.js';
-import { clientError, hasReason } from '../calls/etcd-error.js';
+import type { Caller, RequestOptions } from '../calls/calls.js';
+import { clientError, hasReason, invalidArgument } from '../calls/etcd-error.js';
 import type { KeyValue } from '../calls/key-value.js';
+import type { KeySpace } from '../calls/keys.js';
 import { bytesOf, del, get, list, type Operation, put, type Value } from '../calls/operations.js';
 import { persistently, withDeadline } from '../calls/waits.js';
 import { type Condition, compare, missing } from '../keyspace/txn.js';
@@ -53,6 +55,8 @@ const DEFAULT_RETENTION = 1000;
 const PAGE_MESSAGES = 32;
 /** A restored cluster may reuse revisions too, so short messages are also compared by value. */
 const COMPARED_BYTES_MAX = 1024;
+/** A topic reads these two prefixes as ranges. Its other keys are single keys, which no name can hit. */
+const INSIDE_TOPIC = /^(.+?)\/(messages|subscribers)(?:\/|$)/s;
 
 const asStart: Check = (value, name) =>
   value === 'next' || value === 'oldest' ? value : asCount(value, name);
@@ -83,6 +87,16 @@ export class Topic extends Recipe {
   private readonly subscribers = `${this.name}/subscribers/`;
   private head: Head = { last: 0, retention: DEFAULT_RETENTION, modRevision: 0 };
   private lastWrite: Promise<unknown> = Promise.resolve();
+
+  constructor(caller: Caller, space: KeySpace, name: string) {
+    super(caller, space, name);
+    const fullName = fromUtf8(fromLatin1(space.key(this.name)));
+    const [, outer, segment] = INSIDE_TOPIC.exec(fullName) ?? [];
+    if (outer !== undefined)
+      throw invalidArgument(
+        `the topic name ${JSON.stringify(fullName)} is invalid: its keys would collide with those of topic ${JSON.stringify(outer)}, which stores its ${segment} there; rename the segment "${segment}"`,
+      );
+  }
 
   /** Resolves with the sequence number. Messages of one `Topic` object keep the order of the calls. */
   async publish(value: Value, options?: RequestOptions): Promise<number> {
