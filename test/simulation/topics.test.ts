@@ -39,7 +39,12 @@ scenario('retention binds every publisher, and a gap is an error', 1, async (clu
   await other.retain(3);
   await topic.publish('m5');
   assert.deepEqual(await topic.info(), { first: 4, last: 6, retention: 3, subscribers: [] });
-  await assert.rejects(slow.next(), { reason: 'fellBehind', message: /message 1 was deleted/ });
+  await assert.rejects(slow.next(), {
+    reason: 'fellBehind',
+    message: /message 1 was deleted\. To skip what is lost, subscribe again/,
+  });
+  const named = await topic.subscribe({ name: 'a', from: 1 });
+  await assert.rejects(named.next(), /lost, unsubscribe and subscribe again/);
   await assert.rejects(topic.subscribe({ from: 8 }), { reason: 'outOfRange' });
 
   const stop = new AbortController();

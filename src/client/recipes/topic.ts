@@ -260,9 +260,9 @@ export class Topic extends Recipe {
         continue;
       }
       const found = messages?.kvs ?? [];
-      if (found.length === 0) throw this.behindError(next);
+      if (found.length === 0) throw this.behindError(next, positionKey);
       for (const message of found) {
-        if (message.key !== this.keyOf(next)) throw this.behindError(next);
+        if (message.key !== this.keyOf(next)) throw this.behindError(next, positionKey);
         signal?.throwIfAborted();
         const sequence = next++;
         previous = message;
@@ -320,10 +320,11 @@ export class Topic extends Recipe {
     return clientError(Code.dataLoss, 'restored', message);
   }
 
-  private behindError(next: number): Error {
+  private behindError(next: number, positionKey: string | undefined): Error {
+    const advice = positionKey === undefined ? 'subscribe' : 'unsubscribe and subscribe';
     const message =
       `the subscriber has fallen behind the retention of topic ${JSON.stringify(this.name)}: message ` +
-      `${next} was deleted. To skip what is lost, unsubscribe and subscribe again from the oldest message`;
+      `${next} was deleted. To skip what is lost, ${advice} again from the oldest message`;
     return clientError(Code.outOfRange, 'fellBehind', message);
   }
 
