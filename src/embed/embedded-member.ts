@@ -96,7 +96,9 @@ export class EmbeddedMember implements Etcd {
     return ageLeases(ms, {
       leader: async () => {
         const { life } = this;
-        if (!life.isLeader || this.faults.isFrozen)
+        if (this.faults.isFrozen)
+          throw new Error('cannot advance the time while the member is frozen; call resume()');
+        if (!life.isLeader)
           throw new Error('only a running leader can advance the time; use cluster.advanceTime()');
         return () => (this.faults.isFrozen ? undefined : life.server);
       },

@@ -99,6 +99,14 @@ test('advanceTime expires exactly the leases that are due', async (t) => {
   }
 });
 
+test('advanceTime on a frozen member says to resume it', async () => {
+  await using etcd = await startEtcd();
+  etcd.freeze();
+  await assert.rejects(etcd.advanceTime(1000), /frozen; call resume\(\)/);
+  etcd.resume();
+  await etcd.advanceTime(1000);
+});
+
 test('without a majority, calls that need a leader reject', { timeout: 60_000 }, async () => {
   await using cluster = await startCluster();
   const [a, b, c] = cluster.members;
