@@ -60,3 +60,9 @@ export function extension<const Name extends string>(
 ): OptionRow<Name> {
   return { name, type, standard, isExtension: true, help };
 }
+
+/** Whether two option names differ at most in case and dashes. */
+export function isNearName(a: string, b: string): boolean {
+  const bare = (name: string): string => name.toLowerCase().replaceAll('-', '');
+  return bare(a) === bare(b);
+}

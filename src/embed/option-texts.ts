@@ -2,7 +2,7 @@
 // and everything behind those does not care where they came from.
 
 import { quote } from '../base/quote.js';
-import type { OptionRow } from '../config/option-row.js';
+import { isNearName, type OptionRow } from '../config/option-row.js';
 import { FLAGS } from './flag-names.js';
 import { valueComplaint } from '../config/option-values.js';
 
@@ -33,8 +33,7 @@ export function optionTexts(options: object): Map<string, string> {
 
 /** Who writes the name of the flag, or another case, is told of the option. */
 function hint(name: string): string {
-  const bare = (text: string): string => text.toLowerCase().replaceAll('-', '');
-  const isNear = (known: string): boolean => bare(known) === bare(name);
+  const isNear = (known: string): boolean => isNearName(known, name);
   const near = [...FLAGS].find(([option, row]) => isNear(option) || isNear(row.name));
   return near === undefined ? '' : `; did you mean ${near[0]}?`;
 }

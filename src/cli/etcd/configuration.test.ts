@@ -9,6 +9,7 @@ import { type TestContext, test } from 'node:test';
 import { tell } from '../../../test/doubles/told-server.js';
 import { assertDocumented } from '../../../test/harness/documented.js';
 import type { Settings } from '../../config/settings.js';
+import { parseFlags } from './flags.js';
 
 interface Row {
   readonly args: readonly string[];
@@ -227,6 +228,19 @@ test('options that are refused', async () => {
     if (typeof words === 'string') assert.equal(text, words, seen);
     else assert.match(text, words, seen);
   }
+});
+
+test('a separate line suggests the intended flag', async () => {
+  const output = async (...args: string[]): Promise<string> => (await tell(args)).lines.join('\n');
+  assert.match(await output('--enable-v2', 'true'), /valid flag.*\n.* write --enable-v2=true /);
+  assert.match(await output('-pre-vote', 'false', '--name=a'), / write --pre-vote=false /);
+  for (const args of ['--pre-vote start', '--pre-vote=true true', '--name --pre-vote true'])
+    assert.doesNotMatch(await output(...args.split(' ')), / write /);
+  assert.deepEqual(parseFlags(['--enablev2', '--dataDir=d', '--name=a']).refusal, {
+    kind: 'misuse',
+    message: 'flag provided but not defined: -enablev2',
+    hint: '--enablev2: did you mean --enable-v2?\n--dataDir: did you mean --data-dir?',
+  });
 });
 
 /** As one would type it. */

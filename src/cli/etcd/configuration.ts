@@ -11,7 +11,7 @@ import { quote, systemWords } from '../command/go-text.js';
 import { readConfig } from './config-file.js';
 import { chooseDataDirectory, DATA_ROOT_VARIABLE } from './data-directory.js';
 import { readEnvironment, type Variables, variableOf } from './environment.js';
-import { type FlagRefusal, parseFlags } from './flags.js';
+import { booleanHint, type FlagRefusal, parseFlags } from './flags.js';
 import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js';
 import { OptionReader } from '../../config/option-reader.js';
 import { explainRemoved } from './removed-options.js';
@@ -64,7 +64,7 @@ export async function configure(around: Surroundings): Promise<Configuration> {
   const leftover = rest[0];
   if (leftover !== undefined) {
     const isListItem = /^,|:\/\//.test(leftover);
-    const hint = isListItem ? LIST_HINT : undefined;
+    const hint = isListItem ? LIST_HINT : booleanHint(around.args, parsed.given);
     return refuse(around, early, `${quote(leftover)} is not a valid flag`, hint);
   }
   if (values.get('version') !== undefined && new OptionReader(values).boolean('version')) {

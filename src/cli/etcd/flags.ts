@@ -4,7 +4,8 @@
 // first argument that is no flag, or `--`, ends the flags; the last of repeated flags wins.
 // Source: Go flag package; etcd server/etcdmain/config.go.
 
-import type { OptionRow } from '../../config/option-row.js';
+import { isBoolean } from '../../config/flag-values.js';
+import { isNearName, type OptionRow } from '../../config/option-row.js';
 import { IGNORED_OPTIONS, OPTIONS } from '../../config/options.js';
 import { quote } from '../command/go-text.js';
 import { valueComplaint } from '../../config/option-values.js';
@@ -19,7 +20,7 @@ export interface GivenOptions {
 
 export type FlagRefusal =
   | { readonly kind: 'help' }
-  /** `hint` explains removed flags and a mistaken unit. */
+  /** `hint` explains removed or misspelt flags and a mistaken unit. */
   | { readonly kind: 'misuse'; readonly message: string; readonly hint?: string };
 
 export type FlagResult =
@@ -52,9 +53,11 @@ export function parseFlags(args: readonly string[]): FlagResult {
 
 /** Go stops at the first unknown flag. Naming all removed ones saves a failed start for each. */
 function withFlagHints(refusal: FlagRefusal, args: readonly string[]): FlagResult {
-  const names = new Set(args.flatMap((arg) => /^--?([\w-]+)(?:=|$)/.exec(arg)?.[1] ?? []));
+  const names = new Set(args.flatMap((arg) => /^--?(\w[\w-]*)(?:=|$)/.exec(arg)?.[1] ?? []));
   const lines = [...names].flatMap((name) => {
-    const advice = BY_NAME.has(name) || IGNORED.has(name) ? undefined : explainRemoved(name);
+    if (BY_NAME.has(name) || IGNORED.has(name)) return [];
+    const near = OPTIONS.find((row) => isNearName(row.name, name));
+    const advice = explainRemoved(name) ?? (near && `did you mean --${near.name}?`);
     return advice === undefined ? [] : [`--${name}: ${advice}`];
   });
   if (refusal.kind === 'help') return { refusal };
@@ -62,6 +65,15 @@ function withFlagHints(refusal: FlagRefusal, args: readonly string[]): FlagResul
     lines.unshift('--snapshot-interval: give a number of seconds, such as 300');
   if (lines.length === 0) return { refusal };
   return { refusal: { ...refusal, hint: lines.join('\n') } };
+}
+
+/** Explains `--flag true`, where the value ends the flags. */
+export function booleanHint(args: readonly string[], given: GivenOptions): string | undefined {
+  const [value = ''] = given.rest;
+  const name = args.at(-given.rest.length - 1)?.replace(/^--?/, '') ?? '';
+  if (BY_NAME.get(name)?.type !== 'bool' || !given.values.has(name) || !isBoolean(value))
+    return undefined;
+  return `a boolean flag takes its value after "="; write --${name}=${value}`;
 }
 
 /** The last of repeated flags counts; feature gates add up. */
