@@ -137,10 +137,15 @@ async function readSource(
     user === ''
       ? []
       : [['Authorization', `Basic ${Buffer.from(user).toString('base64')}`] as const];
+  const unreadable = (target: string, text: string | Error): Failure => {
+    const cause = text instanceof Error ? text.message : quote(text.slice(0, 200).trim());
+    return refuse(`cannot read ${target} from ${source}: ${cause}${hint}`);
+  };
   // Later versions have no v2 store: what etcd-ts lists may be the destination's own keys.
   const versions = await fetchText(call, source, { target: '/version', ...call.limit });
-  const [, version] = /"etcdserver":"(3\.(?:[6-9]|\d\d)\.\d+)/.exec(String(versions)) ?? [];
-  if (version !== undefined)
+  const [, version] = /"etcdserver":"(\d+\.\d+\.\d+)/.exec(String(versions)) ?? [];
+  if (version === undefined) throw unreadable('/version', versions);
+  if (!/^(2|3\.[0-5])\./.test(version))
     throw refuse(`${source} is etcd ${version}, which has no v2 store to copy${hint}`);
   const nodes = new Map<string, NodeJson>();
   const add = ({ nodes: children = [], ...node }: NodeJson): void => {
@@ -161,10 +166,8 @@ async function readSource(
     if (typeof text === 'string' && text.startsWith('{"errorCode":100,')) {
       throw refuse(`${source} has no v2 key ${quote(path)}; correct --hidden`);
     }
-    if (text instanceof Error || !text.startsWith('{"action":"get"')) {
-      const cause = text instanceof Error ? text.message : quote(text.slice(0, 200).trim());
-      throw refuse(`cannot read ${target} from ${source}: ${cause}${hint}`);
-    }
+    if (text instanceof Error || !text.startsWith('{"action":"get"'))
+      throw unreadable(target, text);
     add(JSON.parse(text).node);
   }
   if (nodes.size === 0) throw refuse(`${source} lists no v2 keys${hint}`);
