@@ -21,8 +21,11 @@ test('a member that bootstrapped again stops when the leader reaches it', async 
   assert.equal((await first.ended(30_000)).code, 1);
   assert.match(first.logText, /belongs to another history.*--join-replace/);
   await world.operator.finds(/Member a .* is unreachable/);
+  for (const { pid } of peers) process.kill(pid, 'SIGSTOP');
   first.spawn();
-  assert.equal((await first.ended(30_000)).code, 1, 'a restart changes nothing');
+  assert.equal((await first.ended(30_000)).code, 1, 'the refusal needs no leader');
+  assert.match(first.logText, /in an earlier run: .* another history.*--join-replace/);
+  for (const { pid } of peers) process.kill(pid, 'SIGCONT');
 
   await world.operator.follow({
     commands: [

@@ -31,6 +31,7 @@ import {
   snapDbName,
 } from '../../storage/datadir.js';
 import { walObserver } from '../../storage/metrics.js';
+import { checkVerdict } from '../../storage/verdict-file.js';
 import {
   createWal,
   makeReplayedDurable,
@@ -129,8 +130,9 @@ class Boot {
       return;
     }
     this.guarded(() => {
-      const facts = inspectDataDir(this.options.host.disk, this.paths);
-      const complaint = this.placeComplaint(facts);
+      const { disk } = this.options.host;
+      const facts = inspectDataDir(disk, this.paths);
+      const complaint = this.placeComplaint(facts) ?? checkVerdict(disk, this.paths);
       if (complaint !== undefined) {
         this.refuse(complaint);
         return;

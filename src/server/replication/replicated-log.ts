@@ -12,6 +12,7 @@ import type { Host } from '../../host/host.js';
 import type { PeerHost, PeerTransport } from '../../peer/ports.js';
 import type { Raft } from '../../raft/raft.js';
 import { statusOf } from '../../raft/status.js';
+import { storeVerdict } from '../../storage/verdict-file.js';
 import type { ConfChange, ConfState, Message } from '../../wire/gen/raftpb.js';
 import type { Booted } from '../boot/boot.js';
 import { Driver } from '../consensus/driver.js';
@@ -225,7 +226,10 @@ export class ReplicatedLog {
 
   private admits(message: Message): boolean {
     const admission = admitMessage(this.raft, this.ports.state().membership, message);
-    if (typeof admission !== 'string') this.ports.onFatal(admission);
+    if (typeof admission !== 'string') {
+      const { host, booted, onFatal } = this.ports;
+      onFatal(storeVerdict(host.disk, booted.paths, admission.message));
+    }
     if (admission === 'report') this.foreignPeer.onContact(message.from);
     return admission === 'accept';
   }

@@ -1,0 +1,63 @@
+// Records why a member must not start again, so that a supervisor's restart cannot undo its exit.
+//
+// The file is plain text in member/, which Go etcd never lists. Its existence is the verdict: an
+// empty or damaged file also refuses the start. A member cannot know that its peer was the right
+// side, so the operator can lift the verdict by deleting the file. Nothing else deletes it.
+
+import { fromUtf8, utf8 } from '../base/bytes.js';
+import { type Disk, DiskError } from '../host/host.js';
+import type { DataDirPaths } from './datadir.js';
+
+const REASON_BYTES_MAX = 4096;
+
+type Paths = Pick<DataDirPaths, 'memberDir'>;
+
+/** Why the member must not start, or undefined if it may. Changes nothing. Throws DiskError. */
+export function checkVerdict(disk: Disk, paths: Paths): string | undefined {
+  const path = verdictPath(paths);
+  if (disk.stat(path) === undefined) return undefined;
+  const reason = readReason(disk, path) || 'its data does not match that of its cluster';
+  return `this member stopped itself in an earlier run: ${reason}. ${override(path)}`;
+}
+
+/** Stores `reason` durably, and returns the error to stop with. `reason` includes the remedy. */
+export function storeVerdict(disk: Disk, paths: Paths, reason: string): Error {
+  const path = verdictPath(paths);
+  try {
+    const file = disk.open(path, { mode: 'create' });
+    try {
+      // The name comes first, because a full disk may have no space for the text.
+      disk.syncDirectoryNow(paths.memberDir);
+      file.writeNow(utf8(`${reason}\n`), 0);
+      file.syncNow();
+    } finally {
+      file.close();
+    }
+    return new Error(`${reason}. ${override(path)}`);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return new Error(
+      `${reason}. Disable automatic restarts of this member, because recording this failed: ${error.message}`,
+    );
+  }
+}
+
+function verdictPath({ memberDir }: Paths): string {
+  return `${memberDir}/start-refused`;
+}
+
+function override(path: string): string {
+  return `To start on this data directory again, delete ${path}`;
+}
+
+function readReason(disk: Disk, path: string): string {
+  const file = disk.open(path, { mode: 'read' });
+  try {
+    const bytes = new Uint8Array(REASON_BYTES_MAX);
+    return fromUtf8(bytes.subarray(0, file.readAt(bytes, 0)))
+      .replaceAll('\0', '')
+      .trim();
+  } finally {
+    file.close();
+  }
+}
