@@ -1,4 +1,4 @@
-// Today's programs use the tenants, archives, export files and migrations of every recorded release.
+// Today's programs use what the features of every recorded release have stored.
 
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -18,6 +18,7 @@ import {
   TENANT_USERS,
   tenantsOf,
   unpack,
+  v2KeysOf,
 } from '../harness/stored-data.js';
 import { until } from '../harness/eventually.js';
 
@@ -104,8 +105,9 @@ for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) 
     const path = unpacked(t);
     const source = await startServer(t, { dataDir: path('source') });
     const destination = await startServer(t, { dataDir: path('destination') });
-    // A full copy would overwrite this value.
-    etcdctl(destination, 'put', 'copy/a', 'edited');
+    // A full copy would give this key a new revision.
+    const unchanged = () => JSON.parse(etcdctl(destination, 'get', 'copy/a', '-w=json')).kvs;
+    const before = unchanged();
     etcdctl(source, 'del', 'app/b');
     etcdctl(source, 'put', 'app/e', '5');
     const line = ['migrate', destination.clientUrl, ...MIGRATED_PREFIXES].join(' ');
@@ -116,9 +118,60 @@ for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) 
       assert.equal(migrate.child.exitCode, null, migrate.stderr);
       return copied().includes('copy/e') && migrate.stdout !== '';
     });
-    assert.equal(copied().join(' '), 'copy/a edited copy/d 4 copy/e 5 copy/foreign kept');
+    assert.equal(copied().join(' '), 'copy/a 1 copy/d 4 copy/e 5 copy/foreign kept');
+    assert.deepEqual(unchanged(), before);
     const resumed = `resuming after source revision ${recorded.migration.revision}\n`;
     assert.ok(migrate.stdout.includes(resumed), migrate.stdout);
     await Promise.all([source.kill9(), destination.kill9()]);
+  });
+
+  if (release === '0.2.0') continue;
+
+  test(`the index checkpoint of ${release} is loaded`, async (t) => {
+    const member = await startServer(t, { dataDir: unpacked(t)('checkpoint') });
+    const { lease, history } = recorded.checkpoint;
+    await member.untilLogged(/(loaded|ignored the) index checkpoint/, 60_000);
+    assert.match(member.logText, /loaded index checkpoint/);
+    for (const [revision, keys] of history) assert.equal(keysOf(member, `--rev=${revision}`), keys);
+    etcdctl(member, 'lease', 'revoke', lease);
+    assert.equal(etcdctl(member, 'get', '配置'), '');
+    await member.kill9();
+  });
+
+  test(`the v2 keys of ${release} are served`, async (t) => {
+    const member = await startServer(t, { dataDir: unpacked(t)('v2'), flags: ['--enable-v2'] });
+    const call = async (path, method) =>
+      (await fetch(`${member.clientUrl}/v2/keys/${path}`, { method })).json();
+    assert.deepEqual(await v2KeysOf(member), recorded.v2);
+    assert.equal((await call('app/_hidden')).node.value, 'secret');
+    assert.equal((await call('lock?prevExist=false&value=mine', 'PUT')).errorCode, 105);
+    assert.equal((await call('lock?prevValue=held', 'DELETE')).action, 'compareAndDelete');
+    await member.kill9();
+  });
+
+  test(`the topic subscribers of ${release} continue`, async (t) => {
+    const member = await startServer(t, { dataDir: unpacked(t)('topics') });
+    const topic = (verb, ...args) => etcdctl(member, 'topic', verb, 'orders', ...args);
+    assert.equal(topic('info'), recorded.topics);
+    assert.equal(topic('publish', 'fifth'), '5\n');
+    assert.equal(topic('subscribe', '--name=billing', '--count=2'), '4 配置\n5 fifth\n');
+    assert.throws(() => topic('subscribe', '--name=slow', '--count=1'), /message 2 was deleted/);
+    await member.kill9();
+  });
+
+  test(`the archive markers of ${release} keep their meaning`, async (t) => {
+    const path = unpacked(t);
+    const url = pathToFileURL(path('markers')).href;
+    const listed = await etcdutlBackup('list', url);
+    assert.match(listed, /timeline 1 of .*released/);
+    assert.match(listed, /timeline 2 of .*continued by timeline 3/);
+    assert.match(listed, /timeline 3 of .*replaced by timeline 4/);
+    const flags = [`--backup-key-file=${path('backup.key')}`, `--data-dir=${path('restored')}`];
+    const time = `--time=${recorded.markers.time}`;
+    await assert.rejects(etcdutlBackup('restore', url, ...flags, time), /clock/);
+    await etcdutlBackup('restore', url, ...flags);
+    const member = await startServer(t, { dataDir: path('restored') });
+    assert.equal(keysOf(member), recorded.markers.keys);
+    await member.kill9();
   });
 }

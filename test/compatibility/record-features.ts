@@ -1,7 +1,8 @@
 // Writes the stored data of the features that Go etcd lacks. features.test.ts uses each of them.
 
 import { randomBytes } from 'node:crypto';
-import { rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
   keysOf,
@@ -9,6 +10,7 @@ import {
   ROOT_USER,
   TENANT_USERS,
   tenantsOf,
+  v2KeysOf,
 } from '../harness/stored-data.js';
 import { until } from '../harness/eventually.js';
 
@@ -24,6 +26,10 @@ export async function recordFeatures(recording) {
     },
     exported: await recordExport(recording),
     migration: await recordMigration(recording),
+    checkpoint: await recordCheckpoint(recording),
+    v2: await recordV2(recording),
+    topics: await recordTopics(recording),
+    markers: await recordMarkers(recording),
   };
 }
 
@@ -126,4 +132,100 @@ async function recordMigration(recording) {
   destination.run('put copy/foreign kept');
   source.run('del app/c', 'put app/d 4', migrate);
   return { revision: JSON.parse(source.run('get any -w=json')).header.revision };
+}
+
+/** The threshold, which has no flag, is lowered from 256 MiB to keep the record small. */
+async function recordCheckpoint(recording) {
+  const options = pathToFileURL(join(recording.root, 'dist/src/config/member-options.js'));
+  const script = `(await import('${options}')).MEMBER_DEFAULTS.checkpointCostBytes = 40_000`;
+  const member = await recording.startAfter(script, 'checkpoint');
+  const lease = member.run('lease grant 86400').split(' ')[1];
+  const puts = Array.from({ length: 30 }, (_, i) => `put k${i} ${i}`);
+  member.run(`tx ${puts.join(' ')}`, 'put k0 second', `put 配置 leased --lease=${lease}`, 'del k1');
+  member.run('compact 3 --physical');
+  await member.untilLogged(/saved index checkpoint/, 60_000);
+  member.run('put k2 later', 'del k3');
+  const history = [3, 5, 7].map((revision) => [revision, keysOf(member, `--rev=${revision}`)]);
+  await member.stop();
+  return { lease, history };
+}
+
+async function recordV2(recording) {
+  const member = await recording.start('v2', '--enable-v2');
+  for (const [method, path, fields] of [
+    ['PUT', 'app/mode', { value: 'test' }],
+    ['PUT', 'app/mode', { value: '配置\nlive', prevValue: 'test' }],
+    ['PUT', 'app/_hidden', { value: 'secret' }],
+    ['PUT', 'empty', { dir: 'true' }],
+    ['PUT', 'lock', { value: 'held', ttl: '1000000000' }],
+    ['POST', 'queue', { value: 'first' }],
+  ]) {
+    const body = new URLSearchParams(fields);
+    await fetch(`${member.clientUrl}/v2/keys/${path}`, { method, body });
+  }
+  return v2KeysOf(member);
+}
+
+async function recordTopics(recording) {
+  const member = await recording.start('topics');
+  return member.run(
+    ...['first', 'second', 'third', '配置'].map((text) => `topic publish orders ${text}`),
+    'topic subscribe orders --name=billing --from=oldest --count=3',
+    'topic subscribe orders --name=slow --from=oldest --count=1',
+    'topic retain orders 2',
+    'topic info orders',
+  );
+}
+
+/** Timeline 1 is released, 2 is superseded by 3, and 3 is replaced by 4, whose clock jumps. */
+async function recordMarkers(recording) {
+  const url = urlOf(recording, 'markers');
+  const dataDir = recording.path('markers-member');
+  const key = `--backup-key-file=${recording.path('backup.key')}`;
+  const list = () => recording.etcdutl('backup', 'list', url);
+  const stored = (kind) =>
+    until(() => readdirSync(recording.path('markers'), { recursive: true }).join().includes(kind));
+  const jump = `const { now } = Date;
+    let offsetMs = 0;
+    Date.now = () => now() + offsetMs;
+    process.on('SIGURG', () => (offsetMs = 30_000));`;
+  const member = await recording.startAfter(jump, 'markers-member', `--backup-url=${url}`);
+  const run = async (timeline, flags, finish) => {
+    if (!member.isRunning) await member.start(flags);
+    await member.untilLogged(/uploaded base snapshot/, 60_000);
+    const { revision } = JSON.parse(member.run(`put timeline${timeline} written -w=json`)).header;
+    await until(() =>
+      new RegExp(`timeline ${timeline} of .*to revision ${revision} `).test(list()),
+    );
+    const keys = keysOf(member);
+    const time = new Date().toISOString();
+    await finish?.();
+    await member.stop();
+    rmSync(member.logPath);
+    return { keys, time };
+  };
+  await run(1, []);
+  rmSync(dataDir, { recursive: true });
+  await run(2, []);
+  recording.etcdutl('backup', 'release', url, '--timeline=1');
+  await run(3, [key], () => stored('.superseded.'));
+  rmSync(dataDir, { recursive: true });
+  recording.etcdutl(
+    'backup',
+    'restore',
+    url,
+    key,
+    `--data-dir=${dataDir}`,
+    '--name=m1',
+    `--initial-cluster=m1=${member.peerUrl}`,
+    `--initial-advertise-peer-urls=${member.peerUrl}`,
+  );
+  const last = await run(4, [key], async () => {
+    await stored('.replaced.');
+    process.kill(member.pid, 'SIGURG');
+    member.run('lease grant 86400');
+    await stored('.clock.');
+  });
+  rmSync(dataDir, { recursive: true });
+  return last;
 }

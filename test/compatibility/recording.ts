@@ -32,11 +32,25 @@ export class Recording {
   }
 
   /** The member's `run` takes etcdctl command lines, and returns the output of the last. */
-  async start(name, ...flags) {
+  start(name, ...flags) {
+    return this.startWith({}, name, ...flags);
+  }
+
+  /** Runs the release's server from its modules, after `script` has run in the same process. */
+  startAfter(script, name, ...flags) {
+    const leadingArgs = [
+      `--import=data:text/javascript,${encodeURIComponent(script)}`,
+      join(this.root, 'dist/src/cli/etcd/etcd.js'),
+    ];
+    return this.startWith({ binary: process.execPath, leadingArgs }, name, ...flags);
+  }
+
+  async startWith(options, name, ...flags) {
     const member = new MemberProcess({
       binary: join(this.root, 'bin', 'etcd'),
       dataDir: this.path(name),
       flags: ['--bcrypt-cost=4', ...flags],
+      ...options,
     });
     this.members.push(member);
     await member.start();

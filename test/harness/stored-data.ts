@@ -56,6 +56,14 @@ export function keysOf(member, ...flags) {
   return etcdctl(member, 'get', '--prefix', '', '-w=json', ...flags).replace(/"header":{.*?},/, '');
 }
 
+/** The tree of v2 keys. The remaining time of a TTL is reduced to whether there is one. */
+export async function v2KeysOf(member) {
+  const response = await fetch(`${member.clientUrl}/v2/keys/?recursive=true&sorted=true`);
+  return JSON.parse(await response.text(), (name, value) =>
+    name === 'ttl' || name === 'expiration' ? true : value,
+  );
+}
+
 export function tenantsOf(member) {
   const admin = (...args) => etcdctl(member, `--user=${ROOT_USER}`, ...args);
   const names = admin('tenant', 'list').trim().split('\n');
