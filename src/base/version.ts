@@ -11,6 +11,8 @@ export interface SemanticVersion {
 
 /** The etcd version that this program is compatible with, and tells clients. */
 export const SERVER_VERSION: SemanticVersion = { major: 3, minor: 7, patch: 3 };
+/** Older members panic on the log entries of this version. */
+export const MIN_PEER_VERSION: SemanticVersion = { major: 3, minor: 5, patch: 0 };
 
 /** The release of etcd-ts. A test keeps it equal to the version in package.json. */
 export const RELEASE = '0.3.0';

@@ -145,6 +145,17 @@ export class Membership {
     }
   }
 
+  /** Corrects the tables. Unlike `apply`, this is not the effect of a log entry. */
+  replaceMembers(members: readonly MemberRecord[], removedIds: readonly MemberId[]): void {
+    for (const id of this.byId.keys()) this.store.delete('members', hex(id));
+    for (const id of this.removed) this.store.delete('members_removed', hex(id));
+    this.byId.clear();
+    this.removed.clear();
+    this.isLearner = false;
+    for (const id of removedIds) this.apply({ kind: 'remove', id });
+    for (const member of members) this.save(member);
+  }
+
   /** A member has told its name and client URLs; one that is gone by now is ignored. */
   setAttributes(
     id: MemberId,
@@ -213,8 +224,7 @@ export class Membership {
       this.removed.add(BigInt(`0x${key}`));
       return true;
     });
-    const version = this.store.get('cluster', 'clusterVersion');
-    if (version !== undefined) this.agreedVersion = parseVersion(fromUtf8(version));
+    this.agreedVersion = storedClusterVersion(this.store);
     const downgrade = this.store.get('cluster', 'downgrade');
     if (downgrade !== undefined) this.downgradeInfo = parseDowngrade(fromUtf8(downgrade));
   }
@@ -226,6 +236,11 @@ export function configurationOf(store: MembershipStore): {
   readonly learners: MemberId[];
 } {
   return split(storedMembers(store));
+}
+
+export function storedClusterVersion(store: MembershipStore): SemanticVersion | undefined {
+  const version = store.get('cluster', 'clusterVersion');
+  return version && parseVersion(fromUtf8(version));
 }
 
 function split(members: readonly MemberRecord[]): { voters: MemberId[]; learners: MemberId[] } {

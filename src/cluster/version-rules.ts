@@ -2,7 +2,12 @@
 // but never by itself a lower one than before. Only a downgrade that was asked for takes it back,
 // by one minor version. Source: etcd server/etcdserver/version/{monitor,downgrade}.go.
 
-import { compareVersions, minorOnly, type SemanticVersion } from '../base/version.js';
+import {
+  compareVersions,
+  MIN_PEER_VERSION,
+  minorOnly,
+  type SemanticVersion,
+} from '../base/version.js';
 
 /** What a cluster speaks while some member has not said what it runs. */
 export const CLUSTER_UNDECIDED: SemanticVersion = { major: 3, minor: 0, patch: 0 };
@@ -58,3 +63,16 @@ function lowestOf(servers: readonly (SemanticVersion | undefined)[]): SemanticVe
 export function isAtLeast36(cluster: SemanticVersion | undefined): boolean {
   return cluster !== undefined && compareVersions(cluster, { major: 3, minor: 6, patch: 0 }) >= 0;
 }
+
+export function isDecided(cluster: SemanticVersion | undefined): boolean {
+  return cluster !== undefined && compareVersions(cluster, CLUSTER_UNDECIDED) !== 0;
+}
+
+/** Whether a cluster at this version can have members that etcd-ts would crash. */
+export function isTooOld(cluster: SemanticVersion): boolean {
+  return isDecided(cluster) && compareVersions(cluster, MIN_PEER_VERSION) < 0;
+}
+
+export const UPGRADE_PATH =
+  'members older than etcd 3.5 crash on the log entries of etcd-ts; first upgrade every member to Go etcd 3.5, ' +
+  'one minor version at a time, and wait until /version reports the cluster version 3.5';

@@ -89,6 +89,7 @@ export interface MemberOptions {
   /** Time between snapshots by the clock; 0: none. */
   readonly snapshotIntervalMs: number;
   readonly servesV2: boolean;
+  readonly discardsV2Keys: boolean;
   /** The restore cost of the records between two snapshots; boot reads their entries from the WAL. */
   readonly snapshotCostBytes: number;
   /** Entries kept in the raft log behind a snapshot, for slow followers. */
@@ -171,6 +172,7 @@ export const MEMBER_DEFAULTS = {
   snapshotCount: 10_000,
   snapshotIntervalMs: 0,
   servesV2: false,
+  discardsV2Keys: false,
   snapshotCostBytes: 256 * 1_048_576,
   snapshotCatchupEntries: 5000,
   snapshotsMax: 5,

@@ -201,6 +201,13 @@ export const MEMBER_OPTIONS = optionRows([
     help: 'Serve the v2 key API on top of v3 keys.',
   },
   {
+    name: 'discard-v2-keys',
+    isExtension: true,
+    type: 'bool',
+    standard: 'false',
+    help: 'Switch from etcd 3.5 although its v2 keys have no current copy, and lose them.',
+  },
+  {
     name: 'raft-read-timeout',
     type: 'duration',
     standard: durationText(MEMBER_DEFAULTS.peerReadTimeoutMs * 1000),

@@ -86,6 +86,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     downgradeCheckMs: read.durationMs('downgrade-check-time'),
     snapshotCount: read.integerOr('snapshot-count'),
     snapshotIntervalMs: 1000 * read.integer('snapshot-interval'),
+    discardsV2Keys: read.boolean('discard-v2-keys'),
     servesV2: read.boolean('enable-v2'),
     snapshotCatchupEntries: read.integerOr('snapshot-catchup-entries'),
     snapshotsMax: read.integer('max-snapshots'),

@@ -66,6 +66,11 @@ export interface FlagOptions {
   readonly enableGrpcGateway?: boolean;
   /** Serve the v2 key API on top of v3 keys. Default: `false`. */
   readonly enableV2?: boolean;
+  /**
+   * Switch from etcd 3.5 although its v2 keys have no current copy, and lose them. Default:
+   * `false`.
+   */
+  readonly discardV2Keys?: boolean;
   /** Read timeout set on each peer connection, at least 5s. Default: `5s`. */
   readonly raftReadTimeoutMs?: number;
   /** Write timeout set on each peer connection, at least 5s. Default: `5s`. */

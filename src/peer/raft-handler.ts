@@ -12,6 +12,7 @@ import { PEER_POST_BYTES_MAX } from '../base/limits.js';
 import { hex, type MemberId } from '../base/units.js';
 import {
   compareVersions,
+  MIN_PEER_VERSION,
   minorOnly,
   parseVersion,
   SERVER_VERSION,
@@ -23,7 +24,7 @@ import { plainError, TEXT_TYPE } from '../rpc/http/plain-error.js';
 import { jsonTime } from '../wire/http-text.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { ProtobufError } from '../wire/protobuf.js';
-import { type LocalMember, MIN_CLUSTER_VERSION } from './local-member.js';
+import type { LocalMember } from './local-member.js';
 import { readMessage } from './message-frames.js';
 import { countSnapshot } from './metrics.js';
 import { isPeerUrl } from './peer-url.js';
@@ -171,8 +172,7 @@ export class RaftHandler {
     if (server === undefined || cluster === undefined) {
       return { status: 400, words: 'invalid version header' };
     }
-    const oldest = parseVersion(MIN_CLUSTER_VERSION) ?? SERVER_VERSION;
-    const isTooOld = compareVersions(minorOnly(server), oldest) < 0;
+    const isTooOld = compareVersions(minorOnly(server), MIN_PEER_VERSION) < 0;
     const isTooNew = compareVersions(minorOnly(cluster), minorOnly(SERVER_VERSION)) > 0;
     if (isTooOld || isTooNew) return { status: 412, words: 'incompatible version' };
     if (exchange.header('x-etcd-cluster-id') === hex(this.local.host.clusterId)) return undefined;

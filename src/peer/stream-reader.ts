@@ -8,7 +8,7 @@
 import { latin1 } from '../base/bytes.js';
 import { PEER_REDIAL_MS } from '../base/limits.js';
 import { hex, type MemberId } from '../base/units.js';
-import { compareVersions, parseVersion } from '../base/version.js';
+import { compareVersions, MIN_PEER_VERSION, parseVersion } from '../base/version.js';
 import type { NetworkError, TimerHandle } from '../host/host.js';
 import type { HttpClientStream, HttpStreamEvents } from '../rpc/http/http-client.js';
 import type { Http1Headers } from '../wire/http1.js';
@@ -27,8 +27,6 @@ export interface RemoteMember {
 }
 
 const GONE = 410;
-/** The first release with both streams. */
-const OLDEST_VERSION = { major: 2, minor: 1, patch: 0 };
 const REFUSAL_BYTES_MAX = 256;
 
 export class StreamReader {
@@ -124,8 +122,8 @@ class Dialled implements HttpStreamEvents {
     this.clusterId = headers.get('x-etcd-cluster-id');
     if (status !== 200) return;
     const version = parseVersion(headers.get('x-server-version') ?? '2.0.0');
-    if (version === undefined || compareVersions(version, OLDEST_VERSION) < 0) {
-      this.give('the peer version does not support this stream');
+    if (version === undefined || compareVersions(version, MIN_PEER_VERSION) < 0) {
+      this.give('the peer version does not support this stream; upgrade it to etcd 3.5 or later');
       return;
     }
     this.remote.status.succeeded();

@@ -428,6 +428,7 @@ export class Server {
         this.leaseTime.promote();
       },
       onMembersChanged: () => this.onMembersChanged(),
+      onMemberPublished: () => this.versions.onMemberPublished(),
       onClusterVersion: (change) => {
         this.versions.onClusterVersion();
         // The log behind it must hold nothing that the older version cannot read.
@@ -466,10 +467,10 @@ export class Server {
     });
   }
 
-  private buildState({ backend, records, resumed }: Opened): StateBuilding {
+  private buildState({ backend, records, resumed, v2Store }: Opened): StateBuilding {
     const { host, log, options, published } = this.ports;
     return new StateBuilding({
-      ...{ host, log, metrics: this.metrics, backend, records, resumed, member: options },
+      ...{ host, log, metrics: this.metrics, backend, records, resumed, v2Store, member: options },
       indexDir: this.booted.paths.indexDir,
       clusterId: this.booted.clusterId,
       localId: this.booted.localId,

@@ -3,7 +3,7 @@
 //   08 <crc> 12 <length> <raftpb.Snapshot>     crc = CRC-32C of the message, from 0
 //
 // The database is the snapshot's content; these files hold its position, the configuration, and the
-// membership as JSON that etcd 3.6 and older load at start. 3.7 and we only write them. Writing:
+// membership as JSON that etcd 3.6 and older load at start. We read them below cluster version 3.6. Writing:
 // file, sync, directory sync (etcd leaves that out). A file that cannot be read is renamed to
 // `.broken` and the next older one is tried.
 // Source: etcd server/etcdserver/api/snap/{snapshotter,db}.go, client/pkg/fileutil/purge.go.
@@ -46,6 +46,18 @@ export function decodeSnapshotFile(bytes: Uint8Array): Snapshot | WalError {
   } catch (error) {
     if (error instanceof ProtobufError) return walError('corrupt', error.message);
     throw error;
+  }
+}
+
+/** Throws DiskError. */
+export function readSnapshotFile(disk: Disk, path: string): Snapshot | WalError {
+  const file = disk.open(path, { mode: 'read' });
+  try {
+    const bytes = new Uint8Array(file.sizeBytes());
+    file.readAt(bytes, 0);
+    return decodeSnapshotFile(bytes);
+  } finally {
+    file.close();
   }
 }
 
@@ -163,11 +175,7 @@ export class SnapshotFiles {
   }
 
   private read(path: string): Snapshot | undefined {
-    const file = this.disk.open(path, { mode: 'read' });
-    const bytes = new Uint8Array(file.sizeBytes());
-    file.readAt(bytes, 0);
-    file.close();
-    const snapshot = decodeSnapshotFile(bytes);
+    const snapshot = readSnapshotFile(this.disk, path);
     if (!('kind' in snapshot)) return snapshot;
     this.logger.warn('failed to read a snap file', { path, error: snapshot.message });
     this.disk.renameNow(path, `${path}.broken`);

@@ -4,6 +4,7 @@
 
 import { decodeBase64 } from '../../base/base64.js';
 import { fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes.js';
+import { V2_COPYING_KEY } from '../../base/key-space.js';
 import { Code, Errors } from '../../base/errors.js';
 import { V2_LOGINS_MAX, V2_QUEUE_MS, V2_REQUEST_MS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
@@ -40,6 +41,7 @@ const TOO_MUCH_IN_FLIGHT =
   'too many large v2 requests and responses are in progress on this member; try again';
 const LACKS_PERMISSION = `Insufficient credentials: the user needs permission for this path below ${V2_PREFIX}, and to read each directory above it, which must exist`;
 
+const UNFINISHED_COPY = `etcdctl copy-v2 is running or was interrupted, so keys are missing; wait for it, run it again, or accept the loss with "etcdctl del ${V2_COPYING_KEY}"`;
 export const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 
 /** Escapes what Go escapes, so that no value can be taken for markup. */
@@ -251,6 +253,14 @@ export class V2Call implements BodyHolder {
     }
     exchange.onDrain(finish);
     ports.budget.hold(this, body.length);
+  }
+
+  /** Fails the request unless the v3 keys are known to stand for the v2 keys of etcd 3.5. */
+  failIfUncopied(access: { readonly isRead: boolean }): boolean {
+    const { store, v2 } = this.ports.server.state;
+    const cause = store.readKey(V2_COPYING_KEY, 0) ? UNFINISHED_COPY : v2.checkRequest(access);
+    if (cause !== undefined) this.fail(new V2Error('internal', cause));
+    return cause !== undefined;
   }
 
   fail({ errorCode, status, message, cause }: V2Error): void {

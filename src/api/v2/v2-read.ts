@@ -11,16 +11,8 @@ import {
 import { kvMethods } from '../../wire/gen/methods.js';
 import type { V2Call } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
-import {
-  decodeNode,
-  isHidden,
-  type NodeJson,
-  nodeJson,
-  pathsTo,
-  subtreeOf,
-  V2_PREFIX,
-  type V2Node,
-} from './v2-nodes.js';
+import { decodeNode, type V2Node } from '../../wire/v2-node.js';
+import { isHidden, type NodeJson, nodeJson, pathsTo, subtreeOf, V2_PREFIX } from './v2-nodes.js';
 import type { V2Request } from './v2-request.js';
 import { type Chain, lookUp } from './v2-rules.js';
 
@@ -58,6 +50,8 @@ export function read(call: V2Call, request: V2Request, isLarge = false): void {
       ? [rangeOp({ key: `${V2_PREFIX}/`, serializable })]
       : chainReads(path, serializable);
   call.unary(kvMethods.txn, { success }, (response) => {
+    // A quorum read may have waited for a write through an etcd 3.5 member.
+    if (call.failIfUncopied({ isRead: true })) return;
     call.index = response.header?.revision ?? 0;
     const found = lookUp(path, chainOf(path, response));
     if (found instanceof V2Error) call.fail(found);

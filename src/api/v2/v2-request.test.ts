@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { createPrng } from '../../host/prng.js';
 import { newKeyValue } from '../../wire/gen/mvccpb.js';
 import { V2Error } from './v2-errors.js';
-import { decodeNode, encodeNode, V2_PREFIX } from './v2-nodes.js';
+import { decodeNode, encodeNode } from '../../wire/v2-node.js';
+import { V2_PREFIX } from './v2-nodes.js';
 import { parseForm, parseRequest } from './v2-request.js';
 
 const prng = createPrng(1);

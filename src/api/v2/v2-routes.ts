@@ -1,7 +1,6 @@
 // The routes of the v2 API (--enable-v2): /v2/keys, and the member list for reading.
 
 import { latin1, utf8 } from '../../base/bytes.js';
-import { V2_COPYING_KEY } from '../../base/key-space.js';
 import { V2_FORM_SHARE } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
@@ -14,13 +13,12 @@ import type { StatusView } from '../server-views.js';
 import { JSON_TYPE, jsonLine, V2Call, type V2Ports } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
 import { read } from './v2-read.js';
-import { parseForm, parseRequest } from './v2-request.js';
+import { parseForm, parseRequest, type V2Request } from './v2-request.js';
 import { watch } from './v2-watch.js';
 import { V2Write } from './v2-write.js';
 
 const KEYS = '/v2/keys';
 const EARLIER_WRITES = 'earlier writes to this key';
-const UNFINISHED_COPY = `etcdctl copy-v2 is running or was interrupted, so keys are missing; wait for it, run it again, or accept the loss with "etcdctl del ${V2_COPYING_KEY}"`;
 
 export function addV2(
   routes: HttpRoutes,
@@ -104,17 +102,21 @@ class Keys {
             : parseRequest(method, path.slice(KEYS.length), fields);
         body = '';
         if (request instanceof V2Error) call.fail(request);
-        else if (this.ports.server.state.store.readKey(V2_COPYING_KEY, 0) !== undefined)
-          call.fail(new V2Error('internal', UNFINISHED_COPY));
-        else if (request.flags.has('wait')) watch(call, request);
-        else if (method === 'GET' || method === 'HEAD') read(call, request);
-        // Writes to one path wait for each other, instead of failing each other's comparisons.
-        else call.inOrder(request.path, EARLIER_WRITES, () => new V2Write(call, request).start());
+        else this.serve(call, request, method === 'GET' || method === 'HEAD');
       },
       onAbort: () => {
         this.ports.budget.hold(call, 0);
         call.end();
       },
     });
+  }
+
+  private serve(call: V2Call, request: V2Request, isGet: boolean): void {
+    const isWatch = request.flags.has('wait');
+    if (call.failIfUncopied({ isRead: isGet && !isWatch })) return;
+    if (isWatch) watch(call, request);
+    else if (isGet) read(call, request);
+    // Writes to one path wait for each other, instead of failing each other's comparisons.
+    else call.inOrder(request.path, EARLIER_WRITES, () => new V2Write(call, request).start());
   }
 }

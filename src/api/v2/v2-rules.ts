@@ -2,7 +2,8 @@
 // Source: etcd 3.5 server/etcdserver/apply_v2.go and api/v2store/store.go.
 
 import { V2Error } from './v2-errors.js';
-import { pathsTo, ROOT, type V2Node } from './v2-nodes.js';
+import { ROOT, type V2Node } from '../../wire/v2-node.js';
+import { pathsTo } from './v2-nodes.js';
 import type { V2Request } from './v2-request.js';
 
 /** The nodes on the way to a path, from the top; undefined for each that does not exist. */

@@ -15,16 +15,8 @@ import { decodeEvent, type Event, EventType } from '../../wire/gen/mvccpb.js';
 import { Reader } from '../../wire/protobuf.js';
 import { jsonLine, type V2Call, type V2Event } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
-import {
-  decodeNode,
-  deletedJson,
-  isHidden,
-  NO_ACTION,
-  nodeJson,
-  subtreeOf,
-  V2_PREFIX,
-  type V2Node,
-} from './v2-nodes.js';
+import { decodeNode, type V2Node } from '../../wire/v2-node.js';
+import { deletedJson, isHidden, NO_ACTION, nodeJson, subtreeOf, V2_PREFIX } from './v2-nodes.js';
 import type { V2Request } from './v2-request.js';
 
 const TAG_EVENTS = 0x5a;

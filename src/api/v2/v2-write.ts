@@ -20,17 +20,8 @@ import {
 import { kvMethods, leaseMethods } from '../../wire/gen/methods.js';
 import type { V2Call } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
-import {
-  deletedJson,
-  encodeNode,
-  NO_ACTION,
-  nodeJson,
-  pathsTo,
-  type Stored,
-  subtreeOf,
-  V2_PREFIX,
-  type V2Node,
-} from './v2-nodes.js';
+import { encodeNode, type Stored, type V2Node } from '../../wire/v2-node.js';
+import { deletedJson, NO_ACTION, nodeJson, pathsTo, subtreeOf, V2_PREFIX } from './v2-nodes.js';
 import { chainOf, chainReads, rangeOp } from './v2-read.js';
 import type { V2Request } from './v2-request.js';
 import { type Chain, type Plan, planWrite } from './v2-rules.js';

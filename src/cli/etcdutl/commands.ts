@@ -41,6 +41,21 @@ const BACKUP: CommandRow<Call> = {
   ],
 };
 
+const CHECK: CommandRow<Call> = {
+  name: 'check',
+  isExtension: true,
+  operandCount: 0,
+  summary: 'Reports whether etcd-ts would start on a data directory, without changing it',
+  examples: '  etcdutl check --data-dir /var/lib/etcd',
+  flags: [
+    flag('data-dir', 'string', 'Data directory of a stopped member', { isRequired: true }),
+    flag('wal-dir', 'string', 'WAL directory, if the member has --wal-dir'),
+    flag('enable-v2', 'bool', 'Check for a start with --enable-v2', { standard: 'true' }),
+    flag('discard-v2-keys', 'bool', 'Check for a start with --discard-v2-keys'),
+  ],
+  load: async () => (await import('./check.js')).check,
+};
+
 const HASHKV: CommandRow<Call> = {
   name: 'hashkv',
   operands: '<filename>',
@@ -109,6 +124,7 @@ export const ROOT: CommandRow<Call> = {
     COMPLETION,
     MIGRATE,
     BACKUP,
+    CHECK,
     {
       name: 'help',
       operands: '[command]',

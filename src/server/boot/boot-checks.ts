@@ -7,8 +7,9 @@
 
 import { fromLatin1, fromUtf8, readU64BigEndian } from '../../base/bytes.js';
 import { COUNTER_END, hex, type MemberId, type Revision } from '../../base/units.js';
-import { parseVersion, SERVER_VERSION } from '../../base/version.js';
+import { compareVersions, minorOnly, SERVER_VERSION } from '../../base/version.js';
 import { parseMember } from '../../cluster/member-record.js';
+import { storedClusterVersion } from '../../cluster/membership.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import { isRevision, REVISION_BYTES } from '../../storage/revision-key.js';
 import { schemaRefusal } from '../../storage/schema.js';
@@ -22,7 +23,7 @@ import { decodeRole, decodeUser } from '../../wire/gen/authpb.js';
 import { decodeLease } from '../../wire/gen/leasepb.js';
 import { decodeConfChange, type Entry, EntryType } from '../../wire/gen/raftpb.js';
 import { ProtobufError } from '../../wire/protobuf.js';
-import { decodeV2Request } from '../state/v2-requests.js';
+import { decodeV2Request } from '../v2-store/v2-requests.js';
 
 /** Why the member does not start; undefined: it may. */
 export type Complaint = string | undefined;
@@ -31,9 +32,11 @@ export type Complaint = string | undefined;
 export function checkBackend(backend: Backend, localId: MemberId): Complaint {
   const complaint = checkRecords(backend) ?? schemaRefusal(backend);
   if (complaint !== undefined) return complaint;
-  const clusterVersion = backend.get('cluster', 'clusterVersion');
-  const version = clusterVersion === undefined ? undefined : parseVersion(fromUtf8(clusterVersion));
-  if (version !== undefined && version.minor > SERVER_VERSION.minor) {
+  const version = storedClusterVersion(backend);
+  if (version === undefined && backend.get('cluster', 'clusterVersion') !== undefined) {
+    return 'the database is corrupt: clusterVersion in bucket cluster is not a valid version';
+  }
+  if (version !== undefined && compareVersions(minorOnly(version), SERVER_VERSION) > 0) {
     return 'invalid downgrade; server version is lower than determined cluster version';
   }
   return checkMembers(backend, localId);
@@ -126,6 +129,10 @@ function checkMembers(backend: Backend, localId: MemberId): Complaint {
     }
     return complaint === undefined;
   });
+  backend.scan('members_removed', '', undefined, (key) => {
+    if (!/^[0-9a-f]{1,16}$/i.test(key)) complaint = 'cannot parse a removed member in the database';
+    return complaint === undefined;
+  });
   if (backend.get('members_removed', hex(localId)) !== undefined) {
     complaint = 'the member has been permanently removed from the cluster';
   }
@@ -146,7 +153,7 @@ export function checkEntries(replay: WalReplay, consistentIndex: number): Compla
   return undefined;
 }
 
-function checkEntry(entry: Entry): Complaint {
+export function checkEntry(entry: Entry): Complaint {
   const { data } = entry;
   if (data === undefined || data.length === 0 || decodeV2Request(entry) !== undefined)
     return undefined;

@@ -16,14 +16,13 @@ import { durationText } from '../../base/quantities.js';
 import { type ClusterId, hex, type Index, type MemberId } from '../../base/units.js';
 import type { Founding } from '../../cluster/founding.js';
 import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
-import { configurationOf } from '../../cluster/membership.js';
+import { configurationOf, Membership } from '../../cluster/membership.js';
 import { DiskError, type Host } from '../../host/host.js';
 import { MemoryStableLog, Raft } from '../../raft/raft.js';
 import type { Restore } from '../../mvcc/restore.js';
 import type { AskPeer } from '../../peer/ports.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import {
-  type DataDirFacts,
   type DataDirPaths,
   dataDirPaths,
   inspectDataDir,
@@ -31,7 +30,6 @@ import {
   snapDbName,
 } from '../../storage/datadir.js';
 import { walObserver } from '../../storage/metrics.js';
-import { checkVerdict } from '../../storage/verdict-file.js';
 import {
   createWal,
   makeReplayedDurable,
@@ -39,9 +37,14 @@ import {
   type Wal,
   type WalOptions,
 } from '../../storage/wal/wal.js';
-import { checkLogEnd, replayWal, type WalReplay } from '../../storage/wal/wal-replay.js';
+import { replayWal, type WalReplay } from '../../storage/wal/wal-replay.js';
 import { newConfState, newSnapshot, newSnapshotMetadata } from '../../wire/gen/raftpb.js';
-import { checkBackend, checkEntries, checkRevisions } from './boot-checks.js';
+import {
+  checkPlace,
+  checkRestart,
+  checkWithoutWal,
+  MISSING_SNAPSHOT_DATABASE,
+} from './directory-checks.js';
 import { bootstrap } from './bootstrap.js';
 import { forceNewCluster } from './force-new-cluster.js';
 import { defragmentIfWorth } from '../maintenance/defragment.js';
@@ -53,8 +56,8 @@ import {
   type Resumed,
   resumeDatabase,
 } from '../state/open-database.js';
-import { checkV2KeysCopied, checkV2Membership, hasV2Keys, isOfEtcd35 } from './v2-store.js';
-import { V2_KEYS_WARNING } from '../state/v2-requests.js';
+import { repairMembership } from '../v2-store/membership-repair.js';
+import { V2Store } from '../v2-store/v2-store.js';
 
 export interface BootOptions {
   readonly host: Host;
@@ -78,6 +81,7 @@ export interface Booted {
   /** The keys of the database, seen in the one pass over it. */
   readonly records: Restore;
   readonly resumed?: Resumed | undefined;
+  readonly v2Store?: V2Store | undefined;
   readonly wal: Wal;
   readonly raft: Raft;
   readonly raftLog: MemoryStableLog;
@@ -113,6 +117,7 @@ class Boot {
   private cancelled = false;
   /** A database that a received one is about to replace. */
   private outdated: Backend | undefined;
+  private v2Store: V2Store | undefined;
   private readonly tokens: Tokens | string;
 
   constructor(options: BootOptions, done: BootDone) {
@@ -132,45 +137,18 @@ class Boot {
     this.guarded(() => {
       const { disk } = this.options.host;
       const facts = inspectDataDir(disk, this.paths);
-      const complaint = this.placeComplaint(facts) ?? checkVerdict(disk, this.paths);
+      const complaint = checkPlace(disk, this.paths, facts);
       if (complaint !== undefined) {
         this.refuse(complaint);
         return;
       }
-      switch (facts.kind) {
-        case 'foreign-wal-dir':
-          this.refuse(`${this.paths.walDir} contains no WAL and is not an empty directory`);
-          return;
-        case 'member':
-          this.restart();
-          return;
-        case 'fresh':
-        case 'db-without-wal':
-          this.found(facts.kind === 'db-without-wal');
+      for (const filename of facts.foreignNames) {
+        const place = { filename, 'data-dir': this.paths.dataDir };
+        this.options.log.warn('found invalid file under data directory', place);
       }
+      if (facts.kind === 'member') this.restart();
+      else this.found(facts.kind === 'db-without-wal');
     });
-  }
-
-  /** The data directory as a place, before anything in it is opened. */
-  private placeComplaint(facts: DataDirFacts): string | undefined {
-    const { host, log } = this.options;
-    const { dataDir } = this.paths;
-    const there = host.disk.stat(dataDir);
-    if (there !== undefined && there.kind !== 'directory') {
-      return `failed to list data directory: ${dataDir} is not a directory`;
-    }
-    if (facts.hasProxy) {
-      return facts.hasMember
-        ? 'invalid datadir; both member and proxy directories exist'
-        : 'v2 http proxy has already been deprecated in 3.6';
-    }
-    if (facts.kind === 'fresh' && facts.foreignNames.includes('member.tmp')) {
-      return `${dataDir}/member.tmp is an unfinished restore; wait for it or run it again, or delete that directory to start without data`;
-    }
-    for (const filename of facts.foreignNames) {
-      log.warn('found invalid file under data directory', { filename, 'data-dir': dataDir });
-    }
-    return undefined;
   }
 
   cancel(): void {
@@ -190,11 +168,10 @@ class Boot {
       if (!hasDatabase) prepareDataDir(host.disk, this.paths, log);
       this.openDatabase(this.paths.dbPath, (opened) => {
         const { backend } = opened;
-        if (backend.consistentIndex() > 0) {
+        const complaint = checkWithoutWal(backend, this.paths);
+        if (complaint !== undefined) {
           backend.abandon();
-          this.refuse(
-            `the database has applied log entries, but the WAL is missing from ${this.paths.walDir}; check --wal-dir and its mount or link`,
-          );
+          this.refuse(complaint);
           return;
         }
         if (hasDatabase) prepareDataDir(host.disk, this.paths, log);
@@ -231,6 +208,7 @@ class Boot {
     this.options.log.info('starting local member', ids);
     const raftLog = this.raftLog(wal);
     const raft = this.raft(localId, raftLog);
+    this.v2Store = new V2Store(localId);
     if (!founding.isJoining) {
       raft.bootstrap(members.map((one) => ({ id: one.id, context: utf8(memberJson(one)) })));
     }
@@ -270,11 +248,7 @@ class Boot {
       this.finishInstallation(replay, undefined);
       return;
     }
-    const complaint = checkEntries(replay, 0);
-    if (complaint !== undefined) {
-      this.refuse(complaint);
-      return;
-    }
+    if (!this.isFit(undefined, replay)) return;
     this.whenFounded(replay, undefined, (founding) => {
       prepareDataDir(this.options.host.disk, this.paths, this.options.log);
       this.openDatabase(this.paths.dbPath, (opened) => this.startAgain(opened, replay, founding));
@@ -304,10 +278,7 @@ class Boot {
     // Its lock keeps others away until the other one has a lock.
     this.outdated = before;
     if (!this.holdsSomething(path)) {
-      this.refuse(
-        'failed to recover v3 backend from snapshot: failed to find database snapshot file ' +
-          "(snap: snapshot file doesn't exist)",
-      );
+      this.refuse(MISSING_SNAPSHOT_DATABASE);
       return;
     }
     this.openDatabase(path, (opened) => {
@@ -328,35 +299,15 @@ class Boot {
   }
 
   /** false: refused already, and closed. */
-  private isFit(opened: Opened, replay: WalReplay): boolean {
-    const complaint = this.restartComplaint(opened, replay);
-    if (complaint === undefined) return true;
-    opened.backend.abandon();
-    this.refuse(complaint);
+  private isFit(opened: Opened | undefined, replay: WalReplay): boolean {
+    const result = checkRestart({ ...this.options, paths: this.paths }, opened, replay);
+    if (typeof result !== 'string') {
+      this.v2Store = result.v2Store;
+      return true;
+    }
+    opened?.backend.abandon();
+    this.refuse(result);
     return false;
-  }
-
-  private restartComplaint({ backend, records }: Opened, replay: WalReplay): string | undefined {
-    const consistentIndex = backend.consistentIndex();
-    const schema =
-      checkBackend(backend, replay.nodeId) ?? checkRevisions(backend, records.newestMissing);
-    if (schema !== undefined) return schema;
-    if (replay.snapshot.index > consistentIndex) {
-      return `database file (${this.paths.dbPath} index ${consistentIndex}) does not match with snapshot (index ${replay.snapshot.index})`;
-    }
-    const voters = configurationOf(backend).voters.length;
-    const end = checkLogEnd(replay, { consistentIndex, voters });
-    if (end !== undefined) return end.message;
-    const entries = checkEntries(replay, consistentIndex);
-    if (entries !== undefined || !isOfEtcd35(backend)) return entries;
-    const { host, log, member } = this.options;
-    const isInSnapshot = hasV2Keys(host.disk, this.paths.snapDir, replay);
-    const uncopied = member.servesV2 && checkV2KeysCopied(isInSnapshot, replay, records.index);
-    if (uncopied) return uncopied;
-    if (isInSnapshot) {
-      log.warn(V2_KEYS_WARNING, { 'snapshot-index': replay.snapshot.index });
-    }
-    return checkV2Membership(backend, replay);
   }
 
   /** A founding that was broken off is begun again, by the same flags only. */
@@ -403,6 +354,9 @@ class Boot {
   private startAgain(opened: Opened, replay: WalReplay, founding: Founding | undefined): void {
     const { host, log, member } = this.options;
     const { backend } = opened;
+    const ids = { clusterId: replay.clusterId, localId: replay.nodeId };
+    const stored = new Membership({ store: backend, ...ids, learnersMax: member.learnersMax });
+    repairMembership(this.v2Store, stored, log);
     const isForced = member.forceNewCluster && founding === undefined;
     const forced = isForced ? forceNewCluster(backend, replay, log) : undefined;
     if (typeof forced === 'string') {
@@ -530,7 +484,7 @@ class Boot {
   }
 
   private finish(parts: Omit<Booted, 'paths' | 'tokens' | 'metrics'>): void {
-    const { paths, tokens } = this;
+    const { paths, tokens, v2Store } = this;
     const { host, log, member, metrics } = this.options;
     assert(typeof tokens !== 'string', 'a boot without tokens is refused at once');
     const { backend, wal } = parts;
@@ -540,7 +494,7 @@ class Boot {
       done: () => {
         this.opening = undefined;
         if (this.cancelled) wal.close(() => backend.abandon());
-        else this.done(undefined, { ...parts, paths, tokens, metrics });
+        else this.done(undefined, { ...parts, paths, tokens, metrics, v2Store });
       },
     });
   }

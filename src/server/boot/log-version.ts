@@ -11,7 +11,7 @@ import {
   InternalRaftRequestDescription,
 } from '../../wire/gen/etcdserverpb.js';
 import { type Entry, EntryType } from '../../wire/gen/raftpb.js';
-import { decodeV2Request } from '../state/v2-requests.js';
+import { decodeV2Request } from '../v2-store/v2-requests.js';
 
 const OF_CONF_CHANGES: Readonly<Record<number, string>> = {
   [EntryType.confChange]: '3.0',

@@ -16,6 +16,7 @@ import {
 } from '../../base/version.js';
 import type { RunningCluster } from '../../cluster/joining.js';
 import { type MemberRecord, parseMembers } from '../../cluster/member-record.js';
+import { isTooOld, UPGRADE_PATH } from '../../cluster/version-rules.js';
 import type { PeerAnswer } from '../../peer/ports.js';
 import { type Asking, askMember, type Question } from '../consensus/ask-member.js';
 import { versionIn } from '../membership/member-versions.js';
@@ -102,6 +103,9 @@ function versionComplaint(
     });
     return `${words}: its version is ${versionText(version)}`;
   }
+  const old = found.find(({ version }) => isTooOld(version));
+  if (old !== undefined)
+    return `${words}: its version is ${versionText(old.version)}, and ${UPGRADE_PATH}`;
   return found.length > 0 ? undefined : `${words}: no other member reported a cluster version`;
 }
 
@@ -112,7 +116,10 @@ export function clusterOf(answer: PeerAnswer): RunningCluster | undefined {
   return { clusterId: BigInt(`0x${id}`), members };
 }
 
+/** An old member counts with its own version, because that of its cluster may be undecided. */
 function clusterVersion(answer: PeerAnswer): SemanticVersion | undefined {
+  const server = versionIn(answer, 'etcdserver');
+  if (server !== undefined && isTooOld(server)) return server;
   return versionIn(answer, 'etcdcluster');
 }
 

@@ -18,7 +18,12 @@ import {
   type SemanticVersion,
   versionText,
 } from '../../base/version.js';
-import { CLUSTER_UNDECIDED, isReached, nextClusterVersion } from '../../cluster/version-rules.js';
+import {
+  CLUSTER_UNDECIDED,
+  isAtLeast36,
+  isReached,
+  nextClusterVersion,
+} from '../../cluster/version-rules.js';
 import type { Clock, Timers } from '../../host/host.js';
 import type { AskPeer } from '../../peer/ports.js';
 import { migrateStorage, storageVersion } from '../../storage/schema.js';
@@ -81,6 +86,12 @@ export class Versions {
   onTermOpened(): void {
     this.retryMs = VERSION_RETRY_MS;
     this.decideClusterVersion();
+  }
+
+  /** It may have replaced the last member of etcd 3.5, which v2 writes wait for. */
+  onMemberPublished(): void {
+    if (this.ports.state().v2.store !== undefined)
+      this.ports.timers.endOfTurn(() => this.decideClusterVersion());
   }
 
   /** The cluster version was set: the storage follows, outside of the entry that set it. */
@@ -158,6 +169,11 @@ export class Versions {
 
   private setClusterVersion(before: SemanticVersion | undefined, next: SemanticVersion): void {
     const { log, proposals } = this.ports;
+    const reason = isAtLeast36(next) ? this.ports.state().v2.checkUpgrade() : undefined;
+    if (reason !== undefined) {
+      log.warn('not updating the cluster version, which would drop the v2 store', { reason });
+      return;
+    }
     if (before === undefined) {
       const version = { 'cluster-version': minorText(next) };
       log.info('setting up initial cluster version using v3 API', version);

@@ -182,6 +182,8 @@ export class OwnSnapshots {
   private write(applied: Index): void {
     const { log } = this.ports;
     const state = this.ports.state();
+    // The v2 store has the position of the database, and its entries must not apply twice.
+    if (state.v2.store !== undefined && applied < state.backend.consistentIndex()) return;
     const cut = snapshotCut(state, { index: applied, term: this.ports.termOf(applied) });
     this.writing = true;
     log.info('triggering snapshot', {

@@ -14,7 +14,7 @@ import type { State } from '../state/state.js';
 import { v2MembershipJson } from './v2-membership.js';
 
 export function snapshotCut(
-  state: Pick<State, 'membership'>,
+  state: Pick<State, 'membership'> & { readonly v2?: Pick<State['v2'], 'store'> },
   { index, term }: { readonly index: Index; readonly term: Term },
 ): Snapshot {
   const { membership } = state;
@@ -23,6 +23,7 @@ export function snapshotCut(
     members: membership.members(),
     removedIds: membership.removedIds(),
     version: version === undefined ? undefined : versionText(version),
+    carried: state.v2?.store?.tree,
   });
   const metadata = newSnapshotMetadata({ confState: confStateOf(state), index, term });
   return newSnapshot({ data, metadata });

@@ -27,9 +27,18 @@ import { checkBackend, checkRevisions } from '../boot/boot-checks.js';
 import { type Opened, openDatabase } from '../state/open-database.js';
 import { AbridgedLeaves } from './abridged-leaves.js';
 import { ReceivedDatabase } from './received-database.js';
+import { snapshotCut } from './snapshot-cut.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import type { State, StateBuilding } from '../state/state.js';
 import { sizeText, durationText } from '../../base/quantities.js';
+import { storedClusterVersion } from '../../cluster/membership.js';
+import { isAtLeast36 } from '../../cluster/version-rules.js';
+import {
+  checkDatabasePosition,
+  repairMembership,
+  v2StoreOf,
+} from '../v2-store/membership-repair.js';
+import type { V2Store } from '../v2-store/v2-store.js';
 
 export interface SnapshotReceiverPorts {
   readonly host: Host;
@@ -117,6 +126,7 @@ class Incoming implements SnapshotTarget {
   private isInPlace = false;
   private backend: Backend | undefined;
   private building: StateBuilding | undefined;
+  private v2Store: V2Store | undefined;
   private job: Job | undefined;
 
   constructor(
@@ -229,7 +239,7 @@ class Incoming implements SnapshotTarget {
       else if (opened === undefined) refuse(refusal ?? 'cannot open the snapshot database');
       else {
         this.backend = opened.backend;
-        const complaint = this.complaintAbout(opened, localId);
+        const complaint = this.complaintAbout(opened, localId) ?? this.readV2Store(opened.backend);
         if (complaint === undefined) this.build(opened, ready);
         else refuse(complaint);
       }
@@ -245,8 +255,18 @@ class Incoming implements SnapshotTarget {
     return checkBackend(backend, localId) ?? checkRevisions(backend, records.newestMissing);
   }
 
+  /** Returns the reason if the true membership of a cluster below version 3.6 is unknown. */
+  private readV2Store(backend: Backend): string | undefined {
+    if (isAtLeast36(storedClusterVersion(backend))) return undefined;
+    const snapshot = this.message.snapshot ?? fail('the message has a snapshot');
+    const store = v2StoreOf(snapshot, this.ports.localId);
+    if (typeof store === 'string') return `cannot use the v2 store of the snapshot: ${store}`;
+    this.v2Store = store;
+    return checkDatabasePosition(store, backend);
+  }
+
   private build(opened: Opened, ready: () => void): void {
-    const building = this.ports.build(opened);
+    const building = this.ports.build({ ...opened, v2Store: this.v2Store });
     this.building = building;
     this.job = this.ports.host.jobs.start('normal', (pastBudget) => {
       if (!building.advance(pastBudget)) return 'again';
@@ -314,7 +334,14 @@ class Incoming implements SnapshotTarget {
       wal.append({ entries, hardState, snapshot: record }, () => logged(undefined));
     });
     // failpoint: raftBeforeSaveSnap
-    files.save(snapshot ?? fail('there is a snapshot to install'), saved);
+    files.save(this.ownForm(snapshot ?? fail('there is a snapshot to install')), saved);
+  }
+
+  /** Boot takes a v2 store in Go etcd's form as a sign that Go etcd ran here last. */
+  private ownForm(snapshot: Snapshot): Snapshot {
+    const store = this.v2Store;
+    if (!store?.isInUse) return snapshot;
+    return snapshotCut({ membership: store.membership, v2: { store } }, positionOf(snapshot));
   }
 
   private finish(done: () => void): void {
@@ -325,7 +352,9 @@ class Incoming implements SnapshotTarget {
     this.ports.metrics.server.snapshotsInstalled.value = 0;
     this.database.handOver();
     this.ended();
-    this.ports.takeOver(building.finish());
+    const state = building.finish();
+    repairMembership(this.v2Store, state.membership, this.ports.log);
+    this.ports.takeOver(state);
     // failpoint: raftAfterWALRelease
     done();
   }

@@ -1,5 +1,5 @@
-// The body of a `.snap` file: etcd's old "v2 store" as JSON, holding the membership and nothing
-// else.
+// The body of a `.snap` file: etcd's old "v2 store" as JSON, holding the membership, and the keys
+// of etcd 3.5 while the cluster has them.
 //
 // Version 3.7 writes it and never reads it; members up to 3.6 load it at start, so without it a
 // data directory could not go back to them. The tree is
@@ -12,6 +12,8 @@ import { utf8 } from '../../base/bytes.js';
 import { hex } from '../../base/units.js';
 import { type MemberRecord, urlsJson } from '../../cluster/member-record.js';
 import { quotedForPages } from '../../wire/json/json-write.js';
+import { subtreeJson } from '../v2-store/v2-json.js';
+import type { V2Tree } from '../v2-store/v2-tree.js';
 
 const HISTORY_PLACES = 1000;
 const NEVER = '0001-01-01T00:00:00Z';
@@ -21,6 +23,7 @@ export function v2MembershipJson(cluster: {
   readonly removedIds: readonly bigint[];
   /** `3.7.0`; undefined before it is decided. */
   readonly version: string | undefined;
+  readonly carried?: V2Tree | undefined;
 }): Uint8Array {
   const writer = new TreeWriter();
   const members = cluster.members.map((member) => ({
@@ -41,11 +44,15 @@ export function v2MembershipJson(cluster: {
   if (cluster.version !== undefined) {
     machine.push({ name: 'version', json: writer.leaf('/0/version', cluster.version) });
   }
+  const { carried } = cluster;
+  const others = carried
+    ? [...(carried.root.children ?? [])].map(([name, node]) => ({ name, json: subtreeJson(node) }))
+    : [{ name: '1', json: writer.directory('/1', []) }];
   const root = writer.directory('/', [
     { name: '0', json: writer.directory('/0', machine) },
-    { name: '1', json: writer.directory('/1', []) },
+    ...others,
   ]);
-  return utf8(storeJson(root, writer.lastIndex));
+  return utf8(storeJson(root, carried?.index ?? writer.lastIndex, carried !== undefined));
 }
 
 interface Node {
@@ -93,10 +100,12 @@ function nodeJson(node: {
   );
 }
 
-function storeJson(root: string, lastIndex: number): string {
+function storeJson(root: string, lastIndex: number, isCarried: boolean): string {
   const places = new Array<string>(HISTORY_PLACES).fill('null').join(',');
   const queue = `{"Events":[${places}],"Size":0,"Front":0,"Back":0,"Capacity":${HISTORY_PLACES}}`;
-  const hub = `{"EventHistory":{"Queue":${queue},"StartIndex":0,"LastIndex":${lastIndex}}}`;
+  // Watchers of carried keys must learn that the earlier events are gone.
+  const startIndex = isCarried ? lastIndex + 1 : 0;
+  const hub = `{"EventHistory":{"Queue":${queue},"StartIndex":${startIndex},"LastIndex":${lastIndex}}}`;
   const counts = [
     'gets',
     'sets',
@@ -111,6 +120,6 @@ function storeJson(root: string, lastIndex: number): string {
   const stats = `{${counts},"expireCount":0,"watchers":0}`;
   return (
     `{"Root":${root},"WatcherHub":${hub},"CurrentIndex":${lastIndex},` +
-    `"Stats":${stats},"CurrentVersion":2}`
+    `"Stats":${stats},"CurrentVersion":2${isCarried ? ',"Carried":true' : ''}}`
   );
 }

@@ -6,11 +6,10 @@
 // server/etcdserver/apply/apply.go.
 
 import { fail } from '../../base/assert.js';
-import { fromUtf8 } from '../../base/bytes.js';
 import { Errors } from '../../base/errors.js';
 import type { LogFields, Logger } from '../../base/log.js';
 import { hex } from '../../base/units.js';
-import { parseMemberChange } from '../../cluster/member-record.js';
+import { membershipChangeOf } from '../../cluster/conf-change.js';
 import type { Membership, MembershipChange } from '../../cluster/membership.js';
 import {
   compareVersions,
@@ -26,7 +25,7 @@ import type {
   ClusterVersionSetRequest,
   DowngradeInfoSetRequest,
 } from '../../wire/gen/membershippb.js';
-import { type ConfChange, ConfChangeType, type ConfState } from '../../wire/gen/raftpb.js';
+import type { ConfChange, ConfState } from '../../wire/gen/raftpb.js';
 import { type Applied, DONE, type Outcome } from './applied.js';
 import type { State } from './state.js';
 
@@ -46,17 +45,6 @@ export function applyConfChange(options: {
   state.membership.apply(wanted);
   logChange(options.log, state, wanted);
   return { kind: 'members', members: state.membership.members() };
-}
-
-/** undefined: its context is not a member, so it cannot have an effect. */
-function membershipChangeOf(change: ConfChange): MembershipChange | undefined {
-  if (change.type === ConfChangeType.removeNode) return { kind: 'remove', id: change.nodeId };
-  const context = change.context;
-  const parsed = context === undefined ? undefined : parseMemberChange(fromUtf8(context));
-  if (parsed === undefined) return undefined;
-  if (parsed.isPromote) return { kind: 'promote', id: parsed.member.id };
-  const kind = change.type === ConfChangeType.updateNode ? 'update' : 'add';
-  return { kind, member: parsed.member };
 }
 
 /** Who a member finds in its files. */

@@ -59,13 +59,7 @@ import type { ServerMetrics } from '../metrics/metrics.js';
 import type { RequestIds } from './request-ids.js';
 import { kindOf } from '../metrics/request-names.js';
 import type { State } from './state.js';
-import {
-  decodeV2Request,
-  V2_KEYS_WARNING,
-  type V2Request,
-  v3Equivalent,
-  writesV2Key,
-} from './v2-requests.js';
+import { decodeV2Request, v3Equivalent } from '../v2-store/v2-requests.js';
 
 export interface ApplyLoopPorts {
   readonly host: Pick<Host, 'clock' | 'jobs' | 'passwords'>;
@@ -89,6 +83,7 @@ export interface ApplyLoopPorts {
   /** The empty entry that opens a term was applied. */
   readonly onTermOpened: (term: Term) => void;
   readonly onMembersChanged: () => void;
+  readonly onMemberPublished?: () => void;
   readonly onClusterVersion: (change: ReturnType<typeof applyClusterVersion>) => void;
   readonly onLeaseRevoked: (id: LeaseId) => void;
   /** Receives the outcome of a transaction before its proposer does. */
@@ -114,7 +109,6 @@ interface Work {
 export class ApplyLoop {
   /** The last entry in the v2 format, applied now or before a restart; 0 if there was none. */
   lastV2Index: Index = 0;
-  private hasWarnedOfV2Keys = false;
   private readonly ports: ApplyLoopPorts;
   private readonly kv: KvApplier;
   private readonly queue: Work[] = [];
@@ -275,17 +269,19 @@ export class ApplyLoop {
   }
 
   private applyEntry(entry: Entry, next: () => void): void {
-    const { backend } = this.kv.state;
+    const { backend, v2: handover } = this.kv.state;
     const v2 = decodeV2Request(entry);
-    if (v2 !== undefined) this.noteV2Request(entry.index, v2);
+    if (v2 !== undefined) this.lastV2Index = entry.index;
     // failpoint: beforeApplyOneConfChange if entry.type === EntryType.confChange
     if (entry.index <= backend.consistentIndex()) {
+      handover.onApplied(entry);
       this.ports.onEntry?.(entry, 0);
       next();
       return;
     }
     const finish = (): void => {
       backend.setConsistentIndex(entry.index, entry.term);
+      handover.onApplied(entry);
       this.ports.onEntry?.(entry, this.kv.state.store.currentRevision);
       next();
     };
@@ -305,13 +301,6 @@ export class ApplyLoop {
     } else {
       this.applyRequest(entry, decodeInternalRaftRequest(entry.data), finish);
     }
-  }
-
-  private noteV2Request(index: Index, request: V2Request): void {
-    this.lastV2Index = index;
-    if (this.hasWarnedOfV2Keys || !writesV2Key(request)) return;
-    this.hasWarnedOfV2Keys = true;
-    this.ports.log.warn(V2_KEYS_WARNING, { 'entry-index': index });
   }
 
   private applyConfChange(entry: Entry): void {
@@ -391,6 +380,7 @@ export class ApplyLoop {
     } else if (request.alarm !== undefined) {
       done(applyAlarm(state, request.alarm));
     } else if (request.clusterMemberAttrSet !== undefined) {
+      this.ports.onMemberPublished?.();
       done(applyMemberAttributes(state, request.clusterMemberAttrSet));
     } else if (request.clusterVersionSet !== undefined) {
       this.ports.onClusterVersion(applyClusterVersion(state, request.clusterVersionSet, log));

@@ -16,6 +16,7 @@ import type { Host } from '../../host/host.js';
 import { CheckpointLoading, type SavedCheckpoint } from './checkpoint-loading.js';
 import { DatabaseCheck } from './database-check.js';
 import type { MemberOptions } from '../../config/member-options.js';
+import type { V2Store } from '../v2-store/v2-store.js';
 
 /** How the database of a member is kept, wherever it came from. */
 export function databaseOptions(
@@ -42,6 +43,8 @@ export interface Opened {
   readonly records: Restore;
   /** Set if most of the database was not read. */
   readonly resumed?: Resumed | undefined;
+  /** Added by the caller below cluster version 3.6. */
+  readonly v2Store?: V2Store | undefined;
 }
 
 export interface Resumed {

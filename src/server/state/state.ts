@@ -26,6 +26,8 @@ import { TenantUsage } from './tenant-usage.js';
 import { leaseTtlSecondsMin, type MemberOptions } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import { isAtLeast36 } from '../../cluster/version-rules.js';
+import { V2Handover } from '../v2-store/v2-handover.js';
+import type { V2Store } from '../v2-store/v2-store.js';
 
 export interface State {
   readonly backend: Backend;
@@ -36,6 +38,7 @@ export interface State {
   readonly auth: AuthStore;
   readonly tenants: Tenants;
   readonly tenantUsage: TenantUsage;
+  readonly v2: V2Handover;
   readonly checkpoints: Checkpoints | undefined;
   readonly check: DatabaseCheck | undefined;
 }
@@ -48,6 +51,7 @@ export interface StateOptions {
   /** What the pass over the file has shown of bucket `key`. */
   readonly records: Restore;
   readonly resumed?: Resumed | undefined;
+  readonly v2Store?: V2Store | undefined;
   /** Where index checkpoints are written. Tools write none. */
   readonly indexDir?: string;
   readonly clusterId: ClusterId;
@@ -125,7 +129,12 @@ export class StateBuilding {
     const check = this.options.resumed?.check;
     checkpoints?.start();
     check?.start(host, log);
-    const parts = { membership, lessor, store, alarms, auth, tenants, tenantUsage };
+    const database = { backend, index: records.index };
+    const v2 = new V2Handover(
+      { clock: host.clock, log, membership, database, member },
+      this.options.v2Store,
+    );
+    const parts = { v2, membership, lessor, store, alarms, auth, tenants, tenantUsage };
     return { backend, ...parts, checkpoints, check };
   }
 

@@ -16,7 +16,7 @@
 // Source: etcd server/storage/wal/wal.go (ReadAll, ValidSnapshotEntries).
 
 import { RAFT_ENTRY_OVERHEAD_BYTES, RAFT_LOG_BYTES_MAX } from '../../base/limits.js';
-import type { Logger } from '../../base/log.js';
+import { type Logger, silentLogger } from '../../base/log.js';
 import { bytesEqual } from '../../base/bytes.js';
 import type { Disk } from '../../host/host.js';
 import { type Entry, type HardState, newEntry, newHardState } from '../../wire/gen/raftpb.js';
@@ -46,6 +46,8 @@ export interface ReplayOptions {
   /** Where to begin; not given: the newest record that counts. */
   readonly snapshot?: { readonly index: number; readonly term: number };
   readonly entriesBytesMax?: number;
+  /** Receives each entry after the snapshot, including those that later ones override. */
+  readonly onEntry?: (entry: Entry) => void;
 }
 
 /** Entries [from, next run's from) have this term. */
@@ -91,13 +93,36 @@ export function replayWal(disk: Disk, options: ReplayOptions): WalReplay | WalEr
   const needed = segmentsFrom(segments, start.index);
   if ('kind' in needed) return needed;
 
-  const log = new LogReading(start, options.entriesBytesMax ?? RAFT_LOG_BYTES_MAX);
+  const log = new LogReading(start, options.entriesBytesMax ?? RAFT_LOG_BYTES_MAX, options.onEntry);
   for (let i = 0; i < needed.length; i++) {
     const isLast = i === needed.length - 1;
     const error = log.readSegment(disk, directory, { segment: needed[i], isLast });
     if (error !== undefined) return error;
   }
   return log.result({ directory, segments, snapshotFound: chosen !== undefined });
+}
+
+/** The entries after `index` that `matches` accepts. Reads the log again if memory lacks some. */
+export function selectEntries(
+  disk: Disk,
+  replay: WalReplay,
+  index: number,
+  matches: (entry: Entry) => boolean,
+): Entry[] | WalError {
+  const { directory, snapshot, entries, lastIndex } = replay;
+  const isSelected = (entry: Entry): boolean => entry.index > index && matches(entry);
+  if (lastIndex - entries.length <= Math.max(index, snapshot.index))
+    return entries.filter(isSelected);
+  const selected: Entry[] = [];
+  const onEntry = (entry: Entry): void => {
+    while ((selected.at(-1)?.index ?? 0) >= entry.index) selected.pop();
+    // A view would keep the whole piece of the segment in memory.
+    if (isSelected(entry))
+      selected.push({ ...entry, data: entry.data && new Uint8Array(entry.data) });
+  };
+  const options = { directory, snapshot, logger: silentLogger, entriesBytesMax: 0, onEntry };
+  const result = replayWal(disk, options);
+  return result.kind === 'wal-error' ? result : selected;
 }
 
 /**
@@ -229,7 +254,14 @@ class LogReading {
   private startTerm: number | undefined;
   private end: LogEnd = { positionBytes: 0, crc: 0, torn: false, dirty: false };
 
-  constructor(start: { index: number; term: number }, entriesBytesMax: number) {
+  private readonly onEntry: ReplayOptions['onEntry'];
+
+  constructor(
+    start: { index: number; term: number },
+    entriesBytesMax: number,
+    onEntry: ReplayOptions['onEntry'],
+  ) {
+    this.onEntry = onEntry;
     this.start = start;
     this.list = new EntryList(start, entriesBytesMax);
   }
@@ -345,6 +377,7 @@ class LogReading {
       );
     }
     this.list.put(entry);
+    this.onEntry?.(entry);
     this.index.note(entry.index, segment.sequence, frameAt, crcBefore);
     return undefined;
   }

@@ -10,7 +10,7 @@ import { parseFlags } from '../../../../src/cli/etcd/flags.js';
 import { createNodeHost } from '../../../../src/host/node/node-host.js';
 import { openBackend } from '../../../../src/storage/backend/backend-open.js';
 import { etcdctl } from '../../../harness/stored-data.js';
-import { assertServes, imageOf, newMember } from '../../../harness/built-server.js';
+import { assertServes, newMember } from '../../../harness/built-server.js';
 import { startCluster } from '../../../harness/cluster-processes.js';
 import {
   findInteropProgram,
@@ -24,7 +24,6 @@ import { outputOf } from '../../../harness/program-output.js';
 const GO_35 = findInteropProgram('etcd-3.5');
 const GO_37 = findOracles()?.etcd;
 const skip = skipWithout(GO_35);
-const V2_WARNING = /keys written with the v2 API/;
 
 async function start35(t, flags = []) {
   const member = newMember(t, { binary: GO_35 });
@@ -62,7 +61,7 @@ test('a live 3.5 cluster rolls to etcd-ts, back, and on to Go etcd 3.7', { skip 
   await swap(b, GO_37);
   assert.equal(etcdctl(b, 'get', 'from'), 'from\n3.5\n');
   await cluster.assertEqualHashes();
-  assert.doesNotMatch(a.logText, V2_WARNING);
+  assert.doesNotMatch(a.logText, /drop the v2 store/);
 });
 
 test('a crashed 3.5 member without a snapshot opens, and Go etcd 3.7 follows', {
@@ -112,23 +111,7 @@ for (const [name, binary] of [
   });
 }
 
-for (const [place, snapshotCount] of [
-  ['entry', 1000],
-  ['snapshot', 2],
-]) {
-  test(`v2 keys in a log ${place} cause a warning`, { skip }, async (t) => {
-    const member = await start35(t, ['--enable-v2', `--snapshot-count=${snapshotCount}`]);
-    assert.equal(
-      (await fetch(`${member.clientUrl}/v2/keys/old/key?value=1`, { method: 'PUT' })).status,
-      201,
-    );
-    for (let i = 0; i < 8; i++) await assertServes(member, 'a v2 write');
-    await swap(member, OUR_ETCD);
-    assert.match(member.logText, new RegExp(`${V2_WARNING.source}.*"${place}-index"`));
-  });
-}
-
-test('a removed member that 3.5 left in the database is refused until repaired', {
+test('a removed member that 3.5 left in the database does not count', {
   skip,
 }, async (t) => {
   const member = await start35(t, ['--snapshot-count=2']);
@@ -146,11 +129,8 @@ test('a removed member that 3.5 left in the database is refused until repaired',
   );
   backend.put('members', '7', Buffer.from('{"id":7,"peerURLs":["http://127.0.0.1:1"]}'));
   await new Promise((done) => backend.close(done));
-  const before = imageOf(member.dataDir);
-  await assert.rejects(swap(member, OUR_ETCD), /member 7 is a voter in the database but absent/);
-  assert.equal(imageOf(member.dataDir), before);
-  await swap(member, GO_35);
   await swap(member, OUR_ETCD);
+  assert.match(member.logText, /corrected the membership.*member 7: .* -> absent/);
 });
 
 test('one message names every flag of 3.5 that was removed', { skip }, () => {

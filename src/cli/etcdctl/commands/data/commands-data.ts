@@ -105,6 +105,11 @@ const ROWS: readonly CommandRow[] = [
       ),
       flag('from-user', 'string', 'username:password for the v2 API'),
       flag('hidden', 'strings', 'Paths of hidden keys and directories to copy, too'),
+      flag(
+        'allow-anonymous',
+        'bool',
+        'Copy keys that v2 authentication protects into a cluster without authentication',
+      ),
     ],
     load: async () => (await import('./copy-v2.js')).copyV2,
   },

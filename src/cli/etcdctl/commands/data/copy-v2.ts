@@ -1,7 +1,7 @@
 // `copy-v2`: copies the v2 keys of etcd 3.5 into the v3 keys that --enable-v2 serves.
 
+import { encodeNode } from '../../../../wire/v2-node.js';
 import {
-  encodeNode,
   NO_ACTION,
   type NodeJson,
   pathsTo,
@@ -26,8 +26,12 @@ export async function copyV2(call: Invocation): Promise<void> {
   const remote = remoteOf(call, 'copy-v2', await call.connect(undefined));
   const existing = await existingKeys(call, remote);
   // The source is read before any advice to delete: the existing keys may be the only copy.
-  const nodes = await readSource(call, (cause) => refusal(existing?.description, cause));
+  const { nodes, isProtected } = await readSource(call, (cause) =>
+    refusal(existing?.description, cause),
+  );
   if (existing !== undefined) throw refusal(existing.description, existing.advice);
+  if (isProtected && !call.flags.boolean('allow-anonymous'))
+    await checkAuthentication(call, remote);
   let outcome = 'nothing was copied';
   try {
     const largestHeader = { expirationMs: Number.MAX_SAFE_INTEGER };
@@ -47,6 +51,16 @@ export async function copyV2(call: Invocation): Promise<void> {
 function refusal(existing: string | undefined, cause: string): Failure {
   const text = existing === undefined ? cause : `${existing}; ${cause}`;
   return new Failure(ExitCode.error, `nothing was copied: ${text}`);
+}
+
+/** In the source's own cluster, etcd-ts members refuse to serve the copy anonymously. */
+async function checkAuthentication(call: Invocation, { client }: Remote): Promise<void> {
+  const problem = 'the source has v2 authentication, and its users and roles are not copied';
+  if (call.flags.text('from') === '') {
+    call.warn(`Warning: ${problem}; only v3 authentication protects the copy`);
+  } else if (!(await client.rpc.auth.authStatus({}, call.limit)).enabled) {
+    throw refusal(problem, 'enable authentication on the destination, or add --allow-anonymous');
+  }
 }
 
 async function existingKeys(
@@ -98,7 +112,7 @@ async function write(remote: Remote, nodes: ReadonlyMap<string, NodeJson>): Prom
   for (const path of [...nodes.keys()].sort()) {
     const node = nodes.get(path) ?? {};
     const { dir, ttl = 0, expiration } = node;
-    const expirationMs = expiration === undefined ? 0 : Date.now() + 1000 * Math.max(1, ttl);
+    const expirationMs = expiration === undefined ? 0 : Date.parse(expiration);
     let limit = limits.get(path.slice(0, path.lastIndexOf('/'))) ?? {
       lease: 0n,
       expirationMs: Infinity,
@@ -124,11 +138,11 @@ async function write(remote: Remote, nodes: ReadonlyMap<string, NodeJson>): Prom
   await writer.flush();
 }
 
-/** Every node by its path. */
+/** Every node by its path, and whether v2 authentication is enabled. */
 async function readSource(
   call: Invocation,
   refuse: (cause: string) => Failure,
-): Promise<Map<string, NodeJson>> {
+): Promise<{ nodes: Map<string, NodeJson>; isProtected: boolean }> {
   const { flags } = call;
   const source = flags.text('from') || (await call.endpoints())[0];
   const hint = flags.text('from') ? '' : `; ${FROM_HINT}`;
@@ -171,5 +185,9 @@ async function readSource(
     add(JSON.parse(text).node);
   }
   if (nodes.size === 0) throw refuse(`${source} lists no v2 keys${hint}`);
-  return nodes;
+  const target = '/v2/auth/enable';
+  const auth = await fetchText(call, source, { target, headers, ...call.limit });
+  const [, enabled] = /^\{"enabled":(true|false)\}/.exec(String(auth)) ?? [];
+  if (enabled === undefined) throw unreadable(target, auth);
+  return { nodes, isProtected: enabled === 'true' };
 }

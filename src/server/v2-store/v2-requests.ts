@@ -15,29 +15,63 @@ const TAG_ID = 0x08;
 const TAG_METHOD = 0x12;
 const TAG_PATH = 0x1a;
 const TAG_VALUE = 0x22;
+const TAG_DIR = 0x28;
+const TAG_PREV_VALUE = 0x32;
+const TAG_PREV_INDEX = 0x38;
+const TAG_PREV_EXIST = 0x40;
+const TAG_EXPIRATION = 0x48;
+const TAG_RECURSIVE = 0x60;
+const TAG_TIME = 0x78;
+const TAG_REFRESH = 0x88;
 const METHODS = ['PUT', 'POST', 'DELETE', 'QGET', 'SYNC'];
 const ATTRIBUTES_PATH = /^\/0\/members\/([0-9a-f]{1,16})\/attributes$/;
-
-export const V2_KEYS_WARNING =
-  'found keys written with the v2 API, which are not served and are left out of new snapshots; unless you have copied them, run `etcdctl copy-v2 --from URL` against an etcd 3.5 member, or against 3.5 on a copy of the data directory from before this start';
 
 export interface V2Request {
   method: string;
   path: string;
   value: string;
+  dir: boolean;
+  prevValue: string;
+  prevIndex: number;
+  prevExist: boolean | undefined;
+  expirationNs: bigint;
+  recursive: boolean;
+  /** A SYNC deletes what has expired by then. */
+  timeNs: bigint;
+  refresh: boolean;
 }
 
 /** Returns undefined for any other entry; for an ordinary one after a look at its first byte. */
 export function decodeV2Request({ type, data }: Entry): V2Request | undefined {
   if (data?.[0] !== TAG_ID || (type ?? EntryType.normal) !== EntryType.normal) return undefined;
-  const request: V2Request = { method: '', path: '', value: '' };
+  const request: V2Request = {
+    method: '',
+    path: '',
+    value: '',
+    dir: false,
+    prevValue: '',
+    prevIndex: 0,
+    prevExist: undefined,
+    expirationNs: 0n,
+    recursive: false,
+    timeNs: 0n,
+    refresh: false,
+  };
   const reader = new Reader(data);
   try {
     while (reader.at < reader.end) {
       const tag = reader.tag();
       if (tag === TAG_METHOD) request.method = reader.key();
-      else if (tag === TAG_PATH) request.path = reader.key();
+      else if (tag === TAG_PATH) request.path = fromUtf8(reader.view());
       else if (tag === TAG_VALUE) request.value = fromUtf8(reader.view());
+      else if (tag === TAG_DIR) request.dir = reader.bool();
+      else if (tag === TAG_PREV_VALUE) request.prevValue = fromUtf8(reader.view());
+      else if (tag === TAG_PREV_INDEX) request.prevIndex = Number(reader.uint64());
+      else if (tag === TAG_PREV_EXIST) request.prevExist = reader.bool();
+      else if (tag === TAG_EXPIRATION) request.expirationNs = reader.int64();
+      else if (tag === TAG_RECURSIVE) request.recursive = reader.bool();
+      else if (tag === TAG_TIME) request.timeNs = reader.int64();
+      else if (tag === TAG_REFRESH) request.refresh = reader.bool();
       else reader.skip(tag);
     }
   } catch (error) {
@@ -60,8 +94,4 @@ export function v3Equivalent({ method, path, value }: V2Request): InternalRaftRe
   return newInternalRaftRequest({
     clusterMemberAttrSet: { memberId: member.id, memberAttributes },
   });
-}
-
-export function writesV2Key({ method, path }: V2Request): boolean {
-  return (method === 'PUT' || method === 'POST') && path.startsWith('/1/');
 }

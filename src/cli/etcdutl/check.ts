@@ -1,0 +1,154 @@
+// `check`: runs the guards of a start on a data directory, and opens every file read-only.
+
+import { silentLogger as logger } from '../../base/log.js';
+import { hex } from '../../base/units.js';
+import { minorText, SERVER_VERSION } from '../../base/version.js';
+import { Membership } from '../../cluster/membership.js';
+import { isDecided } from '../../cluster/version-rules.js';
+import type { Host } from '../../host/host.js';
+import {
+  checkPlace,
+  checkRestart,
+  MISSING_SNAPSHOT_DATABASE,
+  type Restartable,
+} from '../../server/boot/directory-checks.js';
+import type { CheckContext } from '../../server/boot/older-release.js';
+import { type Opened, openDatabase } from '../../server/state/open-database.js';
+import { membershipDrift } from '../../server/v2-store/membership-repair.js';
+import { dataDirPaths, inspectDataDir, snapDbName } from '../../storage/datadir.js';
+import { replayWal, type WalReplay } from '../../storage/wal/wal-replay.js';
+import { ConfChangeType, decodeConfChange, EntryType } from '../../wire/gen/raftpb.js';
+import { ExitCode, Failure } from '../command/failure.js';
+import type { Call } from './call.js';
+import { newHost, openForReading } from './database-file.js';
+
+interface Report {
+  readonly wouldStart: boolean;
+  readonly reason?: string;
+  readonly memberId?: string;
+  readonly clusterVersion?: string;
+  readonly corrections?: readonly string[];
+  /** Whether the previous version can run on the directory after etcd-ts was started on it. */
+  readonly rollback: keyof typeof ROLLBACKS;
+}
+
+const ROLLBACKS = {
+  unchanged: 'as before, because a refused start changes nothing',
+  yes: 'yes',
+  'while-mixed': 'yes, until the last member of that version is replaced',
+  no: 'no, a single member upgrades at its first start; copy the data directory beforehand',
+  unknown:
+    'unknown, because the database has no cluster version; copy the data directory beforehand',
+};
+
+export async function check(call: Call): Promise<void> {
+  const format = call.flags.text('write-out');
+  if (format !== 'simple' && format !== 'json')
+    throw new Failure(ExitCode.badFeature, 'check supports the output formats simple and json');
+  const result = await inspect(call);
+  const report: Report =
+    typeof result === 'string'
+      ? { wouldStart: false, reason: result, rollback: 'unchanged' }
+      : result;
+  for (const line of format === 'json' ? [JSON.stringify(report)] : linesOf(report))
+    call.out.line(line);
+  if (report.reason !== undefined) throw new Failure(ExitCode.error, report.reason);
+}
+
+function linesOf(report: Report): string[] {
+  const { memberId, clusterVersion = 'unknown', corrections = [] } = report;
+  return [
+    ...(memberId === undefined ? [] : [`member ${memberId}, cluster version ${clusterVersion}`]),
+    `etcd-ts would start: ${report.wouldStart ? 'yes' : 'no'}`,
+    ...corrections.map((change) => `it would correct ${change}`),
+    `the previous version could start afterwards: ${ROLLBACKS[report.rollback]}`,
+  ];
+}
+
+/** Returns the reason if the start would be refused, and throws if it cannot tell. */
+async function inspect(call: Call): Promise<Report | string> {
+  const { flags } = call;
+  const host = newHost();
+  const paths = dataDirPaths({ dataDir: flags.text('data-dir'), walDir: flags.text('wal-dir') });
+  const facts = inspectDataDir(host.disk, paths);
+  const refusal = checkPlace(host.disk, paths, facts);
+  if (refusal !== undefined) return refusal;
+  if (facts.kind !== 'member') {
+    const message = `nothing to check: there is no WAL in ${paths.walDir}; correct --data-dir or --wal-dir`;
+    throw new Failure(ExitCode.error, message);
+  }
+  const member = {
+    servesV2: flags.boolean('enable-v2'),
+    discardsV2Keys: flags.boolean('discard-v2-keys'),
+  };
+  const context = { host, paths, member };
+  return withDatabase(call, host, paths.dbPath, (opened) => {
+    const replay = replayWal(host.disk, { directory: paths.walDir, logger });
+    if (replay.kind === 'wal-error') return replay.message;
+    if (replay.snapshot.index <= (opened?.backend.consistentIndex() ?? 0))
+      return reportOn(context, opened, replay);
+    // The installation of a received snapshot was interrupted.
+    const path = `${paths.snapDir}/${snapDbName(replay.snapshot.index)}`;
+    return withDatabase(call, host, path, (received) =>
+      received === undefined ? MISSING_SNAPSHOT_DATABASE : reportOn(context, received, replay),
+    );
+  });
+}
+
+/** The database is closed as soon as `use` returns, before the backend could start a commit. */
+async function withDatabase(
+  call: Call,
+  host: Host,
+  path: string,
+  use: (opened: Opened | undefined) => Report | string | Promise<Report | string>,
+): Promise<Report | string> {
+  if (!host.disk.stat(path)?.sizeBytes) return use(undefined);
+  const file = await openForReading(call, host, path).catch((error: unknown) => {
+    if (!(error instanceof Failure)) throw error;
+    throw new Failure(ExitCode.error, `cannot check: ${path} is in use; stop the member first`);
+  });
+  const options = { path, file, logger, hashSeed: host.random.u32() };
+  const opened = await new Promise<Opened | string>((resolve, onFatal) =>
+    openDatabase(host, { ...options, onFatal }, (refusal, result) =>
+      resolve(result ?? `${refusal}`),
+    ),
+  );
+  if (typeof opened === 'string') return opened;
+  try {
+    return use(opened);
+  } finally {
+    opened.backend.abandon();
+  }
+}
+
+function reportOn(
+  context: CheckContext,
+  opened: Opened | undefined,
+  replay: WalReplay,
+): Report | string {
+  const result = checkRestart(context, opened, replay);
+  if (typeof result === 'string') return result;
+  const { nodeId: localId, clusterId } = replay;
+  const report = { wouldStart: true, memberId: hex(localId), rollback: 'unknown' } as const;
+  if (opened === undefined) return report;
+  const stored = new Membership({ store: opened.backend, clusterId, localId, learnersMax: 0 });
+  const corrections = membershipDrift(result.v2Store, stored);
+  const version = stored.clusterVersion();
+  if (version === undefined || !isDecided(version)) return { ...report, corrections };
+  const staysAtVersion = version.minor === SERVER_VERSION.minor || stored.downgrade().enabled;
+  const upgrade = hasOtherMembers(stored, result) ? 'while-mixed' : 'no';
+  const rollback = staysAtVersion ? 'yes' : upgrade;
+  return { ...report, clusterVersion: minorText(version), corrections, rollback };
+}
+
+/** The database may not have applied the last removals yet. */
+function hasOtherMembers(stored: Membership, { v2Store, entries }: Restartable): boolean {
+  const removedIds = entries
+    .flatMap(({ type, data }) =>
+      type === EntryType.confChange && data ? decodeConfChange(data) : [],
+    )
+    .filter(({ type }) => type === ConfChangeType.removeNode)
+    .map(({ nodeId }) => nodeId);
+  const members = (v2Store?.membership ?? stored).members();
+  return members.some(({ id }) => id !== stored.localId && !removedIds.includes(id));
+}

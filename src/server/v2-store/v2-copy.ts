@@ -1,0 +1,126 @@
+// Decides whether the v3 keys that `etcdctl copy-v2` wrote can replace the v2 store of etcd 3.5.
+//
+// It compares the contents, so it also finds hidden keys, which the command cannot list, and writes
+// after the copy. It guards the first start, the v2 API and the rise of the cluster version.
+
+import { fail } from '../../base/assert.js';
+import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
+import { V2_COPIED_KEY, V2_COPYING_KEY, V2_PREFIX } from '../../base/key-space.js';
+import type { MemberOptions } from '../../config/member-options.js';
+import type { KeyIndex } from '../../mvcc/index/key-index.js';
+import { TreeCursor } from '../../mvcc/index/key-tree.js';
+import type { Backend } from '../../storage/backend/backend.js';
+import { decodeKeyValue } from '../../wire/gen/mvccpb.js';
+import { decodeNode, type V2Node } from '../../wire/v2-node.js';
+import type { V2Store } from './v2-store.js';
+import { KEYS_PATH, subtree, type TreeNode } from './v2-tree.js';
+
+export interface CopyContext {
+  /** Undefined for a member that has lost its database. The index must be sorted. */
+  readonly database: { readonly backend: Backend; readonly index: KeyIndex } | undefined;
+  readonly member: Pick<MemberOptions, 'servesV2' | 'discardsV2Keys'>;
+  readonly nowMs: number;
+}
+
+/** A lease and the TTL that it copies end up to this far apart. */
+const EXPIRATION_SLACK_MS = 2000;
+const SHOWN_PATHS = 10;
+const DISCARD = 'start every etcd-ts member with --discard-v2-keys';
+
+/** Returns what would be lost or exposed without the v2 store, and the remedy. */
+export function checkV2Copy(store: V2Store, context: CopyContext): string | undefined {
+  if (!store.isInUse) return undefined;
+  const { database, member } = context;
+  const hasV3Authentication = database?.backend.get('auth', 'authEnabled')?.[0] === 1;
+  const problems = [
+    !member.discardsV2Keys && checkKeys(store, context),
+    member.servesV2 &&
+      store.hasAuthentication &&
+      !hasV3Authentication &&
+      'v2 authentication is enabled, but etcd-ts checks only v3 users, so --enable-v2 would serve anonymous requests; ' +
+        'on Go etcd, create v3 users and run `etcdctl auth enable`, or accept anonymous access with `ETCDCTL_API=2 etcdctl auth disable`',
+  ];
+  return problems.filter(Boolean).join('. Also, ') || undefined;
+}
+
+function checkKeys({ tree }: V2Store, { database, nowMs }: CopyContext): string | undefined {
+  const isLive = (expirationMs: number): boolean =>
+    expirationMs === 0 || expirationMs > nowMs + EXPIRATION_SLACK_MS;
+  const root = tree.get(KEYS_PATH) ?? fail('the root of the keys cannot be deleted');
+  const nodes = subtree(root, (node) => isLive(expirationMsOf(node))).slice(1);
+  const files = nodes.filter(({ children }) => children === undefined);
+  const copy = readCopy(database);
+  const isComplete = copy.delete(V2_COPIED_KEY.slice(V2_PREFIX.length));
+  if (!isComplete || copy.has(V2_COPYING_KEY.slice(V2_PREFIX.length))) {
+    if (files.length === 0) return undefined;
+    return `the cluster has v2 keys that were not copied completely (${listOf(files.map(pathOf))}); ${copyAdvice(files)}, or ${DISCARD} to lose them`;
+  }
+  const changed = nodes
+    .filter((node) => node.children === undefined || !node.path.includes('/_'))
+    .filter((node) => !isCopyOf(node, copy.get(pathOf(node))));
+  const existing = new Set(subtree(root).map(pathOf));
+  const endedLeases = new Set(
+    [...copy.values()].filter((node) => !isLive(node.expirationMs)).map(({ lease }) => lease),
+  );
+  const deleted = [...copy]
+    .filter(([path, { lease }]) => !existing.has(path) && !(lease !== 0n && endedLeases.has(lease)))
+    .map(([path]) => path);
+  if (changed.length + deleted.length === 0) return undefined;
+  const problem = `the v2 keys differ from their copy (${listOf([...changed.map(pathOf), ...deleted])})`;
+  // After a restore the v2 store is empty too, and the copy is all that is left.
+  return files.length === 0
+    ? `${problem}: Go etcd has none. To keep the copy, ${DISCARD}; only if clients deleted all v2 keys, run \`etcdctl del --prefix ${V2_PREFIX}/\` on Go etcd`
+    : `${problem}; ${copyAdvice(files)} again, or ${DISCARD} to keep the copy as it is`;
+}
+
+function readCopy(database: CopyContext['database']): Map<string, V2Node> {
+  const nodes = new Map<string, V2Node>();
+  if (database === undefined) return nodes;
+  const { backend, index } = database;
+  const cursor = new TreeCursor();
+  for (let more = index.seek(cursor, `${V2_PREFIX}/`); more; more = index.tree.step(cursor)) {
+    const id = index.tree.current(cursor);
+    if (!index.key(id).startsWith(`${V2_PREFIX}/`)) break;
+    if (!index.get(id, Number.MAX_SAFE_INTEGER)) continue;
+    const record = backend.getRevision(index.foundMain, index.foundSub);
+    if (record === undefined) continue;
+    const node = decodeNode(decodeKeyValue(record));
+    nodes.set(comparable(fromUtf8(fromLatin1(node.path))), node);
+  }
+  return nodes;
+}
+
+function isCopyOf(node: TreeNode, copy: V2Node | undefined): boolean {
+  return (
+    copy !== undefined &&
+    copy.isDirectory === (node.children !== undefined) &&
+    Math.abs(copy.expirationMs - expirationMsOf(node)) <= EXPIRATION_SLACK_MS &&
+    comparable(fromUtf8(fromLatin1(copy.value))) === comparable(node.value)
+  );
+}
+
+/** Go and Node.js replace invalid UTF-8 with different numbers of U+FFFD. */
+function comparable(text: string): string {
+  return text.replace(/\ufffd+/g, '\ufffd');
+}
+
+function pathOf({ path }: TreeNode): string {
+  return comparable(path.slice(KEYS_PATH.length));
+}
+
+function expirationMsOf({ expirationNs }: TreeNode): number {
+  return Number(expirationNs / 1_000_000n);
+}
+
+function copyAdvice(files: readonly TreeNode[]): string {
+  // A listing of a hidden directory leaves out the hidden names below it, too.
+  const hidden = new Set(files.flatMap((file) => /^.*\/_[^/]*/s.exec(pathOf(file)) ?? []));
+  const flag = hidden.size === 0 ? '' : ` (with --hidden for ${listOf([...hidden])})`;
+  return `stop the v2 clients, run Go etcd with --enable-v2 as before, and run \`etcdctl copy-v2\`${flag}`;
+}
+
+function listOf(paths: readonly string[]): string {
+  const shown = paths.slice(0, SHOWN_PATHS).map((path) => JSON.stringify(path));
+  const rest = paths.length - shown.length;
+  return `${shown.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+}

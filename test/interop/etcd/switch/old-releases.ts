@@ -1,0 +1,29 @@
+// The releases of Go etcd that users switch from.
+
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildAlone, findInteropProgram, ROOT } from '../../../harness/oracles.js';
+import { requireTool } from '../../../harness/required-tools.js';
+import { findLastRelease } from '../etcd-tests/programs.js';
+
+export const GO_34 = findDebianEtcd();
+export const GO_35_EARLY = findInteropProgram('etcd-3.5-early');
+export const GO_35 = findInteropProgram('etcd-3.5');
+export const GO_36 = findLastRelease();
+export const skip =
+  requireTool('go') || requireTool("etcd 3.4 from Debian's etcd-server", GO_34 !== undefined);
+
+/** The package is only unpacked, because installing it starts a server. */
+function findDebianEtcd() {
+  const folder = join(ROOT, 'interop', 'bin', 'debian-etcd');
+  const program = join(folder, 'etcd');
+  const unpack = 'apt-get download etcd-server && dpkg -x *.deb . && mv usr/bin/etcd .';
+  if (!existsSync(program))
+    buildAlone(() => {
+      mkdirSync(folder, { recursive: true });
+      if (!existsSync(program)) spawnSync('sh', ['-c', unpack], { cwd: folder });
+    });
+  const { stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
+  return /Version: 3\.4\./.test(stdout) ? program : undefined;
+}
