@@ -35,6 +35,8 @@ const RESTORER_NUMBER = 99;
 const POLL_EACH_MS = 2000;
 
 export class MigrationCluster extends ClientCluster {
+  /** The default of each `migrate`. */
+  leasesAtSource = true;
   private machines = 0;
 
   /** The destination is a single member. Returns the operator's own connections. */
@@ -76,6 +78,7 @@ export class MigrationCluster extends ClientCluster {
       writer: `w${this.machines}`,
       deletesExtra: false,
       resyncs: false,
+      leasesAtSource: this.leasesAtSource,
     };
     const migration = new Migration({ ...both, ...defaults, report, ...flags });
     let isRunning = true;

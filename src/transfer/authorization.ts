@@ -2,10 +2,11 @@
 // overwrite. It only reads, so a refusal leaves both clusters as they were.
 
 import { prefixRange } from '../client/calls/keys.js';
+import { STATE_PREFIX } from './checkpoint.js';
 import type { Plan } from './comparison.js';
 import type { Continuity } from './continuity.js';
-import { horizonOf, type Position } from './position.js';
-import { isSwapped } from './endpoint-checks.js';
+import { horizonOf } from './position.js';
+import { directionOf } from './endpoint-checks.js';
 import { scanKeys } from './key-scan.js';
 import type { MirrorOptions } from './mirror.js';
 import type { RaftSample } from './raft-mark.js';
@@ -82,47 +83,66 @@ export function contradictionOf(
 
 async function doubtOf(
   options: MirrorOptions,
-  { revision, plan, sample, continuity }: Inspection,
+  inspection: Inspection,
 ): Promise<Refusal | undefined> {
+  const { plan, sample, continuity } = inspection;
   if (continuity === undefined || continuity.isProven || plan.deletedOwn + plan.overwritten === 0)
     return undefined;
-  const { position } = continuity;
+  const { position, anchor } = continuity;
+  const missing = `it lacks the lease ${position.anchor} that migrate granted, so it was restored or re-created, or the lease has expired or was revoked`;
   const doubt =
-    continuity.doubt(sample, plan) ?? (await reusedRevision(options, position, revision));
+    continuity.doubt(sample, plan) ??
+    (await reusedRevision(options, continuity, inspection)) ??
+    (anchor.kind === 'missing' ? missing : undefined);
   if (doubt === undefined) return undefined;
   const reason = `cannot prove that the source continues the stored position at revision ${horizonOf(position)}: ${doubt}`;
   return new Refusal('history', reason, plan);
 }
 
-/** Looks outside the prefix for a key of the revision of the newest replicated write, which is gone. */
+/**
+ * Looks outside the prefix for a key of the revision of the newest replicated write, which is gone.
+ * Such a key is no evidence if the source's transactions are seen to write on both sides of the prefix.
+ */
 async function reusedRevision(
   { source, prefix }: MirrorOptions,
-  { newest }: Position,
-  revision: number,
+  { position, anchor }: Continuity,
+  { revision, plan }: Inspection,
 ): Promise<string | undefined> {
-  const lastWrite = newest?.[0]?.[2];
+  const lastWrite = position.newest?.[0]?.[2];
   if (prefix === '' || lastWrite === undefined) return undefined;
+  // The source itself shows that these revisions wrote inside the prefix.
+  const inside = plan.newest.flatMap(([, created, modified]) => [created, modified]);
+  let doubt: string | undefined;
   try {
     for await (const kv of scanKeys(source.range, {
       ...prefixRange(''),
       revision,
       keysOnly: true,
     })) {
-      if (!kv.key.startsWith(prefix) && wasWrittenAt(kv, lastWrite))
-        return `its revision ${lastWrite} wrote ${quoteKey(kv.key)}, and what was replicated from that revision is gone`;
+      if (kv.key.startsWith(prefix)) continue;
+      if (inside.some((written) => wasWrittenAt(kv, written))) return undefined;
+      if (wasWrittenAt(kv, lastWrite))
+        doubt ??= `its revision ${lastWrite} wrote ${quoteKey(kv.key)}, and what was replicated from that revision is gone`;
     }
   } catch (error) {
     if (!hasReason(error, 'permissionDenied')) throw error;
+    if (anchor.kind !== 'found')
+      return 'migrate has no lease there, and this user may not read the keys outside the prefix';
   }
-  return undefined;
+  return doubt;
 }
 
 async function authorizeFirstCopy(options: AuthorizationOptions, plan: Plan): Promise<void> {
   if (!plan.isDestructive) return;
-  if (await isSwapped(options, options.stateKey)) {
+  const direction = await directionOf(options, options.stateKey);
+  if (direction === 'swapped') {
     const reason =
       'the source was replicated from the destination, so the endpoints may be swapped';
     throw new Refusal('swapped', reason, plan);
+  }
+  if (direction === 'unknown' && options.deletesExtra) {
+    const reason = `cannot check whether the endpoints are swapped: the source user may not read ${quoteKey(options.stateKey)} or the keys under ${quoteKey(STATE_PREFIX)}`;
+    throw new Refusal('setup', reason, plan);
   }
   if (plan.overwritten === 0 || options.deletesExtra) return;
   const reason =

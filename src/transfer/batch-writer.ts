@@ -82,10 +82,15 @@ export class BatchWriter {
 
   async flush(): Promise<void> {
     const { sets } = this;
+    this.discard();
+    if (sets.length > 0) await writeInHalves(sets, (part) => this.tryWrite(part));
+  }
+
+  /** Drops the changes that have not been written. */
+  discard(): void {
     this.sets = [];
     this.keys.clear();
     this.bytes = 0;
-    if (sets.length > 0) await writeInHalves(sets, (part) => this.tryWrite(part));
   }
 
   /** Returns false if there are several sets, and they do not fit one transaction. */

@@ -59,10 +59,12 @@ export class Checkpoint {
   storedRunCount = 0;
   /** The destination's revision at the last `load`. */
   loadedAt = 0;
+  /** The revision of the last transaction. */
+  modRevision = 0;
   private readonly destination: Remote;
   private readonly key: string;
-  private modRevision = 0;
-  private isCommitting = false;
+  /** The revisions that this process has written since `load` or `forgetBefore`. */
+  private recentRuns: [number, number][] = [];
   /** The run before `modRevision`: a transaction cannot know its own revision. */
   private run: Run = [0, 0];
 
@@ -84,7 +86,8 @@ export class Checkpoint {
       kvs: [kv],
       header,
     } = await this.destination.range({ key: this.key });
-    this.loadedAt = header?.revision ?? 0;
+    this.loadedAt = header.revision;
+    this.recentRuns = [];
     const stored = kv && this.parse(kv.value);
     this.modRevision = kv?.modRevision ?? 0;
     this.run = stored?.run ?? [0, 0];
@@ -92,12 +95,20 @@ export class Checkpoint {
     return stored;
   }
 
-  /** Detects a takeover or a restored destination without a write. */
-  async checkCurrent(): Promise<void> {
-    const { modRevision } = this;
-    const [kv] = (await this.destination.range({ key: this.key, keysOnly: true })).kvs;
-    const isIdle = !this.isCommitting && this.modRevision === modRevision;
-    if (isIdle && kv?.modRevision !== modRevision) throw new Superseded(this.key);
+  /** Detects a takeover or a restored destination. Returns the destination's revision. */
+  async checkCurrent(): Promise<number> {
+    const { kvs, header } = await this.destination.range({ key: this.key, keysOnly: true });
+    if (kvs[0]?.modRevision !== this.modRevision) throw new Superseded(this.key);
+    return header.revision;
+  }
+
+  /** Whether this process has written each of these recent revisions. */
+  wrote([first, last]: Run): boolean {
+    return (runOf(this.recentRuns, first)?.[1] ?? 0) >= last;
+  }
+
+  forgetBefore(revision: number): void {
+    while (this.recentRuns.length > 0 && this.recentRuns[0][1] < revision) this.recentRuns.shift();
   }
 
   async storedRuns(revision = 0): Promise<Run[]> {
@@ -132,24 +143,20 @@ export class Checkpoint {
     );
     const ended =
       continues || this.run[1] === 0 ? [] : [{ key: this.keyOf(this.run), value: EMPTY_BYTES }];
-    this.isCommitting = true;
-    const { succeeded, header, responses } = await this.destination
-      .txn({
-        compare: [newCompare({ key, target: CompareTarget.mod, modRevision })],
-        success: pack([...ended, { key, value }]),
-        failure: [newRequestOp({ requestRange: newRangeRequest({ key }) })],
-      })
-      .catch((error: unknown) => {
-        this.isCommitting = false;
-        throw error;
-      });
-    this.isCommitting = false;
+    const { succeeded, header, responses } = await this.destination.txn({
+      compare: [newCompare({ key, target: CompareTarget.mod, modRevision })],
+      success: pack([...ended, { key, value }]),
+      failure: [newRequestOp({ requestRange: newRangeRequest({ key }) })],
+    });
     const found = responses[0]?.responseRange?.kvs[0];
     if (!succeeded && !bytesEqual(found?.value ?? EMPTY_BYTES, value)) {
       throw new Superseded(key);
     }
     this.modRevision = found?.modRevision ?? header?.revision ?? 0;
     this.run = run;
+    const last = this.recentRuns.at(-1);
+    if (last?.[1] === this.modRevision - 1) last[1]++;
+    else this.recentRuns.push([this.modRevision, this.modRevision]);
     this.storedRunCount += ended.length;
   }
 
@@ -162,6 +169,8 @@ export class Checkpoint {
         [stored.source, stored.prefix, stored.destinationPrefix].every(
           (text) => typeof text === 'string',
         ) &&
+        typeof stored.copying === 'boolean' &&
+        /^[0-7]?[0-9a-f]{1,15}$/.test(stored.anchor ?? '0') &&
         areWitnesses(newest) &&
         (raft === undefined || isRaftMark(raft));
       // Release 0.2.0 replaces `writer`, and keeps the fields that it does not know without updating them.

@@ -18,6 +18,9 @@ export interface Pair {
   readonly isIntact: boolean;
 }
 
+/** A change to an extra key beyond this many costs a comparison. */
+export const EXTRA_KEYS_MAX = 1_000_000;
+
 type Keys = AsyncGenerator<KeyValue, undefined>;
 
 /** Merges the sorted keys of both clusters. */
@@ -60,6 +63,8 @@ export class Plan {
   leased = 0;
   /** Destination keys that only other clients have written, and that the source lacks. */
   extra = 0;
+  /** Their hashes. */
+  readonly extraKeys = new Set<number>();
   /** Puts, including those that overwrite. */
   written = 0;
   overwritten = 0;
@@ -76,6 +81,10 @@ export class Plan {
     this.deletesExtra = deletesExtra;
   }
 
+  get isEmpty(): boolean {
+    return this.written + this.deleted === 0;
+  }
+
   get isDestructive(): boolean {
     return this.deleted + this.overwritten > 0;
   }
@@ -87,7 +96,7 @@ export class Plan {
     if (original === undefined) {
       if (isChanged) this.deleted++;
       if (isOwn) this.deletedOwn++;
-      else this.extra++;
+      else if (this.extra++ < EXTRA_KEYS_MAX) this.extraKeys.add(hashKey(key));
       return;
     }
     this.sourceKeys++;

@@ -3,14 +3,15 @@
 // A cluster ID and a revision survive a restore, so the evidence is the Raft relations and the data.
 // In one history, a source key that was last written at or before the position equals its copy, and a
 // key that was created by then has a copy. A contradiction always stops the migration. Where a
-// compaction has removed the revisions that would prove continuity, the Raft relations must hold, and
-// `doubt` names the cases in which they are too weak.
+// compaction has removed the revisions that would prove continuity, the anchor proves it. If that is
+// older than the newest write, the Raft relations must hold, and `doubt` names where they are too weak.
 
 import { bytesEqual } from '../base/bytes.js';
 import { crc32c } from '../base/crc32c.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
+import type { Anchor } from './anchor.js';
 import { horizonOf, isSettled, type Position } from './position.js';
-import type { Pair, Plan } from './comparison.js';
+import { changeOf, type Pair, type Plan } from './comparison.js';
 import { BOOTSTRAP_MARK, discontinuityOf, mayBeForced, type RaftSample } from './raft-mark.js';
 import { isMassDeletion } from './refusal.js';
 import { quoteKey } from './transfer-error.js';
@@ -19,6 +20,10 @@ import { canBecome, hashKey } from './witnesses.js';
 /** The evidence of one scan of the source. */
 export class Continuity {
   readonly position: Position;
+  /** Must be looked up after the scan. */
+  anchor: Anchor = { kind: 'unknown' };
+  /** Copies that another client has changed or deleted. */
+  damagedKeys = 0;
   /** The scan reads the very revision of the position. */
   private readonly isExact: boolean;
   private difference: string | undefined;
@@ -38,12 +43,19 @@ export class Continuity {
   get isProven(): boolean {
     const { newest, witness } = this.position;
     const lastWrite = newest?.[0]?.[2] ?? witness?.revision;
-    return this.isExact || this.sharedRevision >= (lastWrite ?? horizonOf(this.position));
+    const anchored = this.anchor.kind === 'found' ? this.anchor.revision : 0;
+    return (
+      this.isExact ||
+      Math.max(anchored, this.sharedRevision) >= (lastWrite ?? horizonOf(this.position))
+    );
   }
 
   add(pair: Pair): void {
     const { key, original, isOwn, isIntact } = pair;
-    if (isOwn) this.ownKeys++;
+    // An unfinished copy has added keys that `position.keys` does not count.
+    const isOld = original !== undefined && original.createRevision <= this.position.revision;
+    if (isOwn && (isOld || !this.position.copying)) this.ownKeys++;
+    if (isOld && !isIntact && changeOf(pair, false) !== undefined) this.damagedKeys++;
     if (original !== undefined) {
       this.checkVersion(original);
       this.checkWitness(original);
@@ -65,7 +77,8 @@ export class Continuity {
   /** Why the absence of a contradiction does not justify `plan`, if continuity is not proven. */
   doubt(sample: RaftSample | undefined, plan: Plan): string | undefined {
     const { raft, keys } = this.position;
-    if (this.sharedRevision === 0) return 'none of the replicated keys is left at the source';
+    if (this.sharedRevision === 0 && this.anchor.kind !== 'found')
+      return 'none of the replicated keys is left at the source';
     if (sample === undefined) return 'the source does not show its Raft status to this user';
     if (keys === undefined && this.firstMissing !== undefined) return this.missingText();
     if (raft === undefined && discontinuityOf(BOOTSTRAP_MARK, sample) !== undefined)

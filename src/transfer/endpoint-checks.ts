@@ -32,24 +32,32 @@ export async function isLoop(options: MirrorOptions): Promise<boolean> {
   if (first > second || second > third) return false;
   // A namespace or a tenant gives one cluster several key spaces.
   if (isSameResponse(before, after) && !isSameResponse(before, between)) return false;
-  return shareLeases(options);
+  for (;;) {
+    const isShared = await shareLeases(options);
+    if (isShared !== undefined) return isShared;
+  }
 }
 
-/** Whether the source holds the position of a migration from the destination. */
-export async function isSwapped(options: MirrorOptions, stateKey: string): Promise<boolean> {
+/** `swapped`: the source holds the position of a migration from the destination. */
+export async function directionOf(
+  options: MirrorOptions,
+  stateKey: string,
+): Promise<'forward' | 'swapped' | 'unknown'> {
   const { source, destination, prefix, destinationPrefix } = options;
   const { header } = await destination.range({ key: stateKey, countOnly: true });
+  let isDenied = false;
   for (const key of [stateKey, defaultStateKey(destinationPrefix, prefix)]) {
     try {
       const [kv] = (await source.range({ key })).kvs;
       const stored = JSON.parse(kv === undefined ? 'null' : fromUtf8(kv.value));
       const isReverse = stored?.prefix === destinationPrefix && stored.destinationPrefix === prefix;
-      if (isReverse && stored.source === hex(header?.clusterId ?? 0n)) return true;
+      if (isReverse && stored.source === hex(header.clusterId)) return 'swapped';
     } catch (error) {
-      if (!(error instanceof SyntaxError || hasReason(error, 'permissionDenied'))) throw error;
+      if (hasReason(error, 'permissionDenied')) isDenied = true;
+      else if (!(error instanceof SyntaxError)) throw error;
     }
   }
-  return false;
+  return isDenied ? 'unknown' : 'forward';
 }
 
 export function defaultStateKey(...prefixes: [source: string, destination: string]): string {
@@ -69,8 +77,11 @@ function isSameResponse(a: RangeResponse, b: RangeResponse): boolean {
   );
 }
 
-/** A lease without keys changes no revision, and expires if this process is killed. */
-async function shareLeases({ source, destination }: MirrorOptions): Promise<boolean> {
+/**
+ * A lease without keys changes no revision, and expires if this process is killed.
+ * Returns undefined if it may have expired before the source responded.
+ */
+async function shareLeases({ source, destination }: MirrorOptions): Promise<boolean | undefined> {
   const { lease } = destination.client.rpc;
   const { id } = await destination.retry((limit) =>
     lease.leaseGrant({ ttl: PROBE_TTL_SECONDS }, limit),
@@ -79,7 +90,9 @@ async function shareLeases({ source, destination }: MirrorOptions): Promise<bool
     const found = await source.retry((limit) =>
       source.client.rpc.lease.leaseTimeToLive({ id }, limit),
     );
-    return Number(found.grantedTtl) === PROBE_TTL_SECONDS;
+    if (Number(found.grantedTtl) === PROBE_TTL_SECONDS) return true;
+    const own = await destination.retry((limit) => lease.leaseTimeToLive({ id }, limit));
+    return own.ttl > 0 ? false : undefined;
   } finally {
     await destination
       .retry((limit) => lease.leaseRevoke({ id }, limit))

@@ -1,83 +1,73 @@
-// A mirror that resumes from a stored position, and resynchronizes by comparing both clusters when
-// the source has compacted the changes that it needs.
+// A mirror that resumes from a stored position, and resynchronizes by comparing both clusters.
 //
 // Each pass first inspects both clusters without writing, and either refuses or acts on what it saw.
-// A new pass starts whenever the source may have been replaced: after a compaction or a reconnection.
+// A new pass starts after a compaction, a reconnection or another client's change to the copy.
 
-import { Code } from '../base/errors.js';
-import { hex } from '../base/units.js';
-import { EtcdError } from '../client/client.js';
-import { prefixRange } from '../client/calls/keys.js';
-import type { KeyValue } from '../wire/gen/mvccpb.js';
-import {
-  type AuthorizationOptions,
-  authorize,
-  contradictionOf,
-  type Inspection,
-} from './authorization.js';
-import type { Commit } from './batch-writer.js';
-import { Checkpoint, runOf, STATE_PREFIX, Superseded } from './checkpoint.js';
-import { changeOf, type Pair, Plan, pairKeys } from './comparison.js';
-import { Continuity } from './continuity.js';
-import { advanced, horizonOf, isSettled, type Position } from './position.js';
-import { defaultStateKey, isLoop } from './endpoint-checks.js';
-import { scanKeys } from './key-scan.js';
-import { Mirror } from './mirror.js';
-import { discontinuityOf, mayBeForced, sampleRaft } from './raft-mark.js';
-import { Refusal } from './refusal.js';
+import { assert } from '../base/assert.js';
 import { hasReason } from '../client/calls/etcd-error.js';
-import { InvalidTransfer, quoteKey, TransferError } from './transfer-error.js';
+import { type AnchorOptions, Anchors } from './anchor.js';
+import { type AuthorizationOptions, authorize, type Inspection } from './authorization.js';
+import { changeOf, type Plan } from './comparison.js';
+import { DestinationWatch } from './destination-watch.js';
+import { defaultStateKey, isLoop } from './endpoint-checks.js';
+import { Inspector, type MigrationContext } from './inspector.js';
+import {
+  assertMayWriteKeys,
+  assertTransition,
+  type MigrationState,
+  type Phase,
+} from './migration-state.js';
+import { Mirror } from './mirror.js';
+import { horizonOf, isSettled, type Position } from './position.js';
+import { PositionStore } from './position-store.js';
+import { continuesMark, sampleRaft } from './raft-mark.js';
+import { Supervisor } from './supervisor.js';
+import { InvalidTransfer, Outdated, quoteKey, TransferError } from './transfer-error.js';
 
-export interface MigrationOptions extends AuthorizationOptions {
+export interface MigrationOptions extends AuthorizationOptions, AnchorOptions {
   /** Empty: derived from the prefixes. */
   readonly stateKey: string;
-  /** Unique to this process. */
-  readonly writer: string;
   report(message: string): void;
 }
 
-/** What a pass has inspected is outdated. */
-class Outdated extends Error {}
-
-const PRUNE_AT_RUNS_MIN = 256;
-
 export class Migration {
   readonly mirror: Mirror;
-  phase: 'connecting' | 'comparing' | 'copying' | 'verifying' | 'following' = 'connecting';
-  /** The source keys of the current or last scan. */
-  counts = { total: 0, compared: 0 };
-  private readonly options: MigrationOptions;
-  private readonly checkpoint: Checkpoint;
-  private position: Position;
-  /** This process has written the position, and must not take it back from another one. */
-  private hasClaimed = false;
+  readonly inspector: Inspector;
+  private readonly context: MigrationContext & MigrationOptions;
+  private state: MigrationState = { kind: 'connecting' };
   /** --resync applies to the history that the operator saw, and not to a later restore. */
   private acceptsSource: boolean;
-  private hasSynchronized = false;
   /** The source revision up to which the watch has shown that nothing more is to be written. */
   private followedRevision = 0;
-  private pruneAtRuns = PRUNE_AT_RUNS_MIN;
 
-  constructor(options: MigrationOptions) {
-    const { prefix, destinationPrefix, writer } = options;
-    const stateKey = options.stateKey || defaultStateKey(prefix, destinationPrefix);
-    this.options = { ...options, stateKey };
+  constructor(given: MigrationOptions) {
+    const stateKey = given.stateKey || defaultStateKey(given.prefix, given.destinationPrefix);
+    const options = { ...given, stateKey };
+    const store = new PositionStore(options);
     this.acceptsSource = options.resyncs;
-    this.checkpoint = new Checkpoint(options.destination, stateKey);
-    this.position = { source: '', prefix, destinationPrefix, revision: 0, copying: true, writer };
     this.mirror = new Mirror(options, {
-      commit: (set, pack) => this.commit(set, pack),
+      commit: (set, pack) => {
+        assertMayWriteKeys(this.state);
+        return store.commit(set, pack);
+      },
       mergesRevisions: true,
-      isExcluded: (key) => this.isState(key),
+      isExcluded: (key) => store.isState(key),
     });
+    this.context = { ...options, store, mirror: this.mirror, anchors: new Anchors(options) };
+    this.inspector = new Inspector(this.context);
+  }
+
+  get phase(): Phase {
+    return this.state.kind;
   }
 
   /** Copies and verifies the source's current revision. */
   once(): Promise<void> {
     return this.repeat(async (stored) => {
       const isProven = await this.prove(stored);
-      const { revision } = await this.mirror.sourceHead();
-      await this.verify(await this.synchronize(stored, revision, isProven));
+      const inspection = await this.inspect(stored, (await this.mirror.sourceHead()).revision);
+      await this.synchronize(stored, inspection, isProven);
+      await this.verify(inspection);
       return true;
     });
   }
@@ -85,40 +75,38 @@ export class Migration {
   /** Ends only with an error. */
   run(): Promise<void> {
     return this.repeat(async (stored) => {
-      const mustCompare = this.options.deletesExtra && !this.hasSynchronized;
-      const canResume =
-        stored !== undefined && isSettled(stored) && !this.acceptsSource && !mustCompare;
+      const mustCompare =
+        this.acceptsSource || (this.context.deletesExtra && this.followedRevision === 0);
+      const canResume = stored !== undefined && isSettled(stored) && !mustCompare;
       if (canResume && (await this.resume(stored))) return false;
       const isProven = !canResume && (await this.prove(stored));
       const { revision } = await this.mirror.sourceHead();
       await this.mirror.withWatch(revision, async (follow) => {
-        await this.synchronize(stored, revision, isProven);
-        await this.follow(follow);
+        const inspection = await this.inspect(stored, revision);
+        await this.follow(inspection, follow, () => this.synchronize(stored, inspection, isProven));
       });
       return false;
     });
   }
 
-  /** Call periodically. Renews the Raft mark, and detects a restore that no watch event would reveal. */
+  /** Call periodically. Detects what no event of the source's watch would reveal. */
   async poll(): Promise<void> {
-    const { source, prefix } = this.options;
-    const { raft } = this.position;
-    if (this.phase !== 'following') return;
-    const sample = await sampleRaft(source, prefix);
-    if (this.phase !== 'following' || this.position.raft !== raft) return;
-    const isSuspect =
-      raft && sample && (discontinuityOf(raft, sample) !== undefined || mayBeForced(raft, sample));
-    if (isSuspect) this.mirror.interrupt();
-    else if (sample !== undefined) this.position = { ...this.position, raft: sample.mark };
-    await this.checkpoint.checkCurrent().catch((error: unknown) => {
-      if (!(error instanceof Superseded)) throw error;
-      this.mirror.interrupt();
-    });
+    if (this.state.kind === 'following') await this.state.supervisor.check();
+  }
+
+  /** The source revisions that the copy lacks, or undefined if the copy is not known to be right. */
+  async lag(): Promise<number | undefined> {
+    return this.state.kind === 'following' ? this.state.supervisor.lag() : undefined;
+  }
+
+  private enter(state: MigrationState): void {
+    assertTransition(this.state, state);
+    this.state = state;
   }
 
   /** Runs passes until one returns true. */
   private async repeat(pass: (stored: Position | undefined) => Promise<boolean>): Promise<void> {
-    if (await isLoop(this.options)) {
+    if (await isLoop(this.context)) {
       throw new InvalidTransfer(
         'the source and the destination are the same cluster, and the prefixes overlap',
       );
@@ -127,298 +115,188 @@ export class Migration {
       try {
         if (await pass(await this.load())) return;
       } catch (error) {
-        if (!needsNewPass(error)) throw error;
-        await this.mirror.writer.flush();
+        // The watch has its own check for a restored cluster. The next pass finds the evidence again.
+        if (!(error instanceof Outdated || hasReason(error, 'restored', 'compacted', 'futureRev')))
+          throw error;
+        this.mirror.writer.discard();
+      } finally {
+        this.enter({ kind: 'connecting' });
       }
     }
   }
 
   private async load(): Promise<Position | undefined> {
-    if (this.hasClaimed) await this.checkpoint.checkCurrent();
-    const stored = await this.checkpoint.load();
-    if (this.hasClaimed && stored?.writer !== this.options.writer)
-      throw new Superseded(this.options.stateKey);
+    const stored = await this.context.store.load();
+    this.enter({ kind: 'comparing' });
     if (stored === undefined || !isSettled(stored)) return stored;
     return { ...stored, revision: Math.max(stored.revision, this.followedRevision) };
   }
 
-  /** Follows from the position. Returns false if the source no longer has its revision. */
-  private async resume(stored: Position): Promise<boolean> {
-    const { report, writer } = this.options;
-    let hasResumed = false;
-    await this.mirror.withWatch(stored.revision, async (follow) => {
-      const inspection = await this.inspectHorizon(stored);
-      if (inspection === undefined) return;
-      const { plan, sample } = inspection;
-      const evidence = {
-        keys: plan.sourceKeys,
-        newest: plan.newest,
-        versionMax: plan.versionMax,
-        raft: sample?.mark ?? stored.raft,
-      };
-      await this.claim({ ...stored, ...evidence, witness: undefined, writer });
-      report(`resuming after source revision ${stored.revision}`);
-      hasResumed = true;
-      await this.follow(follow);
-    });
-    return hasResumed;
-  }
-
-  private async follow(follow: () => Promise<void>): Promise<void> {
-    this.phase = 'following';
-    try {
-      await follow();
-    } finally {
-      this.phase = 'connecting';
-      this.followedRevision = this.mirror.revision;
-    }
+  private inspect(stored: Position | undefined, revision: number): Promise<Inspection> {
+    return this.inspector.inspect(this.acceptsSource ? undefined : stored, revision);
   }
 
   /** Whether the source's history, where it is still readable, proves that it continues `stored`. */
   private async prove(stored: Position | undefined): Promise<boolean> {
     if (stored === undefined || this.acceptsSource || horizonOf(stored) === 0) return false;
-    return (await this.inspectHorizon(stored))?.continuity?.isProven ?? false;
+    return (await this.inspector.inspectHorizon(stored))?.continuity?.isProven ?? false;
   }
 
-  /** Returns undefined if the source lacks the revision. Refuses if the source contradicts it. */
-  private async inspectHorizon(stored: Position): Promise<Inspection | undefined> {
-    try {
-      const inspection = await this.inspect(stored, horizonOf(stored));
-      const refusal = contradictionOf(this.options, inspection);
-      if (refusal === undefined) return inspection;
-      // The operator needs the effect of a synchronization with the current revision.
-      const { plan } = await this.inspect(undefined, (await this.mirror.sourceHead()).revision);
-      throw new Refusal(refusal.kind, refusal.message, plan);
-    } catch (error) {
-      const isGone = hasReason(error, 'compacted') || hasReason(error, 'futureRev');
-      if (!isGone || error === this.options.destination.lastError) throw error;
-      return undefined;
-    }
-  }
-
-  /** Reads the destination as of `load`, because an earlier process may still be writing to it. */
-  private async inspect(stored: Position | undefined, revision: number): Promise<Inspection> {
-    const { source, prefix, deletesExtra } = this.options;
-    const { header, count } = await source.range({
-      ...prefixRange(prefix),
-      revision,
-      countOnly: true,
+  /** Repairs the copy and follows. Returns false if the source no longer has the position's revision. */
+  private async resume(stored: Position): Promise<boolean> {
+    await this.mirror.withWatch(stored.revision, async (follow) => {
+      const inspection = await this.inspector.inspectHorizon(stored);
+      if (inspection === undefined) return;
+      await this.follow(inspection, follow, async () => {
+        if (inspection.plan.isEmpty) {
+          await this.claim(stored, inspection, {});
+          this.warnOfExtra(inspection.plan);
+        } else await this.synchronize(stored, inspection, true);
+        this.context.report(`resuming after source revision ${stored.revision}`);
+      });
     });
-    this.phase = 'comparing';
-    this.counts.total = count;
-    const plan = new Plan(deletesExtra);
-    const continuity = stored && new Continuity(stored, revision);
-    for await (const pair of this.pairs(revision, this.checkpoint.loadedAt)) {
-      plan.add(pair);
-      continuity?.add(pair);
-    }
-    const sample = await sampleRaft(source, prefix);
-    return { revision, source: hex(header?.clusterId ?? 0n), plan, sample, continuity };
+    return this.phase !== 'comparing';
   }
 
-  /** Writes the position, which fences every earlier process. */
-  private async claim(position: Position): Promise<void> {
-    this.position = position;
+  /** The destination is watched from the inspection on, so that no change escapes during `prepare`. */
+  private async follow(
+    { plan, sample }: Inspection,
+    consume: () => Promise<void>,
+    prepare: () => Promise<void>,
+  ): Promise<void> {
+    const watch = new DestinationWatch(this.context, plan);
+    const supervisor = new Supervisor(this.context, watch, sample?.mark);
     try {
-      await this.savePosition();
-      this.hasClaimed = true;
-    } catch (error) {
-      if (!(error instanceof Superseded) || this.hasClaimed) throw error;
-      await this.fence();
-      throw new Outdated();
+      await prepare();
+      assert(isSettled(this.context.store.position), 'following starts from a complete copy');
+      this.enter({ kind: 'following', supervisor });
+      await consume();
+    } finally {
+      if (this.phase === 'following') this.followedRevision = this.mirror.revision;
+      this.enter({ kind: 'connecting' });
+      watch.close();
+      await supervisor.end();
     }
   }
 
-  /** Stops a process that advances the position faster than this one can inspect it. */
-  private async fence(): Promise<void> {
-    while (!this.hasClaimed) {
-      const stored = await this.checkpoint.load();
-      if (stored === undefined) return;
-      this.position = { ...stored, writer: this.options.writer };
-      try {
-        await this.savePosition();
-        this.hasClaimed = true;
-      } catch (error) {
-        if (!(error instanceof Superseded)) throw error;
-      }
-    }
-  }
-
-  private async savePosition(): Promise<void> {
-    await this.mirror.writer.add({ changes: [] });
-    await this.mirror.writer.flush();
-  }
-
-  /** Makes the destination match the source at `revision`, or refuses. */
-  private async synchronize(
+  /** Stores the evidence of `inspection`. `progress` says what the destination lacks of its revision. */
+  private async claim(
     stored: Position | undefined,
-    revision: number,
-    isProven: boolean,
-  ): Promise<Plan> {
-    const { prefix, destinationPrefix, writer, report } = this.options;
-    const base = this.acceptsSource ? undefined : stored;
-    const inspection = await this.inspect(base, revision);
-    const { plan, source, sample } = inspection;
-    await authorize({ ...this.options, resyncs: this.acceptsSource }, inspection, isProven);
-    const start = {
-      source,
+    inspection: Inspection,
+    progress: Partial<Position>,
+  ): Promise<void> {
+    const { source, prefix, destinationPrefix, writer, anchors, store } = this.context;
+    const { revision, plan, sample, continuity } = inspection;
+    this.enter({ kind: 'claiming' });
+    const position: Position = {
+      source: inspection.source,
       prefix,
       destinationPrefix,
       writer,
+      revision,
+      copying: false,
+      keys: plan.sourceKeys,
       newest: plan.newest,
       versionMax: plan.versionMax,
-      raft: sample?.mark ?? base?.raft,
+      raft: sample?.mark ?? continuity?.position.raft,
+      ...progress,
     };
+    let isSame = true;
+    await anchors.renew({
+      stored: stored?.anchor,
+      revision,
+      startsSeries: this.acceptsSource,
+      isSameSource: async () => {
+        isSame &&= continuesMark(sample?.mark, await sampleRaft(source, prefix));
+        return isSame;
+      },
+      save: (anchor) =>
+        isSame ? store.claim({ ...position, anchor }) : Promise.reject(new Outdated()),
+    });
+  }
+
+  /** Makes the destination match the inspected source revision, or refuses. */
+  private async synchronize(
+    stored: Position | undefined,
+    inspection: Inspection,
+    isProven: boolean,
+  ): Promise<void> {
+    const { store, report, warn } = this.context;
+    const { plan, revision, continuity } = inspection;
+    const base = continuity?.position;
+    await authorize({ ...this.context, resyncs: this.acceptsSource }, inspection, isProven);
     // Until the copy is complete, the destination may hold any revision from the old position to the target.
-    await this.claim({
-      ...start,
+    const progress = {
       revision: base?.revision ?? 0,
       keys: base?.keys,
       copying: true,
       target: revision,
-    });
+    };
+    await this.claim(stored, inspection, progress);
     if (base !== undefined && isSettled(base) && !isProven) {
       report(`resuming after source revision ${base.revision}`);
       report('the required revision has been compacted; resynchronizing');
     }
+    if (continuity !== undefined && continuity.damagedKeys > 0)
+      warn(
+        `repairing ${continuity.damagedKeys} destination keys that another client has changed or deleted; to see its changes, read the destination with --rev=${store.checkpoint.loadedAt}`,
+      );
     if (plan.isDestructive)
       report(
         `deleting ${plan.deleted} and overwriting ${plan.overwritten} of ${plan.destinationKeys} destination keys`,
       );
     this.acceptsSource = false;
     this.followedRevision = 0;
-    await this.copy(plan, revision);
-    this.position = { ...start, revision, keys: plan.sourceKeys, copying: false };
-    await this.savePosition();
-    this.hasSynchronized = true;
-    return plan;
+    await this.copy(inspection);
+    store.amend({ revision, keys: plan.sourceKeys, copying: false, target: undefined });
+    await store.save();
   }
 
-  private async copy(plan: Plan, revision: number): Promise<void> {
-    const { prefix, deletesExtra, report, warn } = this.options;
+  private async copy({ plan, revision }: Inspection): Promise<void> {
+    const { prefix, deletesExtra, report, warn } = this.context;
     const { writer } = this.mirror;
     const done = { written: 0, deleted: 0 };
-    this.phase = 'copying';
-    for await (const pair of plan.written + plan.deleted > 0 ? this.pairs(revision, 0, plan) : []) {
+    this.enter({ kind: 'copying' });
+    for await (const pair of plan.isEmpty ? [] : this.inspector.pairs(revision, 0, plan)) {
       const change = changeOf(pair, deletesExtra);
       if (change === undefined) continue;
       // Other clients have added keys since the plan was authorized.
-      if (change.value === undefined && done.deleted === plan.deleted) throw new Outdated();
+      if (change.value === undefined && done.deleted === plan.deleted) {
+        await writer.flush();
+        throw new Outdated();
+      }
       await writer.add({ changes: [change] });
       done[change.value === undefined ? 'deleted' : 'written']++;
     }
     await writer.flush();
-    const { sourceKeys, extra, leased } = plan;
+    const { sourceKeys, leased } = plan;
     report(
       `synchronized ${sourceKeys} keys at source revision ${revision} (${done.written} written, ${done.deleted} deleted)`,
     );
     if (sourceKeys === 0) warn(`the source has no keys under ${quoteKey(prefix)}`);
-    if (extra > 0 && !deletesExtra)
-      warn(
-        `kept ${extra} destination keys that migrate did not write; --delete-extra deletes them`,
-      );
+    this.warnOfExtra(plan);
     if (leased > 0)
       warn(
         `${leased} keys have a lease at the source; their copies expire only while migrate runs`,
       );
   }
 
-  private async verify(plan: Plan): Promise<void> {
-    const { revision } = this.position;
-    this.phase = 'verifying';
-    for await (const pair of this.pairs(revision, 0, plan)) {
-      if (changeOf(pair, this.options.deletesExtra) === undefined) continue;
+  private warnOfExtra({ extra }: Plan): void {
+    const { deletesExtra, warn } = this.context;
+    if (extra === 0 || deletesExtra) return;
+    warn(`kept ${extra} destination keys that migrate did not write; --delete-extra deletes them`);
+  }
+
+  private async verify({ plan, revision }: Inspection): Promise<void> {
+    const { store, deletesExtra, report } = this.context;
+    this.enter({ kind: 'verifying' });
+    for await (const pair of this.inspector.pairs(revision, 0, plan)) {
+      if (changeOf(pair, deletesExtra) === undefined) continue;
       throw new TransferError(
         `verification failed: another client has changed ${quoteKey(pair.key)} at the destination`,
       );
     }
-    await this.checkpoint.checkCurrent();
-    this.options.report(`verified ${plan.sourceKeys} keys at source revision ${revision}`);
+    await store.checkCurrent();
+    report(`verified ${plan.sourceKeys} keys at source revision ${revision}`);
   }
-
-  /** With a plan, ends before the first source key that differs from the planned one. */
-  private async *pairs(
-    revision: number,
-    destinationRevision: number,
-    plan?: Plan,
-  ): AsyncGenerator<Pair, undefined> {
-    const runs = await this.checkpoint.allRuns(destinationRevision);
-    const originals = this.sourceKeys(revision, plan);
-    yield* pairKeys(
-      { originals, copies: this.destinationKeys({ revision: destinationRevision }) },
-      runs,
-    );
-  }
-
-  private async *sourceKeys(
-    revision: number,
-    plan: Plan | undefined,
-  ): AsyncGenerator<KeyValue, undefined> {
-    const { counts } = this;
-    counts.compared = 0;
-    for await (const kv of this.mirror.sourceKeys(revision)) {
-      if (plan?.has(counts.compared, kv) === false) throw new Outdated();
-      counts.compared++;
-      yield kv;
-    }
-    if (plan?.has(counts.compared, undefined) === false) throw new Outdated();
-  }
-
-  /** Without a revision, each page is read at the latest one, so that a compaction is harmless. */
-  private async *destinationKeys({
-    keysOnly = false,
-    revision = 0,
-  }): AsyncGenerator<KeyValue, undefined> {
-    const { destination, destinationPrefix } = this.options;
-    const keys = scanKeys(
-      (page) => destination.range({ ...page, keysOnly, revision }),
-      prefixRange(destinationPrefix),
-    );
-    for await (const kv of keys) if (!this.isState(kv.key)) yield kv;
-  }
-
-  private isState(key: string): boolean {
-    return key.startsWith(STATE_PREFIX) || this.checkpoint.contains(key);
-  }
-
-  private async commit(...[set, pack]: Parameters<Commit>): Promise<void> {
-    if (this.checkpoint.storedRunCount >= this.pruneAtRuns) await this.pruneRuns();
-    const position = advanced(this.position, set);
-    await this.checkpoint.commit(position, (state) => pack([...set.changes, ...state]));
-    this.position = { ...position, raft: this.position.raft };
-  }
-
-  /** Deletes runs that no key refers to. The threshold grows with the keys, which amortizes the scan. */
-  private async pruneRuns(): Promise<void> {
-    const { checkpoint, mirror } = this;
-    this.pruneAtRuns = Number.POSITIVE_INFINITY;
-    const runs = await checkpoint.storedRuns();
-    const used = new Set<unknown>();
-    let keys = 0;
-    for await (const kv of this.destinationKeys({ keysOnly: true })) {
-      used.add(runOf(runs, kv.modRevision)).add(runOf(runs, kv.createRevision));
-      keys++;
-    }
-    for (const run of runs) {
-      if (used.has(run)) continue;
-      await mirror.writer.add({ changes: [{ key: checkpoint.keyOf(run), value: undefined }] });
-      checkpoint.storedRunCount--;
-    }
-    await mirror.writer.flush();
-    this.pruneAtRuns = checkpoint.storedRunCount + Math.max(PRUNE_AT_RUNS_MIN, keys / 8);
-  }
-}
-
-function needsNewPass(error: unknown): boolean {
-  // The watch has its own check for a restored cluster. The next pass finds the evidence again.
-  const isRestored =
-    error instanceof EtcdError &&
-    error.code === Code.dataLoss &&
-    error.message.startsWith('etcdclient:');
-  return (
-    error instanceof Outdated ||
-    isRestored ||
-    hasReason(error, 'compacted') ||
-    hasReason(error, 'futureRev')
-  );
 }

@@ -7,7 +7,7 @@ import { EventType, type KeyValue } from '../wire/gen/mvccpb.js';
 import { prefixRange } from '../client/calls/keys.js';
 import { BatchWriter, type Change, type ChangeSet, type Commit, sizeOf } from './batch-writer.js';
 import { scanKeys } from './key-scan.js';
-import { discontinuityOf, sampleRaft } from './raft-mark.js';
+import { discontinuityOf, mayBeForced, type RaftMark, sampleRaft } from './raft-mark.js';
 import { hasReason } from '../client/calls/etcd-error.js';
 import type { Remote } from './remote.js';
 import { TransferError } from './transfer-error.js';
@@ -41,6 +41,8 @@ export class Mirror {
   private readonly options: MirrorOptions;
   private readonly policy: Policy;
   private watch: ResponseWatch | undefined;
+  /** For `make-mirror`: the source's Raft state at the last check. */
+  private mark: RaftMark | undefined;
 
   constructor(options: MirrorOptions, policy?: Policy) {
     this.options = options;
@@ -64,7 +66,7 @@ export class Mirror {
   async sourceHead(): Promise<{ revision: number; clusterId: bigint }> {
     const { source, prefix } = this.options;
     const { header } = await source.range({ key: prefixRange(prefix).key, countOnly: true });
-    return header ?? { revision: 0, clusterId: 0n };
+    return header;
   }
 
   /** The source's keys in order, under their names at the destination. */
@@ -78,6 +80,7 @@ export class Mirror {
 
   /** Returns the revision that was copied. */
   async copyAll(): Promise<number> {
+    await this.checkSource();
     const { revision } = await this.sourceHead();
     for await (const { key, value } of this.sourceKeys(revision)) {
       await this.writer.add({ changes: [{ key, value }] });
@@ -93,18 +96,9 @@ export class Mirror {
 
   /** Writes every change after `revision`. Ends only with an error. */
   async follow(revision: number): Promise<never> {
-    const { source, prefix } = this.options;
-    let mark = (await sampleRaft(source, prefix))?.mark;
     for (this.revision = revision; ; ) {
       await this.withWatch(this.revision, async (follow) => {
-        const sample = await sampleRaft(source, prefix);
-        const evidence = mark && sample && discontinuityOf(mark, sample);
-        if (evidence !== undefined) {
-          throw new TransferError(
-            `the source was restored from a backup or replaced (${evidence}); the destination may hold keys that the source has lost`,
-          );
-        }
-        mark = sample?.mark ?? mark;
+        await this.checkSource();
         await follow();
       });
     }
@@ -141,6 +135,27 @@ export class Mirror {
   /** Makes the current `follow` of `withWatch` resolve. */
   interrupt(): void {
     this.watch?.cancel();
+  }
+
+  /** Without a readable Raft status at any time, only the watch's own check for a restore remains. */
+  private async checkSource(): Promise<void> {
+    const { mark, options } = this;
+    const sample = await sampleRaft(options.source, options.prefix);
+    this.mark = sample?.mark;
+    if (mark === undefined) return;
+    if (sample === undefined) {
+      throw new TransferError(
+        'cannot check whether the source was restored: it no longer shows its Raft status to this user; if it was not, start make-mirror again',
+      );
+    }
+    const isForced = sample.mark.voters.length === 1 && mayBeForced(mark, sample);
+    const evidence =
+      discontinuityOf(mark, sample) ??
+      (isForced ? 'one of its members remains, as after --force-new-cluster' : undefined);
+    if (evidence === undefined) return;
+    throw new TransferError(
+      `the source was restored from a backup or replaced (${evidence}); the destination may hold keys that the source has lost`,
+    );
   }
 
   private async consume(watch: ResponseWatch, revision: number): Promise<void> {

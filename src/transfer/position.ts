@@ -23,6 +23,8 @@ export interface Position {
   /** No source key had a higher version then. */
   readonly versionMax?: number | undefined;
   readonly raft?: RaftMark | undefined;
+  /** The hexadecimal ID of a lease at the source; see anchor.ts. Releases up to 0.3.0 stored none. */
+  readonly anchor?: string | undefined;
   /** Stored by release 0.2.0: a source key and the CRC-32C of its value at a revision. */
   readonly witness?: { key: string; revision: number; crc: number } | undefined;
   /** Identifies the process. */

@@ -62,6 +62,16 @@ export function mayBeForced(mark: RaftMark, { mark: { voters } }: RaftSample): b
   return mark.voters.length > 1 && mark.voters.filter((id) => voters.includes(id)).length <= 1;
 }
 
+/** Whether nothing suggests another history. A status that has become unreadable does. */
+export function continuesMark(mark: RaftMark | undefined, sample: RaftSample | undefined): boolean {
+  if (mark === undefined) return true;
+  return (
+    sample !== undefined &&
+    discontinuityOf(mark, sample) === undefined &&
+    !mayBeForced(mark, sample)
+  );
+}
+
 export function isRaftMark({ term, index, revision, voters }: RaftMark): boolean {
   return [term, index, revision].every(Number.isSafeInteger) && Array.isArray(voters);
 }
@@ -72,7 +82,7 @@ async function sample(remote: Remote, key: string): Promise<RaftSample | undefin
   // Status is local to a member, which may lag. A member that has served a linearizable read does not.
   const current = new Set<bigint | undefined>();
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-    for (let i = 0; i < attempt; i++) current.add((await read())?.memberId);
+    for (let i = 0; i < attempt; i++) current.add((await read()).memberId);
     const status = await remote.retry((limit) => maintenance.status({}, limit));
     // Go etcd 3.3 has no applied index.
     if (status.header === undefined || status.raftAppliedIndex === 0) return undefined;
@@ -81,7 +91,6 @@ async function sample(remote: Remote, key: string): Promise<RaftSample | undefin
       cluster.memberList({ linearizable: true }, limit),
     );
     const after = await read();
-    if (after === undefined) return undefined;
     return {
       mark: {
         term: Math.min(status.raftTerm, after.raftTerm),

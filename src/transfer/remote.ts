@@ -2,8 +2,14 @@
 
 import { type Client, EtcdError, type RequestOptions } from '../client/client.js';
 import { backoffMs, isRateLimited, isTemporary } from '../client/calls/transient.js';
-import type { TxnRequest, TxnResponse } from '../wire/gen/etcdserverpb.js';
-import type { ReadRange } from './key-scan.js';
+import type {
+  RangeRequest,
+  RangeResponse,
+  ResponseHeader,
+  TxnRequest,
+  TxnResponse,
+} from '../wire/gen/etcdserverpb.js';
+import { TransferError } from './transfer-error.js';
 
 export interface RetryOptions {
   /** Of the first attempt. Later attempts get longer, so that a slow link makes progress. */
@@ -34,8 +40,21 @@ export class Remote {
     this.options = options;
   }
 
-  readonly range: ReadRange = (request) =>
-    this.retry((limit) => this.client.rpc.kv.range(request, limit));
+  readonly range = async (
+    request: Partial<RangeRequest>,
+  ): Promise<RangeResponse & { header: ResponseHeader }> => {
+    const { header, ...response } = await this.retry((limit) =>
+      this.client.rpc.kv.range(request, limit),
+    );
+    if (header !== undefined) return { ...response, header };
+    throw new TransferError(
+      `${this.name}: a range response has no revision; check that the endpoint is an etcd server`,
+    );
+  };
+
+  sleep(durationMs: number): Promise<void> {
+    return this.options.sleep(durationMs);
+  }
 
   /** The transaction may be applied more than once, unless its comparisons prevent that. */
   txn(request: Partial<TxnRequest>): Promise<TxnResponse> {

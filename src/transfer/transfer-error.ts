@@ -10,6 +10,9 @@ export class TransferError extends Error {}
 /** The arguments contradict each other or the clusters, and no flag overrides that. */
 export class InvalidTransfer extends TransferError {}
 
+/** What a pass of a migration has inspected is outdated. The next pass inspects again. */
+export class Outdated extends Error {}
+
 export function quoteKey(key: string): string {
   return quoteBytes(fromLatin1(key.slice(0, QUOTED_BYTES_MAX)));
 }

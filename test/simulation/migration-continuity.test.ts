@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '../../src/base/crc32c.js';
+import { del, put } from '../../src/client/client.js';
 import { type MigrateFlags, MigrationCluster } from '../../src/sim/migration-cluster.js';
 import { simulateMigration } from '../../src/sim/suites/migration-simulation.js';
 import type { MirrorOptions } from '../../src/transfer/mirror.js';
@@ -33,7 +34,18 @@ function stageOf(cluster: MigrationCluster, { source, destination }: MirrorOptio
     fill: (from: number, to: number, value?: string) =>
       write((i) => `a/${100 + i}`, from, to, value),
     copies: async () => (await destination.range({ key: 'b/', rangeEnd: 'b0' })).count,
-    compact: async () => source.client.rpc.kv.compact({ revision: await revision() }),
+    compact: async (remote = source) =>
+      remote.client.rpc.kv.compact({ revision: await revision(remote) }),
+    leases: async () => (await source.client.rpc.lease.leaseLeases()).leases,
+    /** Waits for the first lag of 0, and returns the destination's keys and values then. */
+    async atLagZero(running) {
+      while ((await running.migration.lag()) !== 0) {
+        assert.equal(running.exit, undefined);
+        await cluster.sleep(20);
+      }
+      const { kvs } = await destination.range({ key: 'b/', rangeEnd: 'b0' });
+      return kvs.map(({ key, value }) => `${key.slice(2)}=${Buffer.from(value)}`).join(' ');
+    },
     async elect(times: number) {
       for (let i = 0; i < times; i++) await cluster.elect();
       await revision();
@@ -74,6 +86,7 @@ function stageOf(cluster: MigrationCluster, { source, destination }: MirrorOptio
         newest: _newest,
         versionMax: _versionMax,
         raft: _raft,
+        anchor: _anchor,
         ...rest
       } = JSON.parse(Buffer.from(kv.value).toString());
       const witness = { key: 'a/124', revision: rest.revision, crc: crc32c(0, Buffer.from('old')) };
@@ -288,6 +301,7 @@ scenario('swapped endpoints and overlapping prefixes write nothing', async (stag
   const { source, destination } = stage;
   await stage.replicate();
   await stage.fill(25, 26);
+  const leases = await stage.leases();
   const swapped = {
     source: destination,
     destination: source,
@@ -296,7 +310,7 @@ scenario('swapped endpoints and overlapping prefixes write nothing', async (stag
   };
   await stage.refuses(/may be swapped/, { ...swapped, deletesExtra: true });
   await stage.refuses(/same cluster/, { destination: source, destinationPrefix: 'a/copy/' });
-  assert.deepEqual((await source.client.rpc.lease.leaseLeases()).leases, []);
+  assert.deepEqual(await stage.leases(), leases);
 });
 
 scenario(
@@ -350,6 +364,137 @@ scenario('make-mirror stops at a restored source that has its last change', asyn
   await cluster.restore('source', snapshot);
   await cluster.until(() => failure !== undefined);
   assert.match(String(failure), /the source was restored/);
+});
+
+const COPY = '100=old 101=old 102=old';
+const DAMAGE = {
+  'all keys deleted': (client) => client.kv.delete({ prefix: 'b/' }),
+  'a changed value': (client) => client.kv.put('b/101', 'edited'),
+  'a re-created key': async (client) => {
+    await client.kv.delete('b/102');
+    await client.kv.put('b/102', 'edited');
+  },
+};
+for (const [name, damage] of Object.entries(DAMAGE)) {
+  scenario(`a copy with ${name} is repaired before the lag is 0`, async (stage) => {
+    const { cluster, destination } = stage;
+    await stage.fill(0, 3);
+    let running = cluster.migrate();
+    await stage.atLagZero(running);
+    for (const isStopped of [true, false]) {
+      for (const isCompacted of [false, true]) {
+        if (isStopped) running.kill();
+        await damage(destination.client);
+        if (isCompacted) await stage.compact(destination);
+        if (isStopped) running = cluster.migrate();
+        assert.equal(await stage.atLagZero(running), COPY);
+        assert.match(running.reports.splice(0).join(), /repairing \d destination keys/);
+      }
+    }
+  });
+}
+
+scenario('added keys cost no comparison, and only --delete-extra deletes them', async (stage) => {
+  const { kv } = stage.destination.client;
+  await stage.fill(0, 3);
+  await kv.put('b/x', '1');
+  const running = stage.cluster.migrate();
+  await stage.atLagZero(running);
+  for (const operation of [put('b/y', '1'), put('b/y', '2'), del('b/x'), put('other', '')]) {
+    await kv.txn({ then: [operation] });
+    assert.equal(await running.migration.lag(), 0);
+  }
+  assert.match(running.reports.join(), /another client has created "b\/y"/);
+  await stage.write(() => 'a/y', 0, 1);
+  await stage.atLagZero(running);
+  await kv.delete('b/y');
+  assert.equal(await stage.atLagZero(running), `${COPY} y=old`);
+  running.kill();
+  const strict = stage.cluster.migrate({ deletesExtra: true });
+  await stage.atLagZero(strict);
+  await kv.put('b/z', '1');
+  assert.equal(await stage.atLagZero(strict), `${COPY} y=old`);
+});
+
+scenario('the lag is unknown while the destination is unreachable', async (stage) => {
+  const { cluster } = stage;
+  await stage.fill(0, 3);
+  const running = cluster.migrate();
+  await stage.atLagZero(running);
+  cluster.inject(cluster.membersOf('destination')[0], 'frozen', 6000);
+  assert.equal(await running.migration.lag(), undefined);
+  assert.equal(await stage.atLagZero(running), COPY);
+});
+
+scenario('an interrupted repair is not mistaken for a restored source', async (stage) => {
+  await stage.replicate();
+  await stage.destination.client.kv.delete({ prefix: 'b/' });
+  await stage.write((i) => `a/0${i}`, 0, 6);
+  const running = stage.cluster.migrate({ once: true });
+  while (running.migration.mirror.written === 0) await stage.cluster.sleep(1);
+  running.kill();
+  assert.ok((await stage.copies()) < 31);
+  await stage.succeeds();
+});
+
+for (const leasesAtSource of [true, false]) {
+  scenario(
+    `transactions that span the prefix need no operator, lease: ${leasesAtSource}`,
+    async (stage) => {
+      for (let i = 0; i < 9; i++) {
+        await stage.source.client.kv.txn({ then: [put('a/last', `${i}`), put(`log/${i}`, '')] });
+        if (i % 3 !== 2) continue;
+        await stage.compact();
+        await stage.succeeds({ leasesAtSource });
+      }
+      assert.equal((await stage.leases()).length, leasesAtSource ? 1 : 0);
+    },
+  );
+}
+
+scenario('a source that has replaced all its keys needs no operator', async (stage) => {
+  const { cluster } = stage;
+  const running = cluster.migrate();
+  await stage.atLagZero(running);
+  await stage.fill(0, 5);
+  await stage.atLagZero(running);
+  running.kill();
+  const snapshot = await cluster.saveSnapshot(stage.destination);
+  await stage.source.client.kv.delete({ prefix: 'a/' });
+  await stage.fill(5, 7);
+  await stage.elect(1);
+  await stage.compact();
+  assert.match(await stage.succeeds(), /2 written, 5 deleted/);
+  await cluster.restore('destination', snapshot);
+  assert.match(await stage.succeeds(), /2 written, 5 deleted/);
+  assert.equal((await stage.leases()).length, 1);
+});
+
+scenario('a restore that leaves no trace in keys or Raft lacks the lease', async (stage) => {
+  await stage.fill(0, 5);
+  await stage.succeeds();
+  const snapshot = await stage.cluster.saveSnapshot(stage.source);
+  await stage.fill(5, 6);
+  await stage.succeeds();
+  await stage.cluster.restore('source', snapshot, 3);
+  await stage.revision();
+  for (let i = 0; i < 30; i++) await stage.source.client.grantLease(600);
+  assert.deepEqual(await stage.refuses(/lacks the lease/), [1, 0]);
+});
+
+scenario('a source that is out of space is copied without a lease', async (stage) => {
+  await stage.fill(0, 3);
+  await stage.source.client.rpc.maintenance.alarm({ action: 1, alarm: 1, memberId: 1n });
+  assert.match(await stage.succeeds(), /cannot use a lease at the source.*space exceeded/);
+});
+
+scenario('make-mirror stops at a source that was restored before it follows', async (stage) => {
+  const mirror = new Mirror(stage.cluster.connect());
+  await stage.fill(0, 5);
+  const snapshot = await stage.cluster.saveSnapshot(stage.source);
+  const revision = await mirror.copyAll();
+  await stage.cluster.restore('source', snapshot);
+  await assert.rejects(mirror.follow(revision), /the source was restored/);
 });
 
 test('the migration simulation passes and is repeatable', async () => {

@@ -1,11 +1,12 @@
 // One seed of `migrate` under an operator's faults. It checks that:
 //
 // - after compactions, elections, restarts and a restored destination, migrate converges by itself;
+// - after another client changes the copy, migrate repairs it, and reports no lag of 0 before that;
 // - after the source loses history, migrate keeps every value that only the destination still has,
 //   a refusal writes nothing, and --resync with the reported number of deletions converges.
 //
-// Each history starts with a key that is never deleted, and a bump that passes the lost revisions is
-// larger than the number of later elections. docs/operating/COPY_KEYS.md describes the limit outside that.
+// All keys are replaced only when the lease at the source is current, and a bump that passes the lost
+// revisions is larger than the number of later elections. docs/operating/COPY_KEYS.md describes the limits.
 
 import { fromUtf8 } from '../../base/bytes.js';
 import { del, put } from '../../client/client.js';
@@ -26,6 +27,8 @@ export interface MigrationSimulationOptions {
 }
 
 const ROUNDS = 3;
+/** Another client's key at the destination. */
+const EXTRA_KEY = 'b/extra';
 const CHURN_KEYS = 6;
 const CONVERGENCE_MS = 30_000;
 
@@ -37,6 +40,7 @@ export async function simulateMigration({
   let simulation: MigrationSimulation | undefined;
   const result = await cluster.simulate(async () => {
     const voters = cluster.world.streams.config.chance(1, 4) ? 3 : 1;
+    cluster.leasesAtSource = cluster.world.streams.config.chance(2, 3);
     simulation = new MigrationSimulation(cluster, await cluster.startBoth(voters));
     await simulation.script();
   });
@@ -76,6 +80,8 @@ class MigrationSimulation {
       else if (prng.chance(1, 4)) await this.restoreDestination();
       else await this.ordinaryFaults(prng.between(3, 8));
       await this.converge();
+      if (prng.chance(1, 2)) await this.damageCopy();
+      if (cluster.leasesAtSource && prng.chance(1, 3)) await this.replaceAllKeys();
     }
     this.stop();
     const once = await this.exitOf({ once: true });
@@ -105,6 +111,52 @@ class MigrationSimulation {
       await cluster.sleep(prng.below(30));
       this.expectRunning();
     }
+  }
+
+  private async damageCopy(): Promise<void> {
+    const { cluster, prng, destination } = this;
+    if (prng.chance(1, 2)) this.stop();
+    for (let i = prng.between(1, 3); i > 0; i--, this.faults++) {
+      if (prng.chance(1, 2)) await this.write(prng.between(1, 4));
+      const keys = (await this.entries(destination, 'b/')).map(
+        (entry) => `b/${entry.split('=')[0]}`,
+      );
+      // A put after migrate's deletion would create an extra key, which stays.
+      const lasting = keys.filter((key) => key.startsWith('b/v'));
+      const key = lasting[prng.below(lasting.length + 1)] ?? EXTRA_KEY;
+      const choices = [
+        del({ prefix: 'b/' }),
+        del(key),
+        put(key, 'edited'),
+        put(EXTRA_KEY, ''),
+        put('other', ''),
+      ];
+      const then = [choices[prng.below(choices.length)]];
+      await destination.retry((limit) => destination.client.kv.txn({ then }, limit));
+      if (prng.chance(1, 3)) await this.compact(destination);
+      if (prng.chance(1, 4)) await this.compact();
+      if (prng.chance(1, 4)) this.restart();
+      await cluster.sleep(prng.below(60));
+    }
+    await this.converge();
+  }
+
+  /** Ordinary traffic that leaves no replicated key, with transactions that span the prefix. */
+  private async replaceAllKeys(): Promise<void> {
+    const { cluster, prng, source } = this;
+    this.stop();
+    for (let run = 0; run < 2; run++, this.faults++) {
+      const value = `v${++this.writes}`;
+      const steps = [[put(`a/${value}`, value), put(`log/${value}`, '')], [put('other', value)]];
+      for (const then of run === 0 ? steps : [[del({ prefix: 'a/' })], ...steps])
+        await source.retry((limit) => source.client.kv.txn({ then }, limit));
+      if (prng.chance(1, 2)) await cluster.elect();
+      await this.compact();
+      const error = await this.exitOf({ once: true });
+      if (error !== undefined) violation(`migrate needs an operator without cause: ${error}`);
+    }
+    await this.write(6);
+    await this.converge();
   }
 
   private async restoreSource(): Promise<void> {
@@ -195,14 +247,20 @@ class MigrationSimulation {
 
   private async converge(): Promise<void> {
     this.running ??= this.cluster.migrate();
-    await this.waitFor('has not converged', () => {
+    await this.waitFor('has not converged', async () => {
       this.expectRunning();
-      return this.isConverged();
+      if ((await this.running?.migration.lag().catch(() => this.expectRunning())) !== 0)
+        return false;
+      if (!(await this.isEqual())) violation('migrate reports lag 0 over a wrong copy');
+      return true;
     });
   }
 
   private async isConverged(): Promise<boolean> {
-    if (this.running?.migration.phase !== 'following') return false;
+    return this.running?.migration.phase === 'following' && (await this.isEqual());
+  }
+
+  private async isEqual(): Promise<boolean> {
     const expected = await this.entries(this.source, 'a/');
     return expected.join() === (await this.entries(this.destination, 'b/')).join();
   }
@@ -253,12 +311,11 @@ class MigrationSimulation {
     }
   }
 
-  private async compact(): Promise<void> {
-    const { source } = this;
-    const revision = await this.revisionOf(source);
-    this.cluster.trace(`fault: the source compacts revision ${revision}`);
-    await source
-      .retry((limit) => source.client.rpc.kv.compact({ revision }, limit))
+  private async compact(remote = this.source): Promise<void> {
+    const revision = await this.revisionOf(remote);
+    this.cluster.trace(`fault: the ${remote.name} compacts revision ${revision}`);
+    await remote
+      .retry((limit) => remote.client.rpc.kv.compact({ revision }, limit))
       .catch((error: unknown) => {
         if (!hasReason(error, 'compacted')) throw error;
       });
@@ -276,6 +333,8 @@ class MigrationSimulation {
 
   private async entries(remote: Remote, prefix: string, revision = 0): Promise<string[]> {
     const { kvs } = await remote.range({ ...prefixRange(prefix), revision });
-    return kvs.map(({ key, value }) => `${key.slice(prefix.length)}=${fromUtf8(value)}`);
+    return kvs
+      .filter(({ key }) => key !== EXTRA_KEY)
+      .map(({ key, value }) => `${key.slice(prefix.length)}=${fromUtf8(value)}`);
   }
 }

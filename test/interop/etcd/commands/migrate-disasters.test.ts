@@ -20,7 +20,11 @@ const PREFIX = "it's$a/";
 
 async function start(t: TestContext, binary = OUR_ETCD, etcdutl = join(ROOT, 'bin', 'etcdutl')) {
   const folder = temporaryFolder(t, 'migrate');
-  const member = await startServer(t, { binary, dataDir: join(folder, 'data') });
+  const member = await startServer(t, {
+    binary,
+    dataDir: join(folder, 'data'),
+    flags: ['--bcrypt-cost=4'],
+  });
   const client = openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
   const ctl = (line: string): EtcdctlProcess => {
     const process = new EtcdctlProcess(member.clientUrl, line);
@@ -124,7 +128,44 @@ for (const [name, binary, etcdutl, skip] of [
       /6 written, 20 deleted.*verified 11 keys/s,
     );
   });
+
+  test(`migrate repairs a standby on ${name} before it reports lag 0`, { skip }, async (t) => {
+    const [from, to] = await Promise.all([start(t, binary), start(t, binary)]);
+    await from.fill(0, 20);
+    await from.ctl(`migrate ${to.url} --once`).output();
+    await to.client.kv.delete({ prefix: PREFIX });
+    const running = from.ctl(`migrate ${to.url} --progress-interval=50ms`);
+    await until(() => running.stdout.includes('lag 0'));
+    assert.equal((await to.state()).keys, 20);
+    await to.client.kv.put(`${PREFIX}7`, 'edited');
+    await until(() => /\(1 written.*lag 0/s.test(running.stdout));
+    assert.equal((await to.client.kv.get(`${PREFIX}7`))?.text, 'v');
+  });
 }
+
+test('a check that the source user may not perform has not passed', async (t) => {
+  const [from, to] = await Promise.all([start(t), start(t)]);
+  const { auth } = from.client.rpc;
+  await from.client.kv.put('a/kept', '');
+  await from.client.kv.put('a/gone', '');
+  await to.client.kv.put('a/extra', '');
+  for (const name of ['root', 'reader']) {
+    await auth.userAdd({ name, password: 'pw' });
+    await auth.roleAdd({ name });
+    await auth.userGrantRole({ user: name, role: name });
+  }
+  await from.ctl('role grant-permission reader read a/ --prefix').output();
+  await auth.authEnable({});
+  const migrate = `migrate ${to.url} --user=reader:pw --prefix=a/ --once`;
+  await from
+    .ctl(`${migrate} --delete-extra`)
+    .fails(/cannot check whether the endpoints are swapped/);
+  const withoutLease = `${migrate} --no-source-lease --dest-prefix=b/`;
+  for (const line of [migrate, withoutLease]) await from.ctl(line).output();
+  for (const line of ['del a/gone', 'compact 4']) await from.ctl(`--user=root:pw ${line}`).output();
+  await from.ctl(withoutLease).fails(/may not read the keys outside the prefix/);
+  assert.match(await from.ctl(migrate).output(), /1 deleted/);
+});
 
 test('refused first runs write nothing, and the choices allow for the environment', async (t) => {
   const [from, to] = await Promise.all([start(t), start(t)]);

@@ -136,6 +136,11 @@ const ROWS: readonly CommandRow[] = [
         'bool',
         'Make the destination match the source, even a restored or different one',
       ),
+      flag(
+        'no-source-lease',
+        'bool',
+        'Keep no lease at the source as proof of its history after a compaction',
+      ),
       flag('max-deletes', 'uint', 'Let --resync and --delete-extra delete up to this many keys'),
       flag(
         'state-key',

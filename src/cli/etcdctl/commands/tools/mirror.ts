@@ -17,8 +17,6 @@ import { remoteOf } from '../remotes.js';
 
 const COUNT_EACH_MS = 30_000;
 const POLL_EACH_MS = 5000;
-/** How long a lag report waits for the watch's progress response. */
-const PROGRESS_WAIT_MS = 100;
 
 export async function makeMirror(call: Invocation): Promise<void> {
   const mirror = new Mirror(await connectBoth(call));
@@ -41,6 +39,7 @@ export async function migrate(call: Invocation): Promise<void> {
     stateKey: bytesOf(flags.text('state-key')),
     writer: randomUUID(),
     deletesExtra: flags.boolean('delete-extra'),
+    leasesAtSource: !flags.boolean('no-source-lease'),
     resyncs: flags.boolean('resync'),
     deletesMax: flags.isGiven('max-deletes') ? flags.integer('max-deletes') : undefined,
     report: (message) => call.say(message),
@@ -76,17 +75,16 @@ async function reportProgress(
 ): Promise<never> {
   for (;;) {
     await sleep(intervalMs);
-    const { phase, counts, mirror } = migration;
+    const { phase, mirror } = migration;
+    const { counts } = migration.inspector;
     if (phase === 'following') {
-      const { revision } = await mirror.sourceHead();
-      mirror.requestProgress();
-      await sleep(PROGRESS_WAIT_MS);
+      const lag = await migration.lag();
       if (migration.phase !== 'following') continue;
-      const lag = Math.max(0, revision - mirror.revision);
+      const text = lag === undefined ? 'unknown (the copy is not confirmed)' : `${lag} revisions`;
       call.say(
-        `at source revision ${mirror.revision}, lag ${lag} revisions, ${mirror.written} changes written`,
+        `at source revision ${mirror.revision}, lag ${text}, ${mirror.written} changes written`,
       );
-    } else if (phase !== 'connecting')
+    } else if (phase !== 'connecting' && phase !== 'claiming')
       call.say(`${phase}: ${counts.compared} of ${counts.total} keys`);
   }
 }

@@ -1,0 +1,112 @@
+// Detects that another client has changed the copy since it was compared with the source.
+//
+// The migration knows the revisions of its own transactions. Any other event is harmless only if
+// its key was created by another client, and the migration has not written that key since.
+
+import { prefixRange } from '../client/calls/keys.js';
+import { EtcdError } from '../client/client.js';
+import type { ResponseWatch } from '../client/keyspace/watch.js';
+import type { KeyValue } from '../wire/gen/mvccpb.js';
+import { EXTRA_KEYS_MAX, type Plan } from './comparison.js';
+import type { MigrationContext } from './inspector.js';
+import { quoteKey } from './transfer-error.js';
+import { hashKey } from './witnesses.js';
+
+const PROGRESS_WAIT_MS = 100;
+const PROGRESS_REQUESTS_MAX = 10;
+/** After this many unknown results in a row, a comparison replaces the watch's confirmation. */
+const UNKNOWN_RESULTS_MAX = 12;
+
+export class DestinationWatch {
+  private readonly context: MigrationContext;
+  private readonly watch: ResponseWatch;
+  private readonly reading: Promise<void>;
+  private readonly extraKeys: Set<number>;
+  /** Every event up to this destination revision has been checked. */
+  private checkedRevision: number;
+  private isClosed = false;
+  private hasWarned = false;
+  private unknownResults = 0;
+
+  constructor(context: MigrationContext, plan: Plan) {
+    const { destination, destinationPrefix, store } = context;
+    this.context = context;
+    this.extraKeys = plan.extraKeys;
+    this.checkedRevision = store.checkpoint.loadedAt;
+    // Starting at the compared revision makes a compaction of any later one an error.
+    this.watch = destination.client.watchResponses({
+      ...prefixRange(destinationPrefix),
+      startRevision: this.checkedRevision,
+    });
+    // The next stream may be served from a restored cluster.
+    this.watch.onResume = () => this.close();
+    this.reading = this.read(this.checkedRevision).finally(() => this.close());
+    this.reading.catch(() => undefined);
+  }
+
+  /** The state of the copy at the time of the call. `suspect` calls for a new comparison. */
+  async check(): Promise<'intact' | 'suspect' | 'unknown'> {
+    const { store, destination } = this.context;
+    const revision = await store.checkCurrent();
+    for (let requests = 0; !this.isClosed; requests++) {
+      const first = this.checkedRevision + 1;
+      if (first > revision || store.checkpoint.wrote([first, revision])) {
+        this.unknownResults = 0;
+        return 'intact';
+      }
+      if (requests === PROGRESS_REQUESTS_MAX)
+        return ++this.unknownResults < UNKNOWN_RESULTS_MAX ? 'unknown' : 'suspect';
+      this.watch.askProgress();
+      await destination.sleep(PROGRESS_WAIT_MS);
+    }
+    await this.reading;
+    return 'suspect';
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.watch.cancel();
+  }
+
+  private async read(comparedRevision: number): Promise<void> {
+    const { store, warn } = this.context;
+    try {
+      for await (const { events, header, canceled } of this.watch) {
+        if (canceled) continue;
+        for (const { kv } of events) {
+          if (kv === undefined) return this.close();
+          if (kv.modRevision <= comparedRevision || store.isState(kv.key)) continue;
+          // An event can arrive before the response to its transaction.
+          if (kv.modRevision > store.checkpoint.modRevision) await store.settled();
+          if (this.isClosed || !this.admit(kv)) return this.close();
+        }
+        const last = events.at(-1)?.kv?.modRevision;
+        if (last !== undefined) store.checkpoint.forgetBefore(last);
+        this.checkedRevision = Math.max(this.checkedRevision, last ?? header?.revision ?? 0);
+      }
+    } catch (error) {
+      if (!(error instanceof EtcdError)) throw error;
+      warn(`cannot watch the destination (${error.message}); comparing both clusters instead`);
+    }
+  }
+
+  /** Records an event, and returns whether it leaves the copy intact. */
+  private admit({ key, modRevision, version }: KeyValue): boolean {
+    const { store, deletesExtra, warn } = this.context;
+    const { extraKeys } = this;
+    if (store.checkpoint.wrote([modRevision, modRevision])) {
+      if (extraKeys.size > 0) extraKeys.delete(hashKey(key));
+      return true;
+    }
+    if (deletesExtra) return false;
+    if (version === 0) return extraKeys.delete(hashKey(key));
+    if (version > 1) return extraKeys.has(hashKey(key));
+    if (extraKeys.size < EXTRA_KEYS_MAX) extraKeys.add(hashKey(key));
+    if (!this.hasWarned)
+      warn(
+        `another client has created ${quoteKey(key)} at the destination; migrate keeps such keys unless --delete-extra is set`,
+      );
+    this.hasWarned = true;
+    return true;
+  }
+}
