@@ -401,7 +401,8 @@ scenario('added keys cost no comparison, and only --delete-extra deletes them', 
   const running = stage.cluster.migrate();
   await stage.atLagZero(running);
   for (const operation of [put('b/y', '1'), put('b/y', '2'), del('b/x'), put('other', '')]) {
-    await kv.txn({ then: [operation] });
+    const then = [operation];
+    await kv.txn({ then });
     assert.equal(await running.migration.lag(), 0);
   }
   assert.match(running.reports.join(), /another client has created "b\/y"/);
@@ -442,7 +443,8 @@ for (const leasesAtSource of [true, false]) {
     `transactions that span the prefix need no operator, lease: ${leasesAtSource}`,
     async (stage) => {
       for (let i = 0; i < 9; i++) {
-        await stage.source.client.kv.txn({ then: [put('a/last', `${i}`), put(`log/${i}`, '')] });
+        const then = [put('a/last', `${i}`), put(`log/${i}`, '')];
+        await stage.source.client.kv.txn({ then });
         if (i % 3 !== 2) continue;
         await stage.compact();
         await stage.succeeds({ leasesAtSource });

@@ -29,4 +29,17 @@ export const MIGRATION_BUGS: readonly Bug[] = [
     ],
     says: /^migrate (destroyed|neither)/,
   },
+  {
+    name: 'migration: a stored position vouches for the copy',
+    mistake: 'no other client is assumed to change the destination',
+    simulation: 'migration',
+    edits: [
+      {
+        file: 'src/transfer/migration.ts',
+        find: 'if (inspection.plan.isEmpty) {',
+        replace: 'if (true) {',
+      },
+    ],
+    says: /^migrate reports lag 0/,
+  },
 ];
