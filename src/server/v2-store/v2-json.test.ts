@@ -1,3 +1,5 @@
+// Properties of the JSON form of a v2 store.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
