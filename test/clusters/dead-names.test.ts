@@ -61,7 +61,8 @@ test('a dead name delays neither other lookups nor an exit', { skip }, async (t)
   const [first, second, third] = members;
   unanswered = 0;
   await first.kill9();
-  await until(() => unanswered >= 16);
+  // Each of the two members has one lookup in flight, with an A and an AAAA query.
+  await until(() => unanswered >= 4);
   await sleep(5000);
 
   const client = clientOf(t, third);

@@ -13,6 +13,7 @@ export interface SrvTarget {
 }
 
 const TYPE_A = 1;
+const TYPE_AAAA = 28;
 const TYPE_SRV = 33;
 const HEADER_BYTES = 12;
 const NO_SUCH_NAME = 3;
@@ -36,12 +37,13 @@ export async function serveNames(
   return { NODE_OPTIONS: `--require=${preload}` };
 }
 
-/** The response of a server that has only IPv4 addresses. */
+/** The response of a server that has IPv4 addresses, and with `hasIpv6` also ::1 for each name. */
 export function addressResponse(
   query: Buffer,
   addressOf: (name: string) => string | undefined,
+  { hasIpv6 = false } = {},
 ): Buffer {
-  return responseTo(query, (name) => ({ targets: [], address: addressOf(name) }));
+  return responseTo(query, (name) => ({ targets: [], address: addressOf(name) }), hasIpv6);
 }
 
 function answerTo(query: Buffer, records: Readonly<Record<string, readonly SrvTarget[]>>): Buffer {
@@ -54,6 +56,7 @@ function answerTo(query: Buffer, records: Readonly<Record<string, readonly SrvTa
 function responseTo(
   query: Buffer,
   lookUp: (name: string) => { targets: readonly SrvTarget[]; address: string | undefined },
+  hasIpv6 = false,
 ): Buffer {
   const labels: string[] = [];
   let at = HEADER_BYTES;
@@ -69,6 +72,8 @@ function responseTo(
   if (type === TYPE_SRV) answers.push(...targets.map((one) => recordOf(type, srvData(one))));
   if (type === TYPE_A && isHost)
     answers.push(recordOf(type, Buffer.from(address.split('.').map(Number))));
+  if (type === TYPE_AAAA && isHost && hasIpv6)
+    answers.push(recordOf(type, Buffer.alloc(16).fill(1, 15)));
   const header = Buffer.from(query.subarray(0, HEADER_BYTES));
   const isKnown = targets.length > 0 || isHost;
   header.writeUInt16BE(0x8180 | (isKnown ? 0 : NO_SUCH_NAME), 2);

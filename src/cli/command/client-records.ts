@@ -5,7 +5,7 @@
 import type { SrvRecord } from 'node:dns';
 import { lookupWords } from '../../cluster/host-addresses.js';
 import { NetworkError } from '../../host/host.js';
-import { lookupSrv } from '../../host/node/srv-lookup.js';
+import { lookupSrv } from '../../host/node/dns/srv-lookup.js';
 
 export interface ClientRecords {
   readonly secure: readonly SrvRecord[];

@@ -5,8 +5,8 @@
 // Source: etcd server/etcdmain/gateway.go.
 
 import type { SrvRecord } from 'node:dns';
-import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
+import { lookupHost } from '../../host/node/dns/host-lookup.js';
 import { createNodeHost } from '../../host/node/node-host.js';
 import type { GatewayEndpoint } from '../../proxy/gateway-targets.js';
 import { TcpGateway } from '../../proxy/tcp-gateway.js';
@@ -91,8 +91,7 @@ async function refuseLoops(
 
 async function addressesOf(host: string): Promise<string[]> {
   if (host === '') return [];
-  const found = await lookup(host, { all: true }).catch(() => []);
-  return found.map(({ address }) => address);
+  return new Promise((resolve) => lookupHost(host, (_, found) => resolve([...found])));
 }
 
 function ownAddresses(): string[] {

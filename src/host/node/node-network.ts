@@ -6,12 +6,11 @@
 // - A name with both kinds of address is listened on at the IPv4 one, as by Go: clients expect
 //   `localhost` to be 127.0.0.1.
 // - 0.0.0.0 and :: both accept IPv4 and IPv6, as in Go, or only IPv4 on a host without IPv6.
-// - A lookup ends with its socket, and needs no thread of the pool (host-lookup.ts).
+// - A lookup needs no thread of the pool, and does not delay the exit (dns/host-lookup.ts).
 // - Every callback of the rooms above runs inside the border.
 // - Each listener takes turns of its own with its sockets, and so do those that we have opened: the
 //   other members are heard however much clients send.
 
-import { reverse } from 'node:dns';
 import { lstatSync, unlink } from 'node:fs';
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -34,8 +33,8 @@ import { tlsError } from './tls/tls-words.js';
 import { FILES_RESERVED } from '../../base/limits.js';
 import { nodeLimits } from './node-limits.js';
 import { countSocket, socketsOpen } from './socket-count.js';
-import { lookupHost, socketLookup } from './host-lookup.js';
-import { lookupSrv } from './srv-lookup.js';
+import { lookupHost, lookupNames, socketLookup } from './dns/host-lookup.js';
+import { lookupSrv } from './dns/srv-lookup.js';
 import { type Handshake, startHandshake } from './tls/tls-intermediates.js';
 import { TlsPeers } from './tls/tls-peer.js';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.js';
@@ -171,11 +170,10 @@ export class NodeNetwork implements Network {
       });
     } else {
       const { host, port } = address;
-      this.lookup(host, (error, found) => {
+      this.lookup(host || '::', (error, found) => {
         if (!this.servers.has(server)) return;
-        const ip = error === null ? found[0] : undefined;
-        // What has no address fails with the name, and with its own error.
-        const wanted = ip?.address ?? host;
+        if (error !== null) return fail(error);
+        const [wanted] = found;
         const isDualStack = wanted === '::' || (wanted === '0.0.0.0' && !address.isIpv4Only);
         this.bind(server, { hosts: isDualStack ? ['::', '0.0.0.0'] : [wanted], port }, fail);
       });
@@ -252,16 +250,14 @@ export class NodeNetwork implements Network {
       this.border.run2(done, error === null ? undefined : networkErrorOf(error), answers);
     };
     if (kind === 'address') {
-      this.lookup(name, (error, found) => {
-        answer(error, error === null ? found.map((each) => each.address) : []);
-      });
+      this.lookup(name, answer);
     } else if (kind === 'srv') {
       lookupSrv(name, (error, found) => answer(error, found.map(hostAndPort)));
     } else if (isIP(name) === 0) {
-      // A socket that was reset has no remote address, and `reverse` would throw.
+      // A socket that was reset has no remote address.
       setImmediate(() => answer(new NetworkError('EINVAL', `invalid IP address "${name}"`), []));
     } else {
-      reverse(name, (error, found) => answer(error, error === null ? found : []));
+      this.lookup(name, answer, lookupNames);
     }
   }
 
@@ -288,8 +284,8 @@ export class NodeNetwork implements Network {
     this.lookups.clear();
   }
 
-  private lookup(name: string, done: Parameters<typeof lookupHost>[1]): void {
-    const cancel = lookupHost(name, (error, found) => {
+  private lookup(name: string, done: Parameters<typeof lookupHost>[1], start = lookupHost): void {
+    const cancel = start(name, (error, found) => {
       this.lookups.delete(cancel);
       done(error, found);
     });

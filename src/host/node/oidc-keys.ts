@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import type { JSONWebKeySet, JWK } from 'jose';
 import type { IdTokenRules } from '../host.js';
-import { socketLookup } from './host-lookup.js';
+import { socketLookup } from './dns/host-lookup.js';
 import { readCas } from './x509/system-cas.js';
 
 const FETCH_TIMEOUT_MS = 10_000;

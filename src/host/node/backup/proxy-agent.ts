@@ -7,7 +7,7 @@ import { Agent as HttpsAgent } from 'node:https';
 import type { Socket } from 'node:net';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
-import { socketLookup } from '../host-lookup.js';
+import { socketLookup } from '../dns/host-lookup.js';
 import { bypassesProxy, proxyOf, type Scheme } from './proxy-settings.js';
 
 /** What `http.request` and the AWS SDK use of an agent. */

@@ -2,7 +2,7 @@
 
 import { S3Client } from '@aws-sdk/client-s3';
 import { loadConfig, NODE_REGION_CONFIG_FILE_OPTIONS } from '@smithy/core/config';
-import { socketLookup } from '../host-lookup.js';
+import { socketLookup } from '../dns/host-lookup.js';
 import { proxyAgent } from './proxy-agent.js';
 import type { S3Location } from './s3-url.js';
 

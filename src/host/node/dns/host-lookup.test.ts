@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hostsAddresses, lookupHost } from './host-lookup.js';
+import { hostsNames, lookupHost } from './host-lookup.js';
 
-test('a hosts file gives the addresses of a name, however it is spaced and spelled', () => {
+test('a hosts file gives the names of an address, however it is spaced and spelled', () => {
   const line = fc.record({
-    address: fc.oneof(fc.ipV4(), fc.constant('fd00::1')),
+    address: fc.oneof(fc.ipV4(), fc.constantFrom('fd00::1', 'FD00:0::01')),
     names: fc.subarray(['a', 'A.', 'a.b', 'ba'], { minLength: 1 }),
     space: fc.constantFrom(' ', '\t', '  \t'),
     isComment: fc.boolean(),
@@ -18,12 +18,10 @@ test('a hosts file gives the addresses of a name, however it is spaced and spell
       ({ address, names, space, isComment, end }) =>
         `${isComment ? '#' : ''}${[address, ...names].join(space)}${end}`,
     );
-    const named = lines.filter(
-      ({ names, isComment }) => !isComment && (names.includes('a') || names.includes('A.')),
-    );
+    const named = lines.filter(({ address, isComment }) => !isComment && address.includes(':'));
     assert.deepEqual(
-      hostsAddresses(`not-an-address a\n${texts.join('')}`, 'a').map(({ address }) => address),
-      [...new Set(named.map(({ address }) => address))],
+      hostsNames(`not-an-address a\n${texts.join('')}`, 'fd00::1'),
+      named.flatMap(({ names }) => names),
     );
   });
   fc.assert(property, { seed: Number(process.env.SEED ?? 1) });
@@ -33,6 +31,6 @@ test('localhost and addresses resolve, and a canceled lookup does not call back'
   const first = (name: string) =>
     new Promise((resolve) => lookupHost(name, (_, found) => resolve(found[0])));
   lookupHost('localhost', () => assert.fail('canceled'))();
-  assert.deepEqual(await first('localhost'), { address: '127.0.0.1', family: 4 });
-  assert.deepEqual(await first('::1'), { address: '::1', family: 6 });
+  assert.deepEqual(await first('localhost'), '127.0.0.1');
+  assert.deepEqual(await first('::1'), '::1');
 });

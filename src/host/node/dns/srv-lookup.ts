@@ -36,7 +36,7 @@ export function lookupSrv(
   next();
 }
 
-export function resolverSettings(): ResolverSettings {
+function resolverSettings(): ResolverSettings {
   return { resolvConf: readResolvConf(), hostname: hostname(), env: process.env };
 }
 
