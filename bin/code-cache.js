@@ -3,15 +3,21 @@
 //
 // Bytecode is executable, so each user has a private folder, and files of other users are ignored.
 // A file appears by rename after fsync, so concurrent starts and power loss leave no partial one.
+// V8 compares only the length of the source and does not check the bytecode, so a file is:
+//
+//   a copy of the source | CRC-32 of the bytecode | the bytecode
+//
 // If anything fails, the program starts from its source.
 const fs = require('node:fs');
 const { dirname, join } = require('node:path');
 const { Script } = require('node:vm');
+const { crc32 } = require('node:zlib');
 
 /** Older files are deleted. They belong to other versions of Node or other installations. */
 const FILES_MAX = 32;
 /** Commands that scripts and probes run often. A cache of their functions alone loads much faster. */
 const OWN_CACHE = /^(put|get|del|endpoint)$/;
+const CHECKSUM_BYTES = 4;
 const uid = process.geteuid?.();
 
 function cacheFolder() {
@@ -51,9 +57,11 @@ function readCache(path, bundle, source) {
   } finally {
     fs.closeSync(file);
   }
-  // V8 compares only the length of the source, so the file starts with a copy of it.
   if (!source.equals(cache.subarray(0, source.length))) return undefined;
-  const script = compile(bundle, source, cache.subarray(source.length));
+  const bytecode = cache.subarray(source.length + CHECKSUM_BYTES);
+  if (bytecode.length === 0 || cache.readUInt32LE(source.length) !== crc32(bytecode))
+    return undefined;
+  const script = compile(bundle, source, bytecode);
   // Compiling the same source again would reuse this script, so the next run writes the file.
   if (script.cachedDataRejected) fs.unlinkSync(path);
   return script;
@@ -87,7 +95,10 @@ function writeCache(path, source, getScript) {
   const file = fs.openSync(temporary, 'wx', 0o600);
   try {
     const script = getScript();
-    fs.writeFileSync(file, Buffer.concat([source, script.createCachedData()]));
+    const bytecode = script.createCachedData();
+    const checksum = Buffer.alloc(CHECKSUM_BYTES);
+    checksum.writeUInt32LE(crc32(bytecode));
+    fs.writeFileSync(file, Buffer.concat([source, checksum, bytecode]));
     fs.fsyncSync(file);
     fs.renameSync(temporary, path);
     removeOldest(dirname(path));
@@ -123,7 +134,7 @@ function cachedScript(name, bundle) {
 }
 
 /** Built-in modules that take milliseconds to load, and that most commands never use. */
-const RARELY_USED = /^node:(child_process|crypto|dns|fs\/promises|os|tls|worker_threads|zlib)$/;
+const RARELY_USED = /^node:(child_process|crypto|dns|fs\/promises|os|tls|worker_threads)$/;
 
 /** A bundle reads an import from its module object at each use, so loading can wait until then. */
 function lazily(load) {

@@ -21,6 +21,17 @@ vm.Script = class extends vm.Script {
 };`;
 const [HIT, WRITTEN, UNCACHED] = [/^rejected: false/, /^rejected: undefined/, /^etcdctl version/];
 
+const zeroBlock = (bytes) => bytes.fill(0, bytes.length - 65_536, bytes.length - 61_440);
+const flipBitOf = (text) => (bytes) => {
+  bytes[bytes.lastIndexOf(text)] ^= 1;
+};
+
+function damage(path, change) {
+  const bytes = fs.readFileSync(path);
+  change(bytes);
+  fs.writeFileSync(path, bytes);
+}
+
 test('the code cache', async (t) => {
   const root = temporaryFolder(t, 'code-cache');
   for (const path of ['bin', 'dist/bin/etcdctl.cjs'])
@@ -61,13 +72,23 @@ test('the code cache', async (t) => {
       assert.match((await put('--help')).stdout, HIT);
       const [own, whole] = files();
       assert.ok(fs.statSync(own).size < 0.7 * fs.statSync(whole).size);
+      damage(own, zeroBlock);
+      assert.match((await put('--help')).stdout, WRITTEN);
+      assert.match((await put('--help')).stdout, HIT);
       fs.rmSync(own);
     },
   );
   await t.test('a truncated file is replaced', async () => {
     fs.truncateSync(files()[0], fs.statSync(files()[0]).size - 100_000);
-    assert.match(await start(), /^rejected: true/);
     assert.match(await start(), WRITTEN);
+    assert.match(await start(), HIT);
+  });
+  await t.test('damaged bytecode never runs, and is replaced', async () => {
+    for (const change of [flipBitOf('etcdctl version'), zeroBlock]) {
+      damage(files()[0], change);
+      assert.match(await start(), WRITTEN);
+    }
+    assert.match(await start(), HIT);
   });
   await t.test('a file or folder that other users can change is not used', async () => {
     fs.chmodSync(files()[0], 0o666);
