@@ -7,6 +7,8 @@ export interface PermissionMessage {
 }
 
 export interface SessionMessage {
+  /** The member has not reached a quorum since it started, and serves no keys or snapshots. */
+  readonly isStarting?: boolean;
   readonly authEnabled: boolean;
   readonly hasLeader: boolean;
   readonly user: string;

@@ -19,6 +19,11 @@ import { writeFiles } from '../harness/secure-server.js';
 
 const CONSOLE = '/console';
 const RANGE = JSON.stringify({ key: btoa('a'), serializable: true });
+const AUTH_UNKNOWN = /^400 .*cannot check permissions/;
+const WITHHELD = [
+  ...['v3/kv/range', 'v3/kv/txn', 'v3/watch', 'v3/watch/catchup', 'v3/maintenance/snapshot'],
+  ...['v3/usage/keys', 'v3/lease/timetolive', 'v3/kv/%72ange', 'changes', 'defragment'],
+];
 
 test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => {
   const folder = temporaryFolder(t, 'no-quorum');
@@ -63,7 +68,7 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
     await b.kill9();
   });
 
-  await t.test('after a restart, the console reads the local copy; clients wait', async () => {
+  await t.test('after a restart, the console has no keys; clients wait', async () => {
     await startAlone();
     const finished = [];
     const held = range().finally(() => finished.push('gateway'));
@@ -71,7 +76,13 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
     t.after(() => session.destroy());
     const settings = once(session, 'remoteSettings').finally(() => finished.push('gRPC'));
     assert.match(await request('/console/session'), /^200 .*"hasLeader":false/);
-    assert.match(await range(CONSOLE), new RegExp(`^200 .*${btoa('kept')}`));
+    assert.match(await request('/console/session'), /"isStarting":true/);
+    for (const route of ['cluster', 'history'])
+      assert.match(await request(`/console/${route}`), /^200 /, route);
+    // It cannot know whether the others have enabled authentication meanwhile.
+    const post = { method: 'POST', body: RANGE, headers: { 'x-etcd-console': '1' } };
+    for (const route of WITHHELD)
+      assert.match(await request(`/console/${route}`, post), AUTH_UNKNOWN, route);
     // curl offers HTTP/2 and HTTP/1.1, as browsers and the kubelet do.
     const curl = [
       '-sSm30',
@@ -88,6 +99,8 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
     b.spawn();
     assert.match(await held, /^200 .*"count":"1"/);
     await settings;
+    assert.match(await range(CONSOLE), new RegExp(`^200 .*${btoa('kept')}`));
+    assert.doesNotMatch(await request('/console/session'), /isStarting/);
     await until(async () => (await request('/readyz')) === '200 ok\n');
   });
 
@@ -100,7 +113,7 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
     await b.kill9();
     await startAlone();
     assert.match(await request('/console/cluster'), /^400 .*user name is empty/);
-    assert.match(await range(CONSOLE), /^400 .*user name is empty/);
+    assert.match(await range(CONSOLE), AUTH_UNKNOWN);
     const held = assert.rejects(range());
     assert.equal(await request('/livez'), '200 ok\n');
     await a.stop();

@@ -17,6 +17,7 @@ import type { ConsoleServer } from '../server-views.js';
 export interface ConsolePorts extends UserPorts {
   readonly server: ConsoleServer;
   readonly grpc: GrpcServer;
+  readonly isStarting?: () => boolean;
 }
 
 const HEADERS: readonly HttpHeader[] = [

@@ -70,7 +70,10 @@ export function addConsoleRoutes(
       else authorize(request, need, (identity) => run(request, identity));
     });
   add('GET', 'session', 'user', (request, identity) =>
-    sendJson(request, sessionOf(server, identity)),
+    sendJson(request, {
+      ...sessionOf(server, identity),
+      ...(ports.isStarting?.() && { isStarting: true }),
+    }),
   );
   add('GET', 'cluster', 'user', (request) => report.get((message) => sendJson(request, message)));
   add('GET', 'history', 'user', (request) => sendHistory(server, history, request));

@@ -91,7 +91,7 @@ function NoLeader({ cluster }: { cluster: Cluster }): VNode {
         No quorum: member {local?.label} reaches {reachableVoters} of {countOf(voters, 'voter')} and
         needs {quorum}
       </h3>
-      <p>
+      <p hidden={session.isStarting}>
         Writes, linearizable reads and logins fail. You can still{' '}
         <a href="#keys">read this member's copy of the keys</a>.
       </p>
@@ -104,7 +104,7 @@ function NoLeader({ cluster }: { cluster: Cluster }): VNode {
           ),
       )}
       <RecoverySteps cluster={cluster} />
-      {session.isRoot && (
+      {session.isRoot && !session.isStarting && (
         <div class="actions">
           <Action dialog={() => saveSnapshot(gateway, cluster)}>Download snapshot</Action>
         </div>
