@@ -43,6 +43,12 @@ test('a member stops for a leader that contradicts a committed entry', () => {
   assert.equal(admit({ type: app, term: 1, index: 8, logTerm: 1 }), 'accept', 'a deposed leader');
 });
 
+test('a member stops if it has lost entries that it acknowledged', () => {
+  assert.equal(admit({ type: heartbeat, commit: 11 }), 'stop');
+  assert.equal(admit({ type: heartbeat, commit: 10 }), 'accept');
+  assert.equal(admit({ type: heartbeat, term: 2, commit: 11 }), 'accept', 'a deposed leader');
+});
+
 test('a leader ignores the acknowledgement of an entry that it does not have', () => {
   assert.equal(admit({ type: appResp, index: 11 }, { role: 'StateLeader' }), 'drop');
   assert.equal(admit({ type: appResp, index: 10 }, { role: 'StateLeader' }), 'accept');

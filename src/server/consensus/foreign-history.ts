@@ -9,6 +9,11 @@ import type { Membership } from '../../cluster/membership.js';
 import type { Raft } from '../../raft/raft.js';
 import { type Message, MessageType } from '../../wire/gen/raftpb.js';
 
+const REMEDY =
+  'A member was probably started on an empty or restored data directory while the others kept theirs. ' +
+  'Check the other members with etcdctl doctor. If they have the right data, move this data directory aside ' +
+  '(it holds the writes that only this member accepted) and start with --join and --join-replace; otherwise stop them';
+
 /** An Error stops the member. Dropping a message is always safe; 'report' also drops it. */
 export type Admission = 'accept' | 'drop' | 'report' | Error;
 
@@ -17,6 +22,7 @@ export function admitMessage(raft: Raft, membership: Membership, message: Messag
     case MessageType.app:
       return checkSender(raft, membership, message, true) ?? checkAppend(raft, message);
     case MessageType.heartbeat:
+      return checkSender(raft, membership, message, true) ?? checkHeartbeat(raft, message);
     case MessageType.snap:
       return checkSender(raft, membership, message, true) ?? 'accept';
     case MessageType.vote:
@@ -61,6 +67,18 @@ function checkAppend(raft: Raft, { from, term, index, logTerm, entries }: Messag
   return foreign(from, `committed entry ${last} has term ${ours} here and term ${theirs} there`);
 }
 
+/**
+ * A heartbeat commits only what this member has acknowledged. Raft would panic with the same first
+ * sentences, but after a restart the member could vote, or lead alone, without those entries.
+ */
+function checkHeartbeat(raft: Raft, { from, term, commit }: Message): Admission {
+  if (term < raft.term || commit <= raft.lastIndex) return 'accept';
+  return new Error(
+    `tocommit(${commit}) is out of range [lastIndex(${raft.lastIndex})]. Was the raft log corrupted, truncated, or lost? ` +
+      `This member lacks entries that it acknowledged to leader ${hex(from)}. ${REMEDY}`,
+  );
+}
+
 /** A Go etcd member with a longer foreign log acknowledges its own commit index. */
 function acknowledgesUnsent(raft: Raft, { term, index, reject }: Message): boolean {
   return raft.role === 'StateLeader' && term === raft.term && !reject && index > raft.lastIndex;
@@ -68,9 +86,6 @@ function acknowledgesUnsent(raft: Raft, { term, index, reject }: Message): boole
 
 function foreign(leader: bigint, evidence: string): Error {
   return new Error(
-    `the log of this member belongs to another history than that of leader ${hex(leader)}: ${evidence}. ` +
-      'A member was probably started on an empty or restored data directory while the others kept theirs. ' +
-      'Check the other members with etcdctl doctor. If they have the right data, move this data directory aside ' +
-      '(it holds the writes that only this member accepted) and start with --join and --join-replace; otherwise stop them',
+    `the log of this member belongs to another history than that of leader ${hex(leader)}: ${evidence}. ${REMEDY}`,
   );
 }
