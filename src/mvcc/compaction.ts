@@ -17,6 +17,8 @@ import type { Revision } from '../base/units.js';
 import type { Clock, Job, Jobs, SliceResult, TimerHandle, Timers } from '../host/host.js';
 import { encodeRevision } from '../storage/revision-key.js';
 import { type CompactionHash, isNamed, RecordHash } from './hash.js';
+import { describeMismatch } from './index-comparison.js';
+import { KeptChanges } from './kept-changes.js';
 import type { StoreMetrics } from './metrics.js';
 import type { Pins } from './pins.js';
 import type { RecordSource } from './range.js';
@@ -63,6 +65,7 @@ class CompactionRun {
   private readonly finished: (hash: CompactionHash) => void;
   private readonly startedUs: number;
   private readonly sum: RecordHash;
+  private readonly kept: KeptChanges;
   private readonly job: Job;
   private timer: TimerHandle | undefined;
   private isClosed = false;
@@ -88,6 +91,7 @@ class CompactionRun {
     this.finished = finished;
     this.startedUs = host.clock.monotonicUs();
     this.sum = new RecordHash(task.previous);
+    this.kept = new KeptChanges(source.index, task.revision);
     this.isAnyLive = source.index.raisedAt(task.revision) > 0;
     this.isAnyKept = this.isAnyLive;
     host.log.info('compact tree index', { revision: task.revision });
@@ -126,7 +130,10 @@ class CompactionRun {
       const id = this.indexAt++;
       if (index.isKey(id)) {
         this.isAnyLive ||= index.get(id, revision);
-        if (index.compactKey(id, revision)) this.isAnyKept = true;
+        if (index.compactKey(id, revision)) {
+          this.isAnyKept = true;
+          this.kept.add(id);
+        }
       }
       if (slice.isOver(1)) return false;
     }
@@ -145,6 +152,10 @@ class CompactionRun {
       (main, sub, isTombstone, record) => {
         this.from = { main, sub: sub + 1 };
         const isKept = isNamed(this.source, record, revision, { main, sub });
+        if (!isKept && this.kept.has(main, sub)) {
+          const { index, fields, onMismatch } = this.source;
+          onMismatch(describeMismatch(index, { main, sub }, record, fields));
+        }
         if (!isKept) gone.push({ main, sub, isTombstone });
         this.sum.add(main, sub, isTombstone, record, isKept || !this.isAnyKept);
         this.batchCount++;

@@ -7,6 +7,7 @@
 import type { LeaseId, Revision } from '../base/units.js';
 import { type Compare, CompareResult, CompareTarget } from '../wire/gen/etcdserverpb.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
+import type { KeyId } from './index/key-index.js';
 import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
 import { compareBytes, type RecordSource, readRecord } from './range.js';
 import { type Slice, VISITS_PER_VALUE } from './work.js';
@@ -49,7 +50,7 @@ export class CompareWork {
         if (this.walk.counted === 0) this.holds = this.holdsForNoKey();
         return true;
       }
-      if (!this.holdsForFound()) {
+      if (!this.holdsForFound(id)) {
         this.holds = false;
         return true;
       }
@@ -68,13 +69,13 @@ export class CompareWork {
   }
 
   /** For the key that the walk has just found. */
-  private holdsForFound(): boolean {
+  private holdsForFound(id: KeyId): boolean {
     const { index, fields } = this.source;
     if (!this.readsRecord) {
       const { foundVersion: version, foundCreated: created, foundMain: main } = index;
       return this.accepts(this.numberOrder({ version, created, main }));
     }
-    const record = readRecord(this.source, index.foundMain, index.foundSub);
+    const record = readRecord(this.source, id);
     this.readBytes = record.length;
     fields.parse(record);
     if (this.compare.target === CompareTarget.lease) {

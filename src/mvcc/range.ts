@@ -16,7 +16,6 @@
 // pinned: a key that is live at a pinned revision keeps its record.
 
 import type { Arena } from '../base/arena.js';
-import { fail } from '../base/assert.js';
 import type { KeySpace } from '../base/key-space.js';
 import {
   HTTP2_COPIED_BYTES_MAX,
@@ -31,9 +30,11 @@ import { sizeBlock } from '../wire/varint.js';
 import type { RangeResult, ResponseOptions } from './answers.js';
 import { FieldsWriter } from './fields-writer.js';
 import type { KeyId, KeyIndex } from './index/key-index.js';
+import { quoteKey } from './index-comparison.js';
 import type { KeyValueFields } from './key-value.js';
 import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
 import type { PageBuffers } from './page-buffers.js';
+import { startsWithKey, verifyRecord } from './record-checks.js';
 import { savedBytes } from './record-translation.js';
 import { SlicedSort } from './sliced-sort.js';
 import { type Progress, type Slice, VISITS_PER_VALUE, type Work } from './work.js';
@@ -62,6 +63,10 @@ export interface RecordSource {
   readonly records: Arena;
   /** Memory of answers, which live until they are sent. */
   readonly answers: Arena;
+  /** The index is from a checkpoint that has not been compared with all records yet. */
+  isUnverified: boolean;
+  /** The index and a record disagree. */
+  readonly onMismatch: (detail: string) => never;
 }
 
 /** What besides the request decides the answer. */
@@ -106,15 +111,16 @@ function isSynthesised(request: RangeRequest): boolean {
   return request.keysOnly && request.sortTarget !== SortTarget.value;
 }
 
-/** The stored record of a change; valid this turn only. */
-export function readRecord(
-  source: RecordSource,
-  main: Revision,
-  sub: number,
-  isOnePass = false,
-): Uint8Array {
+/** The stored record of the put of key `id` that the index has just found; valid this turn only. */
+export function readRecord(source: RecordSource, id: KeyId, isOnePass = false): Uint8Array {
+  const { index } = source;
+  const { foundMain: main, foundSub: sub } = index;
   const record = source.backend.getRevision(main, sub, false, isOnePass);
-  if (record === undefined) fail(`range failed to find revision pair ${main}_${sub}`);
+  if (record === undefined) {
+    const key = quoteKey(index.key(id));
+    source.onMismatch(`the record of key ${key} at revision ${main}.${sub} is missing`);
+  }
+  if (source.isUnverified || !startsWithKey(index, id, record)) verifyRecord(source, id, record);
   return record;
 }
 
@@ -140,7 +146,7 @@ function writeFound(
     writer.addKeyOnly(index, id);
     return;
   }
-  writeRecord(source, request, readRecord(source, index.foundMain, index.foundSub), writer);
+  writeRecord(source, request, readRecord(source, id), writer);
 }
 
 function writeRecord(
@@ -374,7 +380,7 @@ export class RangeWork implements Work {
     while (this.next < this.rowsCount) {
       if (!this.mayRead(slice)) return 'fetch';
       index.get(this.rows[this.next], this.view.revision);
-      const record = readRecord(this.source, index.foundMain, index.foundSub);
+      const record = readRecord(this.source, this.rows[this.next]);
       if (!this.isAllowed(record, slice)) return 'again';
       this.values.push(record.slice());
       this.valuesBytes += record.length;
@@ -457,7 +463,7 @@ export class RangeWork implements Work {
       if (!isKnown) {
         if (!this.mayRead(slice)) return 'fetch';
         index.get(id, this.view.revision);
-        const record = readRecord(this.source, index.foundMain, index.foundSub);
+        const record = readRecord(this.source, id);
         length = record.length;
         if (space !== undefined) fields.parse(record);
       }
@@ -486,7 +492,7 @@ export class RangeWork implements Work {
     }
     if (!this.mayRead(slice)) return 'fetch';
     index.get(id, this.view.revision);
-    const record = readRecord(this.source, index.foundMain, index.foundSub);
+    const record = readRecord(this.source, id);
     if (!this.isAllowed(record, slice)) return 'again';
     writeRecord(this.source, this.request, record, this.writer);
     return 'done';

@@ -13,6 +13,7 @@ import type { LeaseId, Revision } from '../base/units.js';
 import { isRevision, TOMBSTONE_BYTES } from '../storage/revision-key.js';
 import { DamagedRecord } from './damaged-record.js';
 import { KeyIndex } from './index/key-index.js';
+import type { IndexComparison } from './index-comparison.js';
 import { KeyValueFields } from './key-value.js';
 import type { LeasePort } from './ports.js';
 
@@ -32,6 +33,8 @@ export class Restore {
   /** The bytes of the records that were added, plus RECORD_COST_BYTES for each. */
   costBytes = 0;
   private readonly isIndexed: boolean;
+  /** Receives each record that has a key. */
+  comparison: IndexComparison | undefined;
   private resumedAfter: Revision = 0;
   private lastMain = 1;
   private lastSub = -1;
@@ -101,6 +104,7 @@ export class Restore {
     if (sub > MVCC_CHANGES_MAX || !isPlausible(fields, main, isTombstone)) {
       throw new DamagedRecord(`the record of revision ${main}.${sub} is inconsistent`);
     }
+    this.comparison?.addRecord({ main, sub }, bytes, fields, end - start);
     if (!this.isIndexed) return;
     this.costBytes += end - start + RECORD_COST_BYTES;
     const id = index.restore(bytes, fields.keyAt, fields.keyLength, {

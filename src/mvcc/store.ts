@@ -35,6 +35,7 @@ import type {
   TxnResult,
 } from './answers.js';
 import { type CompactionHost, Compactions } from './compaction.js';
+import { DamagedRecord } from './damaged-record.js';
 import { DeleteKeysWork, DeleteWork } from './delete.js';
 import { type CompactionHash, type HashKvResult, HashWork } from './hash.js';
 import type { KeyIndex } from './index/key-index.js';
@@ -52,6 +53,7 @@ import {
   readRecord,
   TAG_KVS,
 } from './range.js';
+import { verifyChange } from './record-checks.js';
 import { RangeTail } from './range-tail.js';
 import type { Restore } from './restore.js';
 import { SortedRangeStream } from './sorted-range-stream.js';
@@ -69,6 +71,8 @@ export interface StoreOptions extends CompactionHost {
   readonly published: (publication: Publication) => void;
   /** The index that the records of the file went into, or will go into before `restore`. */
   readonly index: KeyIndex;
+  /** The index and a record disagree. The default throws DamagedRecord. */
+  readonly onMismatch?: ((detail: string) => never) | undefined;
 }
 
 /** With a `tail`, `kvs` and `kvsCount` cover only the first records. */
@@ -101,6 +105,8 @@ export class Store {
       fields: new KeyValueFields(),
       records: new Arena(),
       answers: new Arena(),
+      isUnverified: false,
+      onMismatch: (detail) => this.reportMismatch(detail),
     };
     this.compactions = new Compactions(this.source, options, this.pins);
   }
@@ -112,6 +118,25 @@ export class Store {
     assert(restore.index === this.source.index, 'a store restores the index that it was made with');
     restore.finish();
     this.finishRestore(restore);
+  }
+
+  /**
+   * Call it before `restore` for an index from a checkpoint. Until the returned function is called,
+   * reads check each record against the index, and compactions wait.
+   */
+  awaitVerification(): () => void {
+    const pin = this.pin(this.compactRevision);
+    this.source.isUnverified = true;
+    return () => {
+      this.source.isUnverified = false;
+      pin.release();
+    };
+  }
+
+  reportMismatch(detail: string): never {
+    // A retired store reads a file that is no longer the member's database.
+    if (this.successor === undefined) this.options.onMismatch?.(detail);
+    throw new DamagedRecord(detail);
   }
 
   private finishRestore(restore: Restore): void {
@@ -253,7 +278,7 @@ export class Store {
     const id = index.find(key);
     if (id === 0 || !index.get(id, revision > 0 ? revision : this.currentRevision))
       return undefined;
-    return readRecord(this.source, index.foundMain, index.foundSub).slice();
+    return readRecord(this.source, id).slice();
   }
 
   /**
@@ -264,7 +289,7 @@ export class Store {
     const { index } = this.source;
     const id = index.find(key);
     if (id === 0 || !index.get(id, revision - 1)) return undefined;
-    return readRecord(this.source, index.foundMain, index.foundSub, isLarge);
+    return readRecord(this.source, id, isLarge);
   }
 
   /** Published changes from `from` on, as stored; a record is valid this turn only. */
@@ -273,7 +298,12 @@ export class Store {
     visit: (main: Revision, sub: number, isDelete: boolean, record: Uint8Array) => boolean,
   ): void {
     const end = { main: this.currentRevision + 1, sub: 0 };
-    this.source.backend.scanRevisions(from, end, visit);
+    const { source } = this;
+    const verifying: typeof visit = (main, sub, isDelete, record) => {
+      if (main >= this.compactRevision) verifyChange(source, { main, sub }, record);
+      return visit(main, sub, isDelete, record);
+    };
+    source.backend.scanRevisions(from, end, source.isUnverified ? verifying : visit);
   }
 
   /** Brings the changes of `count` revisions into memory; `done` in a later event. */

@@ -43,7 +43,7 @@ export class Writer implements StoreCalls {
     const index = this.source.index;
     const id = index.find(key);
     if (id === 0 || !index.get(id, this.main)) return undefined;
-    return readRecord(this.source, index.foundMain, index.foundSub);
+    return readRecord(this.source, id);
   }
 
   /** HOT: mvcc.put */

@@ -3,15 +3,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DiskError } from '../../src/host/host.js';
+import { DamagedFile } from '../../src/storage/bolt/page.js';
 import {
   encodeDeleteRangeRequest,
+  encodeLeaseGrantRequest,
+  encodePutRequest,
   newDeleteRangeRequest,
+  newLeaseGrantRequest,
+  newPutRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const INDEX = '/data/member/index';
 const DB = '/data/member/snap/db';
+const VERDICT = '/data/member/start-refused';
 const KEYS = 60;
 
 const hasLogged = (member: MemberOnVirtualTime, text: string): boolean =>
@@ -194,6 +200,175 @@ test('damage that boot skips stops the member in the background, and the next bo
   member.abandon();
   member.start();
   assert.match(member.refusal ?? '', /corrupt: the record of revision 22.0 is inconsistent/);
+});
+
+/** Keys a0 to a59 and `twice` are compacted at revision 64. The checkpoint has all later changes too. */
+function withHistory(): MemberOnVirtualTime {
+  const member = filled();
+  for (const value of ['1', '2', '3']) member.put('twice', value);
+  const grant = newLeaseGrantRequest({ id: 5n, ttl: 1000 });
+  member.write(RequestKind.leaseGrant, encodeLeaseGrantRequest(grant));
+  const put = newPutRequest({ key: 'leased', value: Buffer.from('held'), lease: 5n });
+  member.write(RequestKind.put, encodePutRequest(put));
+  member.put('older', '1');
+  member.put('older', '2');
+  member.put('gone', '');
+  deletePrefix(member, 'gone');
+  member.compact(64);
+  member.time.advance(500);
+  return member;
+}
+
+function replaceInDatabase(member: MemberOnVirtualTime, from: string, to: string): void {
+  const text = read(member, DB).toString('latin1');
+  assert.ok(text.includes(from));
+  write(member, DB, Buffer.from(text.replaceAll(from, to), 'latin1'));
+}
+
+const inFile = (from: string, to: string) => (member: MemberOnVirtualTime) => {
+  member.stop();
+  replaceInDatabase(member, from, to);
+};
+const inBackend = (change) => (member: MemberOnVirtualTime) => {
+  change(member.running().state.backend);
+  member.stop();
+};
+
+/** Damage that leaves every record plausible, and the key whose read meets it. */
+const MISMATCHES = {
+  'a new key name': { damage: inFile('a20\x10', 'q20\x10'), key: 'a20', says: /"q20".*"a20"/ },
+  "a later key's name": { damage: inFile('a20\x10', 'a21\x10'), key: 'a20', says: /"a21".*"a20"/ },
+  "an earlier key's name": {
+    damage: inFile('a21\x10', 'a20\x10'),
+    key: 'a21',
+    says: /"a20".*"a21"/,
+  },
+  'the name in an older revision': {
+    damage: inFile('older\x10B\x18B', 'oldes\x10B\x18B'),
+    says: /"oldes".*"older"/,
+  },
+  'the name in a tombstone': { damage: inFile('t\n\x04gone', 't\n\x04gond'), says: /"gone"/ },
+  'a lease': { damage: inFile('held0\x05', 'held0\x04'), key: 'leased', says: /"leased"/ },
+  'a create revision': { damage: inFile('twice\x10>', 'twice\x10<'), says: /"twice"/ },
+  'a sub revision': { damage: inFile('\0\n\x03a20', '\x01\n\x03a20'), key: 'a20', says: /"a20"/ },
+  'a missing record': {
+    damage: inBackend((backend) => backend.deleteRevision(22, 0, false)),
+    key: 'a20',
+    says: /"a20"/,
+  },
+  'a missing last record': {
+    damage: inBackend((backend) => backend.deleteRevision(70, 0, false)),
+    says: /"past the/,
+  },
+  'an extra tombstone': {
+    damage: inBackend((backend) => backend.putRevision(70, 1, true, Buffer.from('\n\x03a20'))),
+    says: /"a20"/,
+  },
+  'an extra put': {
+    damage: inBackend((backend) =>
+      backend.putRevision(70, 1, false, Buffer.from('\n\x01x\x10F\x18F \x01')),
+    ),
+    says: /"x", but is not in the key index/,
+  },
+};
+
+function assertRefused(member: MemberOnVirtualTime, says: RegExp): void {
+  assert.match(member.fatal?.message ?? '', says);
+  member.abandon();
+  member.start();
+  assert.match(member.refusal ?? '', says);
+  assert.ok(member.refusal?.endsWith(`delete ${VERDICT}`));
+}
+
+for (const [name, { damage, key, says }] of Object.entries(MISMATCHES)) {
+  test(`${name} that differs from the checkpoint stops the member before it compacts`, () => {
+    const member = withHistory();
+    damage(member);
+    assert.ok(resumes(member));
+    member.compact(69);
+    member.runUntil(() => member.fatal !== undefined);
+    assert.ok(!hasLogged(member, 'compact tree index'));
+    assertRefused(member, says);
+  });
+
+  test(`${name} is not read, and stops the member only once if the operator accepts it`, () => {
+    const member = withHistory();
+    damage(member);
+    assert.ok(resumes(member));
+    if (key === undefined) member.runUntil(() => member.fatal !== undefined);
+    else assert.throws(() => member.running().state.store.readKey(key, 0), DamagedFile);
+    assertRefused(member, says);
+    member.disk.removeNow(VERDICT);
+    member.start();
+    member.stop();
+    member.lines.length = 0;
+    member.start();
+    member.runUntil(() => hasLogged(member, 'checked the whole database'));
+    compact(member);
+    for (let i = 0; i < KEYS; i++) member.get(`a${i}`);
+    assert.equal(member.fatal, undefined);
+  });
+}
+
+test('a watch does not replay a record that differs from the checkpoint', () => {
+  const member = withHistory();
+  MISMATCHES['the name in a tombstone'].damage(member);
+  assert.ok(resumes(member));
+  const { store } = member.running().state;
+  const seen: number[] = [];
+  const replay = () => store.scanChanges({ main: 64, sub: 0 }, (main) => seen.push(main) > 0);
+  assert.throws(replay, DamagedFile);
+  assert.deepEqual(seen, [64, 65, 66, 67, 68]);
+});
+
+test('a compaction keeps a live record whose name was damaged after the start', () => {
+  const member = filled('a', 1_000_000);
+  member.stop();
+  member.start();
+  replaceInDatabase(member, 'a20\x10', 'q20\x10');
+  assert.throws(() => compact(member), DamagedFile);
+  assertRefused(member, /"q20".*"a20"/);
+  member.disk.removeNow(VERDICT);
+  member.start();
+  assert.match(member.get('q20') ?? '', /^value 20 /);
+});
+
+test('a read never returns a key whose name was damaged after the start', () => {
+  for (const length of [10, 127, 128, 5000, 20_000]) {
+    const member = filled('a', 1_000_000);
+    const [sound, damaged] = ['sound', 'name'].map((name) => name.padStart(length, '/'));
+    member.put(sound, 'kept');
+    fill(member, 'b');
+    member.put(damaged, '');
+    fill(member, 'c');
+    member.stop();
+    member.start();
+    replaceInDatabase(member, '/name\x10', '/namd\x10');
+    assert.equal(member.get(sound), 'kept');
+    assert.throws(() => member.get(damaged), DamagedFile);
+  }
+});
+
+test('the records that an interrupted compaction has yet to delete are no mismatch', () => {
+  const member = new MemberOnVirtualTime({
+    checkpointCostBytes: 50_000,
+    compactionBatchEntries: 5,
+    compactionSleepMs: 100,
+  });
+  member.start();
+  for (const prefix of ['a', 'b', 'a']) fill(member, prefix);
+  deletePrefix(member, 'b');
+  member.compact(member.running().state.store.currentRevision);
+  member.time.advance(300);
+  member.stop();
+  assert.ok(resumes(member));
+  // This checkpoint is written while the compaction waits for the check.
+  fill(member, 'a');
+  member.stop();
+  assert.ok(hasLogged(member, 'saved index checkpoint') && !hasLogged(member, 'compact tree'));
+  assert.ok(resumes(member));
+  member.runUntil(() => hasLogged(member, 'finished scheduled compaction'));
+  assert.equal(member.fatal, undefined);
 });
 
 test('large entries cause a snapshot, so that boot reads little of the WAL', () => {

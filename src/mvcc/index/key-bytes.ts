@@ -137,6 +137,15 @@ export class KeyBytes {
     return probeBytes - length;
   }
 
+  /** Whether `other` has the stored key at `otherAt`. */
+  equals(place: number, length: number, other: Uint8Array, otherAt: number): boolean {
+    const isLong = length > SHORT_KEY_BYTES_MAX;
+    const bytes = isLong ? this.longKey(place) : this.chunks[place >>> CHUNK_UNIT_SHIFT];
+    const at = isLong ? 0 : (place & CHUNK_UNIT_MASK) << UNIT_SHIFT;
+    for (let i = 0; i < length; i++) if (bytes[at + i] !== other[otherAt + i]) return false;
+    return true;
+  }
+
   /** The probe's first `count` bytes minus the stored key's, which has as many. */
   compareProbePrefix(place: number, length: number, count: number): number {
     const isLong = length > SHORT_KEY_BYTES_MAX;

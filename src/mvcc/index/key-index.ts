@@ -124,6 +124,12 @@ export class KeyIndex {
     return bytes.compareProbe(records.word(second, KEY_PLACE), records.word(second, KEY_LENGTH));
   }
 
+  /** Whether the key in `bytes` is that of `id`. Keeps the key of the last `find`. */
+  hasKey(id: KeyId, bytes: Uint8Array, at: number, length: number): boolean {
+    if (length !== this.keyLength(id)) return false;
+    return this.bytes.equals(this.records.word(id, KEY_PLACE), length, bytes, at);
+  }
+
   keyLength(id: KeyId): number {
     return this.records.word(id, KEY_LENGTH);
   }

@@ -36,6 +36,8 @@ export interface CheckpointsOptions {
   readonly records: Restore;
   /** The checkpoint that `records` started from. */
   readonly loaded: SavedCheckpoint | undefined;
+  /** Ahead of the database's if that checkpoint is from an interrupted compaction. */
+  readonly loadedCompactRevision: Revision | undefined;
   readonly currentRevision: () => Revision;
 }
 
@@ -55,7 +57,10 @@ export class Checkpoints implements IndexObserver {
   constructor(options: CheckpointsOptions) {
     this.options = options;
     this.current = options.loaded;
-    this.cutAt = compactionRevision(options.backend, 'finishedCompactRev') ?? 0;
+    this.cutAt =
+      options.loadedCompactRevision ??
+      compactionRevision(options.backend, 'finishedCompactRev') ??
+      0;
   }
 
   /** The store is restored. */

@@ -49,6 +49,8 @@ export interface Opened {
 
 export interface Resumed {
   readonly checkpoint: SavedCheckpoint;
+  /** The revision that its index is compacted at. */
+  readonly compactRevision: number;
   readonly check: DatabaseCheck;
 }
 
@@ -122,7 +124,8 @@ export function resumeDatabase(
     const { backend } = opened;
     log.info('loaded index checkpoint', { directory, revision });
     backend.stampWith(new CheckpointStamper(host, log, { directory, ...checkpoint }));
-    done(undefined, { ...opened, resumed: { checkpoint, check: new DatabaseCheck(backend) } });
+    const check = new DatabaseCheck(backend, opened.records, compactRevision);
+    done(undefined, { ...opened, resumed: { checkpoint, compactRevision, check } });
   };
   let opening = openDatabase(host, options, finish, loading);
   return { cancel: () => opening.cancel() };

@@ -18,6 +18,8 @@ import type { Publication } from '../../mvcc/answers.js';
 import type { Restore } from '../../mvcc/restore.js';
 import { Store } from '../../mvcc/store.js';
 import type { Backend } from '../../storage/backend/backend.js';
+import { parentOf } from '../../storage/datadir.js';
+import { storeVerdict } from '../../storage/verdict-file.js';
 import { Alarms } from './alarms.js';
 import { Checkpoints } from './checkpoints.js';
 import type { DatabaseCheck } from './database-check.js';
@@ -115,20 +117,21 @@ export class StateBuilding {
       batchLimit: member.compactionBatchEntries,
       sleepMs: member.compactionSleepMs,
       index: records.index,
+      onMismatch: (detail) => this.stopForMismatch(detail),
       published: (publication) => {
         tenantUsage.publish(publication);
         published(publication);
       },
     });
     const tenantUsage: TenantUsage = new TenantUsage(store, host.timers);
+    const check = this.options.resumed?.check;
+    check?.start(host, log, store);
     store.restore(records);
     const auth = new AuthStore({ backend, tokens, log });
     auth.begin();
     const alarms = new Alarms(backend);
     const tenants = new Tenants(auth);
-    const check = this.options.resumed?.check;
     checkpoints?.start();
-    check?.start(host, log);
     const database = { backend, index: records.index };
     const v2 = new V2Handover(
       { clock: host.clock, log, membership, database, member },
@@ -136,6 +139,20 @@ export class StateBuilding {
     );
     const parts = { v2, membership, lessor, store, alarms, auth, tenants, tenantUsage };
     return { backend, ...parts, checkpoints, check };
+  }
+
+  /**
+   * A restart would rebuild the index from the damaged record and forget the damage. It could then
+   * serve the record as another key, and compact that key's value away. So the verdict is stored.
+   */
+  private stopForMismatch(detail: string): never {
+    const { host, backend, indexDir } = this.options;
+    if (indexDir === undefined) return backend.reportDamage(detail);
+    const reason =
+      `${detail}. Move this data directory aside, and start with --join and --join-replace or restore a backup. ` +
+      'If there is no other copy, keep a copy of the directory, start on the damaged records and write these keys again';
+    const { message } = storeVerdict(host.disk, { memberDir: parentOf(indexDir) }, reason);
+    return backend.reportDamage(message);
   }
 
   private makeCheckpoints(currentRevision: () => number): Checkpoints | undefined {
@@ -147,6 +164,7 @@ export class StateBuilding {
       thresholdBytes: member.checkpointCostBytes,
       reservedBytes: 2 * member.walSegmentBytes,
       loaded: resumed?.checkpoint,
+      loadedCompactRevision: resumed?.compactRevision,
     });
   }
 }

@@ -513,6 +513,10 @@ export class Store implements Backend {
     return this.files.pin().check(visitor);
   }
 
+  reportDamage(message: string): never {
+    throw this.failed(new DamagedFile(message));
+  }
+
   // ----------------------------------------------------------------------------- defragmentation
 
   defragment(place: DefragmentationPlace, done: (complaint: string | undefined) => void): void {

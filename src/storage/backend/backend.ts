@@ -215,6 +215,8 @@ export interface Backend {
   revisionsCostBytes(): number;
   /** Pins the root, which must be durable, to check its pages and show bucket `key` to `visitor`. */
   checkRoot(visitor: ElementVisitor): RootCheck;
+  /** Fails the backend for damage that a caller found in its records, and throws DamagedFile. */
+  reportDamage(message: string): never;
 
   /** High-water mark times page size (etcd: dbSize), of the built root. */
   sizeBytes(): number;
