@@ -44,6 +44,7 @@ const SLOW_TESTS = new Set([
   'test/scenarios/cluster-snapshot',
   'test/scenarios/corruption',
   'test/scenarios/defragment',
+  'test/scenarios/index-checkpoint',
   'test/scenarios/lease-flood',
   'test/scenarios/proxy',
   'test/scenarios/proxy-watch',
