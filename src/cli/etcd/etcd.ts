@@ -142,7 +142,7 @@ function onSignals(log: ServerLog, settings: Settings, running: Running): void {
       log.info('closing etcd server', closing);
       initDaemon.stopping();
       member.stop(() => {
-        audit?.flush();
+        audit?.drain();
         log.info('closed etcd server', closing);
         endTracing(tracing, () => endBy(signal));
       });

@@ -5,6 +5,7 @@ import { AuditBuffer, type AuditSink } from '../../api/grpc/audit-buffer.js';
 import type { OptionReader } from '../../config/option-reader.js';
 import { LogFile } from './log-file.js';
 import { LogRotation } from './log-rotation.js';
+import { isPipe, PipeOutput } from './pipe-output.js';
 
 export interface AuditSettings {
   readonly path: string;
@@ -25,7 +26,7 @@ export function auditSettings(read: OptionReader): AuditSettings | undefined {
 
 export class AuditFile implements AuditSink {
   readonly buffer = new AuditBuffer();
-  private readonly file: LogFile;
+  private readonly file: LogFile | PipeOutput;
   private readonly timer = setTimeout(() => this.flush(), BATCH_MS).unref();
   private isScheduled = false;
 
@@ -40,11 +41,10 @@ export class AuditFile implements AuditSink {
       isLocalTime: false,
       isCompressed: false,
     };
-    this.file = new LogFile(
-      path,
-      isRotated ? new LogRotation(path, settings, Date.now) : undefined,
-    );
-    process.on('exit', () => this.flush());
+    this.file = isPipe(path)
+      ? new PipeOutput(path, (lost) => `${JSON.stringify({ time: new Date(), lost })}\n`)
+      : new LogFile(path, isRotated ? new LogRotation(path, settings, Date.now) : undefined);
+    process.on('exit', () => this.drain());
     process.on('SIGUSR1', () => this.file.reopen());
   }
 
@@ -54,7 +54,13 @@ export class AuditFile implements AuditSink {
     if (this.buffer.length >= BATCH_BYTES) this.flush();
   }
 
-  flush(): void {
+  /** Before the process exits. */
+  drain(): void {
+    this.flush();
+    if (this.file instanceof PipeOutput) this.file.drain();
+  }
+
+  private flush(): void {
     this.isScheduled = false;
     if (this.buffer.length > 0) this.file.write(this.buffer.take());
   }

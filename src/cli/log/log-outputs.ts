@@ -10,6 +10,7 @@ import { quote, systemWords } from '../command/go-text.js';
 import { LogFile, type LogOutput } from './log-file.js';
 import { LogRotation } from './log-rotation.js';
 import { JOURNAL, type LogSettings } from './log-settings.js';
+import { isPipe, LOG_QUEUE_BYTES_MAX, PipeOutput } from './pipe-output.js';
 
 const JOURNAL_SOCKET = '/run/systemd/journal/socket';
 const STDERR = 2;
@@ -38,6 +39,7 @@ function openOutput(name: string, { rotation }: LogSettings): LogOutput | string
   if (name === JOURNAL) return openJournal();
   if (name === 'stderr' || name === 'stdout') return streamOutput(process[name]);
   try {
+    if (isPipe(name)) return new PipeOutput(name);
     return new LogFile(name, rotation && new LogRotation(name, rotation, Date.now));
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
@@ -45,10 +47,17 @@ function openOutput(name: string, { rotation }: LogSettings): LogOutput | string
   }
 }
 
+/** Node queues without a limit what the reader of a pipe has not taken. */
 function streamOutput(stream: NodeJS.WriteStream): LogOutput {
+  let lostLines = 0;
+  const reportLoss = (): void => {
+    stream.write(`${lostLines} log lines were lost, because their reader was too slow\n`);
+    lostLines = 0;
+  };
   return {
     write: (line) => {
-      stream.write(line);
+      if (lostLines === 0 && stream.writableLength < LOG_QUEUE_BYTES_MAX) stream.write(line);
+      else if (lostLines++ === 0) stream.once('drain', reportLoss);
     },
     reopen: () => undefined,
   };
@@ -63,9 +72,10 @@ function openJournal(): LogOutput | string {
   if (process.env.JOURNAL_STREAM !== `${dev}:${ino}`) {
     return 'stderr is not connected to the journal; start etcd with systemd or systemd-cat';
   }
+  const output = streamOutput(process.stderr);
   return {
     write: (line, level) => {
-      process.stderr.write(`<${PRIORITIES[level]}>${line}`);
+      output.write(`<${PRIORITIES[level]}>${line}`, level);
     },
     reopen: () => undefined,
   };
