@@ -1,26 +1,33 @@
 // Everything about leases that is a matter of time, and so of who leads: the keeper revokes those
 // that have ended, questions are answered here or by the leader. Both follow the lessor's role.
 
-import { LEASE_ROUND_MS } from '../../base/limits.js';
 import type { LeaseId, Index } from '../../base/units.js';
+import type { TimerHandle } from '../../host/host.js';
 import { LeaseKeeper, type LeaseKeeperPorts } from './lease-keeper.js';
 import { LeaseRequests, type LeaseRequestsPorts } from './lease-requests.js';
 
-/** The keeper uses the lessor once a round, so a longer pause means that the process did not run. */
-const STALL_US_MIN = 2 * LEASE_ROUND_MS * 1000;
+/** The lessor is used this often, so the rest of a longer gap is time that the process did not run. */
+const PULSE_US = 100_000;
+const STALL_US_MIN = 600_000;
 
 export class LeaseTime {
   readonly requests: LeaseRequests;
   private readonly keeper: LeaseKeeper;
+  private readonly pulse: () => void;
+  private timer: TimerHandle | undefined;
 
   constructor(ports: LeaseKeeperPorts & LeaseRequestsPorts) {
     let usedUs = ports.nowUs();
     // Either a renewal or the keeper's timer can come first after a stall.
     const lessor: typeof ports.lessor = () => {
       const nowUs = ports.nowUs();
-      if (nowUs - usedUs > STALL_US_MIN) ports.lessor().postpone(nowUs - usedUs);
+      if (nowUs - usedUs > STALL_US_MIN) ports.lessor().postpone(nowUs - usedUs - PULSE_US);
       usedUs = nowUs;
       return ports.lessor();
+    };
+    this.pulse = () => {
+      this.timer?.cancel();
+      if (lessor().isPrimary) this.timer = ports.host.timers.after(PULSE_US / 1000, this.pulse);
     };
     this.keeper = new LeaseKeeper({ ...ports, lessor });
     this.requests = new LeaseRequests({ ...ports, lessor });
@@ -28,6 +35,7 @@ export class LeaseTime {
 
   start(): void {
     this.keeper.start();
+    this.pulse();
   }
 
   /** Before this turn's proposals go to raft. */
@@ -38,11 +46,13 @@ export class LeaseTime {
   /** Nothing is revoked any more; those who ask are told by `requests`. */
   stop(): void {
     this.keeper.stop();
+    this.timer?.cancel();
   }
 
   /** This member leads, and has applied all that was committed before. */
   promote(): void {
     this.keeper.promote();
+    this.pulse();
     this.requests.onPromoted();
   }
 
