@@ -5,6 +5,8 @@
 // has an effect: line ends are skipped, bits that are left over are ignored, all else is strict.
 // The digits themselves are Node's business, which reads what is none in silence: so we look first.
 
+import { sliceMethod, writeMethod } from './buffer-codecs.js';
+
 export type Base64Kind = 'standard' | 'url';
 
 const DIGITS: Readonly<Record<Base64Kind, RegExp>> = {
@@ -13,15 +15,13 @@ const DIGITS: Readonly<Record<Base64Kind, RegExp>> = {
 };
 
 /** Borrowed from Buffer, as in bytes.ts: a megabyte is read in 4 ms, where a loop takes 60. */
-const native = Buffer.prototype as unknown as {
-  base64Slice(this: Uint8Array, start: number, end: number): string;
-  base64urlSlice(this: Uint8Array, start: number, end: number): string;
-  /** Reads both alphabets. */
-  base64Write(this: Uint8Array, text: string, at: number, sizeBytes: number): number;
-};
+const base64Slice = sliceMethod('base64');
+const base64urlSlice = sliceMethod('base64url');
+/** Reads both alphabets. */
+const base64Write = writeMethod('base64');
 
 export function encodeBase64(bytes: Uint8Array, kind: Base64Kind): string {
-  const slice = kind === 'standard' ? native.base64Slice : native.base64urlSlice;
+  const slice = kind === 'standard' ? base64Slice : base64urlSlice;
   return slice.call(bytes, 0, bytes.length);
 }
 
@@ -49,7 +49,7 @@ function decode(text: string, kind: Base64Kind, isPadded: boolean): Uint8Array |
   const digits = whole.slice(0, digitsCount);
   if (!DIGITS[kind].test(digits)) return undefined;
   const bytes = new Uint8Array(Math.floor((digitsCount * 3) / 4));
-  native.base64Write.call(bytes, digits, 0, bytes.length);
+  base64Write.call(bytes, digits, 0, bytes.length);
   return bytes;
 }
 

@@ -4,6 +4,8 @@
 // compare in byte order with `<`, can key a Map, and compare about three times faster than buffers.
 // Values stay Uint8Array views. Nothing here copies unless it says so.
 
+import { sliceMethod, writeMethod } from './buffer-codecs.js';
+
 export const EMPTY_BYTES = new Uint8Array(0);
 
 /** From here on a native call is faster than a loop. */
@@ -20,14 +22,12 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
  * Node's own conversions, borrowed from Buffer because they work on any Uint8Array: 95 ns for a key
  * of any usual length, where fromCharCode with an array of 37 takes 245 ns.
  */
-const native = Buffer.prototype as unknown as {
-  latin1Slice(this: Uint8Array, start: number, end: number): string;
-  latin1Write(this: Uint8Array, text: string, at: number, sizeBytes: number): number;
-};
+const latin1Slice = sliceMethod('latin1');
+const latin1Write = writeMethod('latin1');
 
 /** Copies bytes [start, end) into a latin1 string, one character a byte. */
 export function latin1(bytes: Uint8Array, start = 0, end = bytes.length): string {
-  return native.latin1Slice.call(bytes, start, end);
+  return latin1Slice.call(bytes, start, end);
 }
 
 /** Bytes of a latin1 string; inverse of `latin1`. */
@@ -39,7 +39,7 @@ export function fromLatin1(text: string): Uint8Array {
 
 /** Writes a latin1 string into `target` at `at`; returns the position behind it. */
 export function writeLatin1(text: string, target: Uint8Array, at: number): number {
-  if (text.length > NATIVE_WRITE_CHARS) native.latin1Write.call(target, text, at, text.length);
+  if (text.length > NATIVE_WRITE_CHARS) latin1Write.call(target, text, at, text.length);
   else for (let i = 0; i < text.length; i++) target[at + i] = text.charCodeAt(i);
   return at + text.length;
 }
