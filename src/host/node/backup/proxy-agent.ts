@@ -2,9 +2,10 @@
 // names its host. The choice is made per request, because S3 and STS have different hosts.
 
 import { setMaxListeners } from 'node:events';
-import { type ClientRequest, Agent as HttpAgent, type RequestOptions } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
+import { type ClientRequest, Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent, type RequestOptions } from 'node:https';
 import type { Socket } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import { socketLookup } from '../dns/host-lookup.js';
@@ -43,7 +44,13 @@ export function proxyAgent(scheme: Scheme, env: NodeJS.ProcessEnv): AgentLike | 
         failIfRefused(request, proxy);
         delayHandshake(request);
       }
-      proxied.addRequest(request, { ...options, secureEndpoint });
+      proxied.addRequest(request, {
+        ...options,
+        secureEndpoint,
+        // An IP address is no server name, so TLS in a tunnel would check the name of the proxy.
+        checkServerIdentity: (_, certificate) =>
+          checkServerIdentity(options.host ?? '', certificate),
+      });
     },
     destroy() {
       direct.destroy();
