@@ -1,8 +1,7 @@
 // The thread that hashes passwords: one job comes, one answer goes. bcrypt takes about 60 ms of a
-// processor for each, so this thread gives way to the one that decides.
+// processor for each. The thread keeps its priority, or a login on a busy machine would time out.
 
 import { randomFillSync } from 'node:crypto';
-import { constants, getPriority, setPriority } from 'node:os';
 import { parentPort } from 'node:worker_threads';
 import { compareSync, encodeBase64, hashSync } from 'bcryptjs';
 import { KnownPasswords } from './known-passwords.js';
@@ -12,8 +11,6 @@ export type PasswordJob =
   | { readonly kind: 'compare'; readonly password: string; readonly hash: string };
 
 const SALT_BYTES = 16;
-/** A third of the processor where others want it too: a login must not wait for seconds. */
-const GIVES_WAY_BY = 5;
 
 /** Go's members know all of `$2a$`, `$2b$` and `$2y$`; etcd writes the first. */
 function saltOf(cost: number): string {
@@ -41,12 +38,4 @@ function isEqual(password: string, hash: string): boolean {
   }
 }
 
-/** On Linux this concerns the calling thread alone; elsewhere it would be the whole process. */
-function giveWay(): void {
-  if (process.platform !== 'linux') return;
-  setPriority(Math.min(getPriority() + GIVES_WAY_BY, constants.priority.PRIORITY_LOW));
-}
-
 parentPort?.on('message', (job: PasswordJob) => parentPort?.postMessage(run(job)));
-// Behind the first job, which is slow enough: nothing is compiled yet.
-parentPort?.once('message', giveWay);
