@@ -6,7 +6,7 @@
 // step, of which the first in the order of keys is told. Durations are nanoseconds there; we take
 // `10m` as well. Source: etcd server/embed/config.go (configFromFile).
 
-import { readFileSync } from 'node:fs';
+import { readTextFile } from '../../host/node/text-file.js';
 import type { OptionRow, OptionType } from '../../config/option-row.js';
 import { OPTIONS } from '../../config/options.js';
 import { parseDurationMs } from '../../config/flag-values.js';
@@ -73,17 +73,10 @@ const URLS = [
 /** As text, or the code of the error. */
 export function readFile(path: string): { readonly text: string } | { readonly code: string } {
   try {
-    return { text: decodeText(readFileSync(path)) };
+    return { text: readTextFile(path) };
   } catch (error) {
     return { code: (error as NodeJS.ErrnoException).code ?? String(error) };
   }
-}
-
-/** UTF-8, or UTF-16 as YAML detects it: by a byte order mark, or a zero in the first character. */
-function decodeText(bytes: Buffer): string {
-  const start = bytes.toString('hex', 0, 2);
-  if (/^(feff|00..)$/.test(start)) return new TextDecoder('utf-16be').decode(bytes);
-  return /^(fffe|..00)$/.test(start) ? new TextDecoder('utf-16le').decode(bytes) : bytes.toString();
 }
 
 const DEFAULT_IF_EMPTY = new Set([...URLS, 'host-whitelist']);

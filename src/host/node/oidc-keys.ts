@@ -2,16 +2,17 @@
 // Sources: OpenID Connect Discovery 1.0; Kubernetes pkg/serviceaccount (key IDs, discovery).
 
 import { createHash, createPublicKey } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import type { JSONWebKeySet, JWK } from 'jose';
+import { decodePem, encodePem, hasDamagedPemBlock } from '../../base/pem.js';
 import type { IdTokenRules } from '../host.js';
 import { socketLookup } from './dns/host-lookup.js';
+import { readTextFile } from './text-file.js';
 import { readCas } from './x509/system-cas.js';
 
 const FETCH_TIMEOUT_MS = 10_000;
 const DOCUMENT_BYTES_MAX = 1_048_576;
-const PEM_BLOCK = /-----BEGIN ((?:RSA )?PUBLIC KEY|CERTIFICATE)-----[^-]+-----END \1-----/g;
+const PUBLIC_LABELS = ['PUBLIC KEY', 'RSA PUBLIC KEY', 'CERTIFICATE'];
 
 /** The files are read at each call, because Kubernetes replaces them while a pod runs. */
 export async function loadKeys(rules: IdTokenRules): Promise<JSONWebKeySet> {
@@ -27,14 +28,14 @@ export async function loadKeys(rules: IdTokenRules): Promise<JSONWebKeySet> {
 
 /** Accepts a JSON Web Key Set, or PEM as for kube-apiserver's --service-account-key-file. */
 export function readKeysFile(path: string): JSONWebKeySet {
-  const text = readFileSync(path, 'utf8');
-  const keys = jsonKeys(text) ?? text.match(PEM_BLOCK)?.map(pemKey) ?? [];
-  if (keys.length > 0) return { keys };
-  throw new Error(`${path} must contain a JSON Web Key Set or PEM public keys`);
+  const text = readTextFile(path).trim();
+  const keys = text.startsWith('{') ? jsonKeys(text) : pemKeys(text);
+  if (typeof keys !== 'string') return { keys };
+  throw new Error(`${path} must contain a JSON Web Key Set or PEM public keys, but ${keys}`);
 }
 
 export function readTokenFile(path: string): string {
-  const token = readFileSync(path, 'utf8').trim();
+  const token = readTextFile(path).trim();
   if (/^[!-~]+$/.test(token)) return token;
   throw new Error(`${path} must contain one bearer token`);
 }
@@ -49,13 +50,34 @@ export function isTrustworthyUrl(text: string): boolean {
   );
 }
 
-function jsonKeys(text: string): JWK[] | undefined {
+/** Returns the keys or the cause. No cause quotes the file, which may hold a secret. */
+function jsonKeys(text: string): JWK[] | string {
+  let keys: unknown;
   try {
-    const { keys } = JSON.parse(text);
-    return keys.every((key: JWK) => typeof key.kty === 'string') ? keys : undefined;
+    ({ keys } = JSON.parse(text));
   } catch {
-    return undefined;
+    return 'it is not valid JSON';
   }
+  if (!Array.isArray(keys) || keys.length === 0) return 'it has no keys in an array named "keys"';
+  if (!keys.every((key) => typeof key?.kty === 'string')) return 'one of its keys has no "kty"';
+  if (keys.some((key: JWK) => key.d === undefined)) return keys;
+  return 'it has a private key; use the set that the provider publishes at its jwks_uri';
+}
+
+function pemKeys(text: string): JWK[] | string {
+  const keys: JWK[] = [];
+  for (const [at, block] of decodePem(text).entries()) {
+    try {
+      if (PUBLIC_LABELS.includes(block.label)) keys.push(pemKey(encodePem(block)));
+    } catch {
+      return `block ${at + 1} is not a supported public key or certificate`;
+    }
+  }
+  if (keys.length === 0 && text.includes('PRIVATE KEY-----'))
+    return 'it has a private key; extract the public one with "openssl pkey -pubout"';
+  if (hasDamagedPemBlock(text) && !text.includes('ENCRYPTED')) return 'it has a damaged PEM block';
+  if (keys.length > 0) return keys;
+  return text === '' ? 'it is empty' : 'it has neither a JSON object nor a PUBLIC KEY block';
 }
 
 /** PEM has no key ID, so the key gets the one that Kubernetes derives from it. */

@@ -1,7 +1,7 @@
 // Reads backup keys: one 256-bit key per line, in hex or base64. Errors never quote the file.
 
-import { readFileSync } from 'node:fs';
 import { BackupError } from '../../object-store.js';
+import { readTextFile } from '../text-file.js';
 
 const ADVICE = 'create a key with "openssl rand -hex 32"';
 
@@ -23,12 +23,9 @@ export function readKeyFile(path: string): Uint8Array[] {
   return keys;
 }
 
-/** Windows PowerShell redirects output as UTF-16. */
 function readText(path: string): string {
   try {
-    const bytes = readFileSync(path);
-    if (bytes[0] === 0xfe && bytes[1] === 0xff) bytes.swap16();
-    return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
+    return readTextFile(path);
   } catch (error) {
     throw new BackupError(`cannot read backup key file ${path}: ${(error as Error).message}`);
   }
