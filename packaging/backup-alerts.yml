@@ -42,3 +42,18 @@ groups:
         annotations:
           summary: The etcd backup has lost its {{ $labels.what }}, and with that earlier restore points.
           description: Check the target's mount and lifecycle rules. "etcdutl backup list" shows what remains.
+      - alert: EtcdBackupSnapshotRejected
+        expr: max by (job) (etcd_backup_snapshot_rejected) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: The newest base snapshot of the etcd backup comes from a damaged database.
+          description: The member that uploaded it may serve wrong data. Run "etcdctl doctor".
+      - alert: EtcdBackupRetentionBlocked
+        expr: max by (job) (etcd_backup_retention_blocked) == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: The base snapshots of the etcd backup cannot be verified or expired.
+          description: The archive grows. Search the uploader's log for "backup failed".

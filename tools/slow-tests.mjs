@@ -51,6 +51,7 @@ const SLOW_TESTS = new Set([
   'test/scenarios/raft-safety',
   'test/scenarios/stm',
   'test/simulation/backup-disasters',
+  'test/simulation/backup-soundness',
   'test/simulation/cluster',
   'test/simulation/half-alive',
   'test/simulation/leases',

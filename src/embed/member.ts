@@ -251,7 +251,8 @@ export class Member {
       booted,
     );
     this.startedServer = server;
-    this.backup = target && new Backup(server, target, backupMetrics(this.metrics.registry));
+    this.backup =
+      target && new Backup(server, target, backupMetrics(this.metrics.registry), this.raftHttp.ask);
     sampleState(this.metrics.registry, server);
     // A member that has just been founded has nothing to compare.
     const isChecked = options.featureGates.InitialCorruptCheck && booted.hasRunBefore;

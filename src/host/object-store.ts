@@ -5,8 +5,9 @@ export class BackupError extends Error {
   /**
    * `denied`: the caller lacks a permission. `missing`: the object to read does not exist.
    * `damaged`: it fails its checksum. `key`: its header names none of the caller's keys.
+   * `unsound`: it is stored as it was uploaded, but the database in it is damaged.
    */
-  readonly kind: 'denied' | 'missing' | 'damaged' | 'key' | 'other';
+  readonly kind: 'denied' | 'missing' | 'damaged' | 'key' | 'unsound' | 'other';
 
   constructor(message: string | undefined, kind: BackupError['kind'] = 'other') {
     super(message);

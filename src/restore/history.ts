@@ -7,7 +7,7 @@ import { timeText } from '../host/calendar.js';
 import type { Extent } from '../storage/archive/lineage.js';
 import { tipOf } from '../storage/archive/listing.js';
 import {
-  type ArchiveObject,
+  type Base,
   type Link,
   type Segment,
   missingSegmentText,
@@ -22,7 +22,7 @@ export interface Moment {
 export interface Range {
   readonly timeline: Timeline;
   /** Oldest first, and never empty. */
-  readonly bases: readonly ArchiveObject[];
+  readonly bases: readonly Base[];
   readonly segments: readonly Segment[];
   readonly first: Moment;
   readonly last: Moment;
@@ -39,6 +39,11 @@ export interface History extends Extent {
   readonly keyProblem?: string | undefined;
 }
 
+/** Whether a restore has a base to start from, as far as the names show. */
+export function hasUsableBase({ bases }: Range): boolean {
+  return bases.some(({ verdict }) => verdict !== 'rejected');
+}
+
 export function momentText({ revision, timeMs }: Moment): string {
   return `revision ${revision} (${timeText(timeMs)})`;
 }
@@ -49,7 +54,7 @@ export function historyOf(timeline: Timeline, segments: readonly Segment[]): His
   const chains = chainsOf(segments);
   const tip = tipOf(timeline, segments.at(-1));
   // Bases outside every chain are grouped by their index.
-  const groups = new Map<readonly Segment[] | number, ArchiveObject[]>();
+  const groups = new Map<readonly Segment[] | number, Base[]>();
   for (const base of bases) {
     const chain = chains.find((each) => covers(each, base)) ?? base.index;
     groups.set(chain, [...(groups.get(chain) ?? []), base]);
@@ -86,11 +91,7 @@ function covers(chain: readonly Segment[], { index }: Link): boolean {
   return chain[0].parent.index <= index && index <= chain[chain.length - 1].index;
 }
 
-function rangeOf(
-  timeline: Timeline,
-  bases: readonly ArchiveObject[],
-  chain: readonly Segment[],
-): Range {
+function rangeOf(timeline: Timeline, bases: readonly Base[], chain: readonly Segment[]): Range {
   const newestBase = bases[bases.length - 1];
   const { revision, timeMs } = chain.at(-1) ?? newestBase;
   return {

@@ -18,5 +18,5 @@ export function recordOrigin(
   const { index, mark, revision, timeMs } = tip;
   const source = { timelineId: timeline.id, tip: { index, mark, revision, timeMs } };
   writeOrigin(disk, memberDir, range.timeline.clusterId);
-  writeAncestry(disk, memberDir, { verified: {}, source });
+  writeAncestry(disk, memberDir, { found: {}, uploaded: [], source });
 }

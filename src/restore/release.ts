@@ -6,7 +6,7 @@ import { newNonce, putObject } from '../storage/archive/envelope.js';
 import { Lineage, releaseOf } from '../storage/archive/lineage.js';
 import { markerName } from '../storage/archive/names.js';
 import { type Archive, isNamed, resultOf } from './archive-reader.js';
-import type { History } from './history.js';
+import { type History, hasUsableBase } from './history.js';
 
 /** `histories` are all of the archive. Returns those that are released, with the named one last. */
 export async function releaseTimeline(
@@ -29,7 +29,7 @@ export async function releaseTimeline(
     );
   }
   const isKept = (other: History): boolean =>
-    other !== history && other.ranges.length > 0 && !releaseOf(other);
+    other !== history && other.ranges.some(hasUsableBase) && !releaseOf(other);
   if (!histories.some(isKept)) {
     throw new BackupError(
       `timeline ${timeline.number} cannot be released, because the archive has no other backup`,

@@ -62,6 +62,8 @@ function latestRange(histories: readonly History[]): Range {
 
 /** Release 0.2.0 let a member with a wrong key leave a timeline that the others outlived. */
 export function makesRedundant(history: History, other: History): boolean {
+  // Later releases prove it with a marker. Without one, the other may be a lost history.
+  if (other.tip.tag !== undefined) return false;
   const isAsFar = (['index', 'revision', 'timeMs'] as const).every(
     (field) => history.tip[field] >= other.tip[field],
   );
@@ -74,7 +76,11 @@ function readableTwin(histories: readonly History[], head: History): Range | und
   if (head.keyProblem === undefined) return undefined;
   const twin = histories.find(
     ({ tip, keyProblem, reachesTip }) =>
-      reachesTip && !keyProblem && tip.index === head.tip.index && tip.tag === head.tip.tag,
+      reachesTip &&
+      !keyProblem &&
+      tip.index === head.tip.index &&
+      tip.revision === head.tip.revision &&
+      tip.tag === head.tip.tag,
   );
   return twin?.ranges.at(-1);
 }

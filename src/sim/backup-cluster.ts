@@ -4,10 +4,11 @@ import { utf8 } from '../base/bytes.js';
 import { silentLogger } from '../base/log.js';
 import { foundingMembers } from '../cluster/founding.js';
 import { clusterIdOf } from '../cluster/identity.js';
-import type { BackupOptions } from '../config/member-options.js';
+import type { BackupOptions, MemberOptions } from '../config/member-options.js';
 import type { Host } from '../host/host.js';
 import { nodeCipher as cipher } from '../host/node/backup/node-backups.js';
 import { type Archive, readHistories } from '../restore/archive-reader.js';
+import type { Workspace } from '../restore/base-check.js';
 import type { Range } from '../restore/history.js';
 import { recordOrigin } from '../restore/origin.js';
 import { releaseTimeline } from '../restore/release.js';
@@ -84,7 +85,7 @@ export class BackupCluster extends ClientCluster {
 
   /** Applies to the members that are added from now on. */
   backUp(options: Partial<BackupOptions> = {}): void {
-    this.memberOptions = { ...this.memberOptions, backup: { ...DEFAULTS, ...options } };
+    this.memberOptions = { ...this.memberOptions, backup: this.backupOptions(options) };
     if (options.keyFile) this.restoreKeys = [options.keyFile, ...this.restoreKeys];
   }
 
@@ -98,6 +99,10 @@ export class BackupCluster extends ClientCluster {
       progress: () => undefined,
       warn: (message) => this.trace(message),
     };
+  }
+
+  get workspace(): Workspace {
+    return { host: this.restorer, path: '/verified.db' };
   }
 
   async ranges(): Promise<Range[]> {
@@ -165,6 +170,17 @@ export class BackupCluster extends ClientCluster {
     await this.sleep(durationMs);
     drive.crash(this.world.streams.process);
     running.start();
+  }
+
+  async restartAll(changes: Partial<MemberOptions>): Promise<void> {
+    for (const { running } of this.members) running.reconfigure(changes);
+    await Promise.all(this.members.map((member) => this.crashFor(member, 300)));
+    await this.until(() => this.members.every(({ running }) => running.isServing));
+  }
+
+  /** The options with which members back up. */
+  backupOptions(options: Partial<BackupOptions>): BackupOptions {
+    return { ...DEFAULTS, ...options };
   }
 
   override run(script: () => Promise<void>): Promise<void> {

@@ -6,6 +6,8 @@ import { BackupCluster, type Restoration } from './backup-cluster.js';
 import { ArchiveChecker, type Life, type TrueState } from './checkers/archive-checker.js';
 import type { ClusterMember } from './client-cluster.js';
 import { nameOf } from './cluster-profile.js';
+import { type DatabaseDamage, damageDatabase } from './faults/database-damage.js';
+import type { SimDrive } from './world/sim-drive.js';
 
 const KEYS = 6;
 const WRITE_TIMEOUT_MS = 20_000;
@@ -21,6 +23,8 @@ export interface Founding {
   readonly options: Partial<BackupOptions> & Pick<BackupOptions, 'retentionMs'>;
   /** Absent for a cluster that starts empty. */
   readonly from?: Omit<Restoration, 'names'> & { readonly state: TrueState };
+  /** Disk images to start from, without --backup-url. */
+  readonly images?: { readonly drives: readonly SimDrive[]; readonly state: TrueState };
   /** A single member takes the IDs of this one. */
   readonly idsOf?: string | undefined;
 }
@@ -30,12 +34,13 @@ export class DisasterCluster extends BackupCluster {
   readonly lives: Life[] = [];
   writes = 0;
   private readonly lifeOfHost = new Map<string, Life>();
+  private readonly damagedHosts = new Set<string>();
   private clients = 0;
 
   constructor(seed: number, print?: (line: string) => void) {
     super(seed, print);
     this.bucket.onCreate = (name, host) =>
-      this.checker.onCreate(name, this.lifeOn(host), this.nowMs);
+      this.checker.onCreate(name, this.lifeOn(host), this.nowMs, this.damagedHosts.has(host));
     this.bucket.onRemoved = (names, host) =>
       this.checker.onRemoved(names, this.lifeOn(host), this.nowMs);
   }
@@ -46,12 +51,13 @@ export class DisasterCluster extends BackupCluster {
     return life;
   }
 
-  async found({ name, voters, options, from, idsOf }: Founding): Promise<Running> {
+  async found({ name, voters, options, from, images, idsOf }: Founding): Promise<Running> {
     const first = this.members.length;
     const hosts = Array.from({ length: voters }, (_, i) => nameOf(first + i + 1));
     const names = idsOf === undefined ? hosts : [idsOf];
-    const drives = from === undefined ? [] : await this.restoreDrives({ ...from, names });
-    const { revision, values } = from?.state ?? { revision: 1, values: new Map() };
+    const drives =
+      from === undefined ? images?.drives : await this.restoreDrives({ ...from, names });
+    const { revision, values } = (from ?? images)?.state ?? { revision: 1, values: new Map() };
     const bump = from?.bumpRevision ?? 0;
     // A bump counts from the last stored revision, and an empty store has none.
     const bumped = bump === 0 ? revision : (revision === 1 ? 0 : revision) + bump;
@@ -67,6 +73,7 @@ export class DisasterCluster extends BackupCluster {
     this.lives.push(life);
     for (const host of hosts) this.lifeOfHost.set(host, life);
     this.backUp(options);
+    if (images !== undefined) this.memberOptions = { ...this.memberOptions, backup: undefined };
     await this.start(voters, drives);
     return { life, members: this.members.slice(first) };
   }
@@ -77,14 +84,20 @@ export class DisasterCluster extends BackupCluster {
     await this.sleep(200);
   }
 
-  async write(running: Running, count: number, pauseMs: number, padding = ''): Promise<void> {
+  async write(
+    running: Running,
+    count: number,
+    pauseMs: number,
+    padding = '',
+    prefix = 'k',
+  ): Promise<void> {
     const { life, members } = running;
     const endpoints = members.map(({ endpoint }) => endpoint);
     const client = this.newClient(`client${this.clients++}`, { endpoints });
     // A read finds a working connection, so that no write has an unknown outcome.
     await client.kv.get('k', { timeoutMs: WRITE_TIMEOUT_MS });
     for (let i = 0; i < count; i++) {
-      const [key, value] = [`k${this.writes % KEYS}`, `v${this.writes++}${padding}`];
+      const [key, value] = [`${prefix}${this.writes % KEYS}`, `v${this.writes++}${padding}`];
       const sentMs = this.wallMs;
       const { revision } = await client.kv.put(key, value, { timeoutMs: WRITE_TIMEOUT_MS });
       const values = new Map(life.states.at(-1)?.values).set(key, value);
@@ -110,6 +123,23 @@ export class DisasterCluster extends BackupCluster {
     this.checker.onDamage(name, this.nowMs);
     if (how === 'lose') objects.delete(name);
     else objects.set(name, bytes.with(at, bytes[at] ^ 1));
+  }
+
+  /** Damages the pages of the member's database that contain `text`, until `during` has finished. */
+  async withDamagedDatabase(
+    { name, drive }: ClusterMember,
+    text: string,
+    damage: DatabaseDamage,
+    during: () => Promise<void>,
+  ): Promise<void> {
+    this.trace(`fault: ${damage} at ${text} in the database of ${name}`);
+    const undo = damageDatabase(drive, text, damage);
+    this.damagedHosts.add(name);
+    await during();
+    this.damagedHosts.delete(name);
+    // An upload that has begun reads the damage.
+    await this.sleep(1000);
+    undo();
   }
 
   private lifeOn(hostName: string): Life {

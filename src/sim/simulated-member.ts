@@ -111,7 +111,7 @@ const STREAMS_MAX = 1000;
 export class SimulatedMember {
   /** Lives so far. */
   boots = 0;
-  private readonly options: SimulatedMemberOptions;
+  private options: SimulatedMemberOptions;
   private life: Life | undefined;
 
   constructor(options: SimulatedMemberOptions) {
@@ -124,6 +124,11 @@ export class SimulatedMember {
 
   get isServing(): boolean {
     return this.life?.isReady === true;
+  }
+
+  /** Changes the flags of its later starts. */
+  reconfigure(changes: Partial<MemberOptions>): void {
+    this.options = { ...this.options, member: { ...this.options.member, ...changes } };
   }
 
   /** Boots from the drive as it is. */

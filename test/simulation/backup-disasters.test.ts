@@ -270,19 +270,22 @@ scenario('retention does not rely on a damaged base', async (cluster) => {
   assert.equal((await cluster.restore({ revision: 19 })).revision, 19);
 });
 
-scenario('a member that may not read checks names, and expires objects', async (cluster) => {
+scenario('a member that may not read checks names, and expires nothing', async (cluster) => {
   cluster.bucket.isReadable = false;
   const warnings = warningsOf(cluster);
   await cluster.begin(1, SHORT);
   const revision = await cluster.write('v', 30);
   await cluster.sleep(6000);
   assert.deepEqual(
-    ['restorable_revision', 'restorable_verified', 'failures_total'].map((name) =>
+    ['restorable_revision', 'restorable_verified', 'retention_blocked'].map((name) =>
       metric(cluster.leader(), name),
     ),
-    [revision, 0, 0],
+    [revision, 0, 1],
   );
   assert.equal(warnings.filter((message) => /cannot read the backup back/.test(message)).length, 1);
+  assert.equal((await cluster.ranges())[0].first.revision, 1);
+  cluster.bucket.isReadable = true;
+  await cluster.sleep(40_000);
   assert.ok((await cluster.ranges())[0].first.revision > 1);
 });
 
@@ -330,7 +333,10 @@ for (const role of ['follower', 'sole member']) {
     await cluster.write('after', 6);
     assert.equal(await cluster.valueAt({}), 'after');
     const { archive } = cluster;
-    assert.deepEqual((await verifyArchive(archive, await readHistories(archive))).problems, []);
+    assert.deepEqual(
+      (await verifyArchive(archive, await readHistories(archive), cluster.workspace)).problems,
+      [],
+    );
     assert.equal(namesOf(cluster, '.start').length, role === 'follower' ? 1 : 2);
     await cluster.write('later', 7, 10_000);
     assert.deepEqual(namesOf(cluster, '/v1-2-'), []);

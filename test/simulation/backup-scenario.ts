@@ -44,7 +44,7 @@ class Scenario extends BackupCluster {
 
   async problems(): Promise<string> {
     const [history] = await readHistories(this.archive);
-    return (await verifyHistory(this.archive, history)).join('\n');
+    return (await verifyHistory(this.archive, history, this.workspace)).join('\n');
   }
 
   removeOnlyMember(): SimDrive {

@@ -108,7 +108,7 @@ scenario('a slow base upload does not exhaust the space quota', async (cluster) 
   cluster.memberOptions = { quotaBackendBytes: 3_500_000 };
   await cluster.begin(1, { snapshotIntervalMs: 1000, bufferBytes: 16_000_000 });
   const client = cluster.newClient('writer');
-  for (let i = 0; i < 250; i++) {
+  for (let i = 0; i < 330; i++) {
     if (i === 100) cluster.bucket.faultOf = () => 'slow';
     await client.kv.compact((await client.kv.put(`k${i % 70}`, 'x'.repeat(28_000))).revision);
     await cluster.sleep(100);
@@ -149,9 +149,10 @@ scenario('retention keeps every point of its period', async (cluster) => {
   const options = { snapshotIntervalMs: 5000, retentionMs: 20_000 };
   await cluster.begin(1, options);
   const revision = await cluster.write('old', 40, 1000);
-  const [{ first, segments }] = await cluster.ranges();
+  const [{ first, bases, segments }] = await cluster.ranges();
   assert.ok(first.revision <= revision - 20 && first.revision > revision - 32, `${first.revision}`);
-  assert.ok(cluster.bucket.objects.size < segments.length + 10);
+  // Each base has a verdict.
+  assert.ok(cluster.bucket.objects.size - bases.length < segments.length + 10);
   assert.equal((await cluster.restore({ revision: revision - 20 })).revision, revision - 20);
   await cluster.sleep(40_000);
   assert.deepEqual(await cluster.spans(), ['1: 41-41']);
@@ -215,7 +216,8 @@ for (const keyFile of ['', 'key']) {
       cluster.removeOnlyMember();
       const { objects } = cluster.bucket;
       const random = cluster.world.streams.config;
-      const all = [...objects];
+      // A verdict has no content besides its name.
+      const all = [...objects].filter(([name]) => !name.includes('.verified.'));
       for (const [i, [name, bytes]] of all.entries()) {
         const flip = (at: number): Uint8Array => bytes.with(at, bytes[at] ^ (1 << random.below(8)));
         const places = [0, 7, 8, 20, 32, bytes.length - 1, random.below(bytes.length)];

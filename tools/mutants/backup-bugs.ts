@@ -40,11 +40,37 @@ export const BACKUP_BUGS: readonly Bug[] = [
     simulation: 'disasters',
     edits: [
       {
-        file: 'src/server/backup/backup.ts',
-        find: 'this.check.isDamaged && this.nowMs >= this.dueMs.repair',
+        file: 'src/server/backup/base-schedule.ts',
+        find: 'check.isDamaged && mayRepair',
         replace: 'false',
       },
     ],
     says: /^the latest state is lost/,
+  },
+  {
+    name: 'backup: every base counts',
+    mistake: 'a base that matches its checksum is taken for a sound database',
+    simulation: 'disasters',
+    edits: [
+      {
+        file: 'src/server/backup/base-audit.ts',
+        find: 'this.record(subject, result, next)',
+        replace: "this.record(subject, { kind: 'verified' }, next)",
+      },
+    ],
+    says: /^(retention removed a needed point|the restore of|the uploader does not report)/,
+  },
+  {
+    name: 'backup: an index proves a continuation',
+    mistake: 'a member that has passed the last index of its timeline is taken to have its entries',
+    simulation: 'disasters',
+    edits: [
+      {
+        file: 'src/server/backup/ancestry.ts',
+        find: 'this.found.get(id) === textOf(tip)',
+        replace: 'this.found.has(id)',
+      },
+    ],
+    says: /^(the latest state is lost|a restore passed over|the members are wrong)/,
   },
 ];

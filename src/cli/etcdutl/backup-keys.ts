@@ -1,16 +1,14 @@
 // Reads a key range from a backup for `etcdctl rollback`, through a temporary database.
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BackupError } from '../../host/object-store.js';
 import { rebuild } from '../../restore/replay.js';
 import { selectRange } from '../../restore/selection.js';
 import type { KeyValue } from '../../wire/gen/mvccpb.js';
-import { endBy } from '../command/signals.js';
 import { goalOf, withArchive } from './backup-source.js';
 import type { Call } from './call.js';
 import { newHost } from './database-file.js';
+import { withTemporaryFolder } from './temporary-folder.js';
 
 export interface KeysRequest {
   readonly key: string;
@@ -37,7 +35,7 @@ export function readBackupKeys(
         `the backup belongs to cluster ${timeline.clusterId}, not to this cluster (${clusterId}); pass --timeline ${timeline.number} to use it anyway`,
       );
     }
-    return withTemporaryFolder(async (folder) => {
+    return withTemporaryFolder('etcd-rollback-', async (folder) => {
       const { database } = await rebuild(
         { host: newHost(), archive, range, goal },
         join(folder, 'db'),
@@ -49,23 +47,4 @@ export function readBackupKeys(
       }
     });
   });
-}
-
-/** The folder holds decrypted data, so it is also removed on a signal. */
-async function withTemporaryFolder<Result>(
-  use: (folder: string) => Promise<Result>,
-): Promise<Result> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-rollback-'));
-  const remove = (): void => rmSync(folder, { recursive: true, force: true });
-  const interrupt = (signal: NodeJS.Signals): void => {
-    remove();
-    endBy(signal, 128 + constants.signals[signal]);
-  };
-  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
-  try {
-    return await use(folder);
-  } finally {
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
-    remove();
-  }
 }

@@ -28,7 +28,7 @@ export const BACKUP_VERIFY: CommandRow<Call> = {
   ...BACKUP_LIST,
   name: 'verify',
   examples: '  etcdutl backup verify file:///var/backups/etcd',
-  summary: 'Downloads a backup and checks that no object is missing or damaged',
+  summary: 'Downloads a backup and checks that it can be restored',
 };
 
 export const BACKUP_RELEASE: CommandRow<Call> = {
@@ -49,6 +49,11 @@ export const BACKUP_RESTORE: CommandRow<Call> = {
   summary: 'Restores a revision, a time or the latest state to an etcd directory',
   flags: [
     ...POINT_FLAGS,
+    flag(
+      'base-snapshot',
+      'string',
+      'Start from the base snapshot with this object name, even if it was rejected',
+    ),
     ...(RESTORE.flags ?? []).filter(({ name }) => name !== 'skip-hash-check'),
   ],
 };

@@ -10,13 +10,16 @@ import { recordOrigin } from '../../restore/origin.js';
 import { releaseTimeline } from '../../restore/release.js';
 import { rebuild } from '../../restore/replay.js';
 import { selectRange } from '../../restore/selection.js';
-import { verifyArchive } from '../../restore/verify.js';
+import { latestRestorable, verifyArchive } from '../../restore/verify.js';
 import { Lineage, releaseOf } from '../../storage/archive/lineage.js';
+import { rejectionText } from '../../storage/archive/names.js';
 import { printTable } from '../command/box-table.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import { goalOf, withArchive } from './backup-source.js';
 import type { Call } from './call.js';
+import { newHost } from './database-file.js';
 import { restoreFrom } from './snapshot-restore.js';
+import { withTemporaryFolder } from './temporary-folder.js';
 
 const COLUMNS = [
   'timeline',
@@ -36,6 +39,8 @@ export async function list(call: Call): Promise<void> {
   }
   const all = await withArchive(call, call.operands[0], async (archive, histories) => {
     for (const message of histories.flatMap(({ missing }) => missing)) archive.warn(message);
+    for (const base of histories.flatMap(({ timeline }) => timeline.bases))
+      if (base.verdict === 'rejected') archive.warn(rejectionText(base));
     return histories;
   });
   const listed = all.flatMap((history) => {
@@ -71,9 +76,19 @@ function stateOf(histories: readonly History[], history: History, isFiltered: bo
 }
 
 export async function verify(call: Call): Promise<void> {
-  const { verified, problems } = await withArchive(call, call.operands[0], verifyArchive);
-  if (problems.length > 0)
-    throw new Failure(ExitCode.error, `verification failed:\n${problems.join('\n')}`);
+  const verified = await withArchive(call, call.operands[0], (archive, histories) =>
+    withTemporaryFolder('etcd-verify-', async (folder) => {
+      const workspace = { host: newHost(), path: join(folder, 'db') };
+      const result = await verifyArchive(archive, histories, workspace);
+      if (result.problems.length === 0) return result.verified;
+      const latest = await latestRestorable(archive, histories, workspace);
+      const note = latest ? `\nthe latest state, ${momentText(latest)}, can still be restored` : '';
+      throw new Failure(
+        ExitCode.error,
+        `verification failed:\n${result.problems.join('\n')}${note}`,
+      );
+    }),
+  );
   for (const range of verified.flatMap(({ ranges }) => ranges))
     call.out.line(`verified ${rangeText(range)}`);
 }
@@ -87,7 +102,7 @@ export async function restore(call: Call): Promise<void> {
       const range = selectRange(histories, goal);
       if (Object.keys(goal).length === 0) warnOfReplaced(archive, histories, range);
       const { database, reached } = await rebuild(
-        { host, archive, range, goal },
+        { host, archive, range, goal, baseName: call.flags.text('base-snapshot') || undefined },
         join(memberDir, 'snap', 'db'),
       );
       await database.close();

@@ -1,66 +1,86 @@
-// Remembers which timelines hold this member's own history, also after their entries have left the
-// change buffer.
+// Proves that a timeline holds this member's own history, also after its entries have left the change
+// buffer.
 //
-// Once the member has found an entry of its log in a timeline, the rest of that timeline is its
-// history too, as far as the member has run without a restart. A restart limits the proof to the
-// index of that moment, because the data directory may be an old copy.
+// The only proof is that the member has applied the very entry at which the timeline ends. An index
+// proves nothing: an old copy of the data directory reaches the same index with other entries. So the
+// member records the last entry that it has found in each timeline, and those that it last uploaded.
 
-import { DiskError } from '../../host/host.js';
 import {
   type AncestryRecord,
   readAncestry,
-  writeAncestry,
+  saveAncestry,
 } from '../../storage/archive/ancestry-file.js';
 import type { Link, Timeline } from '../../storage/archive/names.js';
 import type { ChangeBuffer, Recognition } from './change-buffer.js';
 import type { BackedUpMember } from './target.js';
+
+/** A survey follows every few uploads, and every failed one. */
+const UPLOADS_MAX = 64;
 
 export class Ancestry {
   readonly source: AncestryRecord['source'];
   private readonly member: BackedUpMember;
   private readonly buffer: ChangeBuffer;
   private readonly memberDir: string;
-  private readonly verified: Map<string, number | null>;
+  private readonly found: Map<string, string>;
+  private uploaded: readonly string[];
+  /** `outdated`: the record has changed since the write in flight began. */
+  private file: 'saved' | 'saving' | 'outdated' | 'closed' = 'saved';
+  private hasWarned = false;
 
   constructor(member: BackedUpMember, buffer: ChangeBuffer) {
     this.member = member;
     this.buffer = buffer;
     this.memberDir = `${member.options.dataDir}/member`;
-    const { verified, source } = readAncestry(member.host.disk, this.memberDir);
-    this.verified = new Map(Object.entries(verified));
+    const { found, uploaded, source } = readAncestry(member.host.disk, this.memberDir);
+    this.found = new Map(Object.entries(found));
+    this.uploaded = uploaded;
     this.source = source;
   }
 
-  /** Call this when the member has caught up after its start, before it serves clients. */
-  limitToRestart(): void {
-    const open = [...this.verified].filter(([, limit]) => limit === null);
-    for (const [id] of open) this.verified.set(id, this.member.appliedIndex);
-    if (open.length > 0) this.save();
+  get isSaving(): boolean {
+    return this.file === 'saving' || this.file === 'outdated';
+  }
+
+  close(): void {
+    this.file = 'closed';
   }
 
   /** Compares an entry of a timeline with the member's log, and remembers the result. */
   examine(id: string, entry: Link): Recognition {
     const recognition = this.buffer.recognize(entry);
-    if (recognition === 'different') this.refute(id);
-    else if (recognition !== 'unknown') this.confirm(id);
+    if (recognition === 'different') this.refute(id, entry);
+    else if (recognition !== 'unknown' || this.uploaded.includes(textOf(entry)))
+      this.confirm(id, entry);
     return recognition;
   }
 
-  confirm(id: string): void {
-    if (this.verified.get(id) === null) return;
-    this.verified.set(id, null);
+  /** Call this before an upload that ends at `entry`: it may be stored without a response. */
+  remember(entry: Link): void {
+    if (this.uploaded.includes(textOf(entry))) return;
+    this.uploaded = [...this.uploaded.slice(1 - UPLOADS_MAX), textOf(entry)];
     this.save();
   }
 
-  refute(id: string): void {
-    if (this.verified.delete(id)) this.save();
+  confirm(id: string, entry: Link): void {
+    if (Number.parseInt(this.found.get(id) ?? '', 10) >= entry.index) return;
+    this.found.set(id, textOf(entry));
+    this.save();
+  }
+
+  /** The member's log lacks `entry`. The record can name it if files were copied at different times. */
+  refute(id: string, entry: Link): void {
+    const wasUploaded = this.uploaded.includes(textOf(entry));
+    if (wasUploaded) this.uploaded = [];
+    if (this.found.delete(id) || wasUploaded) this.save();
   }
 
   /** Whether the timeline up to `tip` is proven to be the member's history. */
   contains(id: string, tip: Link): boolean {
-    this.examine(id, tip);
-    const limit = this.verified.get(id);
-    return limit !== undefined && tip.index <= (limit ?? this.member.appliedIndex);
+    const recognition = this.examine(id, tip);
+    if (recognition !== 'unknown') return recognition !== 'different';
+    const isRecorded = this.found.get(id) === textOf(tip) || this.uploaded.includes(textOf(tip));
+    return isRecorded && tip.index <= this.member.appliedIndex;
   }
 
   /**
@@ -69,21 +89,34 @@ export class Ancestry {
    */
   takeLost(timelines: readonly Timeline[]): string | undefined {
     const listed = timelines.map(({ id }) => id);
-    const gone = [...this.verified.keys()].filter((id) => !listed.includes(id));
-    const isContinued = listed.some((id) => this.verified.has(id));
-    for (const id of gone) this.refute(id);
+    const gone = [...this.found.keys()].filter((id) => !listed.includes(id));
+    const isContinued = listed.some((id) => this.found.has(id));
+    for (const id of gone) this.found.delete(id);
+    if (gone.length > 0) this.save();
     const newest = timelines.at(-1)?.number ?? 0;
     return isContinued ? undefined : gone.find((id) => Number(id.split('-')[1]) >= newest);
   }
 
+  /** Nothing waits for the write. If it is lost, a timeline stays until it is released. */
   private save(): void {
+    if (this.file === 'saving') this.file = 'outdated';
+    if (this.file !== 'saved') return;
     const { host, log } = this.member;
-    const record = { verified: Object.fromEntries(this.verified), source: this.source };
-    try {
-      writeAncestry(host.disk, this.memberDir, record);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      log.warn('failed to record the backup timelines of this member', { error: error.message });
-    }
+    const { uploaded, source } = this;
+    const record = { found: Object.fromEntries(this.found), uploaded, source };
+    this.file = 'saving';
+    saveAncestry(host.disk, this.memberDir, record, (error) => {
+      if (this.file === 'closed') return;
+      if (error !== undefined && !this.hasWarned)
+        log.warn('failed to record the backup timelines of this member', { error: error.message });
+      this.hasWarned = error !== undefined;
+      const isOutdated = this.file === 'outdated';
+      this.file = 'saved';
+      if (isOutdated) this.save();
+    });
   }
+}
+
+function textOf({ index, mark }: Link): string {
+  return `${index}-${mark}`;
 }

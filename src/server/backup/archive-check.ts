@@ -15,7 +15,7 @@ const DENIED_MS = 3_600_000;
 export interface Restorable {
   readonly timelineId: string;
   readonly point: Point;
-  /** Its objects were read, not only listed. */
+  /** Its objects were read, not only listed, and its base has the verdict `verified`. */
   readonly isVerified: boolean;
 }
 
@@ -51,13 +51,19 @@ export class ArchiveCheck {
     if (timeline === undefined || reach === undefined || this.base === undefined) return undefined;
     const read = reading?.end;
     const point = read !== undefined && read.index < reach.end.index ? read : reach.end;
-    return { timelineId: timeline.id, point, isVerified: read !== undefined };
+    const isVerified = read !== undefined && this.base.verdict === 'verified';
+    return { timelineId: timeline.id, point, isVerified };
+  }
+
+  /** Whether the newest base with a verdict comes from a damaged database. */
+  get isRejected(): boolean {
+    return this.timeline?.bases.findLast(({ verdict }) => verdict)?.verdict === 'rejected';
   }
 
   /** Only a new base makes the latest state restorable again. */
   get isDamaged(): boolean {
     const { base } = this;
-    const newest = this.timeline?.bases.at(-1);
+    const newest = this.timeline?.bases.findLast((each) => this.counts(each));
     if (newest === undefined) return false;
     if (base === undefined || base.index < newest.index) return true;
     return [this.reach, this.reading].some(
@@ -67,7 +73,14 @@ export class ArchiveCheck {
 
   /** The one from which a restore of the latest state succeeds. */
   private get base(): Base | undefined {
-    return this.timeline?.bases.findLast(({ name }) => !this.damagedBases.has(name));
+    return this.timeline?.bases.findLast(
+      (base) => this.counts(base) && !this.damagedBases.has(base.name),
+    );
+  }
+
+  /** After a rejection, a new base counts only once it is verified. */
+  private counts({ verdict }: Base): boolean {
+    return verdict === 'verified' || (verdict === undefined && !this.isRejected);
   }
 
   /** `timeline` comes from a fresh listing. It is undefined if it has disappeared. */
@@ -115,9 +128,12 @@ export class ArchiveCheck {
     else {
       this.deniedUntilMs = this.target.clock.monotonicMs() + DENIED_MS;
       this.reading = undefined;
-      this.member.log.warn('cannot read the backup back; only its object names are checked', {
-        error: error.message,
-      });
+      this.member.log.warn(
+        'cannot read the backup back; only its object names are checked, and nothing expires until this member may read objects',
+        {
+          error: error.message,
+        },
+      );
     }
   }
 

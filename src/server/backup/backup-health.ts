@@ -5,14 +5,18 @@ import type { BackupMetrics } from '../metrics/backup-metrics.js';
 import type { Restorable } from './archive-check.js';
 import type { HeldTimeline } from './other-timelines.js';
 import type { BackedUpMember, BackupTarget } from './target.js';
+import type { Position } from './timeline-writer.js';
 
 const WARNING_INTERVAL_MS = 30_000;
 
 export interface BackupStatus {
   readonly isActive: boolean;
-  /** For how long changes have waited for their upload, or may have been missed. */
-  readonly behindMs: number;
+  readonly position: Position | undefined;
+  /** For how long the member may have missed changes. */
+  readonly lostMs: number;
   readonly isDamaged: boolean;
+  readonly isRejected: boolean;
+  readonly isAuditFailing: boolean;
   readonly restorable: Restorable | undefined;
   readonly held: readonly HeldTimeline[];
 }
@@ -22,6 +26,8 @@ export class BackupHealth {
   private readonly target: BackupTarget;
   private readonly metrics: BackupMetrics;
   private damagedSinceMs: number | undefined;
+  /** Monotonic. */
+  private behindSinceMs: number | undefined;
   private warningDueMs = 0;
   /** What the labeled series show. */
   private shown: { timelineId?: string | undefined; held?: readonly HeldTimeline[] } = {};
@@ -33,7 +39,8 @@ export class BackupHealth {
   }
 
   update(status: BackupStatus): void {
-    const { isActive, behindMs, isDamaged, restorable } = status;
+    const { isActive, isDamaged, restorable } = status;
+    const behindMs = Math.max(this.waitedMs(status.position), status.lostMs);
     const { metrics } = this;
     const { buffer, clock } = this.target;
     const nowMs = clock.wallMs();
@@ -43,6 +50,8 @@ export class BackupHealth {
     metrics.lag.value = Math.max(behindMs, nowMs - (this.damagedSinceMs ?? nowMs)) / 1000;
     metrics.active.value = Number(isActive);
     metrics.damaged.value = Number(isDamaged);
+    metrics.rejected.value = Number(status.isRejected);
+    metrics.auditFailing.value = Number(status.isAuditFailing);
     // Only the uploader confirms that it has missed nothing.
     const isCurrent = isActive && behindMs === 0 && point?.index === buffer.pointIndex;
     metrics.restorableTime.value = (isCurrent ? nowMs : (point?.timeMs ?? 0)) / 1000;
@@ -52,8 +61,15 @@ export class BackupHealth {
     this.updateSeries(restorable?.timelineId, status.held);
   }
 
-  onProgress(baseMs: number, isComplete: boolean): void {
-    this.metrics.lastBase.value = baseMs / 1000;
+  /** The changes since that time are still missing. */
+  onBase(timeMs: number): void {
+    const { clock } = this.target;
+    this.behindSinceMs = clock.monotonicMs() - Math.max(0, clock.wallMs() - timeMs);
+  }
+
+  onProgress(baseMs: number | undefined, isComplete: boolean): void {
+    this.behindSinceMs = undefined;
+    if (baseMs !== undefined) this.metrics.lastBase.value = baseMs / 1000;
     if (isComplete) this.metrics.lastSuccess.value = this.target.clock.wallMs() / 1000;
   }
 
@@ -74,6 +90,19 @@ export class BackupHealth {
       error: message,
       'lag-seconds': this.metrics.lag.value,
     });
+  }
+
+  /** For how long changes have waited for their upload. */
+  private waitedMs(position: Position | undefined): number {
+    const { buffer, clock } = this.target;
+    const nowMs = clock.monotonicMs();
+    if (position?.baseMs === undefined || position.tip.index < buffer.firstIndex)
+      this.behindSinceMs ??= nowMs;
+    else if (position.tip.index < buffer.pointIndex && this.behindSinceMs === undefined) {
+      const waitedMs = clock.wallMs() - (buffer.timeAfter(position.tip.index) ?? clock.wallMs());
+      this.behindSinceMs = nowMs - Math.max(0, waitedMs);
+    }
+    return nowMs - (this.behindSinceMs ?? nowMs);
   }
 
   private updateSeries(timelineId: string | undefined, held: readonly HeldTimeline[]): void {

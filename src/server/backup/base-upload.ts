@@ -8,6 +8,7 @@ import { Envelope, FRAME_BYTES } from '../../storage/archive/envelope.js';
 import { type Base, baseName, type Point, type Predecessor } from '../../storage/archive/names.js';
 import type { RootPin } from '../../storage/backend/backend.js';
 import { effectiveQuotaBytes } from '../state/quota.js';
+import type { Ancestry } from './ancestry.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 
 const SHA256_BYTES = 32;
@@ -27,6 +28,7 @@ interface Stream {
 export class BaseUpload {
   private readonly member: BackedUpMember;
   private readonly target: BackupTarget;
+  private readonly ancestry: Ancestry;
   private readonly done: StoreDone<Point>;
   private pin: RootPin | undefined;
   private upload: Upload | undefined;
@@ -35,9 +37,15 @@ export class BaseUpload {
     | { readonly timelineId: string; readonly index: number; resume(): void }
     | undefined;
 
-  constructor(member: BackedUpMember, target: BackupTarget, done: StoreDone<Point>) {
+  constructor(
+    member: BackedUpMember,
+    target: BackupTarget,
+    ancestry: Ancestry,
+    done: StoreDone<Point>,
+  ) {
     this.member = member;
     this.target = target;
+    this.ancestry = ancestry;
     this.done = done;
   }
 
@@ -124,6 +132,7 @@ export class BaseUpload {
       const payload = isLast ? piece.subarray(0, bytes.length + SHA256_BYTES) : bytes;
       const write = (): void => {
         if (this.endIfCanceled()) return;
+        if (isLast) this.ancestry.remember(point);
         upload.write(envelope?.seal(payload, isLast) ?? [payload], isLast, (error) => {
           if (error !== undefined || isLast) this.end(error ?? point);
           else this.send(stream, offset + bytes.length);

@@ -8,19 +8,21 @@ import { BackupError, type StoreDone } from '../../host/object-store.js';
 import type { Extent } from '../../storage/archive/lineage.js';
 import { listTimelines } from '../../storage/archive/listing.js';
 import type { Base, Predecessor, Timeline } from '../../storage/archive/names.js';
+import { checkObject, isDamage } from '../../storage/archive/object-reading.js';
 import {
   type Anchor,
+  basesOf,
   type Deletion,
   ownHistory,
   planExpiry,
   provenAges,
   runDeletions,
 } from '../../storage/archive/retention.js';
+import type { BaseVerifier } from './base-verifier.js';
 import type { OtherTimelines } from './other-timelines.js';
-import { checkObject, isDamage } from './read-back.js';
 import type { BackupTarget } from './target.js';
 
-interface Listing {
+export interface Listing {
   readonly extents: readonly Extent[];
   readonly own: Extent;
 }
@@ -28,14 +30,15 @@ interface Listing {
 export class Expiry {
   private readonly target: BackupTarget;
   private readonly others: OtherTimelines;
+  private readonly verifier: BaseVerifier;
   /** For the nonce of each listed base, the monotonic time at which this process first saw it. */
   private seenMs = new Map<string, number>();
   private timelines: readonly Timeline[] = [];
-  private isRunning = false;
 
-  constructor(target: BackupTarget, others: OtherTimelines) {
+  constructor(target: BackupTarget, others: OtherTimelines, verifier: BaseVerifier) {
     this.target = target;
     this.others = others;
+    this.verifier = verifier;
   }
 
   observe(timelines: readonly Timeline[]): void {
@@ -53,14 +56,9 @@ export class Expiry {
     return base && { nonce: base.nonce, ageMs: this.observedMs(base) };
   }
 
-  run(ownId: string, onFailure: (error: BackupError) => void): void {
-    if (this.isRunning || this.target.options.retentionMs === 0) return;
-    this.isRunning = true;
-    const done: StoreDone = (error) => {
-      this.isRunning = false;
-      if (error !== undefined) onFailure(error);
-    };
-    this.list(ownId, done, (listing) => this.expire(listing, this.anchorsOf(listing), done));
+  run(ownId: string, done: StoreDone): void {
+    if (this.target.options.retentionMs === 0) done(undefined);
+    else this.list(ownId, done, (listing) => this.expire(listing, this.anchorsOf(listing), done));
   }
 
   private seenAt({ nonce }: Base): number {
@@ -71,7 +69,8 @@ export class Expiry {
     return Math.max(0, this.target.clock.monotonicMs() - this.seenAt(base));
   }
 
-  private list(ownId: string, done: StoreDone, next: (listing: Listing) => void): void {
+  /** Calls `done` instead of `next` after an error, or if the member's timeline is gone. */
+  list(ownId: string, done: StoreDone, next: (listing: Listing) => void): void {
     listTimelines(this.target.store, (timelines) => {
       if (timelines instanceof BackupError) return done(timelines);
       this.observe(timelines);
@@ -84,7 +83,7 @@ export class Expiry {
     });
   }
 
-  /** The bases of the member's history that are older than the retention period, best last. */
+  /** The verified bases of the member's history that are older than the retention period, best last. */
   private anchorsOf({ extents, own }: Listing): Anchor[] {
     const { clock, options } = this.target;
     const { retentionMs } = options;
@@ -95,32 +94,63 @@ export class Expiry {
     const isOld = (base: Base): boolean =>
       ages.get(base) === retentionMs && base.timeMs <= cutoffMs;
     return history.flatMap(({ timeline }) =>
-      timeline.bases.filter(isOld).map((base) => ({ timeline, base })),
+      timeline.bases
+        .filter((base) => base.verdict === 'verified' && isOld(base))
+        .map((base) => ({ timeline, base })),
     );
   }
 
   private expire(listing: Listing, anchors: Anchor[], done: StoreDone): void {
     const anchor = anchors.pop();
-    if (anchor === undefined || !planExpiry(listing.extents, listing.own, anchor).some(hasEffect)) {
+    const plan = anchor === undefined ? [] : planExpiry(listing.extents, listing.own, anchor);
+    if (anchor === undefined || !plan.some(hasEffect)) {
       done(undefined);
       return;
     }
-    checkObject(this.target, anchor.base, (error) => {
-      // A member without the permission to read has only the listing as evidence.
-      if (error === undefined || error.kind === 'denied')
-        this.deleteBefore(listing.own.timeline.id, anchor.base.name, done);
+    const ids = plan.map(({ timelineId }) => timelineId);
+    this.confirm(listing, anchor, ids, (error) => {
+      if (error === undefined) this.deleteBefore(listing.own.timeline.id, anchor.base, ids, done);
       else if (isDamage(error)) this.expire(listing, anchors, done);
       else done(error);
     });
   }
 
+  /**
+   * Reads the anchor back. Before earlier timelines of its history are deleted, it is also compared
+   * with them: its verdict may predate the marker that connects them.
+   */
+  private confirm(
+    { extents, own }: Listing,
+    anchor: Anchor,
+    ids: readonly string[],
+    done: StoreDone,
+  ): void {
+    const ended = ownHistory(extents, own).filter(
+      ({ timeline }) => timeline !== anchor.timeline && ids.includes(timeline.id),
+    );
+    const references = basesOf(ended).filter(({ base }) => base.verdict !== 'rejected');
+    if (references.length === 0) checkObject(this.target, anchor.base, done);
+    else {
+      this.verifier.verify(anchor.base, references, (result) => {
+        if (result instanceof BackupError) done(result);
+        else done(result.kind === 'rejected' ? new BackupError(result.problem) : undefined);
+      });
+    }
+  }
+
   /** Lists again, because the archive may have changed during the download. */
-  private deleteBefore(ownId: string, baseName: string, done: StoreDone): void {
+  private deleteBefore(
+    ownId: string,
+    { name }: Base,
+    confirmedIds: readonly string[],
+    done: StoreDone,
+  ): void {
     assert(this.target.options.retentionMs > 0, 'a retention of 0 deletes nothing');
     this.list(ownId, done, (listing) => {
-      const anchor = this.anchorsOf(listing).find(({ base }) => base.name === baseName);
+      const anchor = this.anchorsOf(listing).find(({ base }) => base.name === name);
       const plan = anchor === undefined ? [] : planExpiry(listing.extents, listing.own, anchor);
-      runDeletions(this.target.store, plan, done);
+      const isConfirmed = plan.every(({ timelineId }) => confirmedIds.includes(timelineId));
+      runDeletions(this.target.store, isConfirmed ? plan : [], done);
     });
   }
 }

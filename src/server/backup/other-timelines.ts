@@ -106,12 +106,13 @@ export class OtherTimelines {
     for (const other of extents) {
       const { timeline, tip } = other;
       const head = lineage.headOf(other);
-      if (head === ownHead) continue;
+      // A timeline that another history continues stays with that history.
+      if (head === ownHead || head !== other) continue;
       if (this.ancestry.contains(timeline.id, tip)) {
         // Members with different keys can write two timelines of one history.
         const hasEnded = tip.index === (this.extentOf(timeline.id)?.tip ?? tip).index;
         if (hasEnded && tip.index < own.tip.index) this.mark(other, tip, 'superseded', own);
-      } else if (head === other && releaseOf(other) === undefined) {
+      } else if (releaseOf(other) === undefined) {
         const isSource = source?.timelineId === timeline.id && covers(source.tip, tip);
         const isRestored = isSource || leadsToOwn(other);
         if (isRestored) this.mark(other, tip, 'replaced', own);

@@ -8,11 +8,10 @@ import {
   BACKUP_REREAD_BYTES_PER_MS,
   BACKUP_REREAD_OBJECT_MS,
 } from '../../base/limits.js';
-import { BackupError, type StoreDone, type StoredObject } from '../../host/object-store.js';
-import { FRAME_BYTES } from '../../storage/archive/envelope.js';
+import type { StoreDone } from '../../host/object-store.js';
 import { listSegments } from '../../storage/archive/listing.js';
 import type { Base, Point, Segment } from '../../storage/archive/names.js';
-import { ObjectDecoder } from '../../storage/archive/object-decoder.js';
+import { checkObject, isDamage } from '../../storage/archive/object-reading.js';
 import type { BackupTarget } from './target.js';
 
 export interface Reading {
@@ -20,42 +19,6 @@ export interface Reading {
   /** The last intact object; undefined if the base is not. */
   readonly end: Point | undefined;
   readonly problem: string | undefined;
-}
-
-/** Whether the object itself is unusable, as opposed to the connection or the permissions. */
-export function isDamage({ kind }: BackupError): boolean {
-  return kind === 'missing' || kind === 'damaged' || kind === 'key';
-}
-
-/** Reads in pieces that are small enough not to delay requests. */
-export function checkObject(
-  { store, keyring }: BackupTarget,
-  { name, sizeBytes }: StoredObject,
-  done: StoreDone,
-): void {
-  const decoder = new ObjectDecoder(keyring, name, () => undefined);
-  const readFrom = (offset: number): void => {
-    if (offset >= sizeBytes) done(errorOf(() => decoder.end()));
-    else {
-      store.read(name, offset, Math.min(FRAME_BYTES, sizeBytes - offset), (bytes) => {
-        if (bytes instanceof BackupError) return done(bytes);
-        const error = errorOf(() => decoder.push(bytes));
-        if (error === undefined) readFrom(offset + bytes.length);
-        else done(error);
-      });
-    }
-  };
-  readFrom(0);
-}
-
-function errorOf(decode: () => void): BackupError | undefined {
-  try {
-    decode();
-    return undefined;
-  } catch (error) {
-    if (error instanceof BackupError) return error;
-    throw error;
-  }
 }
 
 export class ReadBack {

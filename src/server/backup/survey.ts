@@ -45,6 +45,7 @@ export class Survey {
   private otherKey: Timeline | undefined;
   /** The member's newest point at the previous survey. */
   private pointIndex = 0;
+  private hasReportedKey = false;
 
   constructor(member: BackedUpMember, target: BackupTarget, ports: SurveyPorts) {
     this.ports = ports;
@@ -90,10 +91,20 @@ export class Survey {
       this.search(candidates, (match) => {
         if (match instanceof BackupError) return done(match);
         this.last = match;
+        if (match === undefined) this.reportOtherKey();
         this.pointIndex = this.target.buffer.pointIndex;
         done({ match, otherKey: this.otherKey, nextNumber: (newest?.number ?? 0) + 1 });
       });
     });
+  }
+
+  private reportOtherKey(): void {
+    if (this.otherKey === undefined || this.hasReportedKey) return;
+    this.hasReportedKey = true;
+    this.member.log.warn(
+      'the backup is written with another key than the first in --backup-key-file; as the uploader this member begins a new timeline, and the earlier one then expires',
+      { timeline: this.otherKey.id },
+    );
   }
 
   /** Newest first, so that members which began timelines concurrently settle on the same one. */
@@ -128,7 +139,7 @@ export class Survey {
           if (tip.index <= member.appliedIndex) return next();
           if (error === undefined) {
             this.diverged.add(timeline.id);
-            ancestry.refute(timeline.id);
+            ancestry.refute(timeline.id, tip);
           }
           done(error);
         });

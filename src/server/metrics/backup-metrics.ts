@@ -9,6 +9,8 @@ type ScalarName =
   | 'lastBase'
   | 'failures'
   | 'damaged'
+  | 'rejected'
+  | 'auditFailing'
   | 'restorableRevision'
   | 'restorableIndex'
   | 'restorableTime'
@@ -38,6 +40,14 @@ export function backupMetrics(registry: Registry): BackupMetrics {
       'etcd_backup_damaged',
       'Whether an object that the latest state needs is missing or damaged.',
     ),
+    rejected: registry.gauge(
+      'etcd_backup_snapshot_rejected',
+      'Whether the newest checked base snapshot comes from a damaged database.',
+    ),
+    auditFailing: registry.gauge(
+      'etcd_backup_retention_blocked',
+      "Whether the uploader's last attempt to verify and expire base snapshots failed.",
+    ),
     lastLoss: registry.gauges(
       'etcd_backup_last_loss_timestamp_seconds',
       'When this member last found that objects, or its whole timeline, were lost.',
@@ -54,7 +64,7 @@ export function backupMetrics(registry: Registry): BackupMetrics {
     ),
     verified: registry.gauge(
       'etcd_backup_restorable_verified',
-      'Whether this member has read the objects of that point, and not only listed them.',
+      'Whether this member has read the objects of that point, and its base snapshot is verified.',
     ),
     restorableInfo: registry.gauges(
       'etcd_backup_restorable_info',

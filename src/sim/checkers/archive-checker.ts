@@ -45,7 +45,7 @@ export class ArchiveChecker {
     this.objects = objects;
   }
 
-  onCreate(name: string, life: Life, nowMs: number): void {
+  onCreate(name: string, life: Life, nowMs: number, hasDamagedDatabase: boolean): void {
     const stored = [{ name, sizeBytes: 0 }];
     const timelines = parseTimelines(stored);
     const timeline = Array.isArray(timelines) ? timelines.at(0) : undefined;
@@ -55,7 +55,8 @@ export class ArchiveChecker {
     if (!life.timelineIds.has(name.split('/')[1]))
       violation(`${life.name} extends the timeline of another cluster with ${name}`);
     const upload = { life, index: object.index, isBase: timeline !== undefined };
-    this.uploads.set(name, { ...upload, startedMs: nowMs, damagedMs: Number.POSITIVE_INFINITY });
+    const damagedMs = hasDamagedDatabase ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+    this.uploads.set(name, { ...upload, startedMs: nowMs, damagedMs });
   }
 
   onDamage(name: string, nowMs: number): void {

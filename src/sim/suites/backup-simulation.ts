@@ -15,7 +15,7 @@ import { BackupCluster } from '../backup-cluster.js';
 import { MEMBER_FAULTS } from '../client-cluster.js';
 import type { SessionSimulationOptions } from './session-simulation.js';
 import type { SimulationResult } from '../simulation.js';
-import { violation } from '../violation.js';
+import { Violation, violation } from '../violation.js';
 import { BUCKET_FAULTS } from '../world/sim-bucket.js';
 
 const FAULTS = 4;
@@ -67,6 +67,10 @@ class BackupSimulation {
       retentionMs: this.below(3) === 0 ? 25_000 : 0,
       ...(mayHaveGaps && { bufferBytes: 8192 }),
     });
+    cluster.onLog = (message, { error }) => {
+      if (/^(rejected a|an earlier) base snapshot/.test(message))
+        cluster.fail(new Violation(`a sound base snapshot is taken for damaged: ${error}`));
+    };
     await cluster.start(3);
     await cluster.sleep(1000);
     const clients = ['a', 'b'].map((name) => cluster.newClient(name));
@@ -141,7 +145,8 @@ class BackupSimulation {
     if (!mayHaveGaps && (ranges.length > 1 || ranges[0].timeline.number > 1))
       violation('the backup has a gap');
     for (const history of histories.filter((each) => each.ranges.length > 0)) {
-      for (const problem of await verifyHistory(archive, history)) violation(problem);
+      for (const problem of await verifyHistory(archive, history, this.cluster.workspace))
+        violation(problem);
     }
     for (let i = 0; i < RESTORES; i++) await this.checkRestore(ranges[this.below(ranges.length)]);
   }

@@ -1,11 +1,13 @@
 // One seed of continuous backup under operator and environment faults: wrong clocks, restores with
 // and without a bump, drills on the same URL, re-created clusters, lost and damaged objects, wrong
-// keys and outages. After each fault it checks that:
+// keys, outages, damage to the uploader's database, and periods without --backup-url, also on old disk
+// images. After each fault it checks that:
 // - a restore of the latest state, a revision or a time gives exactly that state, or refuses;
 // - the current cluster's latest state can be restored, without --timeline unless a rival remains;
 // - the members report no point as restorable that is not.
 // Every deletion is checked when it happens. At the end, what may expire must have expired.
 
+import { MEMBER_DEFAULTS } from '../../config/member-options.js';
 import { BackupError } from '../../host/object-store.js';
 import { asProblem, readHistories } from '../../restore/archive-reader.js';
 import type { Range } from '../../restore/history.js';
@@ -15,6 +17,7 @@ import type { Restored } from '../backup-cluster.js';
 import { checkState, type Life } from '../checkers/archive-checker.js';
 import type { ClusterMember } from '../client-cluster.js';
 import { DisasterCluster, type Founding, type Running } from '../disaster-cluster.js';
+import { DATABASE_DAMAGES } from '../faults/database-damage.js';
 import type { SessionSimulationOptions } from './session-simulation.js';
 import type { SimulationResult } from '../simulation.js';
 import { violation } from '../violation.js';
@@ -72,6 +75,7 @@ class DisasterSimulation {
     const faults = [
       ...[this.jumpClock, this.jumpClock, this.drill, this.restoreProduction, this.recreate],
       ...[this.damageObject, this.useWrongKey, this.outlastBuffer, this.releaseOne],
+      ...[this.damageDatabase, this.runWithoutBackup, this.startFromImages],
     ];
     await this.foundProduction();
     await this.write();
@@ -80,6 +84,7 @@ class DisasterSimulation {
       if (this.below(3) > 0) await this.write();
       await this.cluster.sleep(SETTLE_MS);
       await this.checkRestores();
+      if (this.production.members.some(isRejecting)) violation('a sound base snapshot is rejected');
     }
     await this.checkExpiry();
   }
@@ -179,6 +184,61 @@ class DisasterSimulation {
     const name = this.pick(objects).name;
     if (cluster.bucket.objects.has(name)) cluster.damage(name, this.pick(['lose', 'alter']));
     await Promise.all([this.write(), cluster.sleep(REPAIR_MS)]);
+  }
+
+  private async damageDatabase(): Promise<void> {
+    const { cluster, production } = this;
+    const [key, value] = [`cold key ${cluster.writes}.`, `cold value ${cluster.writes}.`];
+    await cluster.write(production, 1, 300, value, key);
+    // These fill its page, so that the member neither reads nor writes it again.
+    await cluster.write(production, 8, 400, 'x'.repeat(900));
+    const uploader = this.leader();
+    await cluster.withDamagedDatabase(
+      uploader,
+      this.pick([key, value]),
+      this.pick(DATABASE_DAMAGES),
+      async () => {
+        await Promise.all([
+          this.write(),
+          cluster.sleep(this.intervalMs + SETTLE_MS + this.below(2) * (RETENTION_MS + SETTLE_MS)),
+        ]);
+        await this.checkRestores();
+        if (!isRejecting(uploader))
+          violation('the uploader does not report its damaged base snapshot');
+      },
+    );
+    await cluster.sleep(this.intervalMs + SETTLE_MS);
+  }
+
+  private async runWithoutBackup(): Promise<void> {
+    const { cluster } = this;
+    cluster.trace('fault: the members run without --backup-url');
+    await cluster.restartAll({ backup: undefined, snapshotCount: this.pick([2, 2, 1000]) });
+    await cluster.write(this.production, 12, 100);
+    await cluster.sleep(1000);
+    const backup = cluster.backupOptions(this.founding('production', RETENTION_MS).options);
+    await cluster.restartAll({ backup, snapshotCount: MEMBER_DEFAULTS.snapshotCount });
+  }
+
+  /** The new cluster passes the last index of the old one before it backs up again. */
+  private async startFromImages(): Promise<void> {
+    const { cluster, voters } = this;
+    const { life, members } = this.production;
+    await cluster.sleep(500);
+    const drives = members.map(({ drive }) => drive.copy());
+    const images = { drives, state: life.states[life.states.length - 1] };
+    for (const drive of drives) drive.kill(cluster.world.streams.disk);
+    await this.write();
+    await cluster.sleep(2000);
+    await cluster.end(this.production);
+    this.production = await cluster.found({
+      ...this.founding('production', RETENTION_MS),
+      voters,
+      images,
+    });
+    this.succession.push(this.production.life);
+    this.lineage = this.lineage.with(-1, this.production.life);
+    await this.runWithoutBackup();
   }
 
   private async useWrongKey(): Promise<void> {
@@ -281,4 +341,8 @@ class DisasterSimulation {
       violation('old base snapshots do not expire');
     await this.checkRestores();
   }
+}
+
+function isRejecting({ view }: ClusterMember): boolean {
+  return view?.metricsPage?.().includes('\netcd_backup_snapshot_rejected 1') ?? false;
 }

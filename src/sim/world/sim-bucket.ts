@@ -38,12 +38,15 @@ export class SimBucket {
       const fault = this.faultOf(hostName);
       const delayMs =
         1 + random.below(LATENCY_MS_MAX) + (fault === 'slow' && isWrite ? SLOW_MS : 0);
-      let result: Result | BackupError = new BackupError(`the bucket is ${fault}`);
+      let response: { readonly result: Result | BackupError } | undefined;
       this.world.after(delayMs * 1000, () => {
         if (isWrite && fault === 'losing responses') effect();
-        else if (fault !== 'unreachable' && !(isWrite && fault === 'full')) result = effect();
+        else if (fault !== 'unreachable' && !(isWrite && fault === 'full'))
+          response = { result: effect() };
       });
-      timers.after(delayMs + 1 + random.below(LATENCY_MS_MAX), () => done(result));
+      timers.after(delayMs + 1 + random.below(LATENCY_MS_MAX), () =>
+        done(response ? response.result : new BackupError(`the bucket is ${fault}`)),
+      );
     };
     return {
       list: (prefix, after, done) =>

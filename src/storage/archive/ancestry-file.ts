@@ -3,7 +3,7 @@
 // They are evidence, never required: without them, timelines stay until the operator releases them.
 
 import { fromUtf8, utf8 } from '../../base/bytes.js';
-import type { Disk } from '../../host/host.js';
+import { type Disk, type DiskDone, DiskError, type DiskFile } from '../../host/host.js';
 import type { Point } from './names.js';
 
 const ANCESTRY_FILE = 'backup-ancestry';
@@ -11,11 +11,10 @@ const ORIGIN_FILE = 'backup-origin';
 const FILE_BYTES_MAX = 1_048_576;
 
 export interface AncestryRecord {
-  /**
-   * For each timeline in which the member has found an entry of its own log: the index up to which
-   * that counts as proof, or null while the process that found it is running.
-   */
-  readonly verified: Readonly<Record<string, number | null>>;
+  /** For each timeline, the last entry of its own log that the member has found there, as INDEX-MARK. */
+  readonly found: Readonly<Record<string, string>>;
+  /** The entries at which the member's latest uploads end. */
+  readonly uploaded: readonly string[];
   /** For a restored member: where the history that it was restored from ended at that time. */
   readonly source?: { readonly timelineId: string; readonly tip: Point } | undefined;
 }
@@ -42,17 +41,54 @@ function readSmallFile(disk: Disk, path: string): string {
 /** A damaged file counts as a missing one. */
 export function readAncestry(disk: Disk, memberDir: string): AncestryRecord {
   try {
-    const { verified, source } = JSON.parse(readSmallFile(disk, `${memberDir}/${ANCESTRY_FILE}`));
+    const { verified, found, uploaded, source } = JSON.parse(
+      readSmallFile(disk, `${memberDir}/${ANCESTRY_FILE}`),
+    );
     const isSource = typeof source?.timelineId === 'string' && source.tip?.index > 0;
-    return { verified: { ...verified }, source: isSource ? source : undefined };
+    // Release 0.3.0 recorded only indexes. They name the member's timelines, but prove nothing.
+    const known = Object.fromEntries(Object.keys({ ...verified }).map((id) => [id, '']));
+    return {
+      found: { ...known, ...found },
+      uploaded: Array.isArray(uploaded) ? uploaded : [],
+      source: isSource ? source : undefined,
+    };
   } catch {
-    return { verified: {} };
+    return { found: {}, uploaded: [] };
   }
 }
 
 /** Throws DiskError. */
 export function writeAncestry(disk: Disk, memberDir: string, record: AncestryRecord): void {
   replaceFile(disk, memberDir, ANCESTRY_FILE, JSON.stringify(record));
+}
+
+/** For a running member. `done` runs in this call if the file cannot be created. */
+export function saveAncestry(
+  disk: Disk,
+  memberDir: string,
+  record: AncestryRecord,
+  done: DiskDone,
+): void {
+  const path = `${memberDir}/${ANCESTRY_FILE}`;
+  let file: DiskFile;
+  try {
+    disk.removeTreeNow(`${path}.tmp`);
+    file = disk.open(`${path}.tmp`, { mode: 'create-new' });
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    done(error);
+    return;
+  }
+  const synced: DiskDone = (error) => {
+    file.close();
+    if (error !== undefined) return done(error);
+    disk.rename(`${path}.tmp`, path, (failure) =>
+      failure === undefined ? disk.syncDirectory(memberDir, done) : done(failure),
+    );
+  };
+  file.writeAt(utf8(JSON.stringify(record)), 0, (error) =>
+    error === undefined ? file.sync(synced) : synced(error),
+  );
 }
 
 function replaceFile(disk: Disk, memberDir: string, name: string, text: string): void {

@@ -29,6 +29,14 @@ export interface Predecessor {
 export interface Base extends ArchiveObject {
   readonly nonce: string;
   readonly predecessor: Predecessor | undefined;
+  /** Absent until a member has checked its contents. */
+  verdict?: Verdict['kind'];
+}
+
+/** Whether the base with this nonce is a sound database with the cluster's data. */
+export interface Verdict extends ArchiveObject {
+  readonly kind: 'verified' | 'rejected';
+  readonly baseNonce: string;
 }
 
 /** The entries after `parent`, up to and including its own point. */
@@ -61,6 +69,7 @@ export interface Timeline {
   /** In the order of their indexes. */
   readonly bases: Base[];
   readonly markers: Marker[];
+  readonly verdicts: Verdict[];
 }
 
 /** The payload of a start object: the settings that affect how entries are applied. */
@@ -101,6 +110,14 @@ export function markerName(id: string, point: Point, nonce: string, statement: S
   const stem = `${stemOf(id, point, nonce)}.${statement.kind}`;
   if (statement.kind === 'clock') return `${stem}.${statement.fromMs}-${statement.toMs}`;
   return statement.kind === 'released' ? stem : `${stem}.${statement.by}`;
+}
+
+export function verdictName(id: string, base: Base, nonce: string, kind: Verdict['kind']): string {
+  return `${stemOf(id, base, nonce)}.${kind}.${base.nonce}`;
+}
+
+export function rejectionText({ name }: Base): string {
+  return `${name} was rejected, because its uploader's database was damaged`;
 }
 
 export function segmentsPrefix(id: string): string {
@@ -155,13 +172,24 @@ export function parseTimelines(objects: readonly StoredObject[]): Timeline[] | B
       start: undefined,
       bases: [],
       markers: [],
+      verdicts: [],
     };
     timelines.set(id, timeline);
     addObject(timeline, object, fields);
   }
+  for (const timeline of timelines.values()) assignVerdicts(timeline);
   return [...timelines.values()]
     .filter(({ start, bases }) => start !== undefined || bases.length > 0)
     .sort((a, b) => a.number - b.number);
+}
+
+/** Where two members disagree, the rejection counts. */
+function assignVerdicts({ bases, verdicts }: Timeline): void {
+  const byId = new Map(bases.map((base) => [`${base.index}-${base.nonce}`, base]));
+  for (const { index, baseNonce, kind } of verdicts) {
+    const base = byId.get(`${index}-${baseNonce}`);
+    if (base !== undefined && base.verdict !== 'rejected') base.verdict = kind;
+  }
 }
 
 function addObject(timeline: Timeline, stored: StoredObject, fields: readonly string[]): void {
@@ -169,7 +197,10 @@ function addObject(timeline: Timeline, stored: StoredObject, fields: readonly st
   const object = { ...stored, ...pointOf(fields), tag };
   const suffix = fields[5];
   const statement = parseStatement(suffix);
+  const [kind, baseNonce = ''] = suffix.split('.');
   if (statement !== undefined) timeline.markers.push({ ...object, ...statement });
+  else if (kind === 'verified' || kind === 'rejected')
+    timeline.verdicts.push({ ...object, kind, baseNonce });
   else if (suffix === 'start') timeline.start = object;
   else if (suffix === 'db' || suffix === 'db.enc') {
     const predecessor = previous ? { nonce: previous, ageMs: Number.parseInt(age, 16) } : undefined;

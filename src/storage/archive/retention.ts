@@ -1,6 +1,6 @@
 // Deletes the objects that no point of the retention period needs.
 //
-// Everything follows from one anchor: a base of the member's own history that is proven to be older
+// Everything follows from one anchor: a verified base of the member's own history that is provably older
 // than the retention period, and that has just been read back. Only what precedes it in that history
 // is deleted, and what the operator released before it. Bases go first: an interrupted run leaves
 // unused segments, never a base without its segments.
@@ -9,7 +9,7 @@ import { assert } from '../../base/assert.js';
 import type { ObjectStore, StoreDone, StoredObject } from '../../host/object-store.js';
 import { compareEnds, type Extent, Lineage, releaseOf } from './lineage.js';
 import { listSegments } from './listing.js';
-import type { Base, Segment, Timeline } from './names.js';
+import type { Base, Point, Segment, Timeline } from './names.js';
 
 export interface Anchor {
   readonly timeline: Timeline;
@@ -56,6 +56,13 @@ export function ownHistory(extents: readonly Extent[], own: Extent): Extent[] {
   return [...others.sort(compareEnds), own];
 }
 
+/** In the order of their indexes. */
+export function basesOf(extents: readonly Extent[]): Anchor[] {
+  return extents
+    .flatMap(({ timeline }) => timeline.bases.map((base) => ({ timeline, base })))
+    .sort((a, b) => a.base.index - b.base.index);
+}
+
 export function planExpiry(extents: readonly Extent[], own: Extent, anchor: Anchor): Deletion[] {
   const lineage = new Lineage(extents);
   const history = ownHistory(extents, own);
@@ -64,6 +71,7 @@ export function planExpiry(extents: readonly Extent[], own: Extent, anchor: Anch
     history.some((each) => each.timeline === timeline) && timeline.bases.includes(base),
     "the anchor is a base of the member's history",
   );
+  assert(base.verdict === 'verified', 'only a verified base lets others expire');
   const isExpired = (extent: Extent): boolean => {
     if (extent === own || extent.timeline === timeline) return false;
     if (history.includes(extent)) return compareEnds(extent, { timeline, tip: base }) < 0;
@@ -85,16 +93,19 @@ export function planExpiry(extents: readonly Extent[], own: Extent, anchor: Anch
 }
 
 /** Segments that were added after the listing stay. */
-function whole({ timeline: { id, bases, start, markers }, tip }: Extent): Deletion {
-  const others = [...(start === undefined ? [] : [start]), ...markers];
+function whole({ timeline: { id, bases, start, markers, verdicts }, tip }: Extent): Deletion {
+  const others = [...(start === undefined ? [] : [start]), ...markers, ...verdicts];
   return { timelineId: id, bases, endIndex: tip.index + 1, others };
 }
 
 /** Keeps the segment that ends at the anchor: it may be the tip. */
-function before({ timeline: { id, bases, markers }, base }: Anchor): Deletion {
-  const isEarlier = ({ index, timeMs }: Base): boolean =>
+function before({ timeline: { id, bases, markers, verdicts }, base }: Anchor): Deletion {
+  const isEarlier = ({ index, timeMs }: Point): boolean =>
     index < base.index || (index === base.index && timeMs < base.timeMs);
-  const others = markers.filter(({ index }) => index < base.index);
+  const others = [
+    ...markers.filter(({ index }) => index < base.index),
+    ...verdicts.filter(isEarlier),
+  ];
   return { timelineId: id, bases: bases.filter(isEarlier), endIndex: base.index, others };
 }
 

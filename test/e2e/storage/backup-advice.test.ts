@@ -1,7 +1,7 @@
 // What `etcdctl doctor` says about a backup in a disaster, and what following its commands does.
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
@@ -12,7 +12,7 @@ import { archiveAt, etcdutlBackup, untilArchived } from '../../harness/backup-ar
 import { MemberProcess } from '../../harness/member-process.js';
 import { Operator } from '../../harness/operator.js';
 
-async function setUp(t: TestContext) {
+async function setUp(t: TestContext, flags: string[] = []) {
   const folder = mkdtempSync(join(tmpdir(), 'etcd-backup-advice-'));
   const archive = join(folder, "the cluster's archive");
   const url = pathToFileURL(archive).href;
@@ -22,7 +22,7 @@ async function setUp(t: TestContext) {
         binary: OUR_ETCD,
         name: 'default',
         dataDir: join(folder, name),
-        flags: [`--backup-url=${url}`],
+        flags: [`--backup-url=${url}`, ...flags],
       }),
   );
   t.after(async () => {
@@ -88,6 +88,35 @@ describe('advice about the backup', { concurrency: true }, () => {
     await operator.untilHealthy();
     assert.match(await restore(), /restored revision 4 /);
     await operator.follow(await operator.finds(/info backup: The backup lost objects/));
+  });
+
+  test('a flipped bit in the database is reported, and a restore avoids it', async (t) => {
+    const { folder, url, member, operator, restore } = await setUp(t, [
+      '--backup-snapshot-interval=2s',
+    ]);
+    const databaseIn = (dataDir: string) => join(dataDir, 'member', 'snap', 'db');
+    const contents = (name: string) => readFileSync(databaseIn(join(folder, name)), 'latin1');
+    await operator.run('etcdctl put d value-0');
+    await untilArchived(url, 5);
+    await member.stop();
+    writeFileSync(
+      databaseIn(member.dataDir),
+      contents('data').replaceAll('value-0', 'value-1'),
+      'latin1',
+    );
+    await member.start();
+    await operator.finds(/critical backup: .* from a damaged database.* up to revision 5/);
+    await member.stop();
+    assert.match(member.logText, /rejected a base snapshot.*the keys of revision 5 differ/);
+    assert.match(await restore(), /restored revision 5 /);
+    assert.ok(contents('latest').includes('value-0'));
+    const failure = await etcdutlBackup('verify', url).catch(({ message }) => message);
+    assert.match(failure, /the latest state, revision 5 .* can still be restored/);
+    const [, name] = /verification failed:\n(\S+) was rejected/.exec(failure);
+    const forced = ['restore', url, `--data-dir=${join(folder, 'forced')}`, '--base-snapshot'];
+    await assert.rejects(etcdutlBackup(...forced, 'other'), /must be one of/);
+    await etcdutlBackup(...forced, name);
+    assert.ok(contents('forced').includes('value-1'));
   });
 
   test('the loss of the whole archive is reported', async (t) => {

@@ -21,8 +21,10 @@ export function backup({ members, nowMs }: ClusterFacts): Observation[] {
   if (!members.some(({ metrics }) => metrics)) return notChecked(NO_METRICS);
   const uploader = uploaderOf(members);
   if (uploader === undefined) return upload(members);
+  const problems = baseProblems(uploader);
   return [
-    ...upload(members),
+    ...problems,
+    ...upload(members).filter(({ severity }) => severity !== 'ok' || problems.length === 0),
     ...losses(uploader, nowMs),
     ...heldTimelines(uploader, members, nowMs),
   ];
@@ -30,6 +32,33 @@ export function backup({ members, nowMs }: ClusterFacts): Observation[] {
 
 function read({ metrics }: MemberFacts, name: string): number | undefined {
   return metrics?.value(`etcd_backup_${name}`);
+}
+
+function baseProblems(uploader: MemberFacts): Observation[] {
+  const { id: member } = uploader;
+  if (read(uploader, 'snapshot_rejected')) {
+    const revision = read(uploader, 'restorable_revision');
+    const reach = revision
+      ? `An earlier one restores up to revision ${revision}.`
+      : 'The latest state cannot be restored.';
+    return [
+      {
+        severity: 'critical',
+        member,
+        message: `The newest base snapshot of the backup comes from a damaged database. ${reach}`,
+        fix: `${labelOf(uploader)} uploads the backup, and logs the difference as "rejected a base snapshot". Keep the archive, and follow "Recover from a rejected base snapshot" in docs/operating/BACKUP.md.`,
+      },
+    ];
+  }
+  if (!read(uploader, 'retention_blocked')) return [];
+  return [
+    {
+      severity: 'warning',
+      member,
+      message: 'The base snapshots of the backup cannot be verified or expired.',
+      fix: `${labelOf(uploader)} logs the cause as "backup failed". It needs permission to read and delete objects, and disk space for one more copy of its database.`,
+    },
+  ];
 }
 
 function upload(members: readonly MemberFacts[]): Observation[] {

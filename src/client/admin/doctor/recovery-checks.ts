@@ -165,7 +165,7 @@ export function restoreAdvice(
   ].join(' ');
   const bump = `--bump-revision ${REVISION_BUMP} --mark-compacted`;
   return {
-    fix: `${introduction}. Stop if it does not verify${key ? '' : '; an encrypted one needs --backup-key-file'}. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
+    fix: `${introduction}. Stop if it does not verify, unless the latest state can still be restored${key ? '' : '; an encrypted one needs --backup-key-file'}. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
     commands: [
       onHostOf(first, `etcdutl backup verify ${source}`),
       ...survivors.map(stopCommand),

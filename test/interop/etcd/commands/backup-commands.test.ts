@@ -218,6 +218,8 @@ test('the alert rules fire on lag, an old base, a stale restorable point and an 
     exp_samples: names.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 })),
   });
   const input_series = [
+    { series: 'etcd_backup_snapshot_rejected{job="etcd"}', values: '0x400 1x20 0x400' },
+    { series: 'etcd_backup_retention_blocked{job="etcd"}', values: '0x450 1x60 0x400' },
     { series: 'etcd_backup_lag_seconds{job="etcd"}', values: '1x10 60+60x10 0x900' },
     { series: 'etcd_backup_last_snapshot_timestamp_seconds{job="etcd"}', values: '1x900' },
     { series: 'etcd_backup_last_loss_timestamp_seconds{job="etcd"}', values: '_x300 18000x600' },
@@ -241,6 +243,8 @@ test('the alert rules fire on lag, an old base, a stale restorable point and an 
     firing('100m', ['EtcdBackupNotRestorable']),
     firing('190m', ['EtcdBackupUnrelatedTimeline']),
     firing('310m', ['EtcdBackupLostData']),
+    firing('410m', ['EtcdBackupSnapshotRejected']),
+    firing('500m', ['EtcdBackupRetentionBlocked']),
     firing('14h', ['EtcdBackupSnapshotOld']),
   ];
   const rule_files = [join(ROOT, 'packaging', 'backup-alerts.yml')];

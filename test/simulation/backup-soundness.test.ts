@@ -1,0 +1,193 @@
+// Continuous backup when the uploader's own database is damaged, or comes from an old disk image.
+
+import assert from 'node:assert/strict';
+import { fromUtf8 } from '../../src/base/bytes.js';
+import { readHistories } from '../../src/restore/archive-reader.js';
+import { verifyArchive } from '../../src/restore/verify.js';
+import { damageDatabase } from '../../src/sim/faults/database-damage.js';
+import { metric, scenario } from './backup-scenario.js';
+
+const SHORT = { snapshotIntervalMs: 5000, retentionMs: 8000, bufferBytes: 32_768 };
+const LEASE_ID = Buffer.from('lease id').readBigInt64BE();
+const PADDING = 'x'.repeat(1200);
+
+/** Fills each bucket, so that the member does not write the pages of the first records again. */
+async function fill(cluster) {
+  const client = cluster.newClient('admin');
+  const { auth, lease } = client.rpc;
+  await client.kv.put('cold key', 'cold value');
+  await cluster.write(PADDING, 8, 150);
+  for (let i = 0n; i < 40n; i++) await lease.leaseGrant({ id: LEASE_ID + i, ttl: 3600 });
+  await auth.roleAdd({ name: `cold role ${PADDING}` });
+  await auth.userAdd({ name: `cold user ${PADDING}`, options: { noPassword: true } });
+  client.close();
+  await cluster.sleep(6000);
+}
+
+async function assertRestores(cluster, revision: number) {
+  const restored = await cluster.restore({});
+  const [{ key, value }] = restored.kvs;
+  assert.deepEqual([restored.revision, key, fromUtf8(value)], [revision, 'cold key', 'cold value']);
+}
+
+async function verify({ archive, workspace }): Promise<string> {
+  return (await verifyArchive(archive, await readHistories(archive), workspace)).problems.join();
+}
+
+/** Leaves the archive as release 0.3.0 writes it. */
+function removeVerdicts({ bucket: { objects } }) {
+  for (const name of objects.keys()) if (/\.(verified|rejected)\./.test(name)) objects.delete(name);
+}
+
+async function moveLeader(cluster) {
+  const { rpc } = cluster.newClient('mover', { endpoints: cluster.leader().endpoint });
+  const { members } = await rpc.cluster.memberList({});
+  const targetId = members.find(({ name }) => name === cluster.follower().name).id;
+  await rpc.maintenance.moveLeader({ targetId });
+}
+
+const firstBase = async (cluster) => (await cluster.ranges())[0].bases[0];
+
+for (const [damage, text, problem] of [
+  ['zeroed header', 'cold value', /is not usable/],
+  ['zeroed sector', 'cold value', /is not usable/],
+  ['lost write', 'cold value', /is not usable/],
+  ['flipped bit', 'cold value', /the keys of revision 2 differ/],
+  ['flipped bit', 'cold key', /the keys of revision 2 differ/],
+  ['flipped bit', 'cold user', /bucket authUsers differs/],
+  ['flipped bit', 'cold role', /bucket authRoles differs/],
+  ['flipped bit', 'lease id\x08\xe4', /bucket lease differs/],
+] as const) {
+  scenario(`a ${damage} at ${JSON.stringify(text)} expires no good base`, async (cluster) => {
+    await cluster.begin(1, SHORT);
+    await fill(cluster);
+    const damagedMs = cluster.wallMs;
+    damageDatabase(cluster.leader().drive, text, damage);
+    const revision = await cluster.write('v', 2, 11_000);
+    assert.ok((await firstBase(cluster)).timeMs < damagedMs);
+    assert.equal(metric(cluster.leader(), 'snapshot_rejected'), 1);
+    cluster.removeOnlyMember();
+    await assertRestores(cluster, revision);
+    assert.match(await verify(cluster), /was rejected/);
+    removeVerdicts(cluster);
+    await assertRestores(cluster, revision);
+    assert.match(await verify(cluster), problem);
+  });
+}
+
+scenario('without retention, a restore falls back to a good base', async (cluster) => {
+  await cluster.begin(1, { ...SHORT, retentionMs: 0 });
+  await fill(cluster);
+  damageDatabase(cluster.leader().drive, 'cold value', 'zeroed sector');
+  await assertRestores(cluster, await cluster.write('v', 2, 5000));
+});
+
+scenario('the bases of an earlier release are checked before any expires', async (cluster) => {
+  await cluster.begin(1, { ...SHORT, retentionMs: 0 });
+  await fill(cluster);
+  damageDatabase(cluster.leader().drive, 'cold value', 'flipped bit');
+  const revision = await cluster.write('v', 2, 10_000);
+  const drive = cluster.removeOnlyMember();
+  removeVerdicts(cluster);
+  await cluster.begin(1, SHORT, [drive]);
+  await cluster.sleep(15_000);
+  await assertRestores(cluster, revision);
+  assert.ok((await firstBase(cluster)).revision > 1);
+});
+
+for (const [text, waitMs, compacts] of [
+  ['cold value', 0, false],
+  ['cold value', 0, true],
+  ['lease id\x08\xe4', 7000, false],
+] as const) {
+  const gap = compacts ? 'a gap with a compaction' : 'a gap';
+  scenario(`${gap} does not hide damage at ${JSON.stringify(text)}`, async (cluster) => {
+    await cluster.begin(1, SHORT);
+    await fill(cluster);
+    const damage = () => damageDatabase(cluster.leader().drive, text, 'flipped bit');
+    if (waitMs > 0) damage();
+    await cluster.sleep(waitMs);
+    cluster.bucket.faultOf = () => 'unreachable';
+    const revision = await cluster.write(PADDING.repeat(4), 10, 100);
+    if (compacts) await cluster.newClient('compactor').kv.compact(revision);
+    await cluster.sleep(1000);
+    if (waitMs === 0) damage();
+    cluster.bucket.faultOf = () => undefined;
+    await cluster.sleep(22_000);
+    assert.equal(await cluster.valueAt({ revision: 10 }), 'cold value');
+    await assert.rejects(cluster.restore({}), /was rejected.*--base-snapshot/);
+  });
+}
+
+scenario('the other members expose a damaged first base, and replace it', async (cluster) => {
+  cluster.bucket.faultOf = () => 'unreachable';
+  await cluster.begin(3, SHORT);
+  await fill(cluster);
+  damageDatabase(cluster.leader().drive, 'cold value', 'flipped bit');
+  cluster.bucket.faultOf = () => undefined;
+  await cluster.sleep(4000);
+  assert.equal(metric(cluster.leader(), 'snapshot_rejected'), 1);
+  await moveLeader(cluster);
+  await cluster.sleep(25_000);
+  cluster.bucket.faultOf = (name) => (name === 'restorer' ? undefined : 'unreachable');
+  await assertRestores(cluster, 10);
+  assert.equal(await verify(cluster), '');
+});
+
+scenario('members that all agree overrule a damaged first base', async (cluster) => {
+  cluster.bucket.faultOf = () => 'unreachable';
+  await cluster.begin(1, SHORT);
+  await fill(cluster);
+  const undo = damageDatabase(cluster.leader().drive, 'cold value', 'flipped bit');
+  cluster.bucket.faultOf = () => undefined;
+  await cluster.sleep(4000);
+  undo();
+  await cluster.sleep(6000);
+  assert.equal(metric(cluster.leader(), 'snapshot_rejected'), 1);
+  await cluster.addLearner(cluster.newClient('adder'));
+  await cluster.sleep(8000);
+  await assertRestores(cluster, 10);
+});
+
+scenario('without disk space for the check, nothing expires', async (cluster) => {
+  const { extendHost } = cluster;
+  let freeBytes = 200_000;
+  cluster.extendHost = (host, name) => {
+    host.disk.freeBytes = () => freeBytes;
+    return extendHost(host, name);
+  };
+  await cluster.begin(1, SHORT);
+  await cluster.write('v', 2, 10_000);
+  assert.equal(metric(cluster.leader(), 'retention_blocked'), 1);
+  assert.equal((await firstBase(cluster)).revision, 1);
+  freeBytes = 1_000_000;
+  await cluster.sleep(20_000);
+  assert.equal((await firstBase(cluster)).revision, 3);
+});
+
+for (const [disk, keyFile] of [
+  ['an old image', 'key'],
+  ['an old image', 'new key'],
+  ['the same disk', 'key'],
+]) {
+  scenario(`${disk} runs without the flag, and then with the ${keyFile}`, async (cluster) => {
+    cluster.memberOptions = { snapshotCount: 5 };
+    await cluster.begin(1, { ...SHORT, keyFile: 'key' });
+    const image = cluster.leader().drive.copy();
+    image.kill(cluster.world.streams.disk);
+    const revision = await cluster.write('lost', 20, 50);
+    await cluster.sleep(1500);
+    const drive = cluster.removeOnlyMember();
+    cluster.memberOptions = { snapshotCount: 5 };
+    await cluster.start(1, [disk === 'the same disk' ? drive : image]);
+    await cluster.write('new', 40, 50);
+    await cluster.begin(1, { ...SHORT, keyFile }, [cluster.removeOnlyMember()]);
+    await cluster.sleep(22_000);
+    cluster.removeOnlyMember();
+    if (disk === 'the same disk') return assert.deepEqual(await cluster.spans(), ['2: 61-61']);
+    assert.equal(await cluster.valueAt({ revision }), 'lost');
+    cluster.restoreKeys = [keyFile];
+    await assert.rejects(cluster.restore({}), /do not continue each other/);
+    assert.match(await verify(cluster), /do not continue each other|does not have that key/);
+  });
+}
