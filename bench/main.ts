@@ -20,6 +20,7 @@ const SUITES: Readonly<Record<string, string>> = {
   counters: 'increments of one key',
   backup: 'continuous backup',
   audit: 'the cost of the audit log',
+  'small-host': 'a low memory limit, and logins beside busy programs',
   du: 'key usage scans',
   console: 'the web console on a large database',
   client: 'the client library',

@@ -78,6 +78,7 @@ export interface ListenerOptions extends ListenOptions {
   readonly startSpan?: StartSpan | undefined;
   /** Calls that take longer are told of. */
   readonly slowCallMs: number;
+  readonly budgets?: { readonly requestsBytesMax: number; readonly outputBytesMax: number };
 }
 
 /** A port to be opened, and who answers there. */
@@ -188,6 +189,7 @@ export class Listener {
         limitMs: options.slowCallMs,
         tell: (call) => logSlowRequest(options.log, call),
       },
+      ...options.budgets,
       receiveBytesMax: options.requestBytesMax + GRPC_OVERHEAD_BYTES,
       concurrentStreamsMax: options.concurrentStreamsMax,
       keepalive: options.keepalive,

@@ -17,6 +17,7 @@ import {
   WATCH_PROGRESS_INTERVAL_MS,
   WAL_PURGE_INTERVAL_MS,
 } from '../base/limits.js';
+import { type MemoryBudgets, memoryBudgets } from './memory-budgets.js';
 import type { DiscoveryOptions, RegistryDiscovery } from './discovery-options.js';
 import { type FeatureGates, GATES_STANDARD } from './feature-gates.js';
 import type { OidcOptions } from '../auth/id-tokens.js';
@@ -47,7 +48,7 @@ export interface BackupOptions {
   readonly bufferBytes: number;
 }
 
-export interface MemberOptions {
+export interface MemberOptions extends MemoryBudgets {
   readonly name: string;
   readonly dataDir: string;
   /** Segments lie directly in it; undefined: `member/wal` below the data directory. */
@@ -110,8 +111,6 @@ export interface MemberOptions {
   readonly txnOpsMax: number;
   readonly backendBatchIntervalMs: number;
   readonly backendBatchOperationsMax: number;
-  readonly pageCacheBytes: number;
-  readonly valueCacheBytes: number;
   readonly backup?: BackupOptions | undefined;
   /** History that is kept without anybody asking; undefined: all of it. */
   readonly retention: Retention | undefined;
@@ -185,7 +184,7 @@ export const MEMBER_DEFAULTS = {
   txnOpsMax: TXN_OPS_MAX_DEFAULT,
   backendBatchIntervalMs: BATCH_INTERVAL_MS,
   backendBatchOperationsMax: BATCH_OPS_MAX,
-  pageCacheBytes: PAGE_CACHE_BYTES,
+  ...memoryBudgets(Number.POSITIVE_INFINITY),
   valueCacheBytes: PAGE_CACHE_BYTES,
   retention: undefined,
   corruptCheckMs: 0,

@@ -1,11 +1,7 @@
 // From the texts of options to what a member is started with. That they fit together was looked at
 // before (validation.ts). Source: etcd server/embed/config.go.
 
-import {
-  PEER_STREAM_SILENCE_MS,
-  VALUE_CACHE_DEFAULT_BYTES_MAX,
-  WATCH_PROGRESS_INTERVAL_MS_MIN,
-} from '../base/limits.js';
+import { PEER_STREAM_SILENCE_MS, WATCH_PROGRESS_INTERVAL_MS_MIN } from '../base/limits.js';
 import { absolutePath } from '../host/node/node-disk.js';
 import { withoutTrailingSeparators } from '../host/node/node-paths.js';
 import type { OptionRow } from './option-row.js';
@@ -21,6 +17,7 @@ import { scalingOptions } from './scaling-settings.js';
 import { userOptions } from './user-settings.js';
 import { type Directories, walDirComplaint } from './wal-directory.js';
 import { memoryLimitBytes } from '../host/node/node-limits.js';
+import { type MemoryBudgets, memoryBudgets } from './memory-budgets.js';
 
 export interface Settings extends ListenSettings {
   readonly member: MemberOptions;
@@ -92,10 +89,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     snapshotsMax: read.integer('max-snapshots'),
     walsMax: read.integer('max-wals'),
     quotaBackendBytes: read.integer('quota-backend-bytes'),
-    valueCacheBytes: read.integerOr(
-      'value-cache-bytes',
-      Math.min(memoryLimitBytes() / 8, VALUE_CACHE_DEFAULT_BYTES_MAX),
-    ),
+    ...budgetsOf(read),
     requestBytesMax: read.integer('max-request-bytes'),
     txnOpsMax: read.integer('max-txn-ops'),
     backendBatchIntervalMs: read.durationMsOrDefault('backend-batch-interval'),
@@ -122,5 +116,13 @@ function memberOptions(read: OptionReader): MemberOptions {
     featureGates: read.gates(),
     unsafeNoFsync: read.boolean('unsafe-no-fsync'),
     unsafeNoLock: read.boolean('unsafe-no-lock'),
+  };
+}
+
+function budgetsOf(read: OptionReader): MemoryBudgets {
+  const budgets = memoryBudgets(memoryLimitBytes());
+  return {
+    ...budgets,
+    valueCacheBytes: read.integerOr('value-cache-bytes', budgets.valueCacheBytes),
   };
 }

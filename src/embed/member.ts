@@ -104,6 +104,10 @@ export class Member {
       requestBytesMax: options.requestBytesMax,
       metrics: this.metrics.registry,
       areCallsTimed: options.hasExtensiveMetrics,
+      budgets: {
+        requestsBytesMax: options.heldRequestsBytes,
+        outputBytesMax: options.unreadResponsesBytes,
+      },
       slowCallMs: options.warningCallMs,
       peerTls: this.peerTls?.port,
     });

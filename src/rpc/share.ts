@@ -63,12 +63,20 @@ export interface CallShare {
 }
 
 export class CallBudgets {
-  private readonly requests = new SharedBudget(REQUESTS_HELD_BYTES_MAX);
-  private readonly output = new SharedBudget(HTTP2_OUTPUT_BYTES_MAX);
+  private readonly requests: SharedBudget;
+  private readonly output: SharedBudget;
   private readonly longReads = new SharedBudget(LONG_READS_OF_SERVER_MAX);
   /** Admission control rejects no write below this number. */
   private readonly proposals = new SharedBudget(PROPOSALS_OPEN_MIN);
   private readonly waiting = new SharedBudget(PROPOSALS_WAITING_MAX);
+
+  constructor({
+    heldRequestsBytes = REQUESTS_HELD_BYTES_MAX,
+    unreadResponsesBytes = HTTP2_OUTPUT_BYTES_MAX,
+  } = {}) {
+    this.requests = new SharedBudget(heldRequestsBytes);
+    this.output = new SharedBudget(unreadResponsesBytes);
+  }
 
   newShare(timers: Timers): CallShare {
     return {

@@ -28,7 +28,7 @@ import { framed, GrpcConnection } from '../harness/protocols/grpc-call.js';
 import { MemberProcess } from '../harness/member-process.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { OUR_ETCD } from '../harness/oracles.js';
-import { limitedLauncher } from './memory-limit.js';
+import { limitedLauncher } from '../harness/memory-limit.js';
 
 const MB = 1_000_000;
 /** A hash or a compaction reads a database that does not fit in the page cache. */

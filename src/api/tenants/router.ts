@@ -68,13 +68,14 @@ class Router {
   readonly ordinary = new Map<string, GrpcMethod>();
   private readonly server: ApiServer;
   private readonly inProcess: InProcess;
-  private readonly budgets = new CallBudgets();
+  private readonly budgets: CallBudgets;
   private readonly backend: BackendSpace;
   /** By data prefix. */
   private readonly accounts = new Map<string, Account>();
 
   constructor(server: ApiServer, inProcess: InProcess) {
     this.server = server;
+    this.budgets = new CallBudgets(server.options);
     this.inProcess = inProcess;
     this.backend = new BackendSpace(server);
   }

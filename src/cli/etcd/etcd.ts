@@ -44,7 +44,7 @@ async function main(): Promise<void> {
 }
 
 function serve({ settings, program, log }: Start): void {
-  tuneV8();
+  tuneV8(settings.member.memoryLimitBytes);
   logStart(log, settings);
   const initDaemon = new InitDaemon(log);
   // The host is first: the border's errors have somewhere to go before anything can throw.

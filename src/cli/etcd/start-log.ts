@@ -10,6 +10,7 @@ import { RELEASE, SERVER_VERSION, versionText } from '../../base/version.js';
 import { initialClusterText } from '../../cluster/initial-cluster.js';
 import { GATES_STANDARD } from '../../config/feature-gates.js';
 import type { MemberOptions } from '../../config/member-options.js';
+import { MEMORY_LIMIT_BYTES_MIN } from '../../config/memory-budgets.js';
 import { effectiveQuotaBytes } from '../../server/state/quota.js';
 import { secureUrl } from '../../config/listen-addresses.js';
 import type { Settings } from '../../config/settings.js';
@@ -19,6 +20,15 @@ const INSECURE = 'serving client traffic insecurely; this is strongly discourage
 
 export function logStart(log: Logger, { member, listener, urls }: Settings): void {
   const clientUrls = [...urls.client, ...urls.http];
+  if (member.memoryLimitBytes < MEMORY_LIMIT_BYTES_MIN) {
+    log.warn(
+      'the memory limit is too low, so the kernel may kill this member under load; raise it',
+      {
+        'memory-limit-bytes': member.memoryLimitBytes,
+        'minimum-bytes': MEMORY_LIMIT_BYTES_MIN,
+      },
+    );
+  }
   log.info('configuring peer listeners', { 'listen-peer-urls': urls.peer });
   log.info('configuring client listeners', { 'listen-client-urls': clientUrls });
   log.info('starting an etcd server', {

@@ -1,13 +1,14 @@
 // V8 settings for a process that is only a server. The embedded server leaves V8 to its application.
 
 import { setFlagsFromString } from 'node:v8';
+import { MEMORY_LIMIT_BYTES_MIN } from '../../config/memory-budgets.js';
 import { paceFullCollections } from './heap-headroom.js';
 
 /** Node 20 to 26. V8 prints an error for a flag that it does not know. */
 const TESTED_V8_MAJORS = [11, 12, 13, 14];
 
 /** Call it once all modules are loaded, because changing a flag invalidates V8's code caches. */
-export function tuneV8(): void {
+export function tuneV8(memoryLimitBytes: number): void {
   const { v8, bun, deno } = process.versions;
   if (bun || deno || !TESTED_V8_MAJORS.includes(Number.parseInt(v8, 10))) return;
   // Node 20 has no mid-tier compiler. Optimizing sooner moves warm-up work off the main thread.
@@ -16,5 +17,6 @@ export function tuneV8(): void {
   // After one burst of waiting requests, V8 would allocate all later ones in the old generation, where
   // they keep their young objects alive until a full collection. Long-lived data is in typed arrays.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  paceFullCollections();
+  // The pacing spends tens of megabytes to save CPU time.
+  if (memoryLimitBytes > MEMORY_LIMIT_BYTES_MIN) paceFullCollections();
 }

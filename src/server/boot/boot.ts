@@ -10,7 +10,7 @@ import { createTokens } from '../../auth/token-options.js';
 import type { Tokens } from '../../auth/tokens.js';
 import { assert } from '../../base/assert.js';
 import { utf8 } from '../../base/bytes.js';
-import { FEW_LEARNERS_MAX, RAFT_LOG_BYTES_MAX, RAFT_LOG_READ_BYTES } from '../../base/limits.js';
+import { FEW_LEARNERS_MAX, RAFT_LOG_READ_BYTES } from '../../base/limits.js';
 import type { Logger, LogLevel } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import { type ClusterId, hex, type Index, type MemberId } from '../../base/units.js';
@@ -340,10 +340,12 @@ class Boot {
 
   /** undefined: refused already. */
   private replay(): WalReplay | undefined {
+    const { member } = this.options;
     const replay = replayWal(this.options.host.disk, {
       directory: this.paths.walDir,
       logger: this.options.log,
-      entriesBytesMax: RAFT_LOG_BYTES_MAX,
+      // A forced cluster needs every entry that the database lacks.
+      ...(!member.forceNewCluster && { entriesBytesMax: member.raftLogBytes }),
     });
     if (replay.kind === 'wal-replay') return replay;
     this.refuse(replay.message);
@@ -445,7 +447,7 @@ class Boot {
   private raftLog(wal: Wal): MemoryStableLog {
     const { onFatal, onLogLoaded } = this.options;
     return new MemoryStableLog({
-      entriesBytesMax: RAFT_LOG_BYTES_MAX,
+      entriesBytesMax: this.options.member.raftLogBytes,
       readOlder: (from, to, done) =>
         wal.readEntries({ from, to, bytesMax: RAFT_LOG_READ_BYTES }, (error, entries) => {
           if (error === undefined) done(entries);

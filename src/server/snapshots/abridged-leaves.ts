@@ -49,6 +49,11 @@ export class AbridgedLeaves {
   private places = new Column();
   private chunks: Uint8Array[] = [];
   private chunkUsedBytes = CHUNK_BYTES;
+  private readonly bytesMax: number;
+
+  constructor(bytesMax = ABRIDGED_BYTES_MAX) {
+    this.bytesMax = bytesMax;
+  }
 
   /** The next bytes of the file. They are not kept. */
   add(piece: Uint8Array): void {
@@ -108,7 +113,7 @@ export class AbridgedLeaves {
     const isWorthwhile =
       sizeBytes <= ABRIDGED_LEAF_BYTES_MAX &&
       pageCount(view, 0) * RECORD_BYTES_MIN * FACTOR_MIN <= sizeBytes &&
-      this.chunks.length * CHUNK_BYTES < ABRIDGED_BYTES_MAX;
+      this.chunks.length * CHUNK_BYTES < this.bytesMax;
     if (!isLeaf || !isWorthwhile) this.skip(this.pageSizeBytes);
     else if (bytes.length < sizeBytes) this.wantedBytes = sizeBytes;
     else {

@@ -47,6 +47,7 @@ export interface SnapshotReceiverPorts {
   readonly localId: MemberId;
   readonly paths: DataDirPaths;
   readonly backend: Omit<BackendOptions, 'path' | 'onFatal'>;
+  readonly leavesBytesMax: number;
   readonly raft: Raft;
   /** The index of this member's last snapshot. */
   readonly savedIndex: () => Index;
@@ -119,7 +120,7 @@ class Incoming implements SnapshotTarget {
   private readonly database: ReceivedDatabase;
   private readonly ended: () => void;
   private readonly startUs: number;
-  private readonly leaves = new AbridgedLeaves();
+  private readonly leaves: AbridgedLeaves;
   private receivedBytes = 0;
   private isOver = false;
   /** Its database is the member's own from then on. */
@@ -139,6 +140,7 @@ class Incoming implements SnapshotTarget {
     this.message = message;
     this.database = database;
     this.ended = ended;
+    this.leaves = new AbridgedLeaves(ports.leavesBytesMax);
     this.startUs = ports.host.clock.monotonicUs();
     const messageBytes = sizeMessage(message);
     this.logTransfer('receiving database snapshot', {

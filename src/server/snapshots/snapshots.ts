@@ -80,6 +80,7 @@ export class Snapshots {
       ...{ host, log, localId, paths, raft, wal, files, onFatal },
       backend: databaseOptions(options, log, metrics.storage),
       metrics,
+      leavesBytesMax: options.snapshotLeavesBytes,
       build: ports.build,
       savedIndex: () => this.own.savedIndex,
       whenApplied: ports.whenApplied,

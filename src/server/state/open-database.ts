@@ -29,6 +29,7 @@ export function databaseOptions(
     batchIntervalMs: member.backendBatchIntervalMs,
     batchOpsMax: member.backendBatchOperationsMax,
     cacheBytes: member.pageCacheBytes,
+    openBytesMax: member.openBatchBytes,
     valueCacheBytes: member.valueCacheBytes,
     unsafeNoSync: member.unsafeNoFsync,
     unsafeNoLock: member.unsafeNoLock,

@@ -422,7 +422,7 @@ export class Store implements Backend {
   }
 
   isOverfull(): boolean {
-    if (this.openBytes <= OPEN_BATCH_BYTES_MAX) return false;
+    if (this.openBytes <= (this.options.openBytesMax ?? OPEN_BATCH_BYTES_MAX)) return false;
     return this.isResting || this.files.database.isCommitting();
   }
 

@@ -61,6 +61,8 @@ export interface BackendOptions {
   readonly cacheBytes?: number;
   /** Memory for large values that clients have read (`--value-cache-bytes`); none. */
   readonly valueCacheBytes?: number;
+  /** The size of the open batch at which writers wait for the commit before it. */
+  readonly openBytesMax?: number;
   /** No sync at all (`--unsafe-no-fsync`). */
   readonly unsafeNoSync?: boolean;
   /** Go on where this machine cannot lock files (`--unsafe-no-lock`). */

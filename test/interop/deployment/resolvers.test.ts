@@ -136,11 +136,12 @@ test('a wildcard SAN matches every name that the hosts file has for a peer', {
   await configure(t, { servers: ['silent'], hosts });
   const host = createNodeHost({ onFatal: assert.ifError });
   t.after(() => host.close());
-  const check = (name) => {
-    const peer = { names: { dnsNames: [name], ipAddresses: [] }, host: '127.0.0.1' };
+  const check = (name, address = '127.0.0.1') => {
+    const peer = { names: { dnsNames: [name], ipAddresses: [] }, host: address };
     return new Promise((done) => judgeClientAddress(host.network, peer, done));
   };
   assert.equal(await check('*.corp.example'), undefined);
   assert.equal(await check('*.alias.example'), undefined);
+  assert.equal(await check('*.other.example', '127.0.0.9'), undefined);
   assert.match(await check('*.other.example'), /does not match/);
 });

@@ -17,7 +17,7 @@ const PLACES = [
  * allowed. The group goes with the test. With `child`, the process runs in that child of the group.
  */
 export function limitedLauncher(
-  t: TestContext,
+  t: Pick<TestContext, 'after'>,
   binary: string,
   options: { readonly limitBytes: number; readonly folder: string; readonly child?: string },
 ): string | undefined {

@@ -1,0 +1,52 @@
+// The sizes of caches and queues, which shrink under a low memory limit.
+
+import {
+  ABRIDGED_BYTES_MAX,
+  BATCH_BYTES_MAX,
+  HTTP2_OUTPUT_BYTES_MAX,
+  OPEN_BATCH_BYTES_MAX,
+  PAGE_CACHE_BYTES,
+  RAFT_LOG_BYTES_MAX,
+  RAFT_LOG_READ_BYTES,
+  REQUESTS_HELD_BYTES_MAX,
+  VALUE_CACHE_DEFAULT_BYTES_MAX,
+} from '../base/limits.js';
+
+const MIB = 1_048_576;
+/** About what Node.js and the server's code and heap take under load. */
+const PROCESS_BYTES = 128 * MIB;
+/** From this limit on, the caches have their full sizes. */
+const AMPLE_BYTES = 512 * MIB;
+/** Below this limit, a burst of requests or a received snapshot can exhaust the memory. */
+export const MEMORY_LIMIT_BYTES_MIN = 256 * MIB;
+
+export interface MemoryBudgets {
+  readonly memoryLimitBytes: number;
+  readonly pageCacheBytes: number;
+  readonly valueCacheBytes: number;
+  readonly raftLogBytes: number;
+  readonly openBatchBytes: number;
+  /** The leaves that are kept of a snapshot while it arrives. */
+  readonly snapshotLeavesBytes: number;
+  /** Of all clients: requests without a response, and unread responses. */
+  readonly heldRequestsBytes: number;
+  readonly unreadResponsesBytes: number;
+}
+
+export function memoryBudgets(memoryLimitBytes: number): MemoryBudgets {
+  const share = Math.min(1, (memoryLimitBytes - PROCESS_BYTES) / (AMPLE_BYTES - PROCESS_BYTES));
+  const scaled = (fullBytes: number, bytesMin: number): number =>
+    Math.max(bytesMin, Math.floor(fullBytes * share));
+  const part = (divisor: number, bytesMax: number): number =>
+    Math.min(bytesMax, Math.floor(memoryLimitBytes / divisor));
+  return {
+    memoryLimitBytes,
+    pageCacheBytes: scaled(PAGE_CACHE_BYTES, 4 * MIB),
+    valueCacheBytes: part(8, VALUE_CACHE_DEFAULT_BYTES_MAX),
+    raftLogBytes: scaled(RAFT_LOG_BYTES_MAX, 2 * RAFT_LOG_READ_BYTES),
+    openBatchBytes: scaled(OPEN_BATCH_BYTES_MAX, BATCH_BYTES_MAX),
+    snapshotLeavesBytes: scaled(part(8, ABRIDGED_BYTES_MAX), 0),
+    heldRequestsBytes: part(4, REQUESTS_HELD_BYTES_MAX),
+    unreadResponsesBytes: part(2, HTTP2_OUTPUT_BYTES_MAX),
+  };
+}
