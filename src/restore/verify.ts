@@ -3,9 +3,15 @@
 
 import { BackupError } from '../host/object-store.js';
 import { compareEnds, Lineage, releaseOf } from '../storage/archive/lineage.js';
-import { type Base, rejectionText } from '../storage/archive/names.js';
+import { listTimelines } from '../storage/archive/listing.js';
+import {
+  type ArchiveObject,
+  type Base,
+  rejectionText,
+  type Timeline,
+} from '../storage/archive/names.js';
 import type { Anchor } from '../storage/archive/retention.js';
-import { type Archive, asProblem, readSegments } from './archive-reader.js';
+import { type Archive, asProblem, readSegments, resultOf } from './archive-reader.js';
 import { checkBase, type Workspace } from './base-check.js';
 import type { History, Moment, Range } from './history.js';
 import { continuityError, rebuild, settingsOf } from './replay.js';
@@ -78,10 +84,11 @@ export async function verifyHistory(
   // A wrong key would fail every other object too.
   if (keyProblem !== undefined) return [...problems, keyProblem];
   const settings = await settingsOf(archive, timeline, (message) => problems.push(message));
+  const problemOf = readProblems(archive, timeline);
   const verifyBase = async (base: Base): Promise<string | undefined> => {
     if (base.verdict === 'rejected') return rejectionText(base);
     const result = await checkBase(archive, { ...workspace, settings }, base, sound);
-    if (result instanceof BackupError) return result.message;
+    if (result instanceof BackupError) return problemOf(base, result);
     // If the members have confirmed a base that differs, the earlier one is the damaged one.
     if (result.kind !== 'different' || base.verdict === 'verified') sound.push({ timeline, base });
     return result.kind === 'different' ? result.problem : undefined;
@@ -91,21 +98,45 @@ export async function verifyHistory(
       const problem = await verifyBase(base);
       if (problem !== undefined) problems.push(problem);
     }
-    problems.push(...(await verifySegments(archive, range)));
+    problems.push(...(await verifySegments(archive, range, problemOf)));
     if (problems.length === 0) problems.push(...(await verifyEnd(archive, range, workspace)));
   }
   return problems;
 }
 
+type ProblemOf = (object: ArchiveObject, error: BackupError) => Promise<string | undefined>;
+
+/** Retention runs meanwhile. A missing object is no problem if a later base has become the oldest. */
+function readProblems(archive: Archive, { id, bases }: Timeline): ProblemOf {
+  let oldest = bases.at(0);
+  const hasExpired = ({ name, index }: ArchiveObject): boolean =>
+    oldest !== undefined &&
+    oldest.name !== name &&
+    oldest.name !== bases[0].name &&
+    index <= oldest.index;
+  return async (object, { kind, message }) => {
+    if (kind !== 'missing') return message;
+    if (hasExpired(object)) return undefined;
+    const timelines = await resultOf<Timeline[]>((done) => listTimelines(archive.store, done));
+    oldest = timelines.find((timeline) => timeline.id === id)?.bases.at(0);
+    if (!hasExpired(object)) return message;
+    archive.warn(`the points before revision ${oldest?.revision} expired during the verification`);
+    return undefined;
+  };
+}
+
 async function verifySegments(
   archive: Archive,
   { bases, segments, last }: Range,
+  problemOf: ProblemOf,
 ): Promise<string[]> {
   const problems: string[] = [];
   for await (const [segment, result] of readSegments(archive, segments)) {
     archive.progress(`checked revision ${segment.revision} of ${last.revision}`);
-    if (result instanceof BackupError) problems.push(result.message);
-    else problems.push(...bases.flatMap((base) => continuityError(base, segment, result) ?? []));
+    if (result instanceof BackupError) {
+      const problem = await problemOf(segment, result);
+      if (problem !== undefined) problems.push(problem);
+    } else problems.push(...bases.flatMap((base) => continuityError(base, segment, result) ?? []));
   }
   return problems;
 }

@@ -149,6 +149,19 @@ scenario('members that all agree overrule a damaged first base', async (cluster)
   await assertRestores(cluster, 10);
 });
 
+scenario('objects that expire during a verification are no problem', async (cluster) => {
+  const { archive, workspace } = cluster;
+  await cluster.begin(1, SHORT);
+  await cluster.write('v', 8);
+  const histories = await readHistories(archive);
+  await cluster.write('v', 5);
+  cluster.removeOnlyMember();
+  assert.ok(!cluster.bucket.objects.has(histories[0].timeline.bases[0].name));
+  assert.deepEqual((await verifyArchive(archive, histories, workspace)).problems, []);
+  cluster.bucket.objects.delete(histories[0].ranges[0].segments.at(-1).name);
+  assert.match((await verifyArchive(archive, histories, workspace)).problems[0], /does not exist/);
+});
+
 scenario('without disk space for the check, nothing expires', async (cluster) => {
   const { extendHost } = cluster;
   let freeBytes = 200_000;
