@@ -21,6 +21,7 @@ const SUITES: Readonly<Record<string, string>> = {
   backup: 'continuous backup',
   audit: 'the cost of the audit log',
   'small-host': 'a low memory limit, and logins beside busy programs',
+  soak: 'real clients on long-lived connections, for half an hour',
   du: 'key usage scans',
   console: 'the web console on a large database',
   client: 'the client library',
