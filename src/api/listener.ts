@@ -22,6 +22,7 @@ import { type Address, type Host, NetworkError, type TimerHandle } from '../host
 import { bindError } from '../rpc/bind-error.js';
 import { CallMetrics } from '../rpc/grpc/call-metrics.js';
 import type { StartSpan } from '../rpc/call-trace.js';
+import { disconnectLog } from '../rpc/disconnect-log.js';
 import { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../rpc/http/http-routes.js';
@@ -189,6 +190,7 @@ export class Listener {
         limitMs: options.slowCallMs,
         tell: (call) => logSlowRequest(options.log, call),
       },
+      onDisconnect: disconnectLog(options.log, clock),
       ...options.budgets,
       receiveBytesMax: options.requestBytesMax + GRPC_OVERHEAD_BYTES,
       concurrentStreamsMax: options.concurrentStreamsMax,
@@ -415,7 +417,19 @@ export class Listener {
     const { traffic = 'plain' } = place.address;
     const tls = traffic === 'plain' ? undefined : this.tlsOf(place);
     const plain = traffic !== 'secure';
-    const options = { network, timers, grpc, http, plain, tls, connectionsMax, isAffordable, held };
+    const { onDisconnect } = this.grpc.options;
+    const options = {
+      onDisconnect,
+      network,
+      timers,
+      grpc,
+      http,
+      plain,
+      tls,
+      connectionsMax,
+      isAffordable,
+      held,
+    };
     listenPort(options, place.address, (error, port) => {
       if (port !== undefined) place.into.push(port);
       done(error);

@@ -26,6 +26,7 @@ import type { Endpoint } from '../client/calls/endpoint.js';
 import type { Address, Host, NetworkError } from '../host/host.js';
 import { bindError } from '../rpc/bind-error.js';
 import { CallMetrics } from '../rpc/grpc/call-metrics.js';
+import { disconnectLog } from '../rpc/disconnect-log.js';
 import { GrpcServer, type GrpcServerOptions } from '../rpc/grpc/grpc-server.js';
 import { HttpRoutes } from '../rpc/http/http-routes.js';
 import { HttpServer } from '../rpc/http/http-server.js';
@@ -111,6 +112,7 @@ export class GrpcProxy {
     calls.list((path) => !path.startsWith('/v3'));
     return new GrpcServer({
       ...{ clock, timers, compression, methods, observer: calls, ...server },
+      onDisconnect: disconnectLog(this.options.log, clock),
       receiveBytesMax: PROXY_REQUEST_BYTES_MAX,
       intercept: (call, kind) => {
         if (kind === 'stream') this.endless.add(call);
@@ -152,10 +154,14 @@ export class GrpcProxy {
     const kind = place.grpc === undefined ? 'metrics' : 'client';
     const isAffordable = descriptorBudget(this.options.host, this.options.log, kind);
     const options = { network, timers, plain: tls === undefined, tls, isAffordable, ...rest };
-    listenPort(options, address, (error, port) => {
-      if (port !== undefined) this.ports.push(port);
-      done(error && bindError(error, address));
-    });
+    listenPort(
+      { ...options, onDisconnect: this.grpc.options.onDisconnect },
+      address,
+      (error, port) => {
+        if (port !== undefined) this.ports.push(port);
+        done(error && bindError(error, address));
+      },
+    );
   }
 
   private finishOpening(

@@ -30,6 +30,7 @@ import type {
   TlsServerOptions,
 } from '../host/host.js';
 import { CLIENT_PREFACE } from '../wire/http2/frames.js';
+import type { OnDisconnect } from './disconnect-log.js';
 import { type FirstProtocol, protocolOf, TLS_HANDSHAKE } from './first-bytes.js';
 import type { GrpcServer } from './grpc/grpc-server.js';
 import type { HttpServer } from './http/http-server.js';
@@ -60,6 +61,7 @@ export interface PortOptions {
   readonly connectionsMax: number;
   /** A connection is also closed at once if this returns false. */
   readonly isAffordable?: () => boolean;
+  readonly onDisconnect?: OnDisconnect | undefined;
   /** Read nothing until `release`. */
   readonly held?: boolean;
 }
@@ -120,8 +122,11 @@ class SharedPort implements Port {
   }
 
   accept(connection: Connection): void {
-    if (this.options.isAffordable?.() === false) return connection.reset();
-    if (this.connectionsCount() >= this.options.connectionsMax) return connection.reset();
+    const { isAffordable, connectionsMax, onDisconnect } = this.options;
+    if (isAffordable?.() === false || this.connectionsCount() >= connectionsMax) {
+      onDisconnect?.(connection.remote, 'too_many_connections');
+      return connection.reset();
+    }
     const sniffer = new Sniffer(this, connection, false);
     this.sniffers.add(sniffer);
     if (!this.isHeld) sniffer.begin();
@@ -202,8 +207,11 @@ class Sniffer implements ConnectionEvents {
   }
 
   begin(): void {
-    const { timers } = this.port.options;
-    this.timer = timers.after(SNIFF_TIMEOUT_MS, () => this.drop());
+    const { timers, onDisconnect } = this.port.options;
+    this.timer = timers.after(SNIFF_TIMEOUT_MS, () => {
+      onDisconnect?.(this.peer().address, 'no_request');
+      this.drop();
+    });
     this.connection.start(this);
   }
 

@@ -2,6 +2,7 @@
 
 import type { EtcdError } from '../../base/errors.js';
 import type { Clock, Compression, Timers } from '../../host/host.js';
+import type { OnDisconnect } from '../disconnect-log.js';
 import type { CallKind, GrpcMethods, GrpcObserver, RunningCall } from '../server-call.js';
 import type { SlowCallsOptions } from './slow-calls.js';
 
@@ -32,6 +33,7 @@ export interface GrpcServerOptions {
     kind: CallKind,
     request: Uint8Array | undefined,
   ) => EtcdError | undefined;
+  readonly onDisconnect?: OnDisconnect;
   readonly observer?: GrpcObserver;
   readonly slowCalls?: SlowCallsOptions;
 }

@@ -355,6 +355,10 @@ class GrpcSession implements SocketOwner, CallSession {
 
   onRoom(): void {}
 
+  onDisconnect(reason: string): void {
+    this.server.options.onDisconnect?.(this.peer.address, reason);
+  }
+
   onSocketClosed(_error: NetworkError | undefined): void {
     this.webRequests?.close();
     this.server.forget(this);

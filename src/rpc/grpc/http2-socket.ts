@@ -41,6 +41,8 @@ export interface SocketOwner {
   onGoAway(code: number, debug: string): void;
   onRoom(): void;
   onPong(): void;
+  /** This side ends the connection, because of a limit or a protocol error. */
+  onDisconnect?(reason: string): void;
   /** The socket is closed; the last event. */
   onSocketClosed(error: NetworkError | undefined): void;
 }
@@ -230,8 +232,9 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
     this.owner.onPong();
   }
 
-  onOver(code: number): void {
+  onOver(code: number, reason?: string): void {
     if (this.isClosed) return;
+    if (reason !== undefined) this.owner.onDisconnect?.(reason);
     if (this.isPaused) this.connection.resume();
     this.isPaused = false;
     const { connection } = this;
@@ -287,6 +290,7 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
     if (keepalive === undefined || this.isClosed) return;
     const isIdle = http2.role === 'client' && this.http2.openStreams() === 0;
     if (this.awaitsPong) {
+      this.owner.onDisconnect?.('keepalive_timeout');
       this.reset();
     } else if (isIdle && keepalive.isKeptIdle !== true) {
       this.arrangePing(nowUs);

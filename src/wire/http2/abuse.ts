@@ -4,7 +4,8 @@
 // - Allowance: a token bucket. Streams ended by reset ("rapid reset", and its mirror, where the
 //   client
 //   provokes our resets by mistakes), and frames that bring nothing on (SETTINGS, PING, empty
-//   DATA). SETTINGS that move the windows of many streams count as many.
+//   DATA). SETTINGS that move the windows of many streams count as many. Each frame of a request or
+//   response that we send earns one of each, so the speed of a client never uses them up.
 // - PingPolicy: gRPC's rule, word for word grpc-go's: a ping sooner than the interval after the
 //   last
 //   one is a strike, more than two strikes are too many; sending data or headers forgives all.
@@ -15,12 +16,15 @@ import {
   HTTP2_IDLE_FRAMES_PER_SECOND,
   HTTP2_RESETS_BURST,
   HTTP2_RESETS_PER_SECOND,
+  HTTP2_STREAMS_MAX,
 } from '../../base/limits.js';
 
 interface MonotonicClock {
   monotonicUs(): number;
 }
 
+/** A client that cancels a call after this long has waited for it, which is no rapid reset. */
+const WAITED_US = 20_000;
 const PING_STRIKES_MAX = 2;
 /** Least distance of pings while no stream is open (grpc-go: defaultPingTimeout). */
 const IDLE_PING_INTERVAL_US = 2 * 3600 * 1_000_000;
@@ -50,6 +54,11 @@ export class Allowance {
     if (this.left < count) return false;
     this.left -= count;
     return true;
+  }
+
+  /** Credit can exceed the burst, because a client may end all of its streams at once. */
+  earn(): void {
+    if (this.left < HTTP2_STREAMS_MAX) this.left++;
   }
 
   private refill(): void {
@@ -96,6 +105,11 @@ export class PeerConduct {
   private readonly resets: Allowance;
   private readonly idleFrames: Allowance;
   private readonly pings: PingPolicy | undefined;
+  /** Streams up to this ID have been open for WAITED_US, and those up to the next since `markedUs`. */
+  private waitedId = 0;
+  private markedId = 0;
+  private markedUs = 0;
+  private receivedUs = 0;
 
   /** Without `pingIntervalMinMs` pings are only idle frames. */
   constructor(clock: MonotonicClock, pingIntervalMinMs: number | undefined) {
@@ -114,6 +128,21 @@ export class PeerConduct {
         : new PingPolicy({ minIntervalMs: pingIntervalMinMs });
   }
 
+  /** Called before received bytes are read. */
+  onReceive(lastStreamId: number): void {
+    const nowUs = this.clock.monotonicUs();
+    if (nowUs - this.markedUs >= WAITED_US) {
+      this.waitedId = nowUs - this.receivedUs >= WAITED_US ? lastStreamId : this.markedId;
+      this.markedId = lastStreamId;
+      this.markedUs = nowUs;
+    }
+    this.receivedUs = nowUs;
+  }
+
+  hasWaitedFor(streamId: number): boolean {
+    return streamId <= this.waitedId;
+  }
+
   mayReset(): boolean {
     return this.resets.take(1);
   }
@@ -126,7 +155,10 @@ export class PeerConduct {
     return this.pings?.accept(this.clock.monotonicUs(), openStreams) ?? true;
   }
 
-  forgivePings(): void {
+  /** A frame of headers or data was sent. */
+  onServed(): void {
+    this.resets.earn();
+    this.idleFrames.earn();
     this.pings?.forgive();
   }
 }

@@ -106,6 +106,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
 
   /** The next bytes from the other side; only read during the call. */
   receive(bytes: Uint8Array): void {
+    if (this.isServer) this.conduct.onReceive(this.lastStreamId);
     if (!this.isDead) this.cutter.receive(bytes);
   }
 
@@ -186,7 +187,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   fail(code: number, debug: string): void {
     if (this.isDead) return;
     this.sender.goAway(this.isServer ? this.lastStreamId : 0, code, debug);
-    this.end(code);
+    this.end(code, debug);
   }
 
   /** The socket is gone: every stream is reset. */
@@ -194,14 +195,14 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
     this.end(ErrorCode.cancel);
   }
 
-  private end(code: number): void {
+  private end(code: number, reason?: string): void {
     if (this.isDead) return;
     this.isDead = true;
     const open = this.streams.all();
     for (const stream of open) this.closeStream(stream);
     for (const stream of open) stream.events.onReset(CONNECTION_LOST);
     this.announceOutput();
-    this.owner.onOver(code);
+    this.owner.onOver(code, reason);
   }
 
   // -------------------------------------------------------------------------- frames that arrive
@@ -373,10 +374,11 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   private onResetFrame(streamId: number, bytes: Uint8Array, start: number, end: number): void {
     if (end - start !== 4) return this.fail(ErrorCode.frameSizeError, 'bad RST_STREAM');
     if (streamId === 0) return this.fail(ErrorCode.protocolError, 'RST_STREAM with stream ID 0');
-    if (this.isServer && !this.conduct.mayReset()) {
+    const stream = this.streams.get(streamId);
+    const hasWaited = stream !== undefined && this.conduct.hasWaitedFor(streamId);
+    if (this.isServer && !hasWaited && !this.conduct.mayReset()) {
       return this.fail(ErrorCode.enhanceYourCalm, 'too_many_resets');
     }
-    const stream = this.streams.get(streamId);
     if (stream === undefined) return this.onStrayFrame(streamId);
     this.closeStream(stream);
     stream.events.onReset(readU32(bytes, start));
@@ -504,7 +506,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
 
   onProgress(): void {
     this.hasSentSincePing = true;
-    this.conduct.forgivePings();
+    this.conduct.onServed();
   }
 
   onHeadersRefused(stream: Http2Stream): void {
@@ -559,7 +561,8 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   }
 
   private announceOutput(): void {
-    if (this.sender.isControlOverfull()) return this.end(ErrorCode.enhanceYourCalm);
+    if (this.sender.isControlOverfull())
+      return this.end(ErrorCode.enhanceYourCalm, 'unread_control_frames');
     if (this.wantsOutput) return;
     this.wantsOutput = true;
     this.owner.onOutput();

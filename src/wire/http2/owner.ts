@@ -15,8 +15,8 @@ export interface ConnectionOwner {
   onDeferrableOutput?(): void;
   /** The other side opens or takes no more streams. */
   onGoAway(code: number, debug: string): void;
-  /** Over: write what is left, then close. `code` as in GOAWAY. */
-  onOver(code: number): void;
+  /** Over: write what is left, then close. `code` as in GOAWAY; `reason` if the peer is at fault. */
+  onOver(code: number, reason?: string): void;
   /** A ping of ours came back. */
   onPong(): void;
   /** The number of streams that may be open at once was told, or a stream has closed. */

@@ -47,6 +47,8 @@ async function expectCalm(
   assert.equal(connection.goAwayCode, CALM, connection.goAwayWords);
   assert.match(connection.goAwayWords, words);
   await connection.untilClosed('after GOAWAY');
+  const logged = `"closed a connection","remote-addr":"127.0.0.1:\\d+","reason":"${connection.goAwayWords}"`;
+  await server.untilLogged(new RegExp(logged), 30_000);
 }
 
 function* times(count: number, chunk: (i: number) => Uint8Array): Iterable<Uint8Array> {
