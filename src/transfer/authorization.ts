@@ -49,6 +49,7 @@ export async function authorize(
   // Release 0.2.0 stored no revision during the first copy, and left such a position after a refusal.
   const continues = continuity !== undefined && horizonOf(continuity.position) > 0;
   if (!continues && !options.resyncs) await authorizeFirstCopy(options, plan);
+  if (continues && continuity.conflicts.count > 0) throw conflictOf(continuity, plan);
   authorizeDeletions(options, plan, plan.deleted - (continues ? plan.deletedOwn : 0));
 }
 
@@ -79,6 +80,13 @@ export function contradictionOf(
     return replaced(`its revision went back from ${horizonOf(stored)} to ${revision}`);
   const evidence = continuity.contradiction(sample);
   return evidence === undefined ? undefined : replaced(evidence);
+}
+
+function conflictOf({ conflicts: { count, keys } }: Continuity, plan: Plan): Refusal {
+  const names = keys.map((key) => quoteKey(key)).join(', ');
+  const more = count > keys.length ? ` and ${count - keys.length} more` : '';
+  const reason = `another client has written ${count} destination keys that migrate would overwrite or delete: ${names}${more}. If your clients have failed over to the destination, do not run this command again`;
+  return new Refusal('conflict', reason, plan);
 }
 
 async function doubtOf(

@@ -55,6 +55,13 @@ export function changeOf(pair: Pair, deletesExtra: boolean): Change | undefined 
   return isOwn && isEqual(original, copy) ? undefined : { key, value: original.value };
 }
 
+/** Whether replication would destroy a value that another client wrote after `acceptedRevision`. */
+export function isConflict(pair: Pair, acceptedRevision: number): boolean {
+  const { original, copy, isOwn, isIntact } = pair;
+  if (copy === undefined || isIntact || copy.modRevision <= acceptedRevision) return false;
+  return original === undefined ? isOwn : !isEqual(original, copy);
+}
+
 /** What a synchronization with one source revision would do. */
 export class Plan {
   sourceKeys = 0;
@@ -75,7 +82,7 @@ export class Plan {
   newest: readonly Witness[] = [];
   /** One per source key, so that a later scan can prove that it reads the same data. */
   private readonly fingerprints: number[] = [];
-  private readonly deletesExtra: boolean;
+  readonly deletesExtra: boolean;
 
   constructor(deletesExtra: boolean) {
     this.deletesExtra = deletesExtra;

@@ -11,19 +11,23 @@ import { crc32c } from '../base/crc32c.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
 import type { Anchor } from './anchor.js';
 import { horizonOf, isSettled, type Position } from './position.js';
-import { changeOf, type Pair, type Plan } from './comparison.js';
+import { isConflict, type Pair, type Plan } from './comparison.js';
 import { BOOTSTRAP_MARK, discontinuityOf, mayBeForced, type RaftSample } from './raft-mark.js';
 import { isMassDeletion } from './refusal.js';
 import { quoteKey } from './transfer-error.js';
 import { canBecome, hashKey } from './witnesses.js';
+
+const CONFLICTS_NAMED_MAX = 10;
 
 /** The evidence of one scan of the source. */
 export class Continuity {
   readonly position: Position;
   /** Must be looked up after the scan. */
   anchor: Anchor = { kind: 'unknown' };
-  /** Copies that another client has changed or deleted. */
-  damagedKeys = 0;
+  /** Copies that another client has deleted. */
+  lostCopies = 0;
+  /** Keys with another client's value that replication would destroy, and the first of their names. */
+  readonly conflicts: { count: number; keys: string[] } = { count: 0, keys: [] };
   /** The scan reads the very revision of the position. */
   private readonly isExact: boolean;
   private difference: string | undefined;
@@ -52,10 +56,13 @@ export class Continuity {
 
   add(pair: Pair): void {
     const { key, original, isOwn, isIntact } = pair;
+    const { conflicts, position } = this;
     // An unfinished copy has added keys that `position.keys` does not count.
     const isOld = original !== undefined && original.createRevision <= this.position.revision;
     if (isOwn && (isOld || !this.position.copying)) this.ownKeys++;
-    if (isOld && !isIntact && changeOf(pair, false) !== undefined) this.damagedKeys++;
+    if (isOld && pair.copy === undefined) this.lostCopies++;
+    if (isConflict(pair, position.accepted ?? 0) && conflicts.count++ < CONFLICTS_NAMED_MAX)
+      conflicts.keys.push(key);
     if (original !== undefined) {
       this.checkVersion(original);
       this.checkWitness(original);

@@ -7,6 +7,7 @@ import { prefixRange } from '../client/calls/keys.js';
 import { EtcdError } from '../client/client.js';
 import type { ResponseWatch } from '../client/keyspace/watch.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
+import type { Change } from './batch-writer.js';
 import { EXTRA_KEYS_MAX, type Plan } from './comparison.js';
 import type { MigrationContext } from './inspector.js';
 import { quoteKey } from './transfer-error.js';
@@ -18,13 +19,14 @@ const PROGRESS_REQUESTS_MAX = 10;
 const UNKNOWN_RESULTS_MAX = 12;
 
 export class DestinationWatch {
+  isClosed = false;
   private readonly context: MigrationContext;
   private readonly watch: ResponseWatch;
   private readonly reading: Promise<void>;
   private readonly extraKeys: Set<number>;
   /** Every event up to this destination revision has been checked. */
   private checkedRevision: number;
-  private isClosed = false;
+  private isDamaged = false;
   private hasWarned = false;
   private unknownResults = 0;
 
@@ -63,6 +65,17 @@ export class DestinationWatch {
     return 'suspect';
   }
 
+  /** Whether another client has changed a copied key, so that nothing more may be written. */
+  get hasSeenDamage(): boolean {
+    return this.isDamaged;
+  }
+
+  /** Whether another client may have created one of these keys. */
+  mayCollide(changes: readonly Change[]): boolean {
+    const { extraKeys } = this;
+    return extraKeys.size > 0 && changes.some(({ key }) => extraKeys.has(hashKey(key)));
+  }
+
   close(): void {
     this.isClosed = true;
     this.watch.cancel();
@@ -78,7 +91,9 @@ export class DestinationWatch {
           if (kv.modRevision <= comparedRevision || store.isState(kv.key)) continue;
           // An event can arrive before the response to its transaction.
           if (kv.modRevision > store.checkpoint.modRevision) await store.settled();
-          if (this.isClosed || !this.admit(kv)) return this.close();
+          if (this.isClosed) return;
+          this.isDamaged = !this.admit(kv);
+          if (this.isDamaged) return this.close();
         }
         const last = events.at(-1)?.kv?.modRevision;
         if (last !== undefined) store.checkpoint.forgetBefore(last);
@@ -92,19 +107,18 @@ export class DestinationWatch {
 
   /** Records an event, and returns whether it leaves the copy intact. */
   private admit({ key, modRevision, version }: KeyValue): boolean {
-    const { store, deletesExtra, warn } = this.context;
+    const { store, warn } = this.context;
     const { extraKeys } = this;
     if (store.checkpoint.wrote([modRevision, modRevision])) {
       if (extraKeys.size > 0) extraKeys.delete(hashKey(key));
       return true;
     }
-    if (deletesExtra) return false;
     if (version === 0) return extraKeys.delete(hashKey(key));
     if (version > 1) return extraKeys.has(hashKey(key));
     if (extraKeys.size < EXTRA_KEYS_MAX) extraKeys.add(hashKey(key));
     if (!this.hasWarned)
       warn(
-        `another client has created ${quoteKey(key)} at the destination; migrate keeps such keys unless --delete-extra is set`,
+        `another client has created ${quoteKey(key)} at the destination; migrate keeps such keys until it starts or resynchronizes with --delete-extra`,
       );
     this.hasWarned = true;
     return true;

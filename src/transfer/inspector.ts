@@ -32,8 +32,12 @@ export class Inspector {
   }
 
   /** Reads the destination as of `load`, because an earlier process may still be writing to it. */
-  async inspect(stored: Position | undefined, revision: number): Promise<Inspection> {
-    const { source, prefix, deletesExtra, store, anchors } = this.context;
+  async inspect(
+    stored: Position | undefined,
+    revision: number,
+    deletesExtra = this.context.deletesExtra,
+  ): Promise<Inspection> {
+    const { source, prefix, store, anchors } = this.context;
     const { header, count } = await source.range({
       ...prefixRange(prefix),
       revision,
@@ -54,11 +58,13 @@ export class Inspector {
   /** Returns undefined if the source lacks the revision. Refuses if the source contradicts it. */
   async inspectHorizon(stored: Position): Promise<Inspection | undefined> {
     const { mirror, destination } = this.context;
-    const inspection = await this.inspect(stored, horizonOf(stored)).catch((error: unknown) => {
-      if (!hasReason(error, 'compacted', 'futureRev') || error === destination.lastError)
-        throw error;
-      return undefined;
-    });
+    const inspection = await this.inspect(stored, horizonOf(stored), false).catch(
+      (error: unknown) => {
+        if (!hasReason(error, 'compacted', 'futureRev') || error === destination.lastError)
+          throw error;
+        return undefined;
+      },
+    );
     const refusal = inspection && contradictionOf(this.context, inspection);
     if (refusal === undefined) return inspection;
     // The operator needs the effect of a synchronization with the current revision.

@@ -10,11 +10,16 @@
 // Any state can return to `connecting`, which starts the next pass.
 
 import { assert } from '../base/assert.js';
+import type { DestinationWatch } from './destination-watch.js';
 import type { Supervisor } from './supervisor.js';
 
 export type MigrationState =
   | { readonly kind: 'connecting' | 'comparing' | 'claiming' | 'copying' | 'verifying' }
-  | { readonly kind: 'following'; readonly supervisor: Supervisor };
+  | {
+      readonly kind: 'following';
+      readonly supervisor: Supervisor;
+      readonly watch: DestinationWatch;
+    };
 
 export type Phase = MigrationState['kind'];
 

@@ -7,7 +7,8 @@ import { assert } from '../base/assert.js';
 import { hasReason } from '../client/calls/etcd-error.js';
 import { type AnchorOptions, Anchors } from './anchor.js';
 import { type AuthorizationOptions, authorize, type Inspection } from './authorization.js';
-import { changeOf, type Plan } from './comparison.js';
+import type { ChangeSet } from './batch-writer.js';
+import { changeOf, isConflict, type Plan } from './comparison.js';
 import { DestinationWatch } from './destination-watch.js';
 import { defaultStateKey, isLoop } from './endpoint-checks.js';
 import { Inspector, type MigrationContext } from './inspector.js';
@@ -39,15 +40,21 @@ export class Migration {
   private acceptsSource: boolean;
   /** The source revision up to which the watch has shown that nothing more is to be written. */
   private followedRevision = 0;
+  /** The next pass compares with the source's current revision, instead of resuming. */
+  private mustCompare: boolean;
+  /** The destination has caused this pass, so --delete-extra does not apply to it. */
+  private isRepairing = false;
 
   constructor(given: MigrationOptions) {
     const stateKey = given.stateKey || defaultStateKey(given.prefix, given.destinationPrefix);
     const options = { ...given, stateKey };
     const store = new PositionStore(options);
     this.acceptsSource = options.resyncs;
+    this.mustCompare = options.resyncs || options.deletesExtra;
     this.mirror = new Mirror(options, {
-      commit: (set, pack) => {
+      commit: async (set, pack) => {
         assertMayWriteKeys(this.state);
+        this.checkConflicts(set);
         return store.commit(set, pack);
       },
       mergesRevisions: true,
@@ -75,9 +82,7 @@ export class Migration {
   /** Ends only with an error. */
   run(): Promise<void> {
     return this.repeat(async (stored) => {
-      const mustCompare =
-        this.acceptsSource || (this.context.deletesExtra && this.followedRevision === 0);
-      const canResume = stored !== undefined && isSettled(stored) && !mustCompare;
+      const canResume = stored !== undefined && isSettled(stored) && !this.mustCompare;
       if (canResume && (await this.resume(stored))) return false;
       const isProven = !canResume && (await this.prove(stored));
       const { revision } = await this.mirror.sourceHead();
@@ -102,6 +107,20 @@ export class Migration {
   private enter(state: MigrationState): void {
     assertTransition(this.state, state);
     this.state = state;
+  }
+
+  /** Ends the pass before a watch event overwrites another client's value. */
+  private checkConflicts({ changes }: ChangeSet): void {
+    if (this.state.kind !== 'following') return;
+    const { watch } = this.state;
+    if (watch.hasSeenDamage) throw new Outdated();
+    if (watch.mayCollide(changes)) this.compareAgain();
+  }
+
+  private compareAgain(): never {
+    this.mustCompare = true;
+    this.isRepairing = true;
+    throw new Outdated();
   }
 
   /** Runs passes until one returns true. */
@@ -133,7 +152,8 @@ export class Migration {
   }
 
   private inspect(stored: Position | undefined, revision: number): Promise<Inspection> {
-    return this.inspector.inspect(this.acceptsSource ? undefined : stored, revision);
+    const deletesExtra = this.context.deletesExtra && !this.isRepairing;
+    return this.inspector.inspect(this.acceptsSource ? undefined : stored, revision, deletesExtra);
   }
 
   /** Whether the source's history, where it is still readable, proves that it continues `stored`. */
@@ -147,6 +167,8 @@ export class Migration {
     await this.mirror.withWatch(stored.revision, async (follow) => {
       const inspection = await this.inspector.inspectHorizon(stored);
       if (inspection === undefined) return;
+      if (inspection.continuity?.conflicts.count !== 0) this.compareAgain();
+      this.isRepairing ||= !inspection.plan.isEmpty;
       await this.follow(inspection, follow, async () => {
         if (inspection.plan.isEmpty) {
           await this.claim(stored, inspection, {});
@@ -169,10 +191,15 @@ export class Migration {
     try {
       await prepare();
       assert(isSettled(this.context.store.position), 'following starts from a complete copy');
-      this.enter({ kind: 'following', supervisor });
+      this.enter({ kind: 'following', supervisor, watch });
+      this.mustCompare = false;
+      this.isRepairing = false;
       await consume();
     } finally {
-      if (this.phase === 'following') this.followedRevision = this.mirror.revision;
+      if (this.phase === 'following') {
+        this.followedRevision = this.mirror.revision;
+        this.isRepairing ||= watch.isClosed;
+      }
       this.enter({ kind: 'connecting' });
       watch.close();
       await supervisor.end();
@@ -231,16 +258,15 @@ export class Migration {
       keys: base?.keys,
       copying: true,
       target: revision,
+      accepted: store.checkpoint.loadedAt,
     };
     await this.claim(stored, inspection, progress);
     if (base !== undefined && isSettled(base) && !isProven) {
       report(`resuming after source revision ${base.revision}`);
       report('the required revision has been compacted; resynchronizing');
     }
-    if (continuity !== undefined && continuity.damagedKeys > 0)
-      warn(
-        `repairing ${continuity.damagedKeys} destination keys that another client has changed or deleted; to see its changes, read the destination with --rev=${store.checkpoint.loadedAt}`,
-      );
+    if (continuity !== undefined && continuity.lostCopies > 0)
+      warn(`restoring ${continuity.lostCopies} destination keys that another client has deleted`);
     if (plan.isDestructive)
       report(
         `deleting ${plan.deleted} and overwriting ${plan.overwritten} of ${plan.destinationKeys} destination keys`,
@@ -248,20 +274,27 @@ export class Migration {
     this.acceptsSource = false;
     this.followedRevision = 0;
     await this.copy(inspection);
-    store.amend({ revision, keys: plan.sourceKeys, copying: false, target: undefined });
+    store.amend({
+      revision,
+      keys: plan.sourceKeys,
+      copying: false,
+      target: undefined,
+      accepted: undefined,
+    });
     await store.save();
   }
 
   private async copy({ plan, revision }: Inspection): Promise<void> {
-    const { prefix, deletesExtra, report, warn } = this.context;
+    const { prefix, store, report, warn } = this.context;
     const { writer } = this.mirror;
     const done = { written: 0, deleted: 0 };
     this.enter({ kind: 'copying' });
     for await (const pair of plan.isEmpty ? [] : this.inspector.pairs(revision, 0, plan)) {
-      const change = changeOf(pair, deletesExtra);
+      const change = changeOf(pair, plan.deletesExtra);
       if (change === undefined) continue;
-      // Other clients have added keys since the plan was authorized.
-      if (change.value === undefined && done.deleted === plan.deleted) {
+      // Other clients have written keys since the plan was authorized.
+      const isUnplanned = change.value === undefined && done.deleted === plan.deleted;
+      if (isUnplanned || isConflict(pair, store.checkpoint.loadedAt)) {
         await writer.flush();
         throw new Outdated();
       }
@@ -281,8 +314,8 @@ export class Migration {
       );
   }
 
-  private warnOfExtra({ extra }: Plan): void {
-    const { deletesExtra, warn } = this.context;
+  private warnOfExtra({ extra, deletesExtra }: Plan): void {
+    const { warn } = this.context;
     if (extra === 0 || deletesExtra) return;
     warn(`kept ${extra} destination keys that migrate did not write; --delete-extra deletes them`);
   }

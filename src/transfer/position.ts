@@ -16,6 +16,8 @@ export interface Position {
   readonly copying: boolean;
   /** The source revision that an unfinished copy or a split transaction was writing. */
   readonly target?: number | undefined;
+  /** An unfinished copy may overwrite what other clients wrote up to this destination revision. */
+  readonly accepted?: number | undefined;
   /** The number of source keys at `revision`. Release 0.2.0 stored none of the next four fields. */
   readonly keys?: number | undefined;
   /** The newest source keys at `revision`, or at `target` during a copy. */

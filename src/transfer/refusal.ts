@@ -7,9 +7,10 @@ import { TransferError } from './transfer-error.js';
  * - `history`: the source may have lost data that the destination holds.
  * - `setup`: the endpoints or prefixes may be wrong.
  * - `swapped`: the source is a copy of the destination.
+ * - `conflict`: other clients have written to the copy, as after a failover.
  * - `deletions`: the flags allow the synchronization, but not its number of deletions.
  */
-export type RefusalKind = 'history' | 'setup' | 'swapped' | 'deletions';
+export type RefusalKind = 'history' | 'setup' | 'swapped' | 'conflict' | 'deletions';
 
 const DELETIONS_WITHOUT_CONSENT_MAX = 999;
 

@@ -258,7 +258,7 @@ scenario('an ordinary compaction needs no operator', async (stage) => {
   assert.match(await stage.succeeds(), /1 written, 24 deleted/);
 });
 
-scenario('changes by other clients of the destination are repaired', async (stage) => {
+scenario('changes by other clients of the destination need --resync', async (stage) => {
   const { kv } = stage.destination.client;
   await stage.replicate();
   for (const isCompacted of [false, true]) {
@@ -266,7 +266,8 @@ scenario('changes by other clients of the destination are repaired', async (stag
     await kv.put('b/124', 'changed');
     await stage.fill(0, 1, `${isCompacted}`);
     if (isCompacted) await stage.compact();
-    assert.match(await stage.succeeds(), /3 written, 0 deleted/);
+    assert.deepEqual(await stage.refuses(/another client has written 1 /), [0, 2]);
+    assert.match(await stage.succeeds({ resyncs: true }), /3 written, 0 deleted/);
   }
 });
 
@@ -369,11 +370,7 @@ scenario('make-mirror stops at a restored source that has its last change', asyn
 const COPY = '100=old 101=old 102=old';
 const DAMAGE = {
   'all keys deleted': (client) => client.kv.delete({ prefix: 'b/' }),
-  'a changed value': (client) => client.kv.put('b/101', 'edited'),
-  'a re-created key': async (client) => {
-    await client.kv.delete('b/102');
-    await client.kv.put('b/102', 'edited');
-  },
+  'one key deleted': (client) => client.kv.delete('b/101'),
 };
 for (const [name, damage] of Object.entries(DAMAGE)) {
   scenario(`a copy with ${name} is repaired before the lag is 0`, async (stage) => {
@@ -388,13 +385,41 @@ for (const [name, damage] of Object.entries(DAMAGE)) {
         if (isCompacted) await stage.compact(destination);
         if (isStopped) running = cluster.migrate();
         assert.equal(await stage.atLagZero(running), COPY);
-        assert.match(running.reports.splice(0).join(), /repairing \d destination keys/);
+        assert.match(running.reports.splice(0).join(), /restoring \d destination keys/);
       }
     }
   });
 }
 
-scenario('added keys cost no comparison, and only --delete-extra deletes them', async (stage) => {
+const CONFLICTS = {
+  'a changed value': ['101', [put('b/101', 'newer')], []],
+  'a re-created key': ['101', [del({ prefix: 'b/' }), put('b/101', 'newer')], []],
+  'a key that the source then changes': ['101', [put('b/101', 'newer')], [put('a/101', '')]],
+  'a key that the source then deletes': ['101', [put('b/101', 'newer')], [del('a/101')]],
+  'a key that the source then creates': ['new', [put('b/new', 'newer')], [put('a/new', '')]],
+} as const;
+for (const [name, [key, atDestination, atSource]] of Object.entries(CONFLICTS)) {
+  scenario(`after a failover, ${name} is kept until a new --resync`, async (stage) => {
+    const { cluster, source, destination } = stage;
+    await stage.fill(0, 3);
+    const running = cluster.migrate({ resyncs: true });
+    await stage.atLagZero(running);
+    for (const operation of atDestination) await destination.client.kv.txn({ then: [operation] });
+    await cluster.sleep(50);
+    await source.client.kv.txn({ then: [...atSource] });
+    await cluster.sleep(5000);
+    const reason = new RegExp(`another client has written 1 destination keys .*"b/${key}"`);
+    assert.match(String(running.exit?.error), reason);
+    await stage.refuses(reason, { deletesExtra: true });
+    const again = cluster.migrate();
+    await cluster.sleep(1000);
+    assert.match(String(again.exit?.error), reason);
+    assert.equal((await destination.client.kv.get(`b/${key}`))?.text, 'newer');
+    assert.doesNotMatch(await stage.atLagZero(cluster.migrate({ resyncs: true })), /newer/);
+  });
+}
+
+scenario('added keys cost no comparison, and outlast a running migrate', async (stage) => {
   const { kv } = stage.destination.client;
   await stage.fill(0, 3);
   await kv.put('b/x', '1');
@@ -406,6 +431,7 @@ scenario('added keys cost no comparison, and only --delete-extra deletes them', 
     assert.equal(await running.migration.lag(), 0);
   }
   assert.match(running.reports.join(), /another client has created "b\/y"/);
+  await kv.put('b/y', 'old');
   await stage.write(() => 'a/y', 0, 1);
   await stage.atLagZero(running);
   await kv.delete('b/y');
@@ -414,7 +440,8 @@ scenario('added keys cost no comparison, and only --delete-extra deletes them', 
   const strict = stage.cluster.migrate({ deletesExtra: true });
   await stage.atLagZero(strict);
   await kv.put('b/z', '1');
-  assert.equal(await stage.atLagZero(strict), `${COPY} y=old`);
+  await kv.delete('b/y');
+  assert.equal(await stage.atLagZero(strict), `${COPY} y=old z=1`);
 });
 
 scenario('the lag is unknown while the destination is unreachable', async (stage) => {

@@ -1,7 +1,8 @@
 // One seed of `migrate` under an operator's faults. It checks that:
 //
 // - after compactions, elections, restarts and a restored destination, migrate converges by itself;
-// - after another client changes the copy, migrate repairs it, and reports no lag of 0 before that;
+// - after another client deletes copies, migrate restores them, and reports no lag of 0 before that;
+// - after another client writes to a copy, migrate keeps that value and stops until --resync;
 // - after the source loses history, migrate keeps every value that only the destination still has,
 //   a refusal writes nothing, and --resync with the reported number of deletions converges.
 //
@@ -81,6 +82,7 @@ class MigrationSimulation {
       else await this.ordinaryFaults(prng.between(3, 8));
       await this.converge();
       if (prng.chance(1, 2)) await this.damageCopy();
+      if (prng.chance(1, 3)) await this.failOver();
       if (cluster.leasesAtSource && prng.chance(1, 3)) await this.replaceAllKeys();
     }
     this.stop();
@@ -121,16 +123,9 @@ class MigrationSimulation {
       const keys = (await this.entries(destination, 'b/')).map(
         (entry) => `b/${entry.split('=')[0]}`,
       );
-      // A put after migrate's deletion would create an extra key, which stays.
       const lasting = keys.filter((key) => key.startsWith('b/v'));
       const key = lasting[prng.below(lasting.length + 1)] ?? EXTRA_KEY;
-      const choices = [
-        del({ prefix: 'b/' }),
-        del(key),
-        put(key, 'edited'),
-        put(EXTRA_KEY, ''),
-        put('other', ''),
-      ];
+      const choices = [del({ prefix: 'b/' }), del(key), put(EXTRA_KEY, ''), put('other', '')];
       const then = [choices[prng.below(choices.length)]];
       await destination.retry((limit) => destination.client.kv.txn({ then }, limit));
       if (prng.chance(1, 3)) await this.compact(destination);
@@ -138,6 +133,25 @@ class MigrationSimulation {
       if (prng.chance(1, 4)) this.restart();
       await cluster.sleep(prng.below(60));
     }
+    await this.converge();
+  }
+
+  private async failOver(): Promise<void> {
+    const { cluster, prng, source, destination } = this;
+    const key = `v${++this.writes}`;
+    await source.retry((limit) => source.client.kv.put(`a/${key}`, key, limit));
+    await this.converge();
+    if (prng.chance(1, 2)) this.stop();
+    await destination.retry((limit) => destination.client.kv.put(`b/${key}`, 'newer', limit));
+    this.faults++;
+    if (prng.chance(1, 3)) await this.compact(destination);
+    if (prng.chance(1, 3)) await this.compact();
+    this.running ??= cluster.migrate({ once: prng.chance(1, 2) });
+    const { running } = this;
+    await this.waitFor('has not stopped after a failover', async () => running.exit !== undefined);
+    if (!(await this.entries(destination, 'b/')).includes(`${key}=newer`))
+      violation(`migrate reverted ${key}, which another client wrote`);
+    await this.resolveRefusal(running.exit?.error);
     await this.converge();
   }
 

@@ -138,8 +138,8 @@ for (const [name, binary, etcdutl, skip] of [
     await until(() => running.stdout.includes('lag 0'));
     assert.equal((await to.state()).keys, 20);
     await to.client.kv.put(`${PREFIX}7`, 'edited');
-    await until(() => /\(1 written.*lag 0/s.test(running.stdout));
-    assert.equal((await to.client.kv.get(`${PREFIX}7`))?.text, 'v');
+    await running.fails(/another client has written 1 destination keys.*a\/7".*--resync/s);
+    assert.equal((await to.client.kv.get(`${PREFIX}7`))?.text, 'edited');
   });
 }
 

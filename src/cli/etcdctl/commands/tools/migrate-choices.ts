@@ -24,13 +24,14 @@ export async function refusalText(
   call: Invocation,
   { message, kind, plan }: Refusal,
 ): Promise<string> {
-  const { deleted, overwritten, destinationKeys } = plan;
+  const { overwritten, destinationKeys } = plan;
+  const deleted = plan.deletedOwn + (call.flags.boolean('delete-extra') ? plan.extra : 0);
   const lines = [
     `${message}. Nothing was written. With --resync, migrate would delete ${deleted} and overwrite ${overwritten} of the destination's ${destinationKeys} keys.`,
   ];
   const choose = (text: string, command: string): void => void lines.push('', text, `  ${command}`);
   const commands = new Commands(call, (await call.endpoints()).join(','));
-  if (kind !== 'history')
+  if (kind !== 'history' && kind !== 'conflict')
     lines.push('Check --endpoints, the destination, --prefix and --dest-prefix.');
   if (destinationKeys > 0)
     choose("To save the destination's keys to a file:", commands.exportDestination());
