@@ -71,6 +71,6 @@ export const BACKUP_BUGS: readonly Bug[] = [
         replace: 'this.found.has(id)',
       },
     ],
-    says: /^(the latest state is lost|a restore passed over|the members are wrong)/,
+    says: /^(retention of .* removed|the latest state is lost|a restore passed over|the members are wrong)/,
   },
 ];
