@@ -12,11 +12,21 @@ const NAME = /@NAME@/g;
 
 const BASH = `# bash completion for @NAME@
 _@NAME@() {
-  local candidate
+  local candidate word i n=-1 line=\${COMP_LINE:0:COMP_POINT} words=()
+  # Bash splits words at ":" and "=". Join the parts that no blank separates.
+  for ((i = 0; i <= COMP_CWORD; i++)); do
+    word=\${COMP_WORDS[i]}
+    [[ $i -gt 0 && $line == [![:space:]]* ]] || n=$((n + 1))
+    words[n]+=$word
+    line=\${line#*"$word"}
+  done
+  # Bash replaces only the text after the last separator.
+  [[ $word == *[:=] ]] && word=
+  local kept=\${words[n]%"$word"}
   COMPREPLY=()
   while IFS=$'\\t' read -r candidate _; do
-    [[ $candidate == :* ]] || COMPREPLY+=("$candidate")
-  done < <("\${COMP_WORDS[0]}" __complete "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)
+    [[ $candidate == :* ]] || COMPREPLY+=("\${candidate#"$kept"}")
+  done < <("\${words[0]}" __complete "\${words[@]:1}" 2>/dev/null)
   [[ \${COMPREPLY[0]} == */ ]] && compopt -o nospace 2>/dev/null
   return 0
 }

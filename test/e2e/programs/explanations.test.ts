@@ -32,6 +32,31 @@ const etcdctlOn = (endpoint: string, cwd?: string) => (line: string) =>
     env: { PATH: process.env.PATH, ETCDCTL_ENDPOINTS: endpoint },
   });
 
+test('put and get warn of the arguments that they ignore', async (t) => {
+  const etcdctl = etcdctlOn((await startServer(t)).clientUrl);
+  assert.match((await etcdctl('put k Hello watch')).stderr, /^Warning: put ignores 1 .*quote/);
+  const { stdout, stderr } = await etcdctl('get k l m n');
+  assert.equal(stdout, 'k\nHello\n');
+  assert.match(stderr, /^Warning: get ignores 2 arguments/);
+});
+
+test('bash completion joins the words that bash splits at ":" and "="', async () => {
+  const { stdout: script } = await run(ETCDCTL, ['completion', 'bash']);
+  for (const [line, words, expected] of [
+    ['--endpoints 127.0.0.1:1 memb', '--endpoints 127.0.0.1 : 1 memb', 'member'],
+    [
+      '--endpoints=http://127.0.0.1:1  alarm ',
+      '--endpoints = http : //127.0.0.1 : 1 alarm ""',
+      'disarm list',
+    ],
+  ]) {
+    const typed = `COMP_LINE="$0 ${line}"; COMP_WORDS=("$0" ${words})
+      COMP_POINT=\${#COMP_LINE}; COMP_CWORD=$((\${#COMP_WORDS[@]} - 1))
+      _etcdctl; echo "\${COMPREPLY[*]}"`;
+    assert.equal((await run('bash', ['-c', script + typed, ETCDCTL])).stdout, `${expected}\n`);
+  }
+});
+
 test('a failed connection names the endpoint, the cause and the setting', async (t) => {
   const authority = new Authority(join(temporaryFolder(t, 'hints'), 'tls'));
   const { cert, key } = authority.issue('server', {

@@ -85,6 +85,15 @@ test('other runtimes and test runners', { skip: process.platform !== 'linux' }, 
       );
     });
   }
+  await t.test('the server under Bun', async (t) => {
+    const member = await startServer(t, {
+      binary: join(modules, BUN, 'bin/bun'),
+      leadingArgs: [join(ROOT, 'bin/etcd')],
+      env: { DO_NOT_TRACK: '1' },
+    });
+    const args = [`--endpoints=${member.clientUrl}`, '--command-timeout=60s', 'put', 'k', 'v'];
+    assert.equal(run(join(ROOT, 'bin/etcdctl'), args, project), 'OK\n');
+  });
   for (const { name, mocks, load, extension, args } of RUNNERS) {
     await t.test(`${name}, with timers faked before and after the import`, () => {
       const lines = [

@@ -177,7 +177,10 @@ function withoutLog(stderr: string): string {
     .replace(EXTENSION_HELP, '')
     .split('\n')
     .filter(
-      (line) => !/^\{"level":.*"logger":"(etcd-)?client"|^Hint: |^stty: |: \[core\] /.test(line),
+      (line) =>
+        !/^\{"level":.*"logger":"(etcd-)?client"|^Hint: |^Warning: (put|get) ignores |^stty: |: \[core\] /.test(
+          line,
+        ),
     )
     .map((line) => line.replace(/^\{"level":"(\w+)","ts":"[^"]*","caller":"[^"]*"/, '{"$1"'))
     .map((line) => line.replace(/,"stacktrace":.*$/, '}'))

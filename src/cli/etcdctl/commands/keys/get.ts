@@ -12,11 +12,13 @@ import {
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import type { FlagValues } from '../../../command/flag-set.js';
 import type { Invocation } from '../../invocation.js';
+import { warnOfSurplus } from './surplus.js';
 import { keyRangeOf, refuseBothRanges } from '../../key-range.js';
 
 export async function get(call: Invocation): Promise<void> {
   const { flags } = call;
   const request = rangeRequestOf(call.byteOperands, flags);
+  warnOfSurplus(call, 'get', call.operands);
   const client = await call.connect('get');
   if (request.countOnly && call.format !== 'fields') {
     throw badArguments('--count-only is only for `--write-out=fields`');

@@ -14,6 +14,7 @@ import { rangeRequestOf } from './get.js';
 import { quote } from '../../../command/go-text.js';
 import { usageText } from '../../../command/help-text.js';
 import { type Invocation, UNLIMITED } from '../../invocation.js';
+import { warnOfSurplus } from './surplus.js';
 import { putRequestOf } from './put.js';
 import { wordsOf } from '../words.js';
 import type { AnyRow } from '../../../command/command-row.js';
@@ -124,6 +125,7 @@ async function requestOf(
   operands: readonly string[],
   flags: FlagValues,
 ): Promise<RequestOp> {
+  if (command === 'get' || command === 'put') warnOfSurplus(call, command, operands);
   if (command === 'get') return newRequestOp({ requestRange: rangeRequestOf(operands, flags) });
   if (command === 'del') {
     const requestDeleteRange = deleteRequestOf(operands, flags);
