@@ -20,9 +20,11 @@ const WITHOUT_UNUSED_CLASSES = {
   name: 'without-unused-classes',
   setup({ onResolve, onLoad }) {
     const namespace = 'omitted';
-    const filter = /\/(keyspace\/(watch|cache)|streams\/renewal)\.js$/;
+    const filter = /\/(keyspace\/(watch|cache|kv)|streams\/renewal)\.js$/;
     onResolve({ filter }, ({ path }) => ({ path, namespace }));
-    onLoad({ filter: /^/, namespace }, () => ({ contents: 'export let Watch, Cache, Renewal;' }));
+    onLoad({ filter: /^/, namespace }, () => ({
+      contents: 'export let Watch, Cache, Renewal, Kv = class {};',
+    }));
   },
 };
 

@@ -16,7 +16,7 @@ import { Life } from './life.js';
 import { AWAY, ENDED, LocalPort } from './local-port.js';
 import type { Etcd } from './running-etcd.js';
 import { DiskInMemory } from './disk-in-memory.js';
-import { ageLeases, checkDuration } from './time-travel.js';
+import { ageLeases, checkDuration, trackSessions } from './time-travel.js';
 import { ToldOptions } from './told-options.js';
 
 /** Between two checks of a condition that a test waits for. */
@@ -37,6 +37,7 @@ export class EmbeddedMember implements Etcd {
   private lastChange: Promise<void> = Promise.resolve();
 
   constructor({ log, ...options }: Omit<EtcdOptions, 'signal'>) {
+    trackSessions();
     this.told = new ToldOptions(options);
     this.log = log === undefined ? silentLogger : loggerOf(log);
     this.client = new Client({ port: this.port });

@@ -1,4 +1,5 @@
 // What `migrate` does when a cluster is restored, replaced or mistaken for another, on virtual time.
+// biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -10,6 +10,7 @@ import type { Codecs, ServerStreamMethod, StreamMethod, UnaryMethod } from '../.
 import type { RawRequest } from './raw-requests.js';
 import { ResponseStream } from './response-stream.js';
 import { checkOptions } from './arguments.js';
+import { rejection } from './etcd-error.js';
 import { unlessIndex } from './operations.js';
 
 /** What each call may be told. */
@@ -70,8 +71,8 @@ export class Caller {
   /** Resolves with the decoded response, or rejects with an EtcdError. */
   unary<Q, A>(method: UnaryMethod<Q, A>, request: Q, options: RequestOptions = {}): Promise<A> {
     const { signal } = options;
-    if (signal?.aborted === true) return Promise.reject(signal.reason);
-    return new Promise((resolve, reject) => {
+    if (signal?.aborted === true) return rejection(signal.reason);
+    return new Promise((resolve) => {
       const settled = this.optionsOf(options, method.isQuick);
       const call = callWith(
         this.connection,
@@ -80,15 +81,14 @@ export class Caller {
         settled,
         method.decode,
         (status, response) => {
-          if (signal !== undefined) signal.removeEventListener('abort', abort);
+          if (signal?.aborted === false) signal.removeEventListener('abort', abort);
           if (this.seenRevision !== undefined) this.observe((response as Headed)?.header?.revision);
-          if (response === undefined) reject(this.connection.errorOf(status));
-          else resolve(response);
+          if (!signal?.aborted) resolve(response ?? rejection(this.connection.errorOf(status)));
         },
       );
       const abort = (): void => {
         call.cancel();
-        reject(signal?.reason);
+        resolve(rejection(signal?.reason));
       };
       if (signal !== undefined) signal.addEventListener('abort', abort, { once: true });
     });

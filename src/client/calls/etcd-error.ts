@@ -73,6 +73,20 @@ export function clientError(code: StatusCode, reason: Reason, message: string): 
   return new EtcdError({ code, reason, message: `etcdclient: ${message}` });
 }
 
+/**
+ * Resolve a promise with this to reject it from a callback. V8 then adds the functions that await
+ * that promise to the stack trace, so a call that succeeds pays nothing for it.
+ */
+export async function rejection(error: unknown): Promise<never> {
+  // A promise takes one microtask to follow the one that resolves it.
+  await undefined;
+  await undefined;
+  if (error instanceof EtcdError) (Error as V8Error).captureStackTrace?.(error);
+  throw error;
+}
+
+type V8Error = { captureStackTrace?(error: Error): void };
+
 export function hasReason(error: unknown, ...reasons: readonly Reason[]): error is EtcdError {
   return error instanceof EtcdError && reasons.some((reason) => reason === error.reason);
 }

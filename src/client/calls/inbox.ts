@@ -5,6 +5,7 @@
 // runs. An error is told once, after everything that came before it; then the iterator is done.
 
 import { CLIENT_STREAM_MESSAGES_MAX } from '../../base/limits.js';
+import { rejection } from './etcd-error.js';
 
 export interface Source {
   pause(): void;
@@ -96,7 +97,7 @@ export class Inbox<Item> implements AsyncIterableIterator<Item> {
   private tellEnd(): Promise<Result<Item>> {
     const error = this.end?.error;
     this.end = { error: undefined };
-    if (error !== undefined) return Promise.reject(error);
+    if (error !== undefined) return rejection(error);
     return Promise.resolve({ done: true, value: undefined });
   }
 }

@@ -1,7 +1,7 @@
 // Deadlines and abort signals for operations that consist of several calls.
 
 import type { Caller, RequestOptions } from './calls.js';
-import { EtcdError } from './etcd-error.js';
+import { EtcdError, rejection } from './etcd-error.js';
 import { TIMED_OUT } from './statuses.js';
 import { backoffMs, isTransient } from './transient.js';
 
@@ -34,10 +34,11 @@ export function bounded<Result>(
   let unsubscribe: (() => void) | undefined;
   return new Promise<Result>((resolve, reject) => {
     work.then(resolve, reject);
+    const fail = (error: unknown): void => void rejection(error).then(resolve, reject);
     if (signal?.aborted === true) reject(signal.reason);
-    unsubscribe = signal && onAbort(signal, () => reject(signal.reason));
+    unsubscribe = signal && onAbort(signal, () => fail(signal.reason));
     if (timeoutMs === Number.POSITIVE_INFINITY) return;
-    timer = timers.after(timeoutMs, () => reject(connection.errorOf(TIMED_OUT)));
+    timer = timers.after(timeoutMs, () => fail(connection.errorOf(TIMED_OUT)));
   }).finally(() => {
     timer?.cancel();
     unsubscribe?.();

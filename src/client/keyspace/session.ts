@@ -7,7 +7,7 @@
 import { Code } from '../../base/errors.js';
 import type { LeaseKeepAliveResponse } from '../../wire/gen/etcdserverpb.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
-import { EtcdError } from '../calls/etcd-error.js';
+import { EtcdError, rejection } from '../calls/etcd-error.js';
 import { Inbox } from '../calls/inbox.js';
 import { leaseMethods } from '../../wire/gen/methods.js';
 import { type LeaseRef, leaseIdOf } from '../calls/operations.js';
@@ -172,14 +172,16 @@ function renewOnce(
 ): Promise<number | undefined> {
   const { connection } = caller;
   let renewal: Renewal;
-  const sent = new Promise<number | undefined>((resolve, reject) => {
+  const sent = new Promise<number | undefined>((resolve) => {
     renewal = new Renewal(
       connection,
       { id, ttlSeconds: 0, grantedUs: 0 },
       {
         onRenewed: (_response, sentUs) => resolve(sentUs),
         onLost: (status) =>
-          status.code === Code.notFound ? resolve(undefined) : reject(connection.errorOf(status)),
+          resolve(
+            status.code === Code.notFound ? undefined : rejection(connection.errorOf(status)),
+          ),
       },
     );
   });

@@ -11,7 +11,9 @@ import { decodeWatchResponse, FilterType } from '../../wire/gen/etcdserverpb.js'
 import { type Event, newKeyValue } from '../../wire/gen/mvccpb.js';
 import { CANCELED } from '../calls/statuses.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
+import { rejection } from '../calls/etcd-error.js';
 import { Inbox } from '../calls/inbox.js';
+import { interruptible } from '../calls/interruptible.js';
 import { KeyValue, keyValueOf } from '../calls/key-value.js';
 import type { Keys, KeySpace } from '../calls/keys.js';
 import { Watcher } from '../streams/watcher.js';
@@ -78,10 +80,13 @@ export class ResponseWatch implements AsyncIterable<WatchResponse> {
     let begin: (revision: number) => void = () => undefined;
     this.begun = new Promise((resolve, reject) => {
       begin = resolve;
-      this.refuse = reject;
+      this.refuse = (error) =>
+        void rejection(error).then(resolve, () => {
+          // The loop reports the error too. An earlier handler would hide the caller's frames.
+          this.begun.catch(() => undefined);
+          reject(error);
+        });
     });
-    // Whoever does not ask for it hears of the error in the loop.
-    this.begun.catch(() => undefined);
     this.watcher = new Watcher(connection, request, caller.optionsOf({ requireLeader }, false), {
       decode: decodeWatchResponse,
       onBegin: (revision) => begin(revision),
@@ -94,7 +99,7 @@ export class ResponseWatch implements AsyncIterable<WatchResponse> {
         if (response !== undefined) this.inbox.put(response);
         const error = connection.errorOf(status);
         this.inbox.finish(error);
-        this.refuse(error);
+        this.refuse(connection.errorOf(status));
       },
     });
     this.inbox.heedSignal();
@@ -155,7 +160,11 @@ export class Watch implements AsyncIterable<WatchBatch> {
     this.cancel();
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<WatchBatch, void, undefined> {
+  [Symbol.asyncIterator](): AsyncGenerator<WatchBatch, void, undefined> {
+    return interruptible(this.batches(), () => this.cancel());
+  }
+
+  private async *batches(): AsyncGenerator<WatchBatch, void, undefined> {
     for await (const response of this.responses) {
       // The last word of the server, in front of the error that it means.
       if (response.canceled) continue;

@@ -11,6 +11,7 @@ import { watchDeletion } from '../streams/deletion-watch.js';
 import { keyQueueOf } from './key-queue.js';
 import { keyOf, type LineOptions, type Place, PlaceInLine, removeKey } from '../streams/line.js';
 import type { Session } from '../keyspace/session.js';
+import { rejection } from '../calls/etcd-error.js';
 import { bounded, onAbort } from '../calls/waits.js';
 import type { ClientStatus } from '../calls/etcd-error.js';
 
@@ -78,7 +79,7 @@ export class Claim {
       return place;
     } catch (error) {
       await this.release({ timeoutMs: CLIENT_CLEANUP_WAIT_MS }).catch(() => undefined);
-      throw error;
+      return rejection(error);
     }
   }
 

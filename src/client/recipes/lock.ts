@@ -24,7 +24,7 @@ import type { Condition } from '../keyspace/txn.js';
 import { remaining } from '../calls/waits.js';
 import { checkOptions } from '../calls/arguments.js';
 import { Printable } from '../calls/printable.js';
-import { hasReason } from '../calls/etcd-error.js';
+import { hasReason, rejection } from '../calls/etcd-error.js';
 
 export interface LockOptions extends SessionOptions {
   /** The lock stands on this session; one of its own if not given. */
@@ -91,11 +91,11 @@ export function changePlace(
   operation: RequestOp,
   options: RequestOptions,
 ): Promise<boolean> {
-  return new Promise((resolve, reject) => {
+  return new Promise((resolve) => {
     const { connection } = caller;
     const settled = caller.optionsOf(options, true);
     guarded(connection, place, operation, settled, (status, answer) => {
-      if (answer === undefined) reject(connection.errorOf(status));
+      if (answer === undefined) resolve(rejection(connection.errorOf(status)));
       else resolve(answer.succeeded);
     });
   });

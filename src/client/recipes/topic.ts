@@ -1,11 +1,6 @@
-// Publish and subscribe on ordinary keys.
+// Publish and subscribe on ordinary keys, which topic-keys.ts lists.
 //
-//   NAME/head               the sequence number of the last message
-//   NAME/retention          how many messages are kept
-//   NAME/messages/SEQUENCE  a message
-//   NAME/subscribers/NAME   the last message that this subscriber has acknowledged
-//
-// One transaction advances the head, adds the message and deletes the one that leaves the retention. So
+// One transaction advances the head, adds messages and deletes those that leave the retention. So
 // the stored messages have no gaps, and a subscriber that finds one has fallen behind. Subscribers read
 // keys and use a watch only to wake up, so compaction does not affect them.
 //
@@ -18,13 +13,16 @@ import { Code } from '../../base/errors.js';
 import { asCount, asName, type Check, checkOptions, REQUEST_CHECKS } from '../calls/arguments.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { clientError, hasReason, invalidArgument } from '../calls/etcd-error.js';
+import { interruptible } from '../calls/interruptible.js';
 import type { KeyValue } from '../calls/key-value.js';
 import type { KeySpace } from '../calls/keys.js';
-import { bytesOf, del, get, list, type Operation, put, type Value } from '../calls/operations.js';
-import { persistently, withDeadline } from '../calls/waits.js';
+import { bytesOf, get, list, put, type Value } from '../calls/operations.js';
+import { bounded, onAbort, persistently, remaining } from '../calls/waits.js';
 import { type Condition, compare, missing } from '../keyspace/txn.js';
 import { nextEvent } from '../streams/next-event.js';
 import { Recipe } from './recipe.js';
+import { DEFAULT_RETENTION, digits, numberIn, TopicKeys } from './topic-keys.js';
+import { topicWriterOf } from './topic-writer.js';
 
 export interface TopicMessage {
   /** 1 for the first message of the topic, without gaps. */
@@ -51,7 +49,6 @@ export interface TopicInfo {
   readonly subscribers: readonly { readonly name: string; readonly acknowledged: number }[];
 }
 
-const DEFAULT_RETENTION = 1000;
 const PAGE_MESSAGES = 32;
 /** A restored cluster may reuse revisions too, so short messages are also compared by value. */
 const COMPARED_BYTES_MAX = 1024;
@@ -62,31 +59,15 @@ const asStart: Check = (value, name) =>
   value === 'next' || value === 'oldest' ? value : asCount(value, name);
 const SUBSCRIBE_CHECKS = { name: asName, from: asStart, ...REQUEST_CHECKS };
 
-/** Padded, so that keys sort and values compare as numbers do. */
-const digits = (number: number): string => String(number).padStart(16, '0');
-
-function numberIn(kv: KeyValue | undefined, standard: number): number {
-  if (kv === undefined) return standard;
-  if (/^\d{1,16}$/.test(kv.text)) return Number(kv.text);
-  const message = `the key ${JSON.stringify(kv.key)} does not hold a number, so it is not part of a topic`;
-  throw clientError(Code.failedPrecondition, 'failedPrecondition', message);
-}
-
-/** What a writer last saw of the topic. */
-interface Head {
-  readonly last: number;
-  readonly retention: number;
-  /** Of the head key, which every writer changes. */
-  readonly modRevision: number;
+interface Start {
+  readonly next: number;
+  /** The message before `next`, as the subscriber has seen it. */
+  readonly previous: KeyValue | undefined;
+  readonly positionKey: string | undefined;
 }
 
 export class Topic extends Recipe {
-  private readonly headKey = `${this.name}/head`;
-  private readonly retentionKey = `${this.name}/retention`;
-  private readonly messages = `${this.name}/messages/`;
-  private readonly subscribers = `${this.name}/subscribers/`;
-  private head: Head = { last: 0, retention: DEFAULT_RETENTION, modRevision: 0 };
-  private lastWrite: Promise<unknown> = Promise.resolve();
+  private readonly keys = new TopicKeys(this.name);
 
   constructor(caller: Caller, space: KeySpace, name: string) {
     super(caller, space, name);
@@ -98,31 +79,27 @@ export class Topic extends Recipe {
       );
   }
 
-  /** Resolves with the sequence number. Messages of one `Topic` object keep the order of the calls. */
+  /** Resolves with the sequence number. Messages of one client keep the order of the calls. */
   async publish(value: Value, options?: RequestOptions): Promise<number> {
     const bytes = bytesOf(value);
-    const { last } = await this.write(checkOptions(options), ({ last, retention }) => ({
-      last: last + 1,
-      retention,
-      changes: [
-        put(this.keyOf(last + 1), bytes),
-        ...(last < retention ? [] : [del(this.keyOf(last + 1 - retention))]),
-      ],
-    }));
-    return last;
+    return topicWriterOf(this.caller, this.space, this.keys).write(bytes, checkOptions(options));
   }
 
   /** Keeps the newest `count` messages from now on, and deletes older ones. */
   async retain(count: number, options?: RequestOptions): Promise<void> {
     const retention = asCount(count, 'count');
-    await this.write(checkOptions(options), ({ last }) => ({
-      last,
-      retention,
-      changes: [
-        put(this.retentionKey, String(retention)),
-        del({ from: this.messages, to: this.keyOf(Math.max(1, last + 1 - retention)) }),
-      ],
-    }));
+    const rest = this.countdown(options);
+    try {
+      await topicWriterOf(this.caller, this.space, this.keys).write(retention, rest());
+    } catch (error) {
+      if (!hasReason(error, 'noSpace')) throw error;
+      // A cluster that is out of space rejects puts, but accepts deletions.
+      const upTo = (await this.info(rest())).last - retention;
+      const deleted =
+        upTo > 0 ? (await this.kv.delete(this.keys.range(0, upTo), rest())).deleted : 0;
+      const message = `database space exceeded: deleted ${deleted} messages of topic ${JSON.stringify(this.name)}, but cannot store its retention. To free the space, run "etcdctl compaction REVISION", "etcdctl defrag --cluster" and "etcdctl alarm disarm"; then set the retention again`;
+      throw clientError(error.code, 'noSpace', message);
+    }
   }
 
   /** Resolves once the position is fixed. `timeoutMs` limits only that; `signal` also ends the loop. */
@@ -130,110 +107,112 @@ export class Topic extends Recipe {
     given?: SubscribeOptions,
   ): Promise<AsyncGenerator<TopicMessage, void, undefined>> {
     const { name, from = 'next', ...options } = checkOptions(given, SUBSCRIBE_CHECKS);
-    const { first, last } = await this.info(options);
+    const rest = this.countdown(options);
+    const { first, last } = await this.info(rest());
     const start = typeof from === 'number' ? from : from === 'oldest' ? first : last + 1;
-    const key = name === undefined ? undefined : this.subscribers + name;
+    const key = name === undefined ? undefined : this.keys.subscribers + name;
     if (start > last + 1) throw this.aheadError(start, last);
-    if (key === undefined) return this.deliver(start, key, options);
-    const stored = await this.kv.txn(
-      { if: [missing(key)], then: [put(key, digits(start - 1))], else: [get(key)] },
-      options,
-    );
-    return this.deliver(
-      stored.succeeded ? start : numberIn(stored.results[0], 0) + 1,
-      key,
-      options,
-    );
+    let next = start;
+    if (key !== undefined) {
+      const stored = await this.kv.txn(
+        { if: [missing(key)], then: [put(key, digits(start - 1))], else: [get(key)] },
+        rest(),
+      );
+      if (!stored.succeeded) next = numberIn(stored.results[0], 0) + 1;
+    }
+    const previous = await this.kv.get(this.keys.message(next - 1), rest());
+    const stop = new AbortController();
+    const messages = this.deliverUntil(stop, { next, previous, positionKey: key }, options);
+    return interruptible(messages, () => stop.abort());
   }
 
   /** Deletes the stored position of a named subscriber. Resolves with whether it existed. */
   async unsubscribe(name: string, options?: RequestOptions): Promise<boolean> {
-    return (await this.kv.delete(this.subscribers + asName(name, 'name'), options)).deleted > 0;
+    return (
+      (await this.kv.delete(this.keys.subscribers + asName(name, 'name'), options)).deleted > 0
+    );
   }
 
   async info(options?: RequestOptions): Promise<TopicInfo> {
+    const rest = this.countdown(options);
     const { results } = await this.kv.txn(
       {
         then: [
-          get(this.headKey),
-          get(this.retentionKey),
-          list({ prefix: this.messages }, { limit: 1, keysOnly: true }),
-          list({ prefix: this.subscribers }),
+          get(this.keys.head),
+          get(this.keys.retention),
+          list(this.keys.range(0), { limit: 1, keysOnly: true }),
+          list({ prefix: this.keys.subscribers }),
         ],
       },
-      options,
+      rest(),
     );
     const [head, retention, messages, subscribers] = results;
-    const last = numberIn(head, 0);
+    let last = numberIn(head, 0);
+    const oldest = messages?.kvs[0];
+    const first = oldest === undefined ? last + 1 : this.keys.sequenceOf(oldest);
+    if (first + (messages?.count ?? 0) !== last + 1)
+      last = await this.keys.readLast(this.kv, last, rest());
     return {
-      first: last + 1 - (messages?.count ?? 0),
+      first,
       last,
       retention: numberIn(retention, DEFAULT_RETENTION),
       subscribers: (subscribers?.kvs ?? []).map((kv) => ({
-        name: kv.key.slice(this.subscribers.length),
+        name: kv.key.slice(this.keys.subscribers.length),
         acknowledged: numberIn(kv, 0),
       })),
     };
   }
 
-  private keyOf(sequence: number): string {
-    return this.messages + digits(sequence);
+  /** Returns the options for each request of one call, which share its timeout. */
+  private countdown(given: RequestOptions | undefined): () => RequestOptions {
+    const { caller } = this;
+    const options = caller.withTimeout(checkOptions(given));
+    const startUs = caller.connection.host.clock.monotonicUs();
+    return () => remaining(caller, options, startUs);
   }
 
-  /** Compare-and-swap on the head. A failure of unknown outcome is reported, not repeated. */
-  private write(
-    options: RequestOptions,
-    change: (head: Head) => Omit<Head, 'modRevision'> & { changes: Operation<unknown>[] },
-  ): Promise<Head> {
-    const { caller, headKey, retentionKey } = this;
-    const attempts = async (limits: RequestOptions): Promise<Head> => {
-      for (;;) {
-        const { changes, ...next } = change(this.head);
-        const result = await this.kv.txn(
-          {
-            if: [compare(headKey, 'modRevision', '=', this.head.modRevision)],
-            then: [put(headKey, digits(next.last)), ...changes],
-            else: [get(headKey), get(retentionKey)],
-          },
-          limits,
-        );
-        if (result.succeeded) {
-          this.head = { ...next, modRevision: result.revision };
-          return this.head;
-        }
-        const [head, retention] = result.results;
-        this.head = {
-          last: numberIn(head, 0),
-          retention: numberIn(retention, DEFAULT_RETENTION),
-          modRevision: head?.modRevision ?? 0,
-        };
-      }
-    };
-    const written = this.lastWrite.then(() =>
-      withDeadline(caller, caller.withTimeout(options), undefined, attempts),
-    );
-    this.lastWrite = written.catch(() => undefined);
-    return written;
-  }
-
-  private async *deliver(
-    start: number,
-    positionKey: string | undefined,
+  /** `stop` ends the loop quietly, and the caller's signal ends it with an error. */
+  private async *deliverUntil(
+    stop: AbortController,
+    start: Start,
     { signal, requireLeader }: RequestOptions,
   ): AsyncGenerator<TopicMessage, void, undefined> {
-    const { caller, kv, headKey } = this;
-    const limits = { signal, requireLeader };
-    /** The message before `next`, as this subscriber has seen it. */
-    let previous: KeyValue | undefined;
-    for (let next = start; ; ) {
+    signal?.throwIfAborted();
+    const unsubscribe = signal && onAbort(signal, () => stop.abort(signal.reason));
+    try {
+      for await (const message of this.deliver(
+        start,
+        { signal: stop.signal, requireLeader },
+        signal,
+      ))
+        yield message;
+    } catch (error) {
+      if (error !== stop.signal.reason || signal?.aborted) throw error;
+    } finally {
+      unsubscribe?.();
+    }
+  }
+
+  /** Acknowledgments have their own signal, because `ack()` also works after the loop. */
+  private async *deliver(
+    { next, previous, positionKey }: Start,
+    limits: RequestOptions,
+    ackSignal: AbortSignal | undefined,
+  ): AsyncGenerator<TopicMessage, void, undefined> {
+    const { caller, kv } = this;
+    const headKey = this.keys.head;
+    for (;;) {
       // A closed range of keys, so that the server counts only one page.
-      const page = list({ from: this.keyOf(next), to: this.keyOf(next + PAGE_MESSAGES) });
-      const before = get(this.keyOf(next - 1));
+      const page = list({
+        from: this.keys.message(next),
+        to: this.keys.message(next + PAGE_MESSAGES),
+      });
+      const before = get(this.keys.message(next - 1));
       const position = get(positionKey ?? headKey);
       const { results, revision } = await persistently(caller, limits, () =>
         kv.txn(
           {
-            if: previous ? this.isSame(previous) : [missing(this.keyOf(next - 1))],
+            if: previous ? this.isSame(previous) : [missing(this.keys.message(next - 1))],
             then: [get(headKey), page, position],
             else: [get(headKey), page, position, before],
           },
@@ -248,10 +227,14 @@ export class Topic extends Recipe {
         previous = undefined;
         continue;
       }
-      if (next > last + 1) throw this.aheadError(next, last);
-      if (previous && other && acknowledged === undefined) throw this.replacedError(next - 1);
+      const found = messages?.kvs ?? [];
+      if (other && acknowledged === undefined) throw this.replacedError(next - 1);
       previous = other ?? previous;
-      if (next > last) {
+      // A position is written after its message, so a newer message has reused the number.
+      if (positionKey && stored && previous && previous.modRevision > stored.modRevision)
+        throw this.replacedError(next - 1, 'unsubscribe and subscribe');
+      if (next > last && found.length === 0) {
+        if (next > last + 1) throw this.aheadError(next, last);
         const range = { ...this.space.range(headKey), startRevision: revision + 1 };
         // The next read finds out what a restore means for this subscriber.
         await nextEvent(caller, range, limits).catch((error: unknown) => {
@@ -259,16 +242,19 @@ export class Topic extends Recipe {
         });
         continue;
       }
-      const found = messages?.kvs ?? [];
       if (found.length === 0) throw this.behindError(next, positionKey);
       for (const message of found) {
-        if (message.key !== this.keyOf(next)) throw this.behindError(next, positionKey);
-        signal?.throwIfAborted();
+        if (message.key !== this.keys.message(next)) throw this.behindError(next, positionKey);
+        limits.signal?.throwIfAborted();
         const sequence = next++;
         previous = message;
         let isCurrent: Promise<boolean> | undefined;
         const store = (): Promise<boolean> => {
-          isCurrent ??= this.store(positionKey, { sequence, message }, limits);
+          isCurrent ??= this.store(
+            positionKey,
+            { sequence, message },
+            { ...limits, signal: ackSignal },
+          );
           return isCurrent;
         };
         yield {
@@ -280,7 +266,7 @@ export class Topic extends Recipe {
           json: () => message.json(),
           ack: async () => void (await store()),
         };
-        if (!(await store())) break;
+        if (positionKey && !(await bounded(caller, store(), limits))) break;
       }
     }
   }
@@ -302,7 +288,7 @@ export class Topic extends Recipe {
     if (key === undefined) return true;
     const position = digits(sequence);
     const isNext = compare(key, 'value', '=', digits(sequence - 1));
-    const leftRetention = [missing(message.key), compare(this.headKey, 'value', '>', position)];
+    const leftRetention = [missing(message.key), compare(this.keys.head, 'value', '>', position)];
     for (const evidence of [this.isSame(message), leftRetention]) {
       const { succeeded, results } = await persistently(this.caller, limits, () =>
         this.kv.txn(
@@ -315,8 +301,8 @@ export class Topic extends Recipe {
     return false;
   }
 
-  private replacedError(sequence: number): Error {
-    const message = `message ${sequence} of topic ${JSON.stringify(this.name)} is no longer the one that this subscriber saw, because the topic was deleted or restored; subscribe again, and choose where to start with "from"`;
+  private replacedError(sequence: number, advice = 'subscribe'): Error {
+    const message = `message ${sequence} of topic ${JSON.stringify(this.name)} is no longer the one that this subscriber saw, because the topic was deleted or restored; ${advice} again, and choose where to start with "from"`;
     return clientError(Code.dataLoss, 'restored', message);
   }
 
@@ -324,7 +310,7 @@ export class Topic extends Recipe {
     const advice = positionKey === undefined ? 'subscribe' : 'unsubscribe and subscribe';
     const message =
       `the subscriber has fallen behind the retention of topic ${JSON.stringify(this.name)}: message ` +
-      `${next} was deleted. To skip what is lost, ${advice} again from the oldest message`;
+      `${next} was deleted. To skip what is lost, ${advice} again from the oldest message, or from one after ${next}`;
     return clientError(Code.outOfRange, 'fellBehind', message);
   }
 

@@ -4,7 +4,7 @@ import type { CallOptions, ClientCall } from '../../rpc/grpc/grpc-channel.js';
 import { decodeWatchResponse, type WatchCreateRequest } from '../../wire/gen/etcdserverpb.js';
 import type { CallPort } from '../calls/call-port.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
-import type { ClientStatus } from '../calls/etcd-error.js';
+import { type ClientStatus, rejection } from '../calls/etcd-error.js';
 import { bounded } from '../calls/waits.js';
 import { Watcher } from './watcher.js';
 
@@ -35,11 +35,11 @@ export function nextEvent(
   options: RequestOptions,
 ): Promise<number | undefined> {
   let watch: ClientCall;
-  const event = new Promise<number | undefined>((resolve, reject) => {
+  const event = new Promise<number | undefined>((resolve) => {
     watch = watchOnce(caller.connection, request, {}, (failure) => {
       if (failure === undefined || failure.compactRevision !== undefined)
         resolve(failure?.compactRevision);
-      else reject(caller.connection.errorOf(failure));
+      else resolve(rejection(caller.connection.errorOf(failure)));
     });
   });
   return bounded(caller, event, options).finally(() => watch.cancel());

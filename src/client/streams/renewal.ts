@@ -37,8 +37,13 @@ export interface RenewalEvents {
   onLost(status: GrpcStatus): void;
 }
 
+/** Exists once a member is embedded; see embed/time-travel.ts. It is global to span all bundles. */
+export const RENEWALS = Symbol.for('etcd-ts.renewals');
+export const shared = globalThis as { [RENEWALS]?: Set<Renewal> };
+
 export class Renewal {
-  private readonly port: CallPort;
+  readonly port: CallPort;
+  readonly id: LeaseId;
   private readonly request: Uint8Array;
   private readonly events: RenewalEvents;
   private ttlUs: number;
@@ -60,6 +65,8 @@ export class Renewal {
     events: RenewalEvents,
   ) {
     this.port = port;
+    this.id = lease.id;
+    shared[RENEWALS]?.add(this);
     this.request = encodeLeaseKeepAliveRequest({ id: lease.id });
     this.events = events;
     this.ttlUs = lease.ttlSeconds * 1_000_000;
@@ -72,6 +79,7 @@ export class Renewal {
   }
 
   stop(): void {
+    shared[RENEWALS]?.delete(this);
     this.timer?.cancel();
     for (const attempt of this.attempts) this.drop(attempt);
   }
@@ -157,7 +165,7 @@ export class Renewal {
     } else this.lose(status);
   }
 
-  private lose(status: GrpcStatus): void {
+  lose(status: GrpcStatus = EXPIRED): void {
     this.stop();
     this.events.onLost(status);
   }

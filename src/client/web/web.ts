@@ -13,6 +13,7 @@ import {
   isRecord,
   rejectArgument,
 } from '../calls/arguments.js';
+import { interruptible } from '../calls/interruptible.js';
 import { Caller, type RequestOptions } from '../calls/calls.js';
 import { CoreScope } from '../core-scope.js';
 import type { Account } from '../transport/credentials.js';
@@ -94,14 +95,27 @@ export class Client extends CoreScope {
   }
 
   /** Yields the results of a streaming route, such as `maintenance/snapshot`. Does not resume. */
-  async *stream<Result = GatewayJson>(
+  stream<Result = GatewayJson>(
     route: string,
     request: object = {},
     given?: RequestOptions,
   ): AsyncGenerator<Result, void, undefined> {
+    const stop = new AbortController();
+    return interruptible(this.results<Result>(route, request, given, stop.signal), () =>
+      stop.abort(),
+    );
+  }
+
+  private async *results<Result>(
+    route: string,
+    request: object,
+    given: RequestOptions | undefined,
+    stop: AbortSignal,
+  ): AsyncGenerator<Result, void, undefined> {
     const options = checkOptions(given);
     const call = callOf(route, request, options);
     const controller = this.controller(options, false);
+    stop.onabort = () => controller.abort();
     try {
       const body = await this.gateway.send(call, controller.signal, async ({ body }) => body);
       const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
@@ -114,7 +128,7 @@ export class Client extends CoreScope {
       }
       if (partial !== '') yield parseStreamed(partial) as Result;
     } catch (error) {
-      throw controller.signal.reason ?? asEtcdError(error);
+      if (!stop.aborted) throw controller.signal.reason ?? asEtcdError(error);
     } finally {
       controller.abort();
     }

@@ -99,6 +99,17 @@ test('advanceTime expires exactly the leases that are due', async (t) => {
   }
 });
 
+test('advanceTime aborts the sessions that expire, and renews no other', async (t) => {
+  const etcd = await startEtcd();
+  t.after(() => etcd.stop());
+  const short = await etcd.client.openSession({ ttlSeconds: 600 });
+  const long = await etcd.client.openSession({ ttlSeconds: 1000 });
+  await etcd.advanceTime(601_000);
+  assert.deepEqual([short.signal.reason?.reason, long.signal.aborted], ['leaseNotFound', false]);
+  await etcd.advanceTime(400_000);
+  assert.ok(long.signal.aborted);
+});
+
 test('advanceTime on a frozen member says to resume it', async () => {
   await using etcd = await startEtcd();
   etcd.freeze();
