@@ -280,8 +280,8 @@ export class ApplyLoop {
       return;
     }
     const finish = (): void => {
-      backend.setConsistentIndex(entry.index, entry.term);
       handover.onApplied(entry);
+      backend.setConsistentIndex(entry.index, entry.term);
       this.ports.onEntry?.(entry, this.kv.state.store.currentRevision);
       next();
     };

@@ -22,30 +22,28 @@ while read -r id database key; do
 done
 kill -TERM -$$`;
 
-// Shared by all hosts of the process.
-let shell: Shell | undefined;
-let isAvailable = process.platform === 'linux';
+export class Getent {
+  private shell: Shell | undefined;
 
-/** Calls `done` later. A query does not keep the process alive. */
-export function getent(
-  database: 'ahosts' | 'ahostsv4' | 'hosts',
-  key: string,
-  done: GetentDone,
-): void {
-  if (isAvailable && /^[\w:][\w.:-]*$/.test(key)) {
-    try {
-      if (!shell?.isOpen) shell = new Shell();
-      shell.query(`${database} ${key}`, done);
-      return;
-    } catch {
-      // Node's permission model forbids child processes, or the process is out of descriptors.
+  /** Calls `done` later. A query does not keep the process alive. */
+  query(database: 'ahosts' | 'ahostsv4' | 'hosts', key: string, done: GetentDone): void {
+    if (process.platform === 'linux' && !this.shell?.isMissing && /^[\w:][\w.:-]*$/.test(key)) {
+      try {
+        if (!this.shell?.isOpen) this.shell = new Shell();
+        this.shell.query(`${database} ${key}`, done);
+        return;
+      } catch {
+        // Node's permission model forbids child processes, or the process is out of descriptors.
+      }
     }
+    setImmediate(() => done(undefined));
   }
-  setImmediate(() => done(undefined));
 }
 
 class Shell {
   isOpen = true;
+  /** This system has no shell or no getent. */
+  isMissing = false;
   private readonly input: Socket;
   private readonly queries = new Map<string, { rows: string[][]; done: GetentDone }>();
   private lastId = 0;
@@ -97,7 +95,7 @@ class Shell {
 
   private onEnd(isMissing: boolean): void {
     this.isOpen = false;
-    if (isMissing) isAvailable = false;
+    this.isMissing ||= isMissing;
     const unanswered = [...this.queries.values()];
     this.queries.clear();
     for (const { done } of unanswered) done(undefined);

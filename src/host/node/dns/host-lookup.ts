@@ -5,17 +5,18 @@ import { lookup, lookupService, Resolver } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { isIP, type LookupFunction, SocketAddress } from 'node:net';
 import { clearImmediate, clearTimeout, setImmediate, setTimeout } from '../real-timers.js';
-import { getent } from './getent.js';
+import { Getent } from './getent.js';
 import { type LookupDone, PATIENCE_MS, SharedLookups } from './shared-lookups.js';
 
 /** The shortest timeout that resolv.conf can set. */
 const QUERY_TIMEOUT_MS = 1000;
 
 // Shared by all hosts of the process.
+const getent = new Getent();
 const addresses = shared(resolveAddresses);
 const names = shared(resolveNames);
 const ipv4Addresses = shared((name, done) =>
-  getent('ahostsv4', name, (rows = []) =>
+  getent.query('ahostsv4', name, (rows = []) =>
     done(rows.length > 0 ? null : lookupError(name, 0), addressesIn(rows)),
   ),
 );
@@ -81,10 +82,10 @@ function resolveAddresses(name: string, done: LookupDone): void {
   // The default URLs need no name server, and so no child process.
   if (name === 'localhost') finish(undefined);
   else
-    getent('ahosts', name, (rows) => {
+    getent.query('ahosts', name, (rows) => {
       // ahosts leaves out a family in which this machine has only a loopback address.
       const isUnknown = rows?.length === 0 && nowMs() - startMs < QUERY_TIMEOUT_MS;
-      if (isUnknown) getent('hosts', name, finish);
+      if (isUnknown) getent.query('hosts', name, finish);
       else finish(rows);
     });
 }
@@ -102,7 +103,7 @@ function resolveNames(address: string, done: LookupDone): void {
       resolver.reverse(canonical(address), (error, found) => finish(error ? [] : found));
     }
   };
-  getent('hosts', canonical(address), (rows) => {
+  getent.query('hosts', canonical(address), (rows) => {
     if (rows !== undefined) complete(rows.flatMap((row) => row.slice(1)));
     else lookupService(address, 0, (error, name) => complete(error ? [] : [name]));
   });
