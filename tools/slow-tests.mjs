@@ -28,6 +28,7 @@ const SLOW_TESTS = new Set([
   'test/e2e/storage/foreign-directory',
   'test/e2e/client/faults',
   'test/e2e/client/leases',
+  'test/e2e/client/v2-shared-path',
   'test/e2e/client/v2-api',
   'test/e2e/storage/maintenance',
   'test/e2e/bad-input/peer-port',

@@ -205,6 +205,10 @@ export class Listener {
       timers,
       handle: (exchange) =>
         this.hold ? this.hold.handle(exchange, this.server) : this.answerClient(exchange),
+      gates: {
+        open: (cut) => this.grpc.openGate(cut, this.grpc.httpBudget),
+        close: (gate) => this.grpc.closeGate(gate),
+      },
       headerTimeoutMs: HEADER_TIMEOUT_MS,
     });
     this.metricsHttp = new HttpServer({

@@ -592,8 +592,6 @@ export const GATEWAY_BODIES_BYTES_MAX = 128 * 1_048_576;
  * thousand fit into one piece of what a client sends.
  */
 export const GATEWAY_REQUESTS_PER_TURN = 64;
-/** Text of answers that a call of the gateway writes in one turn. */
-export const GATEWAY_WRITE_CHARACTERS_PER_TURN = 262_144;
 
 /** Bytes that a new connection may send before its protocol must be known (etcd's cmux: 4096). */
 export const SNIFF_BYTES_MAX = 4096;

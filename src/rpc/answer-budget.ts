@@ -6,7 +6,7 @@
 // so few large ones are in the making at a time that they cannot pass the mark by much.
 //
 // Those who hold the room must use it: while somebody waits, a connection that takes less than a
-// hundredth of what it holds in UNREAD_SWEEP_MS is cut. Streams do not count here: each of them may
+// hundredth of what it holds in UNREAD_SWEEP_MS is cut. gRPC streams do not count here: each may
 // hold little, for as long as it likes.
 
 import {
@@ -56,8 +56,8 @@ export class AnswerBudget {
   /** HOT: bench/micro/grpc. So many bytes more (or less) are unsent. */
   count(bytes: number): void {
     this.unsentBytes += bytes;
-    const chargedBytes = this.options.bytes?.add(bytes);
-    if (chargedBytes !== undefined) this.options.parent?.count(chargedBytes);
+    const chargedBytes = this.options.bytes?.add(bytes) ?? bytes;
+    this.options.parent?.count(chargedBytes);
     if (this.waiting.size > 0) this.arrange();
   }
 

@@ -91,6 +91,14 @@ export class AnswerGate implements OutputAccount, BudgetUser {
     if (this.unsentBytes < this.wakeBelowBytes) this.arrange();
   }
 
+  /** Moves the unsent bytes, and all later ones, to another budget. */
+  moveTo(budget: AnswerBudget): void {
+    if (budget === this.budget) return;
+    this.budget?.count(-this.unsentBytes);
+    budget.count(this.unsentBytes);
+    this.budget = budget;
+  }
+
   /** Room for one more answer of this size, or of any (undefined). HOT: bench/micro/grpc. */
   hasRoom(answerBytes: number | undefined): boolean {
     const { total, bytesMax } = this.options;
@@ -148,6 +156,11 @@ export class AnswerGate implements OutputAccount, BudgetUser {
     if (left > 0) return;
     this.wakeBelowBytes = 0;
     this.budget?.forget(this);
+  }
+
+  /** The client has read this much of a response that stays in memory until its end. */
+  noteProgress(bytes: number): void {
+    this.sentBytes += bytes;
   }
 
   takenBytes(): number {

@@ -47,6 +47,8 @@ export interface ServerCall {
   readonly deadlineUs: number;
   /** Unary calls of the same connection without an answer, this one included if it is one. */
   readonly callsOpen: number;
+  /** A further call for one client request, which the tenant's rate limit has already admitted. */
+  readonly isContinuation?: boolean;
   /** None: nobody traces this call. */
   readonly trace?: CallTrace | undefined;
   /** Of a tenant's call: the handler translates the records of its responses into it. */

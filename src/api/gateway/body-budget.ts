@@ -17,8 +17,9 @@ export class BodyBudget {
   private readonly holders = new Map<BodyHolder, number>();
   private heldBytes = 0;
 
-  constructor(bytesMax = GATEWAY_BODIES_BYTES_MAX) {
-    this.bytesMax = bytesMax;
+  /** A quarter of the server's budget for requests, which follows the memory limit. */
+  constructor(requests: { readonly bytesMax: number }) {
+    this.bytesMax = Math.min(GATEWAY_BODIES_BYTES_MAX, requests.bytesMax / 4);
   }
 
   /** It holds so much now. */
@@ -28,7 +29,7 @@ export class BodyBudget {
     this.heldBytes += sizeBytes - beforeBytes;
     if (sizeBytes === 0) this.holders.delete(holder);
     else this.holders.set(holder, sizeBytes);
-    while (this.heldBytes > this.bytesMax) this.giveUpOldest();
+    while (this.heldBytes > this.bytesMax && this.holders.size > 1) this.giveUpOldest();
   }
 
   private giveUpOldest(): void {

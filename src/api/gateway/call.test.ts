@@ -34,11 +34,16 @@ test('many requests in one piece take many turns', () => {
     resume: () => log.push('resume'),
   };
   const peer = { address: { kind: 'tcp', host: 'a', port: 1 }, secure: false } as const;
-  const call = new GatewayCall({ grpc: world.grpc, bodies: new BodyBudget() }, method, client, {
-    peer: { ...peer, local: peer.address, certificate: undefined },
-    authority: 'a',
-    metadata: [],
-  });
+  const call = new GatewayCall(
+    { grpc: world.grpc, bodies: new BodyBudget(world.grpc.requests) },
+    method,
+    client,
+    {
+      peer: { ...peer, local: peer.address, certificate: undefined },
+      authority: 'a',
+      metadata: [],
+    },
+  );
   const ids = Array.from({ length: 1000 }, (_, i) => i);
   call.onBody(Buffer.from(ids.map((id) => `{"ID":${id}}`).join('')));
   call.onBodyEnd();

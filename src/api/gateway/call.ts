@@ -7,7 +7,7 @@
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, type StatusCode } from '../../base/errors.js';
-import { GATEWAY_REQUESTS_PER_TURN, GATEWAY_WRITE_CHARACTERS_PER_TURN } from '../../base/limits.js';
+import { GATEWAY_REQUESTS_PER_TURN } from '../../base/limits.js';
 import type { AnswerGate } from '../../rpc/answer-gate.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import { callLocally, type LocalCall, type LocalCallOptions } from '../../rpc/grpc/local-call.js';
@@ -18,10 +18,12 @@ import { JsonValues } from '../../wire/json/json-values.js';
 import { JsonWriter, quotedForPages } from '../../wire/json/json-write.js';
 import type { BodyBudget, BodyHolder } from './body-budget.js';
 import type { GatewayClient, GatewayClientEvents } from './client.js';
+import { type OutputQueue, UNQUEUED_BYTES_MAX } from './output-queue.js';
 
 export interface GatewayCallPorts {
   readonly grpc: GrpcServer;
   readonly bodies: BodyBudget;
+  readonly output: OutputQueue;
 }
 
 /** JSON of a request may be so many times as long as the request: base64, names, indentation. */
@@ -33,7 +35,7 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
   private readonly client: GatewayClient;
   private readonly options: LocalCallOptions;
   private readonly values: JsonValues;
-  private readonly gate: AnswerGate | undefined;
+  private readonly gate: AnswerGate;
   private call: LocalCall | undefined;
   private isOver = false;
 
@@ -46,6 +48,8 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
 
   /** The message that is being written. */
   private writer: JsonWriter | undefined;
+  private prefix = '';
+  private messageBytes = 0;
   /** What the method says next waits for the client. */
   private isWaiting = false;
 
@@ -60,9 +64,9 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     this.method = method;
     this.client = client;
     this.values = new JsonValues(JSON_SHARE * grpc.options.receiveBytesMax);
-    // Who answers while it is asked says little at a time, and waits for its client.
-    this.gate = method.clientStreaming ? undefined : grpc.openGate(() => this.cut());
-    this.options = this.gate === undefined ? options : { ...options, gate: this.gate };
+    const budget = method.serverStreaming ? grpc.httpBudget : grpc.answerBudget;
+    this.gate = grpc.openGate(() => this.cut(), budget);
+    this.options = { ...options, gate: this.gate };
     client.receive(this);
     // It may be silent for long: a stop ends streams, and waits for all else.
     if (client.isOpenEnded && method.clientStreaming) this.begin();
@@ -179,7 +183,10 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     const { response, serverStreaming } = this.method;
     if (this.isOver) return;
     this.writer = new JsonWriter(response, chunks, serverStreaming ? quotedForPages : undefined);
-    this.writeOn('{"result":');
+    this.prefix = serverStreaming ? '{"result":' : '';
+    this.messageBytes = this.writer.leftBytes;
+    if (this.messageBytes <= UNQUEUED_BYTES_MAX) this.writePiece();
+    else this.onDrain();
   }
 
   onStatus(status: GrpcStatus): void {
@@ -190,37 +197,31 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
   }
 
   onDrain(): void {
-    if (!this.isOver) this.writeOn('');
+    if (this.writer !== undefined) this.ports.output.add(this.writePiece);
+    this.wait(this.writer !== undefined);
   }
 
   onGone(): void {
     this.cancel();
   }
 
-  /** Writes until the client has enough, and lets others have their turn. */
-  private writeOn(start: string): void {
-    const { client, gate, method } = this;
-    let text = method.serverStreaming ? start : '';
-    let charactersLeft = GATEWAY_WRITE_CHARACTERS_PER_TURN;
-    let hasRoom = true;
-    while (this.writer !== undefined && hasRoom && charactersLeft > 0) {
-      const { writer } = this;
-      const beforeBytes = writer.leftBytes;
-      text += writer.next();
-      gate?.count(writer.leftBytes - beforeBytes);
-      const isLast = writer.isDone();
-      if (isLast) this.writer = undefined;
-      charactersLeft -= text.length;
-      hasRoom = client.write(isLast && method.serverStreaming ? `${text}}` : text, isLast);
-      text = '';
-    }
-    if (hasRoom && this.writer !== undefined) this.writeLater();
-    this.wait(!hasRoom || this.writer !== undefined);
-  }
-
-  private writeLater(): void {
-    this.ports.grpc.options.timers.after(0, () => this.onDrain());
-  }
+  private readonly writePiece = (): void => {
+    const { client, gate, method, writer } = this;
+    if (writer === undefined) return;
+    const beforeBytes = writer.leftBytes;
+    const text = this.prefix + writer.next();
+    this.prefix = '';
+    // A unary response is released as it is sent, but an event stays in memory until its end.
+    if (!method.serverStreaming) gate.count(writer.leftBytes - beforeBytes);
+    else if (writer.isDone()) gate.count(-this.messageBytes);
+    else gate.noteProgress(text.length);
+    const isLast = writer.isDone();
+    if (isLast) this.writer = undefined;
+    const hasRoom = client.write(isLast && method.serverStreaming ? `${text}}` : text, isLast);
+    // No drain follows a response that has ended.
+    if (hasRoom || (isLast && !method.serverStreaming)) this.onDrain();
+    else this.wait(true);
+  };
 
   /** The method's next messages wait until this one is written, and there is room. */
   private wait(isWaiting: boolean): void {
@@ -235,6 +236,9 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
   /** What was asked is no request; the method may have begun to answer earlier ones. */
   private refuse(code: StatusCode, message: string): void {
     if (this.isOver) return;
+    // The message for the client can quote a value or a password.
+    const reason = code === Code.invalidArgument ? 'the body is not a valid JSON request' : message;
+    this.options.onRejected?.({ code, message: reason });
     this.client.refuse({ code, message }, this.method.serverStreaming && this.call !== undefined);
     this.cancel();
   }
@@ -257,6 +261,6 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     this.request = undefined;
     this.values.drop();
     this.ports.bodies.hold(this, 0);
-    if (this.gate !== undefined) this.ports.grpc.closeGate(this.gate);
+    this.ports.grpc.closeGate(this.gate);
   }
 }

@@ -7,15 +7,15 @@
 // Source: etcd server/embed/serve.go (registerGateway), as seen on the wire of etcd 3.7.
 
 import { Code, type StatusCode } from '../../base/errors.js';
-import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import { wantsWebSocket } from '../../rpc/http/websocket-connection.js';
 import type { MethodDescription } from '../../wire/description.js';
 import { METHODS } from '../../wire/gen/services.js';
-import { BodyBudget } from './body-budget.js';
-import { GatewayCall } from './call.js';
+import type { GrpcStatus } from '../../wire/grpc.js';
+import { auditRequest, callerOf, type UserPorts } from '../grpc/user-request.js';
+import { GatewayCall, type GatewayCallPorts } from './call.js';
 import { CatchUpClient } from './catch-up-client.js';
 import type { GatewayClient } from './client.js';
 import { parseCallHead } from './metadata.js';
@@ -42,11 +42,8 @@ const CROSS_SITE =
   'the console refuses cross-site requests with a client certificate; a proxy must forward the Host header';
 
 /** Everything below /v3/. */
-export function addGateway(
-  routes: HttpRoutes,
-  ports: { readonly server: MemberView; readonly grpc: GrpcServer },
-): Gateway {
-  const gateway = new Gateway(ports.server, ports.grpc);
+export function addGateway(routes: HttpRoutes, ports: GatewayCallPorts & UserPorts): Gateway {
+  const gateway = new Gateway(ports);
   for (const prefix of ['/v3/', OLD_PREFIX]) {
     routes.below(prefix, (exchange) => gateway.answer(exchange));
   }
@@ -55,19 +52,18 @@ export function addGateway(
 
 class Gateway {
   private readonly server: MemberView;
-  private readonly grpc: GrpcServer;
-  private readonly bodies = new BodyBudget();
+  private readonly ports: GatewayCallPorts & UserPorts;
 
-  constructor(server: MemberView, grpc: GrpcServer) {
-    this.server = server;
-    this.grpc = grpc;
+  constructor(ports: GatewayCallPorts & UserPorts) {
+    this.server = ports.server;
+    this.ports = ports;
   }
 
   answer(exchange: HttpExchange): void {
-    const { path } = exchange;
-    const plainPath = path.startsWith(OLD_PREFIX) ? path.replace('beta', '') : path;
-    if (this.isMisled(exchange)) plainError(exchange, 400, `${CERTIFICATE_WORDS}\n`);
-    else this.serve(exchange, plainPath);
+    if (this.isMisled(exchange)) {
+      this.audit(exchange, { code: Code.invalidArgument, message: CERTIFICATE_WORDS });
+      plainError(exchange, 400, `${CERTIFICATE_WORDS}\n`);
+    } else this.serve(exchange);
   }
 
   /**
@@ -76,11 +72,12 @@ class Gateway {
    */
   answerConsole(exchange: HttpExchange, socket: SocketClient): void {
     if (this.isMisled(exchange) && !isSameOrigin(exchange))
-      refuse(new PlainClient(exchange, false), Code.permissionDenied, CROSS_SITE);
-    else this.serve(exchange, `/v3/${exchange.path.slice(CONSOLE_PREFIX.length)}`, socket);
+      this.refuse(exchange, new PlainClient(exchange, false), Code.permissionDenied, CROSS_SITE);
+    else this.serve(exchange, socket);
   }
 
-  private serve(exchange: HttpExchange, plainPath: string, socket?: SocketClient): void {
+  private serve(exchange: HttpExchange, socket?: SocketClient): void {
+    const plainPath = plainPathOf(exchange);
     const method = GATEWAY_METHODS.get(plainPath);
     if (plainPath === '/v3/watch/catchup' && exchange.method === 'POST') {
       const client = new CatchUpClient(exchange, this.server.host.timers);
@@ -89,10 +86,15 @@ class Gateway {
       const client = socket ?? new SocketClient();
       const isOpen = client.accept(exchange, this.server.host);
       if (isOpen) this.begin(exchange, method, client, socketToken(exchange));
+      else
+        this.audit(exchange, {
+          code: Code.invalidArgument,
+          message: 'invalid WebSocket handshake',
+        });
     } else {
       const client = new PlainClient(exchange, method?.serverStreaming === true);
       if (method === undefined || exchange.method === 'POST') this.begin(exchange, method, client);
-      else refuse(client, Code.unimplemented, 'Method Not Allowed');
+      else this.refuse(exchange, client, Code.unimplemented, 'Method Not Allowed');
     }
   }
 
@@ -111,28 +113,48 @@ class Gateway {
     token?: string,
   ): void {
     if (method === undefined) {
-      refuse(client, Code.notFound, 'Not Found');
+      this.refuse(exchange, client, Code.notFound, 'Not Found');
       return;
     }
     const head = parseCallHead(exchange, token);
     if (typeof head === 'string') {
-      refuse(client, Code.invalidArgument, head);
+      this.refuse(exchange, client, Code.invalidArgument, head);
       return;
     }
-    const { grpc, bodies } = this;
     const { peer, host: authority } = exchange;
-    new GatewayCall({ grpc, bodies }, method, client, { peer, authority, ...head });
+    const onRejected = (status: GrpcStatus): void => this.audit(exchange, status);
+    new GatewayCall(this.ports, method, client, { peer, authority, ...head, onRejected });
+  }
+
+  private refuse(
+    exchange: HttpExchange,
+    client: GatewayClient,
+    code: StatusCode,
+    message: string,
+  ): void {
+    this.audit(exchange, { code, message });
+    client.refuse({ code, message }, false);
+  }
+
+  private audit(exchange: HttpExchange, status: GrpcStatus): void {
+    const path = GATEWAY_METHODS.get(plainPathOf(exchange))?.path ?? '/v3/';
+    const token =
+      exchange.header('grpc-metadata-token') ??
+      (wantsWebSocket(exchange) ? socketToken(exchange) : undefined) ??
+      exchange.header('authorization');
+    auditRequest(this.ports, callerOf(exchange, token), { path, status });
   }
 }
 
+function plainPathOf({ path }: HttpExchange): string {
+  const prefix = [OLD_PREFIX, CONSOLE_PREFIX].find((one) => path.startsWith(one));
+  return prefix === undefined ? path : `/v3/${path.slice(prefix.length)}`;
+}
+
 /** A browser sends Origin with every POST and WebSocket, and Sec-Fetch-Site with most of them. */
-function isSameOrigin(exchange: HttpExchange): boolean {
+export function isSameOrigin(exchange: HttpExchange): boolean {
   const site = exchange.header('sec-fetch-site');
   if (site !== undefined) return site === 'same-origin';
   const origin = exchange.header('origin');
   return origin === undefined || origin.replace(/^https?:\/\//, '') === exchange.host;
-}
-
-function refuse(client: GatewayClient, code: StatusCode, message: string): void {
-  client.refuse({ code, message }, false);
 }

@@ -6,7 +6,7 @@ import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js'
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { type AuditLog, isRejection } from './audit-log.js';
-import { identify } from './callers.js';
+import { type Caller, identify, identityOf } from './callers.js';
 import type { MemberView } from '../server-views.js';
 
 export interface UserPorts {
@@ -22,6 +22,26 @@ export function metadataOf(exchange: Pick<HttpExchange, 'header'>): [string, str
   const token = exchange.header('authorization');
   const mark: [string, string] = ['grpcgateway-accept', ''];
   return token === undefined ? [mark] : [['authorization', token], mark];
+}
+
+export function callerOf({ peer }: HttpExchange, token: string | undefined): Caller {
+  const metadata = new Map(metadataOf({ header: () => token }));
+  return { peer, metadata: (name) => metadata.get(name) };
+}
+
+/** Audits an HTTP request that had no effect, or whose effects have the lines of their gRPC calls. */
+export function auditRequest(
+  { server, audit }: UserPorts,
+  caller: Caller,
+  { path, status, fields = '' }: { path: string; status: GrpcStatus; fields?: string },
+): void {
+  if (audit === undefined || !server.isRunning()) return;
+  const identity = identityOf(server, caller);
+  const user = isEtcdError(identity) ? '' : identity.username;
+  const isAnonymous = user === '' && server.state.auth.isEnabled;
+  const request = { request: undefined, description: undefined, fields, revision: 0 };
+  const entry = { peer: caller.peer, path, user, isAnonymous, ...request };
+  audit.record(entry, status, status.code !== Code.ok);
 }
 
 export class UserRequest {
@@ -47,9 +67,7 @@ export class UserRequest {
   /** May call back before it returns. Does not call back if the client has gone. */
   authorize(need: 'user' | 'root', done: (result: Identity | EtcdError) => void): void {
     const { server } = this.ports;
-    const metadata = new Map(metadataOf(this.exchange));
-    const caller = { peer: this.exchange.peer, metadata: (name: string) => metadata.get(name) };
-    identify(server, caller, (identity) => {
+    identify(server, callerOf(this.exchange, this.exchange.header('authorization')), (identity) => {
       if (this.isRecorded) return;
       if (isEtcdError(identity)) done(identity);
       else if (identity === NOBODY && server.state.auth.isEnabled) done(Errors.userEmpty);

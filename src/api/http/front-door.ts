@@ -59,6 +59,11 @@ export class FrontDoor {
   }
 }
 
+/** Whether --cors names this origin. A wildcard does not count. */
+export function isListedOrigin({ corsOrigins = [] }: HttpOptions, origin: string): boolean {
+  return origin !== '' && corsOrigins.map(withPort).includes(withPort(origin));
+}
+
 function setOrAll(list: readonly string[]): ReadonlySet<string> | undefined {
   return list.length === 0 || list.includes('*') ? undefined : new Set(list);
 }

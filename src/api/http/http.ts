@@ -20,7 +20,10 @@ import type { AuditLog } from '../grpc/audit-log.js';
 import { addV2 } from '../v2/v2-routes.js';
 import { addConsole } from './console.js';
 import { addDebugPages } from './debug-pages.js';
-import type { HttpOptions } from './front-door.js';
+import { type HttpOptions, isListedOrigin } from './front-door.js';
+import { BodyBudget } from '../gateway/body-budget.js';
+import type { GatewayCallPorts } from '../gateway/call.js';
+import { OutputQueue } from '../gateway/output-queue.js';
 import { addGateway, CONSOLE_PREFIX } from '../gateway/gateway.js';
 import { answerDowngradeEnabled, answerHash } from './peer-checks.js';
 import { answerLeaseQuestion } from './peer-leases.js';
@@ -59,8 +62,10 @@ export function memberRoutes(
   }
   client.get('/version', (exchange) => version(server, exchange));
   addDebugPages(client, server, ports.options.process);
-  addPages({ client, peer }, ports);
-  if (ports.options.hasV2) addV2(client, ports);
+  const bodies = new BodyBudget(ports.grpc.requests);
+  const shared = { ...ports, bodies, output: new OutputQueue(server.host.timers) };
+  addPages({ client, peer }, shared);
+  if (ports.options.hasV2) addV2(client, shared, (origin) => isListedOrigin(ports.options, origin));
   else client.below('/v2/', (exchange) => plainError(exchange, 404, V2_IS_OFF));
   return { client, metrics, peer };
 }
@@ -68,7 +73,7 @@ export function memberRoutes(
 /** What people and programs without gRPC ask. */
 function addPages(
   { client: routes, peer }: Record<'client' | 'peer', HttpRoutes>,
-  ports: HttpPorts,
+  ports: HttpPorts & GatewayCallPorts,
 ): void {
   const { hasGateway = true, consoleFiles } = ports.options;
   if (!hasGateway) return;

@@ -114,7 +114,7 @@ class Router {
     call.chargeTo?.(share);
     if (call.isOver()) return;
     const { maxRps } = tenant;
-    const isInner = this.inProcess.isInner(call);
+    const isInner = call.isContinuation === true || this.inProcess.isInner(call);
     if (!isInner) requests.value += 1;
     if (isInner || method.kind === 'stream' || call.path === MEMBER_LIST) run();
     else if (rate.tryTake(maxRps))

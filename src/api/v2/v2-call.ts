@@ -1,40 +1,34 @@
-// One request to /v2/keys: its identity, the v3 calls that it makes, and its response.
-//
-// The calls are local gRPC calls, so permissions, tenants, limits and the audit log apply to them.
+// One v2 request: its deadline, its place in a queue, and its response.
 
-import { decodeBase64 } from '../../base/base64.js';
-import { fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes.js';
+import { latin1, utf8 } from '../../base/bytes.js';
 import { V2_COPYING_KEY } from '../../base/key-space.js';
-import { Code, Errors } from '../../base/errors.js';
-import { V2_LOGINS_MAX, V2_QUEUE_MS, V2_REQUEST_MS } from '../../base/limits.js';
+import { Code, Errors, type StatusCode } from '../../base/errors.js';
+import { V2_QUEUE_MS, V2_REQUEST_MS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
-import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
-import { callLocally, type LocalCall, type LocalCallEvents } from '../../rpc/grpc/local-call.js';
+import type { AnswerGate, GateCall } from '../../rpc/answer-gate.js';
+import type { LocalCall, LocalCallEvents } from '../../rpc/grpc/local-call.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
-import { authMethods } from '../../wire/gen/methods.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import type { Codecs } from '../../wire/method.js';
-import type { BodyBudget, BodyHolder } from '../gateway/body-budget.js';
-import { metadataOf } from '../grpc/user-request.js';
-import type { StatusView } from '../server-views.js';
+import type { BodyHolder } from '../gateway/body-budget.js';
+import type { GatewayCallPorts } from '../gateway/call.js';
+import { textField } from '../grpc/audit-fields.js';
+import { auditRequest, callerOf, type UserPorts } from '../grpc/user-request.js';
+import { type CallerPorts, V2Caller } from './v2-caller.js';
 import { V2Error } from './v2-errors.js';
-import { type NodeJson, textOf, V2_PREFIX } from './v2-nodes.js';
+import { JsonLine, type JsonText, jsonText, type RecentSlices, textOf } from './v2-json.js';
+import { type NodeJson, V2_PREFIX } from './v2-nodes.js';
 
-export interface V2Ports {
-  readonly server: StatusView;
-  readonly grpc: GrpcServer;
-  /** Bounds the bodies and listings of all requests together. */
-  readonly budget: BodyBudget;
-  /** Tokens by the digest of a Basic header, which spares each request a login. */
-  readonly tokens: Map<string, string>;
+export interface V2Ports extends CallerPorts, GatewayCallPorts, Pick<UserPorts, 'audit'> {
+  readonly slices: RecentSlices;
   /** See `V2Call.inOrder`. */
   readonly queues: Map<string, Set<() => void>>;
 }
 
 export interface V2Event {
   readonly action: string;
-  readonly node?: NodeJson | undefined;
-  readonly prevNode?: NodeJson | undefined;
+  readonly node?: NodeJson<JsonText> | undefined;
+  readonly prevNode?: NodeJson<JsonText> | undefined;
 }
 
 const TOO_MUCH_IN_FLIGHT =
@@ -44,48 +38,60 @@ const LACKS_PERMISSION = `Insufficient credentials: the user needs permission fo
 const UNFINISHED_COPY = `etcdctl copy-v2 is running or was interrupted, so keys are missing; wait for it, run it again, or accept the loss with "etcdctl del ${V2_COPYING_KEY}"`;
 export const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 
-/** Escapes what Go escapes, so that no value can be taken for markup. */
-export function jsonLine(message: object): Uint8Array {
-  const escaped = (mark: string): string =>
-    `\\u${mark.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return utf8(`${JSON.stringify(message).replace(/[<>&\u2028\u2029]/g, escaped)}\n`);
-}
+/** For the audit log, by HTTP status. */
+const CODES: Readonly<Record<number, StatusCode>> = {
+  400: Code.invalidArgument,
+  404: Code.notFound,
+  500: Code.unavailable,
+};
 
 export class V2Call implements BodyHolder {
   readonly ports: V2Ports;
   readonly exchange: HttpExchange;
+  readonly caller: V2Caller;
+  /** Charged with what the request holds for its client. */
+  readonly gate: AnswerGate;
   /** The revision that the last v3 call saw. */
   index = 0;
+  /** The response is decided, although it may not have been sent yet. */
   isOver = false;
-  private token: string | undefined;
-  private hasLoggedIn = false;
+  private readonly route: string;
   private readonly deadline: TimerHandle;
   private leaveQueue: (() => void) | undefined;
-  private pending: LocalCall | undefined;
+  private watch: LocalCall | undefined;
+  private waiter: GateCall | undefined;
+  private sending: { readonly line: JsonLine; readonly done: () => void } | undefined;
 
-  constructor(ports: V2Ports, exchange: HttpExchange) {
+  constructor(ports: V2Ports, exchange: HttpExchange, route: string) {
     this.ports = ports;
     this.exchange = exchange;
+    this.route = route;
+    this.gate = ports.grpc.openGate(() => this.abort(), ports.grpc.httpBudget);
+    this.caller = new V2Caller(ports, exchange, this.gate);
     this.deadline = ports.server.host.timers.after(V2_REQUEST_MS, () =>
       this.refuse(Errors.timeout),
     );
-    exchange.onClose(() => {
-      ports.budget.hold(this, 0);
-      this.end();
-    });
+    exchange.onClose(() => this.close());
+    exchange.onDrain(() => ports.output.add(this.sendPiece));
   }
 
   get nowMs(): number {
     return Math.floor(this.ports.server.host.clock.wallUs() / 1000);
   }
 
-  /** Calls `run` when all earlier requests in the queue of that name have ended. */
-  inOrder(name: string, awaited: string, run: () => void): void {
+  /** Calls `run` if the client has an identity, or needs none. */
+  logIn(run: () => void): void {
+    this.caller.identify((refusal) => this.proceed(refusal, run));
+  }
+
+  /** Calls `run` when the earlier requests for that subject in the same key space have ended. */
+  inOrder(subject: string, awaited: string, run: () => void): void {
     const { queues, server } = this.ports;
+    const name = `${this.caller.tenant?.id ?? ''} ${subject}`;
     let patience: TimerHandle | undefined;
     const start = (): void => {
       patience?.cancel();
-      run();
+      if (!this.isOver) run();
     };
     const waiting = queues.get(name) ?? new Set();
     const first = (): (() => void) | undefined => waiting.values().next().value;
@@ -108,7 +114,7 @@ export class V2Call implements BodyHolder {
   }
 
   giveUp(): void {
-    if (this.isOver) this.exchange.abort();
+    if (this.isOver) this.abort();
     else this.fail(new V2Error('internal', TOO_MUCH_IN_FLIGHT));
   }
 
@@ -118,142 +124,104 @@ export class V2Call implements BodyHolder {
     fields: Partial<Request>,
     done: (response: Response) => void,
   ): void {
-    this.withToken(() =>
-      this.send(method, fields, (status, response) => {
-        if (response !== undefined) done(response);
-        else this.retryOrRefuse(status, () => this.unary(method, fields, done));
-      }),
-    );
-  }
-
-  /** For cleaning up after the response: nothing waits for it or cancels it. */
-  forget<Request>(method: Codecs<Request, unknown>, fields: Partial<Request>): void {
-    const ignore = (): void => undefined;
-    const call = this.start(method.path, { onMessage: ignore, onStatus: ignore });
-    call.send(method.encode(method.create(fields)));
-    call.halfClose();
+    if (this.isOver) return;
+    this.caller.unary(method, fields, (status, response) => {
+      if (response === undefined) this.refuse(status);
+      else if (!this.isOver) done(response);
+    });
   }
 
   /** Opens a stream, which ends with this request. */
-  stream(path: string, events: LocalCallEvents, opened: (call: LocalCall) => void): void {
-    this.withToken(() => {
-      this.pending?.cancel();
-      this.pending = this.start(path, events);
-      opened(this.pending);
-    });
+  stream(path: string, events: LocalCallEvents): LocalCall {
+    this.watch = this.caller.stream(path, events);
+    return this.watch;
   }
 
-  /** A cached token may have expired. A call that was refused for that has had no effect. */
+  /** For a stream that was refused: a cached token may have expired. */
   retryOrRefuse(status: GrpcStatus, again: () => void): void {
-    const isStale = [Errors.invalidAuthToken, Errors.authOldRevision].some(({ message }) =>
-      status.message.endsWith(message),
-    );
-    const login = this.basicLogin();
-    if (!isStale || this.hasLoggedIn || login === undefined) {
-      this.refuse(status);
-      return;
-    }
-    this.ports.tokens.delete(login.digest);
-    this.token = undefined;
-    again();
+    this.watch?.cancel();
+    this.caller.recover(status, (refusal) => this.proceed(refusal, again));
   }
 
-  private withToken(run: () => void): void {
-    if (this.isOver) return;
-    const { tokens } = this.ports;
-    const login = this.token === undefined ? this.basicLogin() : undefined;
-    if (login === undefined) {
-      run();
-      return;
-    }
-    this.token = tokens.get(login.digest);
-    if (this.token !== undefined) {
-      run();
-      return;
-    }
-    this.hasLoggedIn = true;
-    this.send(authMethods.authenticate, login.account, (status, response) => {
-      if (response === undefined) return this.refuse(status);
-      if (tokens.size >= V2_LOGINS_MAX) tokens.delete(tokens.keys().next().value ?? '');
-      tokens.set(login.digest, response.token);
-      this.token = response.token;
-      run();
-    });
+  private proceed(refusal: GrpcStatus | undefined, run: () => void): void {
+    if (refusal !== undefined) this.refuse(refusal);
+    else if (!this.isOver) run();
   }
 
-  private basicLogin():
-    | { digest: string; account: { name: string; password: string } }
-    | undefined {
-    const { state, host } = this.ports.server;
-    const encoded = /^Basic (.*)$/i.exec(this.exchange.header('authorization') ?? '')?.[1];
-    if (encoded === undefined || !state.auth.isEnabled) return undefined;
-    const [name, ...rest] = fromUtf8(decodeBase64(encoded, 'standard') ?? fromLatin1('')).split(
-      ':',
-    );
-    const hash = host.crypto.sha256();
-    hash.update(fromLatin1(encoded));
-    return { digest: latin1(hash.digest()), account: { name, password: rest.join(':') } };
+  /** Whether the budget admits a response of this size. Otherwise `again` runs once it does. */
+  admits(sizeBytes: number, again: () => void): boolean {
+    if (this.gate.hasRoom(sizeBytes)) return true;
+    this.ports.bodies.hold(this, 0);
+    this.waiter = { requestBytes: () => 0, goOn: again };
+    this.gate.wait('now', this.waiter);
+    return false;
   }
 
-  private start(path: string, events: LocalCallEvents): LocalCall {
-    const { peer, host: authority } = this.exchange;
-    const given = this.exchange.header('authorization');
-    const token = this.token ?? (/^Basic /i.test(given ?? '') ? undefined : given);
-    const metadata = metadataOf({ header: () => token });
-    return callLocally(
-      this.ports.grpc,
-      path,
-      { peer, authority, metadata, dropsTail: true },
-      events,
-    );
-  }
-
-  private send<Request, Response>(
-    method: Codecs<Request, Response>,
-    fields: Partial<Request>,
-    done: (status: GrpcStatus, response: Response | undefined) => void,
-  ): void {
-    let response: Response | undefined;
-    this.pending = this.start(method.path, {
-      onMessage: (bytes) => {
-        response = method.decode(bytes);
-      },
-      onStatus: (status) => done(status, status.code === Code.ok ? response : undefined),
-    });
-    this.pending.send(method.encode(method.create(fields)));
-    this.pending.halfClose();
-  }
-
-  /** Sends the head of a successful response. The request has no time limit after that. */
-  begin(status: number, more: readonly HttpHeader[] = []): void {
-    const { server } = this.ports;
+  /** Sends the head of a watch's response. The request has no time limit after that. */
+  begin(): void {
     this.deadline.cancel();
-    this.exchange.start(status, [
+    this.exchange.start(200, this.headers());
+  }
+
+  private headers(): HttpHeader[] {
+    const { server } = this.ports;
+    return [
       JSON_TYPE,
       ['X-Etcd-Index', String(this.index)],
       ['X-Raft-Index', String(server.committedIndex)],
       ['X-Raft-Term', String(server.term)],
-      ...more,
-    ]);
+    ];
   }
 
-  /** The body counts against the budget until the client has read it. */
-  respond(status: number, event: V2Event): void {
-    const { exchange, ports } = this;
-    const body = jsonLine(event);
-    const finish = (): void => {
-      ports.budget.hold(this, 0);
-      exchange.end();
-    };
-    this.begin(status, [['Content-Length', String(body.length)]]);
-    this.end();
-    if (exchange.write(body)) {
-      finish();
+  /** Returns the size if the event was sent at once. Otherwise it calls `done` later. */
+  sendEvent(event: V2Event, done: () => void): number | undefined {
+    const line = new JsonLine(event, this.ports.slices);
+    const piece = line.next();
+    this.gate.noteProgress(piece.length);
+    const hasCapacity = this.exchange.write(piece);
+    if (hasCapacity && line.isDone) return piece.length;
+    this.sending = { line, done };
+    if (hasCapacity) this.ports.output.add(this.sendPiece);
+    return undefined;
+  }
+
+  respond(status: number, event: V2Event, listingBytes = 0): void {
+    const valueBytes = (event.node?.value?.length ?? 0) + (event.prevNode?.value?.length ?? 0);
+    this.send(status, this.headers(), event, listingBytes + valueBytes);
+  }
+
+  private send(status: number, headers: HttpHeader[], message: object, heldBytes: number): void {
+    if (this.isOver) return;
+    const { exchange, gate, ports } = this;
+    const line = new JsonLine(message, ports.slices);
+    const piece = line.next();
+    if (line.isDone) {
+      exchange.respond(status, headers, piece);
+      this.close();
       return;
     }
-    exchange.onDrain(finish);
-    ports.budget.hold(this, body.length);
+    this.end();
+    exchange.start(status, headers);
+    this.sending = { line, done: () => this.finish() };
+    if (exchange.write(piece)) ports.output.add(this.sendPiece);
+    // The response to a write cannot wait for the budget, so past it the oldest ones are dropped.
+    const isOverBudget = !gate.hasRoom(heldBytes);
+    gate.count(heldBytes);
+    ports.bodies.hold(this, isOverBudget ? heldBytes : 0);
   }
+
+  private readonly sendPiece = (): void => {
+    if (this.sending === undefined) return;
+    const { line, done } = this.sending;
+    if (line.isDone) {
+      this.sending = undefined;
+      done();
+      return;
+    }
+    const piece = line.next();
+    this.gate.noteProgress(piece.length);
+    if (this.exchange.write(piece)) this.ports.output.add(this.sendPiece);
+  };
 
   /** Fails the request unless the v3 keys are known to stand for the v2 keys of etcd 3.5. */
   failIfUncopied(access: { readonly isRead: boolean }): boolean {
@@ -263,29 +231,64 @@ export class V2Call implements BodyHolder {
     return cause !== undefined;
   }
 
-  fail({ errorCode, status, message, cause }: V2Error): void {
-    const { index } = this;
-    const body = jsonLine({ errorCode, message, cause: textOf(cause) || undefined, index });
-    this.ports.budget.hold(this, 0);
-    this.exchange.respond(status, [JSON_TYPE, ['X-Etcd-Index', String(index)]], body);
-    this.end();
+  audit(status: GrpcStatus): void {
+    const { exchange, ports } = this;
+    if (ports.audit === undefined) return;
+    const fields = textField('request', textOf(`${exchange.method} ${exchange.path}`));
+    auditRequest(ports, callerOf(exchange, this.caller.token), {
+      path: this.route,
+      status,
+      fields,
+    });
   }
 
-  private refuse({ code, message }: GrpcStatus): void {
+  /** `reason` is for the audit log, which must not get the cause, because that can quote values. */
+  fail({ errorCode, status, message, cause }: V2Error, reason?: GrpcStatus): void {
+    if (this.isOver) return;
+    const { index } = this;
+    // As in v3, reading a missing key is not a rejection.
+    if (status !== 404 || this.exchange.method !== 'GET')
+      this.audit(reason ?? { code: CODES[status] ?? Code.failedPrecondition, message });
+    const body = { errorCode, message, cause: jsonText(cause) || undefined, index };
+    this.send(status, [JSON_TYPE, ['X-Etcd-Index', String(index)]], body, cause.length);
+  }
+
+  refuse(status: GrpcStatus): void {
+    const { code, message } = status;
     const denials = [Errors.userEmpty, Errors.authFailed, Errors.invalidAuthToken];
     const isDenied =
       code === Code.unauthenticated || denials.some((one) => message.endsWith(one.message));
     if (message.endsWith(Errors.permissionDenied.message))
-      this.fail(new V2Error('unauthorized', LACKS_PERMISSION));
-    else if (isDenied) this.fail(new V2Error('unauthorized', 'Insufficient credentials'));
-    else this.fail(new V2Error('internal', latin1(utf8(message))));
+      this.fail(new V2Error('unauthorized', LACKS_PERMISSION), status);
+    else if (isDenied) this.fail(new V2Error('unauthorized', 'Insufficient credentials'), status);
+    else this.fail(new V2Error('internal', latin1(utf8(message))), status);
   }
 
-  end(): void {
+  /** Ends a response that is sent in pieces. */
+  finish(): void {
+    this.exchange.end();
+    this.close();
+  }
+
+  private abort(): void {
+    this.exchange.abort();
+    this.close();
+  }
+
+  /** The response was sent, or the client has left. */
+  close(): void {
+    this.end();
+    this.sending = undefined;
+    this.ports.bodies.hold(this, 0);
+    this.ports.grpc.closeGate(this.gate);
+  }
+
+  private end(): void {
     if (this.isOver) return;
     this.isOver = true;
     this.deadline.cancel();
-    this.pending?.cancel();
+    this.watch?.cancel();
+    if (this.waiter !== undefined) this.gate.forget('now', this.waiter);
     this.leaveQueue?.();
   }
 }

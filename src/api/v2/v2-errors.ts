@@ -9,6 +9,7 @@ const ERRORS = {
   rootReadOnly: [107, 400, 'Root is read only'],
   directoryNotEmpty: [108, 403, 'Directory not empty'],
   unauthorized: [110, 401, 'The request requires user authentication'],
+  forbidden: [110, 403, 'The request is not allowed'],
   prevValueRequired: [201, 400, 'PrevValue is Required in POST form'],
   ttlNaN: [202, 400, 'The given TTL in POST form is not a number'],
   indexNaN: [203, 400, 'The given index in POST form is not a number'],

@@ -1,22 +1,23 @@
 // The paths of the v2 API, and how its files and directories are shown as JSON.
 
-import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
 import { V2_PREFIX } from '../../base/key-space.js';
 import { timeText } from '../../host/calendar.js';
-import type { V2Node } from '../../wire/v2-node.js';
+import type { KeyValue } from '../../wire/gen/mvccpb.js';
+import { decodeNode, type V2Node } from '../../wire/v2-node.js';
+import { type JsonText, jsonText, SHORT_TEXT_BYTES_MAX, textOf } from './v2-json.js';
 
 export { V2_PREFIX };
 /** For a refresh, and for a directory that was created as a parent. */
 export const NO_ACTION = '-';
 
 /** In the order of etcd's fields. */
-export interface NodeJson {
+export interface NodeJson<Text = string> {
   key?: string | undefined;
-  value?: string | undefined;
+  value?: Text | undefined;
   dir?: true | undefined;
   expiration?: string | undefined;
   ttl?: number | undefined;
-  nodes?: NodeJson[] | undefined;
+  nodes?: NodeJson<Text>[] | undefined;
   modifiedIndex?: number | undefined;
   createdIndex?: number | undefined;
 }
@@ -37,15 +38,23 @@ export function isHidden(base: string, path: string): boolean {
   return path.includes('/_', base.length);
 }
 
-export function textOf(bytes: string): string {
-  return /[\x80-\xff]/.test(bytes) ? fromUtf8(fromLatin1(bytes)) : bytes;
+export interface NodeView extends V2Node {
+  /** The whole value, if `value` has only its start. */
+  readonly longValue?: Uint8Array;
 }
 
-export function nodeJson(node: V2Node, nowMs: number): NodeJson {
+/** Does not copy a long value, which all waiters of an event share. */
+export function viewNode(kv: KeyValue): NodeView {
+  if (kv.value.length <= SHORT_TEXT_BYTES_MAX) return decodeNode(kv);
+  const node = decodeNode({ ...kv, value: kv.value.subarray(0, SHORT_TEXT_BYTES_MAX) });
+  return { ...node, longValue: kv.value.subarray(SHORT_TEXT_BYTES_MAX - node.value.length) };
+}
+
+export function nodeJson(node: NodeView, nowMs: number): NodeJson<JsonText> {
   const { path, isDirectory, expirationMs } = node;
   return {
     key: textOf(path) || undefined,
-    value: isDirectory ? undefined : textOf(node.value),
+    value: isDirectory ? undefined : (node.longValue ?? jsonText(node.value)),
     dir: isDirectory || undefined,
     expiration: expirationMs === 0 ? undefined : timeText(expirationMs),
     // A lease outlives the expiration after an election, and a node that exists has time left.
@@ -57,6 +66,9 @@ export function nodeJson(node: V2Node, nowMs: number): NodeJson {
 }
 
 /** What remains of a node that was deleted at `index`. */
-export function deletedJson({ path, isDirectory, createdIndex }: V2Node, index: number): NodeJson {
+export function deletedJson(
+  { path, isDirectory, createdIndex }: V2Node,
+  index: number,
+): NodeJson<JsonText> {
   return { key: textOf(path), dir: isDirectory || undefined, modifiedIndex: index, createdIndex };
 }

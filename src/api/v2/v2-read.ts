@@ -9,20 +9,23 @@ import {
   type TxnResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { kvMethods } from '../../wire/gen/methods.js';
+import type { KeyValue } from '../../wire/gen/mvccpb.js';
 import type { V2Call } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
 import { decodeNode, type V2Node } from '../../wire/v2-node.js';
 import { isHidden, type NodeJson, nodeJson, pathsTo, subtreeOf, V2_PREFIX } from './v2-nodes.js';
+import type { JsonText } from './v2-json.js';
 import type { V2Request } from './v2-request.js';
 import { type Chain, lookUp } from './v2-rules.js';
 
-const FIRST_PAGE_KEYS = 8;
+export const FIRST_PAGE_KEYS = 8;
 const PAGE_KEYS_MAX = 1024;
 const PAGE_BYTES = 1_048_576;
 /** About what a node's JSON adds to its path and value. */
 const NODE_BYTES = 100;
 /** Larger listings are built one at a time, because each takes several times its size in memory. */
 const SMALL_LISTING_BYTES = 262_144;
+const LISTING_MEMORY_FACTOR = 4;
 const LARGE_LISTINGS = 'other large listings';
 
 export function rangeOp(fields: Partial<RangeRequest>): RequestOp {
@@ -56,13 +59,20 @@ export function read(call: V2Call, request: V2Request, isLarge = false): void {
     const found = lookUp(path, chainOf(path, response));
     if (found instanceof V2Error) call.fail(found);
     else if (found.isDirectory) list(call, request, found, isLarge);
-    else call.respond(200, { action: 'get', node: nodeJson(found, call.nowMs) });
+    else if (call.admits(found.value.length, reader(call, request, isLarge)))
+      call.respond(200, { action: 'get', node: nodeJson(found, call.nowMs) });
   });
 }
 
 /** Starts again, so that a request keeps no nodes while it waits. */
-function readLarge(call: V2Call, request: V2Request): void {
-  call.inOrder(LARGE_LISTINGS, LARGE_LISTINGS, () => read(call, request, true));
+function reader(call: V2Call, request: V2Request, isLarge: boolean): () => void {
+  return () => read(call, request, isLarge);
+}
+
+/** The limit of the page that follows `kvs`. */
+export function nextPageKeys(kvs: readonly KeyValue[], limit: number): number {
+  const pageBytes = kvs.reduce((sum, kv) => sum + kv.key.length + kv.value.length, 0);
+  return Math.min(PAGE_KEYS_MAX, 2 * limit, Math.ceil((kvs.length * PAGE_BYTES) / pageBytes));
 }
 
 /** Siblings come in key order, so every listing is sorted. */
@@ -70,7 +80,7 @@ function list(call: V2Call, request: V2Request, top: V2Node, isLarge: boolean): 
   const isRecursive = request.flags.has('recursive');
   const { nowMs } = call;
   const node = nodeJson(top, nowMs);
-  const directories = new Map<string, NodeJson>([[top.path, node]]);
+  const directories = new Map<string, NodeJson<JsonText>>([[top.path, node]]);
   let sizeBytes = 0;
   const add = (child: V2Node): void => {
     const parent = directories.get(child.path.slice(0, child.path.lastIndexOf('/')));
@@ -90,17 +100,16 @@ function list(call: V2Call, request: V2Request, top: V2Node, isLarge: boolean): 
         return call.fail(new V2Error('invalidField', cause));
       }
       if (!isLarge && sizeBytes > SMALL_LISTING_BYTES) {
-        call.ports.budget.hold(call, 0);
-        return readLarge(call, request);
+        call.ports.bodies.hold(call, 0);
+        return call.inOrder(LARGE_LISTINGS, LARGE_LISTINGS, reader(call, request, true));
       }
+      if (!call.admits(sizeBytes, reader(call, request, isLarge))) return;
       const last = kvs.at(-1)?.key;
       if (kvs.length === count || last === undefined)
-        return call.respond(200, { action: 'get', node });
-      call.ports.budget.hold(call, sizeBytes);
+        return call.respond(200, { action: 'get', node }, LISTING_MEMORY_FACTOR * sizeBytes);
+      call.ports.bodies.hold(call, sizeBytes);
       const slash = isRecursive ? -1 : last.indexOf('/', range.key.length);
-      const pageBytes = kvs.reduce((sum, kv) => sum + kv.key.length + kv.value.length, 0);
-      const fitting = Math.ceil((kvs.length * PAGE_BYTES) / pageBytes);
-      const next = Math.min(PAGE_KEYS_MAX, 2 * limit, fitting);
+      const next = nextPageKeys(kvs, limit);
       // A page that ends inside a child's subtree continues after that subtree.
       if (slash < 0) readPage(`${last}\0`, next);
       else readPage(`${last.slice(0, slash)}0`, Math.min(next, FIRST_PAGE_KEYS));

@@ -1,16 +1,17 @@
 // The routes of the v2 API (--enable-v2): /v2/keys, and the member list for reading.
 
-import { latin1, utf8 } from '../../base/bytes.js';
+import { latin1 } from '../../base/bytes.js';
+import { Code } from '../../base/errors.js';
+import { V2_COPIED_KEY, V2_COPYING_KEY, V2_PREFIX } from '../../base/key-space.js';
 import { V2_FORM_SHARE } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
-import type { MemberRecord } from '../../cluster/member-record.js';
-import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpHandler, HttpRoutes } from '../../rpc/http/http-routes.js';
-import { plainError, TEXT_TYPE } from '../../rpc/http/plain-error.js';
-import { BodyBudget } from '../gateway/body-budget.js';
-import type { StatusView } from '../server-views.js';
-import { JSON_TYPE, jsonLine, V2Call, type V2Ports } from './v2-call.js';
+import { plainError } from '../../rpc/http/plain-error.js';
+import { isSameOrigin } from '../gateway/gateway.js';
+import { V2Call, type V2Ports } from './v2-call.js';
+import { RecentSlices } from './v2-json.js';
+import { machines, members, selfStats } from './v2-members.js';
 import { V2Error } from './v2-errors.js';
 import { read } from './v2-read.js';
 import { parseForm, parseRequest, type V2Request } from './v2-request.js';
@@ -19,55 +20,74 @@ import { V2Write } from './v2-write.js';
 
 const KEYS = '/v2/keys';
 const EARLIER_WRITES = 'earlier writes to this key';
+const CROSS_SITE =
+  'the v2 API refuses cross-site requests with a client certificate; list the origin in --cors to allow it';
+const RESERVED = 'this key is reserved for etcdctl copy-v2; use another name';
 
 export function addV2(
   routes: HttpRoutes,
-  { server, grpc }: { server: StatusView; grpc: GrpcServer },
+  shared: Pick<V2Ports, 'server' | 'grpc' | 'audit' | 'bodies' | 'output'>,
+  isListedOrigin: (origin: string) => boolean,
 ): void {
-  const keys = new Keys({
-    server,
-    grpc,
-    budget: new BodyBudget(),
+  const { server } = shared;
+  const ports: V2Ports = {
+    ...shared,
+    slices: new RecentSlices(),
     tokens: new Map(),
+    logins: new Map(),
     queues: new Map(),
-  });
-  const route = (path: string, methods: string, handle: HttpHandler): void => {
+  };
+  const route = (path: string, methods: string, handle: (call: V2Call) => void): void => {
     const guarded: HttpHandler = (exchange) => {
-      if (!methods.split(',').includes(exchange.method))
-        return plainError(exchange, 405, 'Method Not Allowed\n', [['Allow', methods]]);
+      const call = new V2Call(ports, exchange, path);
+      if (!methods.split(',').includes(exchange.method)) {
+        call.audit({ code: Code.unimplemented, message: 'Method Not Allowed' });
+        plainError(exchange, 405, 'Method Not Allowed\n', [['Allow', methods]]);
+        return call.close();
+      }
       exchange.addHeaders([['X-Etcd-Cluster-Id', hex(server.clusterId)]]);
-      handle(exchange);
+      if (!borrowsCertificate(exchange) || isListedOrigin(exchange.header('origin') ?? ''))
+        return handle(call);
+      const reason = { code: Code.permissionDenied, message: CROSS_SITE };
+      call.fail(new V2Error('forbidden', CROSS_SITE), reason);
     };
     routes.any(path, guarded);
     routes.below(`${path}/`, guarded);
   };
-  route(KEYS, 'HEAD,GET,PUT,POST,DELETE', (exchange) => keys.answer(exchange));
-  route('/v2/members', 'GET', (exchange) => members(server, exchange));
-  route('/v2/machines', 'GET,HEAD', (exchange) => {
-    const urls = voters(server).flatMap(({ clientUrls }) => clientUrls);
-    exchange.respond(200, [TEXT_TYPE], utf8(urls.sort().join(', ')));
+  // These need a login, as MemberList and Status do.
+  const report = (path: string, methods: string, respond: HttpHandler): void =>
+    route(path, methods, (call) =>
+      call.logIn(() => {
+        call.audit({ code: Code.ok, message: '' });
+        respond(call.exchange);
+        call.close();
+      }),
+    );
+  const keys = new Keys(ports);
+  const startMs = Math.floor(server.host.clock.wallUs() / 1000);
+  route(KEYS, 'HEAD,GET,PUT,POST,DELETE', (call) => keys.answer(call));
+  report('/v2/members', 'GET', (exchange) => members(server, exchange));
+  report('/v2/machines', 'GET,HEAD', (exchange) => machines(server, exchange));
+  report('/v2/stats/self', 'GET', (exchange) => selfStats(server, exchange, startMs));
+  routes.below('/v2/', (exchange) => {
+    const call = new V2Call(ports, exchange, '/v2/');
+    call.audit({ code: Code.notFound, message: 'Not Found' });
+    plainError(exchange, 404, '404 page not found\n');
+    call.close();
   });
 }
 
-/** Clients connect to what is listed, and a learner would refuse their writes. */
-function voters(server: StatusView): readonly MemberRecord[] {
-  return server.state.membership.members().filter(({ isLearner }) => !isLearner);
+/** A browser presents its certificate for the requests of any site. `none` is a typed address. */
+function borrowsCertificate(exchange: HttpExchange): boolean {
+  if (exchange.peer.certificate === undefined) return false;
+  return exchange.header('sec-fetch-site') !== 'none' && !isSameOrigin(exchange);
 }
 
-function members(server: StatusView, exchange: HttpExchange): void {
-  const respond = (status: number, message: object): void =>
-    exchange.respond(status, [JSON_TYPE], jsonLine(message));
-  const all = voters(server).map(({ id, name, peerUrls, clientUrls }) => ({
-    id: hex(id),
-    name,
-    peerURLs: peerUrls,
-    clientURLs: clientUrls,
-  }));
-  const rest = exchange.path.slice('/v2/members/'.length);
-  const leader = all.find(({ id }) => id === hex(server.lead));
-  if (rest === '') respond(200, { members: all });
-  else if (rest !== 'leader') respond(404, { message: 'Not found' });
-  else respond(leader ? 200 : 503, leader ?? { message: 'During election' });
+/** A write below a marker would create it as a directory. */
+function isReserved(path: string): boolean {
+  return [V2_COPYING_KEY, V2_COPIED_KEY].some((key) =>
+    `${V2_PREFIX}${path}/`.startsWith(`${key}/`),
+  );
 }
 
 class Keys {
@@ -77,8 +97,8 @@ class Keys {
     this.ports = ports;
   }
 
-  answer(exchange: HttpExchange): void {
-    const call = new V2Call(this.ports, exchange);
+  answer(call: V2Call): void {
+    const { exchange } = call;
     const { method, path, query } = exchange;
     const hasForm =
       (method === 'PUT' || method === 'POST') &&
@@ -90,7 +110,7 @@ class Keys {
         if (call.isOver || !hasForm) return;
         body += latin1(bytes);
         if (body.length > bytesMax) call.fail(new V2Error('invalidForm', 'http: POST too large'));
-        else this.ports.budget.hold(call, body.length);
+        else this.ports.bodies.hold(call, body.length);
         if (call.isOver) body = '';
       },
       onEnd: () => {
@@ -102,12 +122,9 @@ class Keys {
             : parseRequest(method, path.slice(KEYS.length), fields);
         body = '';
         if (request instanceof V2Error) call.fail(request);
-        else this.serve(call, request, method === 'GET' || method === 'HEAD');
+        else call.logIn(() => this.serve(call, request, method === 'GET' || method === 'HEAD'));
       },
-      onAbort: () => {
-        this.ports.budget.hold(call, 0);
-        call.end();
-      },
+      onAbort: () => call.close(),
     });
   }
 
@@ -116,6 +133,7 @@ class Keys {
     if (call.failIfUncopied({ isRead: isGet && !isWatch })) return;
     if (isWatch) watch(call, request);
     else if (isGet) read(call, request);
+    else if (isReserved(request.path)) call.fail(new V2Error('forbidden', RESERVED));
     // Writes to one path wait for each other, instead of failing each other's comparisons.
     else call.inOrder(request.path, EARLIER_WRITES, () => new V2Write(call, request).start());
   }

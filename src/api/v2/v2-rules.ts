@@ -56,7 +56,10 @@ export function planWrite(request: V2Request, chain: Chain, hasChildren: boolean
     }
     return { action: 'delete', previous: found, next: undefined, isRefresh: false };
   }
-  if (found.isDirectory) return new V2Error('notFile', path);
+  const { isDirectory, createdIndex } = found;
+  // Only the TTL of a directory can be updated, as in etcd 3.4.
+  if (isDirectory && (isSet || isCompared || request.value !== ''))
+    return new V2Error('notFile', path);
   const mismatch = mismatchOf(request, found);
   if (mismatch !== '') return new V2Error('testFailed', mismatch);
   if (method === 'DELETE')
@@ -66,7 +69,7 @@ export function planWrite(request: V2Request, chain: Chain, hasChildren: boolean
     const next = fresh.isDirectory ? fresh : { ...fresh, value };
     return { action: 'set', previous: found, next, isRefresh };
   }
-  const next = { isDirectory: false, value, createdIndex: found.createdIndex };
+  const next = { isDirectory, value, createdIndex };
   return { action: isCompared ? 'compareAndSwap' : 'update', previous: found, next, isRefresh };
 }
 

@@ -1,36 +1,43 @@
-// The work of a v2 watch per event-loop iteration is bounded, however large the revision is.
+// The work of a v2 watch per step of the output queue is bounded, however large the revision is.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { concatBytes, fromLatin1 } from '../../base/bytes.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
 import { encodeWatchResponse, newWatchResponse } from '../../wire/gen/etcdserverpb.js';
 import { newEvent, newKeyValue } from '../../wire/gen/mvccpb.js';
 import { watch } from './v2-watch.js';
 
 /** Delivers one response with 1,000 events, and then `tail`. */
 function deliver(flags: string[], tail: Uint8Array[]) {
-  const timers = new VirtualTime();
-  const lines: Uint8Array[] = [];
+  const steps: (() => void)[] = [];
+  let events: { onMessage(message: Uint8Array): void };
+  const lines: object[] = [];
   const ignore = () => undefined;
   const kv = newKeyValue({ key: '/_etcd/v2/d/a', value: fromLatin1('v'), modRevision: 2 });
   const event = encodeWatchResponse(newWatchResponse({ events: [newEvent({ kv })] }));
   const chunks = [...Array(1000).fill(event), ...tail];
   const call = {
-    ports: { server: { host: { timers }, state: { store: { compactRevision: 0 } } } },
-    exchange: { write: (line) => lines.push(line) > 0, end: ignore, onDrain: ignore },
+    ports: {
+      output: { add: (step) => steps.push(step) },
+      server: { state: { store: { compactRevision: 0 } } },
+    },
+    gate: { count: ignore },
+    sendEvent: (event) => lines.push(event),
     isOver: false,
     begin: ignore,
-    end: () => {
+    finish: () => {
       call.isOver = true;
     },
-    stream: (_path, events) => {
-      events.onMessage(encodeWatchResponse(newWatchResponse({ created: true })));
-      events.onMessage(concatBytes(chunks));
+    stream: (_path, receiver) => {
+      events = receiver;
+      return { send: ignore, pause: ignore, resume: ignore };
     },
   };
   watch(call, { path: '/d', flags: new Set(['recursive', ...flags]), waitIndex: 0 });
-  return { lines, timers };
+  events.onMessage(encodeWatchResponse(newWatchResponse({ created: true })));
+  events.onMessage(concatBytes(chunks));
+  steps.shift()();
+  return { lines, steps };
 }
 
 test('a waiter for one event does not decode the others', () => {
@@ -38,9 +45,9 @@ test('a waiter for one event does not decode the others', () => {
   assert.equal(deliver([], [undecodable]).lines.length, 1);
 });
 
-test('a stream sends a large revision over several iterations', () => {
-  const { lines, timers } = deliver(['stream'], []);
+test('a stream sends a large revision over several steps', () => {
+  const { lines, steps } = deliver(['stream'], []);
   assert.ok(lines.length <= 100, `${lines.length} events at once`);
-  timers.advance(1000);
+  for (const step of steps) step();
   assert.equal(lines.length, 1000);
 });

@@ -2,8 +2,7 @@
 
 import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
-import { V2_EVENTS_PER_STEP } from '../../base/limits.js';
-import type { LocalCall } from '../../rpc/grpc/local-call.js';
+import { JSON_PIECE_CHARACTERS, V2_EVENTS_PER_STEP } from '../../base/limits.js';
 import {
   decodeWatchResponse,
   encodeWatchRequest,
@@ -13,10 +12,19 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { decodeEvent, type Event, EventType } from '../../wire/gen/mvccpb.js';
 import { Reader } from '../../wire/protobuf.js';
-import { jsonLine, type V2Call, type V2Event } from './v2-call.js';
+import { UNQUEUED_BYTES_MAX } from '../gateway/output-queue.js';
+import type { V2Call, V2Event } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
-import { decodeNode, type V2Node } from '../../wire/v2-node.js';
-import { deletedJson, isHidden, NO_ACTION, nodeJson, subtreeOf, V2_PREFIX } from './v2-nodes.js';
+import {
+  deletedJson,
+  isHidden,
+  NO_ACTION,
+  type NodeView,
+  nodeJson,
+  subtreeOf,
+  V2_PREFIX,
+  viewNode,
+} from './v2-nodes.js';
 import type { V2Request } from './v2-request.js';
 
 const TAG_EVENTS = 0x5a;
@@ -25,31 +33,30 @@ const CONTROL_BYTES_MAX = 4096;
 
 export function watch(call: V2Call, request: V2Request): void {
   const { path, flags, waitIndex } = request;
-  const { exchange } = call;
-  let stream: LocalCall | undefined;
   let hasBegun = false;
   /** The rest of the current response. The v3 stream is paused meanwhile. */
   let pending: EventReader | undefined;
-  let isFull = false;
-  const finish = (): void => {
-    exchange.end();
-    call.end();
-  };
+  let pendingBytes = 0;
+  const finish = (): void => call.finish();
   const send = (): void => {
     const { nowMs } = call;
-    for (let count = 0; count < V2_EVENTS_PER_STEP; count++) {
-      if (call.isOver || isFull || pending === undefined) return;
+    let stepBytes = 0;
+    for (let count = 0; count < V2_EVENTS_PER_STEP && stepBytes < JSON_PIECE_CHARACTERS; count++) {
+      if (call.isOver || pending === undefined) return;
       const next = pending.next();
       const event = next && pending.translate(path, next, nowMs);
       if (next === undefined) {
         pending = undefined;
-        stream?.resume();
+        call.gate.count(-pendingBytes);
+        stream.resume();
       } else if (event !== undefined) {
-        isFull = !exchange.write(jsonLine(event));
+        const sentBytes = call.sendEvent(event, flags.has('stream') ? send : finish);
+        if (sentBytes === undefined) return;
+        stepBytes += sentBytes;
         if (!flags.has('stream')) finish();
       }
     }
-    if (!isFull) call.ports.server.host.timers.after(0, send);
+    call.ports.output.add(send);
   };
   const onControl = (response: WatchResponse): void => {
     const oldest = call.ports.server.state.store.compactRevision;
@@ -63,30 +70,25 @@ export function watch(call: V2Call, request: V2Request): void {
       call.fail(new V2Error('indexCleared', cause));
     } else {
       hasBegun = true;
-      call.begin(200);
-      exchange.onDrain(() => {
-        if (!isFull) return;
-        isFull = false;
-        send();
-      });
+      call.begin();
     }
   };
   // One revision can have any number of events, so they are decoded only as they are sent.
   const onChunks = (chunks: readonly Uint8Array[]): void => {
-    let sizeBytes = 0;
-    const isShort = chunks.every(({ length }) => {
-      sizeBytes += length;
-      return sizeBytes <= CONTROL_BYTES_MAX;
-    });
+    const sizeBytes = chunks.reduce((sum, { length }) => sum + length, 0);
+    const isShort = sizeBytes <= CONTROL_BYTES_MAX;
     const parts = isShort ? [concatBytes(chunks)] : chunks;
     const response = isShort ? decodeWatchResponse(parts[0]) : undefined;
     if (response?.created || response?.canceled) {
+      call.gate.count(-sizeBytes);
       onControl(response);
       return;
     }
-    stream?.pause();
+    stream.pause();
     pending = new EventReader(parts);
-    send();
+    pendingBytes = sizeBytes;
+    if (sizeBytes <= UNQUEUED_BYTES_MAX) send();
+    else call.ports.output.add(send);
   };
   const createRequest = newWatchCreateRequest({
     key: V2_PREFIX + path,
@@ -94,19 +96,13 @@ export function watch(call: V2Call, request: V2Request): void {
     startRevision: waitIndex,
     prevKv: true,
   });
-  call.stream(
-    '/etcdserverpb.Watch/Watch',
-    {
-      onChunks,
-      onMessage: (bytes) => onChunks([bytes]),
-      onStatus: (status) =>
-        hasBegun ? finish() : call.retryOrRefuse(status, () => watch(call, request)),
-    },
-    (opened) => {
-      stream = opened;
-      opened.send(encodeWatchRequest(newWatchRequest({ createRequest })));
-    },
-  );
+  const stream = call.stream('/etcdserverpb.Watch/Watch', {
+    onChunks,
+    onMessage: (bytes) => onChunks([bytes]),
+    onStatus: (status) =>
+      hasBegun ? finish() : call.retryOrRefuse(status, () => watch(call, request)),
+  });
+  stream.send(encodeWatchRequest(newWatchRequest({ createRequest })));
 }
 
 /** The events of one WatchResponse, each of whose chunks consists of whole fields. */
@@ -142,19 +138,19 @@ class EventReader {
     const path = kv.key.slice(V2_PREFIX.length);
     const isBelow = path === base || path.startsWith(`${base}/`);
     if (!isBelow || isHidden(base, path)) return undefined;
-    const previous = prevKv && decodeNode(prevKv);
+    const previous = prevKv && viewNode(prevKv);
     const isPut = type === EventType.put;
     if (!isPut && previous?.isDirectory !== false) this.deleted.set(path, kv.modRevision);
     const parent = path.slice(0, path.lastIndexOf('/'));
     if (!isPut && this.deleted.get(parent) === kv.modRevision) return undefined;
-    return eventOf(isPut, decodeNode(kv), previous, nowMs);
+    return eventOf(isPut, viewNode(kv), previous, nowMs);
   }
 }
 
 function eventOf(
   isPut: boolean,
-  node: V2Node,
-  previous: V2Node | undefined,
+  node: NodeView,
+  previous: NodeView | undefined,
   nowMs: number,
 ): V2Event | undefined {
   const prevNode = previous && nodeJson(previous, nowMs);

@@ -1,8 +1,5 @@
 // PUT, POST and DELETE on /v2/keys. A write reads the nodes on its path, decides, and commits in one
 // transaction if none of them has changed. Otherwise it decides again.
-//
-// A node with a TTL has a lease of its own, unless a directory above it expires first. It then shares
-// that directory's lease, like the nodes without a TTL there, so that they all expire together.
 
 import { V2_WRITE_ATTEMPTS_MAX } from '../../base/limits.js';
 import {
@@ -11,16 +8,17 @@ import {
   CompareTarget,
   newCompare,
   newDeleteRangeRequest,
-  newPutRequest,
   newRequestOp,
   type RequestOp,
   SortOrder,
   type TxnResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { kvMethods, leaseMethods } from '../../wire/gen/methods.js';
-import type { V2Call } from './v2-call.js';
+import type { V2Call, V2Event } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
-import { encodeNode, type Stored, type V2Node } from '../../wire/v2-node.js';
+import type { GrpcStatus } from '../../wire/grpc.js';
+import { firstExpirationMs, isUnchanged, putOp, V2Leases } from './v2-leases.js';
+import type { Stored } from '../../wire/v2-node.js';
 import { deletedJson, NO_ACTION, nodeJson, pathsTo, subtreeOf, V2_PREFIX } from './v2-nodes.js';
 import { chainOf, chainReads, rangeOp } from './v2-read.js';
 import type { V2Request } from './v2-request.js';
@@ -35,6 +33,8 @@ const PARENT: Stored = {
 };
 /** In-order keys have 20 digits, and an index has at most 16. */
 const IN_ORDER = { digits: 20, end: '00001' };
+/** How long the response to a recursive delete waits for the revocation of its leases. */
+const CLEANUP_WAIT_MS = 1000;
 
 const isAbsent = (range: Partial<Compare>): Compare =>
   newCompare({
@@ -51,9 +51,13 @@ export class V2Write {
   private attempts = 0;
   /** Granted for this request. */
   private lease = 0n;
+  private readonly leases: V2Leases;
+  /** The directory's lease that this request has renewed, and its TTL. */
+  private renewed: { id: bigint; ttl: number } | undefined;
 
   constructor(call: V2Call, request: V2Request) {
     this.call = call;
+    this.leases = new V2Leases(call);
     this.request = request;
     this.expirationMs = request.ttl === undefined ? 0 : call.nowMs + 1000 * request.ttl;
   }
@@ -106,48 +110,48 @@ export class V2Write {
       ++this.attempts > V2_WRITE_ATTEMPTS_MAX
         ? new V2Error('internal', 'too many concurrent writes to this key; nothing was written')
         : planWrite(request, chain, child !== undefined);
-    if (plan instanceof V2Error) {
-      this.revoke(this.lease);
-      call.fail(plan);
+    if (plan instanceof V2Error || call.isOver) {
+      this.leases.release(() => plan instanceof V2Error && call.fail(plan));
       return;
     }
     const parent = chain.slice(0, -1).findLast((node) => node !== undefined && node.lease !== 0n);
     const needsLease =
       this.expirationMs !== 0 && this.expirationMs < firstExpirationMs(chain.slice(0, -1));
-    if (plan.next === undefined || !needsLease || this.lease !== 0n) {
-      const inherited = parent?.lease ?? 0n;
-      this.commit({
-        path: request.path,
-        chain,
-        guards,
-        plan,
-        inherited,
-        lease: needsLease ? this.lease : inherited,
+    const inherited = parent?.lease ?? 0n;
+    const { previous, next } = plan;
+    // Renewing a directory's lease gives its nodes time to move, or spares them the move.
+    const own = next && previous?.isDirectory && previous.lease !== inherited ? previous.lease : 0n;
+    if (own !== 0n && this.renewed?.id !== own) {
+      call.caller.unary(leaseMethods.leaseKeepAlive, { id: own }, (status, response) => {
+        if (response === undefined) return this.fail(status);
+        this.renewed = { id: own, ttl: response.ttl };
+        this.decide(found);
       });
       return;
     }
-    call.unary(leaseMethods.leaseGrant, { ttl: request.ttl ?? 0 }, ({ id }) => {
+    const isKept = own !== 0n && this.renewed?.ttl === request.ttl;
+    const lease = needsLease ? (isKept ? own : this.lease) : inherited;
+    if (next === undefined || !needsLease || lease !== 0n) {
+      this.commit({ path: request.path, chain, guards, plan, inherited, lease });
+      return;
+    }
+    this.leases.grant(request.ttl ?? 0, this.fail, (id) => {
       this.lease = id;
       this.decide(found);
     });
   }
+
+  private readonly fail = (status: GrpcStatus): void => {
+    this.leases.release(() => this.call.refuse(status));
+  };
 
   private commit(write: Commit): void {
     const { path, chain, guards, plan, inherited, lease } = write;
     const { previous, next } = plan;
     const steps = pathsTo(path);
     const compare = steps.map((step, at) =>
-      newCompare({
-        key: V2_PREFIX + step,
-        target: CompareTarget.mod,
-        result: CompareResult.equal,
-        modRevision: chain[at]?.modifiedIndex ?? 0,
-      }),
+      isUnchanged({ path: step, modifiedIndex: chain[at]?.modifiedIndex ?? 0 }),
     );
-    const put = (step: string, node: Stored, id: bigint): RequestOp =>
-      newRequestOp({
-        requestPut: newPutRequest({ key: V2_PREFIX + step, value: encodeNode(node), lease: id }),
-      });
     const del = (range: { key: string }): RequestOp =>
       newRequestOp({ requestDeleteRange: newDeleteRangeRequest(range) });
     const stored = next && {
@@ -157,21 +161,19 @@ export class V2Write {
     };
     const success = steps
       .slice(0, -1)
-      .flatMap((step, at) => (chain[at] ? [] : put(step, PARENT, inherited)));
-    success.push(stored ? put(path, stored, lease) : del({ key: V2_PREFIX + path }));
+      .flatMap((step, at) => (chain[at] ? [] : putOp(step, PARENT, inherited)));
+    success.push(stored ? putOp(path, stored, lease) : del({ key: V2_PREFIX + path }));
     if (next === undefined && previous?.isDirectory) {
       if (this.request.flags.has('recursive')) success.push(del(subtreeOf(path)));
       else guards.push(isAbsent(subtreeOf(path)));
     }
     const txn = { compare: [...compare, ...guards], success, failure: this.reads() };
-    this.call.unary(kvMethods.txn, txn, (response) => {
+    this.leases.commit(txn, this.fail, (response) => {
       if (!response.succeeded) return this.decide(response);
       const index = response.header?.revision ?? 0;
       const { call } = this;
       call.index = index;
-      if (this.lease !== lease) this.revoke(this.lease);
-      // Only a lease that this API granted for the node: nothing else is attached to it now.
-      if (previous?.expirationMs && previous.lease !== inherited) this.revoke(previous.lease);
+      if (previous !== undefined) this.leases.retire(previous);
       const written = stored && {
         ...stored,
         path,
@@ -183,16 +185,35 @@ export class V2Write {
       const node = written ? nodeJson(written, nowMs) : previous && deletedJson(previous, index);
       const prevNode = previous && nodeJson(previous, nowMs);
       const isBare = written !== undefined && this.request.flags.has('noValueOnSuccess');
-      call.respond(previous ? 200 : 201, {
+      this.conclude(write, {
         action: plan.action,
         ...(!isBare && { node, prevNode }),
       });
     });
   }
 
-  /** If this fails, the lease has no keys and expires by itself. */
-  private revoke(id: bigint): void {
-    if (id !== 0n) this.call.forget(leaseMethods.leaseRevoke, { id });
+  /** The write is committed. What remains are the leases. */
+  private conclude({ path, plan: { previous, next } }: Commit, event: V2Event): void {
+    const { call, leases } = this;
+    const respond = (): void => call.respond(previous ? 200 : 201, event);
+    if (!previous?.isDirectory) {
+      leases.release();
+      respond();
+    } else if (next === undefined) {
+      const timer = call.ports.server.host.timers.after(CLEANUP_WAIT_MS, respond);
+      leases.retireBelow(path, call.index - 1, () =>
+        leases.release(() => {
+          timer.cancel();
+          respond();
+        }),
+      );
+    } else {
+      leases.realign(path, (failure) => {
+        if (failure === undefined) return leases.release(respond);
+        const message = `the directory has its new TTL, but some keys below it keep the old one (${failure.message}); repeat the request`;
+        this.fail({ code: failure.code, message });
+      });
+    }
   }
 }
 
@@ -204,8 +225,4 @@ interface Commit {
   /** The lease of the nearest directory above that has one. */
   readonly inherited: bigint;
   readonly lease: bigint;
-}
-
-function firstExpirationMs(directories: readonly (V2Node | undefined)[]): number {
-  return Math.min(...directories.map((node) => node?.expirationMs || Number.POSITIVE_INFINITY));
 }

@@ -68,6 +68,8 @@ export class GrpcServer {
   readonly headersTotal: HeadersTotal = { bytes: 0, bytesMax: HTTP2_HEADERS_OF_SERVER_BYTES_MAX };
   readonly requests: RequestTotal;
   readonly answerBudget: AnswerBudget;
+  /** The half of it that HTTP watches, v2 and HTTP/1 sockets may use, so that gRPC reads continue. */
+  readonly httpBudget: AnswerBudget;
   readonly slowCalls: SlowCalls | undefined;
   private readonly sessions = new Set<GrpcSession>();
   /** Of calls that come in otherwise. */
@@ -87,6 +89,12 @@ export class GrpcServer {
     this.outputTotal = { bytes: 0, bytesMax };
     this.requests = { bytes: 0, bytesMax: options.requestsBytesMax ?? REQUESTS_HELD_BYTES_MAX };
     this.answerBudget = new AnswerBudget({ timers, bytesMax, users: () => this.answerGates() });
+    this.httpBudget = new AnswerBudget({
+      timers,
+      bytesMax: bytesMax / 2,
+      users: () => [...this.otherAnswers].filter(({ budget }) => budget === this.httpBudget),
+      parent: this.answerBudget,
+    });
     this.slowCalls = options.slowCalls && new SlowCalls(options, options.slowCalls);
   }
 
@@ -128,6 +136,7 @@ export class GrpcServer {
     for (const session of [...this.sessions]) session.socket.reset();
     this.flusher.close();
     this.answerBudget.close();
+    this.httpBudget.close();
     for (const { answers, streams } of this.tenantBudgets.values()) {
       answers.close();
       streams?.close();
@@ -166,12 +175,12 @@ export class GrpcServer {
   }
 
   /** For the answer of a local call that a client waits for all the same; `cut` ends it. */
-  openGate(cut: () => void): AnswerGate {
+  openGate(cut: () => void, budget = this.answerBudget): AnswerGate {
     const gate = new AnswerGate({
       timers: this.options.timers,
       total: this.outputTotal,
       bytesMax: ANSWERS_UNSENT_BYTES_MAX,
-      budget: this.answerBudget,
+      budget,
       cut,
     });
     this.otherAnswers.add(gate);

@@ -42,6 +42,12 @@ export interface LocalCallOptions {
   readonly gate?: AnswerGate;
   /** A very large Range response ends after its first records. Its `count` reveals that. */
   readonly dropsTail?: boolean;
+  /** A gate that the caller charges by itself. It moves to the tenant's budget, as `gate` does. */
+  readonly callerGate?: AnswerGate;
+  /** See `ServerCall.isContinuation`. */
+  readonly isContinuation?: boolean;
+  /** The call was rejected before the server's observer, and so the audit log, could see it. */
+  readonly onRejected?: (status: GrpcStatus) => void;
 }
 
 export interface LocalCallEvents {
@@ -135,6 +141,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
 
   private caller: CallerEnd | undefined = undefined;
   private over = false;
+  private isObserved = false;
   private report: CallObserver | undefined = undefined;
   private cancelListener: ((reason: CancelReason) => void) | undefined = undefined;
   private drainListener: (() => void) | undefined = undefined;
@@ -194,6 +201,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
 
   private isIntercepted(kind: CallKind): boolean {
     const { observer, intercept } = this.server.options;
+    this.isObserved = true;
     const report = observer?.started(this, kind);
     if (this.request !== undefined) report?.received(this.request.length, this.request);
     const refusal = intercept?.(this, kind, this.request);
@@ -350,8 +358,8 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     if (!share.requests.fits(this.requestBytes())) return this.fail(Errors.tooManyRequests);
     share.requests.add(this.requestBytes());
     this.share = share;
-    const { gate } = this.options;
-    if (gate !== undefined) gate.budget = this.server.budgetsOf(share).answers;
+    const gate = this.options.gate ?? this.options.callerGate;
+    gate?.moveTo(this.server.budgetsOf(share).answers);
   }
 
   backlogBytes(): number {
@@ -378,6 +386,10 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     this.respondChunks([message]);
   }
 
+  get isContinuation(): boolean {
+    return this.options.isContinuation === true;
+  }
+
   get acceptsTail(): boolean {
     return this.options.dropsTail === true;
   }
@@ -392,6 +404,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
   finish(code: StatusCode, message: string, retryAfterMs?: number): void {
     if (this.over) return;
     this.status = retryAfterMs === undefined ? { code, message } : { code, message, retryAfterMs };
+    if (!this.isObserved) this.options.onRejected?.(this.status);
     this.arrangeDelivery();
     this.end(code, message);
   }

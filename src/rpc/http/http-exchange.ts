@@ -20,6 +20,8 @@ export type Body = Uint8Array | 'too-large' | 'aborted';
 export interface Upgraded {
   readonly connection: Connection;
   readonly firstBytes: Uint8Array;
+  /** Writes to the connection, and charges what it buffers to the server's budget. */
+  readonly write: (chunks: readonly Uint8Array[]) => boolean;
 }
 
 export interface HttpExchange {

@@ -20,6 +20,7 @@ import type {
 } from '../../host/host.js';
 import { httpDate, reasonPhrase } from '../../wire/http-text.js';
 import { encodeHead, type Http1Head, Http1Reader, type Http1Sink } from '../../wire/http1.js';
+import type { AnswerGate } from '../answer-gate.js';
 import { DeadlineWheel, type WheelItem } from '../deadline-wheel.js';
 import type { HttpExchange } from './http-exchange.js';
 import { type ExchangeOwner, Http1Exchange } from './http1-exchange.js';
@@ -36,6 +37,8 @@ export interface HttpServerOptions {
   readonly idleTimeoutMs?: number;
   /** Between two pieces of a body, while its handler wants more of it; without it no limit. */
   readonly stallTimeoutMs?: number;
+  /** Accounts for the bytes that each connection buffers. */
+  readonly gates?: { open(cut: () => void): AnswerGate; close(gate: AnswerGate): void };
 }
 
 const TICK_MS = 1000;
@@ -116,6 +119,7 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
   readonly peer: Peer;
   readonly timers: Timers;
   private readonly reader: Http1Reader;
+  private gate: AnswerGate | undefined;
   /** The request that is being answered, or whose body is still coming. */
   private current: Http1Exchange | undefined = undefined;
   /** A request whose handler has not been called. */
@@ -146,6 +150,7 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
     this.peer = peer;
     this.timers = server.options.timers;
     this.reader = new Http1Reader('request', this);
+    this.gate = server.options.gates?.open(() => connection.reset());
   }
 
   begin(firstBytes: Uint8Array): void {
@@ -160,9 +165,14 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
   }
 
   write(chunks: readonly Uint8Array[]): boolean {
-    this.isFull = !this.connection.write(chunks);
+    this.isFull = !this.connection.write(chunks, this.gate && this.charge);
+    this.charge();
     return !this.isFull;
   }
+
+  private readonly charge = (): void => {
+    this.gate?.count(this.connection.bufferedBytes() - this.gate.unsentBytes);
+  };
 
   mayKeep(): boolean {
     return this.keeps && !this.server.isStopping();
@@ -216,6 +226,8 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
   }
 
   onClose(error: NetworkError | undefined): void {
+    if (this.gate !== undefined) this.server.options.gates?.close(this.gate);
+    this.gate = undefined;
     this.successor?.onClose(error);
     this.isOver = true;
     this.linger?.cancel();

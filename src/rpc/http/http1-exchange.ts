@@ -247,7 +247,11 @@ export class Http1Exchange implements HttpExchange {
     assert(this.answer === 'none', 'an answered exchange cannot be upgraded');
     this.answer = 'ended';
     const firstBytes = this.owner.onUpgrade(events);
-    return { connection: this.owner.connection, firstBytes };
+    return {
+      connection: this.owner.connection,
+      firstBytes,
+      write: (chunks) => this.owner.write(chunks),
+    };
   }
 
   private finish(): void {

@@ -18,7 +18,7 @@ import {
   WebSocketReader,
   type WebSocketSink,
 } from '../../wire/websocket.js';
-import type { HttpExchange } from './http-exchange.js';
+import type { HttpExchange, Upgraded } from './http-exchange.js';
 import { endConnection } from '../last-word.js';
 import { plainError } from './plain-error.js';
 
@@ -73,6 +73,7 @@ export function acceptWebSocket(
 
 export class WebSocketConnection implements ConnectionEvents, WebSocketSink {
   private readonly connection: Connection;
+  private readonly writeCharged: Upgraded['write'];
   private readonly timers: Timers;
   private readonly events: WebSocketEvents;
   private readonly reader = new WebSocketReader(this);
@@ -91,7 +92,8 @@ export class WebSocketConnection implements ConnectionEvents, WebSocketSink {
     headers: readonly HttpHeader[],
     events: WebSocketEvents,
   ) {
-    const { connection, firstBytes } = exchange.upgrade(this);
+    const { connection, firstBytes, write } = exchange.upgrade(this);
+    this.writeCharged = write;
     this.connection = connection;
     this.timers = timers;
     this.events = events;
@@ -142,7 +144,7 @@ export class WebSocketConnection implements ConnectionEvents, WebSocketSink {
   }
 
   private write(frame: readonly Uint8Array[]): boolean {
-    this.isFull = !this.connection.write(frame);
+    this.isFull = !this.writeCharged(frame);
     this.regulate();
     return !this.isFull;
   }

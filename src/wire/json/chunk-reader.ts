@@ -27,9 +27,17 @@ export class ChunkReader {
 
   /** What reads the next varint, which lies in it. */
   number(): Reader {
-    const { reader } = this;
-    if (reader.end - reader.at < VARINT_BYTES_MAX) this.look(VARINT_BYTES_MAX);
+    // Joining chunks without need would copy a large event for each of its watchers.
+    while (!this.hasVarint() && this.next < this.chunks.length)
+      this.look(this.reader.end - this.reader.at + 1);
     return this.reader;
+  }
+
+  private hasVarint(): boolean {
+    const { bytes, at, end } = this.reader;
+    if (end - at >= VARINT_BYTES_MAX) return true;
+    for (let i = at; i < end; i++) if (bytes[i] < 0x80) return true;
+    return false;
   }
 
   /** The bytes behind a length. */
@@ -51,7 +59,10 @@ export class ChunkReader {
   /** Skips the value of an unknown field, whose tag was just read. */
   skip(tag: number): void {
     if ((tag & 7) === 2) this.block();
-    else this.number().skip(tag);
+    else {
+      this.look(VARINT_BYTES_MAX);
+      this.reader.skip(tag);
+    }
   }
 
   /** So many bytes, if there are as many, lie in the reader. */

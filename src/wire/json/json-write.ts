@@ -165,11 +165,17 @@ function quotedJson(text: string): string {
   return JSON.stringify(text);
 }
 
-const UNSAFE = /[<>&\u2028\u2029]/g;
-
 /** The same as Go's own JSON has it: whatever would end a script in a page is escaped, too. */
 export function quotedForPages(text: string): string {
-  return quotedJson(text).replace(UNSAFE, (character) => {
-    return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  });
+  return escapedForPages(quotedJson(text));
+}
+
+/** The same for JSON text. A callback for each match would be several times slower. */
+export function escapedForPages(json: string): string {
+  return json
+    .replace(/</g, '\\u003c')
+    .replace(/>/g, '\\u003e')
+    .replace(/&/g, '\\u0026')
+    .replace(/\u2028/g, '\\u2028')
+    .replace(/\u2029/g, '\\u2029');
 }
