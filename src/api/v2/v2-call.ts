@@ -3,7 +3,7 @@
 import { latin1, utf8 } from '../../base/bytes.js';
 import { V2_COPYING_KEY } from '../../base/key-space.js';
 import { Code, Errors, type StatusCode } from '../../base/errors.js';
-import { V2_QUEUE_MS, V2_REQUEST_MS } from '../../base/limits.js';
+import { JSON_PIECE_CHARACTERS, V2_QUEUE_MS, V2_REQUEST_MS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { AnswerGate, GateCall } from '../../rpc/answer-gate.js';
 import type { LocalCall, LocalCallEvents } from '../../rpc/grpc/local-call.js';
@@ -218,9 +218,15 @@ export class V2Call implements BodyHolder {
       done();
       return;
     }
-    const piece = line.next();
-    this.gate.noteProgress(piece.length);
-    if (this.exchange.write(piece)) this.ports.output.add(this.sendPiece);
+    const pieces: Uint8Array[] = [];
+    let sizeBytes = 0;
+    while (!line.isDone && sizeBytes < JSON_PIECE_CHARACTERS) {
+      const piece = line.next();
+      pieces.push(piece);
+      sizeBytes += piece.length;
+    }
+    this.gate.noteProgress(sizeBytes);
+    if (this.exchange.write(...pieces)) this.ports.output.add(this.sendPiece);
   };
 
   /** Fails the request unless the v3 keys are known to stand for the v2 keys of etcd 3.5. */

@@ -43,3 +43,12 @@ test('two waiters share the escaped slices of a value', () => {
   const [a, b] = [0, 1].map(() => piecesOf({ value: jsonText('<'.repeat(40_000)) }, recent));
   assert.ok(a[1] === b[1]);
 });
+
+test('each byte is escaped in a long value as in a short one', () => {
+  for (let byte = 0; byte < 256; byte++) {
+    const [long, short] = [Uint8Array.of(byte), textOf(String.fromCharCode(byte))].map((value) =>
+      Buffer.concat(piecesOf({ value })),
+    );
+    assert.deepEqual(long, short);
+  }
+});

@@ -1,10 +1,12 @@
 // Encodes the JSON of the v2 API in pieces, because escapes can make it six times as long as its values.
 
-import { bytesEqual, concatBytes, fromLatin1, fromUtf8, utf8 } from '../../base/bytes.js';
+import { bytesEqual, concatBytes, fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes.js';
 import { escapedForPages } from '../../wire/json/json-write.js';
 
 const SLICE_BYTES = 16_384;
 const RECENT_SLICES_MAX = 8;
+/** Printable ASCII that needs no escape. */
+const PLAIN = /^[ !#-%'-;=?-[\]-~]*$/;
 export const SHORT_TEXT_BYTES_MAX = 2048;
 
 /** A JSON string. A long one stays UTF-8, outside the heap, until it is sent. */
@@ -25,7 +27,9 @@ export class RecentSlices {
   escape(slice: Uint8Array): Uint8Array {
     const known = this.entries.find((entry) => isSame(entry.slice, slice));
     if (known !== undefined) return known.escaped;
-    const escaped = utf8(escapedForPages(JSON.stringify(fromUtf8(slice)))).subarray(1, -1);
+    const escaped = PLAIN.test(latin1(slice))
+      ? slice
+      : utf8(escapedForPages(JSON.stringify(fromUtf8(slice)))).subarray(1, -1);
     if (this.entries.unshift({ slice, escaped }) > RECENT_SLICES_MAX) this.entries.pop();
     return escaped;
   }

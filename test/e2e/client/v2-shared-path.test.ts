@@ -7,6 +7,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { PasswordQueue } from '../../../src/auth/password-queue.js';
 import { startEtcd } from '../../../src/embed/etcd.js';
 import { GrpcServer } from '../../../src/rpc/grpc/grpc-server.js';
 import { startServer } from '../../harness/built-server.js';
@@ -44,16 +45,16 @@ async function startWithTenant(t, limits = {}) {
 test('wrong passwords do not hold up a write to the same path', async (t) => {
   const { url, ask } = await startWithTenant(t);
   await ask('PUT', '/keys/leader');
-  let rejected = 0;
+  // The penalty for guessing is made endless, so that the test does not depend on timing.
+  const { mock } = t.mock.method(PasswordQueue.prototype, 'compare', () => ({ cancel() {} }));
   const attempts = Array.from({ length: 16 }, (_, i) =>
-    asker(url, `root:wrong${i}`)('PUT', '/keys/leader').then(
-      () => rejected++,
-      () => undefined,
-    ),
+    asker(url, `root:wrong${i}`)('PUT', '/keys/leader'),
   );
-  await Promise.race(attempts);
+  await until(() => mock.callCount() > 0);
   assert.equal((await ask('PUT', '/keys/leader')).status, 200);
-  assert.ok(rejected < 16, 'the write waited for all logins');
+  await until(() => mock.callCount() === 16);
+  for (const call of mock.calls) call.arguments.at(-1)(false);
+  for (const { status } of await Promise.all(attempts)) assert.equal(status, 401);
 });
 
 test('a refused write and a recursive delete leave no lease', async (t) => {
