@@ -187,6 +187,10 @@ export class V2Leases {
       return;
     }
     const batch = moves.splice(0, count);
+    // A short new TTL must not remove the directory before its nodes have followed.
+    const [first] = this.granted;
+    if (batch.some(({ lease }) => lease === first))
+      this.call.caller.unary(leaseMethods.leaseKeepAlive, { id: first }, () => undefined);
     const compare = batch.flatMap(({ node, parent }) => [isUnchanged(node), isUnchanged(parent)]);
     const success = batch.map(({ node, lease = 0n }) =>
       putOp(node.path, { ...node, action: NO_ACTION }, lease),

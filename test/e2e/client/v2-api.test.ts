@@ -24,13 +24,14 @@ test('without the flag, the 404 names it', async () => {
 
 test('a directory expires with its contents, and a refresh wakes no watcher', async () => {
   await using etcd = await startEtcd({ enableV2: true });
-  await ask(etcd, 'PUT', '/d', 'dir=true&ttl=2');
+  await ask(etcd, 'PUT', '/d', 'dir=true&ttl=300');
   await ask(etcd, 'PUT', '/d/plain/deep', 'value=1');
   await ask(etcd, 'PUT', '/d/longer', 'value=1&ttl=600');
   await ask(etcd, 'PUT', '/kept', 'value=1&ttl=600');
   const watch = await open(etcd, 'GET', '/?wait=true&recursive=true');
   for (let i = 0; i < 5; i++) await ask(etcd, 'PUT', '/kept', 'refresh=true&ttl=600');
   assert.equal((await ask(etcd, 'PUT', '/kept', 'prevExist=false&ttl=600')).errorCode, 105);
+  await ask(etcd, 'PUT', '/d', 'dir=true&prevExist=true&refresh=true&ttl=3');
   const { action, node } = await watch.json();
   assert.deepEqual([action, node.key, node.dir], ['expire', '/d', true]);
   assert.equal(await etcd.client.kv.count({ prefix: '' }), 1);
