@@ -90,6 +90,7 @@ test(`etcdctl reaches the address that Go's reaches (seed ${SEED})`, { skip }, a
     { servers: ['no AAAA'], options: 'attempts:1' },
     { servers: ['healthy'], order: 'dns files', hosts },
     { servers: ['healthy'], order: 'files', isUnknown: true },
+    { servers: ['healthy'], hosts: `${hosts} db.corp`, name: 'db.corp.' },
     ...randomCases(),
   ]) {
     await t.test(JSON.stringify(settings), async (t) => {

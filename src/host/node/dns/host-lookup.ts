@@ -23,7 +23,7 @@ const ipv4Addresses = shared((name, done) =>
 
 /** `done` is called later, unless the returned function is called first. IPv4 addresses come first. */
 export function lookupHost(name: string, done: LookupDone): () => void {
-  if (isIP(name) === 0) return addresses.lookUp(name, done);
+  if (isIP(name) === 0) return addresses.lookUp(asListed(name), done);
   const immediate = setImmediate(() => done(null, [name]));
   return () => clearImmediate(immediate);
 }
@@ -67,6 +67,13 @@ export function hostsNames(text: string, address: string): string[] {
   });
 }
 
+/** glibc does not find a name of the hosts file if it is given with a final dot. Go does. */
+function asListed(name: string): string {
+  if (!name.endsWith('.')) return name;
+  const bare = name.slice(0, -1);
+  return readHosts().replace(/#.*/g, '').split(/\s+/).includes(bare) ? bare : name;
+}
+
 function resolveAddresses(name: string, done: LookupDone): void {
   const startMs = nowMs();
   const finish = (rows: string[][] | undefined): void => {
@@ -77,6 +84,9 @@ function resolveAddresses(name: string, done: LookupDone): void {
       return;
     }
     const found = addressesIn(rows);
+    // Without a routable IPv6 address, glibc reports the hosts file's ::1 as 127.0.0.1.
+    if (found.join() === '127.0.0.1' && hostsNames(readHosts(), '::1').includes(name))
+      found.push('::1');
     done(found.length > 0 ? null : lookupError(name, nowMs() - startMs), found);
   };
   // The default URLs need no name server, and so no child process.
