@@ -16,7 +16,8 @@ type Paths = Pick<DataDirPaths, 'memberDir'>;
 export function checkVerdict(disk: Disk, paths: Paths): string | undefined {
   const path = verdictPath(paths);
   if (disk.stat(path) === undefined) return undefined;
-  const reason = readReason(disk, path) || 'its data does not match that of its cluster';
+  const reason =
+    readReason(disk, path) || 'its data does not match that of its cluster; replace this member';
   return `this member stopped itself in an earlier run: ${reason}. ${override(path)}`;
 }
 

@@ -40,7 +40,8 @@ export class PipeOutput {
   write(lines: string | Uint8Array): void {
     const bytes = Buffer.from(lines);
     if (this.lostLines > 0 || this.queuedBytes >= LOG_QUEUE_BYTES_MAX) {
-      if (this.lostLines === 0) this.warn('the reader is too slow or gone; dropping lines');
+      if (this.lostLines === 0)
+        this.warn('the reader is too slow or gone; dropping lines (a file would keep them)');
       this.lostLines += countLines(bytes);
       return;
     }
@@ -113,7 +114,7 @@ export class PipeOutput {
   }
 
   private warn(text: string): void {
-    process.stderr.write(`${this.path}: ${text}\n`);
+    process.stderr.write(`log output ${this.path}: ${text}\n`);
   }
 }
 

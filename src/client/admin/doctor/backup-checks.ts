@@ -165,10 +165,16 @@ function heldTimelines(
     }
     const introduction = `The timeline does not expire; docs/operating/BACKUP.md describes how to release it if you left it on purpose. Only if the cluster should have that data instead of its current keys, restore it`;
     const archive = { url: urlOf(url), timeline, timeMs: nowMs };
+    const later = held.find(
+      ({ labels, value }) => numberOf(labels.timeline) > numberOf(timeline) && value > revision,
+    );
+    const caution = later
+      ? ` Timeline ${numberOf(later.labels.timeline)} is newer and may have replaced it; compare them with "etcdutl backup list" first.`
+      : '';
     return {
       severity: revision > (status?.revision ?? 0) ? 'critical' : 'warning',
       member,
-      message: `${message} The cluster may have restarted without its data.`,
+      message: `${message} The cluster may have restarted without its data.${caution}`,
       ...restoreAdvice(introduction, members, archive),
     };
   });

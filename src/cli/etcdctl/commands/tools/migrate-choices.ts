@@ -45,7 +45,7 @@ export async function refusalText(
       ? ' Here, "Destination Password" is that of the original source.'
       : '';
     choose(
-      `To keep the destination's keys, copy them to the source, and then add --resync to this command. That overwrites up to ${overwritten} values at the source, also those written since a restore, so export them first if you need them.${prompts}`,
+      `To keep the destination's keys, copy them to the source, and then add --resync to this command. That overwrites up to ${overwritten} values at the source, also those written since a restore, so export them first if you need them. Keys that were deleted only at the destination come back.${prompts}`,
       commands.reverse({ once: 'true', resync: 'true' }),
     );
   }
