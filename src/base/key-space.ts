@@ -14,5 +14,5 @@ export interface KeySpace {
 export const V2_PREFIX = '/_etcd/v2';
 /** `etcdctl copy-v2` writes this hidden node first. No v2 key is served while it exists. */
 export const V2_COPYING_KEY = `${V2_PREFIX}/_copy-v2-unfinished`;
-/** The last transaction of the copy replaces it with this one. */
+/** The last transaction of the copy replaces it with this one, whose value is the last v2 index copied. */
 export const V2_COPIED_KEY = `${V2_PREFIX}/_copy-v2-complete`;

@@ -132,23 +132,24 @@ function reportOn(
   const report = { wouldStart: true, memberId: hex(localId), rollback: 'unknown' } as const;
   if (opened === undefined) return report;
   const stored = new Membership({ store: opened.backend, clusterId, localId, learnersMax: 0 });
-  const corrections = membershipDrift(result.v2Store, stored);
+  const removedIds = removalsIn(result);
+  const corrections = membershipDrift(result.v2Store, stored, removedIds);
   const version = stored.clusterVersion();
   if (version === undefined || !isDecided(version)) return { ...report, corrections };
   const staysAtVersion = version.minor === SERVER_VERSION.minor || stored.downgrade().enabled;
-  const upgrade = hasOtherMembers(stored, result) ? 'while-mixed' : 'no';
+  const members = (result.v2Store?.membership ?? stored).members();
+  const hasOthers = members.some(({ id }) => id !== localId && !removedIds.includes(id));
+  const upgrade = hasOthers ? 'while-mixed' : 'no';
   const rollback = staysAtVersion ? 'yes' : upgrade;
   return { ...report, clusterVersion: minorText(version), corrections, rollback };
 }
 
 /** The database may not have applied the last removals yet. */
-function hasOtherMembers(stored: Membership, { v2Store, entries }: Restartable): boolean {
-  const removedIds = entries
+function removalsIn({ entries }: Restartable): bigint[] {
+  return entries
     .flatMap(({ type, data }) =>
       type === EntryType.confChange && data ? decodeConfChange(data) : [],
     )
     .filter(({ type }) => type === ConfChangeType.removeNode)
     .map(({ nodeId }) => nodeId);
-  const members = (v2Store?.membership ?? stored).members();
-  return members.some(({ id }) => id !== stored.localId && !removedIds.includes(id));
 }

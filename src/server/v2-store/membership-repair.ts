@@ -46,13 +46,17 @@ export function roleDifference(
 }
 
 /** One line for each member that `repairMembership` would change. */
-export function membershipDrift(store: V2Store | undefined, stored: Membership): string[] {
+export function membershipDrift(
+  store: V2Store | undefined,
+  stored: Membership,
+  exceptIds: readonly MemberId[] = [],
+): string[] {
   if (store === undefined || !overridesDatabase(store)) return [];
   const actual = store.membership;
   const text = (member: MemberRecord | undefined): string =>
     member === undefined ? 'absent' : memberJson(member).replace(/"id":\d+,/, '');
   return [...new Set([...stored.members(), ...actual.members()].map(({ id }) => id))]
-    .filter((id) => text(stored.member(id)) !== text(actual.member(id)))
+    .filter((id) => !exceptIds.includes(id) && text(stored.member(id)) !== text(actual.member(id)))
     .map((id) => `member ${hex(id)}: ${text(stored.member(id))} -> ${text(actual.member(id))}`);
 }
 

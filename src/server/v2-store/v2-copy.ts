@@ -25,6 +25,8 @@ export interface CopyContext {
 /** A lease and the TTL that it copies end up to this far apart. */
 const EXPIRATION_SLACK_MS = 2000;
 const SHOWN_PATHS = 10;
+/** The operator has no other way to list these. */
+const SHOWN_HIDDEN_PATHS = 1000;
 const DISCARD = 'start every etcd-ts member with --discard-v2-keys';
 
 /** Returns what would be lost or exposed without the v2 store, and the remedy. */
@@ -47,10 +49,17 @@ function checkKeys({ tree }: V2Store, { database, nowMs }: CopyContext): string 
   const isLive = (expirationMs: number): boolean =>
     expirationMs === 0 || expirationMs > nowMs + EXPIRATION_SLACK_MS;
   const root = tree.get(KEYS_PATH) ?? fail('the root of the keys cannot be deleted');
-  const nodes = subtree(root, (node) => isLive(expirationMsOf(node))).slice(1);
-  const files = nodes.filter(({ children }) => children === undefined);
   const copy = readCopy(database);
-  const isComplete = copy.delete(V2_COPIED_KEY.slice(V2_PREFIX.length));
+  const markerPath = V2_COPIED_KEY.slice(V2_PREFIX.length);
+  // Release 0.3.0 left the marker empty.
+  const copiedIndex = Number((copy.get(markerPath)?.value ?? '0') || Number.POSITIVE_INFINITY);
+  const isComplete = copy.delete(markerPath);
+  // Only a leader of 3.5 expires v2 keys, so a key can outlast its copy. The clock may be wrong, and
+  // never excuses a key that was written after the copy.
+  const needsCopy = (node: TreeNode): boolean =>
+    node.modifiedIndex > copiedIndex || isLive(expirationMsOf(node));
+  const nodes = subtree(root, needsCopy).slice(1);
+  const files = nodes.filter(({ children }) => children === undefined);
   if (!isComplete || copy.has(V2_COPYING_KEY.slice(V2_PREFIX.length))) {
     if (files.length === 0) return undefined;
     return `the cluster has v2 keys that were not copied completely (${listOf(files.map(pathOf))}); ${copyAdvice(files)}, or ${DISCARD} to lose them`;
@@ -70,7 +79,7 @@ function checkKeys({ tree }: V2Store, { database, nowMs }: CopyContext): string 
   // After a restore the v2 store is empty too, and the copy is all that is left.
   return files.length === 0
     ? `${problem}: Go etcd has none. To keep the copy, ${DISCARD}; only if clients deleted all v2 keys, run \`etcdctl del --prefix ${V2_PREFIX}/\` on Go etcd`
-    : `${problem}; ${copyAdvice(files)} again, or ${DISCARD} to keep the copy as it is`;
+    : `${problem}; ${copyAdvice(files)} again, which says how to replace the old copy, or ${DISCARD} to keep the copy as it is`;
 }
 
 function readCopy(database: CopyContext['database']): Map<string, V2Node> {
@@ -115,12 +124,13 @@ function expirationMsOf({ expirationNs }: TreeNode): number {
 function copyAdvice(files: readonly TreeNode[]): string {
   // A listing of a hidden directory leaves out the hidden names below it, too.
   const hidden = new Set(files.flatMap((file) => /^.*\/_[^/]*/s.exec(pathOf(file)) ?? []));
-  const flag = hidden.size === 0 ? '' : ` (with --hidden for ${listOf([...hidden])})`;
+  const flag =
+    hidden.size === 0 ? '' : ` (with --hidden for ${listOf([...hidden], SHOWN_HIDDEN_PATHS)})`;
   return `stop the v2 clients, run Go etcd with --enable-v2 as before, and run \`etcdctl copy-v2\`${flag}`;
 }
 
-function listOf(paths: readonly string[]): string {
-  const shown = paths.slice(0, SHOWN_PATHS).map((path) => JSON.stringify(path));
+function listOf(paths: readonly string[], countMax = SHOWN_PATHS): string {
+  const shown = paths.slice(0, countMax).map((path) => JSON.stringify(path));
   const rest = paths.length - shown.length;
   return `${shown.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
 }

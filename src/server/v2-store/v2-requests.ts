@@ -9,6 +9,7 @@ import { fromUtf8 } from '../../base/bytes.js';
 import { parseMember } from '../../cluster/member-record.js';
 import { type InternalRaftRequest, newInternalRaftRequest } from '../../wire/gen/etcdserverpb.js';
 import { type Entry, EntryType } from '../../wire/gen/raftpb.js';
+import { cleanPath } from '../../wire/http-target.js';
 import { ProtobufError, Reader } from '../../wire/protobuf.js';
 
 const TAG_ID = 0x08;
@@ -28,6 +29,7 @@ const ATTRIBUTES_PATH = /^\/0\/members\/([0-9a-f]{1,16})\/attributes$/;
 
 export interface V2Request {
   method: string;
+  /** Cleaned as by the store: v2 authentication proposes paths with a trailing slash. */
   path: string;
   value: string;
   dir: boolean;
@@ -62,7 +64,7 @@ export function decodeV2Request({ type, data }: Entry): V2Request | undefined {
     while (reader.at < reader.end) {
       const tag = reader.tag();
       if (tag === TAG_METHOD) request.method = reader.key();
-      else if (tag === TAG_PATH) request.path = fromUtf8(reader.view());
+      else if (tag === TAG_PATH) request.path = cleanPath(`/${fromUtf8(reader.view())}`);
       else if (tag === TAG_VALUE) request.value = fromUtf8(reader.view());
       else if (tag === TAG_DIR) request.dir = reader.bool();
       else if (tag === TAG_PREV_VALUE) request.prevValue = fromUtf8(reader.view());

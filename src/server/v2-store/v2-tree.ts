@@ -4,6 +4,7 @@
 // That needs its exact index, which `prevIndex` compares and in-order keys have as their name.
 // Source: etcd 3.5 server/etcdserver/apply_v2.go, api/v2store/store.go.
 
+import { cleanPath } from '../../wire/http-target.js';
 import type { V2Request } from './v2-requests.js';
 
 export interface TreeNode {
@@ -19,6 +20,7 @@ export interface TreeNode {
 
 /** Clients' keys are below this path. The membership is below /0, and v2 authentication below /2. */
 export const KEYS_PATH = '/1';
+const READ_ONLY_PATHS = ['/', '/0', KEYS_PATH];
 /** Go etcd creates a node with an expiration before the year 2000 as permanent. */
 const EXPIRATION_NS_MIN = 946_684_800_000_000_000n;
 
@@ -61,8 +63,11 @@ export class V2Tree {
     const { method, path } = request;
     if (method === 'SYNC') this.expire(request.timeNs);
     else if (method === 'POST')
-      this.create({ ...request, path: `${path}/${String(this.index + 1).padStart(20, '0')}` });
-    else if (path === KEYS_PATH) return;
+      this.create({
+        ...request,
+        path: cleanPath(`${path}/${String(this.index + 1).padStart(20, '0')}`),
+      });
+    else if (READ_ONLY_PATHS.includes(path)) return;
     else if (method === 'PUT') this.put(request);
     else if (method === 'DELETE') this.delete(request);
   }

@@ -18,6 +18,7 @@ import {
   idAt,
   membersOf,
   reconfigure,
+  run,
   start,
   swap,
   untilUpgraded,
@@ -105,8 +106,12 @@ describe('guards of the switch', { skip, concurrency: 2 }, () => {
 
   test('an uncopied key is found before 80 MB of writes, and only consent drops it', async (t) => {
     const member = await startAlone(t, GO_35);
-    await v2(member, 'PUT', 'keys/old?value=1');
+    await v2(member, 'PUT', 'keys/old?value=1&ttl=3600');
     await fill(member, 80, 1_000_000);
+    await member.stop();
+    const fastClock = 'data:text/javascript,const{now}=Date;Date.now=()=>now()+7.2e6';
+    const args = ['--import', fastClock, `${OUR_ETCD}utl`, 'check', `--data-dir=${member.dataDir}`];
+    await assert.rejects(run(process.execPath, args), /not copied completely/);
     await assertRefused(member, /not copied completely \("\/old"\)/, ['--enable-v2=false']);
     await swap(member, OUR_ETCD, ['--discard-v2-keys']);
     await untilUpgraded([member]);
@@ -116,7 +121,7 @@ describe('guards of the switch', { skip, concurrency: 2 }, () => {
 
   test('a copy that lacks later writes or hidden keys is refused', async (t) => {
     const member = await startAlone(t, GO_35, [...V2, '--snapshot-count=5']);
-    for (const key of ['changed', 'deleted', 'renewed', 'same', 'd/_hidden'])
+    for (const key of ['changed', 'deleted', 'renewed', 'same', 'd/_hid,den'])
       await v2(member, 'PUT', `keys/${key}?value=1&ttl=1000`);
     await etcdctl(member, 'copy-v2');
     await v2(member, 'PUT', 'keys/changed?value=2&ttl=1000');
@@ -124,10 +129,10 @@ describe('guards of the switch', { skip, concurrency: 2 }, () => {
     await v2(member, 'DELETE', 'keys/deleted');
     await assertRefused(
       member,
-      /copy \("\/changed", "\/renewed", "\/d\/_hidden", "\/deleted"\).*--hidden for "\/d\/_hidden"/,
+      /copy \("\/changed", "\/renewed", "\/d\/_hid,den", "\/deleted"\).*--hidden for "\/d\/_hid,den"/,
     );
     await member.start();
-    await copyAgain(member, '--hidden=/d/_hidden');
+    await copyAgain(member, '--hidden=/d/_hid,den');
     await swap(member, OUR_ETCD);
     assert.equal(await read(member, 'changed'), '2');
   });
@@ -209,6 +214,7 @@ describe('guards of the switch', { skip, concurrency: 2 }, () => {
     const random = createPrng(SEED);
     const pick = (...choices) => choices[random.below(choices.length)];
     const indexes = new Map();
+    await v2(member, 'PUT', 'auth/users/old', { body: '{"user":"old","password":"secret"}' });
     for (let i = 0; i < 600; i++) {
       const path = pick('a', 'b', '%C3%A9', '') + pick('', '/a', '/b') + pick('', '', '/c');
       const fields = [
@@ -237,5 +243,6 @@ describe('guards of the switch', { skip, concurrency: 2 }, () => {
     await member.untilLogged(/saved snapshot to disk/, 30_000);
     await swap(member, GO_35);
     assert.equal(await list(), before);
+    assert.deepEqual((await v2(member, 'GET', 'auth/users')).users, [{ user: 'old' }]);
   });
 });

@@ -108,10 +108,12 @@ async function write(remote: Remote, nodes: ReadonlyMap<string, NodeJson>): Prom
   /** The lease of each directory's contents, and when it expires. */
   const limits = new Map<string, { lease: bigint; expirationMs: number }>();
   await writer.add({ changes: [{ key: V2_COPYING_KEY, value: new Uint8Array() }] });
+  let lastIndex = 0;
   // A parent sorts before its children.
   for (const path of [...nodes.keys()].sort()) {
     const node = nodes.get(path) ?? {};
-    const { dir, ttl = 0, expiration } = node;
+    const { dir, ttl = 0, expiration, modifiedIndex = 0 } = node;
+    lastIndex = Math.max(lastIndex, modifiedIndex);
     const expirationMs = expiration === undefined ? 0 : Date.parse(expiration);
     let limit = limits.get(path.slice(0, path.lastIndexOf('/'))) ?? {
       lease: 0n,
@@ -131,7 +133,7 @@ async function write(remote: Remote, nodes: ReadonlyMap<string, NodeJson>): Prom
   await writer.flush();
   await writer.add({
     changes: [
-      { key: V2_COPIED_KEY, value: new Uint8Array() },
+      { key: V2_COPIED_KEY, value: Buffer.from(String(lastIndex)) },
       { key: V2_COPYING_KEY, value: undefined },
     ],
   });
@@ -168,7 +170,13 @@ async function readSource(
     if (node.key !== undefined) nodes.set(node.key, node);
     for (const child of children) add(child);
   };
-  for (const path of ['', ...flags.list('hidden')]) {
+  // A comma that no hidden or absolute path follows is part of a name.
+  const hidden = flags
+    .list('hidden')
+    .join()
+    .split(/,(?=[/_,]|[^,]*\/_|$)/)
+    .filter(Boolean);
+  for (const path of ['', ...hidden]) {
     const names = path.split('/').filter(Boolean).map(encodeURIComponent);
     const target = `/v2/keys/${names.join('/')}?recursive=true&quorum=true`;
     const text = await fetchText(call, source, {
