@@ -47,6 +47,8 @@ export class PipeOutput {
     }
     this.enqueue(bytes);
     if (this.timer === undefined) this.sendOrRetry();
+    // One busy event-loop iteration can log more than a pipe holds, so the timer is not enough.
+    else this.send();
   }
 
   /** For a named pipe that was created again. */
