@@ -13,6 +13,7 @@ function cpuMs(): number {
 
 if (isMainThread) {
   let beforeMs = cpuMs();
+  appendFileSync(process.env.BLOCK_METER_FILE, `${beforeMs}\n`);
   setInterval(() => {
     const blockMs = cpuMs() - beforeMs;
     beforeMs += blockMs;

@@ -41,6 +41,7 @@ test('output of every JSON route', { timeout: 600_000 }, async (t) => {
     flags: ['--enable-v2', '--unsafe-no-fsync'],
     env: { NODE_OPTIONS: `--max-old-space-size=256 --import=${meter}`, BLOCK_METER_FILE: blocks },
   });
+  assert.match(readFileSync(blocks, 'utf8'), /^\d+\n/, 'the block meter is not running');
   const { kv, rpc } = openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
   const opened = [];
   const open = async (path: string, body?: string, method = body ? 'POST' : 'GET') => {
