@@ -38,6 +38,7 @@ import { registerCounter } from './grpc/counter.js';
 import { registerUsage } from './grpc/usage.js';
 import { registerElection } from './grpc/election.js';
 import { HealthService } from './grpc/health.js';
+import { auditRequest, callerOf } from './grpc/user-request.js';
 import { FrontDoor, type HttpOptions } from './http/front-door.js';
 import { memberRoutes } from './http/http.js';
 import { StartupHold } from './http/startup-hold.js';
@@ -171,7 +172,11 @@ export class Listener {
     this.options = options;
     const { host } = options;
     const { clock, timers, compression } = host;
-    this.frontDoor = new FrontDoor(options.http ?? {}, options.log);
+    this.frontDoor = new FrontDoor(options.http ?? {}, options.log, (exchange, status) => {
+      const { server, audit } = this;
+      const caller = callerOf(exchange, exchange.header('authorization'));
+      if (server !== undefined) auditRequest({ server, audit }, caller, { path: '/', status });
+    });
     this.clientTls = options.clientTls && new TlsCredentials(options, options.clientTls);
     this.audit = options.audit && new AuditLog(host, options.audit);
     const { methods } = this;
@@ -205,8 +210,9 @@ export class Listener {
       timers,
       handle: (exchange) =>
         this.hold ? this.hold.handle(exchange, this.server) : this.answerClient(exchange),
+      onDisconnect: this.grpc.options.onDisconnect,
       gates: {
-        open: (cut) => this.grpc.openGate(cut, this.grpc.httpBudget),
+        open: (peer, cut) => this.grpc.openGate(peer, cut, this.grpc.httpBudget),
         close: (gate) => this.grpc.closeGate(gate),
       },
       headerTimeoutMs: HEADER_TIMEOUT_MS,
@@ -215,6 +221,7 @@ export class Listener {
       clock,
       timers,
       handle: (exchange) => this.answerWatcher(exchange),
+      onDisconnect: this.grpc.options.onDisconnect,
       headerTimeoutMs: HEADER_TIMEOUT_MS,
       idleTimeoutMs: HEADER_TIMEOUT_MS,
     });
@@ -222,6 +229,7 @@ export class Listener {
       clock,
       timers,
       handle: (exchange) => this.answerPeer(exchange),
+      onDisconnect: this.grpc.options.onDisconnect,
       ...PEER_TIMEOUTS,
     });
   }

@@ -65,7 +65,7 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     this.client = client;
     this.values = new JsonValues(JSON_SHARE * grpc.options.receiveBytesMax);
     const budget = method.serverStreaming ? grpc.httpBudget : grpc.answerBudget;
-    this.gate = grpc.openGate(() => this.cut(), budget);
+    this.gate = grpc.openGate(options.peer, () => this.cut(), budget);
     this.options = { ...options, gate: this.gate };
     client.receive(this);
     // It may be silent for long: a stop ends streams, and waits for all else.
@@ -205,9 +205,9 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     this.cancel();
   }
 
-  private readonly writePiece = (): void => {
+  private readonly writePiece = (): number => {
     const { client, gate, method, writer } = this;
-    if (writer === undefined) return;
+    if (writer === undefined) return 0;
     const beforeBytes = writer.leftBytes;
     const text = this.prefix + writer.next();
     this.prefix = '';
@@ -221,6 +221,7 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     // No drain follows a response that has ended.
     if (hasRoom || (isLast && !method.serverStreaming)) this.onDrain();
     else this.wait(true);
+    return text.length;
   };
 
   /** The method's next messages wait until this one is written, and there is room. */

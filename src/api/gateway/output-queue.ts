@@ -1,23 +1,27 @@
 // Encodes the large JSON responses of all clients round-robin, a few pieces in each event-loop
 // iteration. A limit for each response would not do, because one write can wake thousands of watchers.
 
+import { JSON_PIECE_CHARACTERS } from '../../base/limits.js';
 import type { Timers } from '../../host/host.js';
 
 /** A shorter message is encoded at once. */
 export const UNQUEUED_BYTES_MAX = 4096;
-const STEPS_PER_ITERATION = 8;
+const BYTES_PER_ITERATION = 8 * JSON_PIECE_CHARACTERS;
+
+/** Encodes one piece, and returns its size. */
+type Step = () => number;
 
 export class OutputQueue {
   private readonly timers: Timers;
-  private readonly steps = new Set<() => void>();
+  private readonly steps = new Set<Step>();
   private isScheduled = false;
 
   constructor(timers: Timers) {
     this.timers = timers;
   }
 
-  /** `step` encodes one piece. Adding a step that is already queued has no effect. */
-  add(step: () => void): void {
+  /** Adding a step that is already queued has no effect. */
+  add(step: Step): void {
     this.steps.add(step);
     this.schedule();
   }
@@ -29,11 +33,11 @@ export class OutputQueue {
   }
 
   private run(): void {
-    let count = 0;
+    let bytesLeft = BYTES_PER_ITERATION;
     for (const step of this.steps) {
-      if (count++ === STEPS_PER_ITERATION) break;
+      if (bytesLeft <= 0) break;
       this.steps.delete(step);
-      step();
+      bytesLeft -= Math.max(UNQUEUED_BYTES_MAX, step());
     }
     this.isScheduled = false;
     this.schedule();

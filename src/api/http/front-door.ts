@@ -7,25 +7,39 @@
 // on the wire of 3.7.
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
+import { Code } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
 import type { ProcessView } from './debug-pages.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import type { HttpSettings } from '../../config/listen-options.js';
+import type { GrpcStatus } from '../../wire/grpc.js';
 
 export interface HttpOptions extends HttpSettings {
   readonly process?: ProcessView;
 }
 
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { http: '80', https: '443' };
+const UNLISTED_HOST = {
+  code: Code.permissionDenied,
+  message: 'the Host header is not in --host-whitelist',
+};
+
+type OnRejected = (exchange: HttpExchange, status: GrpcStatus) => void;
 
 export class FrontDoor {
   private readonly log: Logger;
+  private readonly onRejected: OnRejected | undefined;
   /** undefined: all. */
   private readonly origins: ReadonlySet<string> | undefined;
   private readonly hosts: ReadonlySet<string> | undefined;
 
-  constructor({ corsOrigins = [], hostWhitelist = [] }: HttpOptions, log: Logger) {
+  constructor(
+    { corsOrigins = [], hostWhitelist = [] }: HttpOptions,
+    log: Logger,
+    onRejected?: OnRejected,
+  ) {
+    this.onRejected = onRejected;
     this.log = log;
     this.origins = setOrAll(corsOrigins.map(withPort));
     this.hosts = setOrAll(hostWhitelist);
@@ -36,6 +50,7 @@ export class FrontDoor {
     const host = withoutPort(exchange.host);
     if (!exchange.peer.secure && this.hosts?.has(host) === false) {
       this.log.warn('rejecting HTTP request to prevent DNS rebinding attacks', { host });
+      this.onRejected?.(exchange, UNLISTED_HOST);
       plainError(exchange, 421, `${unknownHost(host)}\n`);
       return false;
     }

@@ -66,7 +66,7 @@ export class V2Call implements BodyHolder {
     this.ports = ports;
     this.exchange = exchange;
     this.route = route;
-    this.gate = ports.grpc.openGate(() => this.abort(), ports.grpc.httpBudget);
+    this.gate = ports.grpc.openGate(exchange.peer, () => this.abort(), ports.grpc.httpBudget);
     this.caller = new V2Caller(ports, exchange, this.gate);
     this.deadline = ports.server.host.timers.after(V2_REQUEST_MS, () =>
       this.refuse(Errors.timeout),
@@ -114,7 +114,7 @@ export class V2Call implements BodyHolder {
   }
 
   giveUp(): void {
-    if (this.isOver) this.abort();
+    if (this.isOver) this.gate.cut();
     else this.fail(new V2Error('internal', TOO_MUCH_IN_FLIGHT));
   }
 
@@ -210,13 +210,13 @@ export class V2Call implements BodyHolder {
     ports.bodies.hold(this, isOverBudget ? heldBytes : 0);
   }
 
-  private readonly sendPiece = (): void => {
-    if (this.sending === undefined) return;
+  private readonly sendPiece = (): number => {
+    if (this.sending === undefined) return 0;
     const { line, done } = this.sending;
     if (line.isDone) {
       this.sending = undefined;
       done();
-      return;
+      return 0;
     }
     const pieces: Uint8Array[] = [];
     let sizeBytes = 0;
@@ -227,6 +227,7 @@ export class V2Call implements BodyHolder {
     }
     this.gate.noteProgress(sizeBytes);
     if (this.exchange.write(...pieces)) this.ports.output.add(this.sendPiece);
+    return sizeBytes;
   };
 
   /** Fails the request unless the v3 keys are known to stand for the v2 keys of etcd 3.5. */

@@ -160,13 +160,24 @@ export class V2Leases {
     if (parent === undefined) return undefined;
     const needsOwn = node.expirationMs !== 0 && node.expirationMs < parent.endMs;
     const isShared = node.lease === parent.lease;
-    if (needsOwn ? isShared || this.retired.has(node.lease) : !isShared) {
+    if (
+      needsOwn ? isShared || this.retired.has(node.lease) || this.outlivesLease(node) : !isShared
+    ) {
       this.retire(node);
       return { node, parent, lease: needsOwn ? undefined : parent.lease };
     }
     const endMs = needsOwn ? node.expirationMs : parent.endMs;
     if (node.isDirectory) parents.set(node.path, { ...node, endMs });
     return undefined;
+  }
+
+  /** After an interrupted change, a node can still have the former lease of its directory. */
+  private outlivesLease({ lease, expirationMs }: V2Node): boolean {
+    const { caller, ports, nowMs } = this.call;
+    if (!ports.server.isRunning()) return false;
+    const id = caller.tenant ? translateLease(caller.tenant, lease) : lease;
+    const found = ports.server.state.lessor.find(id);
+    return found !== undefined && nowMs + 1000 * found.ttlSeconds < expirationMs;
   }
 
   /** A transaction that loses against another write leaves its nodes to the next pass. */

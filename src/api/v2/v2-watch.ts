@@ -38,6 +38,12 @@ export function watch(call: V2Call, request: V2Request): void {
   let pending: EventReader | undefined;
   let pendingBytes = 0;
   const finish = (): void => call.finish();
+  const step = (): number => {
+    const costBytes = Math.min(pendingBytes, JSON_PIECE_CHARACTERS);
+    send();
+    return costBytes;
+  };
+  const sendLater = (): void => call.ports.output.add(step);
   const send = (): void => {
     const { nowMs } = call;
     let stepBytes = 0;
@@ -50,13 +56,13 @@ export function watch(call: V2Call, request: V2Request): void {
         call.gate.count(-pendingBytes);
         stream.resume();
       } else if (event !== undefined) {
-        const sentBytes = call.sendEvent(event, flags.has('stream') ? send : finish);
+        const sentBytes = call.sendEvent(event, flags.has('stream') ? sendLater : finish);
         if (sentBytes === undefined) return;
         stepBytes += sentBytes;
         if (!flags.has('stream')) finish();
       }
     }
-    call.ports.output.add(send);
+    sendLater();
   };
   const onControl = (response: WatchResponse): void => {
     const oldest = call.ports.server.state.store.compactRevision;
@@ -88,7 +94,7 @@ export function watch(call: V2Call, request: V2Request): void {
     pending = new EventReader(parts);
     pendingBytes = sizeBytes;
     if (sizeBytes <= UNQUEUED_BYTES_MAX) send();
-    else call.ports.output.add(send);
+    else sendLater();
   };
   const createRequest = newWatchCreateRequest({
     key: V2_PREFIX + path,

@@ -175,13 +175,16 @@ export class GrpcServer {
   }
 
   /** For the answer of a local call that a client waits for all the same; `cut` ends it. */
-  openGate(cut: () => void, budget = this.answerBudget): AnswerGate {
+  openGate({ address }: Peer, cut: () => void, budget = this.answerBudget): AnswerGate {
     const gate = new AnswerGate({
       timers: this.options.timers,
       total: this.outputTotal,
       bytesMax: ANSWERS_UNSENT_BYTES_MAX,
       budget,
-      cut,
+      cut: () => {
+        this.options.onDisconnect?.(address, UNREAD_WORDS);
+        cut();
+      },
     });
     this.otherAnswers.add(gate);
     return gate;

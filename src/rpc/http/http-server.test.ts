@@ -377,6 +377,8 @@ test('a body that breaks off in the midst of an answer', () => {
 
 test('a head that does not come in time', () => {
   const { world, client } = worldOf(hello);
+  const reasons: string[] = [];
+  world.http.options.onDisconnect = (_address, reason) => reasons.push(reason);
   const slow = client().write('GET / HTTP/1.1\r\nHo');
   const kept = client().write('GET / HTTP/1.1\r\nHost: x\r\n\r\n');
   world.time.advance(299_000);
@@ -384,6 +386,7 @@ test('a head that does not come in time', () => {
   world.time.advance(3000);
   assert.ok(slow.closed);
   assert.equal(kept.ended || kept.closed, false, 'idle connections stay');
+  assert.deepEqual(reasons, ['incomplete_request']);
 });
 
 test('a connection that is taken over, with what was read ahead', () => {

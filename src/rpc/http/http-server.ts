@@ -22,6 +22,7 @@ import { httpDate, reasonPhrase } from '../../wire/http-text.js';
 import { encodeHead, type Http1Head, Http1Reader, type Http1Sink } from '../../wire/http1.js';
 import type { AnswerGate } from '../answer-gate.js';
 import { DeadlineWheel, type WheelItem } from '../deadline-wheel.js';
+import type { OnDisconnect } from '../disconnect-log.js';
 import type { HttpExchange } from './http-exchange.js';
 import { type ExchangeOwner, Http1Exchange } from './http1-exchange.js';
 import { endConnection } from '../last-word.js';
@@ -37,8 +38,9 @@ export interface HttpServerOptions {
   readonly idleTimeoutMs?: number;
   /** Between two pieces of a body, while its handler wants more of it; without it no limit. */
   readonly stallTimeoutMs?: number;
+  readonly onDisconnect?: OnDisconnect | undefined;
   /** Accounts for the bytes that each connection buffers. */
-  readonly gates?: { open(cut: () => void): AnswerGate; close(gate: AnswerGate): void };
+  readonly gates?: { open(peer: Peer, cut: () => void): AnswerGate; close(gate: AnswerGate): void };
 }
 
 const TICK_MS = 1000;
@@ -150,7 +152,7 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
     this.peer = peer;
     this.timers = server.options.timers;
     this.reader = new Http1Reader('request', this);
-    this.gate = server.options.gates?.open(() => connection.reset());
+    this.gate = server.options.gates?.open(peer, () => connection.reset());
   }
 
   begin(firstBytes: Uint8Array): void {
@@ -352,6 +354,11 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
       if (current?.isStreaming() !== true) this.connection.reset();
     } else if (stallTimeoutMs !== undefined && current?.isHeldBack() === true) {
       this.setDeadline(stallTimeoutMs);
-    } else this.connection.reset();
+    } else {
+      // Closing an idle connection is routine.
+      if (current !== undefined || !this.isAnswered)
+        this.server.options.onDisconnect?.(this.peer.address, 'incomplete_request');
+      this.connection.reset();
+    }
   }
 }

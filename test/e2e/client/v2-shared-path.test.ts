@@ -7,7 +7,9 @@ import http from 'node:http';
 import https from 'node:https';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { V2Leases } from '../../../src/api/v2/v2-leases.js';
 import { PasswordQueue } from '../../../src/auth/password-queue.js';
+import { Errors } from '../../../src/base/errors.js';
 import { startEtcd } from '../../../src/embed/etcd.js';
 import { GrpcServer } from '../../../src/rpc/grpc/grpc-server.js';
 import { startServer } from '../../harness/built-server.js';
@@ -113,6 +115,20 @@ test("a directory's TTL can be extended, renewed, removed and shortened", async 
   await until(async () => (await leases()) === 2);
 });
 
+test("repeating an interrupted change of a directory's TTL completes it", async (t) => {
+  const { ask, root, leases } = await startWithTenant(t);
+  await ask('PUT', '/keys/d?dir=true&ttl=1000');
+  await ask('PUT', '/keys/d/long?ttl=5000');
+  const extend = () => ask('PUT', '/keys/d?dir=true&prevExist=true&ttl=9000');
+  t.mock.method(V2Leases.prototype, 'realign', (_path, done) => done(Errors.timeout), { times: 1 });
+  assert.match((await extend()).cause, /repeat the request/);
+  assert.equal((await extend()).status, 200);
+  const { kvs } = await root.rpc.kv.range({ key: '\0', rangeEnd: '\0' });
+  const { lease: id } = kvs.find(({ key }) => /\/d\/long$/.test(Buffer.from(key)));
+  const { grantedTtl } = await root.rpc.lease.leaseTimeToLive({ id });
+  assert.deepEqual([Math.round(grantedTtl / 1000), await leases()], [5, 2]);
+});
+
 test('the member routes need a login, and stats/self names the leader', async (t) => {
   const { url, ask } = await startWithTenant(t);
   for (const path of ['/members', '/members/leader', '/machines', '/stats/self'])
@@ -157,7 +173,9 @@ test('another site cannot use the client certificate of a browser', async (t) =>
 
 test('each rejection has an audit line, without values', async (t) => {
   const path = join(temporaryFolder(t, 'audit'), 'audit.log');
-  const member = await startServer(t, { flags: [`--audit-log=${path}`, '--enable-v2'] });
+  const member = await startServer(t, {
+    flags: [`--audit-log=${path}`, '--enable-v2', '--host-whitelist=127.0.0.1'],
+  });
   const PUT = '/etcdserverpb.KV/Put';
   const rows = [
     [`${PUT} InvalidArgument`, 'POST', '/v3/kv/put', '{"key":5}'],
@@ -175,12 +193,14 @@ test('each rejection has an audit line, without values', async (t) => {
   await asker(member.clientUrl)('PUT', '/keys/a?value=secret');
   for (const [, method, target, body, headers] of rows)
     await (await fetch(member.clientUrl + target, { method, body, headers })).text();
+  const misdirected = http.get(`${member.clientUrl}/v2/keys/a`, { headers: { host: 'other' } });
+  assert.equal((await once(misdirected, 'response'))[0].resume().statusCode, 421);
   await member.stop();
   const text = readFileSync(path, 'utf8');
   const lines = text.trimEnd().split('\n').map(JSON.parse);
   assert.deepEqual(
     lines.filter(({ result }) => result !== 'OK').map((line) => `${line.method} ${line.result}`),
-    rows.map(([line]) => line),
+    [...rows.map(([line]) => line), '/ PermissionDenied'],
   );
   assert.doesNotMatch(text, /secret/);
 });
@@ -207,4 +227,19 @@ test('unread output counts towards the budget, and a read waits while that is us
   grpc.httpBudget.count(-grpc.outputTotal.bytesMax / 2);
   assert.equal((await read).node.value.length, 1_000_000);
   await until(() => grpc.answerBudget.unsentBytes === 0);
+});
+
+test('an HTTP client that the budget disconnects is logged', async (t) => {
+  const spy = t.mock.method(GrpcServer.prototype, 'openGate');
+  const lines = [];
+  await using etcd = await startEtcd({ enableV2: true, log: (...line) => lines.push(line) });
+  const request = http.get(`${etcd.endpoints[0]}/v2/keys/a?wait=true`, { agent: false });
+  const [{ socket }] = await once(
+    request.on('error', () => undefined),
+    'response',
+  );
+  const logged = `"remote-addr":"127.0.0.1:${socket.localPort}","reason":"unread_answers"`;
+  spy.mock.calls.at(-1).result.cut();
+  await until(() => socket.destroyed);
+  assert.ok(JSON.stringify(lines).includes(logged));
 });
