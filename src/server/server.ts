@@ -428,7 +428,7 @@ export class Server {
         this.leaseTime.promote();
       },
       onMembersChanged: () => this.onMembersChanged(),
-      onMemberPublished: () => this.versions.onMemberPublished(),
+      onMemberPublished: () => this.versions.onMembersChanged(),
       onClusterVersion: (change) => {
         this.versions.onClusterVersion();
         // The log behind it must hold nothing that the older version cannot read.
@@ -525,6 +525,7 @@ export class Server {
 
   private onMembersChanged(): void {
     this.replication.onMembersChanged();
+    this.versions.onMembersChanged();
     this.ownRemoval.onApplied();
   }
 

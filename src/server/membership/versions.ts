@@ -88,8 +88,8 @@ export class Versions {
     this.decideClusterVersion();
   }
 
-  /** It may have replaced the last member of etcd 3.5, which v2 writes wait for. */
-  onMemberPublished(): void {
+  /** The last member of etcd 3.5 may be replaced or removed now, which v2 writes wait for. */
+  onMembersChanged(): void {
     if (this.ports.state().v2.store !== undefined)
       this.ports.timers.endOfTurn(() => this.decideClusterVersion());
   }
@@ -169,7 +169,7 @@ export class Versions {
 
   private setClusterVersion(before: SemanticVersion | undefined, next: SemanticVersion): void {
     const { log, proposals } = this.ports;
-    const reason = isAtLeast36(next) ? this.ports.state().v2.checkUpgrade() : undefined;
+    const reason = isAtLeast36(next) ? this.ports.state().v2.beginUpgrade() : undefined;
     if (reason !== undefined) {
       log.warn('not updating the cluster version, which would drop the v2 store', { reason });
       return;

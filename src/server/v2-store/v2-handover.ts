@@ -24,6 +24,7 @@ export class V2Handover {
   private readonly ports: HandoverPorts;
   /** Undefined once the cluster version has reached 3.6. */
   private tracked: V2Store | undefined;
+  private isUpgrading = false;
   private last: { inputs: string; atUs: number; problem: string | undefined } | undefined;
 
   constructor(ports: HandoverPorts, store: V2Store | undefined) {
@@ -43,8 +44,14 @@ export class V2Handover {
     else this.tracked.apply(entry, this.ports.database.backend);
   }
 
-  /** Why the cluster version must not rise, which would drop the v2 store. */
-  checkUpgrade(): string | undefined {
+  /** Call it right before proposing a cluster version that drops the v2 store. Returns a refusal. */
+  beginUpgrade(): string | undefined {
+    const problem = this.checkCopy();
+    this.isUpgrading = problem === undefined;
+    return problem;
+  }
+
+  private checkCopy(): string | undefined {
     const { store, ports } = this;
     return store && checkV2Copy(store, { ...ports, nowMs: ports.clock.wallUs() / 1000 });
   }
@@ -55,7 +62,9 @@ export class V2Handover {
     if (store === undefined) return undefined;
     if (this.cachedProblem(store) !== undefined)
       return 'the v2 keys or the v2 authentication of etcd 3.5 have no current copy; see `etcdctl copy-v2` and the log of this member';
-    if (isRead || this.ports.membership.members().length === 1) return undefined;
+    // A write makes the copy differ, so it must follow the new version in the log, or it would block it.
+    if (isRead || (this.isUpgrading && this.ports.membership.members().length === 1))
+      return undefined;
     return 'etcd 3.5 members have separate v2 keys, so v2 writes and watches fail until the last one is replaced';
   }
 
@@ -69,7 +78,7 @@ export class V2Handover {
     if (last?.problem === undefined) {
       if (last?.inputs === inputs) return undefined;
     } else if (clock.monotonicUs() - last.atUs < RECHECK_US) return last.problem;
-    const problem = this.checkUpgrade();
+    const problem = this.checkCopy();
     if (problem !== undefined && problem !== last?.problem)
       log.warn('not serving the v2 API', { reason: problem });
     this.last = { inputs, atUs: clock.monotonicUs(), problem };

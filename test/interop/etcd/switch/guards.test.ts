@@ -199,6 +199,26 @@ describe('guards of the switch', { skip, concurrency: 2 }, () => {
     assert.equal(await read(b, 'lock'), 'next');
   });
 
+  test('a v2 write right after the removal of the last 3.5 member does not block the upgrade', async (t) => {
+    const cluster = await start(t, [GO_35], V2);
+    const a = cluster.member(0);
+    await v2(a, 'PUT', 'keys/lock?value=old');
+    await etcdctl(a, 'copy-v2');
+    const b = await addMember(cluster, 'b', { binary: OUR_ETCD, flags: V2 });
+    await cluster.lead('b');
+    await reconfigure(
+      b,
+      'remove',
+      { ID: await idAt(b, a.peerUrl) },
+      (all) => !all.includes(a.peerUrl),
+    );
+    await eventually(async () =>
+      assert.equal((await v2(b, 'PUT', 'keys/lock?value=new')).status, 200),
+    );
+    assert.equal((await versionsOf(b)).etcdcluster, '3.7.0');
+    assert.equal(await read(b, 'lock'), 'new');
+  });
+
   test('a cluster whose only v2 key was deleted needs no copy', async (t) => {
     const { members } = await start(t, [GO_35, GO_35, GO_35], V2);
     await v2(members[0], 'PUT', 'keys/app/old?value=1');
