@@ -134,6 +134,23 @@ scenario('the other members expose a damaged first base, and replace it', async 
   assert.equal(await verify(cluster), '');
 });
 
+scenario('members that cannot vote do not clear a rejected first base', async (cluster) => {
+  cluster.bucket.faultOf = () => 'unreachable';
+  await cluster.begin(3, SHORT);
+  await fill(cluster);
+  damageDatabase(cluster.leader().drive, 'cold value', 'flipped bit');
+  cluster.bucket.faultOf = () => undefined;
+  await cluster.sleep(4000);
+  assert.equal(metric(cluster.leader(), 'snapshot_rejected'), 1);
+  // A member that has compacted since a base cannot hash its revision.
+  const { kv } = cluster.newClient('compactor');
+  for (const endMs = cluster.wallMs + 7000; cluster.wallMs < endMs; await cluster.sleep(20))
+    await kv.compact((await kv.put('k', 'v')).revision);
+  await cluster.sleep(6000);
+  assert.equal(metric(cluster.leader(), 'snapshot_rejected'), 1);
+  await assert.rejects(cluster.restore({}), /was rejected/);
+});
+
 scenario('members that all agree overrule a damaged first base', async (cluster) => {
   cluster.bucket.faultOf = () => 'unreachable';
   await cluster.begin(1, SHORT);

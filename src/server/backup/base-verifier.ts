@@ -50,7 +50,9 @@ export class BaseVerifier {
   verify(base: Base, history: readonly Anchor[], done: StoreDone<Verification>): void {
     const earlier = history.filter((each) => each.base.index <= base.index);
     const references = earlier.filter((each) => each.base.verdict !== 'rejected');
-    const followsRejection = references.length > 0 && references.at(-1) !== earlier.at(-1);
+    // A single member whose bases were all rejected has no other way to get a usable one.
+    const hasEvidence = references.length > 0 || this.member.state.membership.members().length > 1;
+    const followsRejection = hasEvidence && references.at(-1) !== earlier.at(-1);
     compareBase(this.scratch, base, references, (result) => {
       if (this.isClosed) return;
       if (result instanceof BackupError)
@@ -76,7 +78,7 @@ export class BaseVerifier {
     if (comparison.kind !== 'different') {
       // A gap hides some kinds of damage, so it must not clear a database that is known to have one.
       if (followsRejection && same <= members / 2) {
-        const problem = `${base.name} follows a rejected base snapshot and a gap, and no majority of members confirms it`;
+        const problem = `${base.name} follows a rejected base snapshot, cannot be compared with a verified one, and no majority of members confirms it`;
         return { kind: 'rejected', problem };
       }
       if (different === 0 || same > different) return { kind: 'verified' };
