@@ -123,3 +123,27 @@ scenario('a subscriber notices that its topic has started again', 1, async (_, c
   for (const messages of [...earlier, await topic.subscribe({ name: 'a' })])
     await assert.rejects(messages.next(), { reason: 'restored' });
 });
+
+scenario(
+  'a waiting subscriber gets a burst that exceeds the retention',
+  1,
+  async (cluster, client) => {
+    const topic = client.topic('t');
+    await topic.retain(40);
+    const subscribers = [await topic.subscribe(), await topic.subscribe({ name: 'named' })];
+    const stalled = await topic.subscribe();
+    const firsts = [...subscribers, stalled].map((each) => each.next());
+    await cluster.sleep(1000);
+    await times(150, () => topic.publish('x'));
+    for (const [at, subscriber] of subscribers.entries()) {
+      const sequences = [(await firsts[at]).value.sequence];
+      while (sequences.length < 150) sequences.push((await subscriber.next()).value.sequence);
+      assert.deepEqual(sequences, upTo(150));
+    }
+    await client.rpc.kv.compact({ revision: (await client.kv.put('k', 'v')).revision });
+    await assert.rejects(
+      times(40, () => stalled.next()),
+      { reason: 'fellBehind' },
+    );
+  },
+);

@@ -39,7 +39,11 @@ function openOutput(name: string, { rotation }: LogSettings): LogOutput | string
   if (name === JOURNAL) return openJournal();
   if (name === 'stderr' || name === 'stdout') return streamOutput(process[name]);
   try {
-    if (isPipe(name)) return new PipeOutput(name);
+    if (isPipe(name)) {
+      const pipe = new PipeOutput(name);
+      process.on('exit', () => pipe.drain());
+      return pipe;
+    }
     return new LogFile(name, rotation && new LogRotation(name, rotation, Date.now));
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;

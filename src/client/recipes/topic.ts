@@ -21,6 +21,7 @@ import { bounded, onAbort, persistently, remaining } from '../calls/waits.js';
 import { type Condition, compare, missing } from '../keyspace/txn.js';
 import { nextEvent } from '../streams/next-event.js';
 import { Recipe } from './recipe.js';
+import { TopicHistory } from './topic-history.js';
 import { DEFAULT_RETENTION, digits, numberIn, TopicKeys } from './topic-keys.js';
 import { topicWriterOf } from './topic-writer.js';
 
@@ -201,6 +202,7 @@ export class Topic extends Recipe {
   ): AsyncGenerator<TopicMessage, void, undefined> {
     const { caller, kv } = this;
     const headKey = this.keys.head;
+    let history: TopicHistory | undefined;
     for (;;) {
       // A closed range of keys, so that the server counts only one page.
       const page = list({
@@ -227,7 +229,7 @@ export class Topic extends Recipe {
         previous = undefined;
         continue;
       }
-      const found = messages?.kvs ?? [];
+      let found = messages?.kvs ?? [];
       if (other && acknowledged === undefined) throw this.replacedError(next - 1);
       previous = other ?? previous;
       // A position is written after its message, so a newer message has reused the number.
@@ -235,12 +237,18 @@ export class Topic extends Recipe {
         throw this.replacedError(next - 1, 'unsubscribe and subscribe');
       if (next > last && found.length === 0) {
         if (next > last + 1) throw this.aheadError(next, last);
+        history = new TopicHistory(kv, this.keys, { revision, head });
         const range = { ...this.space.range(headKey), startRevision: revision + 1 };
         // The next read finds out what a restore means for this subscriber.
         await nextEvent(caller, range, limits).catch((error: unknown) => {
           if (!hasReason(error, 'restored')) throw error;
+          history = undefined;
         });
         continue;
+      }
+      if (history !== undefined && found[0]?.key !== this.keys.message(next)) {
+        const wanted = { next, count: PAGE_MESSAGES, current: { revision, head } };
+        found = await persistently(caller, limits, history.read.bind(history, wanted, limits));
       }
       if (found.length === 0) throw this.behindError(next, positionKey);
       for (const message of found) {
