@@ -151,7 +151,9 @@ export class Mirror {
     const isForced = sample.mark.voters.length === 1 && mayBeForced(mark, sample);
     const evidence =
       discontinuityOf(mark, sample) ??
-      (isForced ? 'one of its members remains, as after --force-new-cluster' : undefined);
+      (isForced
+        ? 'one of its members remains, as after --force-new-cluster; if you only removed the others, start make-mirror again'
+        : undefined);
     if (evidence === undefined) return;
     throw new TransferError(
       `the source was restored from a backup or replaced (${evidence}); the destination may hold keys that the source has lost`,

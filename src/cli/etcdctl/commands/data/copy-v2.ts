@@ -30,8 +30,7 @@ export async function copyV2(call: Invocation): Promise<void> {
     refusal(existing?.description, cause),
   );
   if (existing !== undefined) throw refusal(existing.description, existing.advice);
-  if (isProtected && !call.flags.boolean('allow-anonymous'))
-    await checkAuthentication(call, remote);
+  if (isProtected) await checkAuthentication(call, remote);
   let outcome = 'nothing was copied';
   try {
     const largestHeader = { expirationMs: Number.MAX_SAFE_INTEGER };
@@ -140,7 +139,7 @@ async function write(remote: Remote, nodes: ReadonlyMap<string, NodeJson>): Prom
   await writer.flush();
 }
 
-/** Every node by its path, and whether v2 authentication is enabled. */
+/** Every node by its path, and whether the copy needs authentication. */
 async function readSource(
   call: Invocation,
   refuse: (cause: string) => Failure,
@@ -193,6 +192,7 @@ async function readSource(
     add(JSON.parse(text).node);
   }
   if (nodes.size === 0) throw refuse(`${source} lists no v2 keys${hint}`);
+  if (flags.boolean('allow-anonymous')) return { nodes, isProtected: false };
   const target = '/v2/auth/enable';
   const auth = await fetchText(call, source, { target, headers, ...call.limit });
   const [, enabled] = /^\{"enabled":(true|false)\}/.exec(String(auth)) ?? [];
