@@ -35,7 +35,7 @@ interface Report {
 const ROLLBACKS = {
   unchanged: 'as before, because a refused start changes nothing',
   yes: 'yes',
-  'while-mixed': 'yes, until the last member of that version is replaced',
+  'while-mixed': 'yes, but only while another member still runs that version',
   no: 'no, a single member upgrades at its first start; copy the data directory beforehand',
   unknown:
     'unknown, because the database has no cluster version; copy the data directory beforehand',

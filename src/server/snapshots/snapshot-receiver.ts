@@ -336,7 +336,8 @@ class Incoming implements SnapshotTarget {
       wal.append({ entries, hardState, snapshot: record }, () => logged(undefined));
     });
     // failpoint: raftBeforeSaveSnap
-    files.save(this.ownForm(snapshot ?? fail('there is a snapshot to install')), saved);
+    snapshot &&= this.ownForm(snapshot);
+    files.save(snapshot ?? fail('there is a snapshot to install'), saved);
   }
 
   /** Boot takes a v2 store in Go etcd's form as a sign that Go etcd ran here last. */

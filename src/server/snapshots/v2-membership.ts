@@ -52,7 +52,9 @@ export function v2MembershipJson(cluster: {
     { name: '0', json: writer.directory('/0', machine) },
     ...others,
   ]);
-  return utf8(storeJson(root, carried?.index ?? writer.lastIndex, carried !== undefined));
+  const isOld = /^3\.[1-5]\./.test(cluster.version ?? '');
+  const extent = carried ? (carried.isPartial ? 'part' : 'all') : isOld ? 'none' : undefined;
+  return utf8(storeJson(root, carried?.index ?? writer.lastIndex, extent));
 }
 
 interface Node {
@@ -100,11 +102,11 @@ function nodeJson(node: {
   );
 }
 
-function storeJson(root: string, lastIndex: number, isCarried: boolean): string {
+function storeJson(root: string, lastIndex: number, carried: string | undefined): string {
   const places = new Array<string>(HISTORY_PLACES).fill('null').join(',');
   const queue = `{"Events":[${places}],"Size":0,"Front":0,"Back":0,"Capacity":${HISTORY_PLACES}}`;
   // Watchers of carried keys must learn that the earlier events are gone.
-  const startIndex = isCarried ? lastIndex + 1 : 0;
+  const startIndex = carried ? lastIndex + 1 : 0;
   const hub = `{"EventHistory":{"Queue":${queue},"StartIndex":${startIndex},"LastIndex":${lastIndex}}}`;
   const counts = [
     'gets',
@@ -120,6 +122,6 @@ function storeJson(root: string, lastIndex: number, isCarried: boolean): string 
   const stats = `{${counts},"expireCount":0,"watchers":0}`;
   return (
     `{"Root":${root},"WatcherHub":${hub},"CurrentIndex":${lastIndex},` +
-    `"Stats":${stats},"CurrentVersion":2${isCarried ? ',"Carried":true' : ''}}`
+    `"Stats":${stats},"CurrentVersion":2${carried ? `,"Carried":"${carried}"` : ''}}`
   );
 }

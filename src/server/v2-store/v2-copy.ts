@@ -45,7 +45,12 @@ export function checkV2Copy(store: V2Store, context: CopyContext): string | unde
   return problems.filter(Boolean).join('. Also, ') || undefined;
 }
 
-function checkKeys({ tree }: V2Store, { database, nowMs }: CopyContext): string | undefined {
+function checkKeys(
+  { tree }: V2Store,
+  { database, member, nowMs }: CopyContext,
+): string | undefined {
+  if (tree.isPartial && member.servesV2)
+    return `the v2 keys of etcd 3.5 are unknown, because etcd-ts 0.3.0 or older left them out of a snapshot; stop the v2 clients, run \`etcdctl copy-v2\` against a 3.5 member if its keys have changed, and ${DISCARD}, which keeps the copy`;
   const isLive = (expirationMs: number): boolean =>
     expirationMs === 0 || expirationMs > nowMs + EXPIRATION_SLACK_MS;
   const root = tree.get(KEYS_PATH) ?? fail('the root of the keys cannot be deleted');
@@ -71,7 +76,7 @@ function checkKeys({ tree }: V2Store, { database, nowMs }: CopyContext): string 
   const endedLeases = new Set(
     [...copy.values()].filter((node) => !isLive(node.expirationMs)).map(({ lease }) => lease),
   );
-  const deleted = [...copy]
+  const deleted = [...(tree.isPartial ? [] : copy)]
     .filter(([path, { lease }]) => !existing.has(path) && !(lease !== 0n && endedLeases.has(lease)))
     .map(([path]) => path);
   if (changed.length + deleted.length === 0) return undefined;

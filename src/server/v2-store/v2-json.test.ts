@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { v2MembershipJson } from '../snapshots/v2-membership.js';
+import { checkV2Copy } from './v2-copy.js';
 import { V2Store } from './v2-store.js';
 import { V2Tree } from './v2-tree.js';
 
@@ -54,4 +55,16 @@ test('a truncated v2 store is refused, and an altered one throws nothing', () =>
     V2Store.parse(1n, 9, bytes);
   };
   fc.assert(fc.property(trees, fc.nat(2000), fc.nat(127), isHandled), RUNS);
+});
+
+test('a snapshot of 0.3.0 beside etcd 3.5 is not taken for an empty v2 store', () => {
+  const problemOf = (bytes, member = { servesV2: true }) =>
+    checkV2Copy(V2Store.parse(1n, 9, bytes), { member, nowMs: 0 });
+  const unused = Buffer.from(encode(undefined));
+  const released = Buffer.from(`${unused}`.replace(',"Carried":"none"', ''));
+  assert.equal(problemOf(unused), undefined);
+  assert.match(problemOf(released), /are unknown/);
+  assert.match(problemOf(encode(V2Store.parse(1n, 9, released).tree)), /are unknown/);
+  assert.equal(problemOf(released, { servesV2: false }), undefined);
+  assert.equal(problemOf(released, { servesV2: true, discardsV2Keys: true }), undefined);
 });

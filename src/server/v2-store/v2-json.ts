@@ -9,8 +9,11 @@ export interface ParsedTree {
   readonly tree: V2Tree;
   /** Go etcd also saves its recent events; etcd-ts has none. */
   readonly isByGo: boolean;
-  /** Set by etcd-ts when it passes on the v2 store of etcd 3.5. Go etcd ignores the field. */
-  readonly isCarried: boolean;
+  /**
+   * What etcd-ts has passed on of a v2 store of etcd 3.5: `all`, `part`, or `none` if the cluster has
+   * no such store. Go etcd ignores the field, and release 0.3.0 did not write it.
+   */
+  readonly carried: unknown;
 }
 
 const NEVER = '0001-01-01T00:00:00Z';
@@ -39,7 +42,7 @@ export function parseTree(bytes: Uint8Array): ParsedTree | string {
     for (const child of Object.values(fieldsOf(fields.Children))) pending.push(fieldsOf(child));
   }
   const events = fieldsOf(fieldsOf(fieldsOf(store.WatcherHub).EventHistory).Queue);
-  return { tree, isByGo: events.Size !== 0, isCarried: store.Carried === true };
+  return { tree, isByGo: events.Size !== 0, carried: store.Carried };
 }
 
 export function subtreeJson(top: TreeNode): string {

@@ -42,7 +42,7 @@ export class V2Store {
   static parse(localId: MemberId, index: Index, data: Uint8Array): V2Store | string {
     const parsed = parseTree(data);
     if (typeof parsed === 'string') return parsed;
-    const { tree, isByGo, isCarried } = parsed;
+    const { tree, isByGo, carried } = parsed;
     const childrenOf = (path: string): TreeNode[] => [
       ...(tree.get(path)?.children?.values() ?? []),
     ];
@@ -57,10 +57,10 @@ export class V2Store {
     if (version !== undefined) store.setVersion(version);
     store.appliedIndex = index;
     store.wasRunByGo = isByGo;
+    const isOld = carried === undefined && isDecided(version) && !isAtLeast36(version);
+    tree.isPartial = carried === 'part' || (isOld && !isByGo);
     store.isInUse =
-      isCarried ||
-      childrenOf(KEYS_PATH).length > 0 ||
-      (isByGo && isDecided(version) && !isAtLeast36(version));
+      isOld || carried === 'all' || tree.isPartial || childrenOf(KEYS_PATH).length > 0;
     return store;
   }
 

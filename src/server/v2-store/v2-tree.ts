@@ -27,6 +27,8 @@ const EXPIRATION_NS_MIN = 946_684_800_000_000_000n;
 export class V2Tree {
   /** Counts the changes, including those of the membership. */
   index = 0;
+  /** Release 0.3.0 left the nodes out of its snapshots, so only later changes are known. */
+  isPartial = false;
   /** etcd 3.4 can change the TTL of a directory; 3.5 cannot. */
   updatesDirectories = false;
   readonly root: TreeNode = newDirectory('', 0);

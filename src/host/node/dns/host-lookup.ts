@@ -70,8 +70,8 @@ export function hostsNames(text: string, address: string): string[] {
 /** glibc does not find a name of the hosts file if it is given with a final dot. Go does. */
 function asListed(name: string): string {
   if (!name.endsWith('.')) return name;
-  const bare = name.slice(0, -1);
-  return readHosts().replace(/#.*/g, '').split(/\s+/).includes(bare) ? bare : name;
+  const bare = name.slice(0, -1).toLowerCase();
+  return readHosts().toLowerCase().replace(/#.*/g, '').split(/\s+/).includes(bare) ? bare : name;
 }
 
 function resolveAddresses(name: string, done: LookupDone): void {
