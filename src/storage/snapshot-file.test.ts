@@ -114,3 +114,14 @@ test('the oldest files go, each kind by itself', () => {
   );
   assert.equal(purges, 3);
 });
+
+test('the snapshot that the WAL names outlasts the file of a newer one', () => {
+  const world = newWorld();
+  for (const index of [1, 2, 3]) save(world, index, 1);
+  world.files.purge(1, assert.ifError, 2);
+  world.time.settle();
+  assert.deepEqual(
+    world.disk.list(DIR),
+    [2, 3].map((index) => `0000000000000001-000000000000000${index}.snap`),
+  );
+});

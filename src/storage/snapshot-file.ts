@@ -18,7 +18,7 @@ import type { Snapshot as WalSnapshot } from '../wire/gen/walpb.js';
 import { ProtobufError } from '../wire/protobuf.js';
 import { snapDbName, snapFileName } from './datadir.js';
 import type { StorageMetrics } from './metrics.js';
-import { type WalError, walError } from './wal/wal-segments.js';
+import { hex16, type WalError, walError } from './wal/wal-segments.js';
 
 const SNAP_FILE_PERMISSIONS = 0o666;
 
@@ -144,13 +144,17 @@ export class SnapshotFiles {
     this.removeAll(obsolete, done);
   }
 
-  /** Removes the oldest files while there are more than `filesMax` of a kind (0: keeps all). */
-  purge(filesMax: number, done: DiskDone): void {
+  /**
+   * Removes the oldest files while there are more than `filesMax` of a kind (0: keeps all). The
+   * snapshot at `keptIndex` stays: a start needs it until the WAL has the record of a newer one.
+   */
+  purge(filesMax: number, done: DiskDone, keptIndex = 0): void {
     const names = this.disk.list(this.directory);
     const obsolete: string[] = [];
     for (const suffix of filesMax === 0 ? [] : ['.snap.db', '.snap']) {
       const ofKind = names.filter((name) => name.endsWith(suffix));
-      obsolete.push(...ofKind.slice(0, Math.max(ofKind.length - filesMax, 0)));
+      const oldest = ofKind.slice(0, Math.max(ofKind.length - filesMax, 0));
+      obsolete.push(...oldest.filter((name) => !name.endsWith(`-${hex16(keptIndex)}.snap`)));
     }
     this.removeAll(obsolete, (error) => {
       for (const name of error === undefined ? obsolete : []) {

@@ -100,11 +100,15 @@ export class OwnSnapshots {
     if (this.stopped) return;
     const { wal, files, options, timers } = this.ports;
     wal.purge(options.walsMax);
-    files.purge(options.snapshotsMax, (error) => {
-      if (error !== undefined) this.ports.onFatal(error);
-      if (this.stopped) return;
-      this.purgeTimer = timers.after(options.purgeIntervalMs, () => this.purge());
-    });
+    files.purge(
+      options.snapshotsMax,
+      (error) => {
+        if (error !== undefined) this.ports.onFatal(error);
+        if (this.stopped) return;
+        this.purgeTimer = timers.after(options.purgeIntervalMs, () => this.purge());
+      },
+      this.diskIndex,
+    );
   }
 
   /** The log up to the snapshot at `index` may go, but for what slow followers may ask for. */
