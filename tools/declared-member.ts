@@ -45,7 +45,8 @@ export function declaredMember(): DeclaredMember {
   new CallMetrics(registry, { clock: host.clock, methods, areTimed: true });
   registerMethods(methods, server);
   const process = { commandLine: [], memory: () => ({}), openProfiler: () => ({}) as Profiler };
-  const ports = { server, grpc: {} as GrpcServer, isStopping: () => false, options: { process } };
+  const grpc = { requests: { bytes: 0, bytesMax: 0 } } as GrpcServer;
+  const ports = { server, grpc, isStopping: () => false, options: { process } };
   const { client, metrics: watchers, peer } = memberRoutes(ports);
   const raft = new RaftHandler({} as never, {} as never).routes;
   sampleState(registry, server);
