@@ -180,7 +180,8 @@ test('a change that never reaches the database', () => {
     };
   };
   // Whoever comes first: a start, a reader, or a watcher who is told what is left.
-  const says = /^(rule 4|a hash|a read|range failed|watcher \d: behind)/;
+  const says =
+    /^(rule 4|a hash|a read|it stopped itself: .* the record of key .* is missing|watcher \d: behind)/;
   // In some seeds the member's own boot check comes first, which says nothing about the checkers.
   const failures = failuresOf({ booted });
   let failure = failures.next().value;
@@ -196,7 +197,10 @@ test('a compaction that takes too much', () => {
       if (main % 5 === 0) remove(main + 1, 0, false);
     };
   };
-  assert.match(failureOf({ booted }), /^(a hash|a read|range failed|rule 4)/);
+  assert.match(
+    failureOf({ booted }),
+    /^(a hash|a read|it stopped itself: .* the record of key .* is missing|rule 4)/,
+  );
 });
 
 test('a transaction that answers the wrong branch', () => {
