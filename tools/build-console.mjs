@@ -20,11 +20,15 @@ const WITHOUT_UNUSED_CLASSES = {
   name: 'without-unused-classes',
   setup({ onResolve, onLoad }) {
     const namespace = 'omitted';
-    const filter = /\/(keyspace\/(watch|cache|kv)|streams\/renewal)\.js$/;
+    const filter = /\/(keyspace\/(watch|cache)|streams\/renewal)\.js$/;
     onResolve({ filter }, ({ path }) => ({ path, namespace }));
     onLoad({ filter: /^/, namespace }, () => ({
-      contents: 'export let Watch, Cache, Renewal, Kv = class {};',
+      contents: 'export let Watch, Cache, Renewal, asDelta, increment;',
     }));
+    // Rollback needs `kv`, but not its counters.
+    onResolve({ filter: /^\.\/counter\.js$/ }, ({ path, importer }) =>
+      /keyspace.kv\.ts$/.test(importer) ? { path, namespace } : undefined,
+    );
   },
 };
 

@@ -15,7 +15,6 @@ import type { UnaryMethod } from '../../wire/method.js';
 
 export class ConsoleClient extends Client {
   /** tools/build-console.mjs leaves the code of these out of the bundle. */
-  declare readonly kv: never;
   declare readonly watch: never;
   declare readonly cache: never;
   declare readonly grantLease: never;
