@@ -97,6 +97,7 @@ try {
     ...members.map(secureUrl),
   ]);
   ending.signal.addEventListener('abort', () => go.child.stdin?.end());
+  go.child.stderr?.pipe(process.stderr);
   const caPem = readFileSync(authority.cert);
   const loads = members.flatMap(({ clientPort }) =>
     [

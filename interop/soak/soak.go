@@ -13,6 +13,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
@@ -105,7 +106,28 @@ func load(endpoint string, isFirst bool) {
 	})
 }
 
+// renewalBurst renews one lease as fast as 16 goroutines can, beside puts on the same connection. It
+// runs before the other patterns, which would compete for the CPU, and returns the renewals per second.
+func renewalBurst(endpoint string) int {
+	const seconds = 30
+	client, ctx, end := connect(endpoint), context.Background(), time.Now().Add(seconds*time.Second)
+	lease := must(client.Grant(ctx, 60)).ID
+	var renewals atomic.Int64
+	for range 16 {
+		go func() {
+			for ; time.Now().Before(end); renewals.Add(1) {
+				must(client.KeepAliveOnce(ctx, lease))
+			}
+		}()
+	}
+	for ; time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+		must(client.Put(ctx, "/soak/burst", ""))
+	}
+	return int(renewals.Load()) / seconds
+}
+
 func main() {
+	fmt.Fprintf(os.Stderr, "KeepAliveOnce burst: %d per second\n", renewalBurst(os.Args[4]))
 	for at, endpoint := range os.Args[4:] {
 		load(endpoint, at == 0)
 	}
