@@ -111,6 +111,8 @@ func load(endpoint string, isFirst bool) {
 func renewalBurst(endpoint string) int {
 	const seconds = 30
 	client, ctx, end := connect(endpoint), context.Background(), time.Now().Add(seconds*time.Second)
+	// Without a fixed token, clientv3 logs in again for each stream.
+	client.Token = must(client.Authenticate(ctx, client.Username, client.Password)).Token
 	lease := must(client.Grant(ctx, 60)).ID
 	var renewals atomic.Int64
 	for range 16 {
