@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { createPrng } from '../host/prng.js';
 import type { KeyRange } from './inverted-ranges.js';
 import { KeyRanges } from './key-ranges.js';
+import { SEED } from '../../test/harness/run-settings.js';
 
 const QUESTIONS = 1_000_000;
 const QUESTIONS_PER_SET = 200;
@@ -24,7 +25,7 @@ function edgesOf({ key, rangeEnd }: KeyRange): string[] {
 }
 
 test('a million random checks agree with a naive oracle', () => {
-  const seed = Number(process.env.SEED ?? Date.now() % 1_000_000_007);
+  const seed = SEED;
   const random = createPrng(seed);
   const letter = (): string => LETTERS[random.below(LETTERS.length)] ?? '';
   const key = (): string => letter() + (random.below(2) === 0 ? '' : letter());

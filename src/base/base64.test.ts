@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { decodeBase64, encodeBase64 } from './base64.js';
+import { SEED } from '../../test/harness/run-settings.js';
 
 test('what Node writes is what we write, and both ways back', () => {
   const bytes = fc.uint8Array({ maxLength: 70 });
@@ -16,6 +17,7 @@ test('what Node writes is what we write, and both ways back', () => {
       assert.deepEqual(decodeBase64(standard, 'standard'), value);
       assert.deepEqual(decodeBase64(url, 'url'), value);
     }),
+    { seed: SEED },
   );
 });
 

@@ -14,6 +14,7 @@ import { Lessor, type LessorOptions } from './lessor.js';
 import { leaseMetrics } from './metrics.js';
 import { LeasedKeys } from '../mvcc/index/leased-keys.js';
 import { type Lease, Logged } from './lease-table.js';
+import { SEED } from '../../test/harness/run-settings.js';
 
 const SECOND_US = 1_000_000;
 const always = (): boolean => false;
@@ -151,7 +152,7 @@ test('the spread never places sooner, and keeps its limit', () => {
 });
 
 test('the heap gives out in order, whatever was moved or removed', () => {
-  const seed = Number(process.env.LEASE_SEED ?? Math.floor(Math.random() * 2 ** 31));
+  const seed = SEED;
   const random = createPrng(seed);
   const heap = new DueHeap();
   const dues = new Map<number, number>();
@@ -171,7 +172,7 @@ test('the heap gives out in order, whatever was moved or removed', () => {
     heap.remove(row);
   }
   const sorted = [...dues.values()].sort((a, b) => a - b);
-  assert.deepEqual(order, sorted, `LEASE_SEED=${seed}`);
+  assert.deepEqual(order, sorted, `SEED=${seed}`);
 });
 
 // --------------------------------------------------------------------------------- the twin
@@ -294,13 +295,13 @@ class Pair {
 }
 
 test('random operations agree with the naive twin', () => {
-  const first = Number(process.env.LEASE_SEED ?? Math.floor(Math.random() * 2 ** 31));
+  const first = SEED;
   for (let seed = first; seed < first + 20; seed++) {
     const pair = new Pair(seed);
     try {
       for (let i = 0; i < 500; i++) pair.step();
     } catch (error) {
-      throw new Error(`LEASE_SEED=${seed}`, { cause: error });
+      throw new Error(`SEED=${seed}`, { cause: error });
     }
   }
 });

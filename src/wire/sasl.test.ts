@@ -17,8 +17,9 @@ import {
   serverFinal,
   serverFirst,
 } from './sasl.js';
+import { SEED } from '../../test/harness/run-settings.js';
 
-const SETTINGS = { seed: Number(process.env.FUZZ_SEED ?? 1), numRuns: 300 };
+const SETTINGS = { seed: SEED, numRuns: 300 };
 const crypto = createNodeCrypto();
 const CLIENT_NONCE = 'rOprNGfwEbeRWgbNEkqO';
 const NONCE = `${CLIENT_NONCE}%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0`;

@@ -12,8 +12,9 @@ import { encodeLeaseGrantRequest, newLeaseGrantRequest } from '../../src/wire/ge
 import { MemberProcess } from '../harness/member-process.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { OUR_ETCD, ROOT } from '../harness/oracles.js';
+import { countFrom } from '../harness/run-settings.js';
 
-const KEYS = Number(process.env.LEASED_KEYS ?? 600_000);
+const KEYS = countFrom('LEASED_KEYS', 600_000);
 const LEASES = 300_000;
 const TXN_OPS = 2000;
 const TIMEOUT_MS = 600_000;
@@ -81,7 +82,7 @@ test('very many leases boot and are listed', async (t) => {
 
 test('etcdctl prints a response that is larger than its heap, in every format', async (t) => {
   const { member, client } = await start(t);
-  const values = Number(process.env.MEGABYTES ?? 80);
+  const values = countFrom('MEGABYTES', 80);
   for (let i = 0; i < values; i++) await client.kv.put(`k${i}`, Buffer.alloc(1e6, 'v'));
   for (const format of ['json', 'fields', 'simple', 'protobuf']) {
     const args = [

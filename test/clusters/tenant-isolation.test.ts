@@ -2,7 +2,7 @@
 // also sends them to a private server without tenants, and the responses must be equal apart from
 // revision numbers. Keys and lease IDs include the stored ones of the other tenant and of root.
 //
-// TENANT_SEED and TENANT_ROUNDS select another run.
+// SEED and TENANT_ROUNDS select another run.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -12,9 +12,9 @@ import { EXTENSION_SERVICES, SERVICES } from '../../src/wire/gen/services.js';
 import { DescribedCalls, type Outcome } from './described-calls.js';
 import { startServer } from '../harness/built-server.js';
 import { openClient } from '../harness/open-client.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const SEED = Number(process.env.TENANT_SEED ?? 1);
-const ROUNDS = Number(process.env.TENANT_ROUNDS ?? 24);
+const ROUNDS = countFrom('TENANT_ROUNDS', 24);
 const METHODS = [...SERVICES, ...EXTENSION_SERVICES]
   .filter(({ name }) => !/health|sasl/i.test(name))
   .flatMap(({ methods }) => methods);
@@ -183,7 +183,7 @@ class Workload {
   }
 }
 
-test(`a tenant sees a private server (TENANT_SEED=${SEED})`, { timeout: 300_000 }, async (t) => {
+test(`a tenant sees a private server (SEED=${SEED})`, { timeout: 300_000 }, async (t) => {
   const start = async () => (await startServer(t, { flags: ['--bcrypt-cost=4'] })).clientUrl;
   const [url, ...privateUrls] = await Promise.all([1, 2, 3].map(start));
   const root = openClient(t, { endpoints: url, account: { user: 'root', password: 'root' } });

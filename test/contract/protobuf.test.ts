@@ -13,11 +13,11 @@ import type { FieldDescription, MessageDescription } from '../../src/wire/descri
 import { readSchema } from '../../tools/gen-proto.js';
 import { oracleMessage, oracleRegistry } from './protobuf-oracle.js';
 import { MESSAGES, messageValues, type Values } from '../harness/inputs/protobuf-values.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 const registry = oracleRegistry(readSchema(ROOT));
-const RUNS = Number(process.env.PROTOBUF_RUNS ?? 40);
-const SEED = Number(process.env.SEED ?? Date.now() % 2 ** 31);
+const RUNS = countFrom('PROTOBUF_RUNS', 40);
 
 test(`every message is read and written as protobuf-es does (SEED=${SEED})`, () => {
   assert.ok(MESSAGES.length > 120, 'all messages are described');

@@ -15,9 +15,9 @@ import { ProtobufError } from '../../src/wire/protobuf.js';
 import { uint64Of } from '../../src/wire/varint.js';
 import { mutate, randomFrom } from '../harness/inputs/protobuf-mutants.js';
 import { messageValues } from '../harness/inputs/protobuf-values.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const SEED = Number(process.env.SEED ?? Date.now() % 2 ** 31);
-const RUNS = Number(process.env.PROTOBUF_RUNS ?? 200);
+const RUNS = countFrom('PROTOBUF_RUNS', 200);
 
 function attempt<T>(run: () => T): T | undefined {
   try {

@@ -17,9 +17,9 @@ import { HpackEncoder } from '../../src/wire/http2/hpack.js';
 import { grpcMessage } from '../doubles/raw-http2.js';
 import { RpcWorld } from '../doubles/rpc-world.js';
 import { frame } from '../harness/protocols/raw-http2.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const SEED = Number(process.env.SEED ?? Date.now() % 2 ** 31);
-const RUNS = Number(process.env.HTTP_RUNS ?? 2000);
+const RUNS = countFrom('HTTP_RUNS', 2000);
 const ECHO = '/test.Test/Echo';
 const random = createPrng(SEED);
 

@@ -3,7 +3,7 @@
 // The same process answers a put after every hundred, and its memory stays bounded. Inputs by the
 // hundred thousand, without sockets: layers/.
 //
-// SERVER_BYTES_SEED repeats a run, SERVER_BYTES_ROUNDS lengthens it.
+// SEED repeats a run, SERVER_BYTES_ROUNDS lengthens it.
 
 import assert from 'node:assert/strict';
 import net from 'node:net';
@@ -37,9 +37,9 @@ import {
   settings,
   u32,
 } from '../harness/protocols/raw-http2.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const SEED = Number(process.env.SERVER_BYTES_SEED ?? Date.now() % 1_000_000);
-const ROUNDS = Number(process.env.SERVER_BYTES_ROUNDS ?? 3_000);
+const ROUNDS = countFrom('SERVER_BYTES_ROUNDS', 3_000);
 const LANES = 8;
 const CHECK_EVERY = 100;
 /** A connection that says nothing for so long has been answered, or waits for more. */

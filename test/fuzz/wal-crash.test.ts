@@ -2,7 +2,7 @@
 // random moment, a start on what is left, and on from there. After each crash the log must open,
 // hold everything that was acknowledged, and nothing that was never written.
 //
-// FUZZ_SEED chooses the first seed, FUZZ_RUNS how many.
+// SEED chooses the first seed, FUZZ_RUNS how many.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -14,9 +14,9 @@ import { openWal, type Wal, type WalOptions } from '../../src/storage/wal/wal.js
 import { replayWal } from '../../src/storage/wal/wal-replay.js';
 import type { Entry, HardState } from '../../src/wire/gen/raftpb.js';
 import { entry, snapshotAt, WAL_DIR, WalWorld } from '../doubles/wal-world.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const FIRST_SEED = Number(process.env.FUZZ_SEED ?? 1);
-const RUNS = Number(process.env.FUZZ_RUNS ?? 150);
+const RUNS = countFrom('FUZZ_RUNS', 150);
 const GENERATIONS = 5;
 
 /** The log as it is after an append: what a start may find. */
@@ -239,7 +239,7 @@ function describe(version: Version): string {
 
 test('whatever moment the power fails, the log opens and holds what was promised', () => {
   for (let run = 0; run < RUNS; run++) {
-    const seed = FIRST_SEED + run;
+    const seed = SEED + run;
     try {
       const member = new Member(seed);
       for (let generation = 0; generation < GENERATIONS; generation++) {
@@ -249,7 +249,7 @@ test('whatever moment the power fails, the log opens and holds what was promised
         member.crash();
       }
     } catch (error) {
-      console.log(`FUZZ_SEED=${seed} FUZZ_RUNS=1`);
+      console.log(`SEED=${seed} FUZZ_RUNS=1`);
       throw error;
     }
   }

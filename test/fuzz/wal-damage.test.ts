@@ -2,7 +2,7 @@
 // away, never changes a byte, and what it takes are the entries that were written, cut short at
 // most.
 //
-// FUZZ_SEED chooses the first seed, FUZZ_RUNS how many.
+// SEED chooses the first seed, FUZZ_RUNS how many.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,9 +10,9 @@ import { createPrng, type Prng } from '../../src/host/prng.js';
 import { openWal } from '../../src/storage/wal/wal.js';
 import type { Entry } from '../../src/wire/gen/raftpb.js';
 import { append, entry, snapshotAt, WAL_DIR, WalWorld } from '../doubles/wal-world.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const FIRST_SEED = Number(process.env.FUZZ_SEED ?? 1);
-const RUNS = Number(process.env.FUZZ_RUNS ?? 400);
+const RUNS = countFrom('FUZZ_RUNS', 400);
 
 /** A log of some segments, and its entries; all of one term, none overridden. */
 function grown(random: Prng): { world: WalWorld; all: Entry[] } {
@@ -80,11 +80,11 @@ function judged(seed: number): 'refused' | 'taken' {
 test('a damaged log is refused untouched, or taken as far as it is whole', () => {
   const counts = { refused: 0, taken: 0 };
   for (let run = 0; run < RUNS; run++) {
-    const seed = FIRST_SEED + run;
+    const seed = SEED + run;
     try {
       counts[judged(seed)]++;
     } catch (error) {
-      console.log(`FUZZ_SEED=${seed} FUZZ_RUNS=1`);
+      console.log(`SEED=${seed} FUZZ_RUNS=1`);
       throw error;
     }
   }
@@ -93,7 +93,7 @@ test('a damaged log is refused untouched, or taken as far as it is whole', () =>
 });
 
 test('a file that is no log is refused', () => {
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + 200; seed++) {
+  for (let seed = SEED; seed < SEED + 200; seed++) {
     const random = createPrng(seed);
     const world = new WalWorld();
     world.disk.makeDirectory(WAL_DIR);

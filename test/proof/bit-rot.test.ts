@@ -2,7 +2,7 @@
 // with one line, or changes nothing that anybody reads. What the format cannot tell is counted, and
 // must lie where test/e2e/BAD_INPUT.md says: in what users and the server have stored in the database.
 //
-// ROT_SEED chooses the bits, ROT_FLIPS how many. A few are tried on the built server too.
+// SEED chooses the bits, ROT_FLIPS how many. A few are tried on the built server too.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -25,9 +25,9 @@ import { GrpcConnection } from '../harness/protocols/grpc-call.js';
 import { CONCURRENCY } from '../harness/disks/refusals.js';
 import { mapDatabase } from './database-map.js';
 import { makeRotFiles, type RotFile, RotWorld, type Verdict } from './rot-world.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const SEED = Number(process.env.ROT_SEED ?? Date.now() % 1_000_000);
-const FLIPS = Number(process.env.ROT_FLIPS ?? 100_000);
+const FLIPS = countFrom('ROT_FLIPS', 100_000);
 /** Where a flipped bit may change what is served: no checksum is there. */
 const UNTOLD: readonly (string | undefined)[] = ['record', 'pointer'];
 /** Starts of the built server. */
@@ -82,7 +82,7 @@ function flipMany(world: RotWorld, files: readonly RotFile[], random: Prng, tabl
       const file = ofKind[random.below(ofKind.length)] ?? assert.fail();
       const at = random.below(file.bytes.length);
       const bit = random.below(8);
-      const place = `${file.path} byte ${at} bit ${bit} (ROT_SEED=${SEED})`;
+      const place = `${file.path} byte ${at} bit ${bit} (SEED=${SEED})`;
       const part = kind === 'database' ? partAt(at) : undefined;
       world.flip(file, at, 1 << bit);
       let outcome: keyof Row;
@@ -102,7 +102,6 @@ function flipMany(world: RotWorld, files: readonly RotFile[], random: Prng, tabl
 }
 
 test('flipped bits are refused, or harmless, or where no checksum is', () => {
-  console.log(`ROT_SEED=${SEED}`);
   const files = makeRotFiles();
   const table = new Table();
   flipMany(new RotWorld(files), files, createPrng(SEED), table);
@@ -148,7 +147,7 @@ test('the same on the built server', CONCURRENCY, async (t) => {
     editFile(path, (bytes) => {
       const at = random.below(bytes.length);
       const bit = random.below(8);
-      place = `${path} byte ${at} bit ${bit} (ROT_SEED=${SEED})`;
+      place = `${path} byte ${at} bit ${bit} (SEED=${SEED})`;
       if (!isLog) part = `database: ${mapDatabase(bytes)(at)}`;
       bytes[at] = (bytes[at] ?? 0) ^ (1 << bit);
       return bytes;

@@ -2,7 +2,7 @@
 // each kill the next start must hold every put that was acknowledged, at its revision and with its
 // value, and nothing that was never sent; at the end all of them are read once more.
 //
-// KILL_SEED chooses the moments, KILL_COUNT how many. The log is cut, snapshots are taken and old
+// SEED chooses the moments, KILL_COUNT how many. The log is cut, snapshots are taken and old
 // segments go while this runs. A killed process leaves the page cache of the system: what a power
 // failure would take is proved by proof-of-sync.test.ts and by the simulation.
 
@@ -19,9 +19,9 @@ import { GrpcConnection } from '../harness/protocols/grpc-call.js';
 import type { MemberProcess } from '../harness/member-process.js';
 import { type Acknowledged, PutLoad, valueOf } from './put-load.js';
 import { newMember } from '../harness/built-server.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const SEED = Number(process.env.KILL_SEED ?? Date.now() % 1_000_000);
-const KILLS = Number(process.env.KILL_COUNT ?? 100);
+const KILLS = countFrom('KILL_COUNT', 100);
 const MEMBERS = 3;
 /** Acknowledged before a kill under load. */
 const PUTS_MIN = 10;
@@ -42,7 +42,6 @@ interface Counts {
 }
 
 test(`${KILLS} times kill -9, and nothing acknowledged is lost`, async (t) => {
-  console.log(`KILL_SEED=${SEED}`);
   // Several at once: a start is mostly the start of a process, which has idle moments.
   const parts = await Promise.all(
     Array.from({ length: MEMBERS }, (_, i) => killedOften(t, SEED + i, Math.ceil(KILLS / MEMBERS))),

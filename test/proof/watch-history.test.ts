@@ -10,8 +10,9 @@ import { test } from 'node:test';
 import { FIRST_KEY, Follower, historyOf, LAST_KEY } from './follower.js';
 import { OnceWriter } from './once-writer.js';
 import { startServer } from '../harness/built-server.js';
+import { countFrom } from '../harness/run-settings.js';
 
-const KILLS = Number(process.env.WATCH_KILLS ?? 6);
+const KILLS = countFrom('WATCH_KILLS', 6);
 const WRITERS = 12;
 /** Acknowledged in each life before the kill. */
 const WRITES_PER_LIFE = 1500;

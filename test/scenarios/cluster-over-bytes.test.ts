@@ -1,6 +1,6 @@
 // Three whole members that talk over their real peer ports, on a network in memory and virtual
 // time: every byte between them is written and read by the real streams, while the network delays
-// and breaks them. SCENARIO_SEED repeats a run.
+// and breaks them. SEED repeats a run.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -24,8 +24,8 @@ import {
 } from '../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import { SlowNetwork } from '../doubles/slow-network.js';
+import { SEED } from '../harness/run-settings.js';
 
-const SEED = Number(process.env.SCENARIO_SEED ?? Date.now() % 2 ** 31);
 const NAMES = ['a', 'b', 'c'];
 const PUTS = 300;
 
@@ -86,7 +86,7 @@ class Cluster {
 
   runUntil(isDone: () => boolean): void {
     for (let ms = 0; ms < 60_000 && !isDone(); ms++) this.time.advance(1);
-    assert.ok(isDone(), `not within a minute (SCENARIO_SEED=${SEED})`);
+    assert.ok(isDone(), `not within a minute (SEED=${SEED})`);
   }
 
   server(at: number): Server {
@@ -121,7 +121,7 @@ class Cluster {
   }
 }
 
-test(`three members over delayed and broken connections (SCENARIO_SEED=${SEED})`, () => {
+test(`three members over delayed and broken connections (SEED=${SEED})`, () => {
   const cluster = new Cluster();
   const { random, time } = cluster;
   let answered = 0;
@@ -167,7 +167,7 @@ test('a member that does not lead names all keys of a lease, however many', () =
   cluster.stop();
 });
 
-test(`a leader that stops takes no request of the others along (SCENARIO_SEED=${SEED})`, () => {
+test(`a leader that stops takes no request of the others along (SEED=${SEED})`, () => {
   const cluster = new Cluster();
   // Until the members have their streams: single posts are few at a time.
   cluster.time.advance(1000);

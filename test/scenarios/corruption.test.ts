@@ -26,8 +26,8 @@ import {
   type MemberOnVirtualTime,
   startedMember,
 } from '../harness/virtual/member-on-virtual-time.js';
+import { SEED } from '../harness/run-settings.js';
 
-const SEED = Number(process.env.CORRUPTION_SEED ?? Date.now() % 1_000_000);
 const STEPS = 150;
 const CHECKED = {
   featureGates: { ...GATES_STANDARD, CompactHashCheck: true },
@@ -136,7 +136,6 @@ class Troubles {
 }
 
 test('members that lag, restart and take turns are not accused', () => {
-  console.log(`CORRUPTION_SEED=${SEED}`);
   const troubles = new Troubles();
   troubles.cluster.start();
   for (let i = 0; i < STEPS; i++) troubles.step();

@@ -1,16 +1,16 @@
 // Safety of the protocol under drops, copies, reordering, slow disks, crashes and changes of
 // members.
 //
-// `RAFT_SEED` sets the first seed, `RAFT_CLUSTERS` how many clusters are run. A failure names its
+// `SEED` sets the first seed, `RAFT_CLUSTERS` how many clusters are run. A failure names its
 // seed; the same seed fails in the same way.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createPrng } from '../../src/host/prng.js';
 import { Cluster, type ClusterOptions } from './raft-cluster.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const FIRST_SEED = Number(process.env.RAFT_SEED ?? 1);
-const CLUSTERS_COUNT = Number(process.env.RAFT_CLUSTERS ?? 60);
+const CLUSTERS_COUNT = countFrom('RAFT_CLUSTERS', 60);
 const STEPS = 6000;
 const HEAL_STEPS = 20_000;
 
@@ -30,7 +30,7 @@ function optionsOf(seed: number): ClusterOptions {
 
 test('clusters stay safe, and agree once the network heals', (context) => {
   const sums = { committed: 0, elections: 0, reads: 0, snapshots: 0, crashes: 0 };
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + CLUSTERS_COUNT; seed++) {
+  for (let seed = SEED; seed < SEED + CLUSTERS_COUNT; seed++) {
     const options = optionsOf(seed);
     const cluster = new Cluster(seed, options);
     try {
@@ -46,7 +46,7 @@ test('clusters stay safe, and agree once the network heals', (context) => {
     sums.snapshots += cluster.snapshotsSent;
     for (const node of cluster.nodes) sums.crashes += node.crashes;
   }
-  context.diagnostic(`seeds from ${FIRST_SEED}: ${JSON.stringify(sums)}`);
+  context.diagnostic(`seeds from ${SEED}: ${JSON.stringify(sums)}`);
   for (const [what, sum] of Object.entries(sums)) {
     assert.ok(sum > CLUSTERS_COUNT, `hardly any ${what}: ${sum}`);
   }

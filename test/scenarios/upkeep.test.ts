@@ -33,8 +33,8 @@ import {
   type MemberOnVirtualTime,
   startedMember,
 } from '../harness/virtual/member-on-virtual-time.js';
+import { SEED } from '../harness/run-settings.js';
 
-const SEED = Number(process.env.UPKEEP_SEED ?? Date.now() % 1_000_000);
 const STEPS = 200;
 const KEYS = 25;
 const VALUE_BYTES = 12_000;
@@ -211,7 +211,6 @@ function hashOf({ backend, records }: Opened, { hashRevision }: HashKvResult): n
 }
 
 test('a database is kept in order in any order', () => {
-  console.log(`UPKEEP_SEED=${SEED}`);
   const upkeep = new Upkeep(SEED);
   for (let i = 0; i < STEPS; i++) upkeep.step();
   upkeep.finish();

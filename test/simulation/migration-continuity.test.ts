@@ -11,6 +11,7 @@ import type { MirrorOptions } from '../../src/transfer/mirror.js';
 import { Mirror } from '../../src/transfer/mirror.js';
 import { Refusal } from '../../src/transfer/refusal.js';
 import type { Remote } from '../../src/transfer/remote.js';
+import { SEED } from '../harness/run-settings.js';
 
 const STATE_KEY = '__etcd-ts/migrate/a%2F:b%2F';
 
@@ -529,7 +530,7 @@ scenario('make-mirror stops at a source that was restored before it follows', as
 
 test('the migration simulation passes and is repeatable', async () => {
   const results = [];
-  for (const seed of [1, 2, 3, 4, 1]) results.push(await simulateMigration({ seed }));
+  for (const i of [0, 1, 2, 3, 0]) results.push(await simulateMigration({ seed: SEED + i }));
   for (const { failure, seed } of results) assert.equal(failure, undefined, `seed ${seed}`);
   assert.equal(results[0].traceHash, results[4].traceHash);
 });

@@ -8,8 +8,9 @@ import { Mirror, type MirrorOptions } from '../../src/transfer/mirror.js';
 import { Remote } from '../../src/transfer/remote.js';
 import { type Client, del, put } from '../../src/client/client.js';
 import { ClientCluster, MEMBER_FAULTS } from '../../src/sim/client-cluster.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const SEEDS = Number(process.env.MIGRATION_SEEDS ?? 6);
+const SEEDS = countFrom('MIGRATION_SEEDS', 6);
 const LIMIT_MS = 600_000;
 
 class TwoClusters {
@@ -96,7 +97,7 @@ function write(
   return client.kv.txn({ then });
 }
 
-for (let seed = 1; seed <= SEEDS; seed++) {
+for (let seed = SEED; seed < SEED + SEEDS; seed++) {
   test(`every destination revision equals the source at its stored position, seed ${seed}`, async () => {
     const world = new TwoClusters(seed);
     const { sim } = world;

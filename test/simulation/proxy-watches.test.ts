@@ -11,8 +11,9 @@ import {
   newWatchRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
 import { connected, proxyClient, scenario } from './client-scenario.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const SEEDS = Number(process.env.SEEDS ?? 30);
+const SEEDS = countFrom('PROXY_SEEDS', 30);
 const STEPS = 40;
 
 /** One Watch stream, without the client library's retries. */
@@ -130,7 +131,7 @@ async function compare(cluster: ClientCluster): Promise<void> {
 }
 
 test('watches through the proxy receive what direct ones do', async () => {
-  const first = Number(process.env.SEED ?? 1);
+  const first = SEED;
   for (let seed = first; seed < first + SEEDS; seed++) {
     const cluster = new ClientCluster(seed);
     await cluster

@@ -1,12 +1,13 @@
 // The recipes keep their invariants, and make progress, while one member is half alive.
-// RECIPE_SEED sets the first seed and RECIPE_SEEDS their number.
+// SEED sets the first seed and RECIPE_SEEDS their number.
 
 import { test } from 'node:test';
 import { ClientCluster, MEMBER_FAULTS } from '../../src/sim/client-cluster.js';
 import { RecipeWorkload } from '../harness/virtual/recipe-workload.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
-const first = Number(process.env.RECIPE_SEED ?? 1);
-const count = Number(process.env.RECIPE_SEEDS ?? MEMBER_FAULTS.length);
+const first = SEED;
+const count = countFrom('RECIPE_SEEDS', MEMBER_FAULTS.length);
 const NAMES = ['first', 'second', 'third'];
 
 for (let seed = first; seed < first + count; seed++) {

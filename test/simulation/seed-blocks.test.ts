@@ -6,8 +6,9 @@ import { simulateBackup } from '../../src/sim/suites/backup-simulation.js';
 import { simulateDisasters } from '../../src/sim/suites/disaster-simulation.js';
 import { simulateScaling } from '../../src/sim/suites/scaling-simulation.js';
 import { simulateTenants } from '../../src/sim/suites/tenant-simulation.js';
+import { SEED } from '../harness/run-settings.js';
 
-const first = Number(process.env.SEED ?? 1);
+const first = SEED;
 
 test('restores equal the recorded state under leader and target faults', async () => {
   for (let seed = first; seed < first + 2; seed++) {
@@ -31,7 +32,7 @@ test('joins and read replicas pass the checkers under faults', async () => {
 
 test('seeds of the tenant simulation pass and repeat', async () => {
   const results = [];
-  for (const seed of [3, 1, 3]) results.push(await simulateTenants({ seed }));
+  for (const seed of [first + 2, first, first + 2]) results.push(await simulateTenants({ seed }));
   for (const { seed, failure } of results) assert.equal(failure, undefined, `seed ${seed}`);
   assert.equal(results.at(-1)?.traceHash, results[0].traceHash);
 });

@@ -6,11 +6,11 @@ import { fromUtf8 } from '../../src/base/bytes.js';
 import { HttpClient } from '../../src/rpc/http/http-client.js';
 import { ClientCluster, MEMBER_FAULTS } from '../../src/sim/client-cluster.js';
 import { times } from './client-scenario.js';
+import { SEED } from '../harness/run-settings.js';
 
-const FIRST_SEED = Number(process.env.SCENARIO_SEED ?? 1 + Math.floor(Math.random() * 1e9));
 
 /** `request` resolves to undefined if no response arrived in time, `ask` also after error 300. */
-function simulate(name: string, voters: number, script, seed = FIRST_SEED): void {
+function simulate(name: string, voters: number, script, seed = SEED): void {
   test(`${name}, seed ${seed}`, () => {
     const cluster = new ClientCluster(seed);
     cluster.hasV2 = true;
@@ -131,7 +131,7 @@ for (const [i, fault] of FAULTS.entries()) {
       assert.ok(a.me === b.me || a.toMs <= b.fromMs || b.toMs <= a.fromMs, JSON.stringify([a, b]));
     assert.equal((await ask('m1', 'GET', '/s/leader?quorum=true')).errorCode, 100);
   };
-  simulate(`swaps, queues, watches and a leader key: leader ${fault}`, 3, script, FIRST_SEED + i);
+  simulate(`swaps, queues, watches and a leader key: leader ${fault}`, 3, script, SEED + i);
 }
 
 /** Starts a member with a discovery URL on m1. */

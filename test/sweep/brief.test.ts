@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { assertSwept, sweepCrashes } from '../harness/crashes/crash-sweep.js';
 import { assertFaultsSwept, sweepFaults } from './fault-sweep.js';
 import { completeSeed } from '../harness/crashes/script.js';
+import { SEED } from '../harness/run-settings.js';
 
 const FIRST_START_OPERATIONS = 48;
 
@@ -14,7 +15,7 @@ test('crashes at some disk operations', () => {
     const oneIn = operation <= FIRST_START_OPERATIONS ? 5 : 60;
     return (operation * 4 + way) % oneIn === 0;
   };
-  assertSwept(sweepCrashes({ seed: completeSeed(2), isStop, sweptStartsOneIn: 30 }));
+  assertSwept(sweepCrashes({ seed: completeSeed(SEED + 1), isStop, sweptStartsOneIn: 30 }));
 });
 
 test('failures of some disk operations', () => {

@@ -4,9 +4,10 @@
 import { test } from 'node:test';
 import { assertSwept, sweepCrashes } from '../harness/crashes/crash-sweep.js';
 import { completeSeed } from '../harness/crashes/script.js';
+import { countFrom, SEED } from '../harness/run-settings.js';
 
 test('a crash at each even disk operation, and within some of the starts', () => {
   const isStop = (operation: number): boolean => operation % 2 === 0;
-  const sweptStartsOneIn = Number(process.env.SWEPT_STARTS_ONE_IN ?? 20);
-  assertSwept(sweepCrashes({ seed: completeSeed(2), isStop, sweptStartsOneIn }));
+  const sweptStartsOneIn = countFrom('SWEPT_STARTS_ONE_IN', 20);
+  assertSwept(sweepCrashes({ seed: completeSeed(SEED + 1), isStop, sweptStartsOneIn }));
 });

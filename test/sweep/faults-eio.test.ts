@@ -2,10 +2,11 @@
 
 import { test } from 'node:test';
 import { assertFaultsSwept, sweepFaults } from './fault-sweep.js';
+import { SEED } from '../harness/run-settings.js';
 
 test('EIO at each disk operation', () => {
   assertFaultsSwept(
     'EIO',
-    sweepFaults(1, 'EIO', () => true),
+    sweepFaults(SEED, 'EIO', () => true),
   );
 });

@@ -2,12 +2,13 @@
 
 import { test } from 'node:test';
 import { assertFaultsSwept, sweepFaults } from './fault-sweep.js';
+import { SEED } from '../harness/run-settings.js';
 
 for (const fault of ['ENOSPC', 'short write'] as const) {
   test(`${fault} at each disk operation`, () => {
     assertFaultsSwept(
       fault,
-      sweepFaults(1, fault, () => true),
+      sweepFaults(SEED, fault, () => true),
     );
   });
 }

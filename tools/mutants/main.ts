@@ -8,6 +8,7 @@
 // --known starts at the seed that found a mutant last, which only saves time: any change to the order of
 // events gives every seed another run, so the search goes far enough to succeed from any start. --record
 // updates those seeds. --one-in N searches for every Nth mutant, and checks that the others still apply.
+// SEED chooses that sample, and the default start seeds.
 //
 // Prints a table; exit 1 if a bug is not found. Runs on all cores, one thread each.
 
@@ -18,8 +19,9 @@ import { isMainThread, parentPort, Worker } from 'node:worker_threads';
 import type { Bug } from './bug.js';
 import { BUGS } from './bugs.js';
 import { copyWith, type RunSeed, runnerWithout, sourcesWith } from './mutated-copy.js';
+import { parseCount, SEED } from '../../test/harness/run-settings.js';
 
-const STARTS = '1,20001,7000001';
+const STARTS = [SEED, SEED + 20_000, SEED + 7_000_000].join();
 const SEEDS_MAX = 40;
 /** A mutant that one seed in a hundred finds is missed once in 20,000 searches. */
 const KNOWN_SEEDS_MAX = 1000;
@@ -111,14 +113,19 @@ function settings(): Settings {
       known: { type: 'boolean', default: false },
     },
   });
-  const starts = values.from.split(',').map(Number);
-  const searches = starts.map((from) => ({ from, seedsMax: Number(values.seeds) }));
+  const starts = values.from.split(',').map((text) => parseCount('--from', text));
+  const searches = starts.map((from) => ({ from, seedsMax: parseCount('--seeds', values.seeds) }));
   const searchesFor = (bug: Bug): readonly Search[] =>
     values.known ? [{ from: firstSeeds[bug.name] ?? 1, seedsMax: KNOWN_SEEDS_MAX }] : searches;
   const chosen = BUGS.filter((bug) => bug.name.includes(values.only));
+  if (chosen.length === 0) {
+    console.error(`no mutant's name contains "${values.only}"; see tools/mutants/*bugs.ts`);
+    process.exit(2);
+  }
+  const oneIn = Math.min(chosen.length, parseCount('--one-in', values['one-in']));
   if (isMainThread) for (const bug of chosen) sourcesWith(bug);
   return {
-    bugs: chosen.filter((_, at) => at % Number(values['one-in']) === 0),
+    bugs: chosen.filter((_, at) => at % oneIn === (SEED - 1) % oneIn),
     isRecording: values.record,
     searchesFor,
   };

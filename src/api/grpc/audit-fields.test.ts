@@ -12,6 +12,7 @@ import {
 import { AuditBuffer } from './audit-buffer.js';
 import { addPutFields } from './audit-fields.js';
 import { RequestFields } from './audit-request.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
 test('puts and revisions are written as their JSON text', () => {
   const unit = fc.constantFrom('a', '\0', '\xff');
@@ -24,7 +25,7 @@ test('puts and revisions are written as their JSON text', () => {
   const buffer = new AuditBuffer();
   let expected = '';
   const cases = fc.tuple(keys, fc.constantFrom(0n, 255n), fc.oneof(fc.nat(11), fc.maxSafeNat()));
-  for (const [key, lease, revision] of fc.sample(cases, { seed: 1, numRuns: 500 })) {
+  for (const [key, lease, revision] of fc.sample(cases, { seed: SEED, numRuns: 500 })) {
     const put = newPutRequest({ key, lease, value: Uint8Array.of(1) });
     addPutFields(buffer, encodePutRequest(put));
     addPutFields(buffer, Uint8Array.of(10, 9));

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { KeyRanges } from '../../auth/key-ranges.js';
 import { type KeyRange, KeySet } from './key-set.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
 const KEYS = ['\0', 'a', 'a\0', 'a/', 'a0', 'b', 'c', '\xff'];
 
@@ -27,5 +28,5 @@ test('a clipped range is permitted and has every permitted key', () => {
       assert.equal(onServer(parts).covers(key, ''), isWanted);
     }
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 500 });
+  fc.assert(property, { seed: SEED, numRuns: 500 });
 });

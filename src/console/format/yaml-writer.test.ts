@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { parse } from 'yaml';
 import { yamlText } from './yaml-writer.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
 const EXAMPLES = [
   '*',
@@ -27,5 +28,5 @@ test('strings survive as keys and values in YAML 1.1 and 1.2', () => {
     }
   });
   const examples = EXAMPLES.map((text): [string] => [text]);
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), examples });
+  fc.assert(property, { seed: SEED, examples });
 });

@@ -10,6 +10,7 @@ import { Envelope, FRAME_BYTES } from '../../storage/archive/envelope.js';
 import { readRecords } from '../../storage/archive/records.js';
 import { newEntry } from '../../wire/gen/raftpb.js';
 import { ChangeBuffer } from './change-buffer.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
 const PLAIN = { crypto: createNodeCrypto(), cipher: nodeCipher, key: undefined };
 const CAPACITY_BYTES = 12_800;
@@ -39,7 +40,7 @@ test('segments return the buffered entries in order, within the memory budget', 
       assert.equal(buffer.recognize({ ...end, mark: '' }), 'other key');
     }
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 30 });
+  fc.assert(property, { seed: SEED, numRuns: 30 });
 });
 
 test('an envelope detects dropped and reordered frames', () => {

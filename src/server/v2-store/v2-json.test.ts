@@ -7,8 +7,9 @@ import { v2MembershipJson } from '../snapshots/v2-membership.js';
 import { checkV2Copy } from './v2-copy.js';
 import { V2Store } from './v2-store.js';
 import { V2Tree } from './v2-tree.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
-const RUNS = { seed: Number(process.env.SEED ?? Date.now()), numRuns: 100 };
+const RUNS = { seed: SEED, numRuns: 100 };
 const MEMBER = {
   id: 2n ** 64n - 1n,
   peerUrls: ['http://a:1'],

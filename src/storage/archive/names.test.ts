@@ -11,8 +11,9 @@ import {
   segmentName,
   startName,
 } from './names.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
-const SETTINGS = { seed: Number(process.env.SEED ?? 1), numRuns: 200 };
+const SETTINGS = { seed: SEED, numRuns: 200 };
 const ID = 'v1-3-abc-0123abcd';
 const hex = (length: number) => fc.stringMatching(new RegExp(`^[0-9a-f]{${length}}$`));
 const record = (model) => fc.record(model, { noNullPrototype: true });

@@ -1,5 +1,5 @@
 // Opening the backend: the lock, leftovers, torn creations, damage; and what a failed write does.
-// BACKEND_SEED chooses the seed of the damages.
+// SEED chooses the seed of the damages.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -12,9 +12,8 @@ import type { Backend, BackendRefusal } from './backend.js';
 import { openBackend } from './backend-open.js';
 import { PATH, World } from '../../../test/doubles/backend-world.js';
 import { newFileImage } from '../bolt/page.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
-const SEED = Number(process.env.BACKEND_SEED ?? Date.now() % 1_000_000);
-console.log(`BACKEND_SEED=${SEED}`);
 
 test('a busy lock is waited for, with etcd’s line after ten seconds', () => {
   const world = new World();

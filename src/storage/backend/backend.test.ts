@@ -1,5 +1,5 @@
 // The backend over a disk in memory and virtual time: both layers of reading, when seals happen,
-// and what waits for what. BACKEND_SEED chooses the random test's seed.
+// and what waits for what. SEED chooses the random test's seed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,9 +9,8 @@ import { createPrng } from '../../host/prng.js';
 import { type Backend, BUCKETS, type BucketName, type RootPin } from './backend.js';
 import { writeRevision } from '../revision-key.js';
 import { World } from '../../../test/doubles/backend-world.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
-const SEED = Number(process.env.BACKEND_SEED ?? Date.now() % 1_000_000);
-console.log(`BACKEND_SEED=${SEED}`);
 function revisionKey(main: number, sub: number, tombstone: boolean): string {
   const bytes = new Uint8Array(18);
   return latin1(bytes.subarray(0, writeRevision(bytes, 0, main, sub, tombstone)));

@@ -1,6 +1,6 @@
 // The engine against a naive twin: random batches on several buckets, checked after each commit
 // with the independent `checkFile`, read back through cursors, reopened, and crashed between any
-// two disk operations. Prints its seed; BOLT_SEED chooses one.
+// two disk operations. SEED chooses the inputs.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -13,9 +13,8 @@ import { readMeta } from './meta.js';
 import { encodeMetaPage, newFileImage } from './page.js';
 import { RecordingFile } from '../../../test/doubles/recording-file.js';
 import { Cursor } from './tree.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
-const SEED = Number(process.env.BOLT_SEED ?? Date.now() % 1_000_000);
-console.log(`BOLT_SEED=${SEED}`);
 
 type Twin = Map<string, Map<string, Uint8Array>>;
 

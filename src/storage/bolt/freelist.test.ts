@@ -1,14 +1,13 @@
 // The free set against plain sets: what is handed out is free, nothing is handed out twice, runs
-// are whole, and pins keep exactly what their root can see. FREELIST_SEED chooses the random
+// are whole, and pins keep exactly what their root can see. SEED chooses the random
 // test's seed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createPrng } from '../../host/prng.js';
 import { Freelist } from './freelist.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
-const SEED = Number(process.env.FREELIST_SEED ?? Date.now() % 1_000_000);
-console.log(`FREELIST_SEED=${SEED}`);
 
 test('a run is as long as asked if there is one, else the longest', () => {
   const list = new Freelist(1, 200);

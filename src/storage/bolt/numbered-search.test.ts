@@ -1,5 +1,5 @@
 // The guessing search finds what is there and nothing else, however keys are spread: dense, with
-// gaps, many of one number, beyond 2^53, too short to have a number. SEARCH_SEED chooses a seed.
+// gaps, many of one number, beyond 2^53, too short to have a number. SEED chooses a seed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,9 +10,8 @@ import { batchOf } from './batch.js';
 import { type Database, Opening } from './database.js';
 import { NumberedSearch } from './numbered-search.js';
 import { newFileImage } from './page.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 
-const SEED = Number(process.env.SEARCH_SEED ?? Date.now() % 1_000_000);
-console.log(`SEARCH_SEED=${SEED}`);
 
 const SPREADS: Readonly<Record<string, (random: Prng, count: number) => string[]>> = {
   dense: (_random, count) => Array.from({ length: count }, (_, i) => keyOf(i + 2, 0)),

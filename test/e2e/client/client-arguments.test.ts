@@ -9,6 +9,7 @@ import fc from 'fast-check';
 import { Client, compare, del, exists, get, list, put, txn } from '../../../src/client/client.js';
 import { startEtcd } from '../../../src/embed/etcd.js';
 import { SERVICES } from '../../../src/wire/gen/services.js';
+import { SEED } from '../../harness/run-settings.js';
 
 async function newClient(t) {
   const etcd = await startEtcd({ listenClientUrls: [] });
@@ -244,7 +245,7 @@ test('wrong arguments get a TypeError that names them, and nothing is sent', asy
   const sent = [];
   const onCall = ({ method }) => sent.push(method);
   subscribe('etcd-ts:call:start', onCall);
-  let seed = Number(process.env.FUZZ_SEED ?? 1);
+  let seed = SEED;
   for (const [name, wrong, ...calls] of rows) {
     const expected = {
       name: 'TypeError',

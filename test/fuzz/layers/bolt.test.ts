@@ -23,7 +23,8 @@ import {
 } from '../../../src/storage/bolt/page.js';
 import { Cursor } from '../../../src/storage/bolt/tree.js';
 import { RecordingFile } from '../../doubles/recording-file.js';
-import { fuzz, pick, SEED } from '../../harness/inputs/inputs.js';
+import { fuzz, pick } from '../../harness/inputs/inputs.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const PAGE_BYTES = 1024;
 const ELEMENT_BYTES = 16;
@@ -146,7 +147,7 @@ function change(database: Database, file: RecordingFile, random: Prng): void {
   assert.deepEqual(checkFile(file).findings, []);
 }
 
-test(`bolt: damaged pages (FUZZ_SEED=${SEED})`, () => {
+test(`bolt: damaged pages (SEED=${SEED})`, () => {
   const files = Array.from({ length: FILES }, (_, i) => goodFile(i));
   fuzz('bolt', 'are opened', (random) => {
     const bytes = damage(random, pick(files, random));

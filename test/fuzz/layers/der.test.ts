@@ -13,7 +13,8 @@ import {
 } from '../../../src/wire/x509/x509.js';
 import { addressPem, caPem, serverPem, twoNamesPem } from '../../harness/certificates.js';
 import { revocationListPem } from '../../doubles/revoked-certificate.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { fuzz, joined, pick, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const SAMPLES = [addressPem, caPem, serverPem, twoNamesPem, revocationListPem].map((pem) =>
   Uint8Array.from(decodePem(pem)[0].bytes),
@@ -46,7 +47,7 @@ function serialByOpenSsl(bytes) {
   }
 }
 
-test(`DER certificates and revocation lists (FUZZ_SEED=${SEED})`, () => {
+test(`DER certificates and revocation lists (SEED=${SEED})`, () => {
   fuzz('DER', 'are parsed', (random, place) => {
     const bytes = mutate(pick(SAMPLES, random), random);
     const serials = parseRevocationList(bytes);

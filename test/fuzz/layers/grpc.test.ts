@@ -19,9 +19,10 @@ import { FrameType } from '../../../src/wire/http2/frames.js';
 import { messageValues } from '../../harness/inputs/protobuf-values.js';
 import { grpcFields, RawHttp2 } from '../../doubles/raw-http2.js';
 import { MemberOnVirtualTime } from '../../harness/virtual/member-on-virtual-time.js';
-import { fuzz, joined, pick, SEED, wound } from '../../harness/inputs/inputs.js';
+import { fuzz, joined, pick, wound } from '../../harness/inputs/inputs.js';
 import { brokenMessage } from '../../harness/inputs/messages.js';
 import { Socket } from './socket.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const INPUTS_PER_MEMBER = 10_000;
 const CALLS_PER_CONNECTION = 50;
@@ -118,7 +119,7 @@ function body(valid: readonly Uint8Array[], random: Prng, isPacked: boolean): Ui
   return place === 0 ? wound(bytes, random) : bytes;
 }
 
-test(`gRPC: messages to a member (FUZZ_SEED=${SEED})`, () => {
+test(`gRPC: messages to a member (SEED=${SEED})`, () => {
   let world = new World();
   const methods = methodsOf(world);
   assert.ok(methods.length > 10, 'the member has its methods');

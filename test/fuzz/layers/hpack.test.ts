@@ -7,8 +7,9 @@ import { fromLatin1 } from '../../../src/base/bytes.js';
 import type { Prng } from '../../../src/host/prng.js';
 import { HpackDecoder, HpackEncoder, HpackError } from '../../../src/wire/http2/hpack.js';
 import { grpcFields } from '../../doubles/raw-http2.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { fuzz, joined, pick, shuffle, wound } from '../../harness/inputs/inputs.js';
 import { PlainHpack } from './plain-hpack.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const LIST_BYTES_MAX = 20_000;
 const FIRST_FIELDS = [...grpcFields('/etcdserverpb.KV/Range'), 'user-agent', 'etcd/3.7'];
@@ -44,7 +45,7 @@ function brokenBlock(random: Prng, encoder: HpackEncoder): Uint8Array {
   return random.chance(1, 3) ? wound(bytes, random) : bytes;
 }
 
-test(`HPACK: header blocks (FUZZ_SEED=${SEED})`, () => {
+test(`HPACK: header blocks (SEED=${SEED})`, () => {
   fuzz('HPACK', 'are header blocks', (random) => {
     const decoder = new HpackDecoder({ listBytesMax: LIST_BYTES_MAX });
     const encoder = new HpackEncoder();

@@ -5,7 +5,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromLatin1, latin1 } from '../../../src/base/bytes.js';
 import { Http1Reader } from '../../../src/wire/http1.js';
-import { fuzz, pick, SEED, wound } from '../../harness/inputs/inputs.js';
+import { fuzz, pick, wound } from '../../harness/inputs/inputs.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const START_LINES = {
   request: ['GET /health?a=%20 HTTP/1.1', 'POST http://h/v3/kv/put HTTP/1.1', 'OPTIONS * HTTP/1.0'],
@@ -45,7 +46,7 @@ function read(kind, bytes, nextSize) {
   return result;
 }
 
-test(`HTTP/1 requests and responses (FUZZ_SEED=${SEED})`, () => {
+test(`HTTP/1 requests and responses (SEED=${SEED})`, () => {
   fuzz('HTTP/1', 'have a valid head', (random) => {
     const kind = pick(['request', 'response'], random);
     const message = () =>

@@ -16,9 +16,10 @@ import { GrpcMethods } from '../../../src/rpc/server-call.js';
 import { FrameType } from '../../../src/wire/http2/frames.js';
 import { HpackEncoder } from '../../../src/wire/http2/hpack.js';
 import { grpcFields, grpcMessage } from '../../doubles/raw-http2.js';
-import { fuzz, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { fuzz, pick, shuffle, wound } from '../../harness/inputs/inputs.js';
 import { Socket } from './socket.js';
 import { frame, u32 } from '../../harness/protocols/raw-http2.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const ECHO = '/test.Test/Echo';
 const CHAT = '/test.Test/Chat';
@@ -83,7 +84,7 @@ function broken(random: Prng): Uint8Array {
   return kind === 0 ? wound(bytes, random) : bytes;
 }
 
-test(`HTTP/2: whole connections (FUZZ_SEED=${SEED})`, () => {
+test(`HTTP/2: whole connections (SEED=${SEED})`, () => {
   const time = new VirtualTime();
   const methods = new GrpcMethods();
   methods.unary(ECHO, (each, request) => each.respond(request));

@@ -8,7 +8,8 @@ import type { MessageDescription } from '../../../src/wire/description.js';
 import { parseJson } from '../../../src/wire/json/json-read.js';
 import { JsonValues } from '../../../src/wire/json/json-values.js';
 import { goodTexts, jsonOf, REQUESTS, woundTokens } from '../../harness/inputs/json-texts.js';
-import { fuzz, pick, SEED, wound } from '../../harness/inputs/inputs.js';
+import { fuzz, pick, wound } from '../../harness/inputs/inputs.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const SAMPLES = 12;
 const BODY_BYTES_MAX = 1_048_576;
@@ -31,7 +32,7 @@ function readAgain(description: MessageDescription, message: Uint8Array): Uint8A
   return parseJson(description, Buffer.from(jsonOf(description, message)));
 }
 
-test(`JSON: every request (FUZZ_SEED=${SEED})`, () => {
+test(`JSON: every request (SEED=${SEED})`, () => {
   const corpora = REQUESTS.map((description) => {
     return { description, good: goodTexts(description, SAMPLES, SEED) };
   });

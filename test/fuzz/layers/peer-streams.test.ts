@@ -17,7 +17,8 @@ import {
   type StreamKind,
 } from '../../../src/peer/stream-kinds.js';
 import { type Entry, type Message, MessageType, newMessage } from '../../../src/wire/gen/raftpb.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { fuzz, joined, pick, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const ENDS = { from: 7n, to: 8n };
 const STREAMS = 64;
@@ -99,10 +100,10 @@ function fuzzStream(kind: StreamKind, framesOf: (random: Prng) => Uint8Array[]):
   });
 }
 
-test(`raft stream of messages (FUZZ_SEED=${SEED})`, () => {
+test(`raft stream of messages (SEED=${SEED})`, () => {
   fuzzStream(MESSAGE_STREAM, messageFrames);
 });
 
-test(`raft stream of appends (FUZZ_SEED=${SEED})`, () => {
+test(`raft stream of appends (SEED=${SEED})`, () => {
   fuzzStream(APPEND_STREAM, appendFrames);
 });

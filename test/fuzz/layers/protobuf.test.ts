@@ -9,8 +9,9 @@ import type { MessageDescription } from '../../../src/wire/description.js';
 import { ProtobufError } from '../../../src/wire/protobuf.js';
 import { textOf } from '../../../src/wire/text.js';
 import { MESSAGES, messageValues } from '../../harness/inputs/protobuf-values.js';
-import { fuzz, pick, SEED } from '../../harness/inputs/inputs.js';
+import { fuzz, pick } from '../../harness/inputs/inputs.js';
 import { brokenMessage } from '../../harness/inputs/messages.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const SAMPLES = 12;
 
@@ -35,7 +36,7 @@ function decoded(description: MessageDescription, bytes: Uint8Array): object | u
   }
 }
 
-test(`protobuf: every message (FUZZ_SEED=${SEED})`, () => {
+test(`protobuf: every message (SEED=${SEED})`, () => {
   const all = corpora();
   fuzz('protobuf', 'are messages', (random, place) => {
     const corpus = all[place % all.length] as Corpus;

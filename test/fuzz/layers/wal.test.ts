@@ -20,7 +20,8 @@ import {
 } from '../../../src/storage/wal/wal-record.js';
 import { sizeVarint, writeVarint } from '../../../src/wire/varint.js';
 import { append, entries, entry, snapshotAt, WAL_DIR, WalWorld } from '../../doubles/wal-world.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { fuzz, joined, pick, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const LOGS = 24;
 /** Head, metadata and first snapshot: wounded now and then only, or nothing else would be seen. */
@@ -134,7 +135,7 @@ function assertWhole(replay: WalReplay, sizeBytes: number): void {
   replay.entries.forEach((each, i) => assert.equal(each.index, first + i));
 }
 
-test(`WAL: broken tails (FUZZ_SEED=${SEED})`, () => {
+test(`WAL: broken tails (SEED=${SEED})`, () => {
   const logs = Array.from({ length: LOGS }, (_, i) => writtenLog(i));
   const world = new WalWorld();
   world.create();

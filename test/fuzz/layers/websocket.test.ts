@@ -7,7 +7,8 @@ import { test } from 'node:test';
 import type { Prng } from '../../../src/host/prng.js';
 import { Opcode, WebSocketReader } from '../../../src/wire/websocket.js';
 import { clientFrame } from '../../doubles/websocket-client.js';
-import { fuzz, joined, pick, SEED, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { fuzz, joined, pick, shuffle, wound } from '../../harness/inputs/inputs.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const LENGTHS = [0, 1, 5, 125, 126, 127, 300, 65_535, 65_536];
 const CODES = [
@@ -111,7 +112,7 @@ function plainly(bytes: Buffer): { events: string[]; isBroken: boolean } {
   return { events, isBroken: false };
 }
 
-test(`WebSocket: frames (FUZZ_SEED=${SEED})`, () => {
+test(`WebSocket: frames (SEED=${SEED})`, () => {
   fuzz('WebSocket', 'keep to the rules', (random) => {
     const list = frames(random);
     if (random.chance(1, 4)) shuffle(list, random);

@@ -1,16 +1,17 @@
 // What the fuzzers of the layers share: broken bytes out of good ones, and the count of a run.
 //
 // Every input comes from a number: the seed of the run and the input's place in it. So one input is
-// repeated alone: FUZZ_SEED=seed FUZZ_FIRST=place FUZZ_INPUTS=1. Nothing here looks at a clock;
+// repeated alone: SEED=seed FUZZ_FIRST=place FUZZ_INPUTS=1. Nothing here looks at a clock;
 // what one input may cost is asserted by counting (bytes, frames, records).
 
 import assert from 'node:assert/strict';
 import { createPrng, type Prng } from '../../../src/host/prng.js';
 import { concatBytes } from '../../../src/base/bytes.js';
+import { countFrom, SEED } from '../run-settings.js';
 
-export const SEED = Number(process.env.FUZZ_SEED ?? Date.now() % 2 ** 31);
 const FIRST = Number(process.env.FUZZ_FIRST ?? 0);
-const INPUTS = Number(process.env.FUZZ_INPUTS ?? 200_000);
+assert.ok(Number.isInteger(FIRST) && FIRST >= 0, 'FUZZ_FIRST must be the index of an input');
+const INPUTS = countFrom('FUZZ_INPUTS', 200_000);
 /** Below this the share of inputs that pass says nothing. */
 const INPUTS_JUDGED = 1000;
 const SHARE_MIN = 0.3;
@@ -31,7 +32,7 @@ export function fuzz(
     try {
       if (one(createPrng(base * 2 ** 20 + place), place)) passed++;
     } catch (error) {
-      console.log(`FUZZ_SEED=${SEED} FUZZ_FIRST=${place} FUZZ_INPUTS=1 repeats it`);
+      console.log(`SEED=${SEED} FUZZ_FIRST=${place} FUZZ_INPUTS=1 repeats it`);
       throw error;
     }
   }

@@ -12,6 +12,7 @@ import { temporaryFolder } from '../../harness/folders.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
 import { newMember, startServer } from '../../harness/built-server.js';
 import { clientOf, openClient } from '../../harness/open-client.js';
+import { countFrom } from '../../harness/run-settings.js';
 
 const oracles = findOracles();
 const KILLS = 3;
@@ -20,7 +21,7 @@ const WRITES_PER_LIFE = 300;
 const COMPACTED_WRITES = 300;
 /** A busy machine may take long to start a member: nobody gives up before. */
 const START_TIMEOUT_MS = 60_000;
-const SCANNED_KEYS = Number(process.env.CLIENT_SCANNED_KEYS ?? 100_000);
+const SCANNED_KEYS = countFrom('CLIENT_SCANNED_KEYS', 100_000);
 const PUTS_PER_TXN = 128;
 
 const SERVERS = [

@@ -19,12 +19,12 @@ import {
 import { messageValues } from '../../harness/inputs/protobuf-values.js';
 import { wound } from '../../harness/inputs/inputs.js';
 import { askProgram, findInteropProgram, skipWithout } from '../../harness/oracles.js';
+import { countFrom, SEED } from '../../harness/run-settings.js';
 
 const program = findInteropProgram('protobufcheck');
 const skip = skipWithout(program);
-const SEED = Number(process.env.SEED ?? Date.now() % 2 ** 31);
 /** Texts of each kind of message; JSON_RUNS=5000 for a long search. */
-const RUNS = Number(process.env.JSON_RUNS ?? 100);
+const RUNS = countFrom('JSON_RUNS', 100);
 const BODY_BYTES_MAX = 4 * 1_048_576;
 
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

@@ -24,6 +24,7 @@ import { OUR_ETCD } from '../../harness/oracles.js';
 import { MINIO, type S3Server, startS3 } from './s3-server.js';
 import { until } from '../../harness/eventually.js';
 import { openClient } from '../../harness/open-client.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const skip = MINIO === undefined && 'MinIO is not installed';
 const folder = mkdtempSync(join(tmpdir(), 'etcd-backup-'));
@@ -170,7 +171,7 @@ test('50 random revisions are restored after leader kills and target outages', {
   assert.ok(range.first.revision === 1 && range.last.revision >= latest, 'there is no gap');
   const host = newHost();
   const revisions = fc.sample(fc.noBias(fc.integer({ min: 1, max: latest })), {
-    seed: Number(process.env.SEED ?? 1),
+    seed: SEED,
     numRuns: 50,
   });
   for (const [i, revision] of revisions.entries()) {

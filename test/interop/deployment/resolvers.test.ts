@@ -17,11 +17,11 @@ import { addressResponse } from '../../harness/name-server.js';
 import { findOracles, OUR_ETCD } from '../../harness/oracles.js';
 import { enterOwnNamespaces, run } from '../../harness/own-namespaces.js';
 import { requireTool } from '../../harness/required-tools.js';
+import { countFrom, SEED } from '../../harness/run-settings.js';
 
 const oracles = findOracles();
 const skip = requireTool('go') || requireTool('namespaces', enterOwnNamespaces());
-const SEED = Number(process.env.INTEROP_SEED ?? Date.now() % 1_000_000);
-const CASES = Number(process.env.RESOLVER_CASES ?? 3);
+const CASES = countFrom('RESOLVER_CASES', 3);
 const ADDRESSES = { dns: '127.0.0.2', files: '127.0.0.3' };
 /** The delay of a response, or undefined for none. */
 const SERVERS = {

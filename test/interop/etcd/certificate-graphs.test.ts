@@ -1,6 +1,6 @@
 // etcd-ts and Go reach the same verdict on generated certificate graphs. For other or more graphs:
 //
-//   FUZZ_SEED=7 GRAPHS=10000 node dist/test/interop/etcd/certificate-graphs.test.js
+//   SEED=7 GRAPHS=10000 npm test -- test/interop/etcd/certificate-graphs.test.ts
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -11,14 +11,14 @@ import { keyPemOf, pemOf } from '../../doubles/certificate-builder.js';
 import { Handshakes } from '../../doubles/tls-handshakes.js';
 import { generateGraph } from './certificate-graphs.js';
 import { askProgram, findInteropProgram, skipWithout } from '../../harness/oracles.js';
+import { countFrom, SEED } from '../../harness/run-settings.js';
 
-const SEED = process.env.FUZZ_SEED ?? '1';
-const GRAPHS = Number(process.env.GRAPHS ?? 900);
+const GRAPHS = countFrom('GRAPHS', 900);
 /** A handshake costs far more than a validation. */
 const HANDSHAKE_ONE_IN = 3;
 const program = findInteropProgram('x509check');
 
-test(`certificate graphs (FUZZ_SEED=${SEED})`, { skip: skipWithout(program) }, async (t) => {
+test(`certificate graphs (SEED=${SEED})`, { skip: skipWithout(program) }, async (t) => {
   const graphs = Array.from({ length: GRAPHS }, (_, i) => ({
     ...generateGraph(`${SEED} ${i}`),
     usage: i % 2 === 0 ? ('clientAuth' as const) : ('serverAuth' as const),

@@ -14,10 +14,10 @@ import { temporaryFolder } from '../../harness/folders.js';
 import { findInteropProgram, OUR_ETCD, ROOT } from '../../harness/oracles.js';
 import { GO_ETCD, GO_ETCDCTL, skip } from '../../harness/go-etcd.js';
 import { newMember } from '../../harness/built-server.js';
+import { countFrom, SEED } from '../../harness/run-settings.js';
 
 const TOOL = join(ROOT, 'dist', 'tools', 'differential', 'main.js');
-const SEED = process.env.DIFFERENTIAL_SEED ?? '20240607';
-const RANDOM = process.env.DIFFERENTIAL_RANDOM ?? '10000';
+const RANDOM = String(countFrom('DIFFERENTIAL_RANDOM', 10_000));
 const TOOL_TIMEOUT_MS = 600_000;
 /** The real member's disk is not under test here, and its fsync is most of the time. */
 const REAL_FLAGS = ['--unsafe-no-fsync'];
@@ -102,7 +102,7 @@ async function compare(
 ): Promise<void> {
   const isReal = OUR_ETCD === GO_ETCD;
   const pair = await startPair(t, OUR_ETCD, isReal ? REAL_FLAGS : [], shared);
-  const own = ['--seed', SEED, ...(isReal ? ['--identical'] : [])];
+  const own = ['--seed', String(SEED + 20_240_606), ...(isReal ? ['--identical'] : [])];
   const { status, output } = await runTool(pair, [...flags, ...own]);
   assert.equal(status, 0, output);
   console.log(output);

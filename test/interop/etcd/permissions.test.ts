@@ -13,6 +13,7 @@ import { createPrng } from '../../../src/host/prng.js';
 import { VirtualTime } from '../../../src/host/memory/virtual-time.js';
 import { memoryBackends } from '../../harness/memory-backend.js';
 import { findInteropProgram, skipWithout } from '../../harness/oracles.js';
+import { SEED } from '../../harness/run-settings.js';
 
 interface Span {
   readonly Type: number;
@@ -69,7 +70,7 @@ function judge(auth: AuthStore, asked: { readonly Granted: Span[]; readonly Aske
 }
 
 test('the real auth store agrees about random permissions', { skip: skipWithout(program) }, () => {
-  const seed = Number(process.env.SEED ?? Date.now() % 1_000_000_007);
+  const seed = SEED;
   const random = createPrng(seed);
   const cases = Array.from({ length: CASES }, () => {
     // Few different keys make many equal ones, whose order is what Go's sort leaves.

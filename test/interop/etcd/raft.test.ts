@@ -1,7 +1,7 @@
 // Our core against Go's raft 3.7.0: random scenarios, answered by both in the same run, byte-equal.
 //
 // The generator (test/harness/raft/raft-generator.ts) makes a scenario from a seed while our core runs
-// it; interop/rafttest answers the same directives with rafttest's InteractionEnv. `RAFT_SEED` sets
+// it; interop/rafttest answers the same directives with rafttest's InteractionEnv. `SEED` sets
 // the first seed, `RAFT_SCENARIOS` the number of scenarios.
 
 import assert from 'node:assert/strict';
@@ -12,6 +12,7 @@ import { test } from 'node:test';
 import { generateScenario, type GeneratedScenario } from '../../harness/raft/raft-generator.js';
 import { findInteropProgram, skipWithout } from '../../harness/oracles.js';
 import { outputOf } from '../../harness/program-output.js';
+import { countFrom, SEED } from '../../harness/run-settings.js';
 
 interface Answer {
   readonly file: string;
@@ -20,9 +21,8 @@ interface Answer {
 }
 
 const DIRECTIVES_MIN = 10_000;
-const SCENARIOS_COUNT = Number(process.env.RAFT_SCENARIOS ?? 200);
+const SCENARIOS_COUNT = countFrom('RAFT_SCENARIOS', 200);
 const DIRECTIVES_PER_SCENARIO = 80;
-const FIRST_SEED = Number(process.env.RAFT_SEED ?? 1);
 /** Files in one call: the command line has a limit, and so has a string. */
 const FILES_PER_CALL = 500;
 
@@ -40,7 +40,7 @@ test('random scenarios are answered as Go answers them', {
     for (let first = 0; first < SCENARIOS_COUNT; first += FILES_PER_CALL) {
       const count = Math.min(FILES_PER_CALL, SCENARIOS_COUNT - first);
       const scenarios = Array.from({ length: count }, (_, at) =>
-        generateScenario(FIRST_SEED + first + at, DIRECTIVES_PER_SCENARIO),
+        generateScenario(SEED + first + at, DIRECTIVES_PER_SCENARIO),
       );
       const answers = askGo(program, folder, scenarios);
       scenarios.forEach((scenario, at) => {
@@ -53,7 +53,7 @@ test('random scenarios are answered as Go answers them', {
   } finally {
     rmSync(folder, { recursive: true });
   }
-  const seeds = `seeds ${FIRST_SEED} to ${FIRST_SEED + SCENARIOS_COUNT - 1}`;
+  const seeds = `seeds ${SEED} to ${SEED + SCENARIOS_COUNT - 1}`;
   console.log(`${directives} directives, ${seeds}, ${stopped} scenarios ended early`);
   assert.equal(differences.length, 0, differences.slice(0, 3).join('\n\n'));
   const isFullRun = process.env.RAFT_SCENARIOS === undefined;

@@ -25,8 +25,8 @@ import { ROOT } from '../../harness/oracles.js';
 import { GO_ETCD, GO_ETCDCTL, skip } from '../../harness/go-etcd.js';
 import { startServer } from '../../harness/built-server.js';
 import { clientOf } from '../../harness/open-client.js';
+import { SEED } from '../../harness/run-settings.js';
 
-const SEED = Number(process.env.INTEROP_SEED ?? 1);
 const REQUESTS_PER_PHASE = 200;
 
 async function goCluster(t: TestContext, flags: readonly string[] = []): Promise<ClusterProcesses> {

@@ -7,9 +7,10 @@ import { type TestContext, test } from 'node:test';
 import { restarts } from '../../../bench/load/restarts.js';
 import { startCluster } from '../../harness/cluster-processes.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+import { countFrom } from '../../harness/run-settings.js';
 
 const oracles = findOracles();
-const COUNT = Number(process.env.RESTARTS ?? '6');
+const COUNT = countFrom('RESTARTS', 6);
 const FAILED_PERCENT_MAX = 0.1;
 /** For each kind, while the suite has little time. */
 const TIME_MAX_MS = process.env.RESTARTS === undefined ? 15_000 : Number.POSITIVE_INFINITY;

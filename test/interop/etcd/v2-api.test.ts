@@ -18,13 +18,13 @@ import {
   ROOT,
   skipWithout,
 } from '../../harness/oracles.js';
+import { SEED } from '../../harness/run-settings.js';
 
 const GO_35 = findInteropProgram('etcd-3.5');
 const GO_37 = findOracles()?.etcd;
 const skip = skipWithout(GO_35);
 const PAGE = readFileSync(join(ROOT, 'docs/developing/V2_API.md'), 'utf8');
 const V2 = ['--enable-v2', '--unsafe-no-fsync'];
-const SEED = Number(process.env.INTEROP_SEED ?? Date.now() % 1_000_000);
 
 async function ask(member, method: string, target: string, form?: string, headers = {}) {
   const response = await fetch(`${member.clientUrl}/v2/keys${target}`, {

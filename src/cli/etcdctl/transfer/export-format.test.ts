@@ -1,12 +1,13 @@
-// Seeded property tests of the export format. FUZZ_SEED selects other inputs.
+// Seeded property tests of the export format. SEED selects other inputs.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { Failure } from '../../command/failure.js';
 import { type ExportRecord, exportLines, parseExport } from './export-format.js';
+import { SEED } from '../../../../test/harness/run-settings.js';
 
-const SETTINGS = { seed: Number(process.env.FUZZ_SEED ?? 1), numRuns: 100 };
+const SETTINGS = { seed: SEED, numRuns: 100 };
 const bytes = fc.oneof(
   fc.uint8Array().map((array) => Buffer.from(array)),
   fc.string({ unit: 'binary' }).map((text) => Buffer.from(text)),

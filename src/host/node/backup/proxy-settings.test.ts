@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { bypassesProxy, proxyOf } from './proxy-settings.js';
+import { SEED } from '../../../../test/harness/run-settings.js';
 
 test('a proxy is chosen by scheme, and the lowercase variable wins', () => {
   const env = { HTTP_PROXY: 'a:3128', HTTPS_PROXY: 'http://b', https_proxy: 'https://c' };
@@ -50,6 +51,6 @@ test('other entries of NO_PROXY do not hide a matching one', () => {
     fc.property(fc.array(piece), host, (pieces, name) =>
       bypassesProxy(name, 443, { NO_PROXY: `${pieces.join('')},${name}` }),
     ),
-    { seed: Number(process.env.SEED ?? 1), numRuns: 500 },
+    { seed: SEED, numRuns: 500 },
   );
 });

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseS3Url } from './s3-url.js';
+import { SEED } from '../../../../test/harness/run-settings.js';
 
 test('a mistyped parameter or a directory bucket is rejected with its cause', () => {
   for (const [url, message] of [
@@ -35,5 +36,5 @@ test('a prefix and a key ID survive URL encoding', () => {
     );
     assert.deepEqual([prefix, encryption.SSEKMSKeyId], [`${name}/`, keyId]);
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1) });
+  fc.assert(property, { seed: SEED });
 });

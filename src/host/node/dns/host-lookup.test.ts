@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { hostsNames, lookupHost } from './host-lookup.js';
+import { SEED } from '../../../../test/harness/run-settings.js';
 
 test('a hosts file gives the names of an address, however it is spaced and spelled', () => {
   const line = fc.record({
@@ -24,7 +25,7 @@ test('a hosts file gives the names of an address, however it is spaced and spell
       named.flatMap(({ names }) => names),
     );
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1) });
+  fc.assert(property, { seed: SEED });
 });
 
 test('localhost and addresses resolve, and a canceled lookup does not call back', async () => {

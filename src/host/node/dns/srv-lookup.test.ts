@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { searchNames } from './srv-lookup.js';
+import { SEED } from '../../../../test/harness/run-settings.js';
 
 test('the search list and ndots follow resolv.conf', () => {
   const rows: [string, NodeJS.ProcessEnv, string][] = [
@@ -36,5 +37,5 @@ test('any file queries the name itself once, and nothing else for an absolute na
     assert.equal(searchNames('a', settings).filter((name) => name === 'a').length, 1);
     assert.deepEqual(searchNames('a.', settings), ['a.']);
   });
-  fc.assert(property, { seed: 1 });
+  fc.assert(property, { seed: SEED });
 });

@@ -1,6 +1,6 @@
 // Our engine and Go's bbolt on the same files, both ways: what we write Go checks, reads and
 // changes; what Go writes (freelist stored or not, other page sizes, an overflowing freelist) we
-// check, read and change. INTEROP_SEED chooses the random part.
+// check, read and change. SEED chooses the random part.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -20,9 +20,8 @@ import { RecordingFile } from '../../../doubles/recording-file.js';
 import { Cursor } from '../../../../src/storage/bolt/tree.js';
 import { findInteropProgram, skipWithout } from '../../../harness/oracles.js';
 import { outputOf } from '../../../harness/program-output.js';
+import { SEED } from '../../../harness/run-settings.js';
 
-const SEED = Number(process.env.INTEROP_SEED ?? Date.now() % 1_000_000);
-console.log(`INTEROP_SEED=${SEED}`);
 const BUCKETS = ['alpha', 'key', 'tiny', 'zeta'];
 
 const program = findInteropProgram('boltcheck');

@@ -18,9 +18,10 @@ import { temporaryFolder } from '../../../harness/folders.js';
 import { writeOut } from './written-drive.js';
 import { GO_BBOLT, GO_ETCD, skip } from '../../../harness/go-etcd.js';
 import { startServer } from '../../../harness/built-server.js';
+import { countFrom, SEED } from '../../../harness/run-settings.js';
 
-const SEED = Number(process.env.REMAINS_SEED ?? 5);
-const STOPS = Number(process.env.REMAINS_STOPS ?? 200);
+const WORKLOAD_SEED = SEED + 4;
+const STOPS = countFrom('REMAINS_STOPS', 200);
 /** Of some 1500 moments of the script; the first STOPS are taken. */
 const ONE_IN = 6;
 const AT_ONCE = 3;
@@ -34,10 +35,10 @@ interface Remains {
 
 /** Random stops of a member that has acknowledged something. */
 function drawRemains(): Remains[] {
-  const prng = createPrng(SEED);
+  const prng = createPrng(WORKLOAD_SEED);
   const remains: Remains[] = [];
   const script = new Script({
-    seed: SEED,
+    seed: WORKLOAD_SEED,
     faults: {
       judge: () => undefined,
       see: (operation, moment) => {
@@ -48,7 +49,7 @@ function drawRemains(): Remains[] {
         crash(drive, prng, { operation, moment, remainder });
         const where = `${nameOf(operation, moment)}, unsynced ${remainder}`;
         const { ledger } = script;
-        const finding = judgeRemains({ drive: drive.copy(), ledger, seed: SEED, where });
+        const finding = judgeRemains({ drive: drive.copy(), ledger, seed: WORKLOAD_SEED, where });
         remains.push({ drive, finding });
       },
     },
@@ -85,6 +86,6 @@ test('the real etcd starts from what a crash has left', { skip }, async (t) => {
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
   console.log(
-    `seed ${SEED}: the real etcd started from ${STOPS} of ${STOPS} crashes, hashes agree`,
+    `seed ${WORKLOAD_SEED}: the real etcd started from ${STOPS} of ${STOPS} crashes, hashes agree`,
   );
 });

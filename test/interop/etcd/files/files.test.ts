@@ -16,9 +16,10 @@ import { OUR_ETCD } from '../../../harness/oracles.js';
 import { Workload } from '../workload.js';
 import { GO_BBOLT, GO_ETCD, skip } from '../../../harness/go-etcd.js';
 import { newMember } from '../../../harness/built-server.js';
+import { countFrom, SEED } from '../../../harness/run-settings.js';
 
-const SEED = Number(process.env.FILES_SEED ?? 7);
-const OPERATIONS = Number(process.env.FILES_OPERATIONS ?? 50_000);
+const WORKLOAD_SEED = SEED + 6;
+const OPERATIONS = countFrom('FILES_OPERATIONS', 50_000);
 const PHASES = 12;
 const VALUE_BYTES_MAX = 1_400_000;
 /** Snapshots every thousand entries; compactions slow enough to be caught half-way. */
@@ -105,7 +106,7 @@ async function handOver(member: MemberProcess, workload: Workload, binary: strin
 test('files: writes, kills and compactions, then the real etcd and back', { skip }, async (t) => {
   const member = newMember(t, { dataDir: join(temporaryFolder(t, 'files'), 'data'), flags: FLAGS });
   const workload = new Workload({
-    seed: SEED,
+    seed: WORKLOAD_SEED,
     workers: 32,
     keysPerWorker: 120,
     valueBytesMax: VALUE_BYTES_MAX,
@@ -129,7 +130,7 @@ test('files: writes, kills and compactions, then the real etcd and back', { skip
     counters[kill ? 'kills' : 'stops'] += 1;
     leaves = inspect(member, counters, leaves);
   }
-  console.log(`seed ${SEED}: ran ${workload.acknowledged} of ${OPERATIONS} operations`);
+  console.log(`seed ${WORKLOAD_SEED}: ran ${workload.acknowledged} of ${OPERATIONS} operations`);
   console.log(
     Object.entries(counters)
       .map(([name, count]) => `${name} ${count}`)
@@ -158,7 +159,7 @@ test('files: the log alone rebuilds the database', { skip }, async (t) => {
     flags: [],
   });
   const workload = new Workload({
-    seed: SEED + 1,
+    seed: WORKLOAD_SEED + 1,
     workers: 16,
     keysPerWorker: 50,
     valueBytesMax: 200_000,
@@ -196,7 +197,7 @@ test('files: freed pages are used again', { skip }, async (t) => {
   });
   await member.start();
   const workload = new Workload({
-    seed: SEED + 2,
+    seed: WORKLOAD_SEED + 2,
     workers: 16,
     keysPerWorker: 40,
     valueBytesMax: 50_000,

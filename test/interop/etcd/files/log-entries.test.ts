@@ -33,10 +33,11 @@ import { SERVICES } from '../../../../src/wire/gen/services.js';
 import { ProtobufError } from '../../../../src/wire/protobuf.js';
 import { messageValues } from '../../../harness/inputs/protobuf-values.js';
 import { RandomRequests } from '../../../doubles/random-requests.js';
-import { fuzz, pick, SEED } from '../../../harness/inputs/inputs.js';
+import { fuzz, pick } from '../../../harness/inputs/inputs.js';
 import { brokenMessage } from '../../../harness/inputs/messages.js';
 import { MemberOnVirtualTime } from '../../../harness/virtual/member-on-virtual-time.js';
 import { askProgram, findInteropProgram, skipWithout } from '../../../harness/oracles.js';
+import { SEED } from '../../../harness/run-settings.js';
 
 const program = findInteropProgram('protobufcheck');
 const SAMPLES = 60;
@@ -144,7 +145,7 @@ class Judge {
 
 const skip = skipWithout(program);
 
-test(`Go reads what clients put into the log (FUZZ_SEED=${SEED})`, { skip }, () => {
+test(`Go reads what clients put into the log (SEED=${SEED})`, { skip }, () => {
   const member = new MemberOnVirtualTime();
   member.start();
   const server = member.running();
@@ -175,7 +176,7 @@ test(`Go reads what clients put into the log (FUZZ_SEED=${SEED})`, { skip }, () 
   member.abandon();
 });
 
-test(`Go reads what we read of other members' entries (FUZZ_SEED=${SEED})`, { skip }, () => {
+test(`Go reads what we read of other members' entries (SEED=${SEED})`, { skip }, () => {
   const description = InternalRaftRequestDescription as MessageDescription;
   const values = fc.sample(messageValues(description), { numRuns: 20 * SAMPLES, seed: SEED });
   const valid = values.map((each) =>

@@ -1,5 +1,5 @@
 // Our store against etcd's: the same requests, transactions, compactions and restarts; every
-// answer, every record of the bucket and every hash must be the same, byte for byte. MVCC_SEED
+// answer, every record of the bucket and every hash must be the same, byte for byte. SEED
 // chooses.
 
 import assert from 'node:assert/strict';
@@ -35,8 +35,8 @@ import { memoryBackends } from '../../../harness/memory-backend.js';
 import { MvccWorld } from '../../../doubles/mvcc-world.js';
 import { LEASES, RandomRequests } from '../../../doubles/random-requests.js';
 import { findInteropProgram, skipWithout } from '../../../harness/oracles.js';
+import { SEED } from '../../../harness/run-settings.js';
 
-const SEED = Number(process.env.MVCC_SEED ?? Date.now() % 1_000_000);
 const RUNS = 6;
 const STEPS = 1500;
 
@@ -221,7 +221,7 @@ function judge(asked: readonly string[]): string[] {
 }
 
 for (let seed = SEED; seed < SEED + RUNS; seed++) {
-  test(`mvcc: the same as etcd's store (MVCC_SEED=${seed})`, { skip }, () => {
+  test(`mvcc: the same as etcd's store (SEED=${seed})`, { skip }, () => {
     const run = new Run(seed * 7919);
     for (let step = 0; step < STEPS; step++) run.step();
     const judged = judgeWithLeases(run.asked);

@@ -13,12 +13,12 @@ import { textOf } from '../../../../src/wire/text.js';
 import { mutate, randomFrom } from '../../../harness/inputs/protobuf-mutants.js';
 import { MESSAGES, messageValues, type Values } from '../../../harness/inputs/protobuf-values.js';
 import { askProgram, findInteropProgram, skipWithout } from '../../../harness/oracles.js';
+import { countFrom, SEED } from '../../../harness/run-settings.js';
 
 const program = findInteropProgram('protobufcheck');
 const skip = skipWithout(program);
-const SEED = Number(process.env.SEED ?? Date.now() % 2 ** 31);
 /** Messages and mutants per kind of message; PROTOBUF_RUNS=20000 for a long search. */
-const RUNS = Number(process.env.PROTOBUF_RUNS ?? 60);
+const RUNS = countFrom('PROTOBUF_RUNS', 60);
 const MUTANTS_PER_MESSAGE = 5;
 
 /** Request of etcd 2's store: 3.7 has no such message any more. */

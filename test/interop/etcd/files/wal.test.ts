@@ -1,6 +1,6 @@
 // Our log and etcd's own WAL package on the same directories, both ways: what one writes the other
 // opens, repairs and appends to; the same steps leave the same bytes; and of damaged logs ours
-// never takes more than Go takes. INTEROP_SEED chooses the random part.
+// never takes more than Go takes. SEED chooses the random part.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -23,9 +23,8 @@ import {
   WalWorld,
 } from '../../../doubles/wal-world.js';
 import { findInteropProgram, skipWithout } from '../../../harness/oracles.js';
+import { SEED } from '../../../harness/run-settings.js';
 
-const SEED = Number(process.env.INTEROP_SEED ?? Date.now() % 1_000_000);
-console.log(`INTEROP_SEED=${SEED}`);
 
 const program = findInteropProgram('walcheck');
 const skip = skipWithout(program);

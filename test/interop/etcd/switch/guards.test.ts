@@ -26,8 +26,8 @@ import {
   v3,
   versionsOf,
 } from './switching.js';
+import { SEED } from '../../../harness/run-settings.js';
 
-const SEED = Number(process.env.INTEROP_SEED ?? Date.now() % 1_000_000);
 const V2 = ['--enable-v2'];
 const ROOT_LOGIN = { headers: { Authorization: `Basic ${btoa('root:secret')}` } };
 const read = async (member, key) =>

@@ -23,9 +23,9 @@ import {
   untilUpgraded,
   v3,
 } from './switching.js';
+import { countFrom, SEED } from '../../../harness/run-settings.js';
 
-const SEED = Number(process.env.INTEROP_SEED ?? Date.now() % 1_000_000);
-const ROUNDS = Number(process.env.SWITCH_ROUNDS ?? 1);
+const ROUNDS = countFrom('SWITCH_ROUNDS', 1);
 const RELEASES = [
   ['3.4', GO_34],
   ['early 3.5', GO_35_EARLY],
