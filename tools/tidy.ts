@@ -50,7 +50,7 @@ const BROWSER_MAY_IMPORT =
 const EDGE_ROOMS = new Set(['cli', 'embed', 'client']);
 const NODE_ROOMS = new Set(['host', 'cli']);
 /** Programs of other rooms: where arguments and output enter. */
-const NODE_FILES = new Set(['src/sim/runner.ts']);
+const NODE_FILES = new Set(['src/sim/runner.ts', 'src/sim/runner-flags.ts']);
 /** raft is pure: of lower rooms it may use base and the codec of its own messages, nothing else. */
 const RAFT_MAY_IMPORT = /^(base\/|raft\/|wire\/gen\/raftpb|wire\/protobuf)/;
 

@@ -1,0 +1,78 @@
+// Every simulation, by the flags of `npm run sim` that select it. An entry here also adds the
+// simulation to `npm run search`.
+
+import type { Seam } from './simulated-member.js';
+import { simulate } from './simulation.js';
+import { simulateBackup } from './suites/backup-simulation.js';
+import { simulateClusterLeases } from './suites/cluster-leases.js';
+import { simulateCluster } from './suites/cluster-simulation.js';
+import { simulateDisasters } from './suites/disaster-simulation.js';
+import { simulateLeases } from './suites/lease-simulation.js';
+import { simulateMigration } from './suites/migration-simulation.js';
+import { simulateScaling } from './suites/scaling-simulation.js';
+import { simulateSessions } from './suites/session-simulation.js';
+import { simulateTenants } from './suites/tenant-simulation.js';
+
+/** What a summary adds up. Each simulation reports some of these. */
+export const COUNTERS = [
+  'events',
+  'operations',
+  'faults',
+  'boots',
+  'revisions',
+  'leases',
+  'expired',
+  'renewals',
+] as const;
+
+export interface Outcome extends Partial<Record<(typeof COUNTERS)[number], number>> {
+  readonly failure: string | undefined;
+  readonly virtualSeconds: number;
+  readonly traceHash: string;
+  readonly members?: number;
+  readonly seam?: string;
+}
+
+interface RunOptions {
+  readonly seed: number;
+  readonly print?: (line: string) => void;
+}
+
+interface Simulation {
+  readonly about: string;
+  run(options: RunOptions, seam: Seam | undefined): Outcome | Promise<Outcome>;
+}
+
+export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
+  '--alone': {
+    about: 'a single member under disk faults and crashes',
+    run: (options, seam) => simulate({ ...options, ...(seam && { seam }) }),
+  },
+  '--cluster': { about: 'clusters of 1 to 7 members', run: simulateCluster },
+  '--unrest': {
+    about: 'clusters whose leaders and members change all the time',
+    run: (options) => simulateCluster({ ...options, isUnrest: true }),
+  },
+  '--leases': { about: 'lease expiry on a single member', run: simulateLeases },
+  '--leases --cluster': { about: 'lease expiry in a cluster', run: simulateClusterLeases },
+  '--sessions': {
+    about: 'the client library against frozen, partitioned and disk-blocked members',
+    run: simulateSessions,
+  },
+  '--tenants': { about: 'tenants and counters', run: simulateTenants },
+  '--scaling': { about: 'joins, replacements and read replicas', run: simulateScaling },
+  '--backup': { about: 'continuous backup and restore', run: simulateBackup },
+  '--disasters': {
+    about: 'the backup archive under wrong clocks, drills, restores and damage',
+    run: simulateDisasters,
+  },
+  '--migration': {
+    about: 'etcdctl migrate, with restored, re-created and compacted clusters',
+    run: simulateMigration,
+  },
+};
+
+/** The simulations that a seed runs if no flag selects one. */
+export function defaultSimulations(seed: number): readonly string[] {
+  return seed % 4 === 0 ? ['--alone', '--sessions'] : ['--cluster'];
+}
