@@ -149,6 +149,9 @@ function runCached(name) {
   if (typeof IS_STANDALONE !== 'undefined' || bun || deno) return false;
   if (process.env.NODE_DISABLE_COMPILE_CACHE) return false;
   const bundle = join(__dirname, '..', 'dist', 'bin', `${name}.cjs`);
+  // Node applies a source map, which only a clone has, only to the modules that it loads itself.
+  const wantsMap = process.sourceMapsEnabled || process.env.NODE_V8_COVERAGE;
+  if (wantsMap && fs.existsSync(`${bundle}.map`)) return false;
   const main = cachedScript(name, bundle)?.runInThisContext();
   const load = module.constructor.createRequire(bundle);
   main?.(name === 'etcdctl' ? lazily(load) : load, bundle, dirname(bundle));

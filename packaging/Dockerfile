@@ -11,7 +11,7 @@ WORKDIR /build
 COPY . .
 RUN npm ci --ignore-scripts --no-audit --no-fund \
   && node tools/build.mjs --bundles \
-  && rm -r dist/bin/console \
+  && rm -r dist/bin/console dist/bin/*.map \
   && mkdir -p /opt/etcd/dist \
   && mv bin package.json LICENSE packaging/image/* /opt/etcd/ \
   && mv dist/bin /opt/etcd/dist/ \

@@ -33,6 +33,8 @@ const BUNDLES = {
 
 /** The bundles that bin/code-cache.js starts. */
 const CACHED = ['etcd.cjs', 'etcdctl.cjs', 'etcdutl.cjs'];
+/** These consist of third-party code and embedded files. */
+const UNMAPPED = ['inlined-files.cjs', 'yaml-text.cjs'];
 const NOTICES = { sbom: 'sbom.cdx.json', licenses: 'LICENSES.txt' };
 
 export const BUNDLE_SETTINGS = {
@@ -175,6 +177,9 @@ export async function buildBundle(name, { folder = OUTPUT, testPlugins = [] } = 
     format: name.endsWith('.cjs') ? 'cjs' : 'esm',
     external: Object.keys(MANIFEST.dependencies),
     metafile: true,
+    // build.mjs adds the link to the map.
+    sourcemap: UNMAPPED.includes(name) ? false : 'external',
+    sourcesContent: false,
     // Cached code cannot use import().
     supported: { 'dynamic-import': !CACHED.includes(name) },
     ...settings,
@@ -196,6 +201,6 @@ export async function buildBundles({ onlyMissing }) {
   // The package ships this folder, so it must not keep files of earlier builds.
   const current = [...names, ...Object.values(NOTICES), 'console'];
   for (const name of readdirSync(OUTPUT)) {
-    if (!current.includes(name)) rmSync(join(OUTPUT, name), { recursive: true });
+    if (!current.includes(name.replace(/\.map$/, ''))) rmSync(join(OUTPUT, name), { recursive: true });
   }
 }

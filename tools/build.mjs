@@ -10,12 +10,11 @@
 // builds all.
 //
 // Plain JavaScript because it must run before anything is built.
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { buildConsole, consoleSources } from './build-console.mjs';
-import { installMissing, ROOT } from './install.mjs';
+import { installMissing, ROOT, SOURCE_FOLDERS } from './install.mjs';
 
-const SOURCE_FOLDERS = ['src', 'tools', 'test', 'bench'];
 const STAMP = join(ROOT, 'dist', '.built');
 const BUNDLES_STAMP = join(ROOT, 'dist', '.bundled');
 /** What decides about every file; the lockfile stands for esbuild itself. */
@@ -76,11 +75,31 @@ function removeOrphans() {
   }
 }
 
+/**
+ * A clone's bundles name their source maps. A package has no maps, so its bundles must not: an
+ * application's bundler would warn. Each file is replaced whole, because a program may be starting.
+ */
+function linkSourceMaps(isLinked) {
+  const folder = join(ROOT, 'dist', 'bin');
+  for (const map of readdirSync(folder).filter((name) => name.endsWith('.map'))) {
+    const path = join(folder, map.slice(0, -'.map'.length));
+    const link = `//# sourceMappingURL=${map}\n`;
+    const code = readFileSync(path, 'latin1');
+    if (code.endsWith(link) === isLinked) continue;
+    const temporary = join(ROOT, 'dist', `.linking-${process.pid}`);
+    writeFileSync(temporary, isLinked ? code + link : code.slice(0, -link.length), 'latin1');
+    renameSync(temporary, path);
+  }
+}
+
 const args = process.argv.slice(2);
 const quiet = args.includes('--quiet');
 const paths = args.filter((arg) => !arg.startsWith('--'));
 const onlyBundles = args.includes('--bundles');
-if (args.includes('--if-stale') && !isStale(onlyBundles)) process.exit(0);
+if (args.includes('--if-stale') && !isStale(onlyBundles)) {
+  if (onlyBundles) linkSourceMaps(false);
+  process.exit(0);
+}
 
 installMissing();
 if (args.includes('--progress')) console.error('Building etcd-ts.');
@@ -89,6 +108,8 @@ const startedMs = Date.now();
 const whole = paths.length === 0 && !onlyBundles;
 const folders = whole ? SOURCE_FOLDERS : paths;
 const sources = folders.flatMap((folder) => sourceFiles(join(ROOT, folder)));
+const empty = paths.find((path) => sourceFiles(join(ROOT, path)).length === 0);
+if (empty !== undefined) throw new Error(`${empty} has no TypeScript file`);
 const isAnew = (stamp) => args.includes('--anew') || isOlder(stamp, recipeFiles());
 const entryPoints = isAnew(STAMP) ? sources : sources.filter(isChanged);
 const settings = {
@@ -96,16 +117,23 @@ const settings = {
   target: 'node20',
   format: 'esm',
   sourcemap: 'linked',
+  // Every test process parses the maps of all its modules.
+  sourcesContent: false,
   logLevel: 'error',
 };
 
 mkdirSync(join(ROOT, 'dist'), { recursive: true });
-await build({ ...settings, entryPoints, outdir: join(ROOT, 'dist'), outbase: ROOT });
+await build({ ...settings, entryPoints, outdir: join(ROOT, 'dist'), outbase: ROOT }).catch((error) => {
+  // esbuild has printed errors in the sources, with their lines.
+  if (error.errors?.length > 0) process.exit(1);
+  throw error;
+});
 if (whole || onlyBundles) {
   const { buildBundles } = await import('./build-bundles.mjs');
   const hasChanges = isAnew(BUNDLES_STAMP) || isOlder(BUNDLES_STAMP, bundleInputs());
   await buildConsole(ROOT, build, isAnew(BUNDLES_STAMP));
   await buildBundles({ onlyMissing: !hasChanges });
+  linkSourceMaps(whole);
   if (hasChanges) writeFileSync(BUNDLES_STAMP, '');
 }
 if (whole) {

@@ -1,11 +1,11 @@
-// `npm run coverage [-- FOLDER…]`: line, branch and function coverage of src/, or of some folders of it,
-// under the unit, contract, scenario and simulation tests. Code that only the built programs run, such
-// as src/cli, shows as uncovered, because those processes load bundles.
+// `npm run coverage`: line, branch and function coverage of src/, or of some folders of it. The built
+// programs count through their source maps, except for a process that a test kills.
 //
 // Prints a table, and writes dist/lcov.info. It runs on the newest Node, which maps coverage to sources.
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { binOf, installNodes, VERSIONS } from './nodes.mjs';
+import { isQuick } from './slow-tests.mjs';
 import {
   ROOT,
   scenarioTests,
@@ -14,11 +14,21 @@ import {
   testFiles,
   unitTests,
 } from './suites.mjs';
+import { parseCommandLine, sourcePath, testsAt } from './testing/command-line.mjs';
 
-if (!(await installNodes())) process.exit(1);
-const folders = process.argv.length > 2 ? process.argv.slice(2) : ['src'];
+const USAGE = `Usage: npm run coverage -- [FOLDER...] [--tests PATH]...
+
+  FOLDER        the sources to report (default: src)
+  --tests PATH  the tests to run (default: unit, contract, scenario, simulation and quick e2e tests)`;
+const { values, positionals } = parseCommandLine(USAGE, {
+  allowPositionals: true,
+  options: { tests: { type: 'string', multiple: true } },
+});
+const folders = positionals.length > 0 ? positionals.map(sourcePath) : ['src'];
+if (!(await installNodes(VERSIONS.slice(-1)))) process.exit(1);
 const flags = [
   '--experimental-test-coverage',
+  '--test-coverage-include=dist/bin/**',
   ...folders
     .flatMap((folder) => [folder, `dist/${folder}`])
     .map((folder) => `--test-coverage-include=${folder}/**`),
@@ -29,15 +39,17 @@ const flags = [
   '--test-reporter-destination=dist/lcov.info',
   '--test-reporter-destination=stdout',
 ];
-const files = [
+const files = values.tests ? testsAt(values.tests) : [
   ...unitTests(),
   ...scenarioTests(),
   ...slowUnitTests(),
   ...testFiles('test/contract', 'test/simulation'),
+  ...testFiles('test/e2e').filter(isQuick),
 ];
-const node = join(binOf(VERSIONS.at(-1)), 'node');
-const { status } = spawnSync(node, [...flags, ...testArguments(files)], {
+const bin = binOf(VERSIONS.at(-1));
+const { status } = spawnSync(join(bin, 'node'), [...flags, ...testArguments(files)], {
   cwd: ROOT,
+  env: { ...process.env, PATH: `${bin}${delimiter}${process.env.PATH}` },
   stdio: 'inherit',
 });
 process.exitCode = status ?? 1;

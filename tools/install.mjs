@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..');
+export const SOURCE_FOLDERS = ['src', 'tools', 'test', 'bench'];
 export const MANIFEST = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 
 /** An outer npm, such as `npm install -g --omit=dev`, passes its flags down in the environment. */

@@ -31,15 +31,20 @@ export function testFiles(...folders) {
     .sort();
 }
 
+const combined = new Map();
+
+/** The test files that `path` runs: itself, unless `together` has written it. */
+export const filesBehind = (path) => combined.get(path) ?? [path];
+
 /**
  * One file that stands for the quick tests below `folder`, which share a process then: to start one takes
  * longer than most of them.
  */
 function together(folder) {
   const path = join('dist', 'together', `${folder.replaceAll('/', '-')}.js`);
-  const imports = testFiles(folder)
-    .filter(isQuick)
-    .map((file) => `import '../../${file}';\n`);
+  const files = testFiles(folder).filter(isQuick);
+  const imports = files.map((file) => `import '../../${file}';\n`);
+  combined.set(path, files);
   mkdirSync(dirname(join(ROOT, path)), { recursive: true });
   writeFileSync(join(ROOT, path), imports.join(''));
   return path;
@@ -48,7 +53,7 @@ function together(folder) {
 /** The tests of each room together; the simulations by themselves, as they take longest. */
 export function unitTests() {
   const rooms = readdirSync(join(ROOT, 'dist', 'src')).filter((room) => room !== 'sim');
-  const folders = rooms.map((room) => `src/${room}`).filter((one) => testFiles(one).length > 0);
+  const folders = rooms.map((room) => `src/${room}`).filter((one) => testFiles(one).some(isQuick));
   return [...testFiles('src/sim').filter(isQuick), ...folders.map(together)];
 }
 
@@ -62,7 +67,7 @@ export function featureSimulations() {
 
 /** The unit and scenario tests that the functions above leave out. */
 export function slowUnitTests() {
-  return testFiles('src', 'test/scenarios').filter(isSlow);
+  return testFiles('src', 'test/scenarios', 'tools').filter(isSlow);
 }
 
 /** Tests of the host's use of Node's own APIs, which run on every supported Node. */
@@ -70,6 +75,8 @@ export const isOfHost = (file) => file.startsWith(join('dist', 'src', 'host'));
 
 /** The arguments of a Node that runs test files, so many at a time, each in a process of its own. */
 export function testArguments(files, { atOnce = 2 } = {}) {
+  // Without files, Node would search the whole checkout for tests.
+  if (files.length === 0) throw new Error('a suite has no test files');
   const reporter = join(ROOT, 'tools', 'test-summary.mjs');
   const flags = ['--enable-source-maps', '--test', `--test-concurrency=${atOnce}`];
   return [...HEAP, ...flags, `--test-reporter=${reporter}`, ...files];
@@ -79,7 +86,7 @@ export function testArguments(files, { atOnce = 2 } = {}) {
  * With NODE_EXTRA_CA_CERTS, each of the thousands of Node processes that the tests start spends
  * 100 ms parsing certificates. Only npm needs them, so it gets them through its own setting.
  */
-function suiteEnvironment() {
+export function suiteEnvironment() {
   const { NODE_EXTRA_CA_CERTS: extra, ...env } = process.env;
   if (!extra || !existsSync(extra)) return env;
   const cafile = join(ROOT, 'dist', 'npm-cas.pem');
@@ -96,7 +103,7 @@ const SUITE_TIMEOUT_MS = process.env.CI === 'true' ? 45 * 60_000 : undefined;
  * Runs a suite; true if it has passed. What it prints comes in one piece at its end, since another
  * one may speak meanwhile.
  */
-export function runSuite({ name, command, args, env = {}, timeoutMs = SUITE_TIMEOUT_MS }) {
+export function runSuite({ name, command, args, env = {}, timeoutMs = SUITE_TIMEOUT_MS, onOutput }) {
   const startedMs = Date.now();
   const said = [];
   return new Promise((resolve) => {
@@ -125,6 +132,7 @@ export function runSuite({ name, command, args, env = {}, timeoutMs = SUITE_TIME
       const verdict = hasPassed ? 'passed' : 'FAILED';
       said.push(Buffer.from(`suite ${name}: ${verdict} in ${seconds} s${cpu}\n`));
       process.stdout.write(Buffer.concat(said));
+      onOutput?.(Buffer.concat(said).toString());
       resolve(hasPassed);
     });
   });

@@ -10,6 +10,7 @@ import { ROOT } from '../test/harness/oracles.js';
 
 const TOOLS = JSON.stringify(join(ROOT, 'dist/test/harness/required-tools.js'));
 const CASES = [
+  ['a skipped suite', `describe('a', { skip: true }, () => test('b'))`, /a was skipped/],
   ['a skip option', `test('a', { skip: true }, () => {})`, /a was skipped/],
   [
     'a skipped subtest',
@@ -26,7 +27,7 @@ const CASES = [
 for (const [name, body, message] of CASES) {
   test(`${name} fails in CI only`, (t) => {
     const file = join(temporaryFolder(t, 'skip'), 'a.test.mjs');
-    writeFileSync(file, `import { test } from 'node:test';\n${body}`);
+    writeFileSync(file, `import { describe, test } from 'node:test';\n${body};\ntest('other', () => {});`);
     const reporter = `--test-reporter=${join(ROOT, 'tools/test-summary.mjs')}`;
     const run = (CI) =>
       spawnSync(process.execPath, ['--test', reporter, file], { env: { CI }, encoding: 'utf8' });
@@ -34,5 +35,20 @@ for (const [name, body, message] of CASES) {
     const { status, stdout } = run('true');
     assert.equal(status, 1);
     assert.match(stdout, message);
+  });
+}
+
+for (const [name, body, flags, message] of [
+  ['a file without tests', '', [], /a.test.mjs ran no test/],
+  ['a run of only skipped tests', `test('a', { skip: true })`, [], /no test ran/],
+  ['a name pattern that matches nothing', `test('a')`, ['--test-name-pattern=zzz'], /no test ran/],
+]) {
+  test(`${name} fails`, (t) => {
+    const file = join(temporaryFolder(t, 'empty'), 'a.test.mjs');
+    writeFileSync(file, `import { test } from 'node:test';\n${body}`);
+    const args = [...flags, '--test', `--test-reporter=${join(ROOT, 'tools/test-summary.mjs')}`];
+    const run = spawnSync(process.execPath, [...args, file], { env: {}, encoding: 'utf8' });
+    assert.equal(run.status, 1);
+    assert.match(run.stdout, message);
   });
 }

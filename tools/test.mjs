@@ -3,12 +3,6 @@
 // adds what needs more time or other programs: interop with the real etcd, fuzzing, crashes at every
 // disk operation, more seeds.
 //
-//   node tools/test.mjs [--all | --slow] [--other-nodes] [--only WORDS]
-//
-//   --slow          only what `npm test` leaves out
-//   --other-nodes   with tools/other-nodes.mjs as one more suite; simulations run on the Node of releases
-//   --only          the suites whose names have these words in them
-//
 // Suites go in two lanes at the same time: those that compute, and those that start servers and
 // mostly wait, for elections, disks and clocks. Who computes gives way (nice), so that the servers
 // have the processor as if they were alone. The lane that ends first helps the other one. Each suite
@@ -22,12 +16,12 @@
 import { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs';
 import { freemem } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { installMissing } from './install.mjs';
+import { installMissing, SOURCE_FOLDERS } from './install.mjs';
 import { binOf, HAS_PACKAGES, installNodes, RELEASE_VERSION } from './nodes.mjs';
 import { isQuick, isSlow } from './slow-tests.mjs';
 import {
   featureSimulations,
+  filesBehind,
   isOfHost,
   ROOT,
   runSuite,
@@ -37,18 +31,41 @@ import {
   testFiles,
   unitTests,
 } from './suites.mjs';
+import { exitWith, parseCommandLine, sourceOf } from './testing/command-line.mjs';
+import { runSelected, watchTests } from './testing/selected-tests.mjs';
 
 const node = process.execPath;
 const TSC = join('node_modules', 'typescript', 'bin', 'tsc');
 const BIOME = join('node_modules', '@biomejs', 'biome', 'bin', 'biome');
-const { values: flags } = parseArgs({
+const USAGE = `Usage: npm test -- [--watch] [-t PATTERN] PATH...
+       npm test -- [--watch] [--all | --slow] [--other-nodes] [--only WORDS]
+
+  PATH                     a test file, a source file with a test beside it, or a folder
+  -t, --test-name-pattern  only the tests whose names match this regular expression
+  --watch                  run again after each change
+  --slow                   the slow suites instead of the quick ones
+  --all                    the quick and the slow suites
+  --only WORDS             the suites whose names contain WORDS; slow ones if no quick one does
+  --other-nodes            add Node 22, 24 and 26 to the slow suites, and simulate on Node 24`;
+const { values: flags, positionals: paths } = parseCommandLine(USAGE, {
+  allowPositionals: true,
   options: {
     all: { type: 'boolean', default: false },
     slow: { type: 'boolean', default: false },
     'other-nodes': { type: 'boolean', default: false },
     only: { type: 'string', default: '' },
+    watch: { type: 'boolean', default: false },
+    'test-name-pattern': { type: 'string', short: 't' },
   },
 });
+if (paths.length > 0 && (flags.all || flags.slow || flags.only || flags['other-nodes']))
+  exitWith(`select either paths or suites\n\n${USAGE}`);
+if (paths.length === 0 && flags['test-name-pattern'] !== undefined)
+  exitWith('--test-name-pattern needs a test file or folder');
+if (flags['other-nodes'] && !flags.all && !flags.slow)
+  exitWith('--other-nodes needs --slow or --all');
+if (flags.watch) await watchTests();
+if (paths.length > 0) process.exit(await runSelected(paths, flags['test-name-pattern']));
 
 /** Servers are judged under these bytes: they are to have the processor. */
 const FUZZ_OF_SERVER = join('dist', 'test', 'fuzz', 'server-bytes.test.js');
@@ -56,7 +73,7 @@ const FUZZ_OF_SERVER = join('dist', 'test', 'fuzz', 'server-bytes.test.js');
 /** `figures`: what the tests print is shown also where they pass, as it is half of what they are for. */
 function tests(name, files, { figures = false, env = {}, atOnce = 2 } = {}) {
   const args = testArguments(files, { atOnce });
-  return { name, command: node, args, env: { TEST_FIGURES: String(figures), ...env } };
+  return { name, command: node, args, files, env: { TEST_FIGURES: String(figures), ...env } };
 }
 
 const HAS_OTHER_NODES = flags['other-nodes'] && HAS_PACKAGES;
@@ -106,14 +123,14 @@ function quickSuites() {
       program('lint', BIOME, 'check', '--error-on-warnings'),
       program('types', TSC, '-p', '.'),
       program('types of the console', TSC, '-p', join('src', 'console')),
-      tests('unit', [...unitTests(), ...testFiles('tools'), ...top]),
+      tests('unit', [...unitTests(), ...testFiles('tools').filter(isQuick), ...top]),
       tests('contract, scenarios and simulated features', [
         ...featureSimulations(),
         ...scenarioTests(),
         ...testFiles('test/contract'),
       ]),
       tests('fuzz, briefly', testFiles('test/fuzz/layers'), { env: { FUZZ_INPUTS } }),
-      seeds({ count: 40, from: 1, seconds: 10 }),
+      seeds({ count: 40, from: SEED, seconds: 10 }),
     ],
     waiting: [tests('end to end', testFiles('test/e2e').filter(isQuick), { env: IN_MEMORY })],
   };
@@ -155,7 +172,7 @@ function slowSuites() {
     computing: [
       program('build of Go etcd', join('dist', 'test', 'interop', 'build-oracles.js')),
       // While servers run that mostly wait: what they leave of the processor is enough for it.
-      onReleaseNode(seeds({ from: 1001, ...SLOW_SEEDS })),
+      onReleaseNode(seeds({ from: SEED + 1000, ...SLOW_SEEDS })),
       onReleaseNode(tests('sweep', testFiles('test/sweep'), { figures: true })),
       tests('interop, packaging', interop.filter(isPackaging), { env: IN_MEMORY, atOnce: 1 }),
       tests('host, slow', slowUnitTests().filter(isOfHost)),
@@ -201,17 +218,35 @@ function givingWay({ command, args, ...suite }) {
 }
 
 async function runLanes({ computing, waiting }) {
-  const chosen = (suites) => suites.filter(({ name }) => name.includes(flags.only));
-  const toCompute = chosen(computing).map(givingWay);
-  const helped = runInOrder(chosen(waiting)).then(() => runInOrder(toCompute));
+  const toCompute = computing.filter(isChosen).map(givingWay);
+  const helped = runInOrder(waiting.filter(isChosen)).then(() => runInOrder(toCompute));
   await Promise.all([runInOrder(toCompute), helped]);
   if (hasFailed) process.exit(1);
+}
+
+const isChosen = ({ name }) => name.includes(flags.only);
+const suitesOf = (...groups) => groups.flatMap((lanes) => Object.values(lanes).flat());
+
+/** A test file in a new folder would otherwise never run. */
+function checkEveryFileRuns(suites) {
+  const covered = new Set(suites.flatMap(({ files = [] }) => files.flatMap(filesBehind)));
+  const lost = testFiles(...SOURCE_FOLDERS).filter((file) => !covered.has(file));
+  if (lost.length > 0) exitWith(`no suite of tools/test.mjs runs ${lost.map(sourceOf).join(', ')}`);
 }
 
 installMissing();
 await runInOrder([program('build', join('tools', 'build.mjs'))]);
 if (hasFailed) process.exit(1);
-if (!flags.slow) await runLanes(quickSuites());
+const { SEED } = await import('../dist/test/harness/run-settings.js').catch(({ message }) =>
+  exitWith(message),
+);
+const [quick, slow] = [quickSuites(), slowSuites()];
+checkEveryFileRuns(suitesOf(quick, slow));
+const offered = flags.slow ? suitesOf(slow) : suitesOf(quick, slow);
+if (!offered.some(isChosen))
+  exitWith(`no suite's name contains "${flags.only}". The names are:`, offered);
+const runsQuick = !flags.slow && suitesOf(quick).some(isChosen);
+if (runsQuick) await runLanes(quick);
 if (HAS_OTHER_NODES && !(await installNodes())) process.exit(1);
 if (IS_BUDGETED) Object.assign(process.env, BUDGETED_SIZES);
-if (flags.slow || flags.all) await runLanes(slowSuites());
+if (flags.all || !runsQuick) await runLanes(slow);

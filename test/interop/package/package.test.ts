@@ -169,6 +169,9 @@ test('the package works in an empty project', async (t) => {
       files.filter((name) => /\.(cache|map)$/.test(name)),
       [],
     );
+    const bundles = join(modules, 'etcd-ts/dist/bin');
+    for (const name of readdirSync(bundles))
+      assert.ok(!readFileSync(join(bundles, name)).includes('\n//# sourceMappingURL='), name);
   });
   await t.test('each library ships once, and is in the SBOM with its license', () => {
     const read = (name) => readFileSync(join(modules, 'etcd-ts/dist/bin', name), 'utf8');
