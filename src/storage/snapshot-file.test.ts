@@ -1,9 +1,9 @@
-// The `.snap` files: etcd's bytes, damage, choosing, purging.
+// The `.snap` files: etcd's bytes, damage, purging.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '../base/crc32c.js';
-import { loggerTo } from '../base/log.js';
+import { silentLogger } from '../base/log.js';
 import { MemoryDisk } from '../host/memory/memory-disk.js';
 import { VirtualTime } from '../host/memory/virtual-time.js';
 import {
@@ -13,7 +13,8 @@ import {
   type Snapshot,
 } from '../wire/gen/raftpb.js';
 import { encodeSnapshot as encodeFile } from '../wire/gen/snappb.js';
-import { decodeSnapshotFile, encodeSnapshotFile, SnapshotFiles } from './snapshot-file.js';
+import { decodeSnapshotFile, encodeSnapshotFile, readSnapshotFile, SnapshotFiles } from './snapshot-file.js';
+import { snapDbName } from './datadir.js';
 
 const DIR = '/data/member/snap';
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
@@ -30,9 +31,7 @@ function newWorld() {
   const time = new VirtualTime();
   const disk = new MemoryDisk(time);
   disk.makeDirectory(DIR);
-  const lines: string[] = [];
-  const logger = loggerTo((level, message) => lines.push(`${level} ${message}`));
-  return { time, disk, lines, files: new SnapshotFiles(disk, DIR, logger) };
+  return { time, disk, files: new SnapshotFiles(disk, DIR, silentLogger) };
 }
 
 function save(world: ReturnType<typeof newWorld>, index: number, term: number): void {
@@ -68,28 +67,23 @@ test('damaged files are told apart from good ones', () => {
   assert.ok('kind' in decodeSnapshotFile(new Uint8Array(0)));
 });
 
-test('files are written, found again newest first, and broken ones set aside', () => {
+test('files are written, read again, and reported if damaged', () => {
   const world = newWorld();
   for (const index of [5, 10, 20]) save(world, index, 2);
   const name = '0000000000000002-0000000000000014.snap';
   assert.ok(world.disk.list(DIR).includes(name));
-  assert.equal(world.files.loadNewest(undefined)?.metadata?.index, 20);
-  const records = [5, 10].map((index) => ({ index, term: 2, confState: undefined }));
-  assert.equal(world.files.loadNewest(records)?.metadata?.index, 10);
-  assert.equal(world.files.loadNewest([]), undefined);
+  assert.equal(readSnapshotFile(world.disk, `${DIR}/${name}`).metadata.index, 20);
   const file = world.disk.open(`${DIR}/${name}`, { mode: 'read-write' });
   file.writeNow(new Uint8Array([0xff]), 20);
   file.close();
-  assert.equal(world.files.loadNewest(undefined)?.metadata?.index, 10);
-  assert.ok(world.disk.list(DIR).includes(`${name}.broken`));
-  assert.ok(world.lines.includes('warn failed to read a snap file'));
+  assert.equal(readSnapshotFile(world.disk, `${DIR}/${name}`).reason, 'corrupt');
 });
 
 test('the oldest files go, each kind by itself', () => {
   const world = newWorld();
   for (let index = 1; index <= 7; index++) {
     save(world, index, 1);
-    world.disk.open(world.files.snapDbPath(index), { mode: 'create-new' }).close();
+    world.disk.open(`${DIR}/${snapDbName(index)}`, { mode: 'create-new' }).close();
   }
   world.disk.open(`${DIR}/db`, { mode: 'create-new' }).close();
   let purges = 0;

@@ -4,8 +4,7 @@
 //
 // The database is the snapshot's content; these files hold its position, the configuration, and the
 // membership as JSON that etcd 3.6 and older load at start. We read them below cluster version 3.6. Writing:
-// file, sync, directory sync (etcd leaves that out). A file that cannot be read is renamed to
-// `.broken` and the next older one is tried.
+// file, sync, directory sync (etcd leaves that out).
 // Source: etcd server/etcdserver/api/snap/{snapshotter,db}.go, client/pkg/fileutil/purge.go.
 
 import { assert } from '../base/assert.js';
@@ -14,9 +13,8 @@ import type { Logger } from '../base/log.js';
 import type { Clock, Disk, DiskDone, DiskError } from '../host/host.js';
 import { decodeSnapshot, encodeSnapshot, newConfState, type Snapshot } from '../wire/gen/raftpb.js';
 import { decodeSnapshot as decodeFile, encodeSnapshot as encodeFile } from '../wire/gen/snappb.js';
-import type { Snapshot as WalSnapshot } from '../wire/gen/walpb.js';
 import { ProtobufError } from '../wire/protobuf.js';
-import { snapDbName, snapFileName } from './datadir.js';
+import { snapFileName } from './datadir.js';
 import type { StorageMetrics } from './metrics.js';
 import { hex16, type WalError, walError } from './wal/wal-segments.js';
 
@@ -81,10 +79,6 @@ export class SnapshotFiles {
     this.timing = timing;
   }
 
-  snapDbPath(index: number): string {
-    return `${this.directory}/${snapDbName(index)}`;
-  }
-
   /** Writes a snapshot's file; when `done`, it and its name are durable. */
   save(snapshot: Snapshot, done: DiskDone): void {
     const startUs = this.nowUs();
@@ -118,19 +112,6 @@ export class SnapshotFiles {
 
   private nowUs(): number {
     return this.timing?.clock.monotonicUs() ?? 0;
-  }
-
-  /**
-   * The newest snapshot that one of the log's records names; all count if `records` is undefined.
-   * At boot, for tools and for a downgrade: 3.7 starts from the database.
-   */
-  loadNewest(records: readonly WalSnapshot[] | undefined): Snapshot | undefined {
-    const names = this.disk.list(this.directory).filter((name) => name.endsWith('.snap'));
-    for (const name of names.reverse()) {
-      const snapshot = this.read(`${this.directory}/${name}`);
-      if (snapshot !== undefined && isNamed(snapshot, records)) return snapshot;
-    }
-    return undefined;
   }
 
   /** Removes received databases that are older than the snapshot of `index`. */
@@ -177,21 +158,6 @@ export class SnapshotFiles {
       else this.removeAll(rest, done);
     });
   }
-
-  private read(path: string): Snapshot | undefined {
-    const snapshot = readSnapshotFile(this.disk, path);
-    if (!('kind' in snapshot)) return snapshot;
-    this.logger.warn('failed to read a snap file', { path, error: snapshot.message });
-    this.disk.renameNow(path, `${path}.broken`);
-    this.logger.warn('renamed to a broken snap file', { path, 'broken-path': `${path}.broken` });
-    return undefined;
-  }
 }
 
 const SNAP_DB_PATTERN = /^[0-9a-f]{16}\.snap\.db$/;
-
-function isNamed(snapshot: Snapshot, records: readonly WalSnapshot[] | undefined): boolean {
-  if (records === undefined) return true;
-  const { term, index } = snapshot.metadata ?? { term: 0, index: 0 };
-  return records.some((record) => record.term === term && record.index === index);
-}

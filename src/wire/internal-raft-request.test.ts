@@ -6,11 +6,10 @@ import { takeWithRoom } from './envelope-room.js';
 import * as etcdserverpb from './gen/etcdserverpb.js';
 import {
   RequestKind,
-  requestReader,
   unwrapInternalRaftRequest,
   wrapInternalRaftRequest,
 } from './internal-raft-request.js';
-import { ProtobufError } from './protobuf.js';
+import { ProtobufError, Reader } from './protobuf.js';
 import { uint64Of } from './varint.js';
 
 const bytesOf = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'));
@@ -99,7 +98,7 @@ test('the request is read in place', () => {
   const envelope = unwrapInternalRaftRequest(data);
   assert.equal(envelope.bytes, data);
   const found = etcdserverpb.newPutRequest();
-  etcdserverpb.mergePutRequest(found, requestReader(envelope));
+  etcdserverpb.mergePutRequest(found, new Reader(envelope.bytes, envelope.start, envelope.end));
   assert.equal(found.key, 'k');
   assert.equal(found.lease, -5n);
   assert.equal(hexOf(found.value), '00ff');
@@ -110,7 +109,7 @@ test('what else Go can read: split fields, unknown fields, an id outside of the 
     bytesOf('22030a0161' + 'a206020801' + '2203120162' + 'a206031a0178'),
   );
   const put = etcdserverpb.newPutRequest();
-  etcdserverpb.mergePutRequest(put, requestReader(split));
+  etcdserverpb.mergePutRequest(put, new Reader(split.bytes, split.start, split.end));
   assert.equal(put.key, 'a');
   assert.equal(hexOf(put.value), '62');
   assert.equal(split.idLow, 1);
@@ -119,7 +118,6 @@ test('what else Go can read: split fields, unknown fields, an id outside of the 
   assert.equal(old.kind, RequestKind.put);
   const unknown = unwrapInternalRaftRequest(bytesOf('a206020801' + 'fa3e00'));
   assert.equal(unknown.kind, 0);
-  assert.throws(() => requestReader(unknown), /without a request/);
   const two = unwrapInternalRaftRequest(bytesOf('22030a0161' + '2a030a0162'));
   assert.equal(two.kind, RequestKind.put);
 });

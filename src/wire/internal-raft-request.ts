@@ -225,9 +225,3 @@ function isRequestNumber(number: number): boolean {
   if (number < 1300) return number <= 1204;
   return number <= 1302 || number === 9900;
 }
-
-/** A Reader over the request inside `envelope`, for the `mergeM` of its message. */
-export function requestReader(envelope: RequestEnvelope): Reader {
-  assert(envelope.kind !== 0, 'an envelope without a request has nothing to read');
-  return new Reader(envelope.bytes, envelope.start, envelope.end);
-}

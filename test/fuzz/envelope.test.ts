@@ -10,7 +10,7 @@ import {
   decodeInternalRaftRequest,
   InternalRaftRequestDescription,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { requestReader, unwrapInternalRaftRequest } from '../../src/wire/internal-raft-request.js';
+import { unwrapInternalRaftRequest } from '../../src/wire/internal-raft-request.js';
 import { ProtobufError } from '../../src/wire/protobuf.js';
 import { uint64Of } from '../../src/wire/varint.js';
 import { mutate, randomFrom } from '../harness/inputs/protobuf-mutants.js';
@@ -66,8 +66,7 @@ test(`the envelope's reader agrees with the whole decoder (SEED=${SEED})`, () =>
       );
       if (field === undefined) continue;
       const description = field.message?.();
-      const reader = requestReader(envelope);
-      const request = description?.decode(reader.bytes.subarray(reader.at, reader.end));
+      const request = description?.decode(envelope.bytes.subarray(envelope.start, envelope.end));
       assert.deepEqual(request, Reflect.get(whole, field.property));
       compared++;
     }

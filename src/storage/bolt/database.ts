@@ -168,10 +168,6 @@ export class Database {
     return this.built;
   }
 
-  durableRoot(): Root {
-    return this.durable;
-  }
-
   isCommitting(): boolean {
     return this.commitInFlight;
   }

@@ -17,7 +17,7 @@ import { silentLogger } from '../../base/log.js';
 import { type Entry, newEntry } from '../../wire/gen/raftpb.js';
 import { encodeMetadata } from '../../wire/gen/etcdserverpb.js';
 import { createWal } from './wal.js';
-import { checkLogEnd, readSnapshots, replayWal } from './wal-replay.js';
+import { checkLogEnd, replayWal } from './wal-replay.js';
 import { RecordEncoder } from './wal-record.js';
 import type { WalErrorReason } from './wal-segments.js';
 
@@ -366,8 +366,6 @@ test('the snapshot to begin from is the last one that is not above the commit', 
     encoder.snapshot(snapshotAt(20, 1));
   });
   assert.equal(world.replayed().snapshot.index, 10);
-  const all = readSnapshots(world.disk, { directory: WAL_DIR, logger: silentLogger });
-  assert.deepEqual(!('kind' in all) && all.map((one) => one.index), [0, 10]);
   // Were there no commit, only the record of index 0 would count.
   const other = handMade((encoder) => {
     for (const one of entries({ from: 1, to: 3, term: 1 })) encoder.entry(one);

@@ -141,31 +141,12 @@ export function checkLogEnd(
   );
 }
 
-/** All snapshot records that count, oldest first (for tools, and for choosing a .snap file). */
-export function readSnapshots(
-  disk: Disk,
-  options: { readonly directory: string; readonly logger: Logger },
-): WalSnapshot[] | WalError {
-  const segments = listSegments(disk, options.directory, options.logger);
-  return scanSnapshots(disk, options.directory, { segments, wantAll: true });
-}
-
+/** From the newest segment backwards, until the commit is known and a record counts. */
 function newestSnapshot(
   disk: Disk,
   directory: string,
   segments: readonly SegmentName[],
 ): WalSnapshot | WalError | undefined {
-  const found = scanSnapshots(disk, directory, { segments, wantAll: false });
-  return 'kind' in found ? found : found[found.length - 1];
-}
-
-/** From the newest segment backwards, until the commit is known and a record counts. */
-function scanSnapshots(
-  disk: Disk,
-  directory: string,
-  options: { segments: readonly SegmentName[]; wantAll: boolean },
-): WalSnapshot[] | WalError {
-  const { segments, wantAll } = options;
   let found: WalSnapshot[] = [];
   let commit: number | undefined;
   for (let i = segments.length - 1; i >= 0; i--) {
@@ -174,9 +155,9 @@ function scanSnapshots(
     if ('kind' in scan) return scan;
     found = [...scan.snapshots, ...found];
     commit ??= scan.commit;
-    if (!wantAll && commit !== undefined && counting(found, commit).length > 0) break;
+    if (commit !== undefined && counting(found, commit).length > 0) break;
   }
-  return counting(found, commit ?? 0);
+  return counting(found, commit ?? 0).at(-1);
 }
 
 /** Above the commit a record has no effect: the member stopped before the snapshot counted. */
