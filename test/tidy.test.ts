@@ -46,6 +46,17 @@ test('a file that breaks a rule is named with the rule', () => {
   put('src/server/leases/fine.ts', "// Head.\nimport '../state/early.js';\n");
   put('src/client/calls/low.ts', "// Head.\nimport '../recipes/high.js';\n");
   put('test/e2e/a.test.ts', "// Head.\nimport '../interop/b.js';\nimport '../harness/fine.js';\n");
+  put('src/raft/io.ts', "import 'fs';\nimport 'yaml';\nrequire('os');\n");
+  put('src/console/io.ts', "import 'fs/promises';\n");
+  put('src/cli/double.ts', "import '../../test/doubles/a.js';\n");
+  put(
+    'test/e2e/weak.test.ts',
+    `assert.throws(f);
+    await assert.rejects(p, 'text');
+    assert.rejects(p, /text/);
+    fc.assert(p);
+    process.env.OWN_SEED;`,
+  );
   for (let i = 0; i <= 40; i++) put(`docs/${i}.md`, '');
   const complaints = tidy(root).complaints.join('\n');
   rmSync(root, { recursive: true });
@@ -64,6 +75,16 @@ test('a file that breaks a rule is named with the rule', () => {
     'src/server/state/early.ts: imports src/server/boot/late.ts: not an earlier server folder',
     'src/client/calls/low.ts: imports src/client/recipes/high.ts: not an earlier client folder',
     'test/e2e/a.test.ts: imports test/interop/b.ts: shared test code belongs in test/harness',
+    'src/raft/io.ts: imports fs',
+    'src/raft/io.ts: imports yaml',
+    'src/raft/io.ts: uses require',
+    'src/console/io.ts: imports fs/promises',
+    'src/cli/double.ts: imports test/doubles/a.ts',
+    'weak.test.ts:1: assert.throws accepts any error',
+    'weak.test.ts:2: assert.rejects accepts any error',
+    'weak.test.ts:3: assert.rejects is not awaited',
+    'weak.test.ts:4: fc.assert has no seed',
+    'weak.test.ts:5: reads OWN_SEED',
     'docs: 41 files, more than 40',
   ]) {
     assert.ok(complaints.includes(expected), `missing: ${expected}\nin:\n${complaints}`);

@@ -62,6 +62,7 @@ const SLOW_TESTS = new Set([
   'test/simulation/recipes',
   'test/simulation/seed-blocks',
   'tools/api-page',
+  'tools/testing/commands',
 ]);
 
 /** @param {string} file A built test file, relative to the checkout. */

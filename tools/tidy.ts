@@ -1,15 +1,17 @@
 // Enforces the structural rules: layers, no import cycles, a core free of Node and global clocks,
 // a head comment in every file, no banned names, no unused exports, at most 40 files in a folder,
-// and no import from another test suite. File and function sizes are only reported. `npm run tidy`
-// prints the report; test/tidy.test.ts fails on any violation.
+// no import from another test suite, and no assertion that accepts any error. File and function sizes
+// are only reported. `npm run tidy` prints the report; test/tidy.test.ts fails on any violation.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import ts from 'typescript-api';
 import { type FileLinks, linksOf, unusedExports } from './tidy-links.js';
 import { importOrderViolations } from './tidy-cycles.js';
 import { crowdedFolders, suiteImports } from './tidy-layout.js';
+import { testViolation } from './testing/tidy-tests.js';
 
 const LARGEST_LISTED = 10;
 
@@ -57,7 +59,7 @@ const RAFT_MAY_IMPORT = /^(base\/|raft\/|wire\/gen\/raftpb|wire\/protobuf)/;
 const BANNED_FILE_NAMES = /(^|-)(utils?|helpers?|common|manager|impl|misc)(-|\.|$)/;
 const GLOBALS_OF_HOST = new RegExp(
   '\\b(Date\\.now|new Date|Math\\.random|setTimeout|setInterval|setImmediate|queueMicrotask' +
-    '|process\\.\\w+|performance\\.now)\\b',
+    '|process\\.\\w+|performance\\.now|require(?=\\()|crypto\\.(getRandomValues|randomUUID))\\b',
 );
 
 export interface FileReport {
@@ -69,6 +71,7 @@ export interface FileReport {
   readonly imports: readonly string[];
   readonly links: FileLinks;
   readonly casts: number;
+  readonly testViolations: readonly string[];
 }
 
 export interface TidyResult {
@@ -84,7 +87,7 @@ export function tidy(root: string): TidyResult {
     const text = readFileSync(join(root, path), 'utf8');
     const report = reportOf(path, text);
     files.push(report);
-    complaints.push(...suiteImports(path, report.imports));
+    complaints.push(...suiteImports(path, report.imports), ...report.testViolations);
     for (const complaint of complaintsOf(report, text)) complaints.push(`${path}: ${complaint}`);
   }
   complaints.push(
@@ -111,7 +114,13 @@ function reportOf(path: string, text: string): FileReport {
   const imports: string[] = [];
   let assertions = 0;
   let casts = 0;
+  const testViolations: string[] = [];
   const visit = (node: ts.Node): void => {
+    const violation = testViolation(node);
+    if (violation !== undefined) {
+      const { line } = source.getLineAndCharacterOfPosition(node.getStart(source));
+      testViolations.push(`${path}:${line + 1}: ${violation}`);
+    }
     if (ts.isFunctionLike(node) && 'body' in node && node.body !== undefined) {
       functions.push({ name: nameOf(node, source), lines: linesOf(node, source) });
     }
@@ -143,6 +152,7 @@ function reportOf(path: string, text: string): FileReport {
     imports: imports.map((target) => resolveImport(path, target)),
     links: linksOf(source, (target) => resolveImport(path, target)),
     casts,
+    testViolations,
   };
 }
 
@@ -185,7 +195,10 @@ function roomComplaints(report: FileReport, text: string): string[] {
   if (room === undefined || rank === undefined) return ['in no known module'];
   const mayUseNode = NODE_ROOMS.has(room) || NODE_FILES.has(report.path);
   for (const target of report.imports) {
-    if (target.startsWith('node:') && !mayUseNode) complaints.push(`imports ${target}`);
+    // Any package may use Node, so the core imports none. The console's packages run in a browser.
+    const isForeign = room === BROWSER_ROOM ? isBuiltin(target) : !target.startsWith('src/');
+    if ((isForeign && !mayUseNode) || /^(test|tools|bench)\//.test(target))
+      complaints.push(`imports ${target}`);
     const targetRoom = roomOf(target);
     if (targetRoom === undefined || targetRoom === room) continue;
     if (room === BROWSER_ROOM && !BROWSER_MAY_IMPORT.test(target)) {

@@ -8,7 +8,7 @@
 // restored in a fraction of a second. Figures are CPU time of this machine
 // and moment (wall time where it says ms only).
 
-import { PerformanceObserver } from 'node:perf_hooks';
+import { GCProfiler } from 'node:v8';
 import { Arena } from '../../src/base/arena.js';
 import { loggerTo } from '../../src/base/log.js';
 import { Registry } from '../../src/base/metrics.js';
@@ -32,15 +32,27 @@ import {
   newPutRequest,
   newRangeRequest,
 } from '../../src/wire/gen/etcdserverpb.js';
+import { parseCount } from '../../test/harness/run-settings.js';
 
-const KEYS = Number(process.argv[2] ?? 1_000_000);
-const PARTS = process.argv.length > 3 ? process.argv.slice(3) : ['index', 'restore', 'store'];
+const KEYS = parseCount('the number of keys', process.argv[2] ?? '1000000');
+const ALL_PARTS = ['index', 'restore', 'store'];
+const PARTS = process.argv.length > 3 ? process.argv.slice(3) : ALL_PARTS;
+if (!PARTS.every((part) => ALL_PARTS.includes(part)))
+  throw new Error(`the parts are ${ALL_PARTS.join(', ')}`);
 const random = createPrng(1);
 
+/** Of the measured operations, without the collections that `memoryBytes` forces. */
 let longestPauseMs = 0;
-new PerformanceObserver((list) => {
-  for (const entry of list.getEntries()) longestPauseMs = Math.max(longestPauseMs, entry.duration);
-}).observe({ entryTypes: ['gc'] });
+
+/** Returns the function that ends the recording. A PerformanceObserver would report too late. */
+function recordPauses(): () => void {
+  const profiler = new GCProfiler();
+  profiler.start();
+  return () => {
+    for (const { cost: pauseUs } of profiler.stop().statistics)
+      longestPauseMs = Math.max(longestPauseMs, pauseUs / 1000);
+  };
+}
 
 function say(what: string, figure: string): void {
   console.log(`${what.padEnd(44)} ${figure}`);
@@ -48,9 +60,11 @@ function say(what: string, figure: string): void {
 
 /** Runs `count` operations; prints ns each. */
 function time(what: string, count: number, run: () => void): void {
+  const stopRecording = recordPauses();
   const start = process.cpuUsage();
   run();
   const ns = process.cpuUsage(start).user * 1000;
+  stopRecording();
   say(what, `${(ns / count).toFixed(0).padStart(7)} ns   (${(ns / 1e6).toFixed(1)} ms)`);
 }
 
@@ -215,16 +229,18 @@ function benchStore(backend: Backend): void {
       if (answer.kind === 'range') encodeRangeResponse(answer, header, arena);
     });
   };
+  longestPauseMs = 0;
+  const stopRecording = recordPauses();
   step('store: put of a new key, 256 B, with answer', putOne, () =>
     step('store: put of a known key', putOne, () =>
       step('store: range of one key', getOne, () =>
-        step('store: range of 10 keys', rangeTen, () => benchBig(store, count)),
+        step('store: range of 10 keys', rangeTen, () => benchBig(store, count, stopRecording)),
       ),
     ),
   );
 }
 
-function benchBig(store: Store, count: number): void {
+function benchBig(store: Store, count: number, stopRecording: () => void): void {
   const started = performance.now();
   const since = (): string => `${(performance.now() - started).toFixed(0)} ms`;
   const all = { key: '\0', rangeEnd: '\0' };
@@ -242,6 +258,7 @@ function benchBig(store: Store, count: number): void {
           `store: compaction of ${3 * count} records`,
           `${(performance.now() - compactAt).toFixed(0)} ms`,
         );
+        stopRecording();
         say('store: longest gc pause', `${longestPauseMs.toFixed(1)} ms`);
         process.exit(0);
       });

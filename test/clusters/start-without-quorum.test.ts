@@ -114,7 +114,7 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
     await startAlone();
     assert.match(await request('/console/cluster'), /^400 .*user name is empty/);
     assert.match(await range(CONSOLE), AUTH_UNKNOWN);
-    const held = assert.rejects(range());
+    const held = assert.rejects(range(), /fetch failed/);
     assert.equal(await request('/livez'), '200 ok\n');
     await a.stop();
     await held;

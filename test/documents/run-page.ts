@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { ROOT } from '../harness/oracles.js';
 import { cover, enterOwnNamespaces, run } from '../harness/own-namespaces.js';
 import { PageRun } from './page-run.js';
+import { blocksOf } from './blocks.js';
 
 const ADDRESS = /\b10\.\d+\.\d+\.\d+\b/g;
 
@@ -15,6 +16,7 @@ const name = process.argv[2] ?? '';
 if (!enterOwnNamespaces()) throw new Error('namespaces cannot be made here');
 run('ip link set lo up');
 const text = readFileSync(join(ROOT, name), 'utf8');
+if (blocksOf(text).length === 0) throw new Error(`${name} has no code block to run`);
 const addresses = new Set(text.match(ADDRESS));
 for (const address of addresses) run(`ip address add ${address}/32 dev lo`);
 for (const folder of ['/var/lib', '/var/log']) run(`mount -t tmpfs tmpfs ${folder}`);

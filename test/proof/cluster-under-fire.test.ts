@@ -20,6 +20,7 @@ import { type CallResult, GrpcConnection } from '../harness/protocols/grpc-call.
 import type { MemberProcess } from '../harness/member-process.js';
 import { FireWorld, fillDisk, makeRoom } from './fire-world.js';
 import { enterOwnNamespaces } from '../harness/own-namespaces.js';
+import { requireTool } from '../harness/required-tools.js';
 
 const hasNamespaces = enterOwnNamespaces();
 /** Acknowledged in each situation before the next. */
@@ -170,7 +171,8 @@ test('three members under fire lose nothing and lie to nobody', async (t: TestCo
   let longestMs = 0;
   await clients.goOn(WRITES);
   const scenes = [...SCENES, ...(hasNamespaces ? SCENES_IN_NAMESPACES : [])];
-  if (!hasNamespaces) {
+  assert.ok(scenes.some(([name]) => CHOSEN.test(name)), 'FIRE_SCENES matches no scene');
+  if (requireTool('namespaces', hasNamespaces)) {
     console.log(`no namespaces here: ${SCENES_IN_NAMESPACES.length} scenes are left out`);
   }
   for (const [name, scene] of scenes.filter(([name]) => CHOSEN.test(name))) {

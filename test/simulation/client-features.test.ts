@@ -177,7 +177,7 @@ scenario('calls and connections are published', 1, async (cluster) => {
   const names = ['etcd-ts:call:start', 'etcd-ts:call:end', 'etcd-ts:connection'];
   for (const name of names) subscribe(name, record);
   const client = cluster.newClient('observed');
-  await assert.rejects(client.kv.put('k', 'v', { lease: 1n }));
+  await assert.rejects(client.kv.put('k', 'v', { lease: 1n }), { reason: 'leaseNotFound' });
   client.close();
   await cluster.sleep(100);
   for (const name of names) unsubscribe(name, record);

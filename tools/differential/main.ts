@@ -24,6 +24,7 @@ import { mentions, type Table } from './rows.js';
 import { runTable } from './run-rows.js';
 import { loadSchema } from './schema.js';
 import { TABLES } from './tables/all.js';
+import { parseCount, SEED } from '../../test/harness/run-settings.js';
 
 interface Settings {
   readonly ours: string;
@@ -67,12 +68,19 @@ function readSettings(): Settings {
     console.error('usage: differential --ours http://… --theirs http://… [--seed S] [--random N]');
     process.exit(2);
   }
+  const topics = new Set(TABLES.map(({ topic }) => topic));
+  const unknown = values.only?.split(',').find((topic) => !topics.has(topic));
+  if (unknown !== undefined) {
+    console.error(`no table has the topic "${unknown}". The topics are: ${[...topics].join(', ')}`);
+    process.exit(2);
+  }
+  const random = values.random === undefined ? 0 : parseCount('--random', values.random);
   const both = !values.tables && values.random === undefined;
   return {
     ours: values.ours,
     theirs: values.theirs,
-    seed: Number(values.seed ?? Math.floor(Math.random() * 2 ** 31)),
-    random: both ? RANDOM_DEFAULT : Number(values.random ?? 0),
+    seed: Number(values.seed ?? SEED),
+    random: both ? RANDOM_DEFAULT : random,
     tables: both || values.tables,
     only: values.only?.split(','),
     without: values.without?.split(','),
@@ -114,6 +122,7 @@ async function run(settings: Settings): Promise<string[]> {
   for (const line of coverage.lines(settings.coverage)) console.log(line);
   const share = (100 * judge.successes) / Math.max(1, judge.requests);
   console.log(`${judge.requests} requests, ${share.toFixed(1)} % successful`);
+  if (judge.requests === 0) complaints.push('no request was compared');
   if (judge.unaccepted.length > 0) complaints.push(`${judge.unaccepted.length} differences`);
   return complaints;
 }

@@ -62,7 +62,7 @@ test('without a word it is in memory, for its program and for everybody else', a
   assert.equal(etcd.dataDir, undefined);
   assert.deepEqual({ files: readdirSync('.'), listeners: process.eventNames() }, before);
   await etcd.stop();
-  await assert.rejects(etcdctl(etcd, 'get', 'a', '--command-timeout=200ms'));
+  await assert.rejects(etcdctl(etcd, 'get', 'a', '--command-timeout=200ms'), /deadline exceeded/);
   assert.equal(await etcd.ended, undefined);
 });
 
@@ -135,8 +135,8 @@ test('many lives leave nothing behind, refused ones neither', async (t) => {
     await etcd.client.kv.put('a', 'b'.repeat(10_000));
     if (life % 2 === 0) await etcd.stop();
     else await etcd.kill();
-    await assert.rejects(startEtcd({ electionTimeoutMs: 1 }));
-    await assert.rejects(startEtcd({ signal: AbortSignal.abort() }));
+    await assert.rejects(startEtcd({ electionTimeoutMs: 1 }), /election/);
+    await assert.rejects(startEtcd({ signal: AbortSignal.abort() }), { name: 'AbortError' });
   };
   const look = async () => {
     // Handles are closed a turn after the one that asks for it, and what they held is free then.

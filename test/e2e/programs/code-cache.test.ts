@@ -66,7 +66,7 @@ test('the code cache', async (t) => {
             env: { TMPDIR: root },
           },
         );
-      await assert.rejects(put());
+      await assert.rejects(put(), /needs 1 argument/);
       assert.equal(files().length, 1);
       assert.match((await put('--help')).stdout, WRITTEN);
       assert.match((await put('--help')).stdout, HIT);

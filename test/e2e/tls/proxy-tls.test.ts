@@ -38,7 +38,7 @@ test('TLS to the cluster and to clients', async (t) => {
   t.after(() => Promise.all([client, stranger].map((one) => one.close())));
   const { revision } = await client.kv.put('a', '1');
   assert.equal(revision, 2);
-  await assert.rejects(stranger.kv.get('a'));
+  await assert.rejects(stranger.kv.get('a'), { reason: 'deadlineExceeded' });
   await eventually(() => assert.match(proxy.log, /client didn't provide a certificate/));
   for (const path of ['/health', '/metrics', '/proxy/metrics']) {
     assert.equal(await statusOf(`${pages}${path}`), 200, path);

@@ -122,7 +122,7 @@ test('the default command serves only TLS if variables configure it', options, a
   const files = { ETCD_CERT_FILE: '/pki/crt', ETCD_KEY_FILE: '/pki/key' };
   const mutual = { ETCD_TRUSTED_CA_FILE: '/pki/ca', ETCD_CLIENT_CERT_AUTH: 'true' };
   const container = await serving(t, { env: { ...files, ...mutual }, mounts });
-  await assert.rejects(call('put'));
+  await assert.rejects(call('put'), /fetch failed/);
   const tls = ['--cacert=/pki/ca', '--cert=/pki/crt', '--key=/pki/key'];
   const list = ['etcdctl', `--endpoints=https://${ADDRESS}:2379`, ...tls, 'member', 'list'];
   assert.match((await container.exec(list)).stdout, /https:..localhost:2379/);
@@ -131,7 +131,7 @@ test('the default command serves only TLS if variables configure it', options, a
 test('any other command listens on localhost only, like Go etcd', options, async (t) => {
   await serving(t, { command: ['etcd'] });
   await call('put', 'http://127.0.0.1:2379');
-  await assert.rejects(call('put'));
+  await assert.rejects(call('put'), /fetch failed/);
 });
 
 test('kubeadm', options, async (t) => {

@@ -19,6 +19,7 @@ import { findOracles, type Oracles, OUR_ETCD, ROOT } from '../../../harness/orac
 import { findLastRelease, TEST_PACKAGES, type TestPackage } from './programs.js';
 import { type EtcdTest, type Outcome, TestBed, type Tested } from './test-bed.js';
 import { EXCEPTIONS, runTests, testsOf } from './tests.js';
+import { parseCount } from '../../../harness/run-settings.js';
 
 interface Settings {
   readonly only: RegExp;
@@ -47,7 +48,7 @@ function settings(): Settings {
     only: new RegExp(values.only),
     packages: values.package === undefined ? TEST_PACKAGES : [oneOf(values.package, TEST_PACKAGES)],
     isOurs: { server: isOurs(values.server), ctl: isOurs(values.ctl) },
-    atOnce: Number(values['at-once']),
+    atOnce: parseCount('--at-once', values['at-once']),
   };
 }
 
@@ -97,8 +98,10 @@ async function main(oracles: Oracles): Promise<void> {
   const counts = [passed, `${count('skipped')} skipped`, `${count('failed')} failed`];
   console.log(`ran ${last.length} of ${tests.length}: ${counts.join(', ')}`);
   if (count('failed') > 0) console.log(`what the failed ones have said lies in ${bed.logs}`);
-  process.exitCode = count('failed') > 0 ? 1 : 0;
+  else if (count('passed') === 0) console.error(`no test that matches ${chosen.only} ran`);
+  process.exitCode = count('failed') > 0 || count('passed') === 0 ? 1 : 0;
 }
 
 const oracles = findOracles();
-if (oracles !== undefined) await main(oracles);
+if (oracles === undefined) throw new Error("Go is not installed, and etcd's tests need it");
+await main(oracles);

@@ -42,7 +42,7 @@ test('go tool pprof reads our profiles', { skip }, async (t) => {
   assert.deepEqual(statuses.sort(), [200, 500]);
 
   const gone = fetch(`${url}/profile?seconds=300`, { signal: AbortSignal.timeout(100) });
-  await assert.rejects(gone);
+  await assert.rejects(gone, { name: 'TimeoutError' });
   const next = (): Promise<Response> => fetch(`${url}/profile?seconds=1`);
   while ((await next()).status !== 200);
 });
