@@ -201,6 +201,7 @@ export async function buildBundles({ onlyMissing }) {
   // The package ships this folder, so it must not keep files of earlier builds.
   const current = [...names, ...Object.values(NOTICES), 'console'];
   for (const name of readdirSync(OUTPUT)) {
-    if (!current.includes(name.replace(/\.map$/, ''))) rmSync(join(OUTPUT, name), { recursive: true });
+    if (!current.includes(name.replace(/\.map$/, '')))
+      rmSync(join(OUTPUT, name), { recursive: true });
   }
 }

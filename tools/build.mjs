@@ -10,7 +10,16 @@
 // builds all.
 //
 // Plain JavaScript because it must run before anything is built.
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, relative } from 'node:path';
 import { buildConsole, consoleSources } from './build-console.mjs';
 import { installMissing, ROOT, SOURCE_FOLDERS } from './install.mjs';
@@ -123,11 +132,13 @@ const settings = {
 };
 
 mkdirSync(join(ROOT, 'dist'), { recursive: true });
-await build({ ...settings, entryPoints, outdir: join(ROOT, 'dist'), outbase: ROOT }).catch((error) => {
-  // esbuild has printed errors in the sources, with their lines.
-  if (error.errors?.length > 0) process.exit(1);
-  throw error;
-});
+await build({ ...settings, entryPoints, outdir: join(ROOT, 'dist'), outbase: ROOT }).catch(
+  (error) => {
+    // esbuild has printed errors in the sources, with their lines.
+    if (error.errors?.length > 0) process.exit(1);
+    throw error;
+  },
+);
 if (whole || onlyBundles) {
   const { buildBundles } = await import('./build-bundles.mjs');
   const hasChanges = isAnew(BUNDLES_STAMP) || isOlder(BUNDLES_STAMP, bundleInputs());

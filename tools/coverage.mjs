@@ -39,13 +39,15 @@ const flags = [
   '--test-reporter-destination=dist/lcov.info',
   '--test-reporter-destination=stdout',
 ];
-const files = values.tests ? testsAt(values.tests) : [
-  ...unitTests(),
-  ...scenarioTests(),
-  ...slowUnitTests(),
-  ...testFiles('test/contract', 'test/simulation'),
-  ...testFiles('test/e2e').filter(isQuick),
-];
+const files = values.tests
+  ? testsAt(values.tests)
+  : [
+      ...unitTests(),
+      ...scenarioTests(),
+      ...slowUnitTests(),
+      ...testFiles('test/contract', 'test/simulation'),
+      ...testFiles('test/e2e').filter(isQuick),
+    ];
 const bin = binOf(VERSIONS.at(-1));
 const { status } = spawnSync(join(bin, 'node'), [...flags, ...testArguments(files)], {
   cwd: ROOT,

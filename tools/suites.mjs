@@ -103,7 +103,14 @@ const SUITE_TIMEOUT_MS = process.env.CI === 'true' ? 45 * 60_000 : undefined;
  * Runs a suite; true if it has passed. What it prints comes in one piece at its end, since another
  * one may speak meanwhile.
  */
-export function runSuite({ name, command, args, env = {}, timeoutMs = SUITE_TIMEOUT_MS, onOutput }) {
+export function runSuite({
+  name,
+  command,
+  args,
+  env = {},
+  timeoutMs = SUITE_TIMEOUT_MS,
+  onOutput,
+}) {
   const startedMs = Date.now();
   const said = [];
   return new Promise((resolve) => {

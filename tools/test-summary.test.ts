@@ -27,7 +27,10 @@ const CASES = [
 for (const [name, body, message] of CASES) {
   test(`${name} fails in CI only`, (t) => {
     const file = join(temporaryFolder(t, 'skip'), 'a.test.mjs');
-    writeFileSync(file, `import { describe, test } from 'node:test';\n${body};\ntest('other', () => {});`);
+    writeFileSync(
+      file,
+      `import { describe, test } from 'node:test';\n${body};\ntest('other', () => {});`,
+    );
     const reporter = `--test-reporter=${join(ROOT, 'tools/test-summary.mjs')}`;
     const run = (CI) =>
       spawnSync(process.execPath, ['--test', reporter, file], { env: { CI }, encoding: 'utf8' });

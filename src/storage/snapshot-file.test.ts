@@ -13,7 +13,12 @@ import {
   type Snapshot,
 } from '../wire/gen/raftpb.js';
 import { encodeSnapshot as encodeFile } from '../wire/gen/snappb.js';
-import { decodeSnapshotFile, encodeSnapshotFile, readSnapshotFile, SnapshotFiles } from './snapshot-file.js';
+import {
+  decodeSnapshotFile,
+  encodeSnapshotFile,
+  readSnapshotFile,
+  SnapshotFiles,
+} from './snapshot-file.js';
 import { snapDbName } from './datadir.js';
 
 const DIR = '/data/member/snap';

@@ -47,7 +47,10 @@ test('each request has a line with its user, keys, revision and result, and no s
   await root.kv.delete('t');
   await assert.rejects(guest.kv.put('denied', SECRET), /permission denied/);
   await assert.rejects(guest.watch('w').begun, /permission denied/);
-  await assert.rejects(auth.authenticate({ name: 'guest', password: `${SECRET}!` }), /authentication failed/);
+  await assert.rejects(
+    auth.authenticate({ name: 'guest', password: `${SECRET}!` }),
+    /authentication failed/,
+  );
   const { token } = await auth.authenticate({ name: 'root', password: SECRET });
   const body = JSON.stringify({ key: btoa('web'), value: btoa(SECRET) });
   await (
@@ -179,7 +182,11 @@ test('a flood of rejected requests is counted, and evicts no accepted one', asyn
   const key = '\x01'.repeat(1000);
   for (const client of [anonymous, guest]) {
     for (let round = 0; round < 10; round++) {
-      await Promise.all(Array.from({ length: 50 }, () => assert.rejects(client.kv.get(key), /permission denied|user name is empty/)));
+      await Promise.all(
+        Array.from({ length: 50 }, () =>
+          assert.rejects(client.kv.get(key), /permission denied|user name is empty/),
+        ),
+      );
     }
   }
   // These need no login, and succeed.

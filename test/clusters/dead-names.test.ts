@@ -74,7 +74,10 @@ test('a dead name delays neither other lookups nor an exit', { skip }, async (t)
   await promptly('the quorum returns', until(write));
   await promptly('a member exits', third.stop());
   const etcdctl = ['--endpoints=first:2379', '--command-timeout=1s', 'get', 'k'];
-  await promptly('etcdctl exits', assert.rejects(run(join(ROOT, 'bin', 'etcdctl'), etcdctl), /deadline exceeded/));
+  await promptly(
+    'etcdctl exits',
+    assert.rejects(run(join(ROOT, 'bin', 'etcdctl'), etcdctl), /deadline exceeded/),
+  );
   const program = `
     const client = new (require('etcd-ts').Client)({ endpoints: 'first:2379', timeoutMs: 500 });
     client.kv.get('k').catch(() => client.close());`;

@@ -171,7 +171,10 @@ test('three members under fire lose nothing and lie to nobody', async (t: TestCo
   let longestMs = 0;
   await clients.goOn(WRITES);
   const scenes = [...SCENES, ...(hasNamespaces ? SCENES_IN_NAMESPACES : [])];
-  assert.ok(scenes.some(([name]) => CHOSEN.test(name)), 'FIRE_SCENES matches no scene');
+  assert.ok(
+    scenes.some(([name]) => CHOSEN.test(name)),
+    'FIRE_SCENES matches no scene',
+  );
   if (requireTool('namespaces', hasNamespaces)) {
     console.log(`no namespaces here: ${SCENES_IN_NAMESPACES.length} scenes are left out`);
   }

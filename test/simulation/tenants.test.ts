@@ -305,7 +305,9 @@ for (const isDeleted of [false, true]) {
       await a.kv.put('k', 'v');
       cluster.inject(cluster.follower(), 'frozen', 12_000);
       await times(6, (i) =>
-        assert.rejects(a.rpc.lease.leaseGrant({ ttl: 3600, id: i < 2 ? BigInt(i + 1) : 0n }), { reason: 'deadlineExceeded' }),
+        assert.rejects(a.rpc.lease.leaseGrant({ ttl: 3600, id: i < 2 ? BigInt(i + 1) : 0n }), {
+          reason: 'deadlineExceeded',
+        }),
       );
       await cluster.sleep(3000);
       if (isDeleted) {

@@ -32,7 +32,8 @@ scenario('separate publishers need at most 3 Raft writes a message', 1, async (c
     const topic = cluster.newClient(`p${i}`).topic('t');
     const first = await topic.publish('a');
     // Some leave the queue.
-    if (i % 10 === 5) await assert.rejects(topic.publish('b', { timeoutMs: 50 }), { reason: 'deadlineExceeded' });
+    if (i % 10 === 5)
+      await assert.rejects(topic.publish('b', { timeoutMs: 50 }), { reason: 'deadlineExceeded' });
     return i % 10 === 5 ? [first] : [first, await topic.publish('b')];
   });
   assert.deepEqual(

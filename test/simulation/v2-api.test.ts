@@ -8,7 +8,6 @@ import { ClientCluster, MEMBER_FAULTS } from '../../src/sim/client-cluster.js';
 import { times } from './client-scenario.js';
 import { SEED } from '../harness/run-settings.js';
 
-
 /** `request` resolves to undefined if no response arrived in time, `ask` also after error 300. */
 function simulate(name: string, voters: number, script, seed = SEED): void {
   test(`${name}, seed ${seed}`, () => {

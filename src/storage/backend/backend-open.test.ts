@@ -14,7 +14,6 @@ import { PATH, World } from '../../../test/doubles/backend-world.js';
 import { newFileImage } from '../bolt/page.js';
 import { SEED } from '../../../test/harness/run-settings.js';
 
-
 test('a busy lock is waited for, with etcd’s line after ten seconds', () => {
   const world = new World();
   const holder = world.open();

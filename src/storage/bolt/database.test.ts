@@ -15,7 +15,6 @@ import { RecordingFile } from '../../../test/doubles/recording-file.js';
 import { Cursor } from './tree.js';
 import { SEED } from '../../../test/harness/run-settings.js';
 
-
 type Twin = Map<string, Map<string, Uint8Array>>;
 
 /** Turns end when the test says so. */

@@ -8,7 +8,6 @@ import { createPrng } from '../../host/prng.js';
 import { Freelist } from './freelist.js';
 import { SEED } from '../../../test/harness/run-settings.js';
 
-
 test('a run is as long as asked if there is one, else the longest', () => {
   const list = new Freelist(1, 200);
   list.addFree(10, 15);

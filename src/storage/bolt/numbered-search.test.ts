@@ -12,7 +12,6 @@ import { NumberedSearch } from './numbered-search.js';
 import { newFileImage } from './page.js';
 import { SEED } from '../../../test/harness/run-settings.js';
 
-
 const SPREADS: Readonly<Record<string, (random: Prng, count: number) => string[]>> = {
   dense: (_random, count) => Array.from({ length: count }, (_, i) => keyOf(i + 2, 0)),
   gaps: (random, count) =>

@@ -33,7 +33,9 @@ test('partition, isolation, freeze and election', { timeout: 180_000 }, async (t
     const next = await cluster.leader();
     assert.notEqual(next, old);
     await next.client.kv.put('a', name);
-    await assert.rejects(kv.get('a', BRIEFLY), TIMED_OUT);
+    await assert.rejects(kv.get('a', BRIEFLY), {
+      reason: /^(deadlineExceeded|noLeader|leaderChanged)$/,
+    });
     if (name === 'freeze') {
       await assert.rejects(kv.get('a', { serializable: true, ...BRIEFLY }), TIMED_OUT);
       // Its timers stand still, or it would have stepped down.

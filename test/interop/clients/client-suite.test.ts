@@ -153,7 +153,9 @@ async function administer(t: TestContext, endpoints: string): Promise<void> {
 
   const cwd = temporaryFolder(t, 'snapshot');
   await snapshots.save(join(cwd, 'a.db'));
-  await assert.rejects(snapshots.save(join(cwd, 'a.db'), { signal: AbortSignal.abort() }), { name: 'AbortError' });
+  await assert.rejects(snapshots.save(join(cwd, 'a.db'), { signal: AbortSignal.abort() }), {
+    name: 'AbortError',
+  });
   assert.deepEqual(readdirSync(cwd), ['a.db']);
   execFileSync(oracles?.etcdutl ?? '', ['snapshot', 'restore', 'a.db'], { cwd, stdio: 'pipe' });
   await client.syncEndpoints();

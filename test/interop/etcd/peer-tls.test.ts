@@ -163,7 +163,10 @@ test('over TLS: both refuse the same visitors, in the same words', { skip }, asy
       if (expected === 'refused')
         await member.untilLogged(/rejected connection/, 30_000, fromBytes);
     }
-    await assert.rejects(fetch(`${member.peerUrl.replace('https', 'http')}/version`), /fetch failed/);
+    await assert.rejects(
+      fetch(`${member.peerUrl.replace('https', 'http')}/version`),
+      /fetch failed/,
+    );
     await member.untilLogged(/does not look like a TLS handshake/, 5000);
     await member.untilLogged(/certificate is valid for 10\.9\.9\.9/, 5000);
   }

@@ -25,7 +25,6 @@ import {
 import { findInteropProgram, skipWithout } from '../../../harness/oracles.js';
 import { SEED } from '../../../harness/run-settings.js';
 
-
 const program = findInteropProgram('walcheck');
 const skip = skipWithout(program);
 const SEGMENT_BYTES = 8192;
