@@ -1,7 +1,7 @@
 // The seed and the sizes of randomized tests, which come from the environment.
 
 /** Generators derive further seeds from this one, and fast-check keeps only 32 bits. */
-export const SEED_MAX = 1_000_000_000;
+const SEED_MAX = 1_000_000_000;
 
 /** Every randomized test derives its inputs from this seed. */
 export const SEED = parseCount('SEED', process.env.SEED ?? '1', SEED_MAX);

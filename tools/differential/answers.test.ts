@@ -49,7 +49,7 @@ test('literals become the bytes of the wire, with names filled in', () => {
 test('bytes become plain values with exactly what was present', () => {
   const { output } = method('KV.Range');
   const bytes = Buffer.from('0a0012060a0161220100' + '9a060178', 'hex');
-  assert.throws(() => decode(output, bytes), /XX/);
+  assert.throws(() => decode(output, bytes), /illegal tag/);
   assert.deepEqual(decode(output, Buffer.from('0a0012030a0161' + '9a060178', 'hex')), {
     header: {},
     kvs: [{ key: 'a' }],

@@ -5,7 +5,6 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { SIMULATIONS } from '../../dist/src/sim/catalog.js';
-import { SEED_MAX } from '../../dist/test/harness/run-settings.js';
 import { ROOT, runSuite, testArguments, testFiles } from '../suites.mjs';
 import { exitWith, parseCommandLine, sourceOf } from './command-line.mjs';
 
@@ -49,7 +48,7 @@ function allSimulations() {
 
 /** Returns a line for each failure. */
 async function runOnce({ name, run }, seconds) {
-  const seed = randomInt(2, SEED_MAX);
+  const seed = randomInt(2, 999_000_000);
   const { args, replay } = run(seed, seconds);
   let failures = null;
   const hasPassed = await runSuite({
