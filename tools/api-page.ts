@@ -1,14 +1,30 @@
-// Generates docs/reference/API.md from the types of the package's entry points (npm run gen).
+// Generates docs/reference/API.md from the types and doc comments of the entry points (npm run gen).
 // Inherited members are flattened and sorted, so that the page does not reflect the source layout.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript-api';
+import { Descriptions } from './api/descriptions.js';
 import { ROOT } from './differential/root.js';
 
 export const API_PAGE = join(ROOT, 'docs', 'reference', 'API.md');
 const GUIDES = { client: 'CLIENT', web: 'CLIENT_WEB', embed: 'EMBED', raft: 'RAFT' };
+/** The exports that a reader needs first. The others follow by name. */
+const LEADING = [
+  'Client',
+  'ClientOptions',
+  'Kv',
+  'startEtcd',
+  'startCluster',
+  'Etcd',
+  'EtcdOptions',
+  'Raft',
+  'RaftOptions',
+];
+/** From this many members in common with an earlier type, a type only names them. */
+const SHARED_MEMBERS_MIN = 12;
+const WIDTH = 110;
 const FORMAT =
   ts.TypeFormatFlags.NoTruncation |
   ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope |
@@ -16,10 +32,23 @@ const FORMAT =
 const HEAD = `\
 # API reference
 
-The exports of each entry point, with their public members. \`npm run gen\` generates this page from the types. The
-guides explain the behaviour and the defaults. \`proto/\` describes the protobuf messages.
+The exports of [\`etcd-ts/client\`](#etcd-tsclient), [\`etcd-ts/web\`](#etcd-tsweb), [\`etcd-ts/embed\`](#etcd-tsembed) and
+[\`etcd-ts/raft\`](#etcd-tsraft), with their public members. Each section links to a guide with examples.
+[\`proto/\`](../../proto) describes the protobuf messages. \`npm run gen\` generates this page from the types, their doc
+comments and \`tools/api/wording.yaml\`.
 `;
 
+interface Page {
+  readonly checker: ts.TypeChecker;
+  readonly descriptions: Descriptions;
+  /** The heading under which each member was first printed. */
+  readonly printed: Map<ts.Declaration, string>;
+}
+
+const linkTo = (heading: string): string =>
+  `[${heading}](#${heading.toLowerCase().replace(/[()]/g, '').replaceAll(' ', '-')})`;
+const wrapped = (text: string): string =>
+  text.replace(new RegExp(`(.{1,${WIDTH}})(?: |$)`, 'g'), '$1\n').trimEnd();
 const byName = (a: ts.Symbol, b: ts.Symbol): number => (a.name < b.name ? -1 : 1);
 
 function isPublic(declaration: ts.Declaration): boolean {
@@ -33,7 +62,14 @@ function isPublic(declaration: ts.Declaration): boolean {
 /** The type as its declaration spells it, or else as the compiler infers it. */
 function typeText(checker: ts.TypeChecker, type: ts.Type, node?: ts.TypeNode): string {
   if (node === undefined) return checker.typeToString(type, undefined, FORMAT);
-  if (!ts.isMappedTypeNode(node) || type.getProperties().length === 0) {
+  // The compiler expands `keyof typeof TABLE` to its values, which the reader cannot look up.
+  if (node.getText().includes('keyof typeof') && type.isUnion()) {
+    return type.types
+      .map((one) => typeText(checker, one))
+      .filter((one) => one !== 'undefined')
+      .join(' | ');
+  }
+  if (!ts.isMappedTypeNode(node) || ts.isTypeAliasDeclaration(node.parent)) {
     return node
       .getText()
       .replace(/\/\*[\s\S]*?\*\//g, '')
@@ -47,12 +83,17 @@ function typeText(checker: ts.TypeChecker, type: ts.Type, node?: ts.TypeNode): s
   return `{\n${lines.join('')}  }`;
 }
 
+/** The source calls unchecked options `given`, and a destructured parameter has no name. */
+function parameterName({ name }: ts.Symbol): string {
+  return name.replace(/^given$/, 'options').replace(/^__\d+$/, 'value');
+}
+
 function fieldText(checker: ts.TypeChecker, symbol: ts.Symbol): string {
   const node = symbol.valueDeclaration as ts.ParameterDeclaration | undefined;
   const hasDefault = node !== undefined && ts.isParameter(node) && node.initializer !== undefined;
   const isOptional = symbol.flags & ts.SymbolFlags.Optional || node?.questionToken || hasDefault;
   const text = typeText(checker, checker.getTypeOfSymbol(symbol), node?.type);
-  const name = `${node?.dotDotDotToken ? '...' : ''}${symbol.name}`;
+  const name = `${node?.dotDotDotToken ? '...' : ''}${parameterName(symbol)}`;
   return isOptional ? `${name}?: ${text.replace(/ \| undefined$/, '')}` : `${name}: ${text}`;
 }
 
@@ -82,12 +123,34 @@ function aliasText(checker: ts.TypeChecker, type: ts.Type, node?: ts.TypeNode): 
   return values.join(' | ').replace(/(.{90,}?) \|/g, '$1\n  |');
 }
 
-function declarationOf(checker: ts.TypeChecker, exported: ts.Symbol): string {
-  const isAlias = exported.flags & ts.SymbolFlags.Alias;
-  const symbol = isAlias ? checker.getAliasedSymbol(exported) : exported;
+function targetOf(checker: ts.TypeChecker, exported: ts.Symbol): ts.Symbol {
+  return exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+}
+
+function memberLines({ checker, descriptions }: Page, member: ts.Symbol): string[] {
+  const comment = wrapped(descriptions.of(member)).split('\n').filter(Boolean);
+  return [...comment.map((line) => `// ${line}`), ...new Set(valueLines(checker, member))];
+}
+
+function bodyLines(page: Page, members: ts.Symbol[], heading: string): string[] {
+  const declarationOf = (member: ts.Symbol) => member.declarations?.[0] as ts.Declaration;
+  const homeOf = (member: ts.Symbol) => page.printed.get(declarationOf(member));
+  const home = members.map(homeOf).find(Boolean);
+  const common = members.filter((member) => home !== undefined && homeOf(member) === home);
+  const shared = common.length < SHARED_MEMBERS_MIN ? [] : common;
+  const own = members.filter((member) => !shared.includes(member));
+  for (const member of own) page.printed.set(declarationOf(member), homeOf(member) ?? heading);
+  const lines = own.flatMap((member) => memberLines(page, member));
+  if (shared.length === 0) return lines;
+  const names = wrapped(`Also, as in ${home}: ${shared.map(({ name }) => name).join(', ')}.`);
+  return [...lines, ...names.split('\n').map((line) => `// ${line}`)];
+}
+
+function declarationText(page: Page, exported: ts.Symbol, heading: string): string {
+  const { checker } = page;
+  const symbol = targetOf(checker, exported);
   const isTypeOnly = exported.declarations?.some(ts.isTypeOnlyImportOrExportDeclaration);
-  if (symbol.flags & ts.SymbolFlags.Module)
-    return `namespace ${exported.name} {} // protobuf types`;
+
   if (!(symbol.flags & ts.SymbolFlags.Type)) {
     const keyword = symbol.flags & ts.SymbolFlags.Function ? 'function' : 'const';
     const lines = isTypeOnly ? [] : valueLines(checker, symbol);
@@ -107,12 +170,53 @@ function declarationOf(checker: ts.TypeChecker, exported: ts.Symbol): string {
   const members = type.getProperties().filter((member) => member.declarations?.some(isPublic));
   const lines = [
     ...constructors.map((one) => `new ${signatureText(checker, one)};`),
-    ...members.sort(byName).flatMap((member) => valueLines(checker, member)),
+    ...bodyLines(page, members.sort(byName), heading),
   ];
-  const body = [...new Set(lines)]
-    .map((line) => `  ${line.replace(/^__@(\w+)@\d+/, '[Symbol.$1]')}\n`)
-    .join('');
+  const body = lines.map((line) => `  ${line.replace(/^__@(\w+)@\d+/, '[Symbol.$1]')}\n`).join('');
   return `${isClass ? 'class' : 'interface'} ${name} {\n${body}}`;
+}
+
+function leadingFirst(a: ts.Symbol, b: ts.Symbol): number {
+  const rankOf = ({ name }: ts.Symbol) =>
+    LEADING.includes(name) ? LEADING.indexOf(name) : LEADING.length;
+  return rankOf(a) - rankOf(b) || byName(a, b);
+}
+
+/** The index and the exports of one entry point. `headings` has those of the earlier ones. */
+function entryText(
+  page: Page,
+  entry: string,
+  exports: ts.Symbol[],
+  headings: Map<ts.Symbol, string>,
+): string {
+  const links: string[] = [];
+  const namespaces: string[] = [];
+  const sections: string[] = [];
+  for (const exported of exports.sort(leadingFirst)) {
+    const { name } = exported;
+    const symbol = targetOf(page.checker, exported);
+    if (symbol.flags & ts.SymbolFlags.Module) {
+      namespaces.push(`\`${name}\``);
+      continue;
+    }
+    if (!headings.has(symbol)) {
+      // Anchors ignore case, so `put` would collide with `Put`.
+      const isTaken = [...headings.values()].some(
+        (one) => one.toLowerCase() === name.toLowerCase(),
+      );
+      const kind = symbol.flags & ts.SymbolFlags.Function ? 'function' : entry;
+      const heading = isTaken ? `${name} (${kind})` : name;
+      const text = declarationText(page, exported, heading);
+      if (text === '') continue;
+      headings.set(symbol, heading);
+      const description = wrapped(page.descriptions.ofExport(symbol));
+      sections.push(`\n### ${heading}\n\n${description}\n\n\`\`\`typescript\n${text}\n\`\`\`\n`);
+    }
+    links.push(linkTo(headings.get(symbol) as string));
+  }
+  const types =
+    namespaces.length === 0 ? '' : `\nNamespaces of protobuf types: ${namespaces.join(', ')}.\n`;
+  return `${wrapped(`Exports: ${links.join(', ')}.`)}\n${types}${sections.join('')}`;
 }
 
 export function apiPage(): string {
@@ -126,20 +230,14 @@ export function apiPage(): string {
     types: ['node'],
   });
   const checker = program.getTypeChecker();
-  const firstEntry = new Map<string, string>();
+  const page: Page = { checker, descriptions: new Descriptions(checker), printed: new Map() };
+  const headings = new Map<ts.Symbol, string>();
   const sections = Object.entries(GUIDES).map(([entry, guide]) => {
     const module = checker.getSymbolAtLocation(program.getSourceFile(sourceOf(entry)) as ts.Node);
-    const symbols = checker.getExportsOfModule(module as ts.Symbol).sort(byName);
-    const texts = symbols.flatMap((symbol) => {
-      const text = declarationOf(checker, symbol);
-      const first = firstEntry.get(text);
-      firstEntry.set(text, first ?? entry);
-      if (text === '') return [];
-      return first === undefined ? text : `export { ${symbol.name} } from 'etcd-ts/${first}';`;
-    });
-    const link = `Guide: [${guide}.md](../developing/${guide}.md).`;
-    return `\n## etcd-ts/${entry}\n\n${link}\n\n\`\`\`typescript\n${texts.join('\n')}\n\`\`\`\n`;
+    const text = entryText(page, entry, checker.getExportsOfModule(module as ts.Symbol), headings);
+    return `\n## etcd-ts/${entry}\n\nGuide: [${guide}.md](../developing/${guide}.md).\n\n${text}`;
   });
+  page.descriptions.check();
   return HEAD + sections.join('');
 }
 

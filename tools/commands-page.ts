@@ -14,6 +14,7 @@ const ADDED = ' *(etcd-ts only)*';
 /** Help text as Markdown: one line, with markup escaped outside code spans. */
 function prose(help: string): string {
   return help
+    .replace('cobrautl.Exits', 'exits') // A typo of Go etcd, which `--help` reproduces.
     .replace(/\s+/g, ' ')
     .replace(/`[^`]*`|[<*_[]/g, (match) => (match.length > 1 ? match : `\\${match}`))
     .trim();
