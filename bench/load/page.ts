@@ -1,12 +1,12 @@
-// What `--record` writes: the figures as JSON, their full table in bench/README.md, and the selected
-// rows and the chart of docs/reference/BENCHMARKS.md. The prose around the tables is written by hand.
+// What `--record` writes: the figures as JSON, the selected rows and the chart of
+// docs/reference/BENCHMARKS.md, and the other rows in bench/README.md. The prose is written by hand.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../test/harness/oracles.js';
 import { writeChart } from './chart.js';
 import { type Marks, type Results, tableOf } from './figures-table.js';
-import { PUBLISHED } from './published.js';
+import { PUBLISHED, withoutPublished } from './published.js';
 
 const END = '<!-- end of figures -->';
 
@@ -31,7 +31,7 @@ export function record(script: string, order: readonly string[], now: Results, m
     at === 0 ? 'Recorded' : (all[cells[0]].when ?? ''),
   ]);
   const command = `npm run bench -- ${script} --peer interop/bin/etcd --record`;
-  replaceFigures(join('bench', 'README.md'), command, table);
+  replaceFigures(join('bench', 'README.md'), command, withoutPublished(script, table));
   for (const section of Object.keys(PUBLISHED)) publish(section);
   writeChart(Object.fromEntries(['kubernetes', 'serial', 'sizes'].map((it) => [it, recorded(it)])));
 }

@@ -53,4 +53,22 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
     ['scale', 'restart-1M-keys', '1,000,000 keys of 256 B', ...RESTARTS],
     ['scale', 'restart-8GiB', '8 GiB', ...RESTARTS, 'new member, s'],
   ],
+  small: [
+    ['small-host', 'limit-128MiB', 'puts under 128 MiB', RATE, PEAK, 'peak anonymous memory, MiB'],
+    ['small-host', 'busy-login', 'busy cores', 'first login, ms'],
+  ],
 };
+
+/** A table for bench/README.md. Of a published row, only the target and its result remain. */
+export function withoutPublished(script: string, table: readonly string[][]): string[][] {
+  const published = Object.values(PUBLISHED).flat();
+  return table.flatMap((cells) => {
+    const [scenario, metric, , , , target, ...rest] = cells;
+    const isPublished = published.some(
+      ([name, row, , ...metrics]) =>
+        name === script && row === scenario && metrics.includes(metric),
+    );
+    if (!isPublished) return [cells];
+    return target === '' ? [] : [[scenario, metric, '[published]', '', '', target, ...rest]];
+  });
+}
