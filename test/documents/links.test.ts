@@ -1,4 +1,4 @@
-// Relative links in the manual point to files and headings that exist.
+// Relative links in the manual point to files and headings that exist, and its tables are whole.
 
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
@@ -7,9 +7,10 @@ import { test } from 'node:test';
 import { ROOT } from '../harness/oracles.js';
 import { MANUAL, pagesIn } from './pages.js';
 
-const PAGES = [...MANUAL, ...['.', 'test', 'test/e2e'].flatMap((folder) => pagesIn(folder))].map(
-  (name) => join(ROOT, name),
-);
+const PAGES = [
+  ...MANUAL,
+  ...['.', 'bench', 'test', 'test/e2e'].flatMap((folder) => pagesIn(folder)),
+].map((name) => join(ROOT, name));
 
 function proseOf(page: string): string {
   return readFileSync(page, 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
@@ -35,6 +36,20 @@ test('relative links resolve', () => {
     [...proseOf(page).matchAll(/\]\(([^\s:)]+)\)/g)]
       .filter(([, link = '']) => !resolves(page, link))
       .map(([, link]) => `${relative(ROOT, page)}: ${link}`),
+  );
+  assert.deepEqual(broken, []);
+});
+
+test('every row of a table has as many cells as the row above', () => {
+  const barsIn = (line: string): number => line.match(/(?<!\\)\|/g)?.length ?? 0;
+  const broken = MANUAL.flatMap((name) =>
+    proseOf(join(ROOT, name))
+      .split('\n')
+      .filter((line, at, lines) => {
+        const above = lines[at - 1] ?? '';
+        return /^ *\|/.test(above) && line !== '' && barsIn(line) !== barsIn(above);
+      })
+      .map((line) => `${name}: ${line}`),
   );
   assert.deepEqual(broken, []);
 });
