@@ -3,7 +3,7 @@
 
 import { RaftHandler } from '../src/peer/raft-handler.js';
 import { memberRoutes } from '../src/api/http/http.js';
-import { registerMethods } from '../src/api/listener.js';
+import { registerMethods } from '../src/api/services.js';
 import { sampleState } from '../src/api/http/state-metrics.js';
 import { silentLogger } from '../src/base/log.js';
 import type { FamilyFacts } from '../src/base/metrics.js';

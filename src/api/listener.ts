@@ -29,39 +29,22 @@ import type { HttpRoutes } from '../rpc/http/http-routes.js';
 import { HttpServer } from '../rpc/http/http-server.js';
 import { plainError } from '../rpc/http/plain-error.js';
 import { listenPort, type Port, type PortTls } from '../rpc/port-sharing.js';
-import { GrpcMethods, type GrpcObserver } from '../rpc/server-call.js';
+import { GrpcMethods } from '../rpc/server-call.js';
 import { TlsCredentials } from '../rpc/tls/tls-credentials.js';
-import { registerAuth } from './grpc/auth.js';
-import { guardMethods } from './grpc/callers.js';
-import { registerCluster } from './grpc/cluster.js';
-import { registerCounter } from './grpc/counter.js';
-import { registerUsage } from './grpc/usage.js';
-import { registerElection } from './grpc/election.js';
-import { HealthService } from './grpc/health.js';
 import { auditRequest, callerOf } from './grpc/user-request.js';
 import { FrontDoor, type HttpOptions } from './http/front-door.js';
 import { memberRoutes } from './http/http.js';
 import { StartupHold } from './http/startup-hold.js';
-import { InProcess } from './grpc/in-process.js';
 import { Interceptor } from './grpc/interceptor.js';
-import { registerKv } from './grpc/kv.js';
-import { registerLease } from './grpc/lease.js';
-import { registerLock } from './grpc/lock.js';
-import { registerMaintenance } from './grpc/maintenance.js';
+import { recordOf } from './methods/records.js';
 import { securePort } from './secure-port.js';
 import { logSlowRequest } from './grpc/slow-requests.js';
-import { registerSnapshot } from './grpc/snapshot.js';
-import { TracedCalls } from './grpc/traced-calls.js';
-import { addBackpressure } from './grpc/backpressure.js';
-import { WatchService } from './grpc/watch.js';
 import type { ListenAddress, ListenOptions } from '../config/listen-options.js';
 import type { ApiServer } from './server-views.js';
-import { registerTenants } from './tenants/administration.js';
-import { routeTenants } from './tenants/router.js';
+import { observeCalls, registerMethods, type Services } from './services.js';
 import { descriptorBudget, type ListenerKind } from '../rpc/descriptor-budget.js';
 import type { AuditSink } from './grpc/audit-buffer.js';
 import { AuditLog } from './grpc/audit-log.js';
-import { AuditedCalls } from './grpc/audited-calls.js';
 
 export interface ListenerOptions extends ListenOptions {
   readonly host: Host;
@@ -103,44 +86,6 @@ const HTTP1 = 'http/1.1';
 const HEADER_TIMEOUT_MS = 300_000;
 /** As between 3.7.3 members; a snapshot takes as long as it moves. */
 const PEER_TIMEOUTS = { headerTimeoutMs: 5000, idleTimeoutMs: 10_000, stallTimeoutMs: 10_000 };
-
-interface Services {
-  /** Clients are answered from now on. */
-  begin(): void;
-  /** Nobody may wait for long any more. */
-  stop(): void;
-}
-
-/** Every gRPC method that this version serves. */
-export function registerMethods(methods: GrpcMethods, server: ApiServer): Services {
-  const watch = new WatchService(server);
-  watch.register(methods);
-  registerKv(methods, server);
-  registerLease(methods, server);
-  registerCluster(methods, server);
-  const health = new HealthService(server.log);
-  health.register(methods);
-  registerMaintenance(methods, server, health);
-  registerSnapshot(methods, server);
-  const inProcess = new InProcess(methods, server.host);
-  registerLock(methods, inProcess);
-  registerElection(methods, inProcess);
-  registerAuth(methods, server);
-  registerCounter(methods, server);
-  registerUsage(methods, server);
-  registerTenants(methods, server);
-  addBackpressure(methods);
-  routeTenants(methods, server, inProcess);
-  guardMethods(methods, server);
-  return {
-    begin: () => health.setServing(true, ''),
-    stop: () => {
-      health.setServing(false, 'the member is stopping');
-      watch.stop();
-      inProcess.stop();
-    },
-  };
-}
 
 export class Listener {
   private readonly options: ListenerOptions;
@@ -190,7 +135,12 @@ export class Listener {
       timers,
       compression,
       methods,
-      observer: this.observer(),
+      observer: observeCalls({
+        metrics: this.calls,
+        startSpan: options.startSpan,
+        audit: this.audit,
+        server: () => this.server,
+      }),
       slowCalls: {
         limitMs: options.slowCallMs,
         tell: (call) => logSlowRequest(options.log, call),
@@ -232,13 +182,6 @@ export class Listener {
       onDisconnect: this.grpc.options.onDisconnect,
       ...PEER_TIMEOUTS,
     });
-  }
-
-  private observer(): GrpcObserver {
-    const { startSpan } = this.options;
-    const log = this.audit;
-    const observer = startSpan ? new TracedCalls(this.calls, startSpan) : this.calls;
-    return log ? new AuditedCalls(observer, { server: () => this.server, log }) : observer;
   }
 
   /** Opens every port; on an error those that were open are closed again. */
@@ -332,7 +275,7 @@ export class Listener {
     const options = this.options.http ?? {};
     this.routes = memberRoutes({ server, grpc, isStopping, isStarting, options, audit });
     // Those of locks and elections (as in etcd) and of extensions are listed with their first call.
-    this.calls.list((path) => !path.startsWith('/v3') && !path.startsWith('/etcdts.'));
+    this.calls.list((path) => recordOf(path)?.isCore === true);
   }
 
   /** The data directory is this member's: certificates that it has made are kept there. */

@@ -5,6 +5,7 @@
 // member, and does not come out of a call of its client. Since nothing comes from a host that has
 // been closed, the calls under way are kept here, and told when the member ends.
 
+import { recordOf } from '../api/methods/records.js';
 import { Arena } from '../base/arena.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import { Code, Errors } from '../base/errors.js';
@@ -36,8 +37,6 @@ const PEER = {
   secure: false,
 } as const;
 const AUTHORITY = 'localhost';
-/** Unary calls that end by themselves; those of locks and elections wait for others. */
-const BRIEF = /^\/etcdserverpb\./;
 /** For good: who watches, or keeps a lease alive, gives up. */
 export const ENDED: GrpcStatus = { code: Code.canceled, message: Errors.stopped.message };
 /** For a while: who watches goes on when the member is back, and new calls wait for it. */
@@ -100,7 +99,8 @@ export class LocalPort implements ClientPort {
 
   unary(target: Target, request: Uint8Array, options: CallOptions, done: UnaryDone): ClientCall {
     let answer: Uint8Array = EMPTY_BYTES;
-    const isBrief = BRIEF.test(target.path);
+    // These end by themselves; locks and elections wait for other clients.
+    const isBrief = recordOf(target.path)?.isCore === true;
     const call = new PortCall(this, isBrief, {
       onMessage: (message) => {
         answer = message;

@@ -10,6 +10,7 @@
 
 import { addProfiles, type ProcessView } from '../api/http/debug-pages.js';
 import { EndlessStreams } from '../api/grpc/endless-streams.js';
+import { recordOf } from '../api/methods/records.js';
 import {
   CLIENT_TIMEOUT_MS,
   CONNECTIONS_RESERVED,
@@ -109,7 +110,7 @@ export class GrpcProxy {
       cluster: { own, registry: resolver && registryOf(resolver.prefix) },
     });
     // Those of locks and elections are listed with their first call, as a member's are.
-    calls.list((path) => !path.startsWith('/v3'));
+    calls.list((path) => recordOf(path)?.access !== 'calls');
     return new GrpcServer({
       ...{ clock, timers, compression, methods, observer: calls, ...server },
       onDisconnect: disconnectLog(this.options.log, clock),

@@ -46,10 +46,7 @@ export function registerCluster(
   upstream: Upstream,
   { own, registry }: ClusterOptions,
 ): void {
-  const { memberList, ...changes } = clusterMethods;
-  for (const method of Object.values(changes)) {
-    registerUnary(methods, method.path, (call, request) => upstream.forward(call, method, request));
-  }
+  const { memberList } = clusterMethods;
   registerUnary(methods, memberList.path, (call, request) => {
     if (own === undefined) upstream.forward(call, memberList, request);
     else if (registry === undefined) answer(call, [own]);

@@ -1,4 +1,4 @@
-// etcdserverpb.KV and increments for clients of the proxy. Serializable reads may be served from the
+// Reads and writes of keys for clients of the proxy. Serializable reads may be served from the
 // cache, and writes invalidate it.
 //
 // With `ordersReads` (`--experimental-serializable-ordering`) such a read never shows an older
@@ -6,32 +6,30 @@
 // through the leader. So is the first, since a proxy that was started anew knows of none.
 // Source: etcd server/proxy/grpcproxy/kv.go, client/v3/ordering.
 
-import { registerUnary } from '../api/grpc/answers.js';
+import { registerUnary, type UnaryMethod } from '../api/grpc/answers.js';
+import { recordOf } from '../api/methods/records.js';
+import { fail } from '../base/assert.js';
 import { latin1 } from '../base/bytes.js';
 import { Code } from '../base/errors.js';
 import type { Revision } from '../base/units.js';
-import { decodeFor } from '../client/calls/call-port.js';
-import { counterMethods, kvMethods } from '../wire/gen/methods.js';
+import { decodeFor, type Target } from '../client/calls/call-port.js';
+import { kvMethods } from '../wire/gen/methods.js';
 import type { CallOptions, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import {
-  decodeDeleteRangeRequest,
-  decodePutRequest,
   decodeRangeRequest,
   decodeResponseHeader,
-  decodeTxnRequest,
   encodeRangeRequest,
+  type RequestOp,
   type ResponseHeader,
-  type TxnRequest,
 } from '../wire/gen/etcdserverpb.js';
-import { decodeIncrementRequest } from '../wire/gen/etcdts.js';
 import { Reader } from '../wire/protobuf.js';
 import type { AnswerCache, CachedRead, KeyRange } from './answer-cache.js';
 import { SharedRead } from './shared-read.js';
 import type { Upstream } from './upstream.js';
 
 const TAG_HEADER = 0x0a;
-const { range: RANGE, put: PUT, deleteRange: DELETE, txn: TXN, compact: COMPACT } = kvMethods;
+const { range: RANGE } = kvMethods;
 
 export class ProxyKv {
   private readonly upstream: Upstream;
@@ -47,28 +45,24 @@ export class ProxyKv {
   }
 
   register(methods: GrpcMethods): void {
-    const { upstream, cache } = this;
     registerUnary(methods, RANGE.path, (call, request) => this.range(call, request));
-    const writes = [
-      [PUT, (request: Uint8Array) => [keyAlone(decodePutRequest(request))]],
-      [DELETE, (request: Uint8Array) => [decodeDeleteRangeRequest(request)]],
-      [TXN, (request: Uint8Array) => writtenBy(decodeTxnRequest(request))],
-      [
-        counterMethods.increment,
-        (request: Uint8Array) => [keyAlone(decodeIncrementRequest(request))],
-      ],
-    ] as const;
-    for (const [method, writtenOf] of writes) {
-      registerUnary(methods, method.path, (call, request) => {
-        const written = writtenOf(request);
-        upstream.forward(call, method, request, (status, answer) => {
-          cache.forget(written, this.hear(status, answer));
-        });
+  }
+
+  /** Forwards a unary method, and invalidates the cached reads of what its record says it writes. */
+  forwarder(target: Target): UnaryMethod {
+    const { upstream, cache } = this;
+    const { keys, request, clearsProxyCache } =
+      recordOf(target.path) ?? fail(`${target.path} must have a record`);
+    if (clearsProxyCache)
+      return (call, bytes) => upstream.forward(call, target, bytes, () => cache.clear());
+    if (typeof keys !== 'object') return (call, bytes) => upstream.forward(call, target, bytes);
+    return (call, bytes) => {
+      const operation = keys.writes(request.decode(bytes));
+      const written = operation && writtenBy(operation);
+      upstream.forward(call, target, bytes, (status, answer) => {
+        if (written !== undefined) cache.forget(written, this.hear(status, answer));
       });
-    }
-    registerUnary(methods, COMPACT.path, (call, request) => {
-      upstream.forward(call, COMPACT, request, () => cache.clear());
-    });
+    };
   }
 
   /** HOT: a client that reads nothing is made no more answers. Bytes that are none are thrown at. */
@@ -137,15 +131,9 @@ function decodeHeader(answer: Uint8Array): ResponseHeader | undefined {
   return decodeResponseHeader(reader.view());
 }
 
-function keyAlone({ key }: { readonly key: string }): KeyRange {
-  return { key, rangeEnd: '' };
-}
-
 /** All that it may write, whichever way it goes. */
-function writtenBy({ success, failure }: TxnRequest): KeyRange[] {
-  return [...success, ...failure].flatMap(({ requestPut, requestDeleteRange, requestTxn }) => [
-    ...(requestPut === undefined ? [] : [keyAlone(requestPut)]),
-    ...(requestDeleteRange === undefined ? [] : [requestDeleteRange]),
-    ...(requestTxn === undefined ? [] : writtenBy(requestTxn)),
-  ]);
+function writtenBy({ requestPut, requestDeleteRange, requestTxn }: Partial<RequestOp>): KeyRange[] {
+  if (requestPut !== undefined) return [{ key: requestPut.key, rangeEnd: '' }];
+  if (requestDeleteRange !== undefined) return [requestDeleteRange];
+  return requestTxn ? [...requestTxn.success, ...requestTxn.failure].flatMap(writtenBy) : [];
 }

@@ -7,6 +7,7 @@ import { PROXY_RENEWALS_PER_STREAM_MAX } from '../base/limits.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import { decodeLeaseKeepAliveRequest } from '../wire/gen/etcdserverpb.js';
+import { leaseMethods } from '../wire/gen/methods.js';
 import type { CallerMetadata, Metadata } from './caller-metadata.js';
 import type { Renewals, RenewalWaiter } from './renewals.js';
 
@@ -15,7 +16,7 @@ export function registerKeepAlive(
   renewals: Renewals,
   callers: CallerMetadata,
 ): void {
-  methods.stream('/etcdserverpb.Lease/LeaseKeepAlive', (call) => {
+  methods.stream(leaseMethods.leaseKeepAlive.path, (call) => {
     const client = new KeepAlive(renewals, call, callers);
     call.receive(guardStream(call, client, () => undefined));
   });

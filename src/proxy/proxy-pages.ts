@@ -11,7 +11,7 @@ import { Code, Errors } from '../base/errors.js';
 import type { Registry } from '../base/metrics.js';
 import type { CallPort } from '../client/calls/call-port.js';
 import type { Endpoint } from '../client/calls/endpoint.js';
-import { kvMethods } from '../wire/gen/methods.js';
+import { kvMethods, watchMethods } from '../wire/gen/methods.js';
 import type { Host } from '../host/host.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
@@ -105,7 +105,7 @@ function readHere({ grpc }: PagePorts, verdict: Verdict): void {
 }
 
 function watchHere({ grpc }: PagePorts, verdict: Verdict): void {
-  const call = callLocally(grpc, '/etcdserverpb.Watch/Watch', localOptions(WATCH_MS), {
+  const call = callLocally(grpc, watchMethods.watch.path, localOptions(WATCH_MS), {
     onMessage: () => {
       call.cancel();
       verdict(undefined);

@@ -1,4 +1,4 @@
-// Registers the proxy's gRPC methods. A method without a handler of its own is forwarded as it is.
+// Registers the proxy's gRPC methods. A method without a handler of its own is forwarded by its record.
 
 import { registerServerStream, registerUnary } from '../api/grpc/answers.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
@@ -8,7 +8,7 @@ import type { GrpcMethods } from '../rpc/server-call.js';
 import { METHOD_TABLES } from '../wire/gen/methods.js';
 import { AnswerCache } from './answer-cache.js';
 import { CallerMetadata } from './caller-metadata.js';
-import { Namespace } from '../api/grpc/namespace.js';
+import { Namespace } from '../api/methods/namespace.js';
 import { type ClusterOptions, registerCluster } from './proxy-cluster.js';
 import { ProxyKv } from './proxy-kv.js';
 import { registerKeepAlive } from './proxy-lease.js';
@@ -36,7 +36,8 @@ export function registerServices(methods: GrpcMethods, options: ServiceOptions):
   const callers = new CallerMetadata();
   const namespace = new Namespace(options.namespace);
   const upstream = new Upstream({ port, callers, namespace });
-  new ProxyKv(upstream, new AnswerCache(port.host.clock, registry), ordersReads).register(methods);
+  const kv = new ProxyKv(upstream, new AnswerCache(port.host.clock, registry), ordersReads);
+  kv.register(methods);
   const newest = { revision: 0, bytes: EMPTY_BYTES };
   const hub = new WatchHub({ port, prefix: namespace.prefix, endpointCount, newest }, registry);
   const watch = new ProxyWatch({ hub, callers, namespace, newest });
@@ -48,7 +49,7 @@ export function registerServices(methods: GrpcMethods, options: ServiceOptions):
     const { path, kind } = method;
     if (methods.find(path) !== undefined) continue;
     if (kind === 'unary') {
-      registerUnary(methods, path, (call, request) => upstream.forward(call, method, request));
+      registerUnary(methods, path, kv.forwarder(method));
     } else if (kind === 'server-stream') {
       registerServerStream(methods, path, (call, request) => {
         upstream.forwardMany(call, path, request);

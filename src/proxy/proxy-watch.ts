@@ -34,9 +34,10 @@ import {
   type WatchRequest,
   type WatchResponse,
 } from '../wire/gen/etcdserverpb.js';
+import { watchMethods } from '../wire/gen/methods.js';
 import type { CallerMetadata, Metadata } from './caller-metadata.js';
 import { NOT_SHAREABLE } from '../api/tenants/sharing.js';
-import type { Namespace } from '../api/grpc/namespace.js';
+import type { Namespace } from '../api/methods/namespace.js';
 import type {
   NewestHeader,
   Refusal,
@@ -83,7 +84,7 @@ export class ProxyWatch {
   }
 
   register(methods: GrpcMethods): void {
-    methods.stream('/etcdserverpb.Watch/Watch', (call) => {
+    methods.stream(watchMethods.watch.path, (call) => {
       call.receive(new ClientStream(this, call));
     });
   }

@@ -4,6 +4,7 @@
 // A call that may be made twice is repeated when its member dies; so are all that no member has
 // seen. When the client gives up, so does the call behind it: its deadline need not be passed on.
 
+import { type Translation, translationsOf } from '../api/methods/translation.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import { Code, isEtcdError } from '../base/errors.js';
 import {
@@ -20,7 +21,7 @@ import type {
 } from '../rpc/grpc/grpc-channel.js';
 import type { ServerCall } from '../rpc/server-call.js';
 import type { CallerMetadata } from './caller-metadata.js';
-import type { Namespace } from '../api/grpc/namespace.js';
+import type { Namespace } from '../api/methods/namespace.js';
 
 export interface UpstreamPorts {
   readonly port: CallPort;
@@ -32,9 +33,11 @@ const NO_OPTIONS: CallOptions = {};
 
 export class Upstream {
   readonly ports: UpstreamPorts;
+  private readonly translations: ReadonlyMap<string, Translation>;
 
   constructor(ports: UpstreamPorts) {
     this.ports = ports;
+    this.translations = translationsOf(ports.namespace);
   }
 
   /** HOT: makes the client's call, and answers it. `hear` is told before the client. */
@@ -48,28 +51,30 @@ export class Upstream {
 
   /** A call for whoever these options name. A request that is no message is thrown at. */
   ask(options: CallOptions, target: Target, request: Uint8Array, done: UnaryDone): ClientCall {
-    const { port, namespace } = this.ports;
-    const translation = namespace.translationOf(target.path);
+    const { port } = this.ports;
+    const translation = this.translations.get(target.path);
     if (translation === undefined) return port.unary(target, request, options, done);
-    const inside = translation.request(namespace, request);
+    const inside = translation.request(request);
     if (isEtcdError(inside)) {
       port.host.timers.endOfTurn(() => done(inside, EMPTY_BYTES));
       return { cancel: () => undefined };
     }
     return port.unary(target, inside, options, (status, answer) => {
-      const change = (bytes: Uint8Array) => translation.answer(namespace, bytes);
       if (status.code !== Code.ok) done(status, answer);
-      else decodeFor(change, answer, (end, outside) => done(end, outside ?? EMPTY_BYTES));
+      else
+        decodeFor(translation.response, answer, (end, outside) =>
+          done(end, outside ?? EMPTY_BYTES),
+        );
     });
   }
 
   /** One request, many answers, which come as fast as the client reads. */
   forwardMany(call: ServerCall, path: string, request: Uint8Array): void {
-    const { port, namespace } = this.ports;
-    const translation = namespace.translationOf(path);
-    const inside = translation === undefined ? request : translation.request(namespace, request);
+    const { port } = this.ports;
+    const translation = this.translations.get(path);
+    const inside = translation === undefined ? request : translation.request(request);
     if (isEtcdError(inside)) return call.fail(inside);
-    const change = (bytes: Uint8Array) => translation?.answer(namespace, bytes) ?? bytes;
+    const change = (bytes: Uint8Array) => translation?.response(bytes) ?? bytes;
     const upstream: ClientStream = port.stream(path, this.optionsOf(call), {
       onMessage: (message) => {
         decodeFor(change, message, (status, outside) => {

@@ -12,7 +12,7 @@ import { assert } from '../base/assert.js';
 import { Code } from '../base/errors.js';
 import { type LogFields, type Logger, type LogLevel, loggerTo } from '../base/log.js';
 import { peerRoutes } from '../api/http/http.js';
-import { registerMethods } from '../api/listener.js';
+import { registerMethods } from '../api/services.js';
 import { Member } from '../embed/member.js';
 import type { Host } from '../host/host.js';
 import type { Publication } from '../mvcc/answers.js';

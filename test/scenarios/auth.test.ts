@@ -5,10 +5,10 @@ import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
 import { guardMethods } from '../../src/api/grpc/callers.js';
-import { registerMethods } from '../../src/api/listener.js';
+import { recordOf } from '../../src/api/methods/records.js';
+import { registerMethods } from '../../src/api/services.js';
 import { Errors } from '../../src/base/errors.js';
 import { GrpcMethods } from '../../src/rpc/server-call.js';
-import { needOf } from '../../src/server/state/access.js';
 import {
   decodeWatchResponse,
   encodeAuthenticateRequest,
@@ -52,7 +52,7 @@ const BAD_TOKEN = `16 ${Errors.invalidAuthToken.message}`;
 
 test('every method of etcd is in the table', () => {
   for (const { methods } of SERVICES) {
-    for (const { path } of methods) assert.notEqual(needOf(path), undefined, path);
+    for (const { path } of methods) assert.notEqual(recordOf(path)?.access, undefined, path);
   }
 });
 
@@ -79,7 +79,7 @@ test('each method refuses whom the table refuses', () => {
   let asked = 0;
   for (const { methods } of SERVICES) {
     for (const { path, name } of methods) {
-      const need = needOf(path);
+      const need = recordOf(path)?.access;
       const answer = (token?: Token): string =>
         caller.grpc.ask(path.slice(1), bodies[name] ?? new Uint8Array(0), token);
       if (need === undefined || !/user|root/.test(need) || answer().startsWith('12 ')) continue;

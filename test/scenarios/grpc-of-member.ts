@@ -1,7 +1,7 @@
 // The gRPC methods of a member on virtual time, with all that its listener puts before them.
 
 import assert from 'node:assert/strict';
-import { registerMethods } from '../../src/api/listener.js';
+import { registerMethods } from '../../src/api/services.js';
 import { Interceptor } from '../../src/api/grpc/interceptor.js';
 import { nodeCompression } from '../../src/host/node/node-compression.js';
 import { GrpcServer } from '../../src/rpc/grpc/grpc-server.js';

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { pbkdf2Sync } from 'node:crypto';
 import { test } from 'node:test';
-import { Namespace } from '../../src/api/grpc/namespace.js';
+import { Namespace } from '../../src/api/methods/namespace.js';
+import { translationsOf } from '../../src/api/methods/translation.js';
 import { fromUtf8 } from '../../src/base/bytes.js';
 import { Code } from '../../src/base/errors.js';
 import type { Client } from '../../src/client/client.js';
@@ -52,7 +53,7 @@ test('--namespace translates every extension method that takes a key', () => {
     request.fields.some(({ kind }) => kind === 'key'),
   );
   assert.ok(keyed.length >= 2);
-  for (const { path } of keyed) assert.ok(new Namespace('team/').translationOf(path), path);
+  for (const { path } of keyed) assert.ok(translationsOf(new Namespace('team/')).has(path), path);
 });
 
 function keyOf(password: string, { salt, iterations }: ScramParameters): Uint8Array {

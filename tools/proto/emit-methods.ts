@@ -1,11 +1,11 @@
-// Writes methods.ts, with a typed table of each service's methods for callers, and marked-paths.ts.
+// Writes methods.ts, with a typed table of each service's methods for callers, and method-types.ts.
 //
 // Unlike services.ts, a table names the codecs and not the descriptions, so that a bundle keeps only the
 // code of the services that it calls.
 
 import { localName } from './emit-message.js';
 import { camel, moduleName } from './names.js';
-import { type MethodSchema, type Schema, SERVER_MARKS, type ServiceSchema } from './schema.js';
+import type { FieldSchema, MethodSchema, Schema, ServiceSchema } from './schema.js';
 
 const HEAD =
   '// Made by tools/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.';
@@ -41,17 +41,54 @@ export function emitMethods({ services }: Schema): string {
   ].join('\n');
 }
 
-/** For each mark that a server acts on, the set of the paths that have it. */
-export function emitMarkedPaths({ services }: Schema): string {
-  const sets = SERVER_MARKS.map((mark) => {
-    const paths = services.flatMap((service) =>
-      service.methods
-        .filter(({ marks }) => marks.includes(mark))
-        .map(({ name }) => pathOf(service, name)),
-    );
-    return `export const ${mark}_PATHS: ReadonlySet<string> = new Set([${paths.join(', ')}]);`;
-  });
-  return [HEAD, '', ...sets, ''].join('\n');
+/** The types from which the compiler derives each method's record and handler. */
+export function emitMethodTypes(schema: Schema): string {
+  const modules = new Set<string>();
+  const use = (type: string): string => {
+    const module = moduleName(type.slice(0, type.lastIndexOf('.')));
+    modules.add(module);
+    return `${module}.${localName(type)}`;
+  };
+  const rows = schema.services.flatMap((service) =>
+    service.methods.map(({ name, request, response, clientStreaming, serverStreaming }) => {
+      const fields = new Set(scalarsOf(schema, request).map((field) => `'${field.name}'`));
+      const hasKeys = (type: string): boolean =>
+        scalarsOf(schema, type).some(({ kind }) => kind === 'key');
+      const members = [
+        `kind: '${clientStreaming ? 'stream' : serverStreaming ? 'server-stream' : 'unary'}'`,
+        `request: ${use(request)}`,
+        `response: ${use(response)}`,
+        `takesKeys: ${hasKeys(request)}`,
+        `returnsKeys: ${hasKeys(response)}`,
+        `field: ${[...fields].join(' | ') || 'never'}`,
+      ];
+      return `  '${service.name}.${name}': { ${members.join('; ')} };`;
+    }),
+  );
+  return [
+    HEAD,
+    '',
+    ...[...modules].map((module) => `import type * as ${module} from './${module}.js';`),
+    '',
+    '/** `field` names the scalar fields of the request, at any depth. */',
+    'export interface MethodTypes {',
+    ...rows,
+    '}',
+    '',
+  ].join('\n');
+}
+
+/** Includes those of nested messages. */
+function scalarsOf(schema: Schema, type: string, seen = new Set<string>()): FieldSchema[] {
+  if (seen.has(type)) return [];
+  seen.add(type);
+  const message = schema.messages.find((each) => `${each.package}.${each.name}` === type);
+  if (message === undefined) throw new Error(`unknown message ${type}`);
+  return message.fields.flatMap((field) =>
+    field.typeKind === 'message' || field.typeKind === 'map'
+      ? scalarsOf(schema, field.mapValue ?? field.type, seen)
+      : field,
+  );
 }
 
 function pathOf(service: ServiceSchema, method: string): string {

@@ -2,7 +2,7 @@
 
 import { emitDescription, emitEnum } from './emit-description.js';
 import { emitMessage, localName } from './emit-message.js';
-import { emitMarkedPaths, emitMethods } from './emit-methods.js';
+import { emitMethods, emitMethodTypes } from './emit-methods.js';
 import { EXTENSION_PACKAGE, moduleName, typeName } from './names.js';
 import type { MessageSchema, Schema, ServiceSchema } from './schema.js';
 
@@ -15,7 +15,7 @@ export function emitModules(schema: Schema): Map<string, string> {
   for (const name of packages) modules.set(`${moduleName(name)}.ts`, emitPackage(schema, name));
   modules.set('services.ts', emitServices(schema));
   modules.set('methods.ts', emitMethods(schema));
-  modules.set('marked-paths.ts', emitMarkedPaths(schema));
+  modules.set('method-types.ts', emitMethodTypes(schema));
   return modules;
 }
 

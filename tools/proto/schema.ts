@@ -65,8 +65,7 @@ export interface Schema {
 }
 
 /** The head of proto/etcdserverpb.proto explains them. */
-export const SERVER_MARKS = ['FINITE', 'LEARNER', 'DIAGNOSTIC', 'GO_RETRIES'];
-const METHOD_MARKS = ['REPEATABLE', 'SLOW', ...SERVER_MARKS];
+const METHOD_MARKS = ['REPEATABLE', 'SLOW'];
 
 const INTEGERS = ['int32', 'int64', 'uint32', 'uint64', 'fixed32', 'fixed64'];
 const SCALARS = new Set([...INTEGERS, 'bool', 'string', 'bytes']);

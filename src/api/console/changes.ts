@@ -16,6 +16,7 @@ import {
   newWatchCreateRequest,
   newWatchRequest,
 } from '../../wire/gen/etcdserverpb.js';
+import { watchMethods } from '../../wire/gen/methods.js';
 import { metadataOf, type UserRequest } from '../grpc/user-request.js';
 import { type ConsolePorts, sendJson, sendStatus } from './caller.js';
 import { ChangeDigest } from './change-digest.js';
@@ -69,7 +70,7 @@ class DigestWatch {
       metadata: metadataOf(exchange),
       timeoutMs: CONSOLE_DIGEST_TIMEOUT_MS,
     };
-    this.call = callLocally(ports.grpc, '/etcdserverpb.Watch/Watch', options, {
+    this.call = callLocally(ports.grpc, watchMethods.watch.path, options, {
       onMessage: (message) => this.receive(message),
       onStatus: (status) => {
         this.stop();

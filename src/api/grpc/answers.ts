@@ -3,7 +3,7 @@
 // refused in the words of Go's gRPC server, which differ between unary calls and streams.
 
 import { Code, type EtcdError, isEtcdError } from '../../base/errors.js';
-import type { CallEvents, EarlyRefusal, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { CallEvents, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import { ProtobufError } from '../../wire/protobuf.js';
 
 /** The response's chunks, in order, or why there is none. */
@@ -40,13 +40,8 @@ export function goOnIfRoom(
 /** `request` belongs to the method: it may end up in the log. */
 export type UnaryMethod = (call: ServerCall, request: Uint8Array) => void;
 
-export function registerUnary(
-  methods: GrpcMethods,
-  path: string,
-  run: UnaryMethod,
-  refuses?: EarlyRefusal,
-): void {
-  methods.unary(path, guardUnary(run), refuses);
+export function registerUnary(methods: GrpcMethods, path: string, run: UnaryMethod): void {
+  methods.unary(path, guardUnary(run));
 }
 
 /** Fails the call if `run` cannot decode the request. */

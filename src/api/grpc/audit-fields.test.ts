@@ -9,6 +9,7 @@ import {
   newPutRequest,
   PutRequestDescription,
 } from '../../wire/gen/etcdserverpb.js';
+import { recordOf } from '../methods/records.js';
 import { AuditBuffer } from './audit-buffer.js';
 import { addPutFields } from './audit-fields.js';
 import { RequestFields } from './audit-request.js';
@@ -30,7 +31,9 @@ test('puts and revisions are written as their JSON text', () => {
     addPutFields(buffer, encodePutRequest(put));
     addPutFields(buffer, Uint8Array.of(10, 9));
     buffer.addInteger(revision);
-    expected += new RequestFields(PutRequestDescription, put).text + revision;
+    expected +=
+      new RequestFields(PutRequestDescription, put, recordOf('/etcdserverpb.KV/Put').audit).text +
+      revision;
   }
   assert.equal(fromUtf8(buffer.take()), expected);
 });

@@ -1,5 +1,5 @@
-// What the audit log records of a request. Only listed fields are copied, so values, passwords and
-// tokens stay out, also those of methods that are added later.
+// What the audit log records of a request. Only the fields that the method's record lists are
+// copied, so values, passwords and tokens stay out.
 
 import { fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes.js';
 import { printableJson } from '../../base/unprintable.js';
@@ -7,22 +7,6 @@ import type { FieldDescription } from '../../wire/description.js';
 import { isUtf8, ProtobufError, Reader } from '../../wire/protobuf.js';
 import type { AuditBuffer } from './audit-buffer.js';
 
-const RECORDED = new Set([
-  ...[
-    'key',
-    'range_end',
-    'prefix',
-    'permType',
-    'lease',
-    'ID',
-    'TTL',
-    'targetID',
-    'memberID',
-    'action',
-    'alarm',
-  ],
-  ...['name', 'user', 'role', 'mechanism', 'revision', 'start_revision'],
-]);
 /** Fields that would collide with those of the line itself. */
 const RENAMED: Readonly<Record<string, string>> = {
   user: 'target_user',
@@ -63,7 +47,7 @@ function scalarField(name: string, value: unknown, isKey: boolean): string {
 }
 
 export function recordedField({ name, kind }: FieldDescription, value: unknown): string {
-  return RECORDED.has(name) ? scalarField(RENAMED[name] ?? name, value, kind === 'key') : '';
+  return scalarField(RENAMED[name] ?? name, value, kind === 'key');
 }
 
 /** HOT: bench/suites/audit. The same as `RequestFields` of a PutRequest, without decoding its value. */

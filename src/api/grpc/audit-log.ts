@@ -26,6 +26,8 @@ export interface AuditEntry {
   /** It is decoded only if its line is written. */
   readonly request: Uint8Array | undefined;
   readonly description: MessageDescription | undefined;
+  /** The fields of `request` to copy. */
+  readonly recorded?: readonly string[];
   /** Further JSON members, each with a leading comma. */
   readonly fields: string;
   readonly revision: number;
@@ -145,10 +147,10 @@ export class AuditLog {
 
 /** Puts are written without decoding, by `addPutFields`. */
 function decode(entry: AuditEntry, limitBytes: number): RequestFields | undefined {
-  const { request, description } = entry;
+  const { request, description, recorded = [] } = entry;
   if (!request || !description || description === PutRequestDescription) return undefined;
   try {
-    return new RequestFields(description, description.decode(request), limitBytes);
+    return new RequestFields(description, description.decode(request), recorded, limitBytes);
   } catch (error) {
     if (!(error instanceof ProtobufError)) throw error;
     return undefined;

@@ -16,10 +16,17 @@ export class RequestFields {
   readonly text: string;
   private readonly omitted = { compares: 0, ranges: 0, txns: 0, writes: 0 };
   private readonly omittedWrites: RequestOp[] = [];
+  private readonly recorded: readonly string[];
   private bytesLeft: number;
 
   /** The operation that passes `limitBytes` is the last to be recorded. */
-  constructor(description: MessageDescription, message: object, limitBytes = AUDIT_FIELDS_BYTES) {
+  constructor(
+    description: MessageDescription,
+    message: object,
+    recorded: readonly string[],
+    limitBytes = AUDIT_FIELDS_BYTES,
+  ) {
+    this.recorded = recorded;
     this.bytesLeft = limitBytes;
     const text = this.members(description, message, 0);
     const isWhole = Object.values(this.omitted).every((count) => count === 0);
@@ -47,8 +54,9 @@ export class RequestFields {
     for (const field of description.fields) {
       const value: unknown = Reflect.get(message, field.property);
       if (!value) continue;
-      if (field.message === undefined) text += this.charge(recordedField(field, value));
-      else {
+      if (field.message === undefined) {
+        if (this.recorded.includes(field.name)) text += this.charge(recordedField(field, value));
+      } else {
         text += this.charge(`,"${field.name}":`);
         text += Array.isArray(value)
           ? this.list(field.message(), value, depth + 1)

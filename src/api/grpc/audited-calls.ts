@@ -13,8 +13,7 @@ import type {
   SentMessage,
   ServerCall,
 } from '../../rpc/server-call.js';
-import { needOf } from '../../server/state/access.js';
-import type { MessageDescription, MethodDescription } from '../../wire/description.js';
+import type { MessageDescription } from '../../wire/description.js';
 import {
   decodeWatchRequest,
   decodeWatchResponse,
@@ -23,8 +22,8 @@ import {
   WatchCreateRequestDescription,
   WatchRequestDescription,
 } from '../../wire/gen/etcdserverpb.js';
-import { METHODS } from '../../wire/gen/services.js';
 import { ProtobufError } from '../../wire/protobuf.js';
+import { type MethodRecord, recordOf } from '../methods/records.js';
 import type { MemberView } from '../server-views.js';
 import { revisionOf } from './audit-fields.js';
 import { type AuditEntry, type AuditLog, isRejection } from './audit-log.js';
@@ -46,9 +45,6 @@ const OK = { code: Code.ok, message: '' };
 export class AuditedCalls implements GrpcObserver {
   private readonly observer: GrpcObserver;
   private readonly ports: AuditPorts;
-  private readonly methods = new Map(
-    METHODS.filter(({ path }) => !path.includes('.Health/')).map((method) => [method.path, method]),
-  );
 
   constructor(observer: GrpcObserver, ports: AuditPorts) {
     this.observer = observer;
@@ -57,8 +53,9 @@ export class AuditedCalls implements GrpcObserver {
 
   started(call: ServerCall, kind: CallKind): CallObserver {
     const observer = this.observer.started(call, kind);
-    const method = this.methods.get(call.path);
-    return method === undefined ? observer : new AuditedCall(this.ports, observer, call, method);
+    const method = recordOf(call.path);
+    if (method === undefined || method.audit === 'no line') return observer;
+    return new AuditedCall(this.ports, observer, call, method, method.audit);
   }
 }
 
@@ -85,10 +82,11 @@ class AuditedCall implements CallObserver, AuditEntry {
   readonly peer: Peer;
   readonly path: string;
   readonly description: MessageDescription;
+  readonly recorded: readonly string[];
   private readonly ports: AuditPorts;
   private readonly observer: CallObserver;
   private readonly call: ServerCall;
-  private readonly method: MethodDescription;
+  private readonly method: MethodRecord;
   user: string;
   isAnonymous: boolean;
   request: Uint8Array | undefined = undefined;
@@ -101,7 +99,8 @@ class AuditedCall implements CallObserver, AuditEntry {
     ports: AuditPorts,
     observer: CallObserver,
     call: ServerCall,
-    method: MethodDescription,
+    method: MethodRecord,
+    recorded: readonly string[],
   ) {
     this.ports = ports;
     this.observer = observer;
@@ -111,6 +110,7 @@ class AuditedCall implements CallObserver, AuditEntry {
     this.peer = call.peer;
     this.path = method.path;
     this.description = method.request;
+    this.recorded = recorded;
     // Not at the end, because the call may invalidate its own token.
     const caller = callerOf(ports.server(), call);
     this.user = caller?.username ?? '';
@@ -120,7 +120,7 @@ class AuditedCall implements CallObserver, AuditEntry {
   noteUser(name: string): void {
     this.user = name;
     // The user of a login is only a claim until the login succeeds.
-    this.isAnonymous = name === '' || needOf(this.path) === 'nothing';
+    this.isAnonymous = name === '' || this.method.access === 'nothing';
   }
 
   received(sizeBytes: number, message?: Uint8Array): void {
@@ -158,7 +158,11 @@ class AuditedCall implements CallObserver, AuditEntry {
     if (!created) return;
     if (!canceled) this.identifyAgain();
     const { peer, path, user, isAnonymous } = this;
-    const watch = { request: this.watches?.shift(), description: WatchCreateRequestDescription };
+    const watch = {
+      request: this.watches?.shift(),
+      description: WatchCreateRequestDescription,
+      recorded: this.recorded,
+    };
     this.ports.log.record(
       { peer, path, user, isAnonymous, ...watch, fields: '', revision: header?.revision ?? 0 },
       canceled ? { code: cancelCode(cancelReason), message: cancelReason } : OK,

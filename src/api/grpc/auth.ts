@@ -12,28 +12,11 @@ import { isNameTooLong } from '../../auth/auth-store.js';
 import { fail } from '../../base/assert.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { LOGIN_BYTES_MAX } from '../../base/limits.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import type { Answer, Applied } from '../../server/state/applied.js';
 import { Authentication, isTooLong } from '../../server/requests/authentication.js';
 import type { Proposal } from '../../server/requests/propose.js';
 import {
-  decodeAuthDisableRequest,
-  decodeAuthEnableRequest,
-  decodeAuthenticateRequest,
-  decodeAuthRoleAddRequest,
-  decodeAuthRoleDeleteRequest,
-  decodeAuthRoleGetRequest,
-  decodeAuthRoleGrantPermissionRequest,
-  decodeAuthRoleListRequest,
-  decodeAuthRoleRevokePermissionRequest,
-  decodeAuthStatusRequest,
-  decodeAuthUserAddRequest,
-  decodeAuthUserChangePasswordRequest,
-  decodeAuthUserDeleteRequest,
-  decodeAuthUserGetRequest,
-  decodeAuthUserGrantRoleRequest,
-  decodeAuthUserListRequest,
-  decodeAuthUserRevokeRoleRequest,
   encodeAuthenticateResponse,
   encodeAuthRoleGetResponse,
   encodeAuthStatusResponse,
@@ -46,66 +29,29 @@ import {
   newAuthUserListResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import { answer, endWithCall, registerUnary } from './answers.js';
+import { answer, endWithCall } from './answers.js';
 import { callerRefusal, writeFor } from './callers.js';
+import type { Handler, Handlers } from './handlers.js';
 import { headerOnly, withHeader } from './headers.js';
 import { writeTraced } from './traced-work.js';
 import type { WriteServer } from '../server-views.js';
 import { type LogIn, SaslService } from './sasl.js';
 
-/** Requests that go into the log as they came. */
-const PLAIN: readonly (readonly [
-  method: string,
-  kind: number,
-  decode: (bytes: Uint8Array) => unknown,
-])[] = [
-  ['AuthEnable', RequestKind.authEnable, decodeAuthEnableRequest],
-  ['AuthStatus', RequestKind.authStatus, decodeAuthStatusRequest],
-  ['UserGet', RequestKind.authUserGet, decodeAuthUserGetRequest],
-  ['UserList', RequestKind.authUserList, decodeAuthUserListRequest],
-  ['UserDelete', RequestKind.authUserDelete, decodeAuthUserDeleteRequest],
-  ['UserRevokeRole', RequestKind.authUserRevokeRole, decodeAuthUserRevokeRoleRequest],
-  ['RoleGet', RequestKind.authRoleGet, decodeAuthRoleGetRequest],
-  ['RoleList', RequestKind.authRoleList, decodeAuthRoleListRequest],
-  [
-    'RoleGrantPermission',
-    RequestKind.authRoleGrantPermission,
-    decodeAuthRoleGrantPermissionRequest,
-  ],
-  [
-    'RoleRevokePermission',
-    RequestKind.authRoleRevokePermission,
-    decodeAuthRoleRevokePermissionRequest,
-  ],
-];
-
-export function registerAuth(methods: GrpcMethods, server: WriteServer): void {
+export function authHandlers(server: WriteServer): Handlers<'Auth' | 'Sasl'> {
   const authentication = new Authentication(server);
   const logIn = logInWith(server, authentication);
-  new SaslService(server, logIn).register(methods);
-  for (const [name, kind, decode] of PLAIN) {
-    registerUnary(methods, `/etcdserverpb.Auth/${name}`, (call, bytes) => {
-      decode(bytes);
+  /** Requests that go into the log as they came. */
+  const plain =
+    (kind: number): Handler =>
+    (call, _request, bytes) =>
       propose(server, call, kind, bytes);
-    });
-  }
-  registerUnary(methods, '/etcdserverpb.Auth/Authenticate', (call, bytes) => {
-    const { name, password } = decodeAuthenticateRequest(bytes);
-    if (bytes.length > LOGIN_BYTES_MAX) {
-      call.fail(Errors.authFailed);
-      return;
-    }
-    logIn(call, { name, password }, (outcome) => reply(server, call, outcome));
-  });
   /** For requests that could break a tenant. They are validated against current definitions. */
-  const registerGuarded = <Request>(
-    name: string,
-    kind: number,
-    decode: (bytes: Uint8Array) => Request,
-    validate: (tenants: Tenants, request: Request) => EtcdError | undefined,
-  ): void =>
-    registerUnary(methods, `/etcdserverpb.Auth/${name}`, (call, bytes) => {
-      const request = decode(bytes);
+  const guarded =
+    <Request>(
+      kind: number,
+      validate: (tenants: Tenants, request: Request) => EtcdError | undefined,
+    ): Handler<Request> =>
+    (call, request, bytes) => {
       if (server.state.tenants.all().length === 0) return propose(server, call, kind, bytes);
       server.read((error) => {
         const refusal =
@@ -113,55 +59,66 @@ export function registerAuth(methods: GrpcMethods, server: WriteServer): void {
         if (refusal === undefined) propose(server, call, kind, bytes);
         else call.fail(refusal);
       });
-    });
-  registerGuarded('AuthDisable', RequestKind.authDisable, decodeAuthDisableRequest, (tenants) =>
-    tenants.validateAuthDisable(),
-  );
-  registerGuarded(
-    'RoleDelete',
-    RequestKind.authRoleDelete,
-    decodeAuthRoleDeleteRequest,
-    (tenants, { role }) => tenants.validateRoleDelete(role),
-  );
-  registerGuarded(
-    'UserGrantRole',
-    RequestKind.authUserGrantRole,
-    decodeAuthUserGrantRoleRequest,
-    (tenants, { user, role }) => tenants.validateGrantRole(user, role),
-  );
-  registerUnary(methods, '/etcdserverpb.Auth/RoleAdd', (call, bytes) => {
-    const { name } = decodeAuthRoleAddRequest(bytes);
-    if (isNameTooLong(name)) call.fail(Errors.requestTooLarge);
-    else propose(server, call, RequestKind.authRoleAdd, bytes);
-  });
-  registerUnary(methods, '/etcdserverpb.Auth/UserAdd', (call, bytes) => {
-    const request = decodeAuthUserAddRequest(bytes);
-    if (isNameTooLong(request.name)) {
-      call.fail(Errors.requestTooLarge);
-      return;
-    }
-    const go = (hashedPassword: string): void => {
-      const whole = encodeAuthUserAddRequest({ ...request, password: '', hashedPassword });
-      propose(server, call, RequestKind.authUserAdd, whole);
     };
-    if (request.options?.noPassword === true) go('');
-    else hashFor(server, call, { authentication, password: request.password }, go);
-  });
-  registerUnary(methods, '/etcdserverpb.Auth/UserChangePassword', (call, bytes) => {
-    const request = decodeAuthUserChangePasswordRequest(bytes);
-    const go = (hashedPassword: string): void => {
-      const whole = encodeAuthUserChangePasswordRequest({
-        ...request,
-        password: '',
-        hashedPassword,
-      });
-      propose(server, call, RequestKind.authUserChangePassword, whole);
-    };
-    const { password, hashedPassword } = request;
-    // Who has hashed it himself may say so.
-    if (password === '' && hashedPassword !== '') go(hashedPassword);
-    else hashFor(server, call, { authentication, password }, go);
-  });
+  return {
+    ...new SaslService(server, logIn).handlers(),
+    'Auth.AuthEnable': plain(RequestKind.authEnable),
+    'Auth.AuthStatus': plain(RequestKind.authStatus),
+    'Auth.UserGet': plain(RequestKind.authUserGet),
+    'Auth.UserList': plain(RequestKind.authUserList),
+    'Auth.UserDelete': plain(RequestKind.authUserDelete),
+    'Auth.UserRevokeRole': plain(RequestKind.authUserRevokeRole),
+    'Auth.RoleGet': plain(RequestKind.authRoleGet),
+    'Auth.RoleList': plain(RequestKind.authRoleList),
+    'Auth.RoleGrantPermission': plain(RequestKind.authRoleGrantPermission),
+    'Auth.RoleRevokePermission': plain(RequestKind.authRoleRevokePermission),
+    'Auth.AuthDisable': guarded(RequestKind.authDisable, (tenants) =>
+      tenants.validateAuthDisable(),
+    ),
+    'Auth.RoleDelete': guarded(RequestKind.authRoleDelete, (tenants, { role }) =>
+      tenants.validateRoleDelete(role),
+    ),
+    'Auth.UserGrantRole': guarded(RequestKind.authUserGrantRole, (tenants, { user, role }) =>
+      tenants.validateGrantRole(user, role),
+    ),
+    'Auth.Authenticate': (call, { name, password }, bytes) => {
+      if (bytes.length > LOGIN_BYTES_MAX) {
+        call.fail(Errors.authFailed);
+        return;
+      }
+      logIn(call, { name, password }, (outcome) => reply(server, call, outcome));
+    },
+    'Auth.RoleAdd': (call, { name }, bytes) => {
+      if (isNameTooLong(name)) call.fail(Errors.requestTooLarge);
+      else propose(server, call, RequestKind.authRoleAdd, bytes);
+    },
+    'Auth.UserAdd': (call, request) => {
+      if (isNameTooLong(request.name)) {
+        call.fail(Errors.requestTooLarge);
+        return;
+      }
+      const go = (hashedPassword: string): void => {
+        const whole = encodeAuthUserAddRequest({ ...request, password: '', hashedPassword });
+        propose(server, call, RequestKind.authUserAdd, whole);
+      };
+      if (request.options?.noPassword === true) go('');
+      else hashFor(server, call, { authentication, password: request.password }, go);
+    },
+    'Auth.UserChangePassword': (call, request) => {
+      const go = (hashedPassword: string): void => {
+        const whole = encodeAuthUserChangePasswordRequest({
+          ...request,
+          password: '',
+          hashedPassword,
+        });
+        propose(server, call, RequestKind.authUserChangePassword, whole);
+      };
+      const { password, hashedPassword } = request;
+      // Who has hashed it himself may say so.
+      if (password === '' && hashedPassword !== '') go(hashedPassword);
+      else hashFor(server, call, { authentication, password }, go);
+    },
+  };
 }
 
 function logInWith(server: WriteServer, authentication: Authentication): LogIn {

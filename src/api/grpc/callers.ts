@@ -1,5 +1,5 @@
 // Who calls, and whether he may: the door in front of every method while authentication is on. What
-// a method needs stands in the table of server/access.ts.
+// a method needs is in its record (methods/records.ts).
 //
 // A client is whom its token names, else whom its certificate names. A member that has not yet
 // applied the login behind a token waits until it has: one round of a linearizable read tells,
@@ -12,8 +12,9 @@ import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { AUTH_CHANGES_OUTLIVED_MAX, STREAM_TOKEN_CHECK_MS } from '../../base/limits.js';
 import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import type { Proposal } from '../../server/requests/propose.js';
-import { type Need, needOf } from '../../server/state/access.js';
 import type { Answer } from '../../server/state/applied.js';
+import { recordOf } from '../methods/records.js';
+import type { Need } from '../methods/rules.js';
 import { writeTraced } from './traced-work.js';
 import type { MemberView, WriteServer } from '../server-views.js';
 
@@ -32,7 +33,8 @@ export function guardMethods(methods: GrpcMethods, server: MemberView): void {
 }
 
 function guarded(server: MemberView, path: string, method: GrpcMethod): GrpcMethod {
-  if (needOf(path) === undefined) {
+  const need = recordOf(path)?.access;
+  if (need === undefined) {
     const run = (call: ServerCall): void => call.fail(Errors.permissionDenied);
     return { kind: method.kind, run };
   }
@@ -41,7 +43,7 @@ function guarded(server: MemberView, path: string, method: GrpcMethod): GrpcMeth
       kind: 'stream',
       run: (call) => {
         if (!server.state.auth.isEnabled) method.run(call);
-        else admitStream(server, call, () => method.run(call));
+        else admitStream(server, call, need, () => method.run(call));
       },
     };
   }
@@ -49,16 +51,16 @@ function guarded(server: MemberView, path: string, method: GrpcMethod): GrpcMeth
     ...method,
     run: (call, request) => {
       if (!server.state.auth.isEnabled) method.run(call, request);
-      else admit(server, call, () => method.run(call, request));
+      else admit(server, call, need, () => method.run(call, request));
     },
   };
 }
 
 /** Its messages wait with it. */
-function admitStream(server: MemberView, call: ServerCall, run: () => void): void {
+function admitStream(server: MemberView, call: ServerCall, need: Need, run: () => void): void {
   let isWaiting = true;
   let isHeld = false;
-  admit(server, call, () => {
+  admit(server, call, need, () => {
     isWaiting = false;
     keepVerified(server, call);
     run();
@@ -69,10 +71,9 @@ function admitStream(server: MemberView, call: ServerCall, run: () => void): voi
   call.pause();
 }
 
-function admit(server: MemberView, call: ServerCall, run: () => void): void {
+function admit(server: MemberView, call: ServerCall, need: Need, run: () => void): void {
   const decide = (): void => {
     if (call.isOver()) return;
-    const need = needOf(call.path);
     const isAskedNow = need === 'user' || need === 'root';
     const refusal = isAskedNow ? callerRefusal(server, call, need) : undefined;
     if (refusal === undefined) run();
@@ -155,7 +156,7 @@ export function identityOf(server: MemberView, call: Caller): Identity | EtcdErr
 export function callerRefusal(
   server: MemberView,
   call: Caller & Pick<ServerCall, 'path'>,
-  need: Need | undefined = needOf(call.path),
+  need: Need | undefined = recordOf(call.path)?.access,
 ): EtcdError | undefined {
   const { auth } = server.state;
   if (!auth.isEnabled) return undefined;

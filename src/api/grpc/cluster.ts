@@ -6,44 +6,44 @@
 import { fail } from '../../base/assert.js';
 import { Errors, isEtcdError } from '../../base/errors.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import type { Answer } from '../../server/state/applied.js';
 import {
-  decodeMemberAddRequest,
-  decodeMemberListRequest,
-  decodeMemberPromoteRequest,
-  decodeMemberRemoveRequest,
-  decodeMemberUpdateRequest,
   encodeMemberAddResponse,
   encodeMemberListResponse,
   type Member,
+  type MemberAddRequest,
+  type MemberListRequest,
+  type MemberPromoteRequest,
+  type MemberRemoveRequest,
+  type MemberUpdateRequest,
   newMember,
   newMemberAddResponse,
   newMemberListResponse,
 } from '../../wire/gen/etcdserverpb.js';
-import { answer, endWithCall, registerUnary, type UnaryMethod } from './answers.js';
+import { answer, endWithCall } from './answers.js';
 import { callerRefusal } from './callers.js';
+import type { Handlers } from './handlers.js';
 import { withHeader } from './headers.js';
 import type { ClusterServer } from '../server-views.js';
 
-export function registerCluster(methods: GrpcMethods, server: ClusterServer): void {
-  const unary: readonly (readonly [string, UnaryMethod])[] = [
-    ['MemberList', (call, request) => memberList(server, call, request)],
-    ['MemberAdd', (call, request) => memberAdd(server, call, request)],
-    ['MemberRemove', (call, request) => memberRemove(server, call, request)],
-    ['MemberUpdate', (call, request) => memberUpdate(server, call, request)],
-    ['MemberPromote', (call, request) => memberPromote(server, call, request)],
-  ];
-  for (const [name, run] of unary) registerUnary(methods, `/etcdserverpb.Cluster/${name}`, run);
+export function clusterHandlers(server: ClusterServer): Handlers<'Cluster'> {
+  return {
+    'Cluster.MemberList': (call, request) => memberList(server, call, request),
+    'Cluster.MemberAdd': (call, request) => memberAdd(server, call, request),
+    'Cluster.MemberRemove': (call, request) => memberRemove(server, call, request),
+    'Cluster.MemberUpdate': (call, request) => memberUpdate(server, call, request),
+    'Cluster.MemberPromote': (call, request) => memberPromote(server, call, request),
+  };
 }
 
-function memberList(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
+function memberList(server: ClusterServer, call: ServerCall, request: MemberListRequest): void {
   const list = (): void => {
     const refusal = callerRefusal(server, call);
     if (refusal === undefined) answerMembers(server, call, server.state.membership.members());
     else call.fail(refusal);
   };
-  if (!decodeMemberListRequest(bytes).linearizable) {
+  if (!request.linearizable) {
     list();
     return;
   }
@@ -53,8 +53,11 @@ function memberList(server: ClusterServer, call: ServerCall, bytes: Uint8Array):
   });
 }
 
-function memberAdd(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
-  const { peerUrls, isLearner } = decodeMemberAddRequest(bytes);
+function memberAdd(
+  server: ClusterServer,
+  call: ServerCall,
+  { peerUrls, isLearner }: MemberAddRequest,
+): void {
   const member = server.administration.members.newMember(peerUrls, isLearner);
   const refusal = member === undefined ? Errors.memberBadURLs : callerRefusal(server, call);
   if (member === undefined || refusal !== undefined) {
@@ -74,18 +77,23 @@ function memberAdd(server: ClusterServer, call: ServerCall, bytes: Uint8Array): 
   endWithCall(call, change);
 }
 
-function memberRemove(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
-  const { id } = decodeMemberRemoveRequest(bytes);
+function memberRemove(server: ClusterServer, call: ServerCall, { id }: MemberRemoveRequest): void {
   endWithCall(call, server.administration.members.remove(id, withMembers(server, call)));
 }
 
-function memberUpdate(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
-  const { id, peerUrls } = decodeMemberUpdateRequest(bytes);
+function memberUpdate(
+  server: ClusterServer,
+  call: ServerCall,
+  { id, peerUrls }: MemberUpdateRequest,
+): void {
   endWithCall(call, server.administration.members.update(id, peerUrls, withMembers(server, call)));
 }
 
-function memberPromote(server: ClusterServer, call: ServerCall, bytes: Uint8Array): void {
-  const { id } = decodeMemberPromoteRequest(bytes);
+function memberPromote(
+  server: ClusterServer,
+  call: ServerCall,
+  { id }: MemberPromoteRequest,
+): void {
   const token = call.metadata('token') ?? call.metadata('authorization');
   endWithCall(call, server.administration.promote(id, withMembers(server, call), token));
 }

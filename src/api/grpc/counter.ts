@@ -3,24 +3,26 @@
 import type { Identity } from '../../auth/identity.js';
 import { COUNTER_BYTES_MAX } from '../../base/counter-value.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import { putCostBytes } from '../../server/state/quota.js';
 import { newPutRequest } from '../../wire/gen/etcdserverpb.js';
-import { decodeIncrementRequest, encodeIncrementResponse } from '../../wire/gen/etcdts.js';
+import { encodeIncrementResponse } from '../../wire/gen/etcdts.js';
 import type { KvServer } from '../server-views.js';
-import { answer, registerUnary } from './answers.js';
+import { answer } from './answers.js';
 import { identityOf } from './callers.js';
+import type { Handlers } from './handlers.js';
 import { withHeader } from './headers.js';
 import { keyText } from './traced-work.js';
 
-export function registerCounter(methods: GrpcMethods, server: KvServer): void {
-  registerUnary(methods, '/etcdts.v1.Counter/Increment', (call, bytes) => {
-    const { key, delta } = decodeIncrementRequest(bytes);
-    const costBytes = putCostBytes(newPutRequest({ key })) + COUNTER_BYTES_MAX;
-    if (key === '') call.fail(Errors.emptyKey);
-    else if (server.hasRoomFor(costBytes)) increment(server, call, key, delta);
-    else server.raiseNoSpace(() => call.fail(Errors.noSpace));
-  });
+export function counterHandlers(server: KvServer): Handlers<'Counter'> {
+  return {
+    'Counter.Increment': (call, { key, delta }) => {
+      const costBytes = putCostBytes(newPutRequest({ key })) + COUNTER_BYTES_MAX;
+      if (key === '') call.fail(Errors.emptyKey);
+      else if (server.hasRoomFor(costBytes)) increment(server, call, key, delta);
+      else server.raiseNoSpace(() => call.fail(Errors.noSpace));
+    },
+  };
 }
 
 function increment(server: KvServer, call: ServerCall, key: string, delta: bigint): void {

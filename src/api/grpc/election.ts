@@ -10,56 +10,59 @@ import { Code, etcdError } from '../../base/errors.js';
 import { callWith } from '../../client/calls/call-port.js';
 import { LeaderWatch } from '../../client/streams/leader-watch.js';
 import { guarded, headRequest, removal } from '../../client/streams/line.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import {
   decodeRangeResponse,
   encodeRangeRequest,
   newPutRequest,
   newRequestOp,
 } from '../../wire/gen/etcdserverpb.js';
+import { kvMethods } from '../../wire/gen/methods.js';
 import {
-  decodeCampaignRequest,
-  decodeLeaderRequest,
-  decodeProclaimRequest,
-  decodeResignRequest,
+  type CampaignRequest,
   encodeCampaignResponse,
   encodeLeaderResponse,
   encodeProclaimResponse,
   encodeResignResponse,
+  type LeaderRequest,
+  type ProclaimRequest,
+  type ResignRequest,
 } from '../../wire/gen/v3electionpb.js';
-import { registerServerStream, registerUnary, type UnaryMethod } from './answers.js';
+import type { Handlers } from './handlers.js';
 import type { InProcess } from './in-process.js';
 import { waitInLine } from './waiting-line.js';
 
-const RANGE = { path: '/etcdserverpb.KV/Range', isRepeatable: true };
 const OBSERVE_RESERVATION_MS = 1000;
 const NO_LEADER = etcdError(Code.unknown, 'election: no leader');
 const NOT_LEADER = etcdError(Code.unknown, 'election: not leader');
 const LEADER_MISSING = etcdError(Code.unknown, '"leader" field must be provided');
 
-export function registerElection(methods: GrpcMethods, inProcess: InProcess): void {
-  const unary: readonly (readonly [string, UnaryMethod])[] = [
-    ['Campaign', (call, request) => campaign(inProcess, call, request)],
-    ['Proclaim', (call, request) => proclaim(inProcess, call, request)],
-    ['Leader', (call, request) => leader(inProcess, call, request)],
-    ['Resign', (call, request) => resign(inProcess, call, request)],
-  ];
-  for (const [name, run] of unary) registerUnary(methods, `/v3electionpb.Election/${name}`, run);
-  registerServerStream(methods, '/v3electionpb.Election/Observe', (call, request) =>
-    observe(inProcess, call, request),
-  );
+export function electionHandlers(inProcess: InProcess): Handlers<'Election'> {
+  return {
+    'Election.Campaign': (call, request) => campaign(inProcess, call, request),
+    'Election.Proclaim': (call, request) => proclaim(inProcess, call, request),
+    'Election.Leader': (call, request) => leader(inProcess, call, request),
+    'Election.Resign': (call, request) => resign(inProcess, call, request),
+    'Election.Observe': (call, request) => observe(inProcess, call, request),
+  };
 }
 
-function campaign(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): void {
-  const { name, lease: asked, value } = decodeCampaignRequest(bytes);
+function campaign(
+  inProcess: InProcess,
+  call: ServerCall,
+  { name, lease: asked, value }: CampaignRequest,
+): void {
   const request = { name, lease: asked, value, replacesValue: true };
   waitInLine(inProcess, call, request, ({ key, revision: rev, joined: header }, lease) =>
     encodeCampaignResponse({ header, leader: { name, key, rev, lease } }),
   );
 }
 
-function proclaim(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): void {
-  const { leader: place, value } = decodeProclaimRequest(bytes);
+function proclaim(
+  inProcess: InProcess,
+  call: ServerCall,
+  { leader: place, value }: ProclaimRequest,
+): void {
   if (place === undefined) {
     call.fail(LEADER_MISSING);
     return;
@@ -75,8 +78,7 @@ function proclaim(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): vo
 }
 
 /** That it leads no more is fine. */
-function resign(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): void {
-  const { leader: place } = decodeResignRequest(bytes);
+function resign(inProcess: InProcess, call: ServerCall, { leader: place }: ResignRequest): void {
   if (place === undefined) {
     call.fail(LEADER_MISSING);
     return;
@@ -88,11 +90,10 @@ function resign(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): void
   });
 }
 
-function leader(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): void {
-  const { name } = decodeLeaderRequest(bytes);
+function leader(inProcess: InProcess, call: ServerCall, { name }: LeaderRequest): void {
   const request = encodeRangeRequest(headRequest(`${name}/`));
   const port = inProcess.portOf(call);
-  callWith(port, RANGE, request, {}, decodeRangeResponse, (status, answer) => {
+  callWith(port, kvMethods.range, request, {}, decodeRangeResponse, (status, answer) => {
     const kv = answer?.kvs[0];
     if (answer === undefined) inProcess.end(call, status);
     else if (kv === undefined) inProcess.end(call, NO_LEADER);
@@ -100,11 +101,10 @@ function leader(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): void
   });
 }
 
-function observe(inProcess: InProcess, call: ServerCall, bytes: Uint8Array): void {
-  const { name } = decodeLeaderRequest(bytes);
+function observe(inProcess: InProcess, call: ServerCall, { name }: LeaderRequest): void {
   // The first response may be large, so the lookup waits for a client that does not read.
   if (!call.reserve('read')) {
-    call.whenRoom(() => observe(inProcess, call, bytes));
+    call.whenRoom(() => observe(inProcess, call, { name }));
     return;
   }
   const port = inProcess.portOf(call);

@@ -4,7 +4,7 @@
 
 import { type EtcdError, Errors } from '../../base/errors.js';
 import type { RunningCall } from '../../rpc/server-call.js';
-import { FINITE_PATHS } from '../../wire/gen/marked-paths.js';
+import { recordOf } from '../methods/records.js';
 
 /** Those that are over are forgotten when there are twice as many as then, and so many more. */
 const FORGOTTEN_AT_ONCE = 1000;
@@ -15,7 +15,7 @@ export class EndlessStreams {
   private callsMax = FORGOTTEN_AT_ONCE;
 
   add(call: RunningCall): void {
-    if (FINITE_PATHS.has(call.path)) return;
+    if (recordOf(call.path)?.isFinite) return;
     if (this.calls.size >= this.callsMax) {
       for (const each of this.calls) if (each.isOver()) this.calls.delete(each);
       this.callsMax = 2 * this.calls.size + FORGOTTEN_AT_ONCE;

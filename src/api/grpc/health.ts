@@ -5,17 +5,17 @@
 
 import { Code, etcdError } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import {
-  decodeHealthCheckRequest,
-  decodeHealthListRequest,
   encodeHealthCheckResponse,
   encodeHealthListResponse,
+  type HealthCheckRequest,
   newHealthCheckResponse,
   newHealthListResponse,
   ServingStatus,
 } from '../../wire/gen/health.js';
-import { answer, registerServerStream, registerUnary } from './answers.js';
+import { answer } from './answers.js';
+import type { Handlers } from './handlers.js';
 
 const UNKNOWN_SERVICE = etcdError(Code.notFound, 'unknown service');
 const SERVICE_UNKNOWN = newHealthCheckResponse({ status: ServingStatus.serviceUnknown });
@@ -29,11 +29,12 @@ export class HealthService {
     this.log = log;
   }
 
-  register(methods: GrpcMethods): void {
-    const service = '/grpc.health.v1.Health';
-    registerUnary(methods, `${service}/Check`, (call, request) => this.check(call, request));
-    registerUnary(methods, `${service}/List`, (call, request) => this.list(call, request));
-    registerServerStream(methods, `${service}/Watch`, (call, request) => this.watch(call, request));
+  handlers(): Handlers<'Health'> {
+    return {
+      'Health.Check': (call, request) => this.check(call, request),
+      'Health.List': (call) => this.list(call),
+      'Health.Watch': (call, request) => this.watch(call, request),
+    };
   }
 
   /** Tells all who ask or watch. */
@@ -51,21 +52,18 @@ export class HealthService {
     return encodeHealthCheckResponse(newHealthCheckResponse({ status: this.status }));
   }
 
-  private check(call: ServerCall, bytes: Uint8Array): void {
-    const { service } = decodeHealthCheckRequest(bytes);
+  private check(call: ServerCall, { service }: HealthCheckRequest): void {
     if (service === '') answer(call, [this.answer()]);
     else call.fail(UNKNOWN_SERVICE);
   }
 
-  private list(call: ServerCall, bytes: Uint8Array): void {
-    decodeHealthListRequest(bytes);
+  private list(call: ServerCall): void {
     const statuses = new Map([['', newHealthCheckResponse({ status: this.status })]]);
     answer(call, [encodeHealthListResponse(newHealthListResponse({ statuses }))]);
   }
 
   /** One message with the status, and one with each change. */
-  private watch(call: ServerCall, bytes: Uint8Array): void {
-    const { service } = decodeHealthCheckRequest(bytes);
+  private watch(call: ServerCall, { service }: HealthCheckRequest): void {
     if (service !== '') {
       call.send(encodeHealthCheckResponse(SERVICE_UNKNOWN));
       return;

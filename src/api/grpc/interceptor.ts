@@ -15,9 +15,8 @@ import type { Scalar } from '../../base/metrics.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { CallKind, RunningCall } from '../../rpc/server-call.js';
 import { electionTicks } from '../../config/member-options.js';
-import { decodeRangeRequest } from '../../wire/gen/etcdserverpb.js';
-import { DIAGNOSTIC_PATHS, GO_RETRIES_PATHS, LEARNER_PATHS } from '../../wire/gen/marked-paths.js';
 import { isUtf8 as isUtf8Bytes, ProtobufError } from '../../wire/protobuf.js';
+import { recordOf } from '../methods/records.js';
 import { EndlessStreams } from './endless-streams.js';
 import type { MemberView } from '../server-views.js';
 
@@ -121,8 +120,9 @@ export class Interceptor {
  * It logs in each time it reopens a stream, and gives the stream the login's error.
  */
 function staleReplicaError(call: RunningCall, kind: CallKind): EtcdError | undefined {
-  if (DIAGNOSTIC_PATHS.has(call.path)) return undefined;
-  if (kind !== 'stream' && !GO_RETRIES_PATHS.has(call.path)) {
+  const rule = recordOf(call.path)?.staleReplica;
+  if (rule === 'serves') return undefined;
+  if (kind !== 'stream' && rule !== 'unavailable') {
     return Errors.notSupportedForLearner;
   }
   return call.metadata('hasleader') === 'true' ? Errors.noLeader : STALE_REPLICA;
@@ -130,10 +130,11 @@ function staleReplicaError(call: RunningCall, kind: CallKind): EtcdError | undef
 
 /** Whether a member without a vote, which may be far behind, serves this call. */
 function isForLearners(path: string, request: Uint8Array | undefined): boolean {
-  if (LEARNER_PATHS.has(path)) return true;
-  if (path !== '/etcdserverpb.KV/Range' || request === undefined) return false;
+  const record = recordOf(path);
+  if (record?.learner === 'serves') return true;
+  if (record?.learner === undefined || request === undefined) return false;
   try {
-    return decodeRangeRequest(request).serializable;
+    return record.learner.serves(record.request.decode(request));
   } catch (error) {
     if (!(error instanceof ProtobufError)) throw error;
     // The method says what is wrong with it.

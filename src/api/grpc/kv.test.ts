@@ -14,9 +14,10 @@ import {
   newRequestOp,
   newTxnRequest,
 } from '../../wire/gen/etcdserverpb.js';
+import { registerHandlers } from './handlers.js';
 import { HealthService } from './health.js';
-import { registerKv } from './kv.js';
-import { registerMaintenance } from './maintenance.js';
+import { kvHandlers } from './kv.js';
+import { maintenanceHandlers } from './maintenance.js';
 import type { ApiServer } from '../server-views.js';
 
 /** A server whose reads are long: what was begun, and what was given up. */
@@ -63,8 +64,11 @@ const CALLS: readonly [string, Uint8Array][] = [
 function called(extra: readonly string[] = []) {
   const world = new RpcWorld();
   const reads = new LongReads();
-  registerKv(world.methods, reads.server());
-  registerMaintenance(world.methods, reads.server(), new HealthService(silentLogger));
+  registerHandlers(world.methods, kvHandlers(reads.server()));
+  registerHandlers(
+    world.methods,
+    maintenanceHandlers(reads.server(), new HealthService(silentLogger)),
+  );
   const raw = world.raw().open();
   CALLS.forEach(([name, message], at) =>
     raw.call(1 + 2 * at, `/etcdserverpb.${name}`, latin1(message), [...extra]),

@@ -22,32 +22,27 @@ import {
 } from '../../mvcc/response.js';
 import type { RangeAnswer } from '../../mvcc/store.js';
 import { isReadOnlyTxn } from '../../mvcc/transaction.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import { type Refusal, txnRefusal } from '../../server/state/access.js';
 import type { Applied, CompactionApplied } from '../../server/state/applied.js';
 import { closedBy } from '../../server/state/apply-kv.js';
 import { putCostBytes, txnCostBytes } from '../../server/state/quota.js';
 import { READONLY_TXN } from '../../server/metrics/request-names.js';
 import {
-  decodeCompactionRequest,
-  decodeDeleteRangeRequest,
+  type CompactionRequest,
   decodePutRequest,
-  decodeRangeRequest,
   decodeTxnRequest,
+  type DeleteRangeRequest,
+  type PutRequest,
   type RangeRequest,
   type RequestOp,
   type TxnRequest,
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import {
-  answer,
-  goOnIfRoom,
-  registerServerStream,
-  registerUnary,
-  type UnaryMethod,
-} from './answers.js';
+import { answer, goOnIfRoom } from './answers.js';
 import { callerRefusal, hasAged, identityOf, writeFor } from './callers.js';
 import { putsAfterOpenDelete } from './duplicate-keys.js';
+import type { Handlers } from './handlers.js';
 import { headerOnly } from './headers.js';
 import {
   keysAttributes,
@@ -66,20 +61,19 @@ const PUT_AFTER_OPEN_DELETE = etcdError(
   `${Errors.duplicateKey.message}: a put follows a delete from a key onwards, which corrupts Go etcd members, and not every member is known to be etcd-ts`,
 );
 
-export function registerKv(methods: GrpcMethods, server: KvServer): void {
+export function kvHandlers(server: KvServer): Handlers<'KV'> {
   const kv = new KvService(server);
-  const unary: readonly (readonly [string, UnaryMethod])[] = [
-    ['Range', (call, request) => kv.range(call, request)],
-    ['DeleteRange', (call, request) => kv.deleteRange(call, request)],
-    ['Txn', (call, request) => kv.txn(call, request)],
-    ['Compact', (call, request) => kv.compact(call, request)],
-  ];
-  for (const [name, run] of unary) registerUnary(methods, `/etcdserverpb.KV/${name}`, run);
-  const put: UnaryMethod = (call, request) => kv.put(call, request);
-  registerUnary(methods, '/etcdserverpb.KV/Put', put, (call) => kv.refusesPut(call));
-  registerServerStream(methods, '/etcdserverpb.KV/RangeStream', (call, request) =>
-    kv.rangeStream(call, request),
-  );
+  return {
+    'KV.Range': (call, request) => kv.range(call, request),
+    'KV.DeleteRange': (call, request, bytes) => kv.deleteRange(call, request, bytes),
+    'KV.Txn': (call, request, bytes) => kv.txn(call, request, bytes),
+    'KV.Compact': (call, request, bytes) => kv.compact(call, request, bytes),
+    'KV.Put': {
+      run: (call, request, bytes) => kv.put(call, request, bytes),
+      refuses: (call) => kv.refusesPut(call),
+    },
+    'KV.RangeStream': (call, request) => kv.rangeStream(call, request),
+  };
 }
 
 class KvService {
@@ -94,8 +88,7 @@ class KvService {
   }
 
   /** HOT: bench/load range. */
-  range(call: ServerCall, bytes: Uint8Array): void {
-    const request = decodeRangeRequest(bytes);
+  range(call: ServerCall, request: RangeRequest): void {
     const refusal = validateRange(request);
     if (refusal !== undefined) {
       call.fail(refusal);
@@ -165,8 +158,7 @@ class KvService {
   }
 
   /** One barrier for the whole stream; its pages are all read at the revision of the first. */
-  rangeStream(call: ServerCall, bytes: Uint8Array): void {
-    const request = decodeRangeRequest(bytes);
+  rangeStream(call: ServerCall, request: RangeRequest): void {
     const refusal = validateRange(request);
     if (refusal !== undefined) {
       call.fail(refusal);
@@ -188,8 +180,7 @@ class KvService {
   }
 
   /** HOT: bench/load put. */
-  put(call: ServerCall, bytes: Uint8Array): void {
-    const request = decodePutRequest(bytes);
+  put(call: ServerCall, request: PutRequest, bytes: Uint8Array): void {
     // Space before fields, as etcd's quota server stands in front of its KV server.
     if (!this.server.hasRoomFor(putCostBytes(request))) {
       this.refuseForSpace(call);
@@ -206,8 +197,7 @@ class KvService {
   }
 
   /** No quota: a full member must be able to become emptier. */
-  deleteRange(call: ServerCall, bytes: Uint8Array): void {
-    const request = decodeDeleteRangeRequest(bytes);
+  deleteRange(call: ServerCall, request: DeleteRangeRequest, bytes: Uint8Array): void {
     const refusal = validateDeleteRange(request);
     if (refusal !== undefined) {
       call.fail(refusal);
@@ -218,8 +208,7 @@ class KvService {
     else this.propose(RequestKind.deleteRange, call, bytes);
   }
 
-  txn(call: ServerCall, bytes: Uint8Array): void {
-    const request = decodeTxnRequest(bytes);
+  txn(call: ServerCall, request: TxnRequest, bytes: Uint8Array): void {
     if (!this.server.hasRoomFor(txnCostBytes(request))) {
       this.refuseForSpace(call);
       return;
@@ -250,13 +239,12 @@ class KvService {
   }
 
   /** `physical` waits until the records are gone, not only until reads are refused. */
-  compact(call: ServerCall, bytes: Uint8Array): void {
+  compact(call: ServerCall, request: CompactionRequest, bytes: Uint8Array): void {
     const refusal = callerRefusal(this.server, call);
     if (refusal !== undefined) {
       call.fail(refusal);
       return;
     }
-    const request = decodeCompactionRequest(bytes);
     const { physical, revision } = request;
     call.trace?.begin('compact', { is_physical: physical, rev: revision });
     const proposal = { kind: RequestKind.compaction, bytes, deadlineUs: call.deadlineUs };

@@ -12,21 +12,20 @@ import { LEASE_RENEWALS_PER_TURN } from '../../base/limits.js';
 import type { LeaseId } from '../../base/units.js';
 import { SlicedSort } from '../../mvcc/sliced-sort.js';
 import { runAsJob, tryNow } from '../../mvcc/work.js';
-import type { CallEvents, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { CallEvents, ServerCall } from '../../rpc/server-call.js';
 import { keysRefusal, leaseRefusal } from '../../server/state/access.js';
 import { LEASE_COST_BYTES } from '../../server/state/quota.js';
 import type { LeaseView } from '../../server/leases/lease-of-leader.js';
 import {
-  decodeLeaseGrantRequest,
   decodeLeaseKeepAliveRequest,
-  decodeLeaseLeasesRequest,
-  decodeLeaseRevokeRequest,
-  decodeLeaseTimeToLiveRequest,
   encodeLeaseGrantRequest,
   encodeLeaseGrantResponse,
   encodeLeaseKeepAliveResponse,
   encodeLeaseLeasesResponse,
   encodeLeaseTimeToLiveResponse,
+  type LeaseGrantRequest,
+  type LeaseRevokeRequest,
+  type LeaseTimeToLiveRequest,
   type LeaseTimeToLiveResponse,
   newLeaseGrantResponse,
   newLeaseKeepAliveResponse,
@@ -35,8 +34,9 @@ import {
   newLeaseTimeToLiveResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import { answer, endWithCall, guardStream, registerUnary, type UnaryMethod } from './answers.js';
+import { answer, endWithCall, guardStream } from './answers.js';
 import { callerRefusal, identityOf, writeFor } from './callers.js';
+import type { Handlers } from './handlers.js';
 import { headerOnly, withHeader } from './headers.js';
 import { LongList, PART_ITEMS } from './long-list.js';
 import { writeTraced } from './traced-work.js';
@@ -47,22 +47,21 @@ import type { LeaseServer } from '../server-views.js';
 const SHORT_BYTES = 100;
 const STATUS_BYTES_MAX = 13;
 
-export function registerLease(methods: GrpcMethods, server: LeaseServer): void {
-  const unary: readonly (readonly [string, UnaryMethod])[] = [
-    ['LeaseGrant', (call, request) => grant(server, call, request)],
-    ['LeaseRevoke', (call, request) => revoke(server, call, request)],
-    ['LeaseTimeToLive', (call, request) => timeToLive(server, call, request)],
-    ['LeaseLeases', (call, request) => leases(server, call, request)],
-  ];
-  for (const [name, run] of unary) registerUnary(methods, `/etcdserverpb.Lease/${name}`, run);
+export function leaseHandlers(server: LeaseServer): Handlers<'Lease'> {
   const turns = new TurnShare(server.host.timers, LEASE_RENEWALS_PER_TURN);
-  methods.stream('/etcdserverpb.Lease/LeaseKeepAlive', (call) => {
-    const { streamFailures } = server.metrics.server;
-    const broken = (): void => {
-      streamFailures.of('lease-keepalive', 'receive').value += 1;
-    };
-    call.receive(guardStream(call, new KeepAlive(server, call, turns), broken));
-  });
+  return {
+    'Lease.LeaseGrant': (call, request, bytes) => grant(server, call, request, bytes),
+    'Lease.LeaseRevoke': (call, request, bytes) => revoke(server, call, request, bytes),
+    'Lease.LeaseTimeToLive': (call, request) => timeToLive(server, call, request),
+    'Lease.LeaseLeases': (call) => leases(server, call),
+    'Lease.LeaseKeepAlive': (call) => {
+      const { streamFailures } = server.metrics.server;
+      const broken = (): void => {
+        streamFailures.of('lease-keepalive', 'receive').value += 1;
+      };
+      call.receive(guardStream(call, new KeepAlive(server, call, turns), broken));
+    },
+  };
 }
 
 function currentHeader(server: LeaseServer): Uint8Array {
@@ -70,8 +69,12 @@ function currentHeader(server: LeaseServer): Uint8Array {
 }
 
 /** A lease without an id gets one here: all members must grant the same. */
-function grant(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
-  const request = decodeLeaseGrantRequest(bytes);
+function grant(
+  server: LeaseServer,
+  call: ServerCall,
+  request: LeaseGrantRequest,
+  bytes: Uint8Array,
+): void {
   const refusal = callerRefusal(server, call);
   if (refusal !== undefined) {
     call.fail(refusal);
@@ -98,8 +101,12 @@ function grant(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
   });
 }
 
-function revoke(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
-  const { id } = decodeLeaseRevokeRequest(bytes);
+function revoke(
+  server: LeaseServer,
+  call: ServerCall,
+  { id }: LeaseRevokeRequest,
+  bytes: Uint8Array,
+): void {
   call.trace?.begin('lease_revoke', { id });
   writeFor(server, call, { kind: RequestKind.leaseRevoke, bytes }, (outcome) => {
     answer(call, isEtcdError(outcome) ? outcome : headerOnly(currentHeader(server)));
@@ -107,8 +114,11 @@ function revoke(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void 
 }
 
 /** An unknown lease is no error: its time is -1. */
-function timeToLive(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
-  const { id, keys } = decodeLeaseTimeToLiveRequest(bytes);
+function timeToLive(
+  server: LeaseServer,
+  call: ServerCall,
+  { id, keys }: LeaseTimeToLiveRequest,
+): void {
   const ask = (): void => {
     const who = keys ? identityOf(server, call) : NOBODY;
     const { revision } = server.state.auth;
@@ -167,8 +177,7 @@ export function timeToLiveOf(
 }
 
 /** What this member knows; on the leader those that end first come first. */
-function leases(server: LeaseServer, call: ServerCall, bytes: Uint8Array): void {
-  decodeLeaseLeasesRequest(bytes);
+function leases(server: LeaseServer, call: ServerCall): void {
   const { lessor } = server.state;
   const make = (): LongList<LeaseId> => {
     const { ids: all, expiriesUs: endsUs } = lessor.all();

@@ -9,27 +9,24 @@ import { fail } from '../../base/assert.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import type { Revision } from '../../base/units.js';
 import { SERVER_VERSION, versionText } from '../../base/version.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import type { HashKvResult } from '../../mvcc/hash.js';
 import type { RootPin } from '../../storage/backend/backend.js';
 import { DatabaseHash } from '../../storage/database-hash.js';
 import {
   AlarmAction,
   AlarmMemberDescription,
+  type AlarmRequest,
   AlarmType,
-  decodeAlarmRequest,
-  decodeDefragmentRequest,
-  decodeDowngradeRequest,
-  decodeHashKVRequest,
-  decodeHashRequest,
-  decodeMoveLeaderRequest,
-  decodeStatusRequest,
   DowngradeAction,
+  type DowngradeRequest,
   encodeAlarmResponse,
   encodeDowngradeResponse,
   encodeHashKVResponse,
   encodeHashResponse,
   encodeStatusResponse,
+  type HashKVRequest,
+  type MoveLeaderRequest,
   newAlarmResponse,
   newDowngradeInfo,
   newDowngradeResponse,
@@ -39,9 +36,11 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { textOf } from '../../wire/text.js';
-import { answer, endWithCall, registerUnary, type UnaryMethod } from './answers.js';
+import { answer, endWithCall } from './answers.js';
 import { callerRefusal } from './callers.js';
+import type { Handlers } from './handlers.js';
 import { withHeader } from './headers.js';
+import { snapshotHandler } from './snapshot.js';
 import { writeTraced } from './traced-work.js';
 import type { HealthService } from './health.js';
 import type { MaintenanceServer } from '../server-views.js';
@@ -49,25 +48,28 @@ import type { MaintenanceServer } from '../server-views.js';
 const UNKNOWN_ALARM_ACTION = etcdError(Code.invalidArgument, 'etcdserver: unknown alarm action');
 const NEGATIVE_REVISION = etcdError(Code.invalidArgument, 'etcdserver: negative revision');
 
-export function registerMaintenance(
-  methods: GrpcMethods,
+export function maintenanceHandlers(
   server: MaintenanceServer,
   health: HealthService,
-): void {
-  const unary: readonly (readonly [string, UnaryMethod])[] = [
-    ['Alarm', (call, request) => alarm(server, call, request)],
-    ['Status', (call, request) => status(server, call, request)],
-    ['Defragment', (call, request) => defragment(server, health, call, request)],
-    ['Hash', (call, request) => hash(server, call, request)],
-    ['HashKV', (call, request) => hashKv(server, call, request)],
-    ['MoveLeader', (call, request) => moveLeader(server, call, request)],
-    ['Downgrade', (call, request) => downgrade(server, call, request)],
-  ];
-  for (const [name, run] of unary) registerUnary(methods, `/etcdserverpb.Maintenance/${name}`, run);
+): Handlers<'Maintenance'> {
+  return {
+    'Maintenance.Alarm': (call, request, bytes) => alarm(server, call, request, bytes),
+    'Maintenance.Status': (call) => status(server, call),
+    'Maintenance.Defragment': (call) => defragment(server, health, call),
+    'Maintenance.Hash': (call) => hash(server, call),
+    'Maintenance.HashKV': (call, request) => hashKv(server, call, request),
+    'Maintenance.MoveLeader': (call, request) => moveLeader(server, call, request),
+    'Maintenance.Downgrade': (call, request) => downgrade(server, call, request),
+    'Maintenance.Snapshot': snapshotHandler(server),
+  };
 }
 
-function alarm(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
-  const { action } = decodeAlarmRequest(bytes);
+function alarm(
+  server: MaintenanceServer,
+  call: ServerCall,
+  { action }: AlarmRequest,
+  bytes: Uint8Array,
+): void {
   if (action < AlarmAction.get || action > AlarmAction.deactivate) {
     call.fail(UNKNOWN_ALARM_ACTION);
     return;
@@ -89,9 +91,7 @@ function alarm(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): 
   });
 }
 
-function status(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
-  // It has no fields, but bytes that are no message are refused as everywhere.
-  decodeStatusRequest(bytes);
+function status(server: MaintenanceServer, call: ServerCall): void {
   const { backend, membership, store } = server.state;
   const downgrade = membership.downgrade();
   const response = newStatusResponse({
@@ -125,13 +125,7 @@ function statusErrors(server: MaintenanceServer): string[] {
 }
 
 /** The answer has no header, as with etcd. */
-function defragment(
-  server: MaintenanceServer,
-  health: HealthService,
-  call: ServerCall,
-  bytes: Uint8Array,
-): void {
-  decodeDefragmentRequest(bytes);
+function defragment(server: MaintenanceServer, health: HealthService, call: ServerCall): void {
   const { log, options, housekeeping } = server;
   const tell = (isActive: boolean): void => {
     if (!options.featureGates.StopGRPCServiceOnDefrag) return;
@@ -148,10 +142,9 @@ function defragment(
 }
 
 /** Of a pinned root, which is as durable: what is written meanwhile is not in it. */
-function hash(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
-  decodeHashRequest(bytes);
+function hash(server: MaintenanceServer, call: ServerCall): void {
   if (!call.reserve('read')) {
-    call.whenRoom(() => hash(server, call, bytes));
+    call.whenRoom(() => hash(server, call));
     return;
   }
   const { backend, store } = server.state;
@@ -185,8 +178,7 @@ function hashRoot(
   });
 }
 
-function hashKv(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
-  const { revision } = decodeHashKVRequest(bytes);
+function hashKv(server: MaintenanceServer, call: ServerCall, { revision }: HashKVRequest): void {
   if (revision < 0) {
     call.fail(NEGATIVE_REVISION);
     return;
@@ -208,8 +200,11 @@ function hashKv(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array):
 }
 
 /** The answer has no header, as with etcd. */
-function moveLeader(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
-  const { targetId } = decodeMoveLeaderRequest(bytes);
+function moveLeader(
+  server: MaintenanceServer,
+  call: ServerCall,
+  { targetId }: MoveLeaderRequest,
+): void {
   const transfer = server.administration.leadership.moveTo(targetId, (outcome) => {
     answer(call, isEtcdError(outcome) ? outcome : []);
   });
@@ -219,8 +214,11 @@ function moveLeader(server: MaintenanceServer, call: ServerCall, bytes: Uint8Arr
   });
 }
 
-function downgrade(server: MaintenanceServer, call: ServerCall, bytes: Uint8Array): void {
-  const { action, version } = decodeDowngradeRequest(bytes);
+function downgrade(
+  server: MaintenanceServer,
+  call: ServerCall,
+  { action, version }: DowngradeRequest,
+): void {
   const { downgrades } = server.administration;
   const finish = (refusal?: EtcdError): void => {
     if (refusal !== undefined) {

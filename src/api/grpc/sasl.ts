@@ -7,12 +7,10 @@ import { decoyParameters, verifierOf } from '../../auth/scram-verifier.js';
 import { fromUtf8, utf8 } from '../../base/bytes.js';
 import { Code, Errors, type EtcdError, etcdError, isEtcdError } from '../../base/errors.js';
 import { SASL_SESSIONS_MAX } from '../../base/limits.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import type { LoginRequest } from '../../server/requests/authentication.js';
 import type { Answer } from '../../server/state/applied.js';
 import {
-  decodeSaslMechanismsRequest,
-  decodeSaslStepRequest,
   encodeSaslMechanismsResponse,
   encodeSaslStepResponse,
   newSaslMechanismsResponse,
@@ -31,7 +29,8 @@ import {
   serverFirst,
 } from '../../wire/sasl.js';
 import type { MemberView } from '../server-views.js';
-import { answer, registerUnary } from './answers.js';
+import { answer } from './answers.js';
+import type { Handlers } from './handlers.js';
 import { withHeader } from './headers.js';
 
 export type LoginClaim = Pick<LoginRequest, 'name' | 'password' | 'isProven'>;
@@ -66,21 +65,21 @@ export class SaslService {
     this.logIn = logIn;
   }
 
-  register(methods: GrpcMethods): void {
-    registerUnary(methods, '/etcdts.v1.Sasl/Mechanisms', (call, bytes) => {
-      decodeSaslMechanismsRequest(bytes);
-      const mechanisms = SASL_MECHANISMS.filter(
-        (name) => this.missingFor(call, name) === undefined,
-      );
-      this.respond(call, encodeSaslMechanismsResponse(newSaslMechanismsResponse({ mechanisms })));
-    });
-    registerUnary(methods, '/etcdts.v1.Sasl/Step', (call, bytes) => {
-      const { mechanism, data, session } = decodeSaslStepRequest(bytes);
-      if (data.length > MESSAGE_BYTES_MAX || !isUtf8(data, 0, data.length)) {
-        call.fail(malformed(`at most ${MESSAGE_BYTES_MAX} bytes of UTF-8`));
-      } else if (session === '') this.start(call, mechanism, fromUtf8(data));
-      else this.resume(call, session, fromUtf8(data));
-    });
+  handlers(): Handlers<'Sasl'> {
+    return {
+      'Sasl.Mechanisms': (call) => {
+        const mechanisms = SASL_MECHANISMS.filter(
+          (name) => this.missingFor(call, name) === undefined,
+        );
+        this.respond(call, encodeSaslMechanismsResponse(newSaslMechanismsResponse({ mechanisms })));
+      },
+      'Sasl.Step': (call, { mechanism, data, session }) => {
+        if (data.length > MESSAGE_BYTES_MAX || !isUtf8(data, 0, data.length)) {
+          call.fail(malformed(`at most ${MESSAGE_BYTES_MAX} bytes of UTF-8`));
+        } else if (session === '') this.start(call, mechanism, fromUtf8(data));
+        else this.resume(call, session, fromUtf8(data));
+      },
+    };
   }
 
   private missingFor(call: ServerCall, mechanism: SaslMechanism): string | undefined {

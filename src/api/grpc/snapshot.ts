@@ -17,15 +17,11 @@ import {
   SNAPSHOTS_READ_MAX,
 } from '../../base/limits.js';
 import type { IncrementalHash, TimerHandle } from '../../host/host.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import type { RootPin } from '../../storage/backend/backend.js';
-import {
-  decodeSnapshotRequest,
-  encodeSnapshotResponse,
-  newSnapshotResponse,
-} from '../../wire/gen/etcdserverpb.js';
-import { registerServerStream } from './answers.js';
+import { encodeSnapshotResponse, newSnapshotResponse } from '../../wire/gen/etcdserverpb.js';
 import type { MemberView } from '../server-views.js';
+import type { Handler } from './handlers.js';
 
 const TOO_MANY = etcdError(
   Code.resourceExhausted,
@@ -36,11 +32,9 @@ const STALLED = etcdError(
   'etcdserver: timed out waiting for the client to read the snapshot',
 );
 
-export function registerSnapshot(methods: GrpcMethods, server: MemberView): void {
+export function snapshotHandler(server: MemberView): Handler {
   let open = 0;
-  registerServerStream(methods, '/etcdserverpb.Maintenance/Snapshot', (call, request) => {
-    // It has no fields, but bytes that are no message are refused as everywhere.
-    decodeSnapshotRequest(request);
+  return (call) => {
     if (open === SNAPSHOTS_READ_MAX) {
       call.fail(TOO_MANY);
       return;
@@ -49,7 +43,7 @@ export function registerSnapshot(methods: GrpcMethods, server: MemberView): void
     new DatabaseStream(server, call, () => {
       open -= 1;
     }).start();
-  });
+  };
 }
 
 class DatabaseStream {

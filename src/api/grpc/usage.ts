@@ -5,12 +5,13 @@ import { Code, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import { USAGE_SCAN_RETRY_MS, USAGE_SCANS_MAX } from '../../base/limits.js';
 import { type UsageQuery, usageQueryError, UsageTally } from '../../base/usage-tally.js';
 import type { SizeVisitor } from '../../mvcc/size-scan.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
-import { decodeKeyUsageRequest, encodeKeyUsageResponse } from '../../wire/gen/etcdts.js';
+import type { ServerCall } from '../../rpc/server-call.js';
+import { encodeKeyUsageResponse } from '../../wire/gen/etcdts.js';
 import type { Identity } from '../../auth/identity.js';
 import type { MemberView } from '../server-views.js';
-import { answer, endWithCall, registerUnary } from './answers.js';
+import { answer, endWithCall } from './answers.js';
 import { identityOf } from './callers.js';
+import type { Handlers } from './handlers.js';
 import { withHeader } from './headers.js';
 
 const TOO_MANY_SCANS = etcdError(
@@ -18,7 +19,7 @@ const TOO_MANY_SCANS = etcdError(
   `etcdserver: this user already has ${USAGE_SCANS_MAX} usage scans running`,
 );
 
-export function registerUsage(methods: GrpcMethods, server: MemberView): void {
+export function usageHandlers(server: MemberView): Handlers<'Usage'> {
   let running: { readonly call: ServerCall; readonly owner: unknown }[] = [];
   // A call that has waited for its client also waits for the scans of the calls before it.
   const start = (call: ServerCall, query: UsageQuery, hasWaited: boolean): void => {
@@ -40,12 +41,13 @@ export function registerUsage(methods: GrpcMethods, server: MemberView): void {
       scan(server, call, who, query);
     }
   };
-  registerUnary(methods, '/etcdts.v1.Usage/KeyUsage', (call, bytes) => {
-    const query = decodeKeyUsageRequest(bytes);
-    const invalid = usageQueryError(query);
-    if (invalid) call.fail(etcdError(Code.invalidArgument, `etcdserver: ${invalid}`));
-    else start(call, query, false);
-  });
+  return {
+    'Usage.KeyUsage': (call, query) => {
+      const invalid = usageQueryError(query);
+      if (invalid) call.fail(etcdError(Code.invalidArgument, `etcdserver: ${invalid}`));
+      else start(call, query, false);
+    },
+  };
 }
 
 function scan(server: MemberView, call: ServerCall, who: Identity, query: UsageQuery): void {

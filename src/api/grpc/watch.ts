@@ -25,7 +25,7 @@ import type { Revision } from '../../base/units.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
 import { endOf, type Watcher, WatchVariant, type WatchSink } from '../../mvcc/watch/watchers.js';
-import type { CallEvents, GrpcMethods, Peer, ServerCall } from '../../rpc/server-call.js';
+import type { CallEvents, Peer, ServerCall } from '../../rpc/server-call.js';
 import { Share, SharedBudget } from '../../rpc/share.js';
 import {
   decodeWatchRequest,
@@ -36,6 +36,7 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { ProtobufError } from '../../wire/protobuf.js';
 import { identityOf } from './callers.js';
+import type { Handlers } from './handlers.js';
 import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
 import { coversTenantKeys, isRevoked, type WatchGrant } from './watch-grants.js';
@@ -69,10 +70,8 @@ export class WatchService {
     this.turns = new TurnShare(server.host.timers, WATCH_REQUESTS_PER_TURN);
   }
 
-  register(methods: GrpcMethods): void {
-    methods.stream('/etcdserverpb.Watch/Watch', (call) => {
-      call.receive(new WatchStream(this, call));
-    });
+  handlers(): Handlers<'Watch'> {
+    return { 'Watch.Watch': (call) => call.receive(new WatchStream(this, call)) };
   }
 
   /** Before a graceful stop ends the streams. */

@@ -20,14 +20,15 @@ import {
 import { concatBytes } from '../../base/bytes.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import { TENANT_REVOKES_AT_ONCE } from '../../base/limits.js';
-import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import type { Usage } from '../../server/state/tenant-usage.js';
 import { type Permission, PermissionType } from '../../wire/gen/authpb.js';
 import * as pb from '../../wire/gen/etcdserverpb.js';
 import * as api from '../../wire/gen/etcdts.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import { answer, endWithCall, registerUnary } from '../grpc/answers.js';
+import { answer, endWithCall } from '../grpc/answers.js';
 import { callerRefusal, writeFor } from '../grpc/callers.js';
+import type { Handler, Handlers } from '../grpc/handlers.js';
 import { withHeader } from '../grpc/headers.js';
 import type { WriteServer } from '../server-views.js';
 import { randomId } from './leases.js';
@@ -42,28 +43,28 @@ const INVALID_NAME = etcdError(
   'etcdserver: a tenant name must have 1 to 63 letters, digits, ".", "_" or "-", and start with a letter or digit',
 );
 
-export function registerTenants(methods: GrpcMethods, server: WriteServer): void {
-  const register = <Request>(
-    name: string,
-    decode: (bytes: Uint8Array) => Request,
-    run: (operation: Operation, request: Request) => EtcdError | undefined,
-  ): void =>
-    registerUnary(methods, `/etcdts.v1.Tenant/Tenant${name}`, (call, bytes) => {
-      const request = decode(bytes);
+export function tenantHandlers(server: WriteServer): Handlers<'Tenant'> {
+  const handler =
+    <Request>(
+      run: (operation: Operation, request: Request) => EtcdError | undefined,
+    ): Handler<Request> =>
+    (call, request) => {
       server.read((readError) => {
         if (call.isOver()) return;
         const error =
           readError ?? callerRefusal(server, call) ?? run(new Operation(server, call), request);
         if (error !== undefined) call.fail(error);
       });
-    });
-  register('Add', api.decodeTenantLimitsRequest, (op, request) => op.add(request));
-  register('Update', api.decodeTenantLimitsRequest, (op, request) => op.update(request));
-  register('Get', api.decodeTenantRequest, (op, { name }) => op.get(name));
-  register('List', api.decodeTenantListRequest, (op) => op.list());
-  register('Delete', api.decodeTenantRequest, (op, { name }) => op.delete(name));
-  register('AddUser', api.decodeTenantUserRequest, (op, request) => op.addUser(request));
-  register('RemoveUser', api.decodeTenantUserRequest, (op, request) => op.removeUser(request));
+    };
+  return {
+    'Tenant.TenantAdd': handler((op, request) => op.add(request)),
+    'Tenant.TenantUpdate': handler((op, request) => op.update(request)),
+    'Tenant.TenantGet': handler((op, { name }) => op.get(name)),
+    'Tenant.TenantList': handler((op) => op.list()),
+    'Tenant.TenantDelete': handler((op, { name }) => op.delete(name)),
+    'Tenant.TenantAddUser': handler((op, request) => op.addUser(request)),
+    'Tenant.TenantRemoveUser': handler((op, request) => op.removeUser(request)),
+  };
 }
 
 /** One call. A method either returns a validation error or ends the call itself. */

@@ -2,65 +2,47 @@
 // the way out, and puts pass the lease ownership check and the quota.
 
 import { fail } from '../../base/assert.js';
-import { COUNTER_BYTES_MAX } from '../../base/counter-value.js';
 import { Errors, isEtcdError } from '../../base/errors.js';
 import * as pb from '../../wire/gen/etcdserverpb.js';
-import { decodeIncrementRequest, encodeIncrementRequest } from '../../wire/gen/etcdts.js';
+import { decodeIncrementRequest } from '../../wire/gen/etcdts.js';
 import { answer } from '../grpc/answers.js';
 import { headerOnly } from '../grpc/headers.js';
-import { txnWithin } from '../grpc/namespace.js';
 import { validatePut, validateTxn } from '../grpc/validate.js';
+import { responseTranslation } from '../methods/translation.js';
 import { hideForeignLeases } from './leases.js';
 import { putsOf } from './quota.js';
-import type { Scope, TenantHandler } from './scope.js';
+import type { Scope } from './scope.js';
 
-export const KEY_HANDLERS: Readonly<Record<string, TenantHandler>> = {
-  '/etcdserverpb.KV/Range': withoutPuts,
-  '/etcdserverpb.KV/RangeStream': withoutPuts,
-  '/etcdserverpb.KV/DeleteRange': withoutPuts,
-  '/etcdserverpb.KV/Put': put,
-  '/etcdserverpb.KV/Txn': txn,
-  '/etcdserverpb.KV/Compact': compact,
-  '/etcdserverpb.Watch/Watch': watch,
-  '/etcdts.v1.Counter/Increment': increment,
+export const KEY_HANDLERS = {
+  'KV.Put': put,
+  'KV.Txn': txn,
+  'KV.Compact': compact,
+  'Watch.Watch': watch,
+  'Counter.Increment': increment,
 };
 
-const LONGEST_COUNTER = new Uint8Array(COUNTER_BYTES_MAX);
-
-function withoutPuts({ call, space, forward }: Scope, bytes: Uint8Array): void {
-  const translation = space.translationOf(call.path) ?? fail('a KV method has a translation');
-  const request = translation.request(space, bytes);
-  if (isEtcdError(request)) call.fail(request);
-  else forward(request, {});
+/** Serves a method by its record alone. */
+export function translated(scope: Scope, bytes: Uint8Array): void {
+  translate(scope, scope.record.request.decode(bytes));
 }
 
 function put(scope: Scope, bytes: Uint8Array): void {
   const request = pb.decodePutRequest(bytes);
   const error = validatePut(request);
-  const requestPut = scope.space.put(request);
   if (error !== undefined) scope.call.fail(error);
-  else write(scope, pb.newRequestOp({ requestPut }), () => pb.encodePutRequest(requestPut));
+  else translate(scope, request);
 }
 
 function txn(scope: Scope, bytes: Uint8Array): void {
   const request = pb.decodeTxnRequest(bytes);
   // Validation comes first, because it bounds the depth of the recursion that follows.
   const error = validateTxn(request, scope.server.options.txnOpsMax);
-  if (error !== undefined) {
-    scope.call.fail(error);
-    return;
-  }
-  const requestTxn = txnWithin(scope.space, request);
-  write(scope, pb.newRequestOp({ requestTxn }), () => pb.encodeTxnRequest(requestTxn));
+  if (error !== undefined) scope.call.fail(error);
+  else translate(scope, request);
 }
 
 function increment(scope: Scope, bytes: Uint8Array): void {
-  const { key, delta } = decodeIncrementRequest(bytes);
-  const requestPut = scope.space.put(pb.newPutRequest({ key, value: LONGEST_COUNTER }));
-  const encode = (): Uint8Array => encodeIncrementRequest({ key: requestPut.key, delta });
-  if (key === '') scope.call.fail(Errors.emptyKey);
-  else
-    write(scope, pb.newRequestOp({ requestPut }), encode, (...args) => asProposal(scope, ...args));
+  translate(scope, decodeIncrementRequest(bytes), (...args) => asProposal(scope, ...args));
 }
 
 /** Increments are proposed in batches that belong to no call, so each counts as one proposal here. */
@@ -79,14 +61,22 @@ function asProposal(
   });
 }
 
-/** `encode` runs after the foreign leases in `operation` have been replaced. */
-function write(
-  scope: Scope,
-  operation: pb.RequestOp,
-  encode: () => Uint8Array,
-  forward = scope.forward,
-): void {
-  const { call, tenant, quota } = scope;
+function translate(scope: Scope, request: object, forward = scope.forward): void {
+  const { call, record, tenant, space, quota } = scope;
+  const { keys } = record;
+  if (typeof keys !== 'object') fail(`${record.name} must have key rules`);
+  const stored = keys.request(space, request);
+  if (isEtcdError(stored)) {
+    call.fail(stored);
+    return;
+  }
+  const response = keys.isEncodedInSpace ? undefined : responseTranslation(record, space);
+  const operation = keys.writes(stored);
+  if (operation === undefined) {
+    forward(record.request.encode(stored), { response });
+    return;
+  }
+  // This changes `stored`, which is therefore encoded afterwards.
   hideForeignLeases(scope, putsOf(operation), (error) => {
     if (error !== undefined) call.fail(error);
     if (call.isOver()) return;
@@ -94,7 +84,7 @@ function write(
       tenant,
       call,
       operation,
-      run: (ended) => forward(encode(), { ended }),
+      run: (ended) => forward(record.request.encode(stored), { ended, response }),
     });
   });
 }

@@ -24,14 +24,14 @@ import { headerOnly, withHeader } from '../grpc/headers.js';
 import { writeTraced } from '../grpc/traced-work.js';
 import { adoptLease, revokeLease } from './lease-cleanup.js';
 import { UNKNOWN_OUTCOMES } from './quota.js';
-import type { Scope, TenantHandler } from './scope.js';
+import type { Scope } from './scope.js';
 
-export const LEASE_HANDLERS: Readonly<Record<string, TenantHandler>> = {
-  '/etcdserverpb.Lease/LeaseGrant': grant,
-  '/etcdserverpb.Lease/LeaseRevoke': revoke,
-  '/etcdserverpb.Lease/LeaseKeepAlive': keepAlive,
-  '/etcdserverpb.Lease/LeaseTimeToLive': timeToLive,
-  '/etcdserverpb.Lease/LeaseLeases': list,
+export const LEASE_HANDLERS = {
+  'Lease.LeaseGrant': grant,
+  'Lease.LeaseRevoke': revoke,
+  'Lease.LeaseKeepAlive': keepAlive,
+  'Lease.LeaseTimeToLive': timeToLive,
+  'Lease.LeaseLeases': list,
 };
 
 /** Converts a client's ID to the stored one, and back. It preserves 0 and the sign. */

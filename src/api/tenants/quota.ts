@@ -34,7 +34,7 @@ interface Write {
   readonly tenant: Tenant;
   readonly call: ServerCall;
   /** With stored keys. */
-  readonly operation: RequestOp;
+  readonly operation: Partial<RequestOp>;
   readonly run: (release: Release) => void;
 }
 
@@ -112,7 +112,7 @@ export class Quota {
   }
 
   /** What an operation adds to the database. */
-  private storedBytesOf(operation: RequestOp): number {
+  private storedBytesOf(operation: Partial<RequestOp>): number {
     const { store } = this.server.state;
     const copiedBytes = (key: string): number =>
       Math.max(this.valueBytesMax, store.recordBytes(newRangeRequest({ key })) ?? 0);
@@ -122,7 +122,7 @@ export class Quota {
     })).bytes;
   }
 
-  private reserve(operation: RequestOp, size: Usage, storedBytes: number): Release {
+  private reserve(operation: Partial<RequestOp>, size: Usage, storedBytes: number): Release {
     const { host, options } = this.server;
     this.backend.reserve(storedBytes);
     this.inFlightCount++;
@@ -181,13 +181,16 @@ export class Quota {
   }
 }
 
-export function putsOf({ requestPut, requestTxn }: RequestOp): PutRequest[] {
+export function putsOf({ requestPut, requestTxn }: Partial<RequestOp>): PutRequest[] {
   if (requestPut !== undefined) return [requestPut];
   return requestTxn ? [...requestTxn.success, ...requestTxn.failure].flatMap(putsOf) : [];
 }
 
 /** The cost of the puts of an operation. A transaction costs as much as its larger branch. */
-function costOf({ requestPut, requestTxn }: RequestOp, cost: (put: PutRequest) => Usage): Usage {
+function costOf(
+  { requestPut, requestTxn }: Partial<RequestOp>,
+  cost: (put: PutRequest) => Usage,
+): Usage {
   if (requestPut !== undefined) return cost(requestPut);
   if (requestTxn === undefined) return NO_USAGE;
   const branch = (operations: readonly RequestOp[]): Usage =>

@@ -8,7 +8,6 @@
 
 import { NOBODY } from '../../auth/identity.js';
 import type { Tenant } from '../../auth/tenants.js';
-import { fail } from '../../base/assert.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import {
@@ -20,24 +19,33 @@ import {
 import type { Scalar } from '../../base/metrics.js';
 import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import { CallBudgets } from '../../rpc/share.js';
-import { needOf } from '../../server/state/access.js';
 import { guardUnary } from '../grpc/answers.js';
 import { identityOf } from '../grpc/callers.js';
 import type { InProcess } from '../grpc/in-process.js';
-import { Namespace } from '../grpc/namespace.js';
+import { Namespace } from '../methods/namespace.js';
+import { type MethodRecord, type MethodsWith, recordOf } from '../methods/records.js';
+import type { MethodName } from '../methods/rules.js';
 import type { ApiServer } from '../server-views.js';
 import { BackendSpace } from './backend-space.js';
-import { KEY_HANDLERS } from './keys.js';
+import { KEY_HANDLERS, translated } from './keys.js';
 import { LEASE_HANDLERS, translateLease } from './leases.js';
 import { Quota } from './quota.js';
 import { RateLimit } from './rate-limit.js';
-import type { Scope } from './scope.js';
+import type { Scope, TenantHandler } from './scope.js';
 import { NOT_SHAREABLE, SHARED_MARK } from './sharing.js';
 import { type CallTranslation, TranslatedCall } from './translated-call.js';
 
-const HANDLERS = new Map(Object.entries({ ...KEY_HANDLERS, ...LEASE_HANDLERS }));
-/** Clients probe a member's health with it, so it is not rate-limited. */
-const MEMBER_LIST = '/etcdserverpb.Cluster/MemberList';
+const CUSTOM_HANDLERS: Partial<Record<MethodName, TenantHandler>> = {
+  ...KEY_HANDLERS,
+  ...LEASE_HANDLERS,
+} satisfies Record<MethodsWith<{ tenant: 'custom' }>, TenantHandler>;
+
+interface Route {
+  readonly record: MethodRecord;
+  /** The ordinary handler. */
+  readonly method: GrpcMethod;
+  readonly handler: TenantHandler | undefined;
+}
 
 /** What a member keeps per tenant across calls and definition changes. */
 interface Account extends Pick<Scope, 'tenant' | 'space' | 'quota' | 'rate' | 'share'> {
@@ -53,11 +61,13 @@ interface Account extends Pick<Scope, 'tenant' | 'space' | 'quota' | 'rate' | 's
 export function routeTenants(methods: GrpcMethods, server: ApiServer, inProcess: InProcess): void {
   const router = new Router(server, inProcess);
   methods.replaceAll((path, method) => {
-    if (needOf(path) === 'nothing') return method;
-    router.ordinary.set(path, method);
+    const record = recordOf(path);
+    if (record === undefined || record.access === 'nothing') return method;
+    const handler = record.tenant === 'translated' ? translated : CUSTOM_HANDLERS[record.name];
+    const route = { record, method, handler };
     // HOT: bench/load put.
     const run = (call: ServerCall, request: Uint8Array = EMPTY_BYTES): void => {
-      if (server.state.tenants.areEnforced) router.route(call, method, request);
+      if (server.state.tenants.areEnforced) router.route(call, route, request);
       else method.run(call, request);
     };
     return { ...method, run };
@@ -65,7 +75,6 @@ export function routeTenants(methods: GrpcMethods, server: ApiServer, inProcess:
 }
 
 class Router {
-  readonly ordinary = new Map<string, GrpcMethod>();
   private readonly server: ApiServer;
   private readonly inProcess: InProcess;
   private readonly budgets: CallBudgets;
@@ -80,8 +89,9 @@ class Router {
     this.backend = new BackendSpace(server);
   }
 
-  route(call: ServerCall, method: GrpcMethod, request: Uint8Array, isSynced = false): void {
+  route(call: ServerCall, route: Route, request: Uint8Array, isSynced = false): void {
     const { server } = this;
+    const { method } = route;
     const who = identityOf(server, call);
     if (isEtcdError(who) || who === NOBODY) {
       method.run(call, request);
@@ -91,32 +101,35 @@ class Router {
     if (isEtcdError(tenant)) call.fail(tenant);
     else if (tenant !== undefined) {
       if (call.metadata(SHARED_MARK[0]) !== undefined) call.fail(NOT_SHAREABLE);
-      else this.admit(call, method, tenant, () => this.serve(call, request, tenant, who.username));
-    } else if (isSynced || method.kind === 'stream' || !this.mayHaveJoined(call, who.username)) {
+      else
+        this.admit(call, route, tenant, () =>
+          this.serve(call, route, request, tenant, who.username),
+        );
+    } else if (isSynced || method.kind === 'stream' || !this.mayHaveJoined(route, who.username)) {
       method.run(call, request);
     } else {
       server.read((error) => {
         if (error !== undefined) call.fail(error);
-        else if (!call.isOver()) this.route(call, method, request, true);
+        else if (!call.isOver()) this.route(call, route, request, true);
       });
     }
   }
 
   /** A user without roles that accesses data may have just been added through another member. */
-  private mayHaveJoined(call: ServerCall, username: string): boolean {
+  private mayHaveJoined({ handler }: Route, username: string): boolean {
     const roles = this.server.state.auth.rolesOf(username);
-    return (isEtcdError(roles) || roles.length === 0) && HANDLERS.has(call.path);
+    return (isEtcdError(roles) || roles.length === 0) && handler !== undefined;
   }
 
   /** Renewals and the inner calls of locks are exempt: rejecting them would lose or strand a lock. */
-  private admit(call: ServerCall, method: GrpcMethod, tenant: Tenant, run: () => void): void {
+  private admit(call: ServerCall, { record }: Route, tenant: Tenant, run: () => void): void {
     const { requests, overRate, rate, pace, rejected, share } = this.accountOf(tenant);
     call.chargeTo?.(share);
     if (call.isOver()) return;
     const { maxRps } = tenant;
     const isInner = call.isContinuation === true || this.inProcess.isInner(call);
     if (!isInner) requests.value += 1;
-    if (isInner || method.kind === 'stream' || call.path === MEMBER_LIST) run();
+    if (isInner || record.clientStreaming || record.skipsRateLimit) run();
     else if (rate.tryTake(maxRps))
       this.delay(call, pace.borrow(TENANT_BURST_RATE_FACTOR * maxRps), run);
     else {
@@ -151,16 +164,20 @@ class Router {
     }
   }
 
-  private serve(call: ServerCall, request: Uint8Array, tenant: Tenant, username: string): void {
+  private serve(
+    call: ServerCall,
+    { record, method, handler }: Route,
+    request: Uint8Array,
+    tenant: Tenant,
+    username: string,
+  ): void {
     const { server } = this;
-    const handler = HANDLERS.get(call.path);
     if (handler === undefined) {
-      this.methodOf(call.path).run(call, request);
+      method.run(call, request);
       return;
     }
     const { space, quota, rate, share } = this.accountOf(tenant);
     const forward: Scope['forward'] = (bytes, translation) => {
-      const method = this.methodOf(call.path);
       const { response } = translation;
       const inSpace: CallTranslation = { space, ...translation };
       // Renewals end when the user leaves the tenant. Watch and RangeStream check that themselves.
@@ -170,17 +187,13 @@ class Router {
       }
       method.run(new TranslatedCall(call, server.host.timers, inSpace), bytes);
     };
-    const scope = { server, call, tenant, space, quota, rate, share, forward };
+    const scope = { server, call, record, tenant, space, quota, rate, share, forward };
     guardUnary(() => handler(scope, request))(call, request);
   }
 
   private isMember(username: string, tenant: Tenant): boolean {
     const current = this.server.state.tenants.ofUser(username);
     return !isEtcdError(current) && current?.dataPrefix === tenant.dataPrefix;
-  }
-
-  private methodOf(path: string): GrpcMethod {
-    return this.ordinary.get(path) ?? fail(`${path} must be registered`);
   }
 
   private accountOf(tenant: Tenant): Account {

@@ -3,7 +3,8 @@
 import type { Tenant } from '../../auth/tenants.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { CallShare } from '../../rpc/share.js';
-import type { Namespace } from '../grpc/namespace.js';
+import type { Namespace } from '../methods/namespace.js';
+import type { MethodRecord } from '../methods/records.js';
 import type { ApiServer } from '../server-views.js';
 import type { Quota } from './quota.js';
 import type { RateLimit } from './rate-limit.js';
@@ -12,6 +13,7 @@ import type { CallTranslation } from './translated-call.js';
 export interface Scope {
   readonly server: ApiServer;
   readonly call: ServerCall;
+  readonly record: MethodRecord;
   /** As defined when the call arrived. */
   readonly tenant: Tenant;
   readonly space: Namespace;

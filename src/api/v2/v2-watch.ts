@@ -10,6 +10,7 @@ import {
   newWatchRequest,
   type WatchResponse,
 } from '../../wire/gen/etcdserverpb.js';
+import { watchMethods } from '../../wire/gen/methods.js';
 import { decodeEvent, type Event, EventType } from '../../wire/gen/mvccpb.js';
 import { Reader } from '../../wire/protobuf.js';
 import { UNQUEUED_BYTES_MAX } from '../gateway/output-queue.js';
@@ -102,7 +103,7 @@ export function watch(call: V2Call, request: V2Request): void {
     startRevision: waitIndex,
     prevKv: true,
   });
-  const stream = call.stream('/etcdserverpb.Watch/Watch', {
+  const stream = call.stream(watchMethods.watch.path, {
     onChunks,
     onMessage: (bytes) => onChunks([bytes]),
     onStatus: (status) =>

@@ -9,7 +9,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { registerMethods } from '../../../src/api/listener.js';
+import { registerMethods } from '../../../src/api/services.js';
 import { nodeCompression } from '../../../src/host/node/node-compression.js';
 import type { Prng } from '../../../src/host/prng.js';
 import { GrpcServer } from '../../../src/rpc/grpc/grpc-server.js';

@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { registerMethods } from '../../../../src/api/listener.js';
+import { registerMethods } from '../../../../src/api/services.js';
 import { GrpcMethods, type UnaryRun } from '../../../../src/rpc/server-call.js';
 import { Proposals } from '../../../../src/server/requests/propose.js';
 import { Errors } from '../../../../src/base/errors.js';

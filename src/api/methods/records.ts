@@ -1,0 +1,263 @@
+// One record per gRPC method, with all that a member and the proxy know about it besides its handler.
+// The compiler requires one for every method in proto/. rules.ts explains the fields.
+
+import type { MethodDescription } from '../../wire/description.js';
+import type { MethodTypes } from '../../wire/gen/method-types.js';
+import { EXTENSION_SERVICES, SERVICES } from '../../wire/gen/services.js';
+import {
+  DELETE_KEYS,
+  INCREMENT_KEYS,
+  LEASE_KEYS,
+  PUT_KEYS,
+  RANGE_KEYS,
+  RANGE_STREAM_KEYS,
+  TXN_KEYS,
+  USAGE_KEYS,
+} from './key-rules.js';
+import { deleteText, putText, rangeText, txnText } from './log-text.js';
+import type { MethodName, Rules, RulesOf } from './rules.js';
+
+/** Permissions name stored keys. For a tenant's locks and elections, the inner calls are translated. */
+const VERBATIM = { keys: 'verbatim', tenant: 'unchanged' } as const;
+
+const RULES = {
+  'KV.Range': {
+    access: 'keys',
+    backpressure: 'handler',
+    audit: ['key', 'range_end', 'revision'],
+    keys: RANGE_KEYS,
+    tenant: 'translated',
+    learner: { serves: ({ serializable }) => serializable },
+    staleReplica: 'unavailable',
+    logText: rangeText,
+  },
+  'KV.RangeStream': {
+    access: 'keys',
+    backpressure: 'handler',
+    audit: ['key', 'range_end', 'revision'],
+    keys: RANGE_STREAM_KEYS,
+    tenant: 'translated',
+    isFinite: true,
+  },
+  'KV.Put': {
+    access: 'entry',
+    backpressure: 'handler',
+    audit: ['key', 'lease'],
+    keys: PUT_KEYS,
+    tenant: 'custom',
+    logText: putText,
+  },
+  'KV.DeleteRange': {
+    access: 'entry',
+    backpressure: 'handler',
+    audit: ['key', 'range_end'],
+    keys: DELETE_KEYS,
+    tenant: 'translated',
+    logText: deleteText,
+  },
+  'KV.Txn': {
+    access: 'entry',
+    backpressure: 'handler',
+    audit: ['key', 'range_end', 'lease', 'revision'],
+    keys: TXN_KEYS,
+    tenant: 'custom',
+    logText: txnText,
+  },
+  // Tenants may call it too, without effect.
+  'KV.Compact': {
+    access: 'late root',
+    backpressure: 'none',
+    audit: ['revision'],
+    tenant: 'custom',
+    clearsProxyCache: true,
+  },
+
+  'Watch.Watch': {
+    access: 'keys',
+    backpressure: 'handler',
+    audit: ['key', 'range_end', 'start_revision'],
+    keys: 'handler',
+    tenant: 'custom',
+  },
+
+  'Lease.LeaseGrant': {
+    access: 'late user',
+    backpressure: 'none',
+    audit: ['ID', 'TTL'],
+    tenant: 'custom',
+  },
+  'Lease.LeaseRevoke': { access: 'user', backpressure: 'none', audit: ['ID'], tenant: 'custom' },
+  'Lease.LeaseKeepAlive': {
+    access: 'keys',
+    backpressure: 'handler',
+    audit: ['ID'],
+    tenant: 'custom',
+  },
+  'Lease.LeaseTimeToLive': {
+    access: 'user',
+    backpressure: 'handler',
+    audit: ['ID'],
+    keys: LEASE_KEYS,
+    tenant: 'custom',
+    staleReplica: 'unavailable',
+  },
+  'Lease.LeaseLeases': { access: 'keys', backpressure: 'handler', audit: [], tenant: 'custom' },
+
+  'Cluster.MemberAdd': { access: 'late root', backpressure: 'none', audit: [] },
+  'Cluster.MemberRemove': { access: 'root', backpressure: 'none', audit: ['ID'] },
+  'Cluster.MemberUpdate': { access: 'root', backpressure: 'none', audit: ['ID'] },
+  // Clients probe a member's health with it.
+  'Cluster.MemberList': {
+    access: 'late user',
+    backpressure: 'none',
+    audit: [],
+    skipsRateLimit: true,
+    staleReplica: 'serves',
+  },
+  'Cluster.MemberPromote': { access: 'root', backpressure: 'none', audit: ['ID'] },
+
+  // It needs root, unless it only lists the alarms.
+  'Maintenance.Alarm': {
+    access: 'late user',
+    backpressure: 'none',
+    audit: ['action', 'memberID', 'alarm'],
+  },
+  'Maintenance.Status': {
+    access: 'user',
+    backpressure: 'none',
+    audit: [],
+    learner: 'serves',
+    staleReplica: 'serves',
+  },
+  'Maintenance.Defragment': { access: 'root', backpressure: 'none', audit: [] },
+  'Maintenance.Hash': { access: 'root', backpressure: 'none', audit: [] },
+  'Maintenance.HashKV': { access: 'root', backpressure: 'none', audit: ['revision'] },
+  'Maintenance.Snapshot': {
+    access: 'root',
+    backpressure: 'handler',
+    audit: [],
+    isFinite: true,
+    learner: 'serves',
+    staleReplica: 'serves',
+  },
+  'Maintenance.MoveLeader': { access: 'root', backpressure: 'none', audit: ['targetID'] },
+  'Maintenance.Downgrade': { access: 'root', backpressure: 'none', audit: ['action'] },
+
+  'Auth.AuthEnable': { access: 'entry', backpressure: 'none', audit: [] },
+  'Auth.AuthDisable': { access: 'entry', backpressure: 'none', audit: [] },
+  'Auth.AuthStatus': { access: 'entry', backpressure: 'none', audit: [] },
+  'Auth.Authenticate': {
+    access: 'nothing',
+    backpressure: 'none',
+    audit: ['name'],
+    staleReplica: 'unavailable',
+  },
+  'Auth.UserAdd': { access: 'entry', backpressure: 'none', audit: ['name'] },
+  'Auth.UserGet': { access: 'entry', backpressure: 'wait', audit: ['name'] },
+  'Auth.UserList': { access: 'entry', backpressure: 'wait', audit: [] },
+  'Auth.UserDelete': { access: 'entry', backpressure: 'none', audit: ['name'] },
+  'Auth.UserChangePassword': { access: 'entry', backpressure: 'none', audit: ['name'] },
+  'Auth.UserGrantRole': { access: 'entry', backpressure: 'none', audit: ['user', 'role'] },
+  'Auth.UserRevokeRole': { access: 'entry', backpressure: 'none', audit: ['name', 'role'] },
+  'Auth.RoleAdd': { access: 'entry', backpressure: 'none', audit: ['name'] },
+  'Auth.RoleGet': { access: 'entry', backpressure: 'wait', audit: ['role'], ...VERBATIM },
+  'Auth.RoleList': { access: 'entry', backpressure: 'wait', audit: [] },
+  'Auth.RoleDelete': { access: 'entry', backpressure: 'none', audit: ['role'] },
+  'Auth.RoleGrantPermission': {
+    access: 'entry',
+    backpressure: 'none',
+    audit: ['name', 'permType', 'key', 'range_end'],
+    ...VERBATIM,
+  },
+  'Auth.RoleRevokePermission': {
+    access: 'entry',
+    backpressure: 'none',
+    audit: ['role', 'key', 'range_end'],
+    ...VERBATIM,
+  },
+
+  'Lock.Lock': { access: 'calls', backpressure: 'none', audit: ['name', 'lease'], ...VERBATIM },
+  'Lock.Unlock': { access: 'calls', backpressure: 'none', audit: ['key'], ...VERBATIM },
+
+  'Election.Campaign': {
+    access: 'calls',
+    backpressure: 'none',
+    audit: ['name', 'lease'],
+    ...VERBATIM,
+  },
+  'Election.Proclaim': {
+    access: 'calls',
+    backpressure: 'none',
+    audit: ['name', 'key', 'lease'],
+    ...VERBATIM,
+  },
+  'Election.Leader': { access: 'calls', backpressure: 'wait', audit: ['name'], ...VERBATIM },
+  'Election.Observe': { access: 'calls', backpressure: 'handler', audit: ['name'], ...VERBATIM },
+  'Election.Resign': {
+    access: 'calls',
+    backpressure: 'none',
+    audit: ['name', 'key', 'lease'],
+    ...VERBATIM,
+  },
+
+  'Health.Check': { access: 'nothing', backpressure: 'none', audit: 'no line' },
+  'Health.List': { access: 'nothing', backpressure: 'none', audit: 'no line' },
+  'Health.Watch': { access: 'nothing', backpressure: 'handler', audit: 'no line' },
+
+  'Counter.Increment': {
+    access: 'user',
+    backpressure: 'none',
+    audit: ['key'],
+    keys: INCREMENT_KEYS,
+    tenant: 'custom',
+  },
+
+  // Its handler looks up the caller's tenant.
+  'Usage.KeyUsage': {
+    access: 'user',
+    backpressure: 'handler',
+    audit: ['prefix'],
+    keys: USAGE_KEYS,
+    tenant: 'unchanged',
+  },
+
+  'Tenant.TenantAdd': { access: 'root', backpressure: 'wait', audit: ['name'] },
+  'Tenant.TenantUpdate': { access: 'root', backpressure: 'none', audit: ['name'] },
+  'Tenant.TenantGet': { access: 'root', backpressure: 'wait', audit: ['name'] },
+  'Tenant.TenantList': { access: 'root', backpressure: 'wait', audit: [] },
+  'Tenant.TenantDelete': { access: 'root', backpressure: 'none', audit: ['name'] },
+  'Tenant.TenantAddUser': { access: 'root', backpressure: 'wait', audit: ['name', 'user'] },
+  'Tenant.TenantRemoveUser': { access: 'root', backpressure: 'none', audit: ['name', 'user'] },
+
+  'Sasl.Mechanisms': { access: 'nothing', backpressure: 'none', audit: [] },
+  'Sasl.Step': { access: 'nothing', backpressure: 'none', audit: ['mechanism'] },
+} satisfies { readonly [Name in MethodName]: RulesOf<MethodTypes[Name]> };
+
+/** The names of the methods that have these rules. */
+export type MethodsWith<Some extends Partial<Rules>> = {
+  [Name in keyof typeof RULES]: (typeof RULES)[Name] extends Some ? Name : never;
+}[keyof typeof RULES];
+
+export interface MethodRecord extends MethodDescription, Rules {
+  readonly name: MethodName;
+  /** It is neither an extension nor part of the Lock and Election services. */
+  readonly isCore: boolean;
+}
+
+export const RECORDS: readonly MethodRecord[] = [...SERVICES, ...EXTENSION_SERVICES].flatMap(
+  (service) =>
+    service.methods.map((method) => {
+      // The names and the descriptions are generated from the same schema.
+      const name = `${service.name.split('.').at(-1)}.${method.name}` as MethodName;
+      const rules: Rules = RULES[name];
+      const isCore = SERVICES.includes(service) && rules.access !== 'calls';
+      return { ...method, ...rules, name, isCore };
+    }),
+);
+
+const BY_PATH = new Map(RECORDS.map((record) => [record.path, record]));
+
+/** A hot path looks up its record once, when its method is registered. */
+export function recordOf(path: string): MethodRecord | undefined {
+  return BY_PATH.get(path);
+}

@@ -1,0 +1,74 @@
+// Made by tools/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.
+
+import type * as etcdserverpb from './etcdserverpb.js';
+import type * as etcdts from './etcdts.js';
+import type * as health from './health.js';
+import type * as v3electionpb from './v3electionpb.js';
+import type * as v3lockpb from './v3lockpb.js';
+
+/** `field` names the scalar fields of the request, at any depth. */
+export interface MethodTypes {
+  'KV.Range': { kind: 'unary'; request: etcdserverpb.RangeRequest; response: etcdserverpb.RangeResponse; takesKeys: true; returnsKeys: true; field: 'key' | 'range_end' | 'limit' | 'revision' | 'sort_order' | 'sort_target' | 'serializable' | 'keys_only' | 'count_only' | 'min_mod_revision' | 'max_mod_revision' | 'min_create_revision' | 'max_create_revision' };
+  'KV.RangeStream': { kind: 'server-stream'; request: etcdserverpb.RangeRequest; response: etcdserverpb.RangeStreamResponse; takesKeys: true; returnsKeys: true; field: 'key' | 'range_end' | 'limit' | 'revision' | 'sort_order' | 'sort_target' | 'serializable' | 'keys_only' | 'count_only' | 'min_mod_revision' | 'max_mod_revision' | 'min_create_revision' | 'max_create_revision' };
+  'KV.Put': { kind: 'unary'; request: etcdserverpb.PutRequest; response: etcdserverpb.PutResponse; takesKeys: true; returnsKeys: true; field: 'key' | 'value' | 'lease' | 'prev_kv' | 'ignore_value' | 'ignore_lease' };
+  'KV.DeleteRange': { kind: 'unary'; request: etcdserverpb.DeleteRangeRequest; response: etcdserverpb.DeleteRangeResponse; takesKeys: true; returnsKeys: true; field: 'key' | 'range_end' | 'prev_kv' };
+  'KV.Txn': { kind: 'unary'; request: etcdserverpb.TxnRequest; response: etcdserverpb.TxnResponse; takesKeys: true; returnsKeys: true; field: 'result' | 'target' | 'key' | 'version' | 'create_revision' | 'mod_revision' | 'value' | 'lease' | 'range_end' | 'limit' | 'revision' | 'sort_order' | 'sort_target' | 'serializable' | 'keys_only' | 'count_only' | 'min_mod_revision' | 'max_mod_revision' | 'min_create_revision' | 'max_create_revision' | 'prev_kv' | 'ignore_value' | 'ignore_lease' };
+  'KV.Compact': { kind: 'unary'; request: etcdserverpb.CompactionRequest; response: etcdserverpb.CompactionResponse; takesKeys: false; returnsKeys: false; field: 'revision' | 'physical' };
+  'Watch.Watch': { kind: 'stream'; request: etcdserverpb.WatchRequest; response: etcdserverpb.WatchResponse; takesKeys: true; returnsKeys: true; field: 'key' | 'range_end' | 'start_revision' | 'progress_notify' | 'filters' | 'prev_kv' | 'watch_id' | 'fragment' };
+  'Lease.LeaseGrant': { kind: 'unary'; request: etcdserverpb.LeaseGrantRequest; response: etcdserverpb.LeaseGrantResponse; takesKeys: false; returnsKeys: false; field: 'TTL' | 'ID' };
+  'Lease.LeaseRevoke': { kind: 'unary'; request: etcdserverpb.LeaseRevokeRequest; response: etcdserverpb.LeaseRevokeResponse; takesKeys: false; returnsKeys: false; field: 'ID' };
+  'Lease.LeaseKeepAlive': { kind: 'stream'; request: etcdserverpb.LeaseKeepAliveRequest; response: etcdserverpb.LeaseKeepAliveResponse; takesKeys: false; returnsKeys: false; field: 'ID' };
+  'Lease.LeaseTimeToLive': { kind: 'unary'; request: etcdserverpb.LeaseTimeToLiveRequest; response: etcdserverpb.LeaseTimeToLiveResponse; takesKeys: false; returnsKeys: true; field: 'ID' | 'keys' };
+  'Lease.LeaseLeases': { kind: 'unary'; request: etcdserverpb.LeaseLeasesRequest; response: etcdserverpb.LeaseLeasesResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Cluster.MemberAdd': { kind: 'unary'; request: etcdserverpb.MemberAddRequest; response: etcdserverpb.MemberAddResponse; takesKeys: false; returnsKeys: false; field: 'peerURLs' | 'isLearner' };
+  'Cluster.MemberRemove': { kind: 'unary'; request: etcdserverpb.MemberRemoveRequest; response: etcdserverpb.MemberRemoveResponse; takesKeys: false; returnsKeys: false; field: 'ID' };
+  'Cluster.MemberUpdate': { kind: 'unary'; request: etcdserverpb.MemberUpdateRequest; response: etcdserverpb.MemberUpdateResponse; takesKeys: false; returnsKeys: false; field: 'ID' | 'peerURLs' };
+  'Cluster.MemberList': { kind: 'unary'; request: etcdserverpb.MemberListRequest; response: etcdserverpb.MemberListResponse; takesKeys: false; returnsKeys: false; field: 'linearizable' };
+  'Cluster.MemberPromote': { kind: 'unary'; request: etcdserverpb.MemberPromoteRequest; response: etcdserverpb.MemberPromoteResponse; takesKeys: false; returnsKeys: false; field: 'ID' };
+  'Maintenance.Alarm': { kind: 'unary'; request: etcdserverpb.AlarmRequest; response: etcdserverpb.AlarmResponse; takesKeys: false; returnsKeys: false; field: 'action' | 'memberID' | 'alarm' };
+  'Maintenance.Status': { kind: 'unary'; request: etcdserverpb.StatusRequest; response: etcdserverpb.StatusResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Maintenance.Defragment': { kind: 'unary'; request: etcdserverpb.DefragmentRequest; response: etcdserverpb.DefragmentResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Maintenance.Hash': { kind: 'unary'; request: etcdserverpb.HashRequest; response: etcdserverpb.HashResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Maintenance.HashKV': { kind: 'unary'; request: etcdserverpb.HashKVRequest; response: etcdserverpb.HashKVResponse; takesKeys: false; returnsKeys: false; field: 'revision' };
+  'Maintenance.Snapshot': { kind: 'server-stream'; request: etcdserverpb.SnapshotRequest; response: etcdserverpb.SnapshotResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Maintenance.MoveLeader': { kind: 'unary'; request: etcdserverpb.MoveLeaderRequest; response: etcdserverpb.MoveLeaderResponse; takesKeys: false; returnsKeys: false; field: 'targetID' };
+  'Maintenance.Downgrade': { kind: 'unary'; request: etcdserverpb.DowngradeRequest; response: etcdserverpb.DowngradeResponse; takesKeys: false; returnsKeys: false; field: 'action' | 'version' };
+  'Auth.AuthEnable': { kind: 'unary'; request: etcdserverpb.AuthEnableRequest; response: etcdserverpb.AuthEnableResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Auth.AuthDisable': { kind: 'unary'; request: etcdserverpb.AuthDisableRequest; response: etcdserverpb.AuthDisableResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Auth.AuthStatus': { kind: 'unary'; request: etcdserverpb.AuthStatusRequest; response: etcdserverpb.AuthStatusResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Auth.Authenticate': { kind: 'unary'; request: etcdserverpb.AuthenticateRequest; response: etcdserverpb.AuthenticateResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'password' };
+  'Auth.UserAdd': { kind: 'unary'; request: etcdserverpb.AuthUserAddRequest; response: etcdserverpb.AuthUserAddResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'password' | 'no_password' | 'hashedPassword' };
+  'Auth.UserGet': { kind: 'unary'; request: etcdserverpb.AuthUserGetRequest; response: etcdserverpb.AuthUserGetResponse; takesKeys: false; returnsKeys: false; field: 'name' };
+  'Auth.UserList': { kind: 'unary'; request: etcdserverpb.AuthUserListRequest; response: etcdserverpb.AuthUserListResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Auth.UserDelete': { kind: 'unary'; request: etcdserverpb.AuthUserDeleteRequest; response: etcdserverpb.AuthUserDeleteResponse; takesKeys: false; returnsKeys: false; field: 'name' };
+  'Auth.UserChangePassword': { kind: 'unary'; request: etcdserverpb.AuthUserChangePasswordRequest; response: etcdserverpb.AuthUserChangePasswordResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'password' | 'hashedPassword' };
+  'Auth.UserGrantRole': { kind: 'unary'; request: etcdserverpb.AuthUserGrantRoleRequest; response: etcdserverpb.AuthUserGrantRoleResponse; takesKeys: false; returnsKeys: false; field: 'user' | 'role' };
+  'Auth.UserRevokeRole': { kind: 'unary'; request: etcdserverpb.AuthUserRevokeRoleRequest; response: etcdserverpb.AuthUserRevokeRoleResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'role' };
+  'Auth.RoleAdd': { kind: 'unary'; request: etcdserverpb.AuthRoleAddRequest; response: etcdserverpb.AuthRoleAddResponse; takesKeys: false; returnsKeys: false; field: 'name' };
+  'Auth.RoleGet': { kind: 'unary'; request: etcdserverpb.AuthRoleGetRequest; response: etcdserverpb.AuthRoleGetResponse; takesKeys: false; returnsKeys: true; field: 'role' };
+  'Auth.RoleList': { kind: 'unary'; request: etcdserverpb.AuthRoleListRequest; response: etcdserverpb.AuthRoleListResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Auth.RoleDelete': { kind: 'unary'; request: etcdserverpb.AuthRoleDeleteRequest; response: etcdserverpb.AuthRoleDeleteResponse; takesKeys: false; returnsKeys: false; field: 'role' };
+  'Auth.RoleGrantPermission': { kind: 'unary'; request: etcdserverpb.AuthRoleGrantPermissionRequest; response: etcdserverpb.AuthRoleGrantPermissionResponse; takesKeys: true; returnsKeys: false; field: 'name' | 'permType' | 'key' | 'range_end' };
+  'Auth.RoleRevokePermission': { kind: 'unary'; request: etcdserverpb.AuthRoleRevokePermissionRequest; response: etcdserverpb.AuthRoleRevokePermissionResponse; takesKeys: true; returnsKeys: false; field: 'role' | 'key' | 'range_end' };
+  'Counter.Increment': { kind: 'unary'; request: etcdts.IncrementRequest; response: etcdts.IncrementResponse; takesKeys: true; returnsKeys: false; field: 'key' | 'delta' };
+  'Sasl.Mechanisms': { kind: 'unary'; request: etcdts.SaslMechanismsRequest; response: etcdts.SaslMechanismsResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Sasl.Step': { kind: 'unary'; request: etcdts.SaslStepRequest; response: etcdts.SaslStepResponse; takesKeys: false; returnsKeys: false; field: 'mechanism' | 'data' | 'session' };
+  'Tenant.TenantAdd': { kind: 'unary'; request: etcdts.TenantLimitsRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'max_bytes' | 'max_keys' | 'max_rps' };
+  'Tenant.TenantUpdate': { kind: 'unary'; request: etcdts.TenantLimitsRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'max_bytes' | 'max_keys' | 'max_rps' };
+  'Tenant.TenantGet': { kind: 'unary'; request: etcdts.TenantRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' };
+  'Tenant.TenantList': { kind: 'unary'; request: etcdts.TenantListRequest; response: etcdts.TenantListResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Tenant.TenantDelete': { kind: 'unary'; request: etcdts.TenantRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' };
+  'Tenant.TenantAddUser': { kind: 'unary'; request: etcdts.TenantUserRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'user' };
+  'Tenant.TenantRemoveUser': { kind: 'unary'; request: etcdts.TenantUserRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'user' };
+  'Usage.KeyUsage': { kind: 'unary'; request: etcdts.KeyUsageRequest; response: etcdts.KeyUsageResponse; takesKeys: true; returnsKeys: true; field: 'prefix' | 'depth' | 'limit' | 'top' };
+  'Health.Check': { kind: 'unary'; request: health.HealthCheckRequest; response: health.HealthCheckResponse; takesKeys: false; returnsKeys: false; field: 'service' };
+  'Health.Watch': { kind: 'server-stream'; request: health.HealthCheckRequest; response: health.HealthCheckResponse; takesKeys: false; returnsKeys: false; field: 'service' };
+  'Health.List': { kind: 'unary'; request: health.HealthListRequest; response: health.HealthListResponse; takesKeys: false; returnsKeys: false; field: never };
+  'Election.Campaign': { kind: 'unary'; request: v3electionpb.CampaignRequest; response: v3electionpb.CampaignResponse; takesKeys: true; returnsKeys: true; field: 'name' | 'lease' | 'value' };
+  'Election.Proclaim': { kind: 'unary'; request: v3electionpb.ProclaimRequest; response: v3electionpb.ProclaimResponse; takesKeys: true; returnsKeys: false; field: 'name' | 'key' | 'rev' | 'lease' | 'value' };
+  'Election.Leader': { kind: 'unary'; request: v3electionpb.LeaderRequest; response: v3electionpb.LeaderResponse; takesKeys: true; returnsKeys: true; field: 'name' };
+  'Election.Observe': { kind: 'server-stream'; request: v3electionpb.LeaderRequest; response: v3electionpb.LeaderResponse; takesKeys: true; returnsKeys: true; field: 'name' };
+  'Election.Resign': { kind: 'unary'; request: v3electionpb.ResignRequest; response: v3electionpb.ResignResponse; takesKeys: true; returnsKeys: false; field: 'name' | 'key' | 'rev' | 'lease' };
+  'Lock.Lock': { kind: 'unary'; request: v3lockpb.LockRequest; response: v3lockpb.LockResponse; takesKeys: true; returnsKeys: true; field: 'name' | 'lease' };
+  'Lock.Unlock': { kind: 'unary'; request: v3lockpb.UnlockRequest; response: v3lockpb.UnlockResponse; takesKeys: true; returnsKeys: false; field: 'key' };
+}
