@@ -34,6 +34,9 @@ export function codeName(code: StatusCode): string {
   return name === 'ok' ? 'OK' : `${name[0]?.toUpperCase()}${name.slice(1)}`;
 }
 
+/** Why a request was rejected before it had any effect, where the status code leaves that open. */
+export type RejectionReason = 'overload' | 'tenantRate' | 'tenantQuota';
+
 /** A refusal that a client sees: a value that is returned, never thrown in the core. */
 export interface EtcdError {
   readonly kind: 'etcd-error';
@@ -41,10 +44,19 @@ export interface EtcdError {
   readonly message: string;
   /** Only from a rate limit: the time after which a request is admitted again. */
   readonly retryAfterMs?: number | undefined;
+  readonly rejectedFor?: RejectionReason;
 }
 
 export function etcdError(code: StatusCode, message: string): EtcdError {
   return { kind: 'etcd-error', code, message };
+}
+
+export function rejectionError(
+  code: StatusCode,
+  message: string,
+  rejectedFor: RejectionReason,
+): EtcdError {
+  return { ...etcdError(code, message), rejectedFor };
 }
 
 export function isEtcdError(value: unknown): value is EtcdError {
@@ -98,7 +110,7 @@ export const Errors = {
   ),
   clusterIDMismatch: etcdError(Code.failedPrecondition, 'etcdserver: cluster ID mismatch'),
   requestTooLarge: etcdError(Code.invalidArgument, 'etcdserver: request is too large'),
-  tooManyRequests: etcdError(Code.unknown, 'etcdserver: too many requests'),
+  tooManyRequests: rejectionError(Code.unknown, 'etcdserver: too many requests', 'overload'),
   rootUserNotExist: etcdError(Code.failedPrecondition, 'etcdserver: root user does not exist'),
   rootRoleNotExist: etcdError(
     Code.failedPrecondition,

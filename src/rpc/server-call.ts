@@ -1,7 +1,7 @@
 // What a handler of a gRPC method sees: one running call, however it came in (HTTP/2, gateway,
 // in-process). All callbacks; who owns which bytes is said at each place.
 
-import type { EtcdError, StatusCode } from '../base/errors.js';
+import type { EtcdError, RejectionReason, StatusCode } from '../base/errors.js';
 import type { KeySpace } from '../base/key-space.js';
 import type { Address, PeerCertificate } from '../host/host.js';
 import type { CallTrace } from './call-trace.js';
@@ -141,7 +141,7 @@ export interface CallObserver {
   sent(sizeBytes: number, message?: SentMessage): void;
   /** The last event: its method has never seen it, or it has ended. */
   refused(code: StatusCode, message: string): void;
-  finished(code: StatusCode, message: string): void;
+  finished(code: StatusCode, message: string, rejectedFor?: RejectionReason): void;
 }
 
 export type UnaryRun = (call: ServerCall, request: Uint8Array) => void;

@@ -6,7 +6,7 @@
 // Source: gRPC over HTTP/2 (PROTOCOL-HTTP2.md); grpc-go internal/transport for the exact words.
 
 import { utf8 } from '../base/bytes.js';
-import type { StatusCode } from '../base/errors.js';
+import type { RejectionReason, StatusCode } from '../base/errors.js';
 import { QUOTED_CHARACTERS_MAX } from '../base/limits.js';
 import { quotedByte } from '../base/quote.js';
 import type { GunzipFailure } from '../host/host.js';
@@ -20,6 +20,8 @@ export interface GrpcStatus {
   readonly isUnseen?: boolean;
   /** Only from a rate limit: the time after which a request is admitted again. */
   readonly retryAfterMs?: number | undefined;
+  /** Known only inside the member; it is not sent. */
+  readonly rejectedFor?: RejectionReason;
 }
 
 /** The trailer with `retryAfterMs`. Source: gRPC proposal A6, "Pushback". */

@@ -212,3 +212,41 @@ test('a flood of rejected requests is counted, and evicts no accepted one', asyn
   assert.equal(denied('guest')[0].key, key, 'an anonymous flood hides no rejection of a user');
   assert.ok(of('/Mechanisms', '').some(({ dropped }) => dropped));
 });
+
+test("calls over a tenant's quota or rate limit count as rejected", async (t) => {
+  const path = join(temporaryFolder(t, 'audit'), 'audit.log');
+  const member = await startServer(t, { flags: [`--audit-log=${path}`, '--bcrypt-cost=4'] });
+  const options = { endpoints: member.clientUrl, timeoutMs: 60_000 };
+  const { auth, tenant } = openClient(t, options).rpc;
+  for (const name of ['root', 'quota', 'rate']) await auth.userAdd({ name, password: SECRET });
+  await auth.userGrantRole({ user: 'root', role: 'root' });
+  await tenant.tenantAdd({ name: 'quota', maxBytes: 500 });
+  await tenant.tenantAdd({ name: 'rate', maxRps: 1 });
+  for (const name of ['quota', 'rate']) await tenant.tenantAddUser({ name, user: name });
+  await auth.authEnable();
+  const key = btoa('k'.repeat(1000));
+  // The first flood uses up the allowance for rejected requests. A lock fails in an inner call.
+  const floods = [
+    ['quota', 'kv/put', { key }, 250],
+    ['quota', 'lock/lock', { name: key }, 20],
+    ['rate', 'kv/range', { key }, 20],
+  ];
+  for (const [name, route, request, length] of floods) {
+    const { token } = await auth.authenticate({ name, password: SECRET });
+    const init = {
+      method: 'POST',
+      headers: { authorization: token },
+      body: JSON.stringify(request),
+    };
+    const call = async () => (await fetch(`${member.clientUrl}/v3/${route}`, init)).text();
+    await Promise.all(Array.from({ length }, call));
+  }
+  await member.stop();
+  const summaries = linesOf(path).filter(
+    ({ dropped, result }) => dropped && result === 'ResourceExhausted',
+  );
+  assert.deepEqual(
+    new Set(summaries.map(({ method }) => method)),
+    new Set(['/etcdserverpb.KV/Put', '/v3lockpb.Lock/Lock', '/etcdserverpb.KV/Range']),
+  );
+});

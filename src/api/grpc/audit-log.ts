@@ -2,7 +2,7 @@
 // written. All others share a rate limit, which is separate for clients without a login.
 
 import { EMPTY_BYTES, utf8 } from '../../base/bytes.js';
-import { Code, codeName, Errors } from '../../base/errors.js';
+import { Code, codeName } from '../../base/errors.js';
 import { AUDIT_FIELDS_BYTES, AUDIT_REJECTED_FIELDS_BYTES } from '../../base/limits.js';
 import type { Clock, Host } from '../../host/host.js';
 import type { Peer } from '../../rpc/server-call.js';
@@ -42,9 +42,8 @@ const SUMMARY_USER_LENGTH_MAX = 64;
 const OK = utf8(',"result":"OK"}\n');
 const REVISION = utf8(',"revision":');
 
-export function isRejection({ code, message }: GrpcStatus): boolean {
-  if (REJECTIONS.has(code) || message === Errors.tooManyRequests.message) return true;
-  return code === Code.resourceExhausted && message.startsWith('etcdserver: tenant ');
+export function isRejection({ code, rejectedFor }: GrpcStatus): boolean {
+  return rejectedFor !== undefined || REJECTIONS.has(code);
 }
 
 export class AuditLog {

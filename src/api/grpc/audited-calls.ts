@@ -3,7 +3,13 @@
 
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { concatBytes } from '../../base/bytes.js';
-import { Code, codeName, isEtcdError, type StatusCode } from '../../base/errors.js';
+import {
+  Code,
+  codeName,
+  isEtcdError,
+  type RejectionReason,
+  type StatusCode,
+} from '../../base/errors.js';
 import type { CallTrace } from '../../rpc/call-trace.js';
 import type {
   CallKind,
@@ -175,9 +181,9 @@ class AuditedCall implements CallObserver, AuditEntry {
     this.ports.log.record(this, { code, message }, true);
   }
 
-  finished(code: StatusCode, message: string): void {
+  finished(code: StatusCode, message: string, rejectedFor?: RejectionReason): void {
     this.observer.finished(code, message);
-    const status = code === Code.ok ? OK : { code, message };
+    const status = code === Code.ok ? OK : { code, message, rejectedFor };
     const isRejected = status !== OK && isRejection(status);
     if (status === OK && this.user !== '') this.isAnonymous = false;
     if (!isRejected) this.identifyAgain();

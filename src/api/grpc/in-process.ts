@@ -5,7 +5,7 @@
 // interceptor nor observer. They end with the outer call, and it ends with the server.
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { Errors, type EtcdError } from '../../base/errors.js';
 import type { CallPort, Target, UnaryDone } from '../../client/calls/call-port.js';
 import type { Host } from '../../host/host.js';
 import type { CallTrace, SpanAttributes } from '../../rpc/call-trace.js';
@@ -76,8 +76,7 @@ export class InProcess {
   end(outer: ServerCall, answer: Uint8Array | GrpcStatus | EtcdError): void {
     this.waiting.delete(outer);
     if (answer instanceof Uint8Array) outer.respond(answer);
-    else if (isEtcdError(answer)) outer.fail(answer);
-    else outer.finish(answer.code, answer.message);
+    else outer.fail({ ...answer, kind: 'etcd-error' });
   }
 
   stop(): void {

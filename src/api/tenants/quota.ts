@@ -10,7 +10,14 @@
 // size is reserved in the same way (backend-space.ts).
 
 import { LIMIT_NAMES, type Tenant } from '../../auth/tenants.js';
-import { Code, type EtcdError, Errors, etcdError, type StatusCode } from '../../base/errors.js';
+import {
+  Code,
+  Errors,
+  type EtcdError,
+  etcdError,
+  rejectionError,
+  type StatusCode,
+} from '../../base/errors.js';
 import { TENANT_BATCH_MS, TENANT_WRITES_WAITING_MAX } from '../../base/limits.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
 import type { TimerHandle } from '../../host/host.js';
@@ -207,10 +214,11 @@ function excessOf(tenant: Tenant, usage: Usage, growth: Usage): EtcdError | unde
   ] as const;
   for (const [unit, limit, max] of bounds) {
     if (max === 0 || growth[unit] === 0 || usage[unit] + growth[unit] <= max) continue;
-    return etcdError(
+    return rejectionError(
       Code.resourceExhausted,
       `etcdserver: tenant ${tenant.name} exceeded its quota (${LIMIT_NAMES[limit]}): ` +
         `${usage[unit]} of ${max} ${unit} used, ${growth[unit]} more requested`,
+      'tenantQuota',
     );
   }
   return undefined;

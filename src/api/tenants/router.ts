@@ -9,7 +9,7 @@
 import { NOBODY } from '../../auth/identity.js';
 import type { Tenant } from '../../auth/tenants.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { Code, Errors, etcdError, isEtcdError } from '../../base/errors.js';
+import { Code, Errors, isEtcdError, rejectionError } from '../../base/errors.js';
 import {
   TENANT_BURST_RATE_FACTOR,
   TENANT_BATCH_MS,
@@ -142,7 +142,11 @@ class Router {
     // Clients of 0.2.0 recognize this error by `(max-rps)`.
     const limit = `its rate limit (max-rps) of ${maxRps} requests per second`;
     const error = {
-      ...etcdError(Code.resourceExhausted, `etcdserver: tenant ${name} exceeded ${limit}`),
+      ...rejectionError(
+        Code.resourceExhausted,
+        `etcdserver: tenant ${name} exceeded ${limit}`,
+        'tenantRate',
+      ),
       retryAfterMs: Math.ceil(1000 / maxRps),
     };
     this.server.host.timers.after(TENANT_BATCH_MS, () => {

@@ -80,7 +80,8 @@ export class TranslatedCall implements ServerCall {
   }
 
   fail(error: EtcdError): void {
-    this.finish(error.code, error.message, error.retryAfterMs);
+    this.handled(error.code);
+    this.call.fail(error);
   }
 
   onCancel(run: (reason: CancelReason) => void): void {

@@ -9,7 +9,7 @@
 // on what comes in is dropped and what the handler says is ignored.
 // Source: grpc-go server.go, rpc_util.go for order and words of the statuses.
 
-import { Code, type EtcdError, Errors, etcdError, type StatusCode } from '../../base/errors.js';
+import { Code, etcdError } from '../../base/errors.js';
 import type { Arena } from '../../base/arena.js';
 import { concatBytes } from '../../base/bytes.js';
 import { ANSWER_SMALL_BYTES, GZIP_MESSAGE_BYTES_MAX } from '../../base/limits.js';
@@ -29,24 +29,20 @@ import {
   PREFIX_BYTES,
   wholeMessageLength,
 } from '../../wire/grpc-message.js';
-import { DEADLINE_EXCEEDED, decodeBinary, type RequestHead } from '../../wire/grpc-request.js';
+import { decodeBinary, type RequestHead } from '../../wire/grpc-request.js';
 import type { HeaderList } from '../../wire/headers.js';
 import type { Http2Stream, StreamEvents } from '../../wire/http2/streams.js';
-import type { AnswerGate, GateCall, LaneName } from '../answer-gate.js';
-import type { CallTrace } from '../call-trace.js';
-import type { DeadlineWheel, WheelItem } from '../deadline-wheel.js';
+import type { AnswerGate } from '../answer-gate.js';
 import type { CallShare } from '../share.js';
-import type { GrpcServerOptions } from './grpc-options.js';
-import type { SlowCalls } from './slow-calls.js';
+import { AdmittedCall, type CallServer } from './admitted-call.js';
 import type {
   CallEvents,
-  CallObserver,
-  CancelReason,
   GrpcMethod,
   Peer,
   ResponseTail,
   RunningCall,
   ServerCall,
+  UnaryRun,
 } from '../server-call.js';
 import { decompress, type DeliveryObserver, InboundMessages } from './grpc-inbound.js';
 import type { RejectionTrailers } from './rejection-trailers.js';
@@ -70,57 +66,21 @@ export interface CallSession {
   /** Unary calls without an answer, and the bytes of all requests without one. */
   callsOpen: number;
   requestsBytes: number;
-  readonly server: {
-    readonly options: GrpcServerOptions;
-    readonly arena: Arena;
-    readonly callWheel: DeadlineWheel;
-    readonly requests: RequestTotal;
-    readonly slowCalls: SlowCalls | undefined;
-  };
-}
-
-/** Of `bytesMax` one connection may take so large a part: the others need room. */
-const CONNECTION_SHARE = 0.5;
-
-/** Requests of the calls that have no answer yet, on all connections. */
-export interface RequestTotal {
-  bytes: number;
-  readonly bytesMax: number;
+  readonly server: CallServer & { readonly arena: Arena };
 }
 
 export class Http2ServerCall
-  implements RunningCall, StreamEvents, MessageSink, DeliveryObserver, WheelItem, GateCall
+  extends AdmittedCall<AnswerGate>
+  implements RunningCall, StreamEvents, MessageSink, DeliveryObserver
 {
   private readonly session: CallSession;
   private readonly stream: Http2Stream;
   private readonly head: RequestHead;
   private readonly method: GrpcMethod;
-  deadlineUs: number;
-  wheelSlot = -1;
-  wheelNext: WheelItem | undefined = undefined;
-  wheelPrevious: WheelItem | undefined = undefined;
-
-  private over = false;
-  private report: CallObserver | undefined = undefined;
   private headersSent = false;
-  private cancelListener: ((reason: CancelReason) => void) | undefined = undefined;
-  private drainListener: (() => void) | undefined = undefined;
-
-  share: CallShare | undefined = undefined;
-  private gate: AnswerGate;
-  /** Where it has a place ('now': none), and where it was refused last. */
-  private place: LaneName = 'now';
-  private refusedIn: LaneName = 'now';
-  private roomListener: (() => void) | undefined = undefined;
-
   private reader: MessageReader | undefined = undefined;
   /** Only calls with a request stream have one. */
   private readonly inbound: InboundMessages | undefined;
-  /** Unary and server streams: the request, once it is there. */
-  private request: Uint8Array | undefined = undefined;
-  /** 0: nobody asks how long it takes. */
-  private startedUs = 0;
-  answerBytes = 0;
 
   constructor(
     session: CallSession,
@@ -129,12 +89,11 @@ export class Http2ServerCall
     method: GrpcMethod,
     deadlineUs: number,
   ) {
+    super(session.server, method.kind === 'unary' ? session.answers : session.streams, deadlineUs);
     this.session = session;
     this.stream = stream;
     this.head = head;
     this.method = method;
-    this.deadlineUs = deadlineUs;
-    this.gate = method.kind === 'unary' ? session.answers : session.streams;
     this.inbound = method.kind === 'stream' ? new InboundMessages(this) : undefined;
     stream.account = this.gate;
     if (method.kind === 'unary') session.callsOpen++;
@@ -145,8 +104,8 @@ export class Http2ServerCall
     const encoding = this.head.encoding;
     if (encoding !== '' && encoding !== 'identity' && encoding !== 'gzip') {
       this.finish(Code.unimplemented, this.unknownEncoding());
-    } else if (this.method.kind === 'stream') {
-      this.startStream(this.method.run);
+    } else if (this.method.kind === 'stream' && this.admit('stream')) {
+      this.method.run(this);
     }
     if (ended) this.onEnd();
   }
@@ -161,24 +120,6 @@ export class Http2ServerCall
     this.fail(refusal);
     report?.refused(refusal.code, refusal.message);
     return true;
-  }
-
-  private startStream(run: (call: ServerCall) => void): void {
-    if (this.isIntercepted('stream')) return;
-    run(this);
-  }
-
-  private isIntercepted(kind: 'unary' | 'stream'): boolean {
-    const { observer, intercept } = this.session.server.options;
-    const report = observer?.started(this, kind);
-    if (this.request !== undefined) report?.received(this.request.length, this.request);
-    const refusal = intercept?.(this, kind, this.request);
-    if (refusal === undefined) this.report = report;
-    else {
-      this.fail(refusal);
-      report?.refused(refusal.code, refusal.message);
-    }
-    return this.over;
   }
 
   // -------------------------------------------------------------------------------- the handler
@@ -199,10 +140,6 @@ export class Http2ServerCall
     return this.session.callsOpen;
   }
 
-  get trace(): CallTrace | undefined {
-    return this.report?.trace;
-  }
-
   metadata(name: string): string | undefined {
     const value = this.head.headers.get(name);
     return value !== undefined && name.endsWith('-bin') ? decodeBinary(value) : value;
@@ -213,34 +150,10 @@ export class Http2ServerCall
     return name.endsWith('-bin') ? values.map((value) => decodeBinary(value) ?? '') : values;
   }
 
-  chargeTo(share: CallShare): void {
-    if (this.over || this.share !== undefined) return;
-    if (!share.requests.fits(this.requestBytes())) return this.fail(Errors.tooManyRequests);
-    share.requests.add(this.requestBytes());
-    this.share = share;
+  protected useBudgetsOf(share: CallShare): void {
     const gates = this.session.gatesOf(share);
     this.gate = this.method.kind === 'unary' ? gates.answers : gates.streams;
     this.stream.account = this.gate;
-  }
-
-  backlogBytes(): number {
-    return this.gate.backlogBytes();
-  }
-
-  noteThrottled(): void {
-    this.startedUs &&= this.session.server.slowCalls?.nowUs() ?? 0;
-  }
-
-  noteUser(name: string): void {
-    this.report?.noteUser?.(name);
-  }
-
-  isOver(): boolean {
-    return this.over;
-  }
-
-  onCancel(run: (reason: CancelReason) => void): void {
-    this.cancelListener = run;
   }
 
   respond(message: Uint8Array): void {
@@ -265,22 +178,6 @@ export class Http2ServerCall
     this.end(Code.ok, '');
   }
 
-  finish(code: StatusCode, message: string, retryAfterMs?: number): void {
-    if (this.over) return;
-    this.writeStatus({ code, message, retryAfterMs });
-    this.end(code, message);
-  }
-
-  fail(error: EtcdError): void {
-    this.finish(error.code, error.message, error.retryAfterMs);
-  }
-
-  abort(error: EtcdError): void {
-    if (this.over) return;
-    this.cancelListener?.('canceled');
-    this.fail(error);
-  }
-
   receive(events: CallEvents): void {
     this.inbound?.deliverTo(events);
   }
@@ -288,18 +185,14 @@ export class Http2ServerCall
   send(message: Uint8Array): boolean {
     if (this.over || !this.mayWrite(message.length)) return true;
     this.writeMessage(message);
-    this.leavePlace();
+    this.release();
     return this.mayGoOn();
   }
 
   sendChunks(chunks: readonly Uint8Array[]): boolean {
     if (this.over || !this.writeChunks(chunks)) return true;
-    this.leavePlace();
+    this.release();
     return this.mayGoOn();
-  }
-
-  onDrain(run: () => void): void {
-    this.drainListener = run;
   }
 
   pause(): void {
@@ -320,40 +213,6 @@ export class Http2ServerCall
     return false;
   }
 
-  // HOT: bench/micro/grpc.
-  hasRoom(answerBytes?: number): boolean {
-    this.refusedIn = 'now';
-    return this.gate.hasRoom(answerBytes);
-  }
-
-  reserve(kind: 'read' | 'write'): boolean {
-    if (this.over || this.place !== 'now') return true;
-    this.refusedIn = kind;
-    if (!this.gate.takePlace(kind)) return false;
-    this.place = kind;
-    return true;
-  }
-
-  release(): void {
-    this.leavePlace();
-  }
-
-  whenRoom(run: () => void): void {
-    if (this.over) return;
-    this.roomListener = run;
-    if (!this.gate.wait(this.refusedIn, this)) this.abort(Errors.tooManyRequests);
-  }
-
-  requestBytes(): number {
-    return this.request?.length ?? 0;
-  }
-
-  goOn(): void {
-    const run = this.roomListener;
-    this.roomListener = undefined;
-    run?.();
-  }
-
   /**
    * A stream may keep 64 KiB waiting, and a small message where the connection's streams hold too
    * much already. It goes on when its own client reads it, whatever becomes of the others.
@@ -361,12 +220,6 @@ export class Http2ServerCall
   private mayGoOn(): boolean {
     const { stream } = this;
     return !stream.isFull(this.gate.hasRoom(undefined) ? stream.backlogMark() : ANSWER_SMALL_BYTES);
-  }
-
-  private leavePlace(): void {
-    if (this.place === 'now') return;
-    this.gate.leavePlace(this.place);
-    this.place = 'now';
   }
 
   private writeHeaders(): void {
@@ -392,8 +245,7 @@ export class Http2ServerCall
     } else {
       this.stream.sendMessage(MessageFlag.plain, message);
     }
-    this.answerBytes += message.length;
-    this.report?.sent(message.length, message);
+    this.noteSent(message.length, message);
   }
 
   private writeChunks(chunks: readonly Uint8Array[], tailBytes = 0): boolean {
@@ -407,12 +259,11 @@ export class Http2ServerCall
     this.writeHeaders();
     if (tailBytes > 0) this.stream.sendMessageHead(chunks, length - tailBytes, tailBytes);
     else this.stream.sendMessageChunks(MessageFlag.plain, chunks, length);
-    this.answerBytes += length;
-    this.report?.sent(length, chunks);
+    this.noteSent(length, chunks);
     return true;
   }
 
-  private writeStatus(status: GrpcStatus): void {
+  protected writeStatus(status: GrpcStatus): void {
     if (this.headersSent) {
       this.stream.end(status.code === Code.ok ? OK_TRAILERS : statusTrailers(status, false));
       return;
@@ -421,22 +272,10 @@ export class Http2ServerCall
     this.stream.end(undefined);
   }
 
-  private end(code: StatusCode, message: string): void {
-    this.over = true;
-    const { session, request, startedUs } = this;
-    const requestBytes = this.requestBytes();
-    if (startedUs > 0 && request) session.server.slowCalls?.ended(this, request, startedUs);
-    if (this.method.kind === 'unary') session.callsOpen--;
-    session.requestsBytes -= requestBytes;
-    this.share?.requests.add(-requestBytes);
-    session.server.requests.bytes -= requestBytes;
+  protected onEnded(): void {
+    if (this.method.kind === 'unary') this.session.callsOpen--;
     this.inbound?.close();
     this.reader?.stop();
-    this.leavePlace();
-    if (this.roomListener !== undefined) this.gate.forget(this.refusedIn, this);
-    this.roomListener = undefined;
-    if (this.wheelSlot !== -1) session.server.callWheel.remove(this);
-    this.report?.finished(code, message);
   }
 
   // ---------------------------------------------------------------------------------- receiving
@@ -480,16 +319,11 @@ export class Http2ServerCall
     else this.takeOnly(unpacked);
   }
 
-  private takeUnary(
-    request: Uint8Array,
-    run: (call: ServerCall, request: Uint8Array) => void,
-  ): void {
-    if (this.request !== undefined || !this.keep(request)) return;
+  private takeUnary(request: Uint8Array, run: UnaryRun): void {
+    if (this.request !== undefined || !this.keep(request, this.session)) return;
     // What follows is nobody's, whatever it is.
     this.reader?.stop();
-    this.startedUs = this.session.server.slowCalls?.nowUs() ?? 0;
-    if (this.isIntercepted('unary')) return;
-    run(this, request);
+    if (this.admit('unary')) run(this, request);
   }
 
   /** The request of a server stream, which runs once the client has half-closed. */
@@ -497,26 +331,7 @@ export class Http2ServerCall
     if (this.request !== undefined) {
       const words = 'received multiple request messages for non-client-streaming RPC';
       this.finish(Code.internal, `cardinality violation: ${words}`);
-    } else this.keep(request);
-  }
-
-  /** False: refused. A call that waits, for a leader say, keeps its request as long. */
-  private keep(request: Uint8Array): boolean {
-    const { session } = this;
-    const { requests } = session.server;
-    const { length } = request;
-    const isTooMuch =
-      (requests.bytes > 0 && requests.bytes + length > requests.bytesMax) ||
-      (session.requestsBytes > 0 &&
-        session.requestsBytes + length > requests.bytesMax * CONNECTION_SHARE);
-    if (isTooMuch) {
-      this.fail(Errors.tooManyRequests);
-      return false;
-    }
-    requests.bytes += length;
-    session.requestsBytes += length;
-    this.request = request;
-    return true;
+    } else this.keep(request, this.session);
   }
 
   onDelivered(message: Uint8Array, wireBytes: number): void {
@@ -552,14 +367,7 @@ export class Http2ServerCall
       this.finish(Code.internal, `cardinality violation: ${words}`);
       return;
     }
-    if (this.isIntercepted('stream')) return;
-    run(this, this.request);
-  }
-
-  onTooLarge(lengthBytes: number): void {
-    const max = this.session.server.options.receiveBytesMax;
-    const words = 'grpc: received message larger than max';
-    this.abort(etcdError(Code.resourceExhausted, `${words} (${lengthBytes} vs. ${max})`));
+    if (this.admit('stream')) run(this, this.request);
   }
 
   onOverfull(): void {
@@ -575,16 +383,7 @@ export class Http2ServerCall
   }
 
   onReset(_code: number): void {
-    if (this.over) return;
-    const listener = this.cancelListener;
-    this.end(Code.canceled, '');
-    listener?.('canceled');
-  }
-
-  onDeadline(): void {
-    if (this.over) return;
-    this.cancelListener?.('deadline');
-    this.finish(DEADLINE_EXCEEDED.code, DEADLINE_EXCEEDED.message);
+    this.cancel();
   }
 
   private unknownEncoding(): string {

@@ -6,26 +6,16 @@
 // caller; messages pass by reference, so neither side may change them afterwards.
 
 import { concatBytes } from '../../base/bytes.js';
-import { Code, type EtcdError, Errors, etcdError, type StatusCode } from '../../base/errors.js';
+import { Code } from '../../base/errors.js';
 import { STREAM_OUTPUT_HIGH_BYTES, STREAM_OUTPUT_LOW_BYTES } from '../../base/limits.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { DEADLINE_EXCEEDED, unknownMethod } from '../../wire/grpc-request.js';
-import type { AnswerGate, GateCall, LaneName } from '../answer-gate.js';
+import type { AnswerGate } from '../answer-gate.js';
 import type { CallTrace } from '../call-trace.js';
-import type { WheelItem } from '../deadline-wheel.js';
 import type { CallShare } from '../share.js';
+import { AdmittedCall } from './admitted-call.js';
 import type { GrpcServer } from './grpc-server.js';
-import type {
-  CallEvents,
-  CallKind,
-  CallObserver,
-  CancelReason,
-  GrpcMethod,
-  Peer,
-  ResponseTail,
-  RunningCall,
-  ServerCall,
-} from '../server-call.js';
+import type { CallEvents, GrpcMethod, Peer, ResponseTail, RunningCall } from '../server-call.js';
 
 export interface LocalCallOptions {
   readonly peer: Peer;
@@ -127,28 +117,17 @@ class CallerEnd implements LocalCall {
   }
 }
 
-class LocalServerCall implements RunningCall, WheelItem, GateCall {
+class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements RunningCall {
   readonly path: string;
-  private readonly server: GrpcServer;
+  declare protected readonly server: GrpcServer;
   private readonly options: LocalCallOptions;
   private readonly method: GrpcMethod | undefined;
-  deadlineUs: number;
   readonly callsOpen = 1;
-  share: CallShare | undefined = undefined;
-  wheelSlot = -1;
-  wheelNext: WheelItem | undefined = undefined;
-  wheelPrevious: WheelItem | undefined = undefined;
 
   private caller: CallerEnd | undefined = undefined;
-  private over = false;
-  private isObserved = false;
-  private report: CallObserver | undefined = undefined;
-  private cancelListener: ((reason: CancelReason) => void) | undefined = undefined;
-  private drainListener: (() => void) | undefined = undefined;
 
   // From the caller to the handler.
   private events: CallEvents | undefined = undefined;
-  private request: Uint8Array | undefined = undefined;
   private held: Uint8Array[] = [];
   private halfClosed = false;
   private halfCloseIsTold = false;
@@ -157,18 +136,10 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
 
   // From the handler to the caller.
   private answers: (readonly Uint8Array[])[] = [];
-  private answerBytes = 0;
-  private sentBytes = 0;
-  /** When the request of a unary call was there; 0: nobody asks for it. */
-  private startedUs = 0;
+  private queuedBytes = 0;
   private wantsDrain = false;
   private status: GrpcStatus | undefined = undefined;
   private isArranged = false;
-
-  /** Where it has a place in the gate ('now': none), and where it was refused last. */
-  private place: LaneName = 'now';
-  private refusedIn: LaneName = 'now';
-  private roomListener: (() => void) | undefined = undefined;
 
   constructor(
     server: GrpcServer,
@@ -177,10 +148,9 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     deadlineUs: number,
     method: GrpcMethod | undefined,
   ) {
-    this.server = server;
+    super(server, options.gate, deadlineUs);
     this.path = path;
     this.options = options;
-    this.deadlineUs = deadlineUs;
     this.method = method;
   }
 
@@ -196,52 +166,21 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
       return this.finish(DEADLINE_EXCEEDED.code, DEADLINE_EXCEEDED.message);
     }
     if (this.options.timeoutMs !== undefined) this.server.callWheel.add(this);
-    if (this.method.kind === 'stream' && !this.isIntercepted('stream')) this.method.run(this);
-  }
-
-  private isIntercepted(kind: CallKind): boolean {
-    const { observer, intercept } = this.server.options;
-    this.isObserved = true;
-    const report = observer?.started(this, kind);
-    if (this.request !== undefined) report?.received(this.request.length, this.request);
-    const refusal = intercept?.(this, kind, this.request);
-    if (refusal === undefined) this.report = report;
-    else {
-      this.fail(refusal);
-      report?.refused(refusal.code, refusal.message);
-    }
-    return this.over;
+    if (this.method.kind === 'stream' && this.admit('stream')) this.method.run(this);
   }
 
   // --------------------------------------------------------------------------- from the caller
 
   takeMessage(message: Uint8Array): void {
     if (this.over || this.halfClosed) return;
-    const max = this.server.options.receiveBytesMax;
-    if (message.length > max) {
-      const words = `grpc: received message larger than max (${message.length} vs. ${max})`;
-      return this.abort(etcdError(Code.resourceExhausted, words));
-    }
+    if (message.length > this.server.options.receiveBytesMax)
+      return this.onTooLarge(message.length);
     if (this.method?.kind === 'stream') {
       this.held.push(message);
       this.deliverHeld();
     } else if (this.request === undefined && this.keep(message)) {
-      if (this.method?.kind !== 'unary') return;
-      this.startedUs = this.server.slowCalls?.nowUs() ?? 0;
-      this.runWith(message, this.method.run, 'unary');
+      if (this.method?.kind === 'unary' && this.admit('unary')) this.method.run(this, message);
     }
-  }
-
-  /** False: refused. A call that waits, for a leader say, keeps its request as long. */
-  private keep(request: Uint8Array): boolean {
-    const { requests } = this.server;
-    if (requests.bytes > 0 && requests.bytes + request.length > requests.bytesMax) {
-      this.fail(Errors.tooManyRequests);
-      return false;
-    }
-    requests.bytes += request.length;
-    this.request = request;
-    return true;
   }
 
   /** Messages wait; the caller is told when they do no more. */
@@ -255,18 +194,9 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     this.halfClosed = true;
     if (this.method?.kind === 'stream') return this.deliverHeld();
     if (this.request === undefined) return this.finish(Code.unknown, 'EOF');
-    if (this.method?.kind === 'server-stream') {
-      this.runWith(this.request, this.method.run, 'stream');
+    if (this.method?.kind === 'server-stream' && this.admit('stream')) {
+      this.method.run(this, this.request);
     }
-  }
-
-  private runWith(
-    request: Uint8Array,
-    run: (call: ServerCall, request: Uint8Array) => void,
-    kind: CallKind,
-  ): void {
-    if (this.isIntercepted(kind)) return;
-    run(this, request);
   }
 
   private deliverHeld(): void {
@@ -281,19 +211,6 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     if (!mayTell || this.events === undefined || this.isPaused || this.over) return;
     this.halfCloseIsTold = true;
     this.events.onHalfClose();
-  }
-
-  cancel(): void {
-    if (this.over) return;
-    const listener = this.cancelListener;
-    this.end(Code.canceled, '');
-    listener?.('canceled');
-  }
-
-  onDeadline(): void {
-    if (this.over) return;
-    this.cancelListener?.('deadline');
-    this.finish(DEADLINE_EXCEEDED.code, DEADLINE_EXCEEDED.message);
   }
 
   /** Tells the caller what there is, at the end of this turn. */
@@ -316,7 +233,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     while (this.answers.length > 0 && !caller.isPaused && !caller.isCancelled) {
       const chunks = this.answers.shift();
       if (chunks === undefined) return;
-      this.answerBytes -= sizeOf(chunks);
+      this.queuedBytes -= sizeOf(chunks);
       if (caller.events.onChunks !== undefined) caller.events.onChunks(chunks);
       else caller.events.onMessage(joined(chunks));
     }
@@ -325,7 +242,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     if (status !== undefined) {
       this.caller = undefined;
       caller.events.onStatus(status);
-    } else if (this.wantsDrain && this.answerBytes < STREAM_OUTPUT_LOW_BYTES) {
+    } else if (this.wantsDrain && this.queuedBytes < STREAM_OUTPUT_LOW_BYTES) {
       this.wantsDrain = false;
       this.drainListener?.();
     }
@@ -341,7 +258,7 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     return this.options.peer;
   }
 
-  get trace(): CallTrace | undefined {
+  override get trace(): CallTrace | undefined {
     return this.report?.trace ?? this.options.trace;
   }
 
@@ -351,35 +268,6 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
 
   metadataAll(name: string): readonly string[] {
     return this.options.metadata.filter(([each]) => each === name).map(([, value]) => value);
-  }
-
-  chargeTo(share: CallShare): void {
-    if (this.over || this.share !== undefined) return;
-    if (!share.requests.fits(this.requestBytes())) return this.fail(Errors.tooManyRequests);
-    share.requests.add(this.requestBytes());
-    this.share = share;
-    const gate = this.options.gate ?? this.options.callerGate;
-    gate?.moveTo(this.server.budgetsOf(share).answers);
-  }
-
-  backlogBytes(): number {
-    return this.options.gate?.backlogBytes() ?? 0;
-  }
-
-  noteThrottled(): void {
-    this.startedUs &&= this.server.slowCalls?.nowUs() ?? 0;
-  }
-
-  noteUser(name: string): void {
-    this.report?.noteUser?.(name);
-  }
-
-  isOver(): boolean {
-    return this.over;
-  }
-
-  onCancel(run: (reason: CancelReason) => void): void {
-    this.cancelListener = run;
   }
 
   respond(message: Uint8Array): void {
@@ -401,24 +289,6 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     this.finish(Code.ok, '');
   }
 
-  finish(code: StatusCode, message: string, retryAfterMs?: number): void {
-    if (this.over) return;
-    this.status = retryAfterMs === undefined ? { code, message } : { code, message, retryAfterMs };
-    if (!this.isObserved) this.options.onRejected?.(this.status);
-    this.arrangeDelivery();
-    this.end(code, message);
-  }
-
-  abort(error: EtcdError): void {
-    if (this.over) return;
-    this.cancelListener?.('canceled');
-    this.fail(error);
-  }
-
-  fail(error: EtcdError): void {
-    this.finish(error.code, error.message, error.retryAfterMs);
-  }
-
   receive(events: CallEvents): void {
     this.events = events;
     this.deliverHeld();
@@ -432,62 +302,14 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     if (this.over) return true;
     const sizeBytes = sizeOf(chunks);
     this.answers.push(chunks);
-    this.answerBytes += sizeBytes;
-    this.sentBytes += sizeBytes;
-    this.options.gate?.count(sizeBytes);
-    this.leavePlace();
-    this.report?.sent(sizeBytes, chunks);
+    this.queuedBytes += sizeBytes;
+    this.gate?.count(sizeBytes);
+    this.release();
+    this.noteSent(sizeBytes, chunks);
     this.arrangeDelivery();
-    if (this.answerBytes < STREAM_OUTPUT_HIGH_BYTES) return true;
+    if (this.queuedBytes < STREAM_OUTPUT_HIGH_BYTES) return true;
     this.wantsDrain = true;
     return false;
-  }
-
-  onDrain(run: () => void): void {
-    this.drainListener = run;
-  }
-
-  // Without a gate answers pass by reference to a caller who bounds its own calls.
-
-  hasRoom(answerBytes?: number): boolean {
-    this.refusedIn = 'now';
-    return this.options.gate?.hasRoom(answerBytes) ?? true;
-  }
-
-  reserve(kind: 'read' | 'write'): boolean {
-    const { gate } = this.options;
-    if (gate === undefined || this.over || this.place !== 'now') return true;
-    this.refusedIn = kind;
-    if (!gate.takePlace(kind)) return false;
-    this.place = kind;
-    return true;
-  }
-
-  release(): void {
-    this.leavePlace();
-  }
-
-  whenRoom(run: () => void): void {
-    const { gate } = this.options;
-    if (this.over) return;
-    if (gate === undefined) return this.server.options.timers.endOfTurn(run);
-    this.roomListener = run;
-    if (!gate.wait(this.refusedIn, this)) this.abort(Errors.tooManyRequests);
-  }
-
-  requestBytes(): number {
-    return this.request?.length ?? 0;
-  }
-
-  goOn(): void {
-    const run = this.roomListener;
-    this.roomListener = undefined;
-    run?.();
-  }
-
-  private leavePlace(): void {
-    if (this.place !== 'now') this.options.gate?.leavePlace(this.place);
-    this.place = 'now';
   }
 
   pause(): void {
@@ -499,20 +321,20 @@ class LocalServerCall implements RunningCall, WheelItem, GateCall {
     this.deliverHeld();
   }
 
-  private end(code: StatusCode, message: string): void {
-    this.over = true;
+  protected useBudgetsOf(share: CallShare): void {
+    (this.gate ?? this.options.callerGate)?.moveTo(this.server.budgetsOf(share).answers);
+  }
+
+  protected writeStatus({ code, message, retryAfterMs, rejectedFor }: GrpcStatus): void {
+    this.status = { code, message };
+    if (retryAfterMs !== undefined) this.status = { ...this.status, retryAfterMs };
+    if (rejectedFor !== undefined) this.status = { ...this.status, rejectedFor };
+    if (!this.isObserved) this.options.onRejected?.(this.status);
+    this.arrangeDelivery();
+  }
+
+  protected onEnded(): void {
     this.held = [];
-    const { path, peer, request, startedUs, sentBytes: answerBytes } = this;
-    if (startedUs > 0 && request !== undefined) {
-      this.server.slowCalls?.ended({ path, peer, answerBytes }, request, startedUs);
-    }
-    this.server.requests.bytes -= this.requestBytes();
-    this.share?.requests.add(-this.requestBytes());
-    this.leavePlace();
-    if (this.roomListener !== undefined) this.options.gate?.forget(this.refusedIn, this);
-    this.roomListener = undefined;
-    this.server.callWheel.remove(this);
-    this.report?.finished(code, message);
   }
 }
 
