@@ -83,7 +83,9 @@ export class IdTokens {
       if (verified.isWithdrawn?.()) this.rejections.add('its signing key was withdrawn', username);
       else if (this.usernameOf(token) === undefined) {
         const exp = jsonTime(verified.expiresUs);
-        this.rejections.add(`the token has expired: the "exp" claim is ${exp}`, username);
+        this.rejections.add(`the token has expired: the "exp" claim is ${exp}`, username, {
+          isAboutTime: true,
+        });
       }
       return;
     }
@@ -122,7 +124,8 @@ export class IdTokens {
       this.waiting.delete(token);
       this.waitingCount -= waiting.length;
       const error = this.store(token, result);
-      if (error !== undefined) this.rejections.add(error);
+      const isAboutTime = result.kind === 'invalid' && result.isAboutTime;
+      if (error !== undefined) this.rejections.add(error, undefined, { isAboutTime });
       for (const next of waiting) next(result.kind === 'unavailable' ? PROVIDER_DOWN : undefined);
     });
   }

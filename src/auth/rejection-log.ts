@@ -8,8 +8,6 @@ const INTERVAL_US = 10_000_000;
 const LINES_MAX = 20;
 /** A reason may quote a claim, which is a client's text. */
 const TEXT_CHARS_MAX = 400;
-/** The time is a field, because in the reason it would make each retry a new line. */
-const ABOUT_TIME = /"(exp|nbf)" claim is/;
 
 export class RejectionLog {
   private readonly clock: Clock;
@@ -24,7 +22,8 @@ export class RejectionLog {
     this.log = log;
   }
 
-  add(reason: string, username?: string): void {
+  /** The server's time is a field, because in the reason it would make each retry a new line. */
+  add(reason: string, username?: string, { isAboutTime = false } = {}): void {
     const nowUs = this.clock.monotonicUs();
     if (nowUs >= this.intervalEndUs) {
       this.intervalEndUs = nowUs + INTERVAL_US;
@@ -43,7 +42,7 @@ export class RejectionLog {
     this.log.warn('rejected an OIDC token', {
       ...(user !== undefined && { user }),
       error,
-      ...(ABOUT_TIME.test(error) && { 'server-time': jsonTime(this.clock.wallUs()) }),
+      ...(isAboutTime && { 'server-time': jsonTime(this.clock.wallUs()) }),
       ...(suppressed > 0 && { suppressed }),
     });
   }

@@ -62,7 +62,12 @@ export type IdTokenResult =
       /** Whether the provider's latest key set lacks the key that signed the token. */
       readonly isWithdrawn?: () => boolean;
     }
-  | { readonly kind: 'invalid' | 'unavailable'; readonly reason: string };
+  | {
+      readonly kind: 'invalid' | 'unavailable';
+      readonly reason: string;
+      /** The token has expired, or is not valid yet. */
+      readonly isAboutTime?: boolean;
+    };
 
 // ---------------------------------------------------------------------------------------- time
 

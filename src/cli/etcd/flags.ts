@@ -44,7 +44,7 @@ export function parseFlags(args: readonly string[]): FlagResult {
     // A lone dash is an argument, not a flag.
     if (arg.length < 2 || !arg.startsWith('-')) break;
     const parsed = parseOne(arg, args[at + 1]);
-    if ('refusal' in parsed) return withFlagHints(parsed.refusal, args.slice(at));
+    if ('refusal' in parsed) return withFlagHints(parsed, args.slice(at));
     at += parsed.consumed;
     if (!IGNORED.has(parsed.name)) add(values, parsed);
   }
@@ -52,7 +52,10 @@ export function parseFlags(args: readonly string[]): FlagResult {
 }
 
 /** Go stops at the first unknown flag. Naming all removed ones saves a failed start for each. */
-function withFlagHints(refusal: FlagRefusal, args: readonly string[]): FlagResult {
+function withFlagHints(
+  { refusal, invalidValueOf }: RefusedFlag,
+  args: readonly string[],
+): FlagResult {
   const names = new Set(args.flatMap((arg) => /^--?(\w[\w-]*)(?:=|$)/.exec(arg)?.[1] ?? []));
   const lines = [...names].flatMap((name) => {
     if (BY_NAME.has(name) || IGNORED.has(name)) return [];
@@ -61,7 +64,7 @@ function withFlagHints(refusal: FlagRefusal, args: readonly string[]): FlagResul
     return advice === undefined ? [] : [`--${name}: ${advice}`];
   });
   if (refusal.kind === 'help') return { refusal };
-  if (/^invalid value .* for flag -snapshot-interval:/.test(refusal.message))
+  if (invalidValueOf === 'snapshot-interval')
     lines.unshift('--snapshot-interval: give a number of seconds, such as 300');
   if (lines.length === 0) return { refusal };
   return { refusal: { ...refusal, hint: lines.join('\n') } };
@@ -85,8 +88,14 @@ function add(
   values.set(name, before === undefined ? value : `${before},${value}`);
 }
 
+interface RefusedFlag {
+  readonly refusal: FlagRefusal;
+  /** The name of the flag, if its value is the reason. */
+  readonly invalidValueOf?: string;
+}
+
 type OneFlag =
-  | { readonly refusal: FlagRefusal }
+  | RefusedFlag
   | { readonly name: string; readonly value: string; readonly consumed: 1 | 2 };
 
 function parseOne(arg: string, next: string | undefined): OneFlag {
@@ -118,7 +127,10 @@ function checked(
   // Go's flag package leaves the word "flag" out where the value is a boolean.
   const what = row.type === 'bool' ? 'boolean value' : 'value';
   const flag = row.type === 'bool' ? `-${name}` : `flag -${name}`;
-  return misuse(`invalid ${what} ${quote(value)} for ${flag}: ${complaint}`);
+  return {
+    ...misuse(`invalid ${what} ${quote(value)} for ${flag}: ${complaint}`),
+    invalidValueOf: name,
+  };
 }
 
 function misuse(message: string): { readonly refusal: FlagRefusal } {

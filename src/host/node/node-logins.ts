@@ -82,29 +82,40 @@ class Provider {
         error instanceof errors.JWSSignatureVerificationFailed
       )
         return undefined;
-      return { kind: 'invalid', reason: (await this.ruleError(token, error)) ?? reasonOf(error) };
+      return { kind: 'invalid', reason: reasonOf(error), ...(await this.ruleError(token, error)) };
     }
   }
 
   /** jose's messages name neither the token's value nor the expected one. */
-  private async ruleError(token: string, error: unknown): Promise<string | undefined> {
+  private async ruleError(
+    token: string,
+    error: unknown,
+  ): Promise<{ reason: string; isAboutTime?: true } | undefined> {
     const { decodeProtectedHeader, errors } = await import('jose');
     const { audience, algorithms } = this.rules;
     if (error instanceof errors.JOSEAlgNotAllowed) {
       const { alg } = decodeProtectedHeader(token);
-      return `--oidc-signing-algs is ${algorithms.join()}, but the "alg" header is "${alg}"`;
+      return {
+        reason: `--oidc-signing-algs is ${algorithms.join()}, but the "alg" header is "${alg}"`,
+      };
     }
     if (error instanceof errors.JWTExpired) {
-      return `the token has expired: the "exp" claim is ${timeText(error.payload.exp)}`;
+      return {
+        reason: `the token has expired: the "exp" claim is ${timeText(error.payload.exp)}`,
+        isAboutTime: true,
+      };
     }
     if (!(error instanceof errors.JWTClaimValidationFailed)) return undefined;
     const { claim, reason, payload } = error;
     if (claim === 'aud') {
       const actual = JSON.stringify(payload.aud) ?? 'missing';
-      return `--oidc-audience is "${audience}", but the "aud" claim is ${actual}`;
+      return { reason: `--oidc-audience is "${audience}", but the "aud" claim is ${actual}` };
     }
     if (claim !== 'nbf' || reason !== 'check_failed') return undefined;
-    return `the token is not valid yet: the "nbf" claim is ${timeText(payload.nbf)}, more than ${CLOCK_SKEW_SECONDS} s ahead of the server's clock`;
+    return {
+      reason: `the token is not valid yet: the "nbf" claim is ${timeText(payload.nbf)}, more than ${CLOCK_SKEW_SECONDS} s ahead of the server's clock`,
+      isAboutTime: true,
+    };
   }
 
   /** Like kube-apiserver, a token with a key ID is verified only with the key of that ID. */

@@ -36,6 +36,7 @@ export function corruptAlarm(facts: ClusterFacts): Observation[] {
   const subject = ids.includes('0') ? 'The cluster' : labelsOf(members, ids);
   const alarm = {
     severity: 'critical',
+    alarm: 'CORRUPT',
     ...(ids.length === 1 && ids[0] !== '0' && { member: ids[0] }),
     message: `${subject} has a CORRUPT alarm, so the cluster rejects writes.`,
   } as const;

@@ -112,6 +112,8 @@ export interface Observation {
   readonly message: string;
   /** The ID of the member that it concerns. */
   readonly member?: string;
+  /** The active alarm that it reports. */
+  readonly alarm?: 'CORRUPT' | 'NOSPACE';
   /** What to do, as a sentence that introduces `commands`. */
   readonly fix?: string;
   readonly commands?: readonly string[];

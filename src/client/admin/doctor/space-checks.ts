@@ -45,6 +45,7 @@ export function noSpaceAlarm(facts: ClusterFacts): Observation[] {
   if (ids.length === 0) return [];
   const alarm = {
     severity: 'critical',
+    alarm: 'NOSPACE',
     ...(ids.length === 1 && { member: ids[0] }),
     message: `${labelsOf(members, ids)} ${ids.length === 1 ? 'has' : 'have'} a NOSPACE alarm, so the cluster rejects writes.`,
   } as const;

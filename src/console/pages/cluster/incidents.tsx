@@ -148,9 +148,7 @@ function Alarm({ cluster, kind }: { cluster: Cluster; kind: string }): VNode {
     .map(({ memberId }) => members.find(({ id }) => id === memberId)?.label ?? hexOf(memberId))
     .sort()
     .join(', ');
-  const finding = cluster.findings.find(
-    ({ check, message }) => check === 'alarms' && message.includes(` a ${kind} alarm, `),
-  );
+  const finding = cluster.findings.find(({ alarm }) => alarm === kind);
   const advises = (verb: string): boolean =>
     finding?.commands?.some((line) => line.startsWith(`etcdctl ${verb} `)) === true;
   const serving = members.filter(
