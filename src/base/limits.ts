@@ -1,6 +1,5 @@
-// Every bound of the program in one place: unit in the name, reason beside it, and the
-// relations that must hold between bounds asserted below. Rooms import from here instead of
-// inventing numbers.
+// The shared bounds of the program: unit in the name, reason beside it, and the relations that must
+// hold between bounds asserted below. A new limit that one file uses belongs in that file.
 
 import { assert } from './assert.js';
 
@@ -32,43 +31,10 @@ export const CALLS_OPEN_FEW = 16;
 
 /** Requests that may wait for a leader at once, and their bytes; etcd bounds neither. */
 export const PROPOSALS_WAITING_MAX = 20_000;
-/** A counter remembers the members that contend for it for this long after its last use. */
-export const COUNTER_IDLE_MS = 500;
-/** The largest values of the fields of a KeyUsage request. */
-export const USAGE_REQUEST_MAX = { depth: 16, limit: 10_000, top: 100 } as const;
-/** Memory for the directories of one KeyUsage call: about 50,000 of them. */
-export const USAGE_DIRECTORY_BYTES_MAX = 8 * 1_048_576;
-/** KeyUsage calls that one user or tenant may have running on a member. Each scans the whole database. */
-export const USAGE_SCANS_MAX = 4;
-/** How often a KeyUsage call that waited for its client checks whether it may start its scan. */
-export const USAGE_SCAN_RETRY_MS = 50;
-/** The share of the backend quota that tenants cannot use, so that they do not raise NOSPACE. */
-export const TENANT_BACKEND_RESERVE = 0.1;
-/** A tenant's burst runs at this multiple of its rate limit, so that it does not delay others. */
-export const TENANT_BURST_RATE_FACTOR = 2;
-/** The start of a burst is not paced: this many requests, plus those of this many milliseconds. */
-export const TENANT_UNPACED_REQUESTS = 16;
-export const TENANT_UNPACED_MS = 5;
 /** Rejected and paced calls are batched over this time, which slows clients that retry at once. */
 export const TENANT_BATCH_MS = 10;
-/**
- * Tenants together may use this part of each shared budget, and one tenant may use this part of what
- * the other tenants leave of it: a quarter of the budget at most.
- */
-export const TENANTS_BUDGET_PART = 3 / 4;
-export const TENANT_BUDGET_PART = 1 / 3;
-/** The pause before a failed step in the cleanup of a tenant's lease is repeated. */
-export const TENANT_CLEANUP_RETRY_MS = 250;
-/** How often watch streams are checked for users that have left their tenant. */
-export const TENANT_WATCH_CHECK_MS = 1000;
-/** Writes of one tenant that wait for a quota decision. */
-export const TENANT_WRITES_WAITING_MAX = 2048;
-/** After a revision with more changes, usage is counted again instead of updated. */
-export const TENANT_CHANGES_FOLLOWED_MAX = 256;
 /** The records that a usage count reads in one event-loop iteration. */
 export const TENANT_SCAN_PAGE_BYTES = 131_072;
-/** Concurrent lease revocations while a tenant is deleted. */
-export const TENANT_REVOKES_AT_ONCE = 128;
 export const PROPOSALS_WAITING_BYTES_MAX = 256 * 1_048_576;
 
 /**
@@ -119,8 +85,6 @@ export const WAL_SLOW_SYNC_MS = 1000;
 
 /** Entries of the raft log kept in memory; older ones are read back from the WAL when wanted. */
 export const RAFT_LOG_BYTES_MAX = 64 * 1_048_576;
-/** Of these, the entries kept although they are applied and no follower lacks them. */
-export const RAFT_LOG_REPLICATED_BYTES_MAX = 4 * 1_048_576;
 /** What one bulk read of older entries should bring (one entry may be larger). */
 export const RAFT_LOG_READ_BYTES = 4 * 1_048_576;
 /** Bulk reads kept and in flight at once: one for each member that lags, and one for apply. */
@@ -162,20 +126,6 @@ export const DEFRAGMENT_BATCH_BYTES = 4 * 1_048_576;
 export const PASS_WINDOW_BYTES = 131_072;
 /** Indexing a record at boot takes about as long as reading this many bytes. */
 export const RECORD_COST_BYTES = 1024;
-/** Boot reads a database of a lower cost in about half a second, so it gets no index checkpoint. */
-export const CHECKPOINT_COST_BYTES_MIN = 256 * 1_048_576;
-/** The records between two checkpoints cost at least this much for each entry of the first, … */
-export const CHECKPOINT_ENTRY_COST_BYTES = 256;
-/** … and at least this multiple of its size. */
-export const CHECKPOINT_SIZE_FACTOR = 4;
-/** At a clean stop, a checkpoint is due this many times sooner. */
-export const CHECKPOINT_STOP_DIVISOR = 4;
-/** A checkpoint is written in pieces of at least this size. */
-export const CHECKPOINT_WRITE_BYTES = 1_048_576;
-/** A checkpoint is synced in parts, so that no sync of the WAL waits behind all of it. */
-export const CHECKPOINT_SYNC_BYTES = 8 * 1_048_576;
-/** From a boot that used a checkpoint to the background check of the database. */
-export const DATABASE_CHECK_DELAY_MS = 1000;
 /**
  * Changes that came while it copied are copied, too, until so little is left that commits may wait
  * for it; or this often, if clients write as fast as it copies.
@@ -192,8 +142,6 @@ export const WAL_PURGE_INTERVAL_MS = 30_000;
 export const PUBLISH_RETRY_MS = 50;
 /** How often cluster and storage version are compared (etcd: monitorVersionInterval). */
 export const VERSION_CHECK_INTERVAL_MS = 4000;
-/** The first pause between probes while the cluster version is undecided. It then grows. */
-export const VERSION_RETRY_MS = 50;
 /** Changes of the membership that wait for the one before them; people make few. */
 export const MEMBER_CHANGES_WAITING_MAX = 100;
 /** After so long a change that was proposed is taken for lost: an election timeout. */
@@ -222,12 +170,6 @@ export const APPLY_WAIT_MS = 1000;
 
 /** How often it is looked whether they are, where nothing tells. */
 export const APPLY_POLL_MS = 10;
-/** A leader tolerates a stalled database commit this many times longer than a stalled WAL write. */
-export const STALL_BACKEND_FACTOR = 3;
-/** The most election timeouts that a leader tolerates a stalled WAL write, after repeated stalls. */
-export const STALL_BACKOFF_MAX = 4;
-/** Election timeouts without a stall after which the tolerance returns to one. */
-export const STALL_BACKOFF_RESET_TIMEOUTS = 300;
 /** Pause between two attempts to ask the leader something (etcd: 50 ms, or none). */
 export const PEER_QUESTION_PAUSE_MS = 50;
 /** One message on a raft stream (etcd: 512 MiB); memory is taken as it arrives. */
@@ -263,7 +205,6 @@ export const PEER_SNAPSHOT_GATHERED_BYTES = 2 * PEER_SNAPSHOT_PIECE_BYTES;
 export const PEER_SNAPSHOT_SYNC_BYTES = 32 * 1_048_576;
 /** Memory for the leaves of a snapshot that is being received. The others are read back from disk. */
 export const ABRIDGED_BYTES_MAX = 256 * 1_048_576;
-export const ABRIDGED_LEAF_BYTES_MAX = 8 * 1_048_576;
 /** A snapshot that does not move is given up; its receiver may sync and read a big file meanwhile. */
 export const PEER_SNAPSHOT_STALL_MS = 300_000;
 /** How often another member is asked whether it lives and what time it has (etcd: the same). */
@@ -313,8 +254,6 @@ export const METRICS_CONNECTIONS_MAX = 50;
 
 /** Reading the clock costs as much as a tenth of a put: the apply loop looks once in so many. */
 export const APPLY_ENTRIES_PER_CLOCK_READ = 32;
-/** For that count, a large entry is one more entry per this many bytes. */
-export const APPLY_BYTES_PER_ENTRY = 1024;
 
 /**
  * Messages inside messages that the protobuf decoder follows (Go: 10,000). A transaction level
@@ -329,18 +268,8 @@ export const PROTOBUF_GROUP_DEPTH_MAX = 10_000;
 /** Brackets inside brackets of a JSON value, Go's number exactly: they cost a bit each. */
 export const JSON_DEPTH_MAX = 10_000;
 
-/** How often an open stream checks whether its OIDC token is due for verification. */
-export const STREAM_TOKEN_CHECK_MS = 5000;
-
 /** A request's share of an audit line. With its last operation and the rest, a line is under 64 KiB. */
 export const AUDIT_FIELDS_BYTES = 32 * 1024;
-export const AUDIT_REJECTED_FIELDS_BYTES = 1024;
-/** Each Txn adds three levels of JSON, and common parsers stop at 128. */
-export const AUDIT_TXN_DEPTH_MAX = 32;
-export const AUDIT_REJECTED_BURST_BYTES = 256 * 1024;
-export const AUDIT_REJECTED_BYTES_PER_SECOND = 512;
-export const AUDIT_SUMMARY_MS = 10_000;
-export const AUDIT_SUMMARY_GROUPS_MAX = 16;
 /** Text of an answer that is made at once. */
 export const JSON_PIECE_CHARACTERS = 65_536;
 /**
@@ -353,8 +282,6 @@ export const QUOTED_CHARACTERS_MAX = 1000;
 
 /** DATA and HEADERS that we accept in one frame, announced to the other side (etcd: 16384). */
 export const HTTP2_FRAME_BYTES_MAX = 16_384;
-/** How long a server's PING acknowledgement may wait for other frames to the same client. */
-export const HTTP2_PING_ACK_DELAY_MS = 5;
 /** Window of a new stream, announced (etcd: 65535); large messages are granted more one by one. */
 export const HTTP2_STREAM_WINDOW_BYTES = 65_535;
 /** Window of a connection: bytes in flight only, what has arrived is given back at once. */
@@ -495,33 +422,10 @@ export const CLIENT_RETRIES_MAX = 100;
 export const CLIENT_RETRY_PAUSE_MS = 25;
 /** Longest pause before a stream that must go on is opened again. */
 export const CLIENT_REOPEN_PAUSE_MS_MAX = 1000;
-/** The minimum interval of keepalive pings; servers disconnect clients that ping more (gRPC: 10 s). */
-export const CLIENT_PING_INTERVAL_MS_MIN = 10_000;
-/** A client with several endpoints probes them at this interval while it has calls in flight. */
-export const CLIENT_PROBE_INTERVAL_MS = 5000;
+/** How long a client waits for an endpoint's response to a health probe. */
 export const CLIENT_PROBE_TIMEOUT_MS = 2000;
-/** A unary call without a response for one to two of these periods triggers a probe. */
-export const CLIENT_SLOW_CALL_MS = 500;
-/** A login without a response for this long is also sent to the next endpoint. */
-export const CLIENT_LOGIN_HEDGE_MS = 500;
-/** The same for a lease renewal, unless a tenth of the TTL is shorter. */
-export const CLIENT_RENEWAL_HEDGE_MS = 1000;
-/** Concurrent renewals of one lease. */
-export const CLIENT_RENEWAL_ATTEMPTS_MAX = 4;
-/** Requests that a stream keeps until its first response, to resend them if a learner refuses. */
-export const CLIENT_STREAM_REPLAY_MAX = 1024;
 /** How long a failed lock or campaign waits for the deletion of its key before it rejects. */
 export const CLIENT_CLEANUP_WAIT_MS = 1000;
-/** How long a read that failed with `compacted` waits to learn the compact revision. */
-export const CLIENT_COMPACT_LOOKUP_MS = 5000;
-/** Keys per Range call when a cache loads, and when `scan` cannot stream. */
-export const CLIENT_PAGE_KEYS = 1000;
-/** The interval of progress requests while `cache.sync()` waits. */
-export const CLIENT_CACHE_PROGRESS_MS = 100;
-/** A WebSocket has no flow control, so a paused stream is dropped when it has buffered this much. */
-export const CLIENT_SOCKET_BUFFER_BYTES_MAX = 8_388_608;
-/** The proxy resends unanswered renewals to the next member after this time, doubled per round. */
-export const PROXY_RENEWAL_RESEND_MS = 400;
 /** Runs of a function whose keys others always change first; 9 rivals for one key need up to 40. */
 export const CLIENT_STM_ATTEMPTS_MAX = 1000;
 /** Pause between two runs, doubled with each conflict; of this span a random part is waited. */
@@ -539,20 +443,8 @@ export const HOST_LOOKUP_PAUSE_MS = 1000;
 export const FOUNDER_QUESTION_MS = 1000;
 /** A new member asks whom it joins (etcd: GetClusterFromRemotePeers). */
 export const JOINER_QUESTION_MS = 10_000;
-/** Past --join-timeout, a call still gets this long to report why it fails. */
-export const JOIN_CALL_MS_MIN = 1000;
 /** The shortest pause before --join repeats a step. */
 export const JOIN_RETRY_MS = 250;
-/** Up to this --max-learners, the heartbeats of a ReadIndex also go to learners, as in Go etcd. */
-export const FEW_LEARNERS_MAX = 3;
-/** How often a read replica measures its lag within --read-replica-max-lag. */
-export const REPLICA_PROBES_PER_LAG = 10;
-/** The lag grows between probes, so long intervals would report a healthy replica as behind. */
-export const REPLICA_PROBE_INTERVAL_MS_MAX = 1000;
-/** Reads that make a replica's ReadIndex round full, so that it uses up a whole batch interval. */
-export const REPLICA_ROUND_READS = 10;
-/** Full rounds that an idle read replica may start without delay. */
-export const REPLICA_ROUNDS_BURST = 5;
 /** Members that start together look for each other so often and so long (etcd: the same). */
 export const FIRST_ELECTION_LOOK_MS = 50;
 export const FIRST_ELECTION_MS = 5000;
@@ -615,18 +507,6 @@ export const REFUSALS_KNOWN_MAX = 256;
 export const CERTIFICATE_CHECK_MS = 3_600_000;
 /** Certificates, keys or a revocation list in one file: a hundred thousand revoked are 4 MB. */
 export const TLS_FILE_BYTES_MAX = 16 * 1_048_576;
-/** Candidate issuers that the validation of one chain may try, as in Go. */
-export const TLS_SIGNATURE_CHECKS_MAX = 100;
-/** The largest RSA key that a peer may present, as in Go. */
-export const TLS_RSA_BITS_MAX = 8192;
-/** Comparisons of a name with a name constraint in the validation of one chain. */
-export const TLS_NAME_COMPARISONS_MAX = 250_000;
-/** Memory that Node.js may leak while reading chains, before handshakes are recorded instead. */
-export const TLS_LEAKED_BYTES_MAX = 8 * 1_048_576;
-/** Unrecorded handshakes in flight. Each may still leak one chain after the limit is reached. */
-export const TLS_NATIVE_HANDSHAKES_MAX = 128;
-/** Bytes that a peer may send in a recorded handshake. OpenSSL limits a chain to 100 KiB. */
-export const TLS_HANDSHAKE_BYTES_MAX = 512 * 1024;
 
 /** Block that small arrays are cut from: one allocation for some two hundred entries. */
 export const ARENA_BLOCK_BYTES = 65_536;
@@ -641,8 +521,6 @@ export const BATCH_INTERVAL_MS = 100;
 export const OPEN_BATCH_BYTES_MAX = 64 * 1_048_576;
 /** Frames of the backend's page cache in all. */
 export const PAGE_CACHE_BYTES = 64 * 1_048_576;
-/** By default the value cache may take an eighth of the memory, up to this size. */
-export const VALUE_CACHE_DEFAULT_BYTES_MAX = 1024 * 1_048_576;
 /** Page size of a new db (bbolt takes the machine's; x86-64: 4096). */
 export const NEW_PAGE_BYTES = 4096;
 /** Longest key of a bucket (bbolt: MaxKeySize). */
@@ -657,24 +535,8 @@ export const MVCC_VALUES_AT_ONCE = 32;
 /** Values that a job has brought into the page cache together. */
 export const MVCC_FETCH_VALUES = 256;
 export const MVCC_FETCH_BYTES = 8 * 1_048_576;
-/** Keys that a nested transaction may scan while it is applied. */
-export const TXN_SCANNED_KEYS_MAX = 50_000_000;
-/** The same for any transaction of a tenant. 128 lists of a few thousand keys must fit. */
-export const TENANT_TXN_SCANNED_KEYS_MAX = 1_000_000;
 /** A Range response may hold this much memory. The rest is read as the client consumes it. */
 export const RANGE_HEAD_BYTES = 16 * 1_048_576;
-export const RANGE_TAIL_PAGE_BYTES = 1_048_576;
-/** For a tenant, whose lists must not cause full collections, because those delay other tenants. */
-export const TENANT_RANGE_HEAD_BYTES = 262_144;
-export const TENANT_RANGE_PAGE_BYTES = 65_536;
-/** The records in a Txn response, without those of its largest operation: a Range has no limit. */
-export const TXN_RESPONSE_BYTES_MAX = 256 * 1_048_576;
-/** A writing Txn may return this much even if its client has not read earlier responses. */
-export const TXN_RESPONSE_GRANTED_BYTES = 4 * 1_048_576;
-/** Larger messages are sent uncompressed, because gzip needs them whole and blocks the event loop. */
-export const GZIP_MESSAGE_BYTES_MAX = 2 * 1_048_576;
-/** For each tenant, and for all other users. A tail holds 4 bytes per key. Later responses are buffered whole. */
-export const RANGE_TAILS_MAX = 16;
 /** Pages with overflow (large values) that stay in the page cache: how many, and their bytes. */
 export const BIG_PAGES_MAX = 256;
 export const BIG_PAGES_BYTES_MAX = 16 * 1_048_576;
@@ -693,8 +555,7 @@ export const WATCH_CHANGES_AT_ONCE = 1024;
  * can make millions, which would exhaust the heap on every replay. Above WATCH_CHANGES_AT_ONCE.
  */
 export const CHANGES_ON_HEAP_MAX = 65_536;
-/** Event messages on one connection above which its watchers get batches, and how long these wait. */
-export const WATCH_MESSAGES_PER_MS = 20;
+/** How long the watchers of a busy connection wait for their next batch. */
 export const WATCH_DEFER_MS = 20;
 /** Event bytes after which a walk through history hands out what it has gathered. */
 export const WATCH_BATCH_BYTES = 65_536;
@@ -734,48 +595,13 @@ export const COLLECTOR_ANSWER_BYTES_MAX = 65_536;
 
 /** Revisions whose time is remembered: 16 bytes each, and thinned out to a quarter when full. */
 export const REVISION_TIMES_MAX = 4096;
-/** The console's charts: one hour of samples. */
-export const CONSOLE_SAMPLE_MS = 5000;
-export const CONSOLE_SAMPLES_MAX = 720;
-/** As many samples at this multiple of the interval cover a day. */
-export const CONSOLE_DAY_SAMPLE_EVERY = 24;
-/** A digest of changes: in total, per revision, and the largest value that it includes. */
-export const CONSOLE_DIGEST_MAX = {
-  events: 500,
-  bytes: 1_048_576,
-  revisionEvents: 20,
-  revisionBytes: 131_072,
-  valueBytes: 65_536,
-} as const;
-/** What a WebSocket of the console may send before it is closed. */
-export const CONSOLE_SOCKET_MAX = { burstBytes: 2_097_152, bytesPerSecond: 524_288 } as const;
-/** The watch behind a digest checks its progress this often, and has this deadline. */
-export const CONSOLE_DIGEST_POLL_MS = 10;
-export const CONSOLE_DIGEST_TIMEOUT_MS = 30_000;
 /** The console reports a peer that takes longer to respond as unreachable. */
 export const CONSOLE_PEER_TIMEOUT_MS = 2000;
-/** Bounds how often open consoles make a member query its peers. */
-export const CONSOLE_REPORT_CACHE_MS = 250;
-/** How long a member waits for a defragmentation that it has relayed. */
-export const CONSOLE_RELAY_TIMEOUT_MS = 3_600_000;
-/** For a member to hash its whole database. */
-export const CONSOLE_HASH_TIMEOUT_MS = 120_000;
-/** Election timeouts without a vote request after which a foreign peer counts as gone. */
-export const FOREIGN_PEER_ELECTIONS = 5;
-/** A catch-up watch checks its progress this often, and ends after 10 s at the latest. */
-export const WATCH_CATCH_UP_POLL_MS = 50;
-export const WATCH_CATCH_UP_POLLS_MAX = 200;
 
 /** Work slice on the main thread; heartbeats must not wait longer. */
 export const SLICE_MS = 4;
-/** A job's slice when little else runs. Shorter ones spend too much time on switching. */
-export const SLICE_MIN_MS = 1;
-/** The same for a tenant's reads: a put of another tenant waits for about three of them. */
-export const SLICE_BRIEF_MS = 0.2;
 /** What sockets have received is taken in for so long in one turn; the rest waits for another. */
 export const READING_MS = 8;
-/** How long a listener's sockets stay unread while it accepts a backlog of connections. */
-export const ACCEPTING_MS = 32;
 
 assert(REQUEST_BYTES_MAX_DEFAULT + GRPC_OVERHEAD_BYTES === 2_097_152, 'the receive limit is 2 MiB');
 assert(
@@ -795,41 +621,15 @@ export const PROFILE_SECONDS_MAX = 300;
 
 // ---------------------------------------------------------------------------- continuous backup
 
-/** Applied entries kept in memory. An outage that outlasts them starts a new timeline. */
-export const BACKUP_BUFFER_BYTES = 64 * 1_048_576;
-/** A backlog is uploaded in segments of about this size. Half of it triggers an early upload. */
-export const BACKUP_SEGMENT_BYTES = 8 * 1_048_576;
-/** Time between segments. With the duration of one upload, this is the loss window. */
-export const BACKUP_FLUSH_MS = 1000;
 /** Time between two listings of the archive by one member. */
 export const BACKUP_SURVEY_MS = 5000;
 /** The least time between two full checks of the archive by one member. */
 export const BACKUP_CHECK_MS = 20_000;
-/** The uploader reads its objects again at an average of 64 KiB and one object per second. */
-export const BACKUP_REREAD_BYTES_PER_MS = 65.536;
-export const BACKUP_REREAD_OBJECT_MS = 1000;
-/** A jump of the wall clock that ends sooner than this does not affect the archive's times. */
-export const BACKUP_CLOCK_HOLD_MS = 60_000;
 /** Delay after a failure. For base snapshots it doubles up to the maximum. */
 export const BACKUP_RETRY_MS = 1000;
 export const BACKUP_RETRY_MS_MAX = 300_000;
-/** How long a graceful stop waits for the last upload. */
-export const BACKUP_STOP_MS = 5000;
 
 // ------------------------------------------------------------------------------------ the v2 API
 
-/** Each level is a comparison of a transaction, which has at most 128 by default. */
-export const V2_PATH_DEPTH_MAX = 100;
-export const V2_TTL_SECONDS_MAX = 1_000_000_000;
-/** A form may be this many times as long as --max-request-bytes, because of its escapes. */
-export const V2_FORM_SHARE = 3;
-export const V2_LISTING_BYTES_MAX = 16 * 1_048_576;
-/** Includes reading the body and waiting for other writes to the key. Watches have no limit. */
-export const V2_REQUEST_MS = 30_000;
-/** The part of it that a request may wait for others, so that one which starts has time to finish. */
-export const V2_QUEUE_MS = 20_000;
 /** Only writes through other members can make an attempt fail. */
 export const V2_WRITE_ATTEMPTS_MAX = 200;
-/** Events that one watch translates before other work gets the event loop. */
-export const V2_EVENTS_PER_STEP = 64;
-export const V2_LOGINS_MAX = 1000;

@@ -1,7 +1,10 @@
 // Sums the sizes of records by directory and finds the largest keys, in bounded memory. Records may
 // arrive in any order. The server uses it for `etcdctl du`, and so does etcdctl against Go etcd.
 
-import { USAGE_DIRECTORY_BYTES_MAX, USAGE_REQUEST_MAX } from './limits.js';
+/** The largest values of the fields of a KeyUsage request. */
+const USAGE_REQUEST_MAX = { depth: 16, limit: 10_000, top: 100 } as const;
+/** Memory for the directories of one KeyUsage call: about 50,000 of them. */
+const USAGE_DIRECTORY_BYTES_MAX = 8 * 1_048_576;
 
 export interface UsageQuery {
   readonly prefix: string;

@@ -1,8 +1,10 @@
 // Validates and reads the backup flags. The host checks the URL and the key file when it opens them.
 
-import { BACKUP_BUFFER_BYTES } from '../base/limits.js';
 import type { BackupOptions } from './member-options.js';
 import type { OptionReader } from './option-reader.js';
+
+/** Applied entries kept in memory. An outage that outlasts them starts a new timeline. */
+const BACKUP_BUFFER_BYTES = 64 * 1_048_576;
 
 export function backupOptions(read: OptionReader): BackupOptions | undefined {
   if (read.text('backup-url') === '') return undefined;

@@ -8,19 +8,21 @@ import type { TokenOptions } from '../auth/token-options.js';
 import {
   BATCH_INTERVAL_MS,
   BATCH_OPS_MAX,
-  CHECKPOINT_COST_BYTES_MIN,
   PAGE_CACHE_BYTES,
   PEER_STREAM_SILENCE_MS,
   REQUEST_BYTES_MAX_DEFAULT,
   TXN_OPS_MAX_DEFAULT,
+  WAL_PURGE_INTERVAL_MS,
   WAL_SEGMENT_BYTES,
   WATCH_PROGRESS_INTERVAL_MS,
-  WAL_PURGE_INTERVAL_MS,
 } from '../base/limits.js';
 import { type MemoryBudgets, memoryBudgets } from './memory-budgets.js';
 import type { DiscoveryOptions, RegistryDiscovery } from './discovery-options.js';
 import { type FeatureGates, GATES_STANDARD } from './feature-gates.js';
 import type { OidcOptions } from '../auth/id-tokens.js';
+
+/** Boot reads a database of a lower cost in about half a second, so it gets no index checkpoint. */
+const CHECKPOINT_COST_BYTES_MIN = 256 * 1_048_576;
 
 /** The history that auto-compaction keeps. */
 export type Retention =

@@ -9,8 +9,10 @@ import {
   RAFT_LOG_BYTES_MAX,
   RAFT_LOG_READ_BYTES,
   REQUESTS_HELD_BYTES_MAX,
-  VALUE_CACHE_DEFAULT_BYTES_MAX,
 } from '../base/limits.js';
+
+/** By default the value cache may take an eighth of the memory, up to this size. */
+const VALUE_CACHE_DEFAULT_BYTES_MAX = 1024 * 1_048_576;
 
 const MIB = 1_048_576;
 /** About what Node.js and the server's code and heap take under load. */

@@ -12,8 +12,13 @@
 // lowest priority instead.
 
 import { assert } from '../base/assert.js';
-import { SLICE_BRIEF_MS, SLICE_MIN_MS, SLICE_MS } from '../base/limits.js';
+import { SLICE_MS } from '../base/limits.js';
 import type { Clock, Job, JobPriority, Jobs, SliceResult, Timers } from './host.js';
+
+/** A job's slice when little else runs. Shorter ones spend too much time on switching. */
+const SLICE_MIN_MS = 1;
+/** The same for a tenant's reads: a put of another tenant waits for about three of them. */
+const SLICE_BRIEF_MS = 0.2;
 
 /** Every so many slices the lowest priority is asked first. */
 const FAIR_EVERY = 8;

@@ -5,9 +5,9 @@ import { test } from 'node:test';
 import { boltBackends } from '../../test/doubles/bolt-backends.js';
 import { MvccWorld } from '../../test/doubles/mvcc-world.js';
 import { concatBytes } from '../base/bytes.js';
-import { RANGE_TAILS_MAX } from '../base/limits.js';
 import { createPrng } from '../host/prng.js';
 import { newRangeRequest } from '../wire/gen/etcdserverpb.js';
+import { RANGE_TAILS_MAX } from './store.js';
 
 const KEYS = 1500;
 const HEAD_BYTES = 200_000;

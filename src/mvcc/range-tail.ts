@@ -4,10 +4,13 @@
 // keeps the revision pinned until the tail ends. A slow client must not delay a compaction or a
 // received snapshot: when either is waiting, the remaining pages are read at once and buffered.
 
-import { RANGE_TAIL_PAGE_BYTES, TENANT_RANGE_PAGE_BYTES } from '../base/limits.js';
 import { PageBuffers } from './page-buffers.js';
 import type { RangeWork } from './range.js';
 import type { Pending } from './work.js';
+
+const RANGE_TAIL_PAGE_BYTES = 1_048_576;
+/** A tenant's lists must not cause full collections, because those delay other tenants. */
+const TENANT_RANGE_PAGE_BYTES = 65_536;
 
 export interface RangeTailPorts {
   read(work: RangeWork, done: () => void): Pending | undefined;

@@ -15,7 +15,6 @@ import { Arena } from '../base/arena.js';
 import { assert } from '../base/assert.js';
 import { type EtcdError, Errors } from '../base/errors.js';
 import type { KeySpace } from '../base/key-space.js';
-import { RANGE_TAILS_MAX } from '../base/limits.js';
 import type { LeaseId, Revision } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
 import { encodeRevision } from '../storage/revision-key.js';
@@ -63,6 +62,9 @@ import { type Pending, runAsJob, Slice, tryNow, type Work } from './work.js';
 import { Writer } from './writer.js';
 import type { LeasedKeys } from './index/leased-keys.js';
 import { SizeScan, type SizeVisitor } from './size-scan.js';
+
+/** For each tenant, and for all other users. A tail holds 4 bytes per key. Later responses are buffered whole. */
+export const RANGE_TAILS_MAX = 16;
 
 export interface StoreOptions extends CompactionHost {
   readonly backend: Backend;

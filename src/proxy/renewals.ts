@@ -7,11 +7,7 @@
 // leases of clients that are gone end, and those of a proxy that is gone.
 
 import { Errors } from '../base/errors.js';
-import {
-  CLIENT_RETRY_PAUSE_MS,
-  PROXY_RENEWAL_RESEND_MS,
-  PROXY_RENEWALS_PER_STREAM_MAX,
-} from '../base/limits.js';
+import { CLIENT_RETRY_PAUSE_MS, PROXY_RENEWALS_PER_STREAM_MAX } from '../base/limits.js';
 import type { LeaseId } from '../base/units.js';
 import type { CallPort, Tried } from '../client/calls/call-port.js';
 import { isTransient } from '../client/calls/transient.js';
@@ -19,6 +15,9 @@ import type { TimerHandle } from '../host/host.js';
 import type { ClientStream, GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import { encodeLeaseKeepAliveRequest } from '../wire/gen/etcdserverpb.js';
 import { HAS_LEADER, type Metadata } from './caller-metadata.js';
+
+/** The proxy resends unanswered renewals to the next member after this time, doubled per round. */
+const PROXY_RENEWAL_RESEND_MS = 400;
 
 const PATH = '/etcdserverpb.Lease/LeaseKeepAlive';
 

@@ -12,10 +12,15 @@ import {
   PROPOSALS_WAITING_BYTES_MAX,
   PROPOSALS_WAITING_MAX,
   REQUESTS_HELD_BYTES_MAX,
-  TENANT_BUDGET_PART,
-  TENANTS_BUDGET_PART,
 } from '../base/limits.js';
 import type { Timers } from '../host/host.js';
+
+/**
+ * Tenants together may use this part of each shared budget, and one tenant may use this part of what
+ * the other tenants leave of it: a quarter of the budget at most.
+ */
+const TENANTS_BUDGET_PART = 3 / 4;
+const TENANT_BUDGET_PART = 1 / 3;
 
 /** What all tenants hold of one budget. */
 export class SharedBudget {

@@ -2,14 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CONSOLE_DIGEST_MAX as MAX } from '../../base/limits.js';
 import { newEvent, newKeyValue } from '../../wire/gen/mvccpb.js';
-import { ChangeDigest } from './change-digest.js';
+import { ChangeDigest, DIGEST_MAX } from './change-digest.js';
 
 const SHAPES = {
   'many revisions': { revisions: 3000, events: 1, keyBytes: 5, valueBytes: 1 },
   'huge revisions': { revisions: 2, events: 20_000, keyBytes: 5, valueBytes: 1000 },
-  'large values': { revisions: 30, events: 30, keyBytes: 5, valueBytes: MAX.valueBytes },
+  'large values': { revisions: 30, events: 30, keyBytes: 5, valueBytes: DIGEST_MAX.valueBytes },
   'huge values': { revisions: 30, events: 1, keyBytes: 5, valueBytes: 1_500_000 },
   'huge keys': { revisions: 5, events: 3, keyBytes: 500_000, valueBytes: 0 },
 };
@@ -23,8 +22,8 @@ for (const [name, shape] of Object.entries(SHAPES)) {
       for (let i = 0; i < shape.events; i++) digest.add(newEvent({ kv, prevKv: kv }));
     }
     const revisions = digest.revisions();
-    assert.ok(JSON.stringify(revisions).length < 1.3 * MAX.bytes);
-    assert.ok(revisions.flatMap(({ events }) => events).length <= MAX.events);
+    assert.ok(JSON.stringify(revisions).length < 1.3 * DIGEST_MAX.bytes);
+    assert.ok(revisions.flatMap(({ events }) => events).length <= DIGEST_MAX.events);
     assert.equal(revisions[0].revision, shape.revisions);
     assert.equal(digest.droppedRevision, shape.revisions - revisions.length);
     assert.ok(revisions.every(({ count }) => count === shape.events));

@@ -3,9 +3,17 @@
 
 import { encodeBase64 } from '../../base/base64.js';
 import { fromLatin1 } from '../../base/bytes.js';
-import { CONSOLE_DIGEST_MAX as MAX } from '../../base/limits.js';
 import type { DigestEvent, DigestRevision, DigestValue } from '../../wire/console-messages.js';
 import { type Event, EventType, type KeyValue } from '../../wire/gen/mvccpb.js';
+
+/** A digest of changes: in total, per revision, and the largest value that it includes. */
+export const DIGEST_MAX = {
+  events: 500,
+  bytes: 1_048_576,
+  revisionEvents: 20,
+  revisionBytes: 131_072,
+  valueBytes: 65_536,
+} as const;
 
 interface Kept {
   readonly revision: number;
@@ -32,7 +40,11 @@ export class ChangeDigest {
       this.kept.push(last);
     }
     last.count += 1;
-    if (last.events.length === MAX.revisionEvents || last.sizeBytes >= MAX.revisionBytes) return;
+    if (
+      last.events.length === DIGEST_MAX.revisionEvents ||
+      last.sizeBytes >= DIGEST_MAX.revisionBytes
+    )
+      return;
     const key = encodeBase64(fromLatin1(kv.key), 'standard');
     const current = type === EventType.delete ? undefined : digestValue(kv);
     const previous = prevKv && digestValue(prevKv);
@@ -51,7 +63,10 @@ export class ChangeDigest {
 
   /** The newest revision always stays, so that a reader makes progress. */
   private dropOldest(): void {
-    while (this.kept.length > 1 && (this.eventCount > MAX.events || this.sizeBytes > MAX.bytes)) {
+    while (
+      this.kept.length > 1 &&
+      (this.eventCount > DIGEST_MAX.events || this.sizeBytes > DIGEST_MAX.bytes)
+    ) {
       const [{ revision, events, sizeBytes }] = this.kept;
       this.kept.shift();
       this.eventCount -= events.length;
@@ -69,7 +84,7 @@ function digestValue({
   lease,
 }: KeyValue): DigestValue {
   return {
-    value: value.length > MAX.valueBytes ? undefined : encodeBase64(value, 'standard'),
+    value: value.length > DIGEST_MAX.valueBytes ? undefined : encodeBase64(value, 'standard'),
     sizeBytes: value.length,
     createRevision,
     modRevision,

@@ -6,7 +6,6 @@
 import { decodeBase64 } from '../../base/base64.js';
 import { fromUtf8, latin1 } from '../../base/bytes.js';
 import { Code, etcdError } from '../../base/errors.js';
-import { CONSOLE_DIGEST_POLL_MS, CONSOLE_DIGEST_TIMEOUT_MS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
 import { callLocally, type LocalCall } from '../../rpc/grpc/local-call.js';
 import type { ChangesMessage, ChangesQuery } from '../../wire/console-messages.js';
@@ -20,6 +19,10 @@ import { watchMethods } from '../../wire/gen/methods.js';
 import { metadataOf, type UserRequest } from '../grpc/user-request.js';
 import { type ConsolePorts, sendJson, sendStatus } from './caller.js';
 import { ChangeDigest } from './change-digest.js';
+
+/** The watch behind a digest checks its progress this often, and has this deadline. */
+const CONSOLE_DIGEST_POLL_MS = 10;
+const CONSOLE_DIGEST_TIMEOUT_MS = 30_000;
 
 /** The watch ID of a response to a progress request. */
 const NO_WATCHER = -1n;

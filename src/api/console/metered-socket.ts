@@ -3,10 +3,12 @@
 // A page ends a watch that delivers too much, but a browser reads ahead without backpressure, by
 // tens of megabytes. These limits are twice the page's own, so the page has seen the overflow by then.
 
-import { CONSOLE_SOCKET_MAX as MAX } from '../../base/limits.js';
 import type { Clock } from '../../host/host.js';
 import type { GatewayClientEvents } from '../gateway/client.js';
 import { SocketClient } from '../gateway/socket-client.js';
+
+/** What a WebSocket of the console may send before it is closed. */
+const MAX = { burstBytes: 2_097_152, bytesPerSecond: 524_288 } as const;
 
 export class MeteredSocket extends SocketClient {
   private readonly clock: Clock;

@@ -2,14 +2,15 @@
 //
 // It reads counters that the member keeps anyway, so requests pay nothing for it.
 
-import {
-  CONSOLE_DAY_SAMPLE_EVERY,
-  CONSOLE_SAMPLE_MS,
-  CONSOLE_SAMPLES_MAX,
-} from '../../base/limits.js';
 import type { Histogram } from '../../base/metrics.js';
 import type { HistoryMessage, MetricSample } from '../../wire/console-messages.js';
 import type { MemberView } from '../server-views.js';
+
+/** The console's charts: one hour of samples. */
+const CONSOLE_SAMPLE_MS = 5000;
+const CONSOLE_SAMPLES_MAX = 720;
+/** As many samples at this multiple of the interval cover a day. */
+const CONSOLE_DAY_SAMPLE_EVERY = 24;
 
 const READ_TYPES = new Set(['Range', 'ReadonlyTxn']);
 const PROCESS_METRICS = /^process_(cpu_seconds_total|resident_memory_bytes)$/;

@@ -2,7 +2,7 @@
 // are local, and the peers are queried on their peer URLs, only while a console is open.
 
 import { fromUtf8 } from '../../base/bytes.js';
-import { CONSOLE_PEER_TIMEOUT_MS, CONSOLE_REPORT_CACHE_MS } from '../../base/limits.js';
+import { CONSOLE_PEER_TIMEOUT_MS } from '../../base/limits.js';
 import { hex, type MemberId } from '../../base/units.js';
 import { SERVER_VERSION, versionText } from '../../base/version.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
@@ -12,6 +12,9 @@ import type { ClusterReport, MemberReport, MemberStatus } from '../../wire/conso
 import { AlarmType } from '../../wire/gen/etcdserverpb.js';
 import type { ConsoleServer } from '../server-views.js';
 import type { MetricHistory } from './metric-history.js';
+
+/** Bounds how often open consoles make a member query its peers. */
+const CONSOLE_REPORT_CACHE_MS = 250;
 
 export const PEER_STATUS_PATH = '/members/console/status';
 

@@ -6,7 +6,6 @@
 import type { Identity } from '../../auth/identity.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, etcdError } from '../../base/errors.js';
-import { CONSOLE_HASH_TIMEOUT_MS, CONSOLE_RELAY_TIMEOUT_MS } from '../../base/limits.js';
 import { hex, type MemberId } from '../../base/units.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
@@ -35,6 +34,11 @@ import {
   PeerReport,
   recipientHeader,
 } from './peer-report.js';
+
+/** How long a member waits for a defragmentation that it has relayed. */
+const CONSOLE_RELAY_TIMEOUT_MS = 3_600_000;
+/** For a member to hash its whole database. */
+const CONSOLE_HASH_TIMEOUT_MS = 120_000;
 
 const ACTIONS = ['defragment', 'move-leader'] as const;
 type Action = (typeof ACTIONS)[number];

@@ -4,11 +4,14 @@
 // The Watch service responds to a progress request only when its watchers are synced.
 
 import { utf8 } from '../../base/bytes.js';
-import { WATCH_CATCH_UP_POLL_MS, WATCH_CATCH_UP_POLLS_MAX } from '../../base/limits.js';
 import type { Timers } from '../../host/host.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { GatewayClientEvents } from './client.js';
 import { PlainClient } from './plain-client.js';
+
+/** A catch-up watch checks its progress this often, and ends after 10 s at the latest. */
+const WATCH_CATCH_UP_POLL_MS = 50;
+const WATCH_CATCH_UP_POLLS_MAX = 200;
 
 const PROGRESS_REQUEST = utf8('{"progress_request":{}}');
 /** Keys and values are base64, so they cannot match. */

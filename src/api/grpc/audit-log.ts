@@ -3,7 +3,7 @@
 
 import { EMPTY_BYTES, utf8 } from '../../base/bytes.js';
 import { Code, codeName } from '../../base/errors.js';
-import { AUDIT_FIELDS_BYTES, AUDIT_REJECTED_FIELDS_BYTES } from '../../base/limits.js';
+import { AUDIT_FIELDS_BYTES } from '../../base/limits.js';
 import type { Clock, Host } from '../../host/host.js';
 import type { Peer } from '../../rpc/server-call.js';
 import type { MessageDescription } from '../../wire/description.js';
@@ -15,6 +15,9 @@ import type { AuditSink } from './audit-buffer.js';
 import { addPutFields, textField } from './audit-fields.js';
 import { RejectionLimit } from './audit-rejections.js';
 import { RequestFields } from './audit-request.js';
+
+/** A rejected request's share of an audit line. */
+const AUDIT_REJECTED_FIELDS_BYTES = 1024;
 
 export interface AuditEntry {
   readonly peer: Peer;

@@ -1,13 +1,12 @@
 // Limits the bytes that rejected requests add to the audit log, so that a flood of them does not
 // rotate the records of accepted ones away. Requests over the limit are counted in summary lines.
 
-import {
-  AUDIT_REJECTED_BURST_BYTES,
-  AUDIT_REJECTED_BYTES_PER_SECOND,
-  AUDIT_SUMMARY_GROUPS_MAX,
-  AUDIT_SUMMARY_MS,
-} from '../../base/limits.js';
 import type { Host, TimerHandle } from '../../host/host.js';
+
+const AUDIT_REJECTED_BURST_BYTES = 256 * 1024;
+const AUDIT_REJECTED_BYTES_PER_SECOND = 512;
+const AUDIT_SUMMARY_MS = 10_000;
+const AUDIT_SUMMARY_GROUPS_MAX = 16;
 
 /** A token bucket of bytes. The line that empties it is written whole. */
 export class RejectionLimit {

@@ -2,7 +2,7 @@
 // remaining operations are counted, and its remaining writes can be listed in further lines.
 
 import { utf8 } from '../../base/bytes.js';
-import { AUDIT_FIELDS_BYTES, AUDIT_TXN_DEPTH_MAX } from '../../base/limits.js';
+import { AUDIT_FIELDS_BYTES } from '../../base/limits.js';
 import type { MessageDescription } from '../../wire/description.js';
 import {
   CompareDescription,
@@ -10,6 +10,9 @@ import {
   RequestOpDescription,
 } from '../../wire/gen/etcdserverpb.js';
 import { recordedField } from './audit-fields.js';
+
+/** Each Txn adds three levels of JSON, and common parsers stop at 128. */
+const AUDIT_TXN_DEPTH_MAX = 32;
 
 export class RequestFields {
   /** JSON members, each with a leading comma. */

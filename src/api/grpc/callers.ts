@@ -9,7 +9,7 @@
 
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
-import { AUTH_CHANGES_OUTLIVED_MAX, STREAM_TOKEN_CHECK_MS } from '../../base/limits.js';
+import { AUTH_CHANGES_OUTLIVED_MAX } from '../../base/limits.js';
 import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import type { Proposal } from '../../server/requests/propose.js';
 import type { Answer } from '../../server/state/applied.js';
@@ -17,6 +17,9 @@ import { recordOf } from '../methods/records.js';
 import type { Need } from '../methods/rules.js';
 import { writeTraced } from './traced-work.js';
 import type { MemberView, WriteServer } from '../server-views.js';
+
+/** How often an open stream checks whether its OIDC token is due for verification. */
+const STREAM_TOKEN_CHECK_MS = 5000;
 
 /** What tells who somebody is. */
 export type Caller = Pick<ServerCall, 'metadata' | 'peer'>;

@@ -9,7 +9,7 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
 import { fail } from '../../base/assert.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
-import { RANGE_HEAD_BYTES, TENANT_RANGE_HEAD_BYTES } from '../../base/limits.js';
+import { RANGE_HEAD_BYTES } from '../../base/limits.js';
 import type { ResponseOptions, TxnResult } from '../../mvcc/answers.js';
 import { translateRecord } from '../../mvcc/record-translation.js';
 import type { RangeStreamMessage } from '../../mvcc/range-stream.js';
@@ -55,6 +55,9 @@ import { discardedError, LargeReads, responseOfWrite } from './large-responses.j
 import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
+
+/** RANGE_HEAD_BYTES for a tenant, whose lists must not delay other tenants with full collections. */
+const TENANT_RANGE_HEAD_BYTES = 262_144;
 
 const PUT_AFTER_OPEN_DELETE = etcdError(
   Code.invalidArgument,

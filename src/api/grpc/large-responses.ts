@@ -9,15 +9,16 @@
 //   too large, also counting those that its client has not read, only the response is discarded.
 
 import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
-import {
-  RANGE_HEAD_BYTES,
-  TXN_RESPONSE_BYTES_MAX,
-  TXN_RESPONSE_GRANTED_BYTES,
-} from '../../base/limits.js';
+import { RANGE_HEAD_BYTES } from '../../base/limits.js';
 import type { ResponseOptions, TxnResult } from '../../mvcc/answers.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { MemberView } from '../server-views.js';
 import { goOnIfRoom } from './answers.js';
+
+/** The records in a Txn response, without those of its largest operation: a Range has no limit. */
+const TXN_RESPONSE_BYTES_MAX = 256 * 1_048_576;
+/** A writing Txn may return this much even if its client has not read earlier responses. */
+const TXN_RESPONSE_GRANTED_BYTES = 4 * 1_048_576;
 
 const LIMIT = `${TXN_RESPONSE_BYTES_MAX / 1_048_576} MiB`;
 const ADVICE = 'read the keys with separate Range requests';

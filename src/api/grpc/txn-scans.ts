@@ -2,9 +2,13 @@
 // operations may scan all keys, and nesting multiplies --max-txn-ops into tens of thousands.
 
 import { Code, type EtcdError, etcdError } from '../../base/errors.js';
-import { TENANT_TXN_SCANNED_KEYS_MAX, TXN_SCANNED_KEYS_MAX } from '../../base/limits.js';
 import { hasRevisionFilters, isInKeyOrder } from '../../mvcc/range.js';
 import type { RangeRequest, RequestOp, TxnRequest } from '../../wire/gen/etcdserverpb.js';
+
+/** Keys that a nested transaction may scan while it is applied. */
+const TXN_SCANNED_KEYS_MAX = 50_000_000;
+/** The same for any transaction of a tenant. 128 lists of a few thousand keys must fit. */
+const TENANT_TXN_SCANNED_KEYS_MAX = 1_000_000;
 
 interface Scan {
   readonly key: string;

@@ -2,7 +2,6 @@
 // serializable read, it needs no quorum. A tenant's user sees the tenant's key space.
 
 import { Code, Errors, etcdError, isEtcdError } from '../../base/errors.js';
-import { USAGE_SCAN_RETRY_MS, USAGE_SCANS_MAX } from '../../base/limits.js';
 import { type UsageQuery, usageQueryError, UsageTally } from '../../base/usage-tally.js';
 import type { SizeVisitor } from '../../mvcc/size-scan.js';
 import type { ServerCall } from '../../rpc/server-call.js';
@@ -13,6 +12,11 @@ import { answer, endWithCall } from './answers.js';
 import { identityOf } from './callers.js';
 import type { Handlers } from './handlers.js';
 import { withHeader } from './headers.js';
+
+/** KeyUsage calls that one user or tenant may have running on a member. Each scans the whole database. */
+const USAGE_SCANS_MAX = 4;
+/** How often a KeyUsage call that waited for its client checks whether it may start its scan. */
+const USAGE_SCAN_RETRY_MS = 50;
 
 const TOO_MANY_SCANS = etcdError(
   Code.resourceExhausted,

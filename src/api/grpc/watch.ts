@@ -15,7 +15,6 @@ import type { KeySpace } from '../../base/key-space.js';
 import { Code, codeName, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import {
   GRPC_OVERHEAD_BYTES,
-  TENANT_WATCH_CHECK_MS,
   WATCH_REQUESTS_PER_TURN,
   WATCHER_OVERHEAD_BYTES,
   WATCHERS_BYTES_MAX,
@@ -43,6 +42,9 @@ import { coversTenantKeys, isRevoked, type WatchGrant } from './watch-grants.js'
 import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from './watch-messages.js';
 import { WatchPace } from '../../mvcc/watch/watch-pace.js';
 import type { WatchServer } from '../server-views.js';
+
+/** How often watch streams are checked for users that have left their tenant. */
+const TENANT_WATCH_CHECK_MS = 1000;
 
 /** Watch id of what concerns no single watcher. */
 const NO_WATCHER = -1n;

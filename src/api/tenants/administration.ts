@@ -19,7 +19,6 @@ import {
 } from '../../auth/tenants.js';
 import { concatBytes } from '../../base/bytes.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
-import { TENANT_REVOKES_AT_ONCE } from '../../base/limits.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { Usage } from '../../server/state/tenant-usage.js';
 import { type Permission, PermissionType } from '../../wire/gen/authpb.js';
@@ -32,6 +31,9 @@ import type { Handler, Handlers } from '../grpc/handlers.js';
 import { withHeader } from '../grpc/headers.js';
 import type { WriteServer } from '../server-views.js';
 import { randomId } from './leases.js';
+
+/** Concurrent lease revocations while a tenant is deleted. */
+const TENANT_REVOKES_AT_ONCE = 128;
 
 interface Entry {
   readonly kind: number;

@@ -2,9 +2,11 @@
 // raise NOSPACE. The database's size shows a write only after its commit, so each write is charged
 // from its admission until then.
 
-import { TENANT_BACKEND_RESERVE } from '../../base/limits.js';
 import type { Index } from '../../base/units.js';
 import type { ApiServer } from '../server-views.js';
+
+/** The share of the backend quota that tenants cannot use, so that they do not raise NOSPACE. */
+const TENANT_BACKEND_RESERVE = 0.1;
 
 /** A commit copies the page that it appends to, and a page can hold four large values. */
 const REWRITTEN_VALUES = 3;

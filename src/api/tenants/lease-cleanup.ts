@@ -5,12 +5,14 @@
 // proposed after the grant, so its outcome also shows whether the grant was committed.
 
 import { Errors, isEtcdError } from '../../base/errors.js';
-import { TENANT_CLEANUP_RETRY_MS } from '../../base/limits.js';
 import type { LeaseId } from '../../base/units.js';
 import type { Answer } from '../../server/state/applied.js';
 import * as pb from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { Scope } from './scope.js';
+
+/** The pause before a failed step in the cleanup of a tenant's lease is repeated. */
+const TENANT_CLEANUP_RETRY_MS = 250;
 
 /** For a lease whose ID no other grant can have used. */
 export function revokeLease(scope: Scope, id: LeaseId, done: () => void): void {

@@ -18,7 +18,7 @@ import {
   rejectionError,
   type StatusCode,
 } from '../../base/errors.js';
-import { TENANT_BATCH_MS, TENANT_WRITES_WAITING_MAX } from '../../base/limits.js';
+import { TENANT_BATCH_MS } from '../../base/limits.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { ServerCall } from '../../rpc/server-call.js';
@@ -33,6 +33,9 @@ import {
 import { newRangeRequest, type PutRequest, type RequestOp } from '../../wire/gen/etcdserverpb.js';
 import type { ApiServer } from '../server-views.js';
 import type { BackendSpace } from './backend-space.js';
+
+/** Writes of one tenant that wait for a quota decision. */
+const TENANT_WRITES_WAITING_MAX = 2048;
 
 /** Reports how an admitted write ended. It may be called more than once. */
 export type Release = (code: StatusCode) => void;

@@ -10,12 +10,7 @@ import { NOBODY } from '../../auth/identity.js';
 import type { Tenant } from '../../auth/tenants.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, isEtcdError, rejectionError } from '../../base/errors.js';
-import {
-  TENANT_BURST_RATE_FACTOR,
-  TENANT_BATCH_MS,
-  TENANT_UNPACED_MS,
-  TENANT_UNPACED_REQUESTS,
-} from '../../base/limits.js';
+import { TENANT_BATCH_MS } from '../../base/limits.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import { CallBudgets } from '../../rpc/share.js';
@@ -34,6 +29,12 @@ import { RateLimit } from './rate-limit.js';
 import type { Scope, TenantHandler } from './scope.js';
 import { NOT_SHAREABLE, SHARED_MARK } from './sharing.js';
 import { type CallTranslation, TranslatedCall } from './translated-call.js';
+
+/** A tenant's burst runs at this multiple of its rate limit, so that it does not delay others. */
+const TENANT_BURST_RATE_FACTOR = 2;
+/** The start of a burst is not paced: this many requests, plus those of this many milliseconds. */
+const TENANT_UNPACED_REQUESTS = 16;
+const TENANT_UNPACED_MS = 5;
 
 const CUSTOM_HANDLERS: Partial<Record<MethodName, TenantHandler>> = {
   ...KEY_HANDLERS,

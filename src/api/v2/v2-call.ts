@@ -3,7 +3,7 @@
 import { latin1, utf8 } from '../../base/bytes.js';
 import { V2_COPYING_KEY } from '../../base/key-space.js';
 import { Code, Errors, type StatusCode } from '../../base/errors.js';
-import { JSON_PIECE_CHARACTERS, V2_QUEUE_MS, V2_REQUEST_MS } from '../../base/limits.js';
+import { JSON_PIECE_CHARACTERS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { AnswerGate, GateCall } from '../../rpc/answer-gate.js';
 import type { LocalCall, LocalCallEvents } from '../../rpc/grpc/local-call.js';
@@ -18,6 +18,11 @@ import { type CallerPorts, V2Caller } from './v2-caller.js';
 import { V2Error } from './v2-errors.js';
 import { JsonLine, type JsonText, jsonText, type RecentSlices, textOf } from './v2-json.js';
 import { type NodeJson, V2_PREFIX } from './v2-nodes.js';
+
+/** Includes reading the body and waiting for other writes to the key. Watches have no limit. */
+const V2_REQUEST_MS = 30_000;
+/** The part of it that a request may wait for others, so that one which starts has time to finish. */
+const V2_QUEUE_MS = 20_000;
 
 export interface V2Ports extends CallerPorts, GatewayCallPorts, Pick<UserPorts, 'audit'> {
   readonly slices: RecentSlices;

@@ -7,7 +7,6 @@ import type { Tenant } from '../../auth/tenants.js';
 import { decodeBase64 } from '../../base/base64.js';
 import { EMPTY_BYTES, fromLatin1, fromUtf8, latin1 } from '../../base/bytes.js';
 import { Code, Errors, isEtcdError } from '../../base/errors.js';
-import { V2_LOGINS_MAX } from '../../base/limits.js';
 import type { AnswerGate } from '../../rpc/answer-gate.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import {
@@ -23,6 +22,8 @@ import type { Codecs } from '../../wire/method.js';
 import { identify } from '../grpc/callers.js';
 import { callerOf, metadataOf } from '../grpc/user-request.js';
 import type { StatusView } from '../server-views.js';
+
+const V2_LOGINS_MAX = 1000;
 
 type Outcome<Response> = (status: GrpcStatus, response: Response | undefined) => void;
 type Verdict = (refusal?: GrpcStatus) => void;

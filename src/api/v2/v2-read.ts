@@ -1,6 +1,5 @@
 // GET /v2/keys: a file, or a directory with its children, at one revision.
 
-import { V2_LISTING_BYTES_MAX } from '../../base/limits.js';
 import {
   newRangeRequest,
   newRequestOp,
@@ -17,6 +16,8 @@ import { isHidden, type NodeJson, nodeJson, pathsTo, subtreeOf, V2_PREFIX } from
 import type { JsonText } from './v2-json.js';
 import type { V2Request } from './v2-request.js';
 import { type Chain, lookUp } from './v2-rules.js';
+
+const V2_LISTING_BYTES_MAX = 16 * 1_048_576;
 
 export const FIRST_PAGE_KEYS = 8;
 const PAGE_KEYS_MAX = 1024;

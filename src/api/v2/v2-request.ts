@@ -1,9 +1,12 @@
 // Parses a request to /v2/keys. The checks have etcd's order, because the first error is reported.
 // Source: etcd 3.5 server/etcdserver/api/v2http/client.go; Go's net/url for forms.
 
-import { V2_PATH_DEPTH_MAX, V2_TTL_SECONDS_MAX } from '../../base/limits.js';
 import { cleanPath } from '../../wire/http-target.js';
 import { V2Error } from './v2-errors.js';
+
+/** Each level is a comparison of a transaction, which has at most 128 by default. */
+const V2_PATH_DEPTH_MAX = 100;
+const V2_TTL_SECONDS_MAX = 1_000_000_000;
 
 export interface V2Request {
   readonly method: string;

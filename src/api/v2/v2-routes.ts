@@ -3,7 +3,6 @@
 import { latin1 } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
 import { V2_COPIED_KEY, V2_COPYING_KEY, V2_PREFIX } from '../../base/key-space.js';
-import { V2_FORM_SHARE } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpHandler, HttpRoutes } from '../../rpc/http/http-routes.js';
@@ -17,6 +16,9 @@ import { read } from './v2-read.js';
 import { parseForm, parseRequest, type V2Request } from './v2-request.js';
 import { watch } from './v2-watch.js';
 import { V2Write } from './v2-write.js';
+
+/** A form may be this many times as long as --max-request-bytes, because of its escapes. */
+const V2_FORM_SHARE = 3;
 
 const KEYS = '/v2/keys';
 const EARLIER_WRITES = 'earlier writes to this key';

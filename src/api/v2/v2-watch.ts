@@ -2,7 +2,7 @@
 
 import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
-import { JSON_PIECE_CHARACTERS, V2_EVENTS_PER_STEP } from '../../base/limits.js';
+import { JSON_PIECE_CHARACTERS } from '../../base/limits.js';
 import {
   decodeWatchResponse,
   encodeWatchRequest,
@@ -27,6 +27,9 @@ import {
   viewNode,
 } from './v2-nodes.js';
 import type { V2Request } from './v2-request.js';
+
+/** Events that one watch translates before other work gets the event loop. */
+const V2_EVENTS_PER_STEP = 64;
 
 const TAG_EVENTS = 0x5a;
 /** Only responses with events are longer. */

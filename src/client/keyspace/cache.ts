@@ -5,7 +5,6 @@
 
 import { bytesEqual } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
-import { CLIENT_CACHE_PROGRESS_MS } from '../../base/limits.js';
 import type { ClientCall } from '../../rpc/grpc/grpc-channel.js';
 import { decodeWatchResponse, newRangeRequest } from '../../wire/gen/etcdserverpb.js';
 import { EventType, type KeyValue as Message, newKeyValue } from '../../wire/gen/mvccpb.js';
@@ -20,6 +19,9 @@ import { read, readPages } from './reads.js';
 import { persistently, sleep, withDeadline } from '../calls/waits.js';
 import type { WatchEvent } from './watch.js';
 import { Watcher } from '../streams/watcher.js';
+
+/** The interval of progress requests while `cache.sync()` waits. */
+const CLIENT_CACHE_PROGRESS_MS = 100;
 
 interface Change {
   readonly type: number;

@@ -1,12 +1,16 @@
 // Reads that take more than one call: monotonic serializable reads, pages, and the compact revision.
 
-import { CLIENT_COMPACT_LOOKUP_MS, CLIENT_PAGE_KEYS } from '../../base/limits.js';
 import type { RangeRequest, RangeResponse, ResponseHeader } from '../../wire/gen/etcdserverpb.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { EtcdError, hasReason } from '../calls/etcd-error.js';
 import { kvMethods } from '../../wire/gen/methods.js';
 import { nextEvent } from '../streams/next-event.js';
 import { remaining } from '../calls/waits.js';
+
+/** How long a read that failed with `compacted` waits to learn the compact revision. */
+const CLIENT_COMPACT_LOOKUP_MS = 5000;
+/** Keys per Range call when a cache loads, and when `scan` cannot stream. */
+const CLIENT_PAGE_KEYS = 1000;
 
 export function read(
   caller: Caller,

@@ -6,7 +6,6 @@
 // slow cluster still renews the lease; the first response wins, and its stream is kept.
 
 import { Code } from '../../base/errors.js';
-import { CLIENT_RENEWAL_ATTEMPTS_MAX, CLIENT_RENEWAL_HEDGE_MS } from '../../base/limits.js';
 import type { LeaseId } from '../../base/units.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { ClientStream, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
@@ -17,6 +16,11 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { type CallPort, decodeFor, type Tried } from '../calls/call-port.js';
 import { backoffMs, isTransient } from '../calls/transient.js';
+
+/** A renewal is also sent to the next endpoint after this time, unless a tenth of the TTL is shorter. */
+const CLIENT_RENEWAL_HEDGE_MS = 1000;
+/** Concurrent renewals of one lease. */
+const CLIENT_RENEWAL_ATTEMPTS_MAX = 4;
 
 const PATH = '/etcdserverpb.Lease/LeaseKeepAlive';
 const EXPIRED: GrpcStatus = {

@@ -11,7 +11,6 @@ import {
   CHANNEL_WAITING_CALLS_MAX,
   CLIENT_CONNECT_PAUSE_MS,
   CLIENT_CONNECT_PAUSE_MS_MAX,
-  CLIENT_PING_INTERVAL_MS_MIN,
 } from '../../base/limits.js';
 import type { Host, NetworkError, TimerHandle } from '../../host/host.js';
 import type { WheelItem } from '../../rpc/deadline-wheel.js';
@@ -23,6 +22,9 @@ import type { Tried } from '../calls/call-port.js';
 import { EndpointHealth } from './endpoint-health.js';
 import type { Endpoint } from '../calls/endpoint.js';
 import { CLOSED } from '../calls/statuses.js';
+
+/** The minimum interval of keepalive pings; servers disconnect clients that ping more (gRPC: 10 s). */
+const CLIENT_PING_INTERVAL_MS_MIN = 10_000;
 
 export interface BalanceOptions {
   /** Only these ports of a host are used, so a simulated one will do. */

@@ -5,7 +5,6 @@
 // server without authentication needs none. Source: etcd client/v3 credentials and auth retries.
 
 import { Code, Errors } from '../../base/errors.js';
-import { CLIENT_LOGIN_HEDGE_MS } from '../../base/limits.js';
 import { SERVER_VERSION } from '../../base/version.js';
 import { latin1, utf8 } from '../../base/bytes.js';
 import type { TimerHandle } from '../../host/host.js';
@@ -20,6 +19,9 @@ import type { Balance, ChannelDone } from './balance.js';
 import type { Tried, UnaryDone } from '../calls/call-port.js';
 import { isFromLearner } from '../calls/transient.js';
 import { type SaslAccount, SaslLogin } from './sasl-login.js';
+
+/** A login without a response for this long is also sent to the next endpoint. */
+const CLIENT_LOGIN_HEDGE_MS = 500;
 
 /** A user with a password, or a token that was made elsewhere (JWT) and is never renewed. */
 export type Account =

@@ -5,16 +5,17 @@
 // an up-to-date state machine. All endpoints are probed together. One is unhealthy only if another
 // passes the same round, so an election or a cluster-wide overload moves no calls.
 
-import {
-  CLIENT_PROBE_INTERVAL_MS,
-  CLIENT_PROBE_TIMEOUT_MS,
-  CLIENT_SLOW_CALL_MS,
-} from '../../base/limits.js';
+import { CLIENT_PROBE_TIMEOUT_MS } from '../../base/limits.js';
 import { Code } from '../../base/errors.js';
 import type { Address, TimerHandle, Timers } from '../../host/host.js';
 import type { CallOptions, GrpcChannel, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import { encodeMemberListRequest } from '../../wire/gen/etcdserverpb.js';
 import { isFromLearner } from '../calls/transient.js';
+
+/** A client with several endpoints probes them at this interval while it has calls in flight. */
+const CLIENT_PROBE_INTERVAL_MS = 5000;
+/** A unary call without a response for one to two of these periods triggers a probe. */
+const CLIENT_SLOW_CALL_MS = 500;
 
 const PATH = '/etcdserverpb.Cluster/MemberList';
 const PROBE = encodeMemberListRequest({ linearizable: true });

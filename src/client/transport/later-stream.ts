@@ -3,11 +3,7 @@
 // its owner decides what comes next.
 
 import { Code } from '../../base/errors.js';
-import {
-  CLIENT_RETRIES_MAX,
-  CLIENT_RETRY_PAUSE_MS,
-  CLIENT_STREAM_REPLAY_MAX,
-} from '../../base/limits.js';
+import { CLIENT_RETRIES_MAX, CLIENT_RETRY_PAUSE_MS } from '../../base/limits.js';
 import type {
   ClientStream,
   ClientStreamEvents,
@@ -19,6 +15,9 @@ import { CANCELED, UNHEALTHY } from '../calls/statuses.js';
 import type { StreamOptions, Tried } from '../calls/call-port.js';
 import type { MonitoredCall } from './endpoint-health.js';
 import { isFromLearner } from '../calls/transient.js';
+
+/** Requests that a stream keeps until its first response, to resend them if a learner refuses. */
+const CLIENT_STREAM_REPLAY_MAX = 1024;
 
 export class LaterStream implements ClientStream {
   private readonly access: Access;

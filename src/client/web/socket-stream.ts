@@ -1,7 +1,6 @@
 // A bidirectional call over a WebSocket of the gateway.
 
 import { Code } from '../../base/errors.js';
-import { CLIENT_SOCKET_BUFFER_BYTES_MAX } from '../../base/limits.js';
 import { webHost } from '../../host/web-host.js';
 import type { ClientStream, ClientStreamEvents } from '../../rpc/grpc/grpc-channel.js';
 import { clientError, EtcdError } from '../calls/etcd-error.js';
@@ -9,6 +8,9 @@ import { CANCELED } from '../calls/statuses.js';
 import { onAbort } from '../calls/waits.js';
 import { asEtcdError, type Gateway, parseStreamed } from './gateway.js';
 import { fromJson, type Route, toJson } from './json-messages.js';
+
+/** A WebSocket has no flow control, so a paused stream is dropped when it has buffered this much. */
+const CLIENT_SOCKET_BUFFER_BYTES_MAX = 8_388_608;
 
 export class SocketStream implements ClientStream {
   private readonly events: ClientStreamEvents;

@@ -7,11 +7,11 @@ import { connect } from 'node:net';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fromLatin1, latin1 } from '../../base/bytes.js';
-import { ACCEPTING_MS, READING_MS } from '../../base/limits.js';
+import { READING_MS } from '../../base/limits.js';
 import { createBorder } from './border.js';
 import type { Address, Connection, ConnectionEvents } from '../host.js';
 import { createNodeNetwork, type NodeNetwork } from './node-network.js';
-import { type Reader, ReadingTurns } from './reading-turns.js';
+import { ACCEPTING_MS, type Reader, ReadingTurns } from './reading-turns.js';
 
 /** Work on what was read that uses up a turn. */
 function useUpTheTurn(): void {

@@ -16,7 +16,10 @@
 
 import { performance } from 'node:perf_hooks';
 import { setImmediate } from './real-timers.js';
-import { ACCEPTING_MS, READING_MS } from '../../base/limits.js';
+import { READING_MS } from '../../base/limits.js';
+
+/** How long a listener's sockets stay unread while it accepts a backlog of connections. */
+export const ACCEPTING_MS = 32;
 
 export interface Reader {
   /** Its turn has come. */

@@ -1,9 +1,12 @@
 // Measures the rate of watch event messages on one connection. A client spends about five times as
 // long on a message as on a further event in it, so above WATCH_MESSAGES_PER_MS the feed batches.
 
-import { WATCH_DEFER_MS, WATCH_MESSAGES_PER_MS } from '../../base/limits.js';
+import { WATCH_DEFER_MS } from '../../base/limits.js';
 import type { Revision } from '../../base/units.js';
 import type { Clock } from '../../host/host.js';
+
+/** Event messages on one connection above which its watchers get batches. */
+const WATCH_MESSAGES_PER_MS = 20;
 
 const BURST = WATCH_MESSAGES_PER_MS * WATCH_DEFER_MS;
 

@@ -12,7 +12,7 @@
 import { Code, etcdError } from '../../base/errors.js';
 import type { Arena } from '../../base/arena.js';
 import { concatBytes } from '../../base/bytes.js';
-import { ANSWER_SMALL_BYTES, GZIP_MESSAGE_BYTES_MAX } from '../../base/limits.js';
+import { ANSWER_SMALL_BYTES } from '../../base/limits.js';
 import { ErrorCode } from '../../wire/http2/frames.js';
 import {
   type GrpcStatus,
@@ -47,6 +47,9 @@ import type {
 import { decompress, type DeliveryObserver, InboundMessages } from './grpc-inbound.js';
 import type { RejectionTrailers } from './rejection-trailers.js';
 import { TailSender } from './tail-sender.js';
+
+/** Larger messages are sent uncompressed, because gzip needs them whole and blocks the event loop. */
+const GZIP_MESSAGE_BYTES_MAX = 2 * 1_048_576;
 
 const SEND_BYTES_MAX = 2_147_483_647;
 const OK_TRAILERS = statusTrailers({ code: Code.ok, message: '' }, true);

@@ -17,7 +17,7 @@ import type { ConnectionOwner, Http2Options } from '../../wire/http2/owner.js';
 import { Output, type Slab, SlabPool } from '../../wire/http2/output.js';
 import type { Http2Stream } from '../../wire/http2/streams.js';
 import type { HeaderList } from '../../wire/headers.js';
-import { HTTP2_OUTPUT_PAUSE_BYTES, HTTP2_PING_ACK_DELAY_MS, SLICE_MS } from '../../base/limits.js';
+import { HTTP2_OUTPUT_PAUSE_BYTES, SLICE_MS } from '../../base/limits.js';
 import type {
   Clock,
   Connection,
@@ -28,6 +28,9 @@ import type {
 } from '../../host/host.js';
 import type { DeadlineWheel, WheelItem } from '../deadline-wheel.js';
 import { cutWhenIdle } from '../last-word.js';
+
+/** How long a server's PING acknowledgement may wait for other frames to the same client. */
+const HTTP2_PING_ACK_DELAY_MS = 5;
 
 export interface Keepalive {
   readonly intervalMs: number;

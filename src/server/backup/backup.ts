@@ -7,7 +7,6 @@
 // Nothing here delays the apply loop: if the change buffer overflows, a new timeline begins.
 
 import { assert } from '../../base/assert.js';
-import { BACKUP_STOP_MS } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
 import type { TimerHandle } from '../../host/host.js';
 import { BackupError } from '../../host/object-store.js';
@@ -27,6 +26,9 @@ import { Survey } from './survey.js';
 import type { BackedUpMember, BackupTarget } from './target.js';
 import { TimelineWriter } from './timeline-writer.js';
 import { UploaderRole } from './uploader-role.js';
+
+/** How long a graceful stop waits for the last upload. */
+const BACKUP_STOP_MS = 5000;
 
 const TICK_MS = 100;
 

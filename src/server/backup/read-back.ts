@@ -3,16 +3,16 @@
 // A run reads what is new since the previous one. On a schedule it reads everything again, to notice
 // later damage. The pause grows with the amount, which bounds the traffic for a large archive.
 
-import {
-  BACKUP_CHECK_MS,
-  BACKUP_REREAD_BYTES_PER_MS,
-  BACKUP_REREAD_OBJECT_MS,
-} from '../../base/limits.js';
+import { BACKUP_CHECK_MS } from '../../base/limits.js';
 import type { StoreDone } from '../../host/object-store.js';
 import { listSegments } from '../../storage/archive/listing.js';
 import type { Base, Point, Segment } from '../../storage/archive/names.js';
 import { checkObject, isDamage } from '../../storage/archive/object-reading.js';
 import type { BackupTarget } from './target.js';
+
+/** The uploader reads its objects again at an average of 64 KiB and one object per second. */
+const BACKUP_REREAD_BYTES_PER_MS = 65.536;
+const BACKUP_REREAD_OBJECT_MS = 1000;
 
 export interface Reading {
   readonly base: Base;

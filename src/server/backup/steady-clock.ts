@@ -4,8 +4,10 @@
 // is reported at once, so that a restore refuses the times that it affects, and the previous offset
 // stays in use. If the clock returns, the report is withdrawn. Otherwise the new offset is adopted.
 
-import { BACKUP_CLOCK_HOLD_MS } from '../../base/limits.js';
 import type { Clock } from '../../host/host.js';
+
+/** A jump of the wall clock that ends sooner than this does not affect the archive's times. */
+const BACKUP_CLOCK_HOLD_MS = 60_000;
 
 const JUMP_MS_MIN = 1000;
 /** An offset that is replaced this soon, as after a boot, was probably wrong from its start. */

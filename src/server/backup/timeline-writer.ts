@@ -5,12 +5,7 @@
 
 import { assert } from '../../base/assert.js';
 import { EMPTY_BYTES, utf8 } from '../../base/bytes.js';
-import {
-  BACKUP_FLUSH_MS,
-  BACKUP_RETRY_MS,
-  BACKUP_SEGMENT_BYTES,
-  BACKUP_SURVEY_MS,
-} from '../../base/limits.js';
+import { BACKUP_RETRY_MS, BACKUP_SURVEY_MS } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
 import {
@@ -27,6 +22,11 @@ import { ClockMarkers } from './clock-markers.js';
 import type { Findings, Survey } from './survey.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 import type { UploaderRole } from './uploader-role.js';
+
+/** A backlog is uploaded in segments of about this size. Half of it triggers an early upload. */
+const BACKUP_SEGMENT_BYTES = 8 * 1_048_576;
+/** Time between segments. With the duration of one upload, this is the loss window. */
+const BACKUP_FLUSH_MS = 1000;
 
 export interface Position {
   readonly timelineId: string;

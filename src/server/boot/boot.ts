@@ -10,7 +10,7 @@ import { createTokens } from '../../auth/token-options.js';
 import type { Tokens } from '../../auth/tokens.js';
 import { assert } from '../../base/assert.js';
 import { utf8 } from '../../base/bytes.js';
-import { FEW_LEARNERS_MAX, RAFT_LOG_READ_BYTES } from '../../base/limits.js';
+import { RAFT_LOG_READ_BYTES } from '../../base/limits.js';
 import type { Logger, LogLevel } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import { type ClusterId, hex, type Index, type MemberId } from '../../base/units.js';
@@ -58,6 +58,9 @@ import {
 } from '../state/open-database.js';
 import { repairMembership } from '../v2-store/membership-repair.js';
 import { V2Store } from '../v2-store/v2-store.js';
+
+/** Up to this --max-learners, the heartbeats of a ReadIndex also go to learners, as in Go etcd. */
+const FEW_LEARNERS_MAX = 3;
 
 export interface BootOptions {
   readonly host: Host;

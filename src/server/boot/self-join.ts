@@ -9,7 +9,7 @@
 // acknowledgements.
 
 import { Errors } from '../../base/errors.js';
-import { JOIN_CALL_MS_MIN, JOIN_RETRY_MS, JOINER_QUESTION_MS } from '../../base/limits.js';
+import { JOIN_RETRY_MS, JOINER_QUESTION_MS } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
 import { clusterMethods } from '../../wire/gen/methods.js';
 import { callWith } from '../../client/calls/call-port.js';
@@ -25,6 +25,9 @@ import { type BootstrapPorts, replicaIsVoter } from './join.js';
 import { askWhetherFit } from './other-members.js';
 import { failureText, openConnection } from './registry.js';
 import { checkReplacement, describeMember } from './replacement.js';
+
+/** Past --join-timeout, a call still gets this long to report why it fails. */
+const JOIN_CALL_MS_MIN = 1000;
 
 type Done = (result: Founding | string) => void;
 

@@ -3,11 +3,13 @@
 // It is unknown which of the two is right, so this member continues. The metric lets
 // `etcdctl doctor` see the other one, which is not in the member list.
 
-import { FOREIGN_PEER_ELECTIONS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import { hex, type MemberId } from '../../base/units.js';
 import type { TimerHandle, Timers } from '../../host/host.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
+
+/** Election timeouts without a vote request after which a foreign peer counts as gone. */
+const FOREIGN_PEER_ELECTIONS = 5;
 
 export interface ForeignPeerPorts {
   readonly timers: Timers;

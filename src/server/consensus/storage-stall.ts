@@ -8,14 +8,16 @@
 // quorum of other members has stored the entries, any progress restarts the count, and each transfer
 // doubles the wait for the next. Time is counted in ticks, which a starved process does not receive.
 
-import {
-  STALL_BACKEND_FACTOR,
-  STALL_BACKOFF_MAX,
-  STALL_BACKOFF_RESET_TIMEOUTS,
-} from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import { hex, type Index, type MemberId } from '../../base/units.js';
 import type { Raft } from '../../raft/raft.js';
+
+/** A leader tolerates a stalled database commit this many times longer than a stalled WAL write. */
+const STALL_BACKEND_FACTOR = 3;
+/** The most election timeouts that a leader tolerates a stalled WAL write, after repeated stalls. */
+const STALL_BACKOFF_MAX = 4;
+/** Election timeouts without a stall after which the tolerance returns to one. */
+const STALL_BACKOFF_RESET_TIMEOUTS = 300;
 
 export interface StorageStallPorts {
   readonly raft: Raft;

@@ -6,7 +6,7 @@
 // member runs the older version: then the leader takes its mark away.
 // Source: etcd server/etcdserver/server.go (monitorClusterVersions, …), version/monitor.go.
 
-import { VERSION_CHECK_INTERVAL_MS, VERSION_RETRY_MS } from '../../base/limits.js';
+import { VERSION_CHECK_INTERVAL_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { MemberId } from '../../base/units.js';
 import {
@@ -37,6 +37,9 @@ import { askVersions } from './member-versions.js';
 import type { Proposals } from '../requests/propose.js';
 import { Publication } from './publish.js';
 import type { State } from '../state/state.js';
+
+/** The first pause between probes while the cluster version is undecided. It then grows. */
+const VERSION_RETRY_MS = 50;
 
 export interface VersionsPorts {
   readonly clock: Clock;

@@ -4,7 +4,6 @@
 // entries (through the apply loop), leader changes and, after a snapshot, a new state.
 
 import { fail } from '../../base/assert.js';
-import { RAFT_LOG_REPLICATED_BYTES_MAX } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { Index, MemberId, Term } from '../../base/units.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
@@ -26,6 +25,9 @@ import { Snapshots } from '../snapshots/snapshots.js';
 import type { ApplyLoop } from '../state/apply.js';
 import type { Opened } from '../state/open-database.js';
 import type { State, StateBuilding } from '../state/state.js';
+
+/** Entries kept in memory although they are applied and no follower lacks them. */
+const RAFT_LOG_REPLICATED_BYTES_MAX = 4 * 1_048_576;
 
 const NO_MEMBER: MemberId = 0n;
 

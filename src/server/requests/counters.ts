@@ -17,7 +17,7 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { fail } from '../../base/assert.js';
 import { addToCounter, parseCounter } from '../../base/counter-value.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
-import { COUNTER_IDLE_MS, PROPOSALS_WAITING_MAX } from '../../base/limits.js';
+import { PROPOSALS_WAITING_MAX } from '../../base/limits.js';
 import type { MemberId, Revision } from '../../base/units.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';
@@ -30,6 +30,9 @@ import type { Answer, Outcome } from '../state/applied.js';
 import type { State } from '../state/state.js';
 import type { Proposal } from './propose.js';
 import type { ReadAnswer } from './read.js';
+
+/** A counter remembers the members that contend for it for this long after its last use. */
+const COUNTER_IDLE_MS = 500;
 
 export interface Increment {
   readonly delta: bigint;

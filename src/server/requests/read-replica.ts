@@ -5,17 +5,20 @@
 // committed before the read began, and the lag is the time since then. This one measure covers
 // partitions, a lost quorum, a slow link and a stalled disk. Linearizable reads do not depend on it.
 
-import {
-  REPLICA_PROBE_INTERVAL_MS_MAX,
-  REPLICA_PROBES_PER_LAG,
-  REPLICA_ROUND_READS,
-  REPLICA_ROUNDS_BURST,
-} from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import type { ReadReplicaOptions } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';
 import type { ReadAnswer } from './read.js';
+
+/** How often a read replica measures its lag within --read-replica-max-lag. */
+const REPLICA_PROBES_PER_LAG = 10;
+/** The lag grows between probes, so long intervals would report a healthy replica as behind. */
+const REPLICA_PROBE_INTERVAL_MS_MAX = 1000;
+/** Reads that make a replica's ReadIndex round full, so that it uses up a whole batch interval. */
+const REPLICA_ROUND_READS = 10;
+/** Full rounds that an idle read replica may start without delay. */
+const REPLICA_ROUNDS_BURST = 5;
 
 export interface ReadReplicaPorts {
   readonly host: Pick<Host, 'clock' | 'timers'>;

@@ -9,7 +9,7 @@
 //   entry   u32 pages | u32 ranges | for each range: u32 offset, u32 length, the bytes
 
 import { Column } from '../../base/column.js';
-import { ABRIDGED_BYTES_MAX, ABRIDGED_LEAF_BYTES_MAX } from '../../base/limits.js';
+import { ABRIDGED_BYTES_MAX } from '../../base/limits.js';
 import type { DiskFile } from '../../host/host.js';
 import { DamagedRecord } from '../../mvcc/damaged-record.js';
 import { KeyValueFields } from '../../mvcc/key-value.js';
@@ -26,6 +26,9 @@ import {
   readU64,
   viewOf,
 } from '../../storage/bolt/page.js';
+
+/** A larger leaf is read back from disk. */
+const ABRIDGED_LEAF_BYTES_MAX = 8 * 1_048_576;
 
 const CHUNK_BYTES = 1_048_576;
 const PAGE_BYTES_MIN = 1024;

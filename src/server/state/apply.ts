@@ -11,11 +11,7 @@
 
 import { assert, fail } from '../../base/assert.js';
 import { Errors, isEtcdError } from '../../base/errors.js';
-import {
-  APPLY_BYTES_PER_ENTRY,
-  APPLY_ENTRIES_PER_CLOCK_READ,
-  SLICE_MS,
-} from '../../base/limits.js';
+import { APPLY_ENTRIES_PER_CLOCK_READ, SLICE_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { Index, LeaseId, Term } from '../../base/units.js';
 import type { ResponseOptions } from '../../mvcc/answers.js';
@@ -60,6 +56,9 @@ import type { RequestIds } from './request-ids.js';
 import { kindOf } from '../metrics/request-names.js';
 import type { State } from './state.js';
 import { decodeV2Request, v3Equivalent } from '../v2-store/v2-requests.js';
+
+/** In the count of applied entries, a large one is one more entry per this many bytes. */
+const APPLY_BYTES_PER_ENTRY = 1024;
 
 export interface ApplyLoopPorts {
   readonly host: Pick<Host, 'clock' | 'jobs' | 'passwords'>;

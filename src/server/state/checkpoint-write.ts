@@ -2,12 +2,16 @@
 // neither delays requests nor needs memory in proportion to the index.
 
 import { concatBytes } from '../../base/bytes.js';
-import { CHECKPOINT_SYNC_BYTES, CHECKPOINT_WRITE_BYTES } from '../../base/limits.js';
 import { type DiskDone, DiskError, type DiskFile, type Host, type Job } from '../../host/host.js';
 import { IndexEncoder, type IndexPosition } from '../../mvcc/index/index-file.js';
 import type { KeyIndex } from '../../mvcc/index/key-index.js';
 import { type CheckpointPlace, keysPath } from '../../storage/backend/checkpoint-stamp.js';
 import type { SavedCheckpoint } from './checkpoint-loading.js';
+
+/** A checkpoint is written in pieces of at least this size. */
+const CHECKPOINT_WRITE_BYTES = 1_048_576;
+/** A checkpoint is synced in parts, so that no sync of the WAL waits behind all of it. */
+const CHECKPOINT_SYNC_BYTES = 8 * 1_048_576;
 
 export interface CheckpointTask {
   readonly place: CheckpointPlace;

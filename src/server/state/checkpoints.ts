@@ -8,12 +8,7 @@
 // its first record, a compaction replaces the checkpoint or drops it. That also removes the names of
 // compacted keys from the disk.
 
-import {
-  CHECKPOINT_ENTRY_COST_BYTES,
-  CHECKPOINT_SIZE_FACTOR,
-  CHECKPOINT_STOP_DIVISOR,
-  RECORD_COST_BYTES,
-} from '../../base/limits.js';
+import { RECORD_COST_BYTES } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import type { Revision } from '../../base/units.js';
@@ -25,6 +20,13 @@ import { CheckpointStamper, newCheckpointId } from '../../storage/backend/checkp
 import { compactionRevision } from '../../storage/schema.js';
 import type { SavedCheckpoint } from './checkpoint-loading.js';
 import { CheckpointWrite } from './checkpoint-write.js';
+
+/** The records between two checkpoints cost at least this much for each entry of the first, … */
+const CHECKPOINT_ENTRY_COST_BYTES = 256;
+/** … and at least this multiple of its size. */
+const CHECKPOINT_SIZE_FACTOR = 4;
+/** At a clean stop, a checkpoint is due this many times sooner. */
+const CHECKPOINT_STOP_DIVISOR = 4;
 
 export interface CheckpointsOptions {
   readonly host: Host;

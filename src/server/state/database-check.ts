@@ -2,7 +2,6 @@
 // database as it was opened, and that the page map and the key index agree with them. Damage stops
 // the member and discards the checkpoint, and the next boot refuses the directory.
 
-import { DATABASE_CHECK_DELAY_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import type { Revision } from '../../base/units.js';
@@ -14,6 +13,9 @@ import type { Store } from '../../mvcc/store.js';
 import type { Backend, RootCheck } from '../../storage/backend/backend.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import { compactionRevision } from '../../storage/schema.js';
+
+/** From a boot that used a checkpoint to the background check of the database. */
+const DATABASE_CHECK_DELAY_MS = 1000;
 
 export class DatabaseCheck {
   private readonly check: RootCheck;

@@ -7,17 +7,16 @@
 import { dataPrefixIn, rangeUnder, TENANTS_PREFIX, type Tenant } from '../../auth/tenants.js';
 import { concatBytes } from '../../base/bytes.js';
 import { isEtcdError } from '../../base/errors.js';
-import {
-  CHANGES_ON_HEAP_MAX,
-  TENANT_CHANGES_FOLLOWED_MAX,
-  TENANT_SCAN_PAGE_BYTES,
-} from '../../base/limits.js';
+import { CHANGES_ON_HEAP_MAX, TENANT_SCAN_PAGE_BYTES } from '../../base/limits.js';
 import type { Revision } from '../../base/units.js';
 import type { Timers } from '../../host/host.js';
 import type { Publication } from '../../mvcc/answers.js';
 import type { Store } from '../../mvcc/store.js';
 import { decodeRangeResponse, newRangeRequest } from '../../wire/gen/etcdserverpb.js';
 import { decodeKeyValue } from '../../wire/gen/mvccpb.js';
+
+/** After a revision with more changes, usage is counted again instead of updated. */
+const TENANT_CHANGES_FOLLOWED_MAX = 256;
 
 export interface Usage {
   readonly bytes: number;

@@ -4,8 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TLS_LEAKED_BYTES_MAX } from '../../../src/base/limits.js';
-import { nativeReads } from '../../../src/host/node/tls/tls-intermediates.js';
+import { nativeReads, TLS_LEAKED_BYTES_MAX } from '../../../src/host/node/tls/tls-intermediates.js';
 import { TrustStore } from '../../../src/host/node/x509/trust-store.js';
 import { keyPemOf, pemOf } from '../../doubles/certificate-builder.js';
 import { Handshakes } from '../../doubles/tls-handshakes.js';

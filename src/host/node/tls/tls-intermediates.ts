@@ -8,8 +8,12 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { TLS_LEAKED_BYTES_MAX, TLS_NATIVE_HANDSHAKES_MAX } from '../../../base/limits.js';
 import { type Handshake, recordHandshake } from './tls-recorder.js';
+
+/** Memory that Node.js may leak while reading chains, before handshakes are recorded instead. */
+export const TLS_LEAKED_BYTES_MAX = 8 * 1_048_576;
+/** Unrecorded handshakes in flight. Each may still leak one chain after the limit is reached. */
+const TLS_NATIVE_HANDSHAKES_MAX = 128;
 
 export type { Handshake };
 

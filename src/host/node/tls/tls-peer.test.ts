@@ -17,8 +17,7 @@ import {
 } from '../../../../test/doubles/certificate-builder.js';
 import { Handshakes, type Outcome } from '../../../../test/doubles/tls-handshakes.js';
 import { encodeDer, encodeObjectId } from '../../../base/der.js';
-import { TLS_LEAKED_BYTES_MAX } from '../../../base/limits.js';
-import { nativeReads } from './tls-intermediates.js';
+import { nativeReads, TLS_LEAKED_BYTES_MAX } from './tls-intermediates.js';
 import { parseCertificates } from './tls-recorder.js';
 
 const [root, middle, leaf] = [party('root'), party('middle'), party('leaf')];

@@ -8,8 +8,10 @@ import { type CipherGCMTypes, createDecipheriv, createHmac } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { TLS_HANDSHAKE_BYTES_MAX } from '../../../base/limits.js';
 import { tlsError } from './tls-words.js';
+
+/** Bytes that a peer may send in a recorded handshake. OpenSSL limits a chain to 100 KiB. */
+const TLS_HANDSHAKE_BYTES_MAX = 512 * 1024;
 
 const HANDSHAKE = 22;
 const ENCRYPTED = 23;

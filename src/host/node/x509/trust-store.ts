@@ -6,16 +6,18 @@
 // API for it on a server-side TLSSocket. Host names and CRLs are checked in rpc/tls.
 // Source: RFC 5280 §6; Go crypto/x509 (Certificate.Verify).
 
-import {
-  TLS_NAME_COMPARISONS_MAX,
-  TLS_RSA_BITS_MAX,
-  TLS_SIGNATURE_CHECKS_MAX,
-} from '../../../base/limits.js';
 import { decodePem } from '../../../base/pem.js';
 import { wallMs } from '../real-timers.js';
 import { Certificate } from './certificate.js';
 import { CertificateError, oid } from './der-fields.js';
 import { hasValidPolicies } from './policies.js';
+
+/** Candidate issuers that the validation of one chain may try, as in Go. */
+const TLS_SIGNATURE_CHECKS_MAX = 100;
+/** The largest RSA key that a peer may present, as in Go. */
+const TLS_RSA_BITS_MAX = 8192;
+/** Comparisons of a name with a name constraint in the validation of one chain. */
+const TLS_NAME_COMPARISONS_MAX = 250_000;
 
 const USAGES = { serverAuth: oid('1.3.6.1.5.5.7.3.1'), clientAuth: oid('1.3.6.1.5.5.7.3.2') };
 export type Usage = keyof typeof USAGES;
