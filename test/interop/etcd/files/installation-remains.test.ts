@@ -10,8 +10,8 @@ import { temporaryFolder } from '../../../harness/folders.js';
 import { writeOut } from './written-drive.js';
 import { GO_ETCD, skip } from '../../../harness/go-etcd.js';
 import { startServer } from '../../../harness/built-server.js';
+import { SEED } from '../../../harness/run-settings.js';
 
-const SEED = 3;
 /** One stop in so many. */
 const ONE_IN = 5;
 
@@ -26,7 +26,7 @@ test('the real etcd finishes the installation of a snapshot that ours has begun'
   skip,
 }, async (t) => {
   const folder = temporaryFolder(t, 'installation');
-  const sweep = new InstallationSweep({ seed: SEED, isStop: (way) => way % ONE_IN === 0 });
+  const sweep = new InstallationSweep({ seed: SEED + 2, isStop: (way) => way % ONE_IN === 0 });
   const revisions = new Map<string, Set<number>>();
   for (const [i, stop] of sweep.install().entries()) {
     const dataDir = join(folder, `${i}`);
