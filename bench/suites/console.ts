@@ -2,10 +2,11 @@
 // first view, in Chromium with an empty cache, on a single member with that many keys.
 
 import { test } from 'node:test';
-import { ConsolePage, openBrowser } from '../../test/harness/browser/console-page.js';
+import { ConsolePage } from '../../test/harness/browser/console-page.js';
 import { ask, base64 } from '../../test/harness/browser/demo-store.js';
 import { startServer } from '../../test/harness/built-server.js';
 import { parseFlags } from '../load/command-line.js';
+import { openBrowser } from '../../test/harness/browser/browser.js';
 
 const BATCH_KEYS = 10_000;
 const RUNS = 5;
@@ -29,7 +30,7 @@ test('console benchmark', async (t) => {
     }));
     await ask(clientUrl, 'kv/txn', { success });
   }
-  const browser = openBrowser(t);
+  const browser = await openBrowser(t);
   console.log(
     `| View with ${keys.toLocaleString('en')} keys | Median of ${RUNS} | Slowest |\n|---|---|---|`,
   );
@@ -39,7 +40,7 @@ test('console benchmark', async (t) => {
       const page = await ConsolePage.open(browser, `${clientUrl}/console/${place}`);
       const shown = `(await until(() => seen('${selector}')), await new Promise(requestAnimationFrame), performance.now())`;
       timesMs.push(Math.round(Number(await page.evaluate(shown))));
-      await page.devtools('Network.clearBrowserCache');
+      await page.devtools.send('Network.clearBrowserCache');
       await page.close();
     }
     timesMs.sort((a, b) => a - b);

@@ -38,7 +38,7 @@ export const ACCESS_CASES: Cases = {
     ]);
     await page.clickInRow(USERS, user, 'Grant role');
     await page.read('dialog', 'The root role gives full access');
-    assert.equal(await page.evaluate(`seen('dialog select').value`), '');
+    assert.equal(await page.find('dialog select').inputValue(), '');
     await finish('Grant role', { role });
     await page.read(`${USERS} .chip`, role);
     assert.equal(await page.evaluate('document.images.length'), 1);

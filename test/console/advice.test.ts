@@ -3,13 +3,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { World } from '../harness/advice-world.js';
-import { ConsolePage, openBrowser, skip } from '../harness/browser/console-page.js';
+import { ConsolePage } from '../harness/browser/console-page.js';
 import { NETWORK_ERRORS } from './stage.js';
+import { openBrowser, skip } from '../harness/browser/browser.js';
 
 test('the console names a damaged member without an alarm', { skip }, async (t) => {
   const world = await World.start(t, 3);
   await world.damage(world.members[1]);
-  const page = await ConsolePage.open(openBrowser(t), `${world.members[0].clientUrl}/console/`);
+  const page = await ConsolePage.open(
+    await openBrowser(t),
+    `${world.members[0].clientUrl}/console/`,
+  );
   await page.read('.divergence h3', 'differs from the majority (a, c)');
   await page.read('.pulse', 'Data inconsistent');
   await page.assertAccessible();

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import type { Browser } from '../harness/browser/browser.js';
+import { type Browser, runInTab } from '../harness/browser/browser.js';
 import { ConsolePage } from '../harness/browser/console-page.js';
 import { ask, base64, put } from '../harness/browser/demo-store.js';
 import { caPem, clientKeyPem, clientPem } from '../harness/certificates.js';
@@ -62,6 +62,6 @@ export async function mutualTls(t: TestContext, browser: Browser): Promise<void>
     { onopen: () => resolve('open'), onerror: () => resolve('refused') }))`;
   assert.equal(await page.evaluate(openSocket), 'open');
   const otherOrigin = `${url.replace('127.0.0.1', 'localhost')}/version`;
-  assert.equal(await browser.run(otherOrigin, openSocket), 'refused');
+  assert.equal(await runInTab(browser, otherOrigin, openSocket), 'refused');
   await page.close(NETWORK_ERRORS);
 }

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RELEASE } from '../../src/base/version.js';
 import { ConsolePage } from '../harness/browser/console-page.js';
@@ -14,7 +14,7 @@ import {
   type Stage,
   VIEWS,
 } from './stage.js';
-import { eventually, until } from '../harness/eventually.js';
+import { eventually } from '../harness/eventually.js';
 import { newMember } from '../harness/built-server.js';
 
 async function moveLeaderTo({ page, cluster, ids, client }: Stage, index: number): Promise<void> {
@@ -28,15 +28,12 @@ async function moveLeaderTo({ page, cluster, ids, client }: Stage, index: number
   await page.read('.page h2', `${name} is the leader`);
 }
 
-async function downloadSnapshot({ page, folder }: Stage): Promise<void> {
+async function downloadSnapshot({ page }: Stage): Promise<void> {
   await page.click('button', 'Download snapshot');
-  await page.submit('Download');
-  const path = join(
-    folder,
-    /etcd-\S+\.db/.exec(await page.read('.notice', 'Downloaded'))?.[0] ?? '',
-  );
-  await until(() => existsSync(path) && readFileSync(path).length > 0);
-  const file = readFileSync(path);
+  const download = await page.download('Download');
+  const name = /etcd-\S+\.db/.exec(await page.read('.notice', 'Downloaded'))?.[0];
+  assert.equal(download.suggestedFilename(), name);
+  const file = readFileSync(await download.path());
   assert.deepEqual(createHash('sha256').update(file.subarray(0, -32)).digest(), file.subarray(-32));
   assert.ok(file.includes('/locks/deploy'));
 }
@@ -84,7 +81,7 @@ export const CLUSTER_CASES: Cases = {
   async 'every page is accessible, in one theme per run'({ page, hasAuth }) {
     if (hasAuth) {
       await page.click('.theme');
-      await page.reload();
+      await page.tab.reload();
     }
     await page.read(`[data-theme=${hasAuth ? 'dark' : 'light'}]`);
     for (const [place, selector] of Object.entries(VIEWS)) {
@@ -179,7 +176,7 @@ export const CLUSTER_CASES: Cases = {
     const pid = cluster.member(1).pid ?? assert.fail();
     process.kill(pid, 'SIGSTOP');
     await page.read('.pulse', 'No quorum');
-    await page.reload();
+    await page.tab.reload();
     assert.match(
       await page.read('.incident', 'reaches 1 of 3 voters'),
       /Restart the members.*Member a has revision \d+.*etcdctl doctor with --backup-url.*--force-new-cluster/s,

@@ -4,14 +4,14 @@
 import { test } from 'node:test';
 import { ACCESS_CASES, LOGIN_CASES } from './access-cases.js';
 import { CLUSTER_CASES, PHONE_CASES } from './cluster-cases.js';
-import { openBrowser, skip } from '../harness/browser/console-page.js';
 import { KEY_CASES } from './key-cases.js';
 import { PROXY_CASES } from './proxy-cases.js';
 import { ROUTE_CASES } from './route-cases.js';
 import { NETWORK_ERRORS, populate, startStage } from './stage.js';
+import { openBrowser, skip } from '../harness/browser/browser.js';
 
 test('the console on a cluster', { skip }, async (t) => {
-  const browser = openBrowser(t);
+  const browser = await openBrowser(t);
   for (const hasAuth of [false, true]) {
     await t.test(hasAuth ? 'auth on' : 'auth off', async (run) => {
       const stage = await startStage(run, browser, hasAuth);

@@ -7,8 +7,8 @@ import { type TestContext, test } from 'node:test';
 import { OUR_ETCD, startServer } from '../harness/built-server.js';
 import { MemberProcess } from '../harness/member-process.js';
 import { temporaryFolder } from '../harness/folders.js';
-import type { Browser } from '../harness/browser/browser.js';
-import { ConsolePage, openBrowser, skip } from '../harness/browser/console-page.js';
+import { type Browser, openBrowser, skip } from '../harness/browser/browser.js';
+import { ConsolePage } from '../harness/browser/console-page.js';
 import { ask, base64, fillStore, put, remove } from '../harness/browser/demo-store.js';
 import { installCertificates } from '../harness/browser/certificate-store.js';
 import { requireTool } from '../harness/required-tools.js';
@@ -273,7 +273,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
 
 test('the console', { skip }, async (t) => {
   const noStore = requireTool('pk12util');
-  const browser = openBrowser(t, noStore ? undefined : installCertificates);
+  const browser = await openBrowser(t, noStore ? undefined : installCertificates);
   for (const [name, scene] of Object.entries(SCENES)) {
     await t.test(name, (own) => scene(own, browser));
   }

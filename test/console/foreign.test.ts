@@ -10,11 +10,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { startCluster } from '../harness/cluster-processes.js';
 import { OUR_ETCD, ROOT } from '../harness/oracles.js';
-import { ConsolePage, openBrowser, skip } from '../harness/browser/console-page.js';
+import { ConsolePage } from '../harness/browser/console-page.js';
 import { fillStore, put } from '../harness/browser/demo-store.js';
 import { PATIENT_ELECTIONS } from './stage.js';
 import { startServer } from '../harness/built-server.js';
 import { GO_ETCD, skip as noGo } from '../harness/go-etcd.js';
+import { openBrowser, skip } from '../harness/browser/browser.js';
 
 const TYPES: Readonly<Record<string, string>> = {
   html: 'text/html',
@@ -62,7 +63,10 @@ async function serveBefore(t: TestContext, port: number): Promise<string> {
 test('the console on the real etcd', { skip: skip || noGo }, async (t) => {
   const member = await startServer(t, { binary: GO_ETCD });
   await fillStore(member.clientUrl);
-  const page = await ConsolePage.open(openBrowser(t), await serveBefore(t, member.clientPort));
+  const page = await ConsolePage.open(
+    await openBrowser(t),
+    await serveBefore(t, member.clientPort),
+  );
   await page.click('.tree a', 'rate-limits.yaml');
   await page.read('.history', 'There are no earlier changes');
   assert.equal((await page.readAll('.timeline .gist'))[0], 'requests_per_second: 200 → 350');
@@ -97,7 +101,7 @@ test('a Go etcd peer is reported and administered', {
     flags: PATIENT_ELECTIONS,
   });
   const page = await ConsolePage.open(
-    openBrowser(t),
+    await openBrowser(t),
     `${cluster.member(0).clientUrl}/console/#cluster`,
   );
   await page.read('.pulse', 'Healthy');

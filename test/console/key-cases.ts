@@ -2,16 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import { ROOT } from '../harness/oracles.js';
 import { base64 } from '../harness/browser/demo-store.js';
 import { type Cases, MARKUP, PASSWORD, type Stage } from './stage.js';
-import { until } from '../harness/eventually.js';
-
-const CTRL = 2;
 
 async function contents({ client }: Stage, prefix: string): Promise<Record<string, string>> {
   const found: Record<string, string> = {};
@@ -31,7 +28,7 @@ export const KEY_CASES: Cases = {
       await client.call('kv/txn', { success });
     }
     await page.go('#keys?key=/many/deep/item-1300');
-    await page.reload();
+    await page.tab.reload();
     await page.read('.tree [aria-current]', 'item-1300');
     await page.read('.summary', 'Not live');
     await page.click('.tree button', 'Show more');
@@ -75,9 +72,7 @@ export const KEY_CASES: Cases = {
     await page.read('pre [data-token=key]', 'apiVersion');
     const text = await page.read('pre.yaml');
     assert.deepEqual(parse(text), object);
-    await page.devtools('Browser.grantPermissions', {
-      permissions: ['clipboardReadWrite', 'clipboardSanitizedWrite'],
-    });
+    await page.tab.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     for (const [label, copied] of [
       ['Copy value', text],
       ['Copy key', '/rule'],
@@ -98,10 +93,10 @@ export const KEY_CASES: Cases = {
     await page.assertAccessible();
     await page.click('.tree a', 'two');
     await page.read('dialog', 'Discard unsaved changes?');
-    await page.press('Escape');
+    await page.tab.keyboard.press('Escape');
     await page.gone('dialog');
     assert.equal(await page.evaluate('location.hash'), '#keys?in=/edit/&key=/edit/one');
-    await page.press('Enter', CTRL);
+    await page.tab.keyboard.press('Control+Enter');
     await page.read('.value-view', '"draft": 1');
     await page.click('button', 'Edit');
     await page.type('textarea', 'discarded');
@@ -110,14 +105,14 @@ export const KEY_CASES: Cases = {
     await page.read('.value-view', 'two');
     assert.deepEqual(await contents(stage, '/edit/'), { one: '{"draft":1}', two: 'two' });
 
-    await page.evaluate(`seen('.tree a', 'one').focus()`);
-    await page.press('ArrowDown');
+    await page.find('.tree a', 'one').focus();
+    await page.tab.keyboard.press('ArrowDown');
     await page.read('a:focus', 'two');
-    await page.press('Escape');
+    await page.tab.keyboard.press('Escape');
     await page.gone('.panel');
-    await page.press('/');
+    await page.tab.keyboard.press('/');
     await page.read('.search:focus');
-    await page.press('ArrowDown');
+    await page.tab.keyboard.press('ArrowDown');
     await page.read('a:focus', 'one');
     await stage.client.kv.put('/edit/one', 'plain');
     await page.click('.tree a', 'one');
@@ -164,10 +159,10 @@ export const KEY_CASES: Cases = {
     const before = await contents(stage, '/move/');
     await page.go('#keys?in=/move/');
     await page.click('button', 'Export');
-    await page.submit('Export');
+    const download = await page.download('Export');
     const revision = /revision (\d+)/.exec(await page.read('.notice', 'Exported 3 keys'))?.[1];
-    const path = join(folder, `etcd-export-${revision}.jsonl`);
-    await until(() => existsSync(path) && readFileSync(path).length > 0);
+    assert.equal(download.suggestedFilename(), `etcd-export-${revision}.jsonl`);
+    const path = await download.path();
     const flags = [
       `--endpoints=${url}`,
       '--dial-timeout=60s',
@@ -188,7 +183,7 @@ export const KEY_CASES: Cases = {
     await page.click('button', 'Import');
     const preview = async (name: string, bytes: Buffer): Promise<void> => {
       writeFileSync(join(folder, name), bytes);
-      await page.chooseFile(join(folder, name));
+      await page.find('[type=file]').setInputFiles(join(folder, name));
       await page.submit('Preview');
     };
     await preview('truncated', Buffer.from(stdout.replace('{"count":3}\n', '')));
@@ -265,9 +260,7 @@ export const KEY_CASES: Cases = {
     );
     await page.click('.treemap a', 'big/');
     await page.read('.breadcrumbs', MARKUP);
-    const href = await page.evaluate(
-      `(await until(() => seen('[aria-label="Largest keys"] a'))).hash`,
-    );
+    const href = await page.find('[aria-label="Largest keys"] a').getAttribute('href');
     assert.ok(decodeURIComponent(String(href)).endsWith(`&key=/big/${MARKUP}/blob`));
   },
 };

@@ -86,7 +86,7 @@ export const PROXY_CASES: Cases = {
 
     const refused = await openTab(stage, `http://127.0.0.1:${port}/refusing/console/`);
     await refused.read('.login .complaint', 'HTTP 400: Connect to the VPN first.');
-    await refused.devtools('Page.navigate', { url: `http://127.0.0.1:${port}/closed/console/` });
+    await refused.tab.goto(`http://127.0.0.1:${port}/closed/console/`);
     await refused.read('main', 'HTTP 403: Closed for maintenance');
     await refused.close(NETWORK_ERRORS);
   },

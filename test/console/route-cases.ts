@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { Client } from '../../src/client/web/web.js';
 import { base64 } from '../harness/browser/demo-store.js';
 import { type Cases, hexOf, PASSWORD } from './stage.js';
+import { runInTab } from '../harness/browser/browser.js';
 
 type Headers = Record<string, string>;
 
@@ -50,7 +51,8 @@ export const ROUTE_CASES: Cases = {
       assert.match(await send('POST', onPeerPort, root), /^400.*another member/);
     }
     // A page of another origin, even one that has the token.
-    const outcomes = await browser.run(
+    const outcomes = await runInTab(
+      browser,
       `${cluster.member(1).clientUrl}/version`,
       `Promise.all(${JSON.stringify([root, own])}.map((headers) =>
         fetch('${url}/console/defragment?member=${ids[0]}', { method: 'POST', headers })

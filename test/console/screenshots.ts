@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/client/web/web.js';
-import { openBrowser } from '../harness/browser/console-page.js';
 import { base64 } from '../harness/browser/demo-store.js';
 import { PASSWORD, populate, startStage, VIEWS } from './stage.js';
+import { openBrowser } from '../harness/browser/browser.js';
 
 const [folder = 'screenshots', loadSeconds = '60'] = process.argv.slice(2);
 const DESK = { width: 1280, height: 1120 };
@@ -18,13 +18,13 @@ const NAMESPACES = ['checkout', 'kube-system', 'monitoring', 'search', 'ingress'
 
 test('screenshots', async (t) => {
   mkdirSync(folder, { recursive: true });
-  const stage = await startStage(t, openBrowser(t), true);
+  const stage = await startStage(t, await openBrowser(t), true);
   const { page, client, cluster } = stage;
   const save = async (name: string): Promise<void> => {
     await sleep(700);
     await page.gone('main', 'Loading…');
     await page.evaluate(`seen('.notice button')?.click()`);
-    await page.screenshot(join(folder, `${name}.png`));
+    await page.tab.screenshot({ path: join(folder, `${name}.png`) });
   };
   const saveAll = async (state: string): Promise<void> => {
     for (const place of Object.keys(VIEWS)) {
@@ -96,7 +96,7 @@ test('screenshots', async (t) => {
   await page.submit('Delete keys', { confirmation: 'flags/' });
   await page.read('.notice', 'Undo');
   await page.show({ ...PHONE, height: 667 });
-  await page.screenshot(join(folder, 'phone-undo.png'));
+  await page.tab.screenshot({ path: join(folder, 'phone-undo.png') });
   await client.kv.put('flags/new-checkout', 'on');
   await page.click('.notice button', 'Undo');
   await page.read('dialog', 'Skipped');

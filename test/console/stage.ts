@@ -40,7 +40,6 @@ export interface Stage {
   /** With authentication, both are logged in as root. */
   readonly page: ConsolePage;
   readonly client: Client;
-  /** Receives downloads. */
   readonly folder: string;
 }
 
@@ -66,11 +65,9 @@ export async function startStage(
     ({ peerUrl }) => members.find(({ peerURLs }) => peerURLs[0] === peerUrl)?.ID ?? assert.fail(),
   );
   const page = await ConsolePage.open(browser, `${url}/console/`);
-  await page.devtools('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder });
-  await page.devtools('Emulation.setFocusEmulationEnabled', { enabled: true });
   // As through a port-forward, the browser reaches only one member.
-  await page.devtools('Network.enable');
-  await page.devtools('Network.setBlockedURLs', {
+  await page.devtools.send('Network.enable');
+  await page.devtools.send('Network.setBlockedURLs', {
     urls: cluster.members.slice(1).map(({ clientUrl }) => `${clientUrl}/*`),
   });
   return { browser, cluster, ids, url, hasAuth, page, client, folder };

@@ -3,78 +3,95 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import type { TestContext } from 'node:test';
-import { Browser, type BrowserPage, findBrowser, type View } from './browser.js';
-import { until } from '../eventually.js';
+import type { CDPSession, Download, Locator, Page } from 'playwright-core';
+import { type Browser, withTimeout } from './browser.js';
 
-const program = findBrowser();
-/** The `skip` option of tests that need a browser. */
-export const skip = program === undefined ? 'Chromium is not installed' : false;
+/** The size of the window, and the system's color scheme. */
+interface View {
+  readonly width: number;
+  readonly height: number;
+  readonly isDark?: boolean;
+}
 
 const DESK: View = { width: 1280, height: 900 };
 
-const TIMEOUT_MS = Number(process.env.CONSOLE_TIMEOUT_MS ?? 50_000);
-
-/** In the page: what is seen is found by its text, and awaited without sleeping. */
+/** For `evaluate`. Playwright polls, so it can neither catch a brief state nor time one. */
 const FUNCTIONS = `
   const seen = (selector, words = '') => [...document.querySelectorAll(selector)]
     .find((one) => one.checkVisibility() && !one.disabled && one.textContent.includes(words));
-  const until = (look) => new Promise((resolve, reject) => {
-    const complain = () =>
-      reject(new Error(look + ' is not seen in:\\n' + document.body.innerText.replace(/\\s+/g, ' ')));
-    const timer = setTimeout(complain, ${TIMEOUT_MS});
-    const observer = new MutationObserver(() => check());
-    const check = () => {
-      const found = look();
+  const until = async (find) => find() || new Promise((resolve) => {
+    new MutationObserver((_, observer) => {
+      const found = find();
       if (!found) return;
       observer.disconnect();
-      clearTimeout(timer);
       resolve(found);
-    };
-    const all = { subtree: true, childList: true, characterData: true, attributes: true };
-    observer.observe(document, all);
-    check();
+    }).observe(document, { subtree: true, childList: true, characterData: true, attributes: true });
   });
 `;
 
 export class ConsolePage {
-  private readonly page: BrowserPage;
+  readonly tab: Page;
+  readonly devtools: CDPSession;
+  /** Script errors, failed requests and violations of the content security policy. */
+  private readonly errors: string[] = [];
 
-  private constructor(page: BrowserPage) {
-    this.page = page;
+  private constructor(tab: Page, devtools: CDPSession) {
+    this.tab = tab;
+    this.devtools = devtools;
+    tab.on('pageerror', (error) => this.errors.push(error.stack || error.message));
+    // Playwright would dismiss an alert() of injected markup unnoticed.
+    tab.on('dialog', (dialog) => {
+      this.errors.push(`${dialog.type()} dialog: ${dialog.message()}`);
+      void dialog.accept();
+    });
+    devtools.on('Log.entryAdded', (entry) => this.errors.push(JSON.stringify(entry)));
   }
 
   static async open(browser: Browser, url: string, view = DESK): Promise<ConsolePage> {
-    return new ConsolePage(await browser.open(url, view));
+    const tab = await browser.newPage();
+    const page = new ConsolePage(tab, await browser.newCDPSession(tab));
+    await page.devtools.send('Log.enable');
+    await page.show(view);
+    await tab.goto(url);
+    return page;
+  }
+
+  /** The first visible and enabled match whose text contains `words`. */
+  find(selector: string, words = ''): Locator {
+    // A string would match regardless of case.
+    const hasText = words && new RegExp(words.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+    const matches = this.tab.locator(selector, { hasText }).filter({ visible: true });
+    return matches.locator(':scope:not(:disabled)').first();
   }
 
   /** A promise, or a value, in the page. */
-  async evaluate(expression: string): Promise<unknown> {
-    return this.page.evaluate(`(async () => { ${FUNCTIONS} return ${expression}; })()`);
+  evaluate(expression: string): Promise<unknown> {
+    return withTimeout(this.tab.evaluate(`(async () => { ${FUNCTIONS} return ${expression}; })()`));
   }
 
   /** Waits until it is seen; its text. */
   async read(selector: string, words = ''): Promise<string> {
-    const look = `seen(${JSON.stringify(selector)}, ${JSON.stringify(words)})`;
-    return String(await this.evaluate(`(await until(() => ${look})).innerText`));
+    try {
+      return await this.find(selector, words).innerText();
+    } catch (cause) {
+      const text = (await this.tab.innerText('body')).replace(/\s+/g, ' ');
+      throw new Error(`no ${selector} with "${words}" in: ${text}`, { cause });
+    }
   }
 
-  async readAll(selector: string): Promise<string[]> {
-    const all = `[...document.querySelectorAll(${JSON.stringify(selector)})]`;
-    return (await this.evaluate(`${all}.map((one) => one.innerText)`)) as string[];
+  readAll(selector: string): Promise<string[]> {
+    return this.tab.locator(selector).allInnerTexts();
   }
 
-  async click(selector: string, words = ''): Promise<void> {
-    const look = `seen(${JSON.stringify(selector)}, ${JSON.stringify(words)})`;
-    await this.evaluate(`(await until(() => ${look})).click()`);
+  /** A mouse click waits for rendered frames, which triples its CPU time without a GPU. */
+  click(selector: string, words = ''): Promise<void> {
+    return this.find(selector, words).dispatchEvent('click');
   }
 
   async type(selector: string, text: string): Promise<void> {
-    await this.evaluate(`(async () => {
-      const field = await until(() => seen(${JSON.stringify(selector)}));
-      field.value = ${JSON.stringify(text)};
-      field.dispatchEvent(new Event('input', { bubbles: true }));
-    })()`);
+    const field = this.find(selector);
+    if (await field.evaluate((one) => one.tagName === 'SELECT')) await field.selectOption(text);
+    else await field.fill(text);
   }
 
   /** `place` is the part of the address behind \`#\`. */
@@ -88,17 +105,18 @@ export class ConsolePage {
   }
 
   /** Waits until nothing visible matches. */
-  async gone(selector: string, words = ''): Promise<void> {
-    await this.evaluate(
-      `until(() => !seen(${JSON.stringify(selector)}, ${JSON.stringify(words)}))`,
-    );
+  gone(selector: string, words = ''): Promise<void> {
+    return this.find(selector, words).waitFor({ state: 'detached' });
   }
 
   /** Clicks a button, by its text or title, in the table row that contains `words`. */
-  async clickInRow(scope: string, words: string, label: string): Promise<void> {
-    const row = `seen(${JSON.stringify(`${scope} tbody tr`)}, ${JSON.stringify(words)})`;
-    await this.evaluate(`(await until(() => [...${row}?.querySelectorAll('button:enabled') ?? []]
-      .find((one) => (one.title || one.textContent) === ${JSON.stringify(label)}))).click()`);
+  clickInRow(scope: string, words: string, label: string): Promise<void> {
+    const name = JSON.stringify(label);
+    const row = this.find(`${scope} tbody tr`, words);
+    return row
+      .locator(`button[title=${name}], button:text-is(${name})`)
+      .first()
+      .dispatchEvent('click');
   }
 
   /** Fills in the open dialog's fields by name, and submits it. */
@@ -108,46 +126,23 @@ export class ConsolePage {
     await this.click('dialog [type=submit]', verb);
   }
 
+  /** Submits the open dialog, and returns the file that this downloads. */
+  async download(verb: string): Promise<Download> {
+    const [file] = await Promise.all([this.tab.waitForEvent('download'), this.submit(verb)]);
+    return file;
+  }
+
   async logIn(user: string, password: string): Promise<void> {
     await this.type('.login [name=user]', user);
     await this.type('.login [name=password]', password);
     await this.click('.login button', 'Log in');
   }
 
-  async reload(): Promise<void> {
-    await this.evaluate('window.isOld = true');
-    await this.devtools('Page.reload');
-    const isLoaded = `!window.isOld && document.readyState === 'complete'`;
-    await until(() => this.evaluate(isLoaded).then(Boolean, () => false));
-  }
-
-  /** A real key press. `modifiers` is 2 for Ctrl. */
-  async press(key: string, modifiers = 0): Promise<void> {
-    const windowsVirtualKeyCode = { Enter: 13, Escape: 27 }[key];
-    for (const type of ['keyDown', 'keyUp']) {
-      await this.devtools('Input.dispatchKeyEvent', {
-        type,
-        key,
-        modifiers,
-        windowsVirtualKeyCode,
-      });
-    }
-  }
-
-  async chooseFile(path: string): Promise<void> {
-    await this.read('[type=file]');
-    const { result } = await this.devtools('Runtime.evaluate', {
-      expression: `document.querySelector('[type=file]')`,
-    });
-    const { objectId } = result as { objectId: string };
-    await this.devtools('DOM.setFileInputFiles', { objectId, files: [path] });
-  }
-
   /** axe-core finds nothing serious or critical. */
   async assertAccessible(): Promise<void> {
     if (await this.evaluate('window.axe === undefined')) {
       const path = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
-      await this.page.evaluate(`${readFileSync(path, 'utf8')};0`);
+      await this.tab.evaluate(`${readFileSync(path, 'utf8')};0`);
     }
     const found =
       await this.evaluate(`(await axe.run({ resultTypes: ['violations'], preload: false }))
@@ -156,28 +151,17 @@ export class ConsolePage {
     assert.deepEqual(found, []);
   }
 
-  devtools(method: string, params: object = {}): Promise<Readonly<Record<string, unknown>>> {
-    return this.page.ask(method, params);
-  }
-
-  show(view: View): Promise<void> {
-    return this.page.show(view);
+  async show({ width, height, isDark = false }: View): Promise<void> {
+    await this.tab.setViewportSize({ width, height });
+    await this.tab.emulateMedia({ colorScheme: isDark ? 'dark' : 'light' });
   }
 
   /** Nothing went wrong unseen: no error of a script, nothing that the policy had to forbid. */
   async close(expected = /^$/): Promise<void> {
     assert.deepEqual(
-      this.page.complaints.filter((one) => !expected.test(one)),
+      this.errors.filter((one) => !expected.test(one)),
       [],
     );
-    await this.page.close();
+    await this.tab.close();
   }
-
-  screenshot(path: string): Promise<void> {
-    return this.page.screenshot(path);
-  }
-}
-
-export function openBrowser(t: TestContext, prepareHome?: (folder: string) => void): Browser {
-  return new Browser(t, program ?? '', prepareHome);
 }

@@ -8,11 +8,8 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { startServer } from '../../harness/built-server.js';
-import { Browser, findBrowser } from '../../harness/browser/browser.js';
+import { openBrowser, runInTab, skip } from '../../harness/browser/browser.js';
 import { ROOT } from '../../harness/oracles.js';
-
-const program = findBrowser();
-const skip = program === undefined ? 'Chromium is not installed' : false;
 
 /** Serves the page; its port. */
 async function servePage(t: TestContext): Promise<number> {
@@ -32,10 +29,10 @@ async function servePage(t: TestContext): Promise<number> {
 test('a page calls, watches, and is kept out where it is not named', { skip }, async (t) => {
   const port = await servePage(t);
   const { clientUrl } = await startServer(t, { flags: [`--cors=http://127.0.0.1:${port}`] });
-  const browser = new Browser(t, program ?? '');
+  const browser = await openBrowser(t);
   const screenshot = process.env.SCREENSHOT;
   const query = `?server=${encodeURIComponent(clientUrl)}`;
-  const allowed = await browser.run(`http://127.0.0.1:${port}/${query}`, 'run()', screenshot);
+  const allowed = await runInTab(browser, `http://127.0.0.1:${port}/${query}`, 'run()', screenshot);
   assert.deepEqual(allowed, {
     'put and get': 'first',
     'watch by fetch': 'second',
@@ -43,7 +40,7 @@ test('a page calls, watches, and is kept out where it is not named', { skip }, a
   });
   // The same page under another name is another origin, which the browser tells no answers. It does
   // send the requests, and WebSockets know no such rule: CORS protects pages, not this server.
-  const refused = await browser.run(`http://localhost:${port}/${query}`, 'run()');
+  const refused = await runInTab(browser, `http://localhost:${port}/${query}`, 'run()');
   assert.deepEqual(refused, {
     'put and get': 'TypeError',
     'watch by fetch': 'TypeError',

@@ -9,12 +9,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { startCluster } from '../../harness/cluster-processes.js';
-import { Browser, findBrowser } from '../../harness/browser/browser.js';
+import { openBrowser, skip as noBrowser, withTimeout } from '../../harness/browser/browser.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
 
-const program = findBrowser();
 const oracles = findOracles();
-const skip = program === undefined ? 'Chromium is not installed' : skipWithout(oracles);
+const skip = noBrowser || skipWithout(oracles);
 const SCRIPTS: Record<string, Buffer> = {
   '/web.mjs': readFileSync(join(ROOT, 'dist/bin/web.mjs')),
   '/tour.mjs': readFileSync(join(ROOT, 'test/interop/clients/client-tour.mjs')),
@@ -32,9 +31,10 @@ async function openPage(t: TestContext): Promise<Run> {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
   const { port } = server.address() as AddressInfo;
-  const page = await new Browser(t, program ?? '').open(`http://127.0.0.1:${port}/`);
+  const page = await (await openBrowser(t)).newPage();
+  await page.goto(`http://127.0.0.1:${port}/`);
   return (body) =>
-    page.evaluate(`(async () => { const web = await import('/web.mjs'); ${body} })()`);
+    withTimeout(page.evaluate(`(async () => { const web = await import('/web.mjs'); ${body} })()`));
 }
 
 const ROUTES_AND_LOGIN = `
