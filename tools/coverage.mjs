@@ -27,6 +27,7 @@ const { values, positionals } = parseCommandLine(USAGE, {
 const folders = positionals.length > 0 ? positionals.map(sourcePath) : ['src'];
 if (!(await installNodes(VERSIONS.slice(-1)))) process.exit(1);
 const flags = [
+  '--enable-source-maps',
   '--experimental-test-coverage',
   '--test-coverage-include=dist/bin/**',
   ...folders

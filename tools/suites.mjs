@@ -78,7 +78,7 @@ export function testArguments(files, { atOnce = 2 } = {}) {
   // Without files, Node would search the whole checkout for tests.
   if (files.length === 0) throw new Error('a suite has no test files');
   const reporter = join(ROOT, 'tools', 'test-summary.mjs');
-  const flags = ['--enable-source-maps', '--test', `--test-concurrency=${atOnce}`];
+  const flags = ['--test', `--test-concurrency=${atOnce}`];
   return [...HEAP, ...flags, `--test-reporter=${reporter}`, ...files];
 }
 

@@ -8,6 +8,7 @@
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { sourceOf } from './testing/command-line.mjs';
+import { withSourceLines } from './testing/stack-traces.mjs';
 
 const LISTED_FILE_MS = 15_000;
 const STDERR_CHARACTERS = 4000;
@@ -93,9 +94,9 @@ export default async function* summary(source) {
       const cause = error?.cause ?? error;
       const [path, text] = [pathOf(event.data.file ?? ''), describeError(cause)];
       if (path.endsWith('.test.ts')) failedFiles.add(path);
-      yield `not ok: ${path} ${event.data.name}\n${text}\n`;
+      yield `not ok: ${path} ${event.data.name}\n${withSourceLines(text)}\n`;
       // A file that throws while it loads says why only there.
-      yield stderrOf.get(resolve(event.data.name)) ?? '';
+      yield withSourceLines(stderrOf.get(resolve(event.data.name)) ?? '');
     }
     const reason = event.data?.skip ?? event.data?.todo;
     // A skipped `describe` reports none of its tests, so it counts as one.

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../test/harness/folders.js';
@@ -55,3 +55,13 @@ for (const [name, body, flags, message] of [
     assert.match(run.stdout, message);
   });
 }
+
+test('a failure names the TypeScript line', (t) => {
+  const file = join(temporaryFolder(t, 'line'), 'a.test.mjs');
+  const body = `test('a', async () => (await import(${TOOLS})).requireTool('a', false))`;
+  writeFileSync(file, `import { test } from 'node:test';\n${body}`);
+  const args = ['--test', `--test-reporter=${join(ROOT, 'tools/test-summary.mjs')}`, file];
+  const { stdout } = spawnSync(process.execPath, args, { env: { CI: 'true' }, encoding: 'utf8' });
+  const [, path, line] = /\((.*required-tools\.ts):(\d+)/.exec(stdout) ?? assert.fail(stdout);
+  assert.match(readFileSync(path, 'utf8').split('\n')[line - 1], /throw new Error/);
+});

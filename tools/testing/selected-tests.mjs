@@ -20,7 +20,7 @@ export async function runSelected(paths, namePattern) {
   const filter = namePattern === undefined ? [] : [`--test-name-pattern=${namePattern}`];
   return (
     (await runNode([join('tools', 'build.mjs'), '--quiet'], env)) ||
-    (await runNode([...filter, ...testArguments(files)], env))
+    (await runNode(['--enable-source-maps', ...filter, ...testArguments(files)], env))
   );
 }
 
