@@ -181,14 +181,6 @@ class MemoryBackend implements Backend {
     return this.reads;
   }
 
-  missingPages(_bucket: BucketName, keys: readonly string[]): number {
-    return keys.length;
-  }
-
-  prefetch(_bucket: BucketName, keys: readonly string[], done: () => void): void {
-    this.later(keys.length, done);
-  }
-
   prefetchRevisions(
     mains: Float64Array,
     subs: Float64Array,

@@ -25,14 +25,6 @@ interface PageRun {
 /** Writes key `index` into `target` and returns its size. */
 export type KeySource = (index: number, target: Uint8Array) => number;
 
-export function stringSource(keys: readonly string[]): KeySource {
-  return (index, target) => {
-    const key = keys[index] as string;
-    for (let i = 0; i < key.length; i++) target[i] = key.charCodeAt(i);
-    return key.length;
-  };
-}
-
 /** Leaf pages of ascending keys that are not in the cache, ascending, each once. */
 export function missingLeaves(
   database: Database,

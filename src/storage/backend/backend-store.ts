@@ -33,7 +33,7 @@ import {
   type RootPin,
 } from './backend.js';
 import { KeyedBatch, RevisionBatch } from './backend-batch.js';
-import { type KeySource, missingLeaves, stringSource } from './backend-prefetch.js';
+import { type KeySource, missingLeaves } from './backend-prefetch.js';
 import { type RevisionPoint, scanRevisionsByText } from './backend-reads.js';
 import type { SortedBatch } from '../bolt/batch.js';
 import type { Database } from '../bolt/database.js';
@@ -459,14 +459,6 @@ export class Store implements Backend {
 
   pageMisses(): number {
     return this.files.pageMisses();
-  }
-
-  missingPages(bucket: BucketName, keys: readonly string[]): number {
-    return this.missing(bucket, keys.length, stringSource(keys)).length;
-  }
-
-  prefetch(bucket: BucketName, keys: readonly string[], done: () => void): void {
-    this.files.fetch(this.missing(bucket, keys.length, stringSource(keys)), done);
   }
 
   prefetchRevisions(

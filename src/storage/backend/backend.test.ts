@@ -330,17 +330,23 @@ test('prefetch brings the missing leaves in, large values included', () => {
   backend.putRevision(1000, 0, false, new Uint8Array(1_500_000).fill(7));
   world.close(backend);
   backend = world.open();
-  const keys: string[] = [];
-  for (let i = 0; i < 400; i += 9) keys.push(revisionKey(i + 2, 0, false));
-  keys.push(revisionKey(1000, 0, false));
-  assert.ok(backend.missingPages('key', keys) > 5);
+  const mains = Float64Array.of(...Array.from({ length: 45 }, (_, i) => 9 * i + 2), 1000);
+  const missesOfReads = (): number => {
+    const before = backend.pageMisses();
+    // Backwards, which defeats read-ahead.
+    for (const main of mains.toReversed()) backend.getRevision(main, 0);
+    return backend.pageMisses() - before;
+  };
+  assert.ok(missesOfReads() > 5);
+  world.close(backend);
+  backend = world.open();
   let isDone = false;
-  backend.prefetch('key', keys, () => {
+  backend.prefetchRevisions(mains, new Float64Array(mains.length), mains.length, () => {
     isDone = true;
   });
   assert.equal(backend.pinCount(), 1);
   world.time.runUntil(() => isDone);
-  assert.equal(backend.missingPages('key', keys), 0);
+  assert.equal(missesOfReads(), 0);
   assert.equal(backend.pinCount(), 0);
   for (let i = 0; i < 400; i++) {
     assert.equal((backend.getRevision(i + 2, 0) as Uint8Array)[99], i % 256);
@@ -463,9 +469,11 @@ test('a backend may be closed while pages are on their way into the cache', () =
   world.close(filled);
   const backend = world.open();
   // Leaves far from each other: each is a read of its own, and two are under way at a time.
-  const keys = Array.from({ length: 20 }, (_, at) => revisionKey(1 + 20 * at, 0, false));
-  assert.ok(backend.missingPages('key', keys) > 4);
-  backend.prefetch('key', keys, () => assert.fail('nobody is told after the end'));
+  const mains = Float64Array.from({ length: 20 }, (_, at) => 1 + 20 * at);
+  backend.prefetchRevisions(mains, new Float64Array(20), 20, () =>
+    assert.fail('nobody is told after the end'),
+  );
+  assert.equal(backend.pinCount(), 1, 'reads are in flight');
   backend.abandon();
   world.time.advance(1000);
   assert.deepEqual(world.fatal, []);

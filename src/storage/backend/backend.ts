@@ -186,13 +186,12 @@ export interface Backend {
   /** Runs once when not overfull (at the end of this turn if it is not now). */
   onRoom(run: () => void): void;
 
-  /** Pages that reads have fetched from the file at once so far: what `prefetch` is to save. */
+  /** Pages that reads have fetched from the file at once so far: what a prefetch is to save. */
   pageMisses(): number;
-  /** Leaf pages of these keys that a read would have to fetch from the file. */
-  missingPages(bucket: BucketName, keys: readonly string[]): number;
-  /** Brings the leaf pages of these sorted keys into the cache; `done` in a later event. */
-  prefetch(bucket: BucketName, keys: readonly string[], done: () => void): void;
-  /** The same for revisions: pairs (mains[i], subs[i]) ascending, the first `count` of them. */
+  /**
+   * Brings the leaf pages of revisions into the cache: pairs (mains[i], subs[i]) ascending, the first
+   * `count` of them. `done` in a later event.
+   */
   prefetchRevisions(mains: Float64Array, subs: Float64Array, count: number, done: () => void): void;
 
   /**
