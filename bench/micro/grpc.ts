@@ -144,7 +144,11 @@ function report(what: string, calls: number, us: number): void {
 function benchWire(calls: number): void {
   const turnEnd = new TurnQueue();
   const timers = {
-    after: () => ({ cancel: () => undefined }),
+    // A flush that has used up its time slice continues on a timer without delay.
+    after: (delayMs: number, run: () => void) => {
+      if (delayMs === 0) turnEnd.add(run);
+      return { cancel: () => undefined };
+    },
     endOfTurn: (run: () => void) => turnEnd.add(run),
   };
   const server = serverOn(timers);
@@ -166,12 +170,14 @@ function benchWire(calls: number): void {
     turnEnd.drain();
   };
   for (let i = 0; i < 300; i++) round();
-  const sentBefore = sinks[0]?.sentBytes ?? 0;
+  for (const sink of sinks) sink.sentBytes = 0;
   const rounds = Math.ceil(calls / (CONNECTIONS * STREAMS));
   const startUs = cpuUs();
   for (let i = 0; i < rounds; i++) round();
-  report('wire', rounds * CONNECTIONS * STREAMS, cpuUs() - startUs);
-  const perCall = ((sinks[0]?.sentBytes ?? 0) - sentBefore) / (rounds * STREAMS);
+  const usedUs = cpuUs() - startUs;
+  const perCall = Math.min(...sinks.map(({ sentBytes }) => sentBytes)) / (rounds * STREAMS);
+  if (perCall < ANSWER.length) throw new Error(`responses are missing: ${perCall} bytes per call`);
+  report('wire', rounds * CONNECTIONS * STREAMS, usedUs);
   console.log(`           ${perCall} bytes per answer`);
 }
 
