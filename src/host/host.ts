@@ -351,6 +351,8 @@ export interface Listener {
 }
 
 export interface ConnectOptions {
+  /** The connection is long-lived and receives much, so it is worth a read buffer of its own. */
+  readonly isBulk?: boolean | undefined;
   readonly timeoutMs: number;
   readonly tls?: TlsClientOptions;
   /** The address of this machine that it comes from; the system chooses otherwise. */

@@ -24,6 +24,7 @@ import {
   type TlsServerOptions,
 } from '../host.js';
 import type { Reader, ReadingTurns } from './reading-turns.js';
+import { retained } from './reused-reads.js';
 import type { TlsContexts } from './tls/tls-contexts.js';
 import { startHandshake } from './tls/tls-intermediates.js';
 import { ignoreLeftoverErrors } from './tls/tls-leftover-errors.js';
@@ -116,7 +117,7 @@ export class NodeConnection implements Connection, Reader {
   private readonly tellEnd = (): void => this.events?.onEnd();
 
   private keep(bytes: Uint8Array): void {
-    this.kept = bytes;
+    this.kept = retained(bytes);
     this.socket.pause();
     this.wait();
   }

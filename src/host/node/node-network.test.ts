@@ -2,6 +2,7 @@
 // whom a certificate names.
 
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { connect, createServer as createWire, type Server } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { createServer } from 'node:tls';
@@ -20,6 +21,7 @@ import { createSigner } from './node-signer.js';
 async function connector(
   t: TestContext,
   certificate: { readonly cert: string; readonly key: string },
+  isBulk = false,
 ): Promise<(tls: Omit<TlsClientOptions, 'alpn'>) => Promise<string>> {
   const server = createServer(certificate);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -30,7 +32,7 @@ async function connector(
   return (tls) =>
     new Promise((resolve) => {
       const address = { kind: 'tcp', host: '127.0.0.1', port } as const;
-      const options = { timeoutMs: 5000, tls: { ...tls, alpn: ['h2'] } };
+      const options = { timeoutMs: 5000, isBulk, tls: { ...tls, alpn: ['h2'] } };
       host.network.connect(address, options, (error, connection) => {
         resolve(error?.message ?? `connected to ${connection?.peerCertificate?.commonName}`);
         connection?.reset();
@@ -44,6 +46,13 @@ test('the certificate of an address is checked against the address', async (t) =
     connect({ serverName, caPem: addressPem, skipVerification: false });
   assert.match(await connectAs(''), /^connected/);
   assert.match(await connectAs('other.example'), /does not match certificate/);
+});
+
+test('a connection with a reused read buffer verifies its server too', async (t) => {
+  const connect = await connector(t, { cert: addressPem, key: addressKeyPem }, true);
+  assert.match(await connect({ serverName: '', caPem: addressPem }), /^connected/);
+  assert.match(await connect({ serverName: 'other.example', caPem: addressPem }), /does not match/);
+  assert.match(await connect({ serverName: '', caPem: twoNamesPem }), /unknown authority/);
 });
 
 test('of two common names the last one counts, as in Go', async (t) => {
@@ -142,3 +151,34 @@ test('PEM is read as editors save it', async (t) => {
   assert.match(await connect({ ...verified, caPem: twoNamesPem + disabled }), /unknown authority/);
   assert.match(await connect({ ...verified, caPem: 'ca.pem' }), /PEM certificate in CA input/);
 });
+
+for (const isSecure of [false, true])
+  test(`a reused read buffer survives pauses${isSecure ? ', with TLS' : ''}`, async (t) => {
+    const sent = randomBytes(5_000_000);
+    const send = (socket) => socket.end(sent);
+    const server = isSecure
+      ? createServer({ cert: addressPem, key: addressKeyPem }, send)
+      : createWire(send);
+    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+    t.after(() => server.close());
+    const host = createNodeHost({ onFatal: assert.ifError });
+    t.after(() => host.close());
+    const address = { kind: 'tcp', host: 'localhost', port: portOf(server) };
+    const tls = isSecure
+      ? { serverName: 'localhost', skipVerification: true, alpn: [] }
+      : undefined;
+    const [pieces, buffers] = [[], new Set()];
+    await new Promise((onEnd, onClose) =>
+      host.network.connect(address, { timeoutMs: 30_000, tls, isBulk: true }, (_, connection) => {
+        const onData = (bytes) => {
+          buffers.add(bytes.buffer);
+          if (pieces.push(Buffer.from(bytes)) % 5 !== 0) return;
+          connection.pause();
+          setTimeout(() => connection.resume(), 1);
+        };
+        connection.start({ onData, onEnd, onClose });
+      }),
+    );
+    assert.ok(Buffer.concat(pieces).equals(sent));
+    assert.ok(buffers.size < pieces.length);
+  });

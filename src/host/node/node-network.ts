@@ -13,8 +13,7 @@
 
 import { lstatSync, unlink } from 'node:fs';
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
-import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
+import { checkServerIdentity } from 'node:tls';
 import type { Border } from './border.js';
 import {
   type Address,
@@ -27,19 +26,19 @@ import {
   type TlsServerOptions,
 } from '../host.js';
 import { type ConnectionPorts, NodeConnection, networkErrorOf } from './node-connection.js';
+import { dial, KEEP_ALIVE_MS, type SecureCall } from './node-dial.js';
 import { ReadingTurns } from './reading-turns.js';
-import { type TlsContext, TlsContexts } from './tls/tls-contexts.js';
+import { TlsContexts } from './tls/tls-contexts.js';
 import { tlsError } from './tls/tls-words.js';
 import { FILES_RESERVED } from '../../base/limits.js';
 import { nodeLimits } from './node-limits.js';
 import { countSocket, socketsOpen } from './socket-count.js';
-import { lookupHost, lookupNames, socketLookup } from './dns/host-lookup.js';
+import { lookupHost, lookupNames } from './dns/host-lookup.js';
 import { lookupSrv } from './dns/srv-lookup.js';
-import { type Handshake, startHandshake } from './tls/tls-intermediates.js';
+import type { Handshake } from './tls/tls-intermediates.js';
 import { TlsPeers } from './tls/tls-peer.js';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.js';
 
-const KEEP_ALIVE_MS = 30_000;
 /** Connections that the kernel holds until they are accepted. */
 const BACKLOG = 4096;
 /** How binding a dual-stack socket fails on a host that has none. */
@@ -207,11 +206,8 @@ export class NodeNetwork implements Network {
       setImmediate(() => this.border.run2(done, error, undefined));
       return;
     }
-    const plain = openSocket(address, options.localHost);
     const call = tls && context && { address, tls, context };
-    const isVerified = call !== undefined && !call.tls.skipVerification;
-    const handshake = isVerified ? startHandshake(plain, (each) => openTls(each, call)) : undefined;
-    const socket = handshake?.socket ?? (call === undefined ? plain : openTls(plain, call));
+    const { socket, handshake } = dial(address, options, call);
     this.keep(socket);
     // Connected, failed, timed out: whichever comes first is the answer.
     let isDone = false;
@@ -320,45 +316,6 @@ export class NodeNetwork implements Network {
       },
     };
   }
-}
-
-function openSocket(address: Address, localHost: string | undefined): Socket {
-  if (address.kind === 'unix') return connect({ path: address.path, allowHalfOpen: true });
-  const { host, port } = address;
-  let cancelLookup: (() => void) | undefined;
-  const socket = connect({
-    host,
-    port,
-    lookup: socketLookup((cancel) => {
-      cancelLookup = cancel;
-    }),
-    ...(localHost !== undefined && { localAddress: localHost }),
-    allowHalfOpen: true,
-    noDelay: true,
-    keepAlive: true,
-    keepAliveInitialDelay: KEEP_ALIVE_MS,
-  });
-  if (isIP(host) === 0) socket.once('close', () => cancelLookup?.());
-  return socket.pause();
-}
-
-interface SecureCall {
-  readonly address: Address;
-  readonly tls: TlsClientOptions;
-  readonly context: TlsContext;
-}
-
-function openTls(socket: Duplex, { address, tls, context }: SecureCall): TLSSocket {
-  return connectTls({
-    socket,
-    servername: tls.serverName,
-    ...(address.kind === 'tcp' && { host: address.host }),
-    secureContext: context.secureContext,
-    ALPNProtocols: [...tls.alpn],
-    // `serverError` checks the chain and the name before the caller gets the connection.
-    rejectUnauthorized: false,
-    checkServerIdentity: () => undefined,
-  }).pause();
 }
 
 /** Why the server's certificate is rejected; undefined if it is accepted. */

@@ -30,11 +30,15 @@ export function startHandshake(plain: Socket, start: (transport: Duplex) => TLSS
     const socket = start(plain);
     return { socket, intermediates: () => readLinked(socket) };
   }
+  return mustRecord() ? recordHandshake(plain, start) : nativeHandshake(start(plain));
+}
+
+export function mustRecord(): boolean {
   const { leakedBytes, inFlight } = nativeReads;
-  if (leakedBytes >= TLS_LEAKED_BYTES_MAX || inFlight >= TLS_NATIVE_HANDSHAKES_MAX) {
-    return recordHandshake(plain, start);
-  }
-  const socket = start(plain);
+  return leakedBytes >= TLS_LEAKED_BYTES_MAX || inFlight >= TLS_NATIVE_HANDSHAKES_MAX;
+}
+
+export function nativeHandshake(socket: TLSSocket): Handshake {
   const finish = (): void => {
     nativeReads.inFlight -= 1;
     socket.off('secure', finish).off('close', finish);
