@@ -40,7 +40,7 @@ import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
 import { coversTenantKeys, isRevoked, type WatchGrant } from './watch-grants.js';
 import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from './watch-messages.js';
-import { WatchPace } from '../../mvcc/watch/watch-pace.js';
+import { ConnectionPace, WatchPace } from '../../mvcc/watch/watch-pace.js';
 import type { WatchServer } from '../server-views.js';
 
 /** How often watch streams are checked for users that have left their tenant. */
@@ -63,11 +63,13 @@ export class WatchService {
   /** By data prefix. */
   private readonly shares = new Map<string, Share>();
   /** By connection. */
-  private readonly paces = new WeakMap<Peer, WatchPace>();
+  private readonly paces = new WeakMap<Peer, ConnectionPace>();
+  private readonly memberPace: WatchPace;
   private checkTimer: TimerHandle | undefined;
 
   constructor(server: WatchServer) {
     this.server = server;
+    this.memberPace = new WatchPace(server.host.clock);
     this.events = server.metrics.store.events;
     this.turns = new TurnShare(server.host.timers, WATCH_REQUESTS_PER_TURN);
   }
@@ -82,8 +84,9 @@ export class WatchService {
     this.checkTimer?.cancel();
   }
 
-  paceOf(peer: Peer): WatchPace {
-    const pace = this.paces.get(peer) ?? new WatchPace(this.server.host.clock);
+  paceOf(peer: Peer): ConnectionPace {
+    const pace =
+      this.paces.get(peer) ?? new ConnectionPace(this.server.host.clock, this.memberPace);
     this.paces.set(peer, pace);
     return pace;
   }
@@ -110,7 +113,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   private readonly service: WatchService;
   private readonly server: WatchServer;
   private readonly call: ServerCall;
-  private readonly pace: WatchPace;
+  private readonly pace: ConnectionPace;
   private readonly watchers = new Map<bigint, Watcher>();
   /** Of the watchers that can see tenants' keys, and the auth revision at which all were valid. */
   private grants: Map<Watcher, WatchGrant> | undefined;
