@@ -46,6 +46,10 @@ export interface HttpRequest {
   readonly body?: Uint8Array | 'chunked' | { readonly lengthBytes: number };
   /** Do not keep the connection afterwards. */
   readonly closes?: boolean;
+  /** The response is a stream. Streams have their own pool, because the shared one may be full of dead connections. */
+  readonly isLongLived?: boolean;
+  /** For an idempotent request: repeat it on a new connection if an idle one is silent this long. */
+  readonly staleAfterMs?: number | undefined;
 }
 
 export interface HttpResponse {
@@ -93,13 +97,17 @@ export interface HttpClientOptions {
 
 /** What does the same when it comes twice. */
 const READING_METHODS: readonly string[] = ['GET', 'HEAD'];
+/** A request that is given up after this long without a response discredits the idle connections. */
+const SUSPECT_AFTER_MS = 1000;
+
+type Destination = Pick<HttpRequest, 'address' | 'serverName'>;
 
 export class HttpClient {
   readonly options: HttpClientOptions;
   readonly refused: RefusedHandshakes;
   private readonly idle = new Map<string, ClientConnection[]>();
   private readonly all = new Set<ClientConnection>();
-  private isClosed = false;
+  isClosed = false;
 
   constructor(options: HttpClientOptions) {
     const { idleConnectionsMax } = options;
@@ -126,6 +134,15 @@ export class HttpClient {
     return exchange;
   }
 
+  /** Cuts the idle connections to a server, and those that have received nothing for `silentMs`. */
+  cutSilent(destination: Destination, silentMs: number): void {
+    const key = keyOf(destination);
+    this.cutIdle(key, 0);
+    for (const connection of [...this.all])
+      if (connection.key === key && connection.silentMs >= silentMs && !connection.isUploading)
+        connection.cut();
+  }
+
   /** Cuts everything; streams end with an error. */
   close(): void {
     this.isClosed = true;
@@ -137,6 +154,14 @@ export class HttpClient {
 
   takeIdle(key: string): ClientConnection | undefined {
     return this.idle.get(key)?.pop();
+  }
+
+  cutIdle(key: string, silentMs: number): void {
+    for (const connection of [...(this.idle.get(key) ?? [])]) {
+      if (connection.silentMs < silentMs) continue;
+      this.forget(connection);
+      connection.cut();
+    }
   }
 
   keepIdle(connection: ClientConnection): void {
@@ -172,6 +197,8 @@ class ClientExchange implements HttpClientStream {
   private early: { readonly bytes: Uint8Array; readonly left: (() => void) | undefined }[] = [];
   private bodyIsSent: boolean;
   private isPaused = false;
+  private reusedAtUs = 0;
+  private staleTimer: TimerHandle | undefined = undefined;
 
   constructor(client: HttpClient, request: HttpRequest, events: HttpStreamEvents) {
     this.client = client;
@@ -180,17 +207,29 @@ class ClientExchange implements HttpClientStream {
     this.bodyIsSent = this.hasWholeBody();
   }
 
-  private hasWholeBody(): boolean {
+  hasWholeBody(): boolean {
     const { body } = this.request;
     return body === undefined || body instanceof Uint8Array;
   }
 
   begin(): void {
     // A body in pieces cannot be sent again if the kept connection is closed just now.
-    const idle = this.hasWholeBody() ? this.client.takeIdle(keyOf(this.request)) : undefined;
+    const { staleAfterMs } = this.request;
+    const idle = this.hasWholeBody() ? this.client.takeIdle(poolOf(this.request)) : undefined;
     if (idle === undefined) return this.connect();
     this.wasReused = true;
+    const { clock, timers } = this.client.options;
+    this.reusedAtUs = clock.monotonicUs();
+    if (staleAfterMs !== undefined) this.staleTimer = timers.after(staleAfterMs, () => this.cut());
     this.send(idle);
+  }
+
+  private cut(): void {
+    this.staleTimer?.cancel();
+    this.connection?.cut();
+    if (!this.wasReused || this.hasAnswer) return;
+    const waitedMs = (this.client.options.clock.monotonicUs() - this.reusedAtUs) / 1000;
+    if (waitedMs >= SUSPECT_AFTER_MS) this.client.cutIdle(poolOf(this.request), waitedMs);
   }
 
   private connect(): void {
@@ -202,11 +241,12 @@ class ClientExchange implements HttpClientStream {
       timers.after(0, () => this.finish(tls));
       return;
     }
-    const options = { timeoutMs, localHost, ...(tls === undefined ? {} : { tls }) };
+    const isBulk = this.request.isLongLived;
+    const options = { timeoutMs, localHost, isBulk, ...(tls === undefined ? {} : { tls }) };
     network.connect(this.request.address, options, (error, connection) => {
       if (connection === undefined) return this.fail(error);
       if (this.isOver) return connection.reset();
-      this.send(new ClientConnection(this.client, connection, keyOf(this.request)));
+      this.send(new ClientConnection(this.client, connection, poolOf(this.request)));
     });
   }
 
@@ -286,13 +326,14 @@ class ClientExchange implements HttpClientStream {
   cancel(): void {
     if (this.isOver) return;
     this.isOver = true;
-    this.connection?.cut();
+    this.cut();
   }
 
   // ------------------------------------------------------------------------ from the connection
 
   takeHead(head: Http1Head): void {
     this.hasAnswer = true;
+    this.staleTimer?.cancel();
     const isFirst = !this.wasReused && this.request.serverName !== undefined;
     if (isFirst) this.client.refused.noteAnswer(keyOf(this.request));
     if (!this.isOver) this.events.onHead(head.status, head.headers);
@@ -316,7 +357,10 @@ class ClientExchange implements HttpClientStream {
   lose(error: NetworkError | undefined): void {
     if (this.isOver) return;
     const mayRepeat = this.wasReused && !this.hasAnswer;
-    if (mayRepeat && READING_METHODS.includes(this.request.method)) return this.connect();
+    const { method, staleAfterMs } = this.request;
+    const isIdempotent = READING_METHODS.includes(method) || staleAfterMs !== undefined;
+    this.staleTimer?.cancel();
+    if (mayRepeat && isIdempotent && !this.client.isClosed) return this.connect();
     this.fail(error);
   }
 
@@ -346,12 +390,14 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
   private isInformational = false;
   private serverCloses = false;
   private readonly openedAtUs: number;
+  private heardAtUs: number;
 
   constructor(client: HttpClient, connection: Connection, key: string) {
     this.client = client;
     this.connection = connection;
     this.key = key;
     this.openedAtUs = client.options.clock.monotonicUs();
+    this.heardAtUs = this.openedAtUs;
     this.reader = new Http1Reader('response', this);
     client.adopt(this);
     connection.start(this);
@@ -360,6 +406,15 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
   /** Since it was there, with TLS since the handshake. */
   get ageMs(): number {
     return (this.client.options.clock.monotonicUs() - this.openedAtUs) / 1000;
+  }
+
+  get silentMs(): number {
+    return (this.client.options.clock.monotonicUs() - this.heardAtUs) / 1000;
+  }
+
+  /** A streamed request receives nothing while it makes progress. */
+  get isUploading(): boolean {
+    return this.exchange?.hasWholeBody() === false;
   }
 
   carry(exchange: ClientExchange, answersHead: boolean): void {
@@ -386,6 +441,7 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
   onData(bytes: Uint8Array): void {
     // Nobody asked: the next request must not take this for its answer.
     if (this.exchange === undefined) return this.cut();
+    this.heardAtUs = this.client.options.clock.monotonicUs();
     let at = 0;
     // Interim answers (1xx) end where the next one begins.
     do at = this.reader.receive(bytes, at);
@@ -511,9 +567,13 @@ class WholeAnswer implements HttpStreamEvents {
 }
 
 /** Connections are for one place, and with TLS for one name. */
-function keyOf({ address, serverName }: HttpRequest): string {
+function keyOf({ address, serverName }: Destination): string {
   const where = address.kind === 'tcp' ? hostAndPort(address) : address.path;
   return serverName === undefined ? where : `${where} ${serverName}`;
+}
+
+function poolOf(request: HttpRequest): string {
+  return request.isLongLived ? `${keyOf(request)} streams` : keyOf(request);
 }
 
 function lost(): NetworkError {
