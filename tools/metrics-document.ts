@@ -21,6 +21,9 @@ const NOTES: Readonly<Record<string, string>> = {
   etcd_network_peer_sent_failures_total: 'Rises while a member cannot be reached.',
   etcd_server_client_requests_total:
     'The version is `other` beyond a few thousand values or 256 characters.',
+  etcd_server_failover_actions_total: 'Not in Go etcd.',
+  etcd_server_failover_last_action_timestamp_seconds: 'Not in Go etcd.',
+  etcd_server_wal_lag_entries: 'Not in Go etcd.',
   etcd_server_foreign_peer: 'Not in Go etcd.',
   etcd_server_go_version: 'The label is the Node.js version, such as `node-v24.1.0`.',
   etcd_server_leader_changes_seen_total: '1 after the first election.',

@@ -76,6 +76,7 @@ export interface MemberOptions extends MemoryBudgets {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
   readonly preVote: boolean;
+  readonly fastFailover: boolean;
   /** The first election after a start does not wait for a timeout. */
   readonly initialElectionTickAdvance: boolean;
   readonly learnersMax: number;
@@ -164,6 +165,7 @@ export const MEMBER_DEFAULTS = {
   heartbeatIntervalMs: 100,
   electionTimeoutMs: 1000,
   preVote: true,
+  fastFailover: true,
   learnersMax: 1,
   peerReadTimeoutMs: PEER_STREAM_SILENCE_MS,
   peerWriteTimeoutMs: PEER_STREAM_SILENCE_MS,

@@ -167,6 +167,13 @@ export const CLUSTER_OPTIONS = optionRows([
     help: 'Enable the raft Pre-Vote algorithm.',
   },
   {
+    name: 'fast-failover',
+    isExtension: true,
+    type: 'bool',
+    standard: String(MEMBER_DEFAULTS.fastFailover),
+    help: 'Hide a failed process, disk or link from clients: elect at once when the leader exits, repeat lost proposals, do not wait for a slow local WAL, and move a badly connected leader.',
+  },
+  {
     name: 'auto-compaction-retention',
     type: 'string',
     standard: '0',

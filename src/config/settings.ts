@@ -75,6 +75,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     heartbeatIntervalMs: read.integer('heartbeat-interval'),
     electionTimeoutMs: read.integer('election-timeout'),
     preVote: read.boolean('pre-vote'),
+    fastFailover: read.boolean('fast-failover'),
     learnersMax: read.integer('max-learners'),
     peerReadTimeoutMs: Math.max(PEER_STREAM_SILENCE_MS, read.durationMs('raft-read-timeout')),
     peerWriteTimeoutMs: Math.max(PEER_STREAM_SILENCE_MS, read.durationMs('raft-write-timeout')),

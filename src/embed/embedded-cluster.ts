@@ -99,7 +99,7 @@ export class EmbeddedCluster implements EtcdCluster {
         );
       // Raft ignores a request for the transfer in progress, and starts again after one has failed.
       leader.life.enter(() =>
-        leader.life.server?.administration.leadership.moveTo(id, () => undefined).cancel(),
+        leader.life.server?.administration.leadership.choose(id, () => undefined).cancel(),
       );
     }
   }

@@ -128,6 +128,12 @@ export interface FlagOptions {
   readonly strictReconfigCheck?: boolean;
   /** Enable the raft Pre-Vote algorithm. Default: `true`. */
   readonly preVote?: boolean;
+  /**
+   * Hide a failed process, disk or link from clients: elect at once when the leader exits, repeat
+   * lost proposals, do not wait for a slow local WAL, and move a badly connected leader. Default:
+   * `true`.
+   */
+  readonly fastFailover?: boolean;
   /** Auto compaction retention length. 0 means disable auto compaction. Default: `0`. */
   readonly autoCompactionRetention?: string;
   /** Interpret 'auto-compaction-retention' one of: periodic|revision. Default: `periodic`. */

@@ -26,8 +26,8 @@ import {
   writeMessage,
 } from '../wire/gen/raftpb.js';
 import { Reader, Writer } from '../wire/protobuf.js';
-import { writeVarint } from '../wire/varint.js';
-import { readMessage } from './message-frames.js';
+import { sizeVarint, writeVarint } from '../wire/varint.js';
+import { encodeMessageFrame, readMessage } from './message-frames.js';
 import { BadFrame, SizedItems } from './sized-items.js';
 
 const FrameType = { heartbeat: 0, entries: 1, message: 2 } as const;
@@ -35,6 +35,7 @@ const TYPE_BYTES = 1;
 const NUMBER_BYTES = 8;
 /** The tag of an entry's last field. */
 const DATA_TAG = 0x22;
+const ENTRIES_TAG = 0x3a;
 /** From this size on, an entry's data is sent from where it is instead of being copied. */
 export const REFERENCED_BYTES_MIN = 4096;
 
@@ -87,6 +88,27 @@ export class EntriesFrames {
     pieces.push(pieceStart === 0 ? bytes : bytes.subarray(pieceStart));
     return pieces;
   }
+}
+
+/** A frame for the message stream, in which large proposed entries are not copied either. */
+export function messageFrame(message: Message, arena: Arena): Frame {
+  if (message.type !== MessageType.prop || !message.entries.every(referenced))
+    return [encodeMessageFrame(message, arena)];
+  // Protobuf fields can be appended.
+  const pieces = [encodeMessageFrame({ ...message, entries: [] }, arena)];
+  writeU64BigEndian(pieces[0], 0, sizeMessage(message));
+  for (const entry of message.entries) {
+    const data = entry.data as Uint8Array;
+    const entryBytes = sizeEntry(entry);
+    const head = arena.take(1 + sizeVarint(entryBytes) + entryBytes - data.length);
+    head[0] = ENTRIES_TAG;
+    const writer = new Writer(head, writeVarint(head, 1, entryBytes));
+    writeEntry({ ...entry, data: undefined }, writer);
+    head[writer.at] = DATA_TAG;
+    writeVarint(head, writer.at + 1, data.length);
+    pieces.push(head, data);
+  }
+  return pieces;
 }
 
 function referenced({ data }: Entry): Uint8Array | undefined {

@@ -8,12 +8,12 @@ import { placeOf } from './peer-url.js';
 import type { AskPeer } from './ports.js';
 
 export function askThrough(client: HttpClient, timers: Timers): AskPeer {
-  return ({ url, method, path, headers = [], body, timeoutMs }, done) => {
+  return ({ url, method, path, headers = [], body, timeoutMs, staleAfterMs }, done) => {
     const place = placeOf(url);
     if (place === undefined)
       return timers.after(0, () => done(undefined, `invalid peer URL ${url}`));
     const hasBody = body === undefined ? {} : { body };
-    const request = { ...place, method, target: path, headers, ...hasBody };
+    const request = { ...place, method, target: path, headers, staleAfterMs, ...hasBody };
     const limits = { timeoutMs, bodyBytesMax: PEER_ANSWER_BYTES_MAX };
     return client.request(request, limits, (error, response) => {
       if (response === undefined) {

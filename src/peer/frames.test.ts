@@ -3,8 +3,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Arena } from '../base/arena.js';
 import { type Entry, type Message, MessageType, newMessage } from '../wire/gen/raftpb.js';
-import { AppendEncoder, AppendFrames, EntriesFrames } from './append-frames.js';
+import { AppendEncoder, AppendFrames, EntriesFrames, messageFrame } from './append-frames.js';
 import { encodeMessageFrame, MESSAGE_HEARTBEAT, MessageFrames } from './message-frames.js';
 import type { FrameReader } from './stream-kinds.js';
 
@@ -154,5 +155,15 @@ test('what is no frame ends the stream, and nothing behind it is read', () => {
     assert.deepEqual(reader.receive(bytes(stream)), []);
     assert.match(reader.complaint ?? '', complaint, stream);
     assert.deepEqual(reader.receive(bytes('00000000000000020808')), []);
+  }
+});
+
+test('a proposal with referenced entries has the bytes of a copied one', () => {
+  for (const sizes of [[4096], [16_380, 16_384], [2_100_000, 5000], [5000, 1]]) {
+    const entries = sizes.map((size) => entry(0, 0, 'x'.repeat(size)));
+    const message = newMessage({ type: MessageType.prop, ...ENDS, term: 3, entries });
+    const pieces = messageFrame(message, new Arena());
+    assert.ok(Buffer.concat(pieces).equals(encodeMessageFrame(message)));
+    assert.equal(pieces.includes(entries[0].data), !sizes.includes(1));
   }
 });

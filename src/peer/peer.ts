@@ -8,6 +8,7 @@
 import { hex } from '../base/units.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { type Message, MessageType, MessageTypeDescription } from '../wire/gen/raftpb.js';
+import { LINK_REPORT } from './link-report.js';
 import type { LocalMember } from './local-member.js';
 import { figuresOf, type PeerFigures } from './metrics.js';
 import { PeerStatus } from './peer-status.js';
@@ -22,10 +23,10 @@ import {
   MESSAGE_STREAM,
   type StreamKind,
 } from './stream-kinds.js';
-import { type RemoteMember, StreamReader } from './stream-reader.js';
+import { type StreamPeer, StreamReader } from './stream-reader.js';
 import { StreamWriter } from './stream-writer.js';
 
-export class Peer implements RemoteMember {
+export class Peer implements StreamPeer {
   readonly id: bigint;
   readonly urls: UrlPicker;
   readonly status: PeerStatus;
@@ -38,6 +39,7 @@ export class Peer implements RemoteMember {
   private readonly prober: Prober;
   private readonly snapshots = new Set<SnapshotSender>();
   private isDropping = false;
+  private isExitReported = true;
 
   constructor(local: LocalMember, address: PeerAddress, memory: FrameMemory) {
     this.local = local;
@@ -52,12 +54,18 @@ export class Peer implements RemoteMember {
     this.readers = [APPEND_STREAM, MESSAGE_STREAM].map(
       (kind) => new StreamReader(local, this, kind),
     );
-    this.prober = new Prober(local, this);
+    this.prober = new Prober(local, this, (isReceiving) => {
+      for (const snapshot of this.snapshots) snapshot.onProbe(isReceiving);
+    });
   }
 
   /** HOT: bench/load. */
   send(message: Message): void {
     const { appends, messages, pipeline } = this;
+    if (message.type === LINK_REPORT) {
+      messages.sendReport(message);
+      return;
+    }
     let isTaken: boolean;
     if (message.type === MessageType.app && appends.isOpen()) isTaken = appends.send(message);
     else if (messages.isOpen()) isTaken = messages.send(message);
@@ -78,6 +86,30 @@ export class Peer implements RemoteMember {
   /** It has opened a stream to read what we send. */
   attach(kind: StreamKind, exchange: HttpExchange): void {
     (kind === APPEND_STREAM ? this.appends : this.messages).attach(exchange);
+  }
+
+  /** A restarting proxy in front of the peer leaves open the streams that the peer has dialed. */
+  onStreamChange(): void {
+    const { readers, appends, messages } = this;
+    if (readers.some(({ state }) => state === 'open')) this.isExitReported = false;
+    if (this.isExitReported || appends.isOpen() || messages.isOpen()) return;
+    if (!readers.every(({ state }) => state === 'refused')) return;
+    this.isExitReported = true;
+    this.local.host.reportExit?.(this.id);
+  }
+
+  onSilence(): void {
+    this.appends.onPeerSilent();
+    this.messages.onPeerSilent();
+  }
+
+  bulkReceivedUs(): number | undefined {
+    return this.readers[1].bulkAtUs;
+  }
+
+  appendSilenceUs(): number {
+    const [appends, messages] = this.readers;
+    return appends.state === 'open' ? Math.max(0, messages.heardAtUs - appends.heardAtUs) : 0;
   }
 
   stop(): void {

@@ -16,6 +16,13 @@ import { logRejection } from './rejection-log.js';
 import type { RemoteMember } from './stream-reader.js';
 
 const ANSWER_BYTES_MAX = 65_536;
+/** 512 kbit/s. */
+const SLOW_BYTES_PER_MS = 64;
+
+/** What a timeout must allow for these bytes where their progress cannot be observed. */
+export function slowTransferMs(sizeBytes: number): number {
+  return Math.floor(sizeBytes / SLOW_BYTES_PER_MS);
+}
 
 export class Pipeline {
   private readonly local: LocalMember;
@@ -58,7 +65,8 @@ export class Pipeline {
     const { headers } = this;
     const body = encodeMessage(message);
     const request = { ...place, method: 'POST', target: '/raft', headers, body };
-    const limits = { timeoutMs: PEER_POST_TIMEOUT_MS, bodyBytesMax: ANSWER_BYTES_MAX };
+    const timeoutMs = PEER_POST_TIMEOUT_MS + slowTransferMs(body.length);
+    const limits = { timeoutMs, bodyBytesMax: ANSWER_BYTES_MAX };
     const post = this.local.client.request(request, limits, (error, response) => {
       this.underWay.delete(post);
       const reason = failureOf(url, error, response);

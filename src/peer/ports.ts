@@ -26,6 +26,10 @@ export interface PeerTransport {
   sendSnapshot(message: Message, database: SnapshotSource, done: (arrived: boolean) => void): void;
   /** Since when the member answers without a break, on the monotonic clock; undefined: not now. */
   activeSinceUs(id: MemberId): number | undefined;
+  /** When much data last arrived on the member's message stream. Its responses may wait behind that. */
+  bulkReceivedUs?(id: MemberId): number | undefined;
+  /** How much longer the member's open append stream has been silent than its message stream. */
+  appendSilenceUs?(id: MemberId): number;
   stop(): void;
 }
 
@@ -47,6 +51,8 @@ export interface PeerHost {
   receiveSnapshot(message: Message): SnapshotTarget | string;
   /** What was sent to it last did not arrive. */
   reportUnreachable(id: MemberId): void;
+  /** Its streams in both directions have just closed, and its port refuses new ones. */
+  reportExit?(id: MemberId): void;
   /** Was it a member once? Then it may never be one again. */
   isRemoved(id: MemberId): boolean;
   /** The others say that this member is none of them any more. */
@@ -72,6 +78,8 @@ export interface PeerQuestion {
   readonly headers?: readonly (readonly [name: string, value: string])[];
   readonly body?: Uint8Array;
   readonly timeoutMs: number;
+  /** As in HttpRequest. */
+  readonly staleAfterMs?: number;
 }
 
 /** The body of the 503 from a member that has no data and runs with --initial-cluster-wait. */

@@ -13,15 +13,19 @@ import {
 } from '../base/limits.js';
 import { hex } from '../base/units.js';
 import type { TimerHandle } from '../host/host.js';
+import { FEATURES_HEADER } from './link-report.js';
 import type { LocalMember } from './local-member.js';
 import { placeOf } from './peer-url.js';
 import type { RemoteMember } from './stream-reader.js';
 
 const ANSWER_BYTES_MAX = 1024;
+/** In the response to an etcd-ts member's probe: how many snapshots are being received. */
+export const SNAPSHOTS_HEADER = 'x-etcd-ts-snapshots';
 
 export class Prober {
   private readonly local: LocalMember;
   private readonly remote: RemoteMember;
+  private readonly onSnapshots: (isReceiving: boolean) => void;
   private timer: TimerHandle;
   private probe: { cancel(): void } | undefined = undefined;
   private roundTripMs = 0;
@@ -29,7 +33,12 @@ export class Prober {
   private told = '';
   private toldAtUs = 0;
 
-  constructor(local: LocalMember, remote: RemoteMember) {
+  constructor(
+    local: LocalMember,
+    remote: RemoteMember,
+    onSnapshots: (isReceiving: boolean) => void,
+  ) {
+    this.onSnapshots = onSnapshots;
     this.local = local;
     this.remote = remote;
     this.timer = this.askLater();
@@ -58,7 +67,12 @@ export class Prober {
       return;
     }
     this.probe?.cancel();
-    const request = { ...place, method: 'GET', target: '/raft/probing', headers: [] };
+    const request = {
+      ...place,
+      method: 'GET',
+      target: '/raft/probing',
+      headers: [FEATURES_HEADER],
+    };
     const limits = { timeoutMs: PEER_STREAM_SILENCE_MS, bodyBytesMax: ANSWER_BYTES_MAX };
     const askedAtUs = clock.monotonicUs();
     this.probe = client.request(request, limits, (error, response) => {
@@ -70,6 +84,7 @@ export class Prober {
         );
         return;
       }
+      this.onSnapshots(response?.headers.get(SNAPSHOTS_HEADER) !== '0');
       const tookMs = (clock.monotonicUs() - askedAtUs) / 1000;
       this.remote.figures.roundTrip.observe(tookMs / 1000);
       this.roundTripMs += (tookMs - this.roundTripMs) / (this.roundTripMs === 0 ? 1 : 8);

@@ -18,17 +18,20 @@ import {
   SERVER_VERSION,
   versionText,
 } from '../base/version.js';
+import type { TimerHandle } from '../host/host.js';
 import type { HttpExchange, HttpHeader } from '../rpc/http/http-exchange.js';
 import { HttpRoutes } from '../rpc/http/http-routes.js';
 import { plainError, TEXT_TYPE } from '../rpc/http/plain-error.js';
 import { jsonTime } from '../wire/http-text.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { ProtobufError } from '../wire/protobuf.js';
+import { acceptsLinkReports } from './link-report.js';
 import type { LocalMember } from './local-member.js';
 import { readMessage } from './message-frames.js';
 import { countSnapshot } from './metrics.js';
 import { isPeerUrl } from './peer-url.js';
 import type { SnapshotTarget } from './ports.js';
+import { SNAPSHOTS_HEADER } from './prober.js';
 import { logRejectedRequest } from './rejection-log.js';
 import { type Refusal, SnapshotIntake } from './snapshot-intake.js';
 import { APPEND_STREAM, MESSAGE_STREAM } from './stream-kinds.js';
@@ -39,10 +42,13 @@ const STREAM_PATH = '/raft/stream/';
 const UNKNOWN_SENDER = 'UNKNOWN_SNAPSHOT_SENDER';
 /** From before there was a header. */
 const OLD_VERSION = '2.0.0';
+/** Silence is counted in checks, so that a pause of this process counts as only one. */
+const SILENCE_CHECKS = 5;
 
 export class RaftHandler {
   private readonly local: LocalMember;
   private readonly transport: Transport;
+  private readonly intakes = new Map<SnapshotIntake, TimerHandle>();
   readonly routes = new HttpRoutes();
 
   constructor(local: LocalMember, transport: Transport) {
@@ -61,7 +67,9 @@ export class RaftHandler {
 
   private answerProbe(exchange: HttpExchange): void {
     const now = jsonTime(this.local.clock.wallUs());
-    exchange.respond(200, [TEXT_TYPE], utf8(`{"OK":true,"Now":"${now}"}\n`));
+    const headers: HttpHeader[] = [TEXT_TYPE];
+    if (acceptsLinkReports(exchange)) headers.push([SNAPSHOTS_HEADER, String(this.intakes.size)]);
+    exchange.respond(200, headers, utf8(`{"OK":true,"Now":"${now}"}\n`));
   }
 
   // ------------------------------------------------------------------------------ one message
@@ -96,12 +104,34 @@ export class RaftHandler {
       return host.receiveSnapshot(message);
     };
     const intake = new SnapshotIntake(exchange, accept, (refusal) => {
+      this.intakes.get(intake)?.cancel();
+      this.intakes.delete(intake);
       metrics.receivedBytes.of(from).value += intake.receivedBytes;
       count ??= countSnapshot(metrics.snapshotsIn, from);
       count(refusal === undefined, clock.monotonicUs() - startUs);
       if (refusal !== 'aborted') this.answer(exchange, refusal);
     });
+    this.abortWhenSilent(intake, exchange, 0);
     exchange.receive(intake);
+  }
+
+  private abortWhenSilent(intake: SnapshotIntake, exchange: HttpExchange, checks: number): void {
+    const { timers, silence, log } = this.local;
+    const { receivedBytes } = intake;
+    // The sender reads its disk between two pieces, so it gets twice a stream's time.
+    if (checks === 2 * SILENCE_CHECKS) {
+      log.warn('aborted an incoming snapshot because its connection is silent', {
+        'received-bytes': receivedBytes,
+      });
+      intake.onAbort();
+      exchange.abort();
+      return;
+    }
+    const timer = timers.after(silence.readMs / SILENCE_CHECKS, () => {
+      const isSilent = intake.awaitsData && intake.receivedBytes === receivedBytes;
+      this.abortWhenSilent(intake, exchange, isSilent ? checks + 1 : 0);
+    });
+    this.intakes.set(intake, timer);
   }
 
   /** False: answered already. */

@@ -90,7 +90,7 @@ export class SizedItems {
     const needed = this.keptBytes + bytes.length;
     if (needed > this.kept.length) {
       const roomBytes = Math.max(needed, 2 * this.kept.length, TAKEN_AT_ONCE_BYTES);
-      const larger = new Uint8Array(Math.min(this.sizeBytes, roomBytes));
+      const larger = this.arena.take(Math.min(this.sizeBytes, roomBytes));
       larger.set(this.kept.subarray(0, this.keptBytes));
       this.kept = larger;
     }

@@ -69,6 +69,11 @@ export class SnapshotIntake implements BodyEvents {
     });
   }
 
+  /** Whether the next step is the sender's. */
+  get awaitsData(): boolean {
+    return !this.isWriting && !this.hasEnded;
+  }
+
   onData(bytes: Uint8Array): void {
     if (this.isOver) return;
     this.receivedBytes += bytes.length;

@@ -45,6 +45,7 @@ export class SnapshotSender implements HttpStreamEvents {
   private hasEnded = false;
   private status = 0;
   private isOver = false;
+  private idleProbes = 0;
 
   constructor(
     local: LocalMember,
@@ -72,6 +73,15 @@ export class SnapshotSender implements HttpStreamEvents {
     if (this.isOver) return;
     this.close(false);
     this.stream?.cancel();
+  }
+
+  /**
+   * Only the receiver can tell a silent connection from a slow one, and it gives up the former. One
+   * probe proves nothing, because it may have overtaken the request or the response.
+   */
+  onProbe(isReceiving: boolean): void {
+    this.idleProbes = isReceiving ? 0 : this.idleProbes + 1;
+    if (this.idleProbes > 1) this.fail('the peer is not receiving the snapshot');
   }
 
   private start(message: Message): void {
@@ -129,6 +139,7 @@ export class SnapshotSender implements HttpStreamEvents {
     const piece = this.leaving.shift();
     if (piece === undefined || this.isOver) return;
     this.free.push(piece);
+    this.idleProbes = 0;
     this.expectProgress();
     this.readOn();
   };

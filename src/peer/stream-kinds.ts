@@ -10,8 +10,9 @@ import {
   AppendFrames,
   type EntriesFrames,
   type Frame,
+  messageFrame,
 } from './append-frames.js';
-import { encodeMessageFrame, MESSAGE_HEARTBEAT, MessageFrames } from './message-frames.js';
+import { MESSAGE_HEARTBEAT, MessageFrames } from './message-frames.js';
 
 export interface FrameReader {
   /** What is complete now; the bytes are copied. */
@@ -43,7 +44,8 @@ export const MESSAGE_STREAM: StreamKind = {
   heartbeat: MESSAGE_HEARTBEAT,
   encoder:
     ({ arena }) =>
-    (message) => [encodeMessageFrame(message, arena)],
+    (message) =>
+      messageFrame(message, arena),
   reader: () => new MessageFrames(),
 };
 

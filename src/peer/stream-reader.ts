@@ -6,12 +6,13 @@
 // Source: etcd rafthttp/stream.go (streamReader).
 
 import { latin1 } from '../base/bytes.js';
-import { PEER_REDIAL_MS } from '../base/limits.js';
+import { PEER_HEARTBEAT_MS, PEER_REDIAL_MS } from '../base/limits.js';
 import { hex, type MemberId } from '../base/units.js';
 import { compareVersions, MIN_PEER_VERSION, parseVersion } from '../base/version.js';
 import type { NetworkError, TimerHandle } from '../host/host.js';
 import type { HttpClientStream, HttpStreamEvents } from '../rpc/http/http-client.js';
 import type { Http1Headers } from '../wire/http1.js';
+import { FEATURES_HEADER } from './link-report.js';
 import { identityHeaders, type LocalMember } from './local-member.js';
 import type { PeerFigures } from './metrics.js';
 import type { PeerStatus } from './peer-status.js';
@@ -26,23 +27,45 @@ export interface RemoteMember {
   readonly figures: PeerFigures;
 }
 
+export interface StreamPeer extends RemoteMember {
+  /** A stream in either direction has opened or closed, or a dial has failed. */
+  onStreamChange(): void;
+  /** Its message stream has delivered nothing for the read timeout. */
+  onSilence(): void;
+}
+
+type StreamState = 'open' | 'closed' | 'refused';
+
+/** A proxy accepts the connection and closes it when nothing listens behind it. */
+const REFUSALS: readonly string[] = ['ECONNREFUSED', 'ECONNRESET', 'EPIPE'];
+/** More than heartbeats and reports, and less than a full TCP segment. */
+const BULK_BYTES_MIN = 512;
 const GONE = 410;
 const REFUSAL_BYTES_MAX = 256;
 
 export class StreamReader {
+  state: StreamState = 'closed';
   private readonly local: LocalMember;
-  private readonly remote: RemoteMember;
+  private readonly remote: StreamPeer;
   private readonly kind: StreamKind;
   private dialled: Dialled | undefined = undefined;
   private timer: TimerHandle | undefined = undefined;
   private dialledAtUs = 0;
   private isStopped = false;
 
-  constructor(local: LocalMember, remote: RemoteMember, kind: StreamKind) {
+  constructor(local: LocalMember, remote: StreamPeer, kind: StreamKind) {
     this.local = local;
     this.remote = remote;
     this.kind = kind;
     this.dial();
+  }
+
+  get heardAtUs(): number {
+    return this.dialled?.heardAtUs ?? 0;
+  }
+
+  get bulkAtUs(): number | undefined {
+    return this.dialled?.bulkAtUs;
   }
 
   stop(): void {
@@ -53,7 +76,11 @@ export class StreamReader {
 
   private dial(): void {
     this.dialledAtUs = this.local.clock.monotonicUs();
-    this.dialled = new Dialled(this.local, this.remote, this.kind, () => this.dialLater());
+    this.dialled = new Dialled(this.local, this.remote, this.kind, (state) => {
+      this.state = state;
+      if (state !== 'open') this.dialLater();
+      if (!this.isStopped) this.remote.onStreamChange();
+    });
   }
 
   private dialLater(): void {
@@ -68,25 +95,31 @@ export class StreamReader {
 /** One attempt, and the stream that came of it. */
 class Dialled implements HttpStreamEvents {
   private readonly local: LocalMember;
-  private readonly remote: RemoteMember;
+  private readonly remote: StreamPeer;
   private readonly kind: StreamKind;
-  private readonly over: () => void;
+  private readonly onState: (state: StreamState) => void;
   private readonly url: string;
   private readonly frames: FrameReader;
   private stream: HttpClientStream | undefined = undefined;
   private timer: TimerHandle | undefined = undefined;
-  private heardAtUs: number;
+  heardAtUs: number;
+  bulkAtUs: number | undefined = undefined;
   /** 0 until the answer has begun. */
   private status = 0;
   private refusal = '';
   private clusterId: string | undefined = undefined;
   private isOver = false;
 
-  constructor(local: LocalMember, remote: RemoteMember, kind: StreamKind, over: () => void) {
+  constructor(
+    local: LocalMember,
+    remote: StreamPeer,
+    kind: StreamKind,
+    onState: (state: StreamState) => void,
+  ) {
     this.local = local;
     this.remote = remote;
     this.kind = kind;
-    this.over = over;
+    this.onState = onState;
     this.url = remote.urls.current();
     this.frames = kind.reader({ from: remote.id, to: local.host.localId });
     this.heardAtUs = local.clock.monotonicUs();
@@ -110,7 +143,9 @@ class Dialled implements HttpStreamEvents {
     }
     const target = `/raft/stream/${kind.name}/${hex(local.host.localId)}`;
     const headers = [...identityHeaders(local), ['X-Raft-To', hex(remote.id)] as const];
-    this.stream = local.client.stream({ ...place, method: 'GET', target, headers }, this);
+    headers.push(FEATURES_HEADER);
+    const request = { ...place, method: 'GET', target, headers, isLongLived: true };
+    this.stream = local.client.stream(request, this);
     this.listen(local.silence.readMs);
   }
 
@@ -128,6 +163,7 @@ class Dialled implements HttpStreamEvents {
     }
     this.remote.status.succeeded();
     this.local.log.info('established TCP streaming connection with remote peer', this.fields());
+    this.onState('open');
   }
 
   onData(bytes: Uint8Array): void {
@@ -136,6 +172,7 @@ class Dialled implements HttpStreamEvents {
       return;
     }
     this.heardAtUs = this.local.clock.monotonicUs();
+    if (bytes.length >= BULK_BYTES_MIN) this.bulkAtUs = this.heardAtUs;
     this.remote.status.received(this.heardAtUs);
     this.remote.figures.receivedBytes.value += bytes.length;
     for (const message of this.frames.receive(bytes)) {
@@ -161,7 +198,8 @@ class Dialled implements HttpStreamEvents {
       });
     }
     if (this.status === GONE && !this.isOver) this.local.host.onRemoved();
-    this.end(this.status === 200 || error !== undefined ? error?.message : this.refused());
+    const state = status === 0 && REFUSALS.includes(error?.code ?? '') ? 'refused' : 'closed';
+    this.end(this.status === 200 || error !== undefined ? error?.message : this.refused(), state);
   }
 
   // -------------------------------------------------------------------------------- its end
@@ -172,7 +210,7 @@ class Dialled implements HttpStreamEvents {
     this.end(reason);
   }
 
-  private end(reason: string | undefined): void {
+  private end(reason: string | undefined, state: StreamState = 'closed'): void {
     if (this.isOver) return;
     this.isOver = true;
     this.timer?.cancel();
@@ -188,7 +226,7 @@ class Dialled implements HttpStreamEvents {
       remote.status.failed({ action, way: kind.title, reason });
       if (action === 'dial') remote.urls.failed(this.url);
     }
-    this.over();
+    this.onState(state);
   }
 
   /** Why the other side does not want us. */
@@ -206,9 +244,20 @@ class Dialled implements HttpStreamEvents {
     const { clock, timers, silence } = this.local;
     this.timer = timers.after(delayMs, () => {
       const silentMs = (clock.monotonicUs() - this.heardAtUs) / 1000;
-      if (silentMs >= silence.readMs) this.give(`no data received for ${silentMs} ms`);
+      if (silentMs >= silence.readMs) this.onSilence(silentMs);
       else this.listen(silence.readMs - silentMs);
     });
+  }
+
+  /** What has silenced the message stream has probably silenced the other connections too. */
+  private onSilence(silentMs: number): void {
+    const { local, remote, url } = this;
+    const place = placeOf(url);
+    this.give(`no data received for ${silentMs} ms`);
+    remote.urls.failed(url);
+    if (this.status !== 200 || this.kind.name !== 'message' || place === undefined) return;
+    local.client.cutSilent(place, silentMs - PEER_HEARTBEAT_MS);
+    remote.onSilence();
   }
 
   private fields(): Readonly<Record<string, string>> {

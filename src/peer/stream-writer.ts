@@ -2,9 +2,11 @@
 // both live.
 //
 // What is sent in a turn leaves in one write, but for large frames, which leave at once. While the
-// socket is full messages wait, up to a bound; beyond it they are dropped, and raft is told. A
-// socket that takes nothing for 5 s is cut, as is the stream before when the other member asks for
-// a new one.
+// socket is full messages wait, up to a bound; beyond it they are dropped, and raft is told. The
+// stream is cut when the other member asks for a new one.
+//
+// A full socket does not show whether a slow link makes progress; only the reader sees that. An etcd-ts
+// reader dials again when its stream is silent. Go etcd's does not, so its stream has a write timeout.
 // Source: etcd rafthttp/stream.go (streamWriter).
 
 import { concatBytes } from '../base/bytes.js';
@@ -14,16 +16,18 @@ import type { TimerHandle } from '../host/host.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { type Frame, REFERENCED_BYTES_MIN } from './append-frames.js';
+import { acceptsLinkReports } from './link-report.js';
 import type { LocalMember } from './local-member.js';
+import { slowTransferMs } from './pipeline.js';
 import type { FrameMemory, StreamKind } from './stream-kinds.js';
-import type { RemoteMember } from './stream-reader.js';
+import type { StreamPeer } from './stream-reader.js';
 
 /** Frames are written without waiting for more once they have this size. */
 const JOINED_BYTES_MAX = 65_536;
 
 export class StreamWriter {
   private readonly local: LocalMember;
-  private readonly remote: RemoteMember;
+  private readonly remote: StreamPeer;
   private readonly kind: StreamKind;
   private readonly memory: FrameMemory;
   private exchange: HttpExchange | undefined = undefined;
@@ -34,10 +38,12 @@ export class StreamWriter {
   /** Held back by a full socket. */
   private waiting: Message[] = [];
   private isFull = false;
+  private isEtcdTs = false;
+  private attachedAtUs = 0;
   private heartbeat: TimerHandle | undefined = undefined;
   private stall: TimerHandle | undefined = undefined;
 
-  constructor(local: LocalMember, remote: RemoteMember, kind: StreamKind, memory: FrameMemory) {
+  constructor(local: LocalMember, remote: StreamPeer, kind: StreamKind, memory: FrameMemory) {
     this.local = local;
     this.remote = remote;
     this.kind = kind;
@@ -49,6 +55,8 @@ export class StreamWriter {
   attach(exchange: HttpExchange): void {
     if (this.exchange !== undefined) this.cut();
     this.exchange = exchange;
+    this.isEtcdTs = acceptsLinkReports(exchange);
+    this.attachedAtUs = this.local.clock.monotonicUs();
     this.encode = this.kind.encoder(this.memory);
     exchange.onDrain(() => this.drained());
     exchange.onClose(() => {
@@ -74,6 +82,19 @@ export class StreamWriter {
     return true;
   }
 
+  /** A report describes the present, so it is dropped rather than queued. */
+  sendReport(report: Message): void {
+    if (this.isOpen() && this.isEtcdTs && !this.isFull) this.push(this.encode(report));
+  }
+
+  /** Cuts the stream unless the peer has dialed it since the silence began. */
+  onPeerSilent(): void {
+    const { clock, silence } = this.local;
+    const ageMs = (clock.monotonicUs() - this.attachedAtUs) / 1000;
+    const isSuspect = ageMs >= silence.readMs && (this.isFull || !this.isEtcdTs);
+    if (this.isOpen() && isSuspect) this.lose('the peer is silent');
+  }
+
   /**
    * What was sent in this turn still leaves: it tells a member that is removed that its removal is
    * committed, and a client may wait there for that.
@@ -96,19 +117,23 @@ export class StreamWriter {
   }
 
   private readonly flush = (): void => {
-    const { frames } = this;
+    const { frames, framesBytes } = this;
     if (this.exchange === undefined || frames.length === 0) return;
     this.remote.figures.sentBytes.value += this.framesBytes;
     this.frames = [];
     this.framesBytes = 0;
-    if (!this.exchange.write(...joinSmall(frames))) this.waitForRoom();
+    if (!this.exchange.write(...joinSmall(frames))) this.waitForRoom(framesBytes);
   };
 
-  private waitForRoom(): void {
+  private waitForRoom(writtenBytes: number): void {
     this.isFull = true;
     const { timers, silence } = this.local;
-    this.stall = timers.after(silence.writeMs, () => {
-      this.lose(`the peer read no data for ${silence.writeMs} ms`);
+    const limitMs = silence.writeMs + slowTransferMs(writtenBytes);
+    this.stall?.cancel();
+    this.stall = timers.after(limitMs, () => {
+      const wouldRedial = this.isEtcdTs && this.remote.status.activeSinceUs !== undefined;
+      if (wouldRedial) this.waitForRoom(0);
+      else this.lose(`the peer read no data for ${limitMs} ms`);
     });
   }
 
@@ -137,6 +162,7 @@ export class StreamWriter {
     remote.figures.sentFailures.value += 1;
     remote.status.failed({ action: 'write', way: kind.title, reason });
     local.host.reportUnreachable(remote.id);
+    remote.onStreamChange();
   }
 
   private cut(): void {

@@ -10,6 +10,7 @@ import { PEER_REMOTES_MAX } from '../base/limits.js';
 import { hex, type MemberId } from '../base/units.js';
 import { type Message, MessageType } from '../wire/gen/raftpb.js';
 import { EntriesFrames } from './append-frames.js';
+import { LINK_REPORT } from './link-report.js';
 import type { LocalMember } from './local-member.js';
 import { figuresOf } from './metrics.js';
 import { Peer } from './peer.js';
@@ -65,7 +66,7 @@ export class Transport implements PeerTransport {
       if (message.type === MessageType.appResp && at < lastAck) continue;
       const peer = this.peers.get(message.to);
       if (peer !== undefined) peer.send(message);
-      else this.remotes.get(message.to)?.send(message);
+      else if (message.type !== LINK_REPORT) this.remotes.get(message.to)?.send(message);
     }
   }
 
@@ -81,6 +82,14 @@ export class Transport implements PeerTransport {
 
   activeSinceUs(id: MemberId): number | undefined {
     return this.peers.get(id)?.status.activeSinceUs;
+  }
+
+  bulkReceivedUs(id: MemberId): number | undefined {
+    return this.peers.get(id)?.bulkReceivedUs();
+  }
+
+  appendSilenceUs(id: MemberId): number {
+    return this.peers.get(id)?.appendSilenceUs() ?? 0;
   }
 
   stop(): void {

@@ -9,6 +9,7 @@ import { type Core, type Handler, type StepRefusal, StepRefusals } from './core.
 import { hup } from './election.js';
 import { restoreSnapshot } from './membership.js';
 import {
+  isConfChange,
   Kind,
   KINDS_COUNT,
   message,
@@ -133,7 +134,11 @@ function forwardProposal(core: Core, proposal: Message): StepRefusal | undefined
     core.info(`${core.name} ${text}; dropping proposal`);
     return StepRefusals.proposalDropped;
   }
-  forwardToLeader(core, proposal);
+  const forwarded = forwardToLeader(core, proposal);
+  // Every Raft implementation ignores a message of an earlier term, and the leader of this term cannot
+  // forward it within the term. So this also binds a Go etcd leader.
+  const isOwn = proposal.to === NOBODY && !proposal.entries.some(isConfChange);
+  if (isOwn && core.settings.bindsProposals) forwarded.term = core.term;
   return undefined;
 }
 
@@ -146,11 +151,12 @@ function forward(core: Core, asked: Message, what: string): void {
 }
 
 /** A copy: the message may be its sender's still. Its own term, if any, was checked already. */
-function forwardToLeader(core: Core, asked: Message): void {
+function forwardToLeader(core: Core, asked: Message): Message {
   const passedOn = message(asked.type, core.lead);
   passedOn.from = asked.from;
   passedOn.entries = asked.entries;
   core.send(passedOn);
+  return passedOn;
 }
 
 /** The leader confirmed a read of ours. */

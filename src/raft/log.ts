@@ -4,8 +4,8 @@
 //
 // applied: the driver has applied it. applying: handed out to be applied. committed: a quorum has
 // it. In the server's mode (`committedFrom: 'durable'`) an entry is handed out for applying only
-// when it is in this member's own WAL as well; 'log' hands it out as soon as it is committed, and
-// exists for the golden scenarios that were written for synchronous storage.
+// when it is in this member's own WAL as well, unless `appliesAhead` is set; 'log' hands it out as
+// soon as it is committed, and exists for the golden scenarios that were written for synchronous storage.
 // Source: Raft thesis §3.5, §3.6; etcd raft 3.7 log.go (behaviour and words of the log lines).
 
 import { assert, fail } from '../base/assert.js';
@@ -38,6 +38,8 @@ export class RaftLog {
   committed: number;
   applying: number;
   applied: number;
+  /** While true, a committed entry is handed out before it is durable here. */
+  appliesAhead = false;
   private applyingBytes = 0;
   /** Nothing more is handed out until something was applied. */
   private applyingPaused = false;
@@ -258,7 +260,7 @@ export class RaftLog {
 
   /** How far entries may be handed out, by the rule that the log was built with. */
   private appliableMax(): number {
-    if (this.options.committedFrom === 'log') return this.committed;
+    if (this.appliesAhead || this.options.committedFrom === 'log') return this.committed;
     return Math.min(this.committed, this.unstable.offset - 1);
   }
 

@@ -50,6 +50,13 @@ export interface RaftOptions {
   readonly skipsCommitAcks?: boolean;
   /** Answer a voter's read without heartbeats if that voter and the leader are a quorum. */
   readonly readsCountSender?: boolean;
+  /**
+   * Forward this member's proposals with the current term, so that they enter the log in that term or
+   * never. Go's follower sends no term. Configuration changes are not bound.
+   */
+  readonly bindsProposals?: boolean;
+  /** Payload bytes in an append that probes a member's log; 0: the same as in other appends. */
+  readonly probeBytesMax?: number;
   readonly disableProposalForwarding?: boolean;
   readonly disableConfChangeValidation?: boolean;
   /** A leader that removes or demotes itself becomes a follower at once. */
@@ -71,6 +78,8 @@ export interface Settings {
   readonly readsSkipLearners: boolean;
   readonly skipsCommitAcks: boolean;
   readonly readsCountSender: boolean;
+  readonly bindsProposals: boolean;
+  readonly probeBytesMax: number;
   readonly disableProposalForwarding: boolean;
   readonly disableConfChangeValidation: boolean;
   readonly stepDownOnRemoval: boolean;
@@ -91,6 +100,8 @@ export function settingsOf(options: RaftOptions): Settings {
     readsSkipLearners: options.readsSkipLearners ?? false,
     skipsCommitAcks: options.skipsCommitAcks ?? false,
     readsCountSender: options.readsCountSender ?? false,
+    bindsProposals: options.bindsProposals ?? false,
+    probeBytesMax: options.probeBytesMax || Infinity,
     disableProposalForwarding: options.disableProposalForwarding ?? false,
     disableConfChangeValidation: options.disableConfChangeValidation ?? false,
     stepDownOnRemoval: options.stepDownOnRemoval ?? false,

@@ -224,6 +224,14 @@ export class Raft {
     step(this.core, message(Kind.forgetLeader, NOBODY));
   }
 
+  /**
+   * While allowed, committed entries are handed out before they are durable on this member. The caller
+   * must then store nothing that it derives from them until they are.
+   */
+  allowApplyAhead(isAllowed: boolean): void {
+    this.core.log.appliesAhead = isAllowed;
+  }
+
   /** A message to the member was lost or not even sent. */
   reportUnreachable(id: bigint): void {
     this.report(Kind.unreachable, id, false);
@@ -360,6 +368,11 @@ export class Raft {
 
   get lastIndex(): number {
     return this.core.log.lastIndex();
+  }
+
+  /** The last entry that is known to be durable, or that a received snapshot covers. */
+  get stableIndex(): number {
+    return this.core.log.unstable.offset - 1;
   }
 
   /** undefined: compacted away, or beyond the end. */

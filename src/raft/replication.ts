@@ -34,7 +34,10 @@ export function maybeSendAppend(core: Core, progress: Progress, evenIfEmpty: boo
   append.presence = Presence.logTerm | Presence.index | Presence.commit;
   append.logTerm = previousTerm;
   append.index = previous;
-  append.entries = slice;
+  // A probe is repeated after each heartbeat, and large copies would fill a slow link.
+  const isWithheld =
+    progress.state === 'StateProbe' && payloadBytes(slice) > core.settings.probeBytesMax;
+  append.entries = isWithheld ? [] : slice;
   append.commit = log.committed;
   core.send(append);
   progress.sentEntries(slice.length, payloadBytes(slice));

@@ -32,6 +32,7 @@ import { LeaseTime } from './leases/lease-time.js';
 import { Housekeeping } from './maintenance/housekeeping.js';
 import { OwnRemoval } from './membership/own-removal.js';
 import { electionTicks, type MemberOptions, requestTimeoutMs } from '../config/member-options.js';
+import { FailoverActions } from './metrics/failover-actions.js';
 import type { MemberMetrics } from './metrics/metrics.js';
 import { Counters } from './requests/counters.js';
 import type { Proposal } from './requests/propose.js';
@@ -83,6 +84,7 @@ export class Server {
   private readonly ports: ServerPorts;
   private readonly booted: Booted;
   private readonly replication: ReplicatedLog;
+  private readonly actions: FailoverActions;
   private readonly apply: ApplyLoop;
   private readonly leader: LeaderView;
   private readonly askLeader: AskLeader;
@@ -101,6 +103,7 @@ export class Server {
     this.booted = booted;
     this.options = options;
     this.quotaBytes = effectiveQuotaBytes(options.quotaBackendBytes);
+    this.actions = new FailoverActions(log, host.clock, booted.metrics.server);
     this.leader = this.makeLeaderView();
     this.askLeader = askLeaderWith({
       ...host,
@@ -114,6 +117,7 @@ export class Server {
     this.replica = this.makeReadReplica();
     this.apply = this.makeApply();
     this.replication = this.makeReplicatedLog();
+    this.state.backend.commitAfter((run) => this.whenLogged(run));
     this.administration = this.makeAdministration();
     this.spaceAlarm = new SpaceAlarm({
       log,
@@ -197,8 +201,11 @@ export class Server {
       this.state.backend.close(done);
     };
     this.replication.close(() => {
-      const { checkpoints } = this.state;
-      if (checkpoints === undefined) close();
+      const { checkpoints, backend } = this.state;
+      // The WAL has failed, and the database must not pass it.
+      const { isAhead } = this.replication.ahead;
+      if (isAhead) backend.abandon();
+      if (checkpoints === undefined || isAhead) close();
       else checkpoints.flush(close);
     });
   }
@@ -233,6 +240,11 @@ export class Server {
   read(answer: ReadAnswer): void {
     if (this.phase === 'running') this.requests.reads.request(answer);
     else answer(Errors.stopped);
+  }
+
+  /** Runs when this member's WAL has every entry applied so far; possibly in this call. */
+  whenLogged(run: () => void): void {
+    this.replication.ahead.whenLogged(run);
   }
 
   /** For a client that leaves the choice to us: positive, like etcd's. */
@@ -348,6 +360,8 @@ export class Server {
       ...this.ports,
       metrics: this.metrics,
       localId: this.localId,
+      actions: this.actions,
+      term: () => this.replication.term,
       propose: (entries) => this.replication.propose(entries),
       readIndex: (context) => this.replication.readIndex(context),
       admitRound: (reads) => this.replica?.admitRound(reads) ?? true,
@@ -393,6 +407,7 @@ export class Server {
       askLeader: this.askLeader,
       isAuthEnabled: () => this.state.auth.isEnabled,
       raft: this.replication.control,
+      onChosen: (id) => this.replication.failover?.onChosen(id),
       membership: () => this.state.membership,
       proposals: this.requests.proposals,
       read: (answer) => this.read(answer),
@@ -414,18 +429,18 @@ export class Server {
       state: () => this.currentState,
       quotaBytes: this.quotaBytes,
       bcryptCost: this.options.bcryptCost,
-      isWaiting: (counter) => this.requests.proposals.isWaiting(counter),
+      isWaiting: (counter) => this.requests.proposals.onCommitted(counter),
       responseOf: (counter) => this.requests.proposals.responseOf(counter),
       resolve: (counter, outcome) => this.requests.proposals.resolve(counter, outcome),
       onReconfigured: (counter, outcome) => this.administration.onReconfigured(counter, outcome),
       raiseNoSpace: (then) => this.raiseNoSpace(then),
       onTermOpened: (term) => {
-        this.requests.onTermOpened();
+        this.requests.onTermOpened(term);
         this.versions.onNewLeader();
         // Only its own term's makes a leader know that it has applied all that was committed before.
         if (!this.isLeader() || term !== this.replication.term) return;
         this.versions.onTermOpened();
-        this.leaseTime.promote();
+        this.leaseTime.promote(this.replication.failover?.earlyUs);
       },
       onMembersChanged: () => this.onMembersChanged(),
       onMemberPublished: () => this.versions.onMembersChanged(),
@@ -487,6 +502,8 @@ export class Server {
   private takeOver(state: State): void {
     const before = this.currentState;
     this.currentState = state;
+    state.backend.commitAfter((run) => this.whenLogged(run));
+    this.requests.proposals.onSnapshot();
     this.watch.moveTo(state.store);
     state.auth.follow(before.auth);
     retireState(before, state);
@@ -497,6 +514,7 @@ export class Server {
     return new ReplicatedLog({
       ...this.ports,
       booted: this.booted,
+      actions: this.actions,
       apply: this.apply,
       state: () => this.currentState,
       build: (opened) => this.buildState(opened),

@@ -7,6 +7,7 @@ import { simulateBackup } from './suites/backup-simulation.js';
 import { simulateClusterLeases } from './suites/cluster-leases.js';
 import { simulateCluster } from './suites/cluster-simulation.js';
 import { simulateDisasters } from './suites/disaster-simulation.js';
+import { simulateFailover } from './suites/failover-simulation.js';
 import { simulateLeases } from './suites/lease-simulation.js';
 import { simulateMigration } from './suites/migration-simulation.js';
 import { simulateScaling } from './suites/scaling-simulation.js';
@@ -58,6 +59,10 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
   '--sessions': {
     about: 'the client library against frozen, partitioned and disk-blocked members',
     run: simulateSessions,
+  },
+  '--failover': {
+    about: 'one failed process, disk or link, which clients must not notice',
+    run: simulateFailover,
   },
   '--tenants': { about: 'tenants and counters', run: simulateTenants },
   '--scaling': { about: 'joins, replacements and read replicas', run: simulateScaling },

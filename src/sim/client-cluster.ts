@@ -66,6 +66,7 @@ export class ClientCluster {
   /** Applied to the members that start from now on. */
   memberOptions: Partial<MemberOptions> = {};
   hasV2 = false;
+  diskLatencyUsMax = Number.POSITIVE_INFINITY;
   onPublished: (publication: Publication) => void = () => undefined;
   onLog: (message: string, fields: LogFields) => void = () => undefined;
   extendHost: (host: Host, name: string) => Host = (host) => host;
@@ -110,11 +111,12 @@ export class ClientCluster {
   /** Like `run`, but reports a failure in the result. */
   async simulate(
     script: () => Promise<void>,
+    limitMs?: number,
   ): Promise<Omit<SimulationResult, 'seam' | 'operations' | 'faults' | 'watched'>> {
     const { world, members } = this;
     let failure: string | undefined;
     try {
-      await this.run(script);
+      await this.run(script, limitMs);
     } catch (error) {
       failure = error instanceof Error ? error.message : String(error);
       if (error instanceof Error) this.trace(error.stack ?? error.message);
@@ -294,7 +296,7 @@ export class ClientCluster {
       },
       diskFaults: NO_DISK_FAULTS,
       diskLatency: (kind, sizeBytes, prng, path) =>
-        usualDiskLatency(kind, sizeBytes, prng) +
+        Math.min(usualDiskLatency(kind, sizeBytes, prng), this.diskLatencyUsMax) +
         (kind === 'write' || kind === 'sync' ? member.diskDelayUs(path) : 0),
       sabotage: { host: (host) => this.extendHost(host, name) },
       events: {

@@ -75,6 +75,7 @@ export class ClusterNode {
   private readonly rules: OrderRules;
   /** Of this life; undefined: its drive is not read yet. */
   private view: MemberView | undefined;
+  private checkedBackend: Backend | undefined;
 
   constructor(options: ClusterNodeOptions) {
     const { world, raftRules, places, member } = options;
@@ -88,11 +89,13 @@ export class ClusterNode {
     const paths = dataDirPaths({ dataDir: DATA_DIR, walDir: '' });
     this.rules = new OrderRules(this.drive, paths, {
       places,
+      appliesAhead: member.fastFailover,
       log: { isWhole: true, entry, snapshot },
     });
     raftRules.add({
       name: this.name,
       id: this.id,
+      appliesAhead: member.fastFailover,
       durable: () => this.rules.log,
       appliedIndex: () => this.appliedIndex,
     });
@@ -200,6 +203,7 @@ export class ClusterNode {
           history.publish(revision, changes, 0);
           this.options.published?.(publication);
           this.rules.published(revision, view);
+          this.checkCommitsOf(view.backend());
         },
         ready: () => {
           trace(`${this.name} boot ${this.member.boots} serves`);
@@ -216,6 +220,13 @@ export class ClusterNode {
         },
       },
     });
+  }
+
+  private checkCommitsOf(backend: Backend): void {
+    if (backend === this.checkedBackend) return;
+    this.checkedBackend = backend;
+    const { raftRules } = this.options;
+    backend.onDurable((index) => raftRules.demandLogged(this.id, index, 'has a database with'));
   }
 
   private log(level: string, message: string, fields: LogFields): void {

@@ -121,6 +121,7 @@ function drawOptions(config: Prng, members: number): MemberOptions {
     heartbeatIntervalMs,
     electionTimeoutMs: heartbeatIntervalMs * config.between(6, 10),
     preVote: !config.chance(1, 5),
+    fastFailover: !config.stream('failover').chance(1, 8),
     // So few that whoever was away for some seconds needs a snapshot.
     snapshotCount: config.between(20, 200),
     snapshotCatchupEntries: config.chance(3, 4) ? config.between(0, 20) : 200,

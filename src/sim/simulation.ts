@@ -52,6 +52,7 @@ export interface SimulationResult {
     | 'messages'
     | 'bytes'
     | 'sessions'
+    | 'failover'
     | 'tenants'
     | 'scaling'
     | 'backup'

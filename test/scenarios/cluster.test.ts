@@ -58,8 +58,9 @@ test('a put that was lost on its way to the leader is told why', () => {
   assert.equal(put.outcome, Errors.timeoutDueToConnectionLost);
 });
 
-test('who waits for a put that went down with the leader hears of it soon', () => {
-  const cluster = startedCluster();
+test('without fast failover, a put that was lost with the leader fails soon', () => {
+  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], { fastFailover: false });
+  cluster.start();
   const leader = cluster.leader();
   const follower = cluster.follower();
   const put = begunPut(follower);

@@ -5,6 +5,7 @@
 import { ACCESS_BUGS } from './access-bugs.js';
 import { BACKUP_BUGS } from './backup-bugs.js';
 import type { Bug } from './bug.js';
+import { FAILOVER_BUGS } from './failover-bugs.js';
 import { MIGRATION_BUGS } from './migration-bugs.js';
 import { RAFT_BUGS } from './raft-bugs.js';
 import { SESSION_BUGS } from './session-bugs.js';
@@ -173,4 +174,5 @@ export const BUGS: readonly Bug[] = [
   ...BACKUP_BUGS,
   ...MIGRATION_BUGS,
   ...SESSION_BUGS,
+  ...FAILOVER_BUGS,
 ];

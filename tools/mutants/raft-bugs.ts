@@ -167,7 +167,7 @@ export const RAFT_BUGS: readonly Bug[] = [
         file: 'src/server/requests/read.ts',
         find: 'this.waiting.push(answer);\n    if (this.waiting.length === 1) this.ports.scheduleTurn();',
         replace:
-          'if (this.asking !== undefined) this.asking.readers.push(answer);\n' +
+          'if (this.asking.length > 0) this.asking[0].readers.push(answer);\n' +
           '    else if (this.waiting.push(answer) === 1) this.ports.scheduleTurn();',
       },
     ],

@@ -31,14 +31,14 @@ export const STATE_BUGS: readonly Bug[] = [
     says: /^checkpoint: the page map|page map disagree/,
   },
   {
-    name: 'entries are applied that are not durable here',
+    name: 'the database commits entries that are not durable here',
     mistake: 'what the others have is committed, whatever our own disk does',
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/server/boot/boot.ts',
-        find: "committedFrom: 'durable',",
-        replace: "committedFrom: 'log',",
+        file: 'src/storage/bolt/database.ts',
+        find: 'barrier(() => commit.start());',
+        replace: 'commit.start();',
       },
     ],
     says: /^rule 3/,
@@ -295,9 +295,8 @@ export const STATE_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/server/requests/propose.ts',
-        find: 'proposed: false,\n      isDoubtful: false,\n',
-        replace:
-          'proposed: false,\n      isDoubtful: false,\n      entry,\n      askedUs: sinceUs,\n',
+        find: 'proposed: false,',
+        replace: 'proposed: false, copy: entry, askedUs: sinceUs,',
       },
       {
         file: 'src/server/requests/propose.ts',
@@ -305,7 +304,7 @@ export const STATE_BUGS: readonly Bug[] = [
         replace: `if (waiter.deadlineUs > nowUs) {
         if (waiter.proposed && nowUs - waiter.askedUs > 1_000_000) {
           waiter.askedUs = nowUs;
-          this.ports.propose([waiter.entry]);
+          this.ports.propose([waiter.copy]);
         }
         continue;
       }`,

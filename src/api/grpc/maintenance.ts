@@ -205,7 +205,7 @@ function moveLeader(
   call: ServerCall,
   { targetId }: MoveLeaderRequest,
 ): void {
-  const transfer = server.administration.leadership.moveTo(targetId, (outcome) => {
+  const transfer = server.administration.leadership.choose(targetId, (outcome) => {
     answer(call, isEtcdError(outcome) ? outcome : []);
   });
   call.onCancel((reason) => {

@@ -101,10 +101,17 @@ export class Ancestry {
   private save(): void {
     if (this.file === 'saving') this.file = 'outdated';
     if (this.file !== 'saved') return;
-    const { host, log } = this.member;
     const { uploaded, source } = this;
     const record = { found: Object.fromEntries(this.found), uploaded, source };
     this.file = 'saving';
+    // After a crash and --force-new-cluster, an entry that the WAL lacked is not this member's history.
+    this.member.whenLogged(() => {
+      if (this.file !== 'closed') this.write(record);
+    });
+  }
+
+  private write(record: AncestryRecord): void {
+    const { host, log } = this.member;
     saveAncestry(host.disk, this.memberDir, record, (error) => {
       if (this.file === 'closed') return;
       if (error !== undefined && !this.hasWarned)

@@ -203,7 +203,7 @@ export class TimelineWriter {
       this.request('survey');
     });
     this.ports.ancestry.remember(tip);
-    target.put(startName(id, tip, target.nonce()), utf8(JSON.stringify(settings)), stored);
+    this.put(startName(id, tip, target.nonce()), utf8(JSON.stringify(settings)), stored);
   }
 
   private extend(position: Position): void {
@@ -225,7 +225,14 @@ export class TimelineWriter {
       this.onProgress(position);
     });
     this.ports.ancestry.remember(end);
-    target.put(segmentName(position.timelineId, segment, target.nonce()), payload, stored);
+    this.put(segmentName(position.timelineId, segment, target.nonce()), payload, stored);
+  }
+
+  /** The archive never passes this member's WAL. */
+  private put(...upload: Parameters<BackupTarget['put']>): void {
+    this.member.whenLogged(() => {
+      if (this.lane.kind !== 'closed') this.target.put(...upload);
+    });
   }
 
   private onProgress({ tip, baseMs }: Position): void {

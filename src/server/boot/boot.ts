@@ -471,12 +471,16 @@ class Boot {
       logLine: (level, text) => this.logRaft(level, text),
       committedFrom: 'durable',
       messageBytesMax: 1_048_576,
-      inflightMessagesMax: 512,
+      // A follower with a slow disk acknowledges late, and still needs each entry at once.
+      inflightMessagesMax: 4096,
+      inflightBytesMax: 512 * 1_048_576,
       checkQuorum: true,
       preVote: member.preVote,
       readsSkipLearners: member.learnersMax > FEW_LEARNERS_MAX,
       readsCountSender: true,
       skipsCommitAcks: true,
+      bindsProposals: member.fastFailover,
+      probeBytesMax: 1024,
     });
   }
 

@@ -2,11 +2,13 @@
 // over HTTP at each of its peer URLs in turn, with a pause between two attempts, until somebody has
 // an answer that ends it.
 //
-// Whoever leads is looked up before each attempt: a question outlives an election.
+// Whoever leads is looked up before each attempt: a question outlives an election. All questions
+// start at the URL that last worked.
 // Source: etcd server/etcdserver/v3_server.go (LeaseRenew), cluster_util.go (promoteMemberHTTP).
 
 import { PEER_QUESTION_PAUSE_MS } from '../../base/limits.js';
 import type { Clock, Timers } from '../../host/host.js';
+import { UrlPicker } from '../../peer/peer-url.js';
 import type { AskPeer, PeerAnswer, PeerQuestion } from '../../peer/ports.js';
 
 export interface AskLeaderPorts {
@@ -28,35 +30,38 @@ export type AskLeader = (
 ) => { cancel(): void };
 
 export function askLeaderWith(ports: AskLeaderPorts): AskLeader {
-  return (question, take) => askLeader(ports, question, take);
+  const picker = new UrlPicker([]);
+  return (question, take) => askLeader({ ...ports, picker }, question, take);
 }
 
 function askLeader(
-  ports: AskLeaderPorts,
+  ports: AskLeaderPorts & { readonly picker: UrlPicker },
   question: LeaderQuestion,
   take: (answer: PeerAnswer | undefined) => boolean,
 ): { cancel(): void } {
-  const { clock, timers, askPeer, leaderUrls } = ports;
+  const { clock, timers, askPeer, leaderUrls, picker } = ports;
   const { latestUs, ...rest } = question;
   let step: { cancel(): void };
   let isOver = false;
-  const attempt = (number: number): void => {
+  const attempt = (): void => {
     if (isOver) return;
-    const urls = leaderUrls();
-    const url = urls[number % urls.length];
+    picker.update(leaderUrls());
+    const url = picker.current();
     const leftUs = latestUs - clock.monotonicUs();
     if (leftUs <= 0) take(undefined);
-    else if (url === undefined) later(number);
+    else if (url === '') later();
     else {
       step = askPeer({ ...rest, url, timeoutMs: leftUs / 1000 }, (answer) => {
-        if (!isOver && (answer === undefined || !take(answer))) later(number + 1);
+        if (isOver || (answer !== undefined && take(answer))) return;
+        picker.failed(url);
+        later();
       });
     }
   };
-  const later = (number: number): void => {
-    step = timers.after(PEER_QUESTION_PAUSE_MS, () => attempt(number));
+  const later = (): void => {
+    step = timers.after(PEER_QUESTION_PAUSE_MS, attempt);
   };
-  attempt(0);
+  attempt();
   return {
     cancel: () => {
       isOver = true;

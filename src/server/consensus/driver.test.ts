@@ -12,6 +12,7 @@ import { Driver, type DriverPorts } from './driver.js';
 function driverWith(ports: Pick<DriverPorts, 'raft'> & Partial<DriverPorts>): Driver {
   return new Driver({
     wal: walOf(() => undefined),
+    ahead: { isAllowed: () => false, onHandedOut: () => undefined, onDurable: () => undefined },
     transport: { send: () => undefined },
     sendSnapshot: () => assert.fail('nobody needs a snapshot'),
     installSnapshot: () => assert.fail('nobody sends a snapshot'),

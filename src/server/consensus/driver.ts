@@ -17,7 +17,7 @@
 // need not wait until the sockets of all of them are written.
 //
 // What always holds: nothing that promises leaves before what it promises is durable; entries reach
-// the apply loop only when they are committed and durable here; `applied` never passes `committed`.
+// the apply loop only when they are committed (see apply-ahead.ts); `applied` never passes `committed`.
 // The WAL keeps appends in order, so their completions come in order too. A snapshot of the leader
 // comes as an append and has a way of its own; what follows it waits until its state serves.
 //
@@ -36,10 +36,12 @@ import type { PeerTransport } from '../../peer/ports.js';
 import type { Raft, Ready, StorageAppend, StorageApply } from '../../raft/raft.js';
 import type { Wal } from '../../storage/wal/wal.js';
 import { EntryType, type Message, MessageType, type Snapshot } from '../../wire/gen/raftpb.js';
+import type { ApplyAhead } from './apply-ahead.js';
 
 export interface DriverPorts {
   readonly raft: Raft;
   readonly wal: Pick<Wal, 'append' | 'isBacklogged' | 'onRoom'>;
+  readonly ahead: Pick<ApplyAhead, 'isAllowed' | 'onHandedOut' | 'onDurable'>;
   readonly transport: Pick<PeerTransport, 'send'>;
   /** A MsgSnap: its database must be found first. */
   readonly sendSnapshot: (message: Message) => void;
@@ -121,7 +123,7 @@ export class Driver {
     const { raft, wal } = this.ports;
     this.ports.flushRequests();
     this.flushPassedOn();
-    for (let outputs = 0; !this.storesChange && raft.hasReady(); outputs++) {
+    for (let outputs = 0; !this.storesChange && this.hasOutput(); outputs++) {
       if (wal.isBacklogged()) {
         wal.onRoom(() => this.scheduleTurn());
         return;
@@ -134,6 +136,12 @@ export class Driver {
     }
   }
 
+  private hasOutput(): boolean {
+    const { raft, ahead } = this.ports;
+    raft.allowApplyAhead(ahead.isAllowed());
+    return raft.hasReady();
+  }
+
   private flushPassedOn(): void {
     if (this.passedOn.length === 0) {
       this.passedOnTicks = 0;
@@ -142,7 +150,9 @@ export class Driver {
     if (!this.ports.takesProposals()) return;
     const proposals = this.passedOn;
     this.passedOn = [];
-    for (const proposal of proposals) this.ports.raft.step(proposal);
+    const { raft } = this.ports;
+    // Raft would ignore one that is bound to an earlier term too, but log a line for each.
+    for (const one of proposals) if (one.term === 0 || one.term === raft.term) raft.step(one);
   }
 
   private handOut(ready: Ready): void {
@@ -150,6 +160,7 @@ export class Driver {
     if (ready.softState !== undefined) ports.onLeadership(ready.softState);
     for (const state of ready.readStates) ports.onReadState(state.context, state.index);
     const { messages, append, apply } = ready;
+    if (apply !== undefined) ports.ahead.onHandedOut(apply.entries[apply.entries.length - 1].index);
     if (append?.commitsConfChange === true) {
       this.storesChange = true;
       this.append(withMessages(append, messages), () => {
@@ -194,7 +205,11 @@ export class Driver {
     const { entries, hardState, commitsConfChange: isCommitDue } = append;
     // failpoint: raftBeforeSave
     this.ports.wal.append({ entries, hardState, isCommitDue, snapshot: undefined }, () => {
-      if (this.stopped) return;
+      if (this.stopped) {
+        // The last database commit waits for this.
+        this.ports.ahead.onDurable(append);
+        return;
+      }
       this.appended(append);
       then();
     });
@@ -205,6 +220,7 @@ export class Driver {
     this.ports.raft.appended(append);
     // failpoint: raftBeforeFollowerSend
     if (append.messages.length > 0) this.send(append.messages);
+    this.ports.ahead.onDurable(append);
     this.scheduleTurn();
   }
 

@@ -26,6 +26,8 @@ export interface LeadershipPorts {
   readonly lead: () => MemberId;
   /** As the transport's. */
   readonly activeSinceUs: (id: MemberId) => number | undefined;
+  /** An operator wants this member to lead. */
+  readonly onChosen: (id: MemberId) => void;
   readonly scheduleTurn: () => void;
 }
 
@@ -40,6 +42,12 @@ export class Leadership {
 
   constructor(ports: LeadershipPorts) {
     this.ports = ports;
+  }
+
+  /** Like `moveTo`, for an operator, whose choice automatic transfers respect. */
+  choose(to: MemberId, answer: Answer): { cancel(): void } {
+    if (this.refusal(to) === undefined) this.ports.onChosen(to);
+    return this.moveTo(to, answer);
   }
 
   /** `answer` comes when the other leads. Whoever asks says how long that may take. */

@@ -23,6 +23,7 @@ export interface PeersPorts {
   readonly receive: (message: Message) => void;
   readonly receiveSnapshot: (message: Message) => SnapshotTarget | string;
   readonly reportUnreachable: (id: MemberId) => void;
+  readonly reportExit: (id: MemberId) => void;
   readonly onRemoved: () => void;
 }
 
@@ -103,6 +104,10 @@ export class Peers implements PeerHost {
 
   reportUnreachable(id: MemberId): void {
     this.ports.reportUnreachable(id);
+  }
+
+  reportExit(id: MemberId): void {
+    this.ports.reportExit(id);
   }
 
   isRemoved(id: MemberId): boolean {

@@ -93,10 +93,10 @@ export class LeaseKeeper {
   }
 
   /** This member leads, and has applied all that was committed before. */
-  promote(): void {
+  promote(extraGraceUs = 0): void {
     const { host, graceMs } = this.ports;
     const lessor = this.ports.lessor();
-    lessor.promote(host.clock.monotonicUs(), graceMs * 1000);
+    lessor.promote(host.clock.monotonicUs(), graceMs * 1000 + extraGraceUs);
     host.jobs.start('normal', (pastBudget) =>
       lessor.continuePromotion(pastBudget) ? 'done' : 'again',
     );
@@ -133,7 +133,7 @@ export class LeaseKeeper {
       this.pendingCount += 1;
       const bytes = encodeLeaseRevokeRequest({ id });
       const proposal = { kind: RequestKind.leaseRevoke, bytes, author: this.ports.author() };
-      this.ports.proposals.submit(proposal, (outcome) => {
+      this.ports.proposals.submit({ ...proposal, endsWithTerm: true }, (outcome) => {
         this.pendingCount -= 1;
         if (isEtcdError(outcome)) this.complain(id, outcome);
         else this.ports.metrics.expired.value += 1;
@@ -161,7 +161,7 @@ export class LeaseKeeper {
     if (checkpoints.length === 0) return;
     this.isCheckpointing = true;
     const bytes = encodeLeaseCheckpointRequest(newLeaseCheckpointRequest({ checkpoints }));
-    proposals.submit({ kind: RequestKind.leaseCheckpoint, bytes }, () => {
+    proposals.submit({ kind: RequestKind.leaseCheckpoint, bytes, endsWithTerm: true }, () => {
       this.isCheckpointing = false;
       if (checkpoints.length < LEASE_CHECKPOINTS_PER_ENTRY) return;
       this.isCheckpointDue = true;

@@ -28,6 +28,7 @@ import { type Lease, Logged } from '../../lease/lease-table.js';
 const NOT_PRIMARY = etcdError(Code.unknown, 'not a primary lessor');
 
 const HEADERS = [['Content-Type', 'application/protobuf']] as const;
+const STALE_CONNECTION_MS = 2000;
 
 /** undefined: there is no such lease. */
 export type LeaseAnswer = (answer: LeaseView | undefined | EtcdError) => void;
@@ -204,12 +205,15 @@ export class LeaseRequests {
     this.wait(question, this.forPrimary, latestUs);
     if (!this.ports.otherLeads()) return;
     const asked = { ...questionFor(question), latestUs, method: 'POST', headers: HEADERS } as const;
-    question.atLeader = this.ports.askLeader(asked, (answer) => {
-      const lease = answer === undefined ? undefined : leaseIn(answer, isRenewal);
-      if (lease === undefined) return false;
-      question.finish(lease === 'unknown' ? undefined : lease);
-      return true;
-    });
+    question.atLeader = this.ports.askLeader(
+      { ...asked, staleAfterMs: STALE_CONNECTION_MS },
+      (answer) => {
+        const lease = answer === undefined ? undefined : leaseIn(answer, isRenewal);
+        if (lease === undefined) return false;
+        question.finish(lease === 'unknown' ? undefined : lease);
+        return true;
+      },
+    );
   }
 
   private afterApply(question: Question): void {

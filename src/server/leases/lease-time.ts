@@ -50,8 +50,8 @@ export class LeaseTime {
   }
 
   /** This member leads, and has applied all that was committed before. */
-  promote(): void {
-    this.keeper.promote();
+  promote(extraGraceUs?: number): void {
+    this.keeper.promote(extraGraceUs);
     this.pulse();
     this.requests.onPromoted();
   }

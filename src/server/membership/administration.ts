@@ -32,6 +32,7 @@ export interface AdministrationPorts {
   readonly metrics: ServerMetrics;
   readonly ids: RequestIds;
   readonly raft: RaftControl;
+  readonly onChosen: LeadershipPorts['onChosen'];
   readonly membership: () => Membership;
   readonly proposals: Proposals;
   readonly read: (answer: ReadAnswer) => void;

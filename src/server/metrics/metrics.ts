@@ -60,6 +60,20 @@ function consensusMetrics(registry: Registry) {
       '1 while a member of another history with the same cluster ID requests votes.',
       ['Remote'],
     ),
+    failoverActions: registry.counters(
+      'etcd_server_failover_actions_total',
+      'Automatic actions that hid a failed process, disk or link from clients.',
+      ['action'],
+    ),
+    lastFailoverAction: registry.gauges(
+      'etcd_server_failover_last_action_timestamp_seconds',
+      'Unix time of the last such action.',
+      ['action'],
+    ),
+    walLag: registry.gauge(
+      'etcd_server_wal_lag_entries',
+      'Committed entries that this member has received, but not yet synced to its own WAL.',
+    ),
     lateHeartbeats: registry.counter(
       'etcd_server_heartbeat_send_failures_total',
       'The total number of leader heartbeat send failures (likely overloaded from slow disk).',

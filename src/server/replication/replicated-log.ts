@@ -4,23 +4,28 @@
 // entries (through the apply loop), leader changes and, after a snapshot, a new state.
 
 import { fail } from '../../base/assert.js';
+import { APPLY_BACKLOG_ENTRIES_MAX } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { Index, MemberId, Term } from '../../base/units.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
 import type { Host } from '../../host/host.js';
+import { LINK_REPORT } from '../../peer/link-report.js';
 import type { PeerHost, PeerTransport } from '../../peer/ports.js';
 import type { Raft } from '../../raft/raft.js';
 import { statusOf } from '../../raft/status.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
 import type { ConfChange, ConfState, Message } from '../../wire/gen/raftpb.js';
 import type { Booted } from '../boot/boot.js';
+import { ApplyAhead } from '../consensus/apply-ahead.js';
 import { Driver } from '../consensus/driver.js';
 import { FirstElection } from '../consensus/first-election.js';
 import { admitMessage } from '../consensus/foreign-history.js';
 import { ForeignPeer } from '../consensus/foreign-peer.js';
 import { Peers } from '../consensus/peers.js';
 import { StorageStall } from '../consensus/storage-stall.js';
+import { Failover } from '../failover/failover.js';
 import type { RaftControl } from '../membership/administration.js';
+import type { FailoverActions } from '../metrics/failover-actions.js';
 import { Snapshots } from '../snapshots/snapshots.js';
 import type { ApplyLoop } from '../state/apply.js';
 import type { Opened } from '../state/open-database.js';
@@ -36,6 +41,7 @@ export interface ReplicatedLogPorts {
   readonly log: Logger;
   readonly options: MemberOptions;
   readonly booted: Booted;
+  readonly actions: FailoverActions;
   readonly connectPeers: (host: PeerHost) => PeerTransport;
   /** Receives the committed entries, in order. */
   readonly apply: Pick<
@@ -58,6 +64,9 @@ export interface ReplicatedLogPorts {
 }
 
 export class ReplicatedLog {
+  readonly ahead: ApplyAhead;
+  /** Undefined with --fast-failover=false. */
+  readonly failover: Failover | undefined;
   private readonly ports: ReplicatedLogPorts;
   private readonly raft: Raft;
   private readonly snapshots: Snapshots;
@@ -76,9 +85,16 @@ export class ReplicatedLog {
     this.raft = raft;
     const index = raftLog.lastIndex();
     ports.apply.startAt(snapshotIndex, { index, term: raftLog.term(index) ?? 0 });
+    const shared = { raft, actions: ports.actions, electionTicks: electionTicks(ports.options) };
+    this.ahead = new ApplyAhead({
+      ...shared,
+      isEnabled: ports.options.fastFailover,
+      backlogBytes: () => ports.booted.wal.backlogBytes(),
+    });
     this.snapshots = this.makeSnapshots();
     this.peers = this.makePeers();
     this.driver = this.makeDriver();
+    if (ports.options.fastFailover) this.failover = this.makeFailover();
     this.foreignPeer = new ForeignPeer({
       timers: ports.host.timers,
       log: ports.log,
@@ -86,9 +102,7 @@ export class ReplicatedLog {
       electionTimeoutMs: ports.options.electionTimeoutMs,
     });
     this.storageStall = new StorageStall({
-      raft,
-      log: ports.log,
-      electionTicks: electionTicks(ports.options),
+      ...shared,
       isBackendFull: () => ports.state().backend.isOverfull(),
     });
     this.firstElection = new FirstElection({
@@ -140,6 +154,7 @@ export class ReplicatedLog {
   stop(): void {
     this.firstElection.stop();
     this.foreignPeer.stop();
+    this.failover?.stop();
     this.driver.stop();
     this.transport.stop();
     this.snapshots.stop();
@@ -152,7 +167,11 @@ export class ReplicatedLog {
 
   tick(): void {
     this.storageStall.tick();
+    this.ahead.tick();
+    const { committedIndex, stableIndex } = this.raft;
+    this.ports.booted.metrics.server.walLag.value = Math.max(0, committedIndex - stableIndex);
     this.driver.tick();
+    this.failover?.tick();
     // Raft's output can wait for the disk indefinitely, but a deposed leader must stop renewing leases.
     if (this.lead === this.raft.id && this.driver.isBlocked()) this.onLeader(this.raft.lead);
   }
@@ -236,6 +255,22 @@ export class ReplicatedLog {
     return admission === 'accept';
   }
 
+  private makeFailover(): Failover {
+    const { raft, transport, ahead } = this;
+    const { host, options, actions, state } = this.ports;
+    const context = {
+      ...{ host, raft, transport, actions },
+      heartbeatMs: options.heartbeatIntervalMs,
+      electionTicks: electionTicks(options),
+      scheduleTurn: () => this.scheduleTurn(),
+    };
+    const isStorageBehind = (): boolean =>
+      ahead.isStalled ||
+      state().backend.isOverfull() ||
+      raft.committedIndex - raft.appliedIndex > APPLY_BACKLOG_ENTRIES_MAX;
+    return new Failover(context, isStorageBehind);
+  }
+
   private makeSnapshots(): Snapshots {
     const { apply } = this.ports;
     return new Snapshots({
@@ -257,7 +292,8 @@ export class ReplicatedLog {
       expectedMembers: booted.expectedMembers,
       connect: connectPeers,
       receive: (message) => {
-        if (this.admits(message)) this.driver.receive(message);
+        this.failover?.observe(message);
+        if (message.type !== LINK_REPORT && this.admits(message)) this.driver.receive(message);
       },
       receiveSnapshot: (message) =>
         this.admits(message) ? this.snapshots.receive(message) : 'the sender is not a member',
@@ -265,6 +301,7 @@ export class ReplicatedLog {
         this.raft.reportUnreachable(id);
         this.scheduleTurn();
       },
+      reportExit: (id) => this.failover?.onPeerExit(id),
       onRemoved,
     });
   }
@@ -274,6 +311,7 @@ export class ReplicatedLog {
     return new Driver({
       raft: this.raft,
       wal: booted.wal,
+      ahead: this.ahead,
       transport: this.transport,
       sendSnapshot: (message) => this.snapshots.send(message),
       installSnapshot: (append, done) => this.snapshots.install(append, done),

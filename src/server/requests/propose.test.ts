@@ -27,12 +27,13 @@ class Fixture {
   readonly ids = new RequestIds(0xabcdn, 2 ** 40 - 1);
   readonly proposals: Proposals;
 
-  constructor(requestBytesMax = 1000) {
+  constructor(requestBytesMax = 1000, repetition = undefined) {
     this.proposals = new Proposals({
       ids: this.ids,
       nowUs: () => this.nowUs,
       timeoutMs: 7000,
       requestBytesMax,
+      repetition,
       revokesFirst: true,
       takesProposals: () => this.takesProposals,
       propose: (entries) => {
@@ -195,4 +196,26 @@ test('requests on both sides of the counter wraparound get their responses', () 
     f.answers.map(([name]) => name),
     names,
   );
+});
+
+test('only a request that provably cannot commit is proposed again', () => {
+  const repeats = (request, meanwhile, openedTerm = 3) => {
+    const f = new Fixture(1000, { term: () => 2, actions: { record: () => undefined } });
+    const counter = f.ids.next() + 1;
+    f.proposals.submit({ kind: RequestKind.put, bytes: new Uint8Array(), ...request }, assert.fail);
+    f.proposals.flush();
+    meanwhile?.(f.proposals, counter);
+    f.nowUs = 10;
+    f.proposals.onTermOpened(openedTerm);
+    f.proposals.onTermOpened(openedTerm);
+    f.proposals.flush();
+    return f.batches.flat().length - 1;
+  };
+  const [snapshot, commit] = [(it) => it.onSnapshot(), (it, counter) => it.onCommitted(counter)];
+  assert.equal(repeats({}), 1);
+  assert.equal(repeats({}, undefined, 2), 0, 'its term continues');
+  assert.equal(repeats({}, snapshot), 0, 'a snapshot may contain it');
+  assert.equal(repeats({}, commit), 0, 'it is applied, and its response waits for an alarm');
+  assert.equal(repeats({ endsWithTerm: true }), 0, 'it was a decision of the leader');
+  assert.equal(repeats({ deadlineUs: 5 }), 0, 'its caller has given up');
 });

@@ -7,6 +7,11 @@
 // once: from the apply of the entry, from the deadline, or from the stop of the member. A request
 // that timed out may still commit; then nobody waits for its answer. Source: etcd
 // server/etcdserver/v3_server.go (processInternalRaftRequestOnce).
+//
+// With --fast-failover, a proposal enters the log in the term in which it was made, or never. Terms
+// only rise along the log. So if this member applies an entry of a later term and has not seen the
+// request, the request cannot commit any more, and is proposed again. A received snapshot may contain
+// it, and ends that proof.
 
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
@@ -19,8 +24,10 @@ import {
   PROPOSALS_WAITING_MAX,
 } from '../../base/limits.js';
 import { OrderedTable } from '../../base/ordered-table.js';
+import type { Term } from '../../base/units.js';
 import type { ResponseOptions } from '../../mvcc/answers.js';
 import { RequestKind, wrapInternalRaftRequest } from '../../wire/internal-raft-request.js';
+import type { FailoverActions } from '../metrics/failover-actions.js';
 import { Admission } from './admission.js';
 import type { Answer, Outcome } from '../state/applied.js';
 import type { RequestIds } from '../state/request-ids.js';
@@ -38,6 +45,8 @@ export interface Proposal {
   /** Whose rights it needs when it is applied, while authentication is on. */
   readonly author?: Identity;
   readonly response?: ResponseOptions | undefined;
+  /** A decision of the leader, which must not be proposed to the next one. */
+  readonly endsWithTerm?: boolean;
 }
 
 interface Waiter {
@@ -52,6 +61,10 @@ interface Waiter {
   proposed: boolean;
   /** It went to a leader that leads no more. */
   isDoubtful: boolean;
+  /** The term of its current proposal; 0 while it is queued. */
+  term: Term;
+  /** Undefined if it must not be proposed again. */
+  entry: Uint8Array | undefined;
 }
 
 export interface ProposalsPorts {
@@ -65,6 +78,8 @@ export interface ProposalsPorts {
   readonly takesProposals: () => boolean;
   /** Hands a turn's entries to raft; false: it drops them. */
   readonly propose: (entries: readonly Uint8Array[]) => boolean;
+  /** Given only if Raft binds proposals to their term. */
+  readonly repetition?: { term(): Term; readonly actions: FailoverActions } | undefined;
   /** Why a proposal of that time is not applied by now. */
   readonly timeoutError: (sinceUs: number) => EtcdError;
   /** Committed entries that are not applied yet. */
@@ -82,6 +97,7 @@ export class Proposals {
   private queuedEntries: Uint8Array[] = [];
   private queuedWaiters: Waiter[] = [];
   private queuedBytes = 0;
+  private flushedTerm: Term = 0;
   /** Entries are cut from blocks: an array of its own costs more than wrapping the request. */
   private readonly arena = new Arena();
   private readonly admission = new Admission();
@@ -136,6 +152,8 @@ export class Proposals {
       response: request.response,
       proposed: false,
       isDoubtful: false,
+      term: 0,
+      entry: request.endsWithTerm || ports.repetition === undefined ? undefined : entry,
     };
     this.waiters.add(waiter);
     this.queuedEntries.push(entry);
@@ -161,6 +179,10 @@ export class Proposals {
   /** End of turn: everything that came in this turn goes to raft in one batch. */
   flush(): void {
     if (this.queuedEntries.length === 0 || !this.ports.takesProposals()) return;
+    const term = this.ports.repetition?.term() ?? 0;
+    // Requests keep their order, so new ones wait for those that may have to be repeated.
+    if (term !== this.flushedTerm && this.undecidedBefore(term).length > 0) return;
+    this.flushedTerm = term;
     const entries = this.queuedEntries;
     const waiters = this.queuedWaiters;
     this.queuedEntries = [];
@@ -168,14 +190,22 @@ export class Proposals {
     this.queuedBytes = 0;
     const accepted = this.ports.propose(entries);
     for (const waiter of waiters) {
+      waiter.term = term;
       if (accepted) waiter.proposed = true;
       else this.lose(waiter, PROPOSAL_DROPPED);
     }
   }
 
-  /** Whether an applied request has someone waiting here for its answer. */
-  isWaiting(counter: number): boolean {
-    return this.waiters.get(this.ports.ids.ordinal(counter)) !== undefined;
+  /** The request is in the log, though its response may come later. Returns whether a caller waits. */
+  onCommitted(counter: number): boolean {
+    const waiter = this.waiters.get(this.ports.ids.ordinal(counter));
+    if (waiter !== undefined) waiter.entry = undefined;
+    return waiter !== undefined;
+  }
+
+  /** A received snapshot has replaced entries that this member never saw. */
+  onSnapshot(): void {
+    for (const waiter of this.waiters.all()) if (waiter.term > 0) waiter.entry = undefined;
   }
 
   responseOf(counter: number): ResponseOptions | undefined {
@@ -199,11 +229,34 @@ export class Proposals {
    * The first entry of a new leader is applied: what an earlier one has taken and is not applied by
    * now is lost, unless somebody passes it on at this moment.
    */
-  onTermOpened(): void {
-    const latestUs = this.ports.nowUs() + PROPOSAL_LOST_AFTER_MS * 1000;
+  onTermOpened(term: Term): void {
+    const nowUs = this.ports.nowUs();
+    const latestUs = nowUs + PROPOSAL_LOST_AFTER_MS * 1000;
     for (const waiter of this.waiters.all()) {
-      if (waiter.isDoubtful) waiter.deadlineUs = Math.min(waiter.deadlineUs, latestUs);
+      if (waiter.deadlineUs <= nowUs) waiter.entry = undefined;
+      if (waiter.isDoubtful && waiter.entry === undefined)
+        waiter.deadlineUs = Math.min(waiter.deadlineUs, latestUs);
     }
+    const lost = this.undecidedBefore(term);
+    if (lost.length === 0) return;
+    for (const waiter of lost) {
+      waiter.term = 0;
+      waiter.isDoubtful = false;
+    }
+    const entries = lost.map(({ entry }) => entry as Uint8Array);
+    this.queuedWaiters = lost.concat(this.queuedWaiters);
+    this.queuedEntries = entries.concat(this.queuedEntries);
+    for (const { length } of entries) this.queuedBytes += length;
+    const evidence = { requests: lost.length, 'new-term': term };
+    this.ports.repetition?.actions.record('proposals-repeated', evidence);
+    this.ports.scheduleTurn();
+  }
+
+  /** The repeatable proposals of earlier terms that have not been seen in the log, oldest first. */
+  private undecidedBefore(term: Term): Waiter[] {
+    return [...this.waiters.all()]
+      .filter((waiter) => waiter.entry !== undefined && waiter.term > 0 && waiter.term < term)
+      .sort((a, b) => a.id - b.id);
   }
 
   /** Called by the member's ticker: answers those whose time is over. */

@@ -18,6 +18,7 @@ class Fixture {
   readonly metrics = serverMetrics(new Registry());
   readonly reads = new LinearizableReads({
     nowUs: () => this.nowUs,
+    timers: { after: () => ({ cancel: () => undefined }) },
     timeoutMs: 7000,
     nextContext: () => ++this.lastContext,
     readIndex: (context) => this.asked.push(context),
@@ -68,6 +69,21 @@ test('a read that arrives during a round waits for the next one', () => {
   f.reads.flush();
   f.confirm(1, 9);
   assert.deepEqual(f.answers[1], ['late', undefined]);
+});
+
+test('slow rounds overlap, and a response confirms earlier rounds but no later one', () => {
+  const f = new Fixture();
+  for (const name of ['a', 'b', 'c']) {
+    f.request(name);
+    f.reads.flush();
+    f.nowUs += 10_000;
+  }
+  assert.equal(f.asked.length, 3);
+  f.confirm(1, 0);
+  assert.deepEqual(f.answers, [
+    ['a', undefined],
+    ['b', undefined],
+  ]);
 });
 
 test('a round asks again after 500 ms, and an answer to either request counts', () => {

@@ -7,14 +7,21 @@
 // new leader, and after the first commit of its term. An answer to any of its ids counts: whoever
 // gave it still led when the reads had arrived. (etcd fails reads when the leader changes.) Source:
 // etcd server/etcdserver/v3_server.go (linearizableReadLoop).
+//
+// When rounds take long, several overlap, so that a read waits for little more than its own round trip.
+// A response also confirms all earlier rounds, so only the newest one is ever repeated.
 
 import { type EtcdError, Errors } from '../../base/errors.js';
 import type { Index } from '../../base/units.js';
+import type { Timers } from '../../host/host.js';
 import type { ServerMetrics } from '../metrics/metrics.js';
 
 export type ReadAnswer = (refusal: EtcdError | undefined) => void;
 
 const RETRY_US = 500_000;
+const ROUNDS_MAX = 16;
+/** The least time between overlapping rounds. On a local network, a round is over by then. */
+const SPACING_US_MIN = 4000;
 
 interface Round {
   /** Contexts of the requests made for this round; an answer to any of them counts. */
@@ -27,6 +34,7 @@ interface Round {
 }
 
 export interface LinearizableReadsPorts {
+  readonly timers: Pick<Timers, 'after'>;
   readonly nowUs: () => number;
   readonly timeoutMs: number;
   readonly nextContext: () => bigint;
@@ -41,8 +49,10 @@ export interface LinearizableReadsPorts {
 export class LinearizableReads {
   private readonly ports: LinearizableReadsPorts;
   private waiting: ReadAnswer[] = [];
-  /** Asked, index not known yet. At most one. */
-  private asking: Round | undefined;
+  /** Asked, index not known yet. Oldest first. */
+  private readonly asking: Round[] = [];
+  private spacingUs = SPACING_US_MIN;
+  private hasTimer = false;
   /** Index known, not applied yet; ascending by index, bounded by the request timeout. */
   private confirmed: Round[] = [];
 
@@ -56,12 +66,12 @@ export class LinearizableReads {
     if (this.waiting.length === 1) this.ports.scheduleTurn();
   }
 
-  /** End of turn: starts a round if reads wait and none is being asked. */
+  /** End of turn: starts a round if reads wait and one is due. */
   flush(): void {
-    if (this.asking !== undefined || this.waiting.length === 0) return;
+    if (this.waiting.length === 0 || !this.isRoundDue()) return;
     if (this.ports.admitRound?.(this.waiting.length) === false) return;
     const nowUs = this.ports.nowUs();
-    this.asking = {
+    const round: Round = {
       contexts: new Set(),
       readers: this.waiting,
       deadlineUs: nowUs + this.ports.timeoutMs * 1000,
@@ -69,21 +79,42 @@ export class LinearizableReads {
       index: undefined,
     };
     this.waiting = [];
-    this.ask(this.asking, nowUs);
+    this.asking.push(round);
+    this.ask(round, nowUs);
+  }
+
+  private isRoundDue(): boolean {
+    const newest = this.asking.at(-1);
+    if (newest === undefined) return true;
+    if (this.hasTimer || this.asking.length === ROUNDS_MAX) return false;
+    const leftUs = newest.askedAtUs + this.spacingUs - this.ports.nowUs();
+    if (leftUs <= 0) return true;
+    this.hasTimer = true;
+    this.ports.timers.after(Math.ceil(leftUs / 1000), () => {
+      this.hasTimer = false;
+      if (this.waiting.length > 0) this.ports.scheduleTurn();
+    });
+    return false;
   }
 
   /** raft answers a ReadIndex. An unknown context belongs to a round that is over. */
   onReadState(context: Uint8Array, index: Index): void {
-    const round = this.asking;
-    if (round === undefined || context.length !== 8 || !round.contexts.has(contextId(context))) {
+    const id = context.length === 8 ? contextId(context) : -1n;
+    const at = this.asking.findIndex((round) => round.contexts.has(id));
+    if (at < 0) {
       this.ports.metrics.readIndexesSlow.value += 1;
       return;
     }
-    this.asking = undefined;
+    const tookUs = this.ports.nowUs() - this.asking[at].askedAtUs;
+    this.spacingUs = Math.max(SPACING_US_MIN, Math.min(tookUs, RETRY_US) / ROUNDS_MAX);
+    for (const round of this.asking.splice(0, at + 1)) this.confirm(round, index);
+    if (this.waiting.length > 0) this.ports.scheduleTurn();
+  }
+
+  private confirm(round: Round, index: Index): void {
     round.index = index;
     if (index <= this.ports.appliedIndex()) finish(round, undefined);
     else this.confirmed.push(round);
-    if (this.waiting.length > 0) this.ports.scheduleTurn();
   }
 
   /** Entries up to `applied` are applied. */
@@ -96,13 +127,14 @@ export class LinearizableReads {
 
   /** There is a new leader: what the one before was asked is lost. */
   onNewLeader(): void {
-    if (this.asking !== undefined) this.ports.metrics.readIndexesFailed.value += 1;
+    if (this.asking.length > 0) this.ports.metrics.readIndexesFailed.value += 1;
     this.askAgain();
   }
 
   /** Somebody has become able to answer: a request made before may have been dropped. */
   askAgain(): void {
-    if (this.asking !== undefined) this.ask(this.asking, this.ports.nowUs());
+    const newest = this.asking.at(-1);
+    if (newest !== undefined) this.ask(newest, this.ports.nowUs());
   }
 
   /** Called by the member's ticker. */
@@ -110,23 +142,20 @@ export class LinearizableReads {
     const late = this.confirmed.filter((round) => round.deadlineUs <= nowUs);
     this.confirmed = this.confirmed.filter((round) => round.deadlineUs > nowUs);
     for (const round of late) finish(round, Errors.timeout);
-    const asking = this.asking;
-    if (asking === undefined) return;
-    if (asking.deadlineUs <= nowUs) {
-      this.asking = undefined;
+    const expired = this.asking.filter((round) => round.deadlineUs <= nowUs).length;
+    for (const round of this.asking.splice(0, expired)) {
       this.ports.metrics.readIndexesSlow.value += 1;
-      finish(asking, Errors.timeout);
+      finish(round, Errors.timeout);
       if (this.waiting.length > 0) this.ports.scheduleTurn();
-    } else if (nowUs - asking.askedAtUs >= RETRY_US) {
-      this.ask(asking, nowUs);
     }
+    const newest = this.asking.at(-1);
+    if (newest !== undefined && nowUs - newest.askedAtUs >= RETRY_US) this.ask(newest, nowUs);
   }
 
   /** The member stops: everyone is told. */
   stop(): void {
-    const rounds = this.asking === undefined ? this.confirmed : [...this.confirmed, this.asking];
+    const rounds = [...this.confirmed, ...this.asking.splice(0)];
     const waiting = this.waiting;
-    this.asking = undefined;
     this.confirmed = [];
     this.waiting = [];
     for (const round of rounds) finish(round, Errors.stopped);

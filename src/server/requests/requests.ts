@@ -3,10 +3,11 @@
 
 import type { EtcdError } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
-import type { Index, MemberId } from '../../base/units.js';
+import type { Index, MemberId, Term } from '../../base/units.js';
 import type { Host } from '../../host/host.js';
 import type { Raft } from '../../raft/raft.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import type { FailoverActions } from '../metrics/failover-actions.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import { Proposals } from './propose.js';
 import { LinearizableReads } from './read.js';
@@ -19,6 +20,8 @@ export interface RequestsPorts {
   readonly options: MemberOptions;
   readonly metrics: MemberMetrics;
   readonly localId: MemberId;
+  readonly actions: FailoverActions;
+  readonly term: () => Term;
   readonly propose: Raft['proposeBatch'];
   readonly readIndex: (context: Uint8Array) => void;
   readonly admitRound: (reads: number) => boolean;
@@ -52,6 +55,7 @@ export class Requests {
       revokesFirst: options.featureGates.PriorityRequest,
       takesProposals: ports.takesProposals,
       propose: ports.propose,
+      repetition: options.fastFailover ? { term: ports.term, actions: ports.actions } : undefined,
       timeoutError: ports.timeoutError,
       applyBacklog: () => ports.committedIndex() - appliedIndex(),
       ended: (kind, isAnswered, sinceUs) => {
@@ -61,6 +65,7 @@ export class Requests {
     });
     this.reads = new LinearizableReads({
       ...{ nowUs, timeoutMs, metrics, appliedIndex, scheduleTurn },
+      timers: host.timers,
       nextContext: () => ids.whole(ids.next()),
       readIndex: ports.readIndex,
       admitRound: ports.admitRound,
@@ -74,8 +79,8 @@ export class Requests {
   }
 
   /** The first entry of a leader is applied: what the one before has taken may be lost. */
-  onTermOpened(): void {
-    this.proposals.onTermOpened();
+  onTermOpened(term: Term): void {
+    this.proposals.onTermOpened(term);
     this.reads.askAgain();
   }
 

@@ -48,7 +48,7 @@ export class Snapshots {
       clock: host.clock,
       metrics: metrics.storage,
     });
-    const termOf = (index: Index): Term => raftLog.term(index) ?? ports.appliedTerm();
+    const termOf = (index: Index): Term => raft.termAt(index) ?? ports.appliedTerm();
     const isLogNeeded = (): boolean => this.sender.needsLog;
     this.own = new OwnSnapshots(
       {

@@ -72,6 +72,7 @@ export interface ApplyLoopPorts {
   readonly state: () => State;
   readonly quotaBytes: number | undefined;
   readonly bcryptCost: number;
+  /** Called before each request of this member is applied. */
   readonly isWaiting: (counter: number) => boolean;
   readonly responseOf: (counter: number) => ResponseOptions | undefined;
   readonly resolve: (counter: number, outcome: Outcome) => void;

@@ -1,7 +1,8 @@
 // The order rules of disk and answers (ARCHITECTURE, "The order rules"), checked on the simulated
 // drive while one member runs, crashes and starts again.
 //
-//   1, 3  what is applied, and what is answered, is durable in the log, and so is the term of it
+//   1, 3  what is applied, and what is answered, is durable in the log, and so is the term of it;
+//         for a member that applies ahead of its log, raft-rules.ts checks rule 3
 //   4     after a start the database shows exactly the revision that belongs to its consistent
 //         index; it never falls behind what the member took for durable
 //   5     a snapshot's file is durable before its record, so is its commit, and the database is
@@ -45,6 +46,7 @@ export interface OrderRulesOptions {
   /** Shared by the members of a cluster. */
   readonly places?: RevisionPlaces;
   readonly log?: DurableLogOptions;
+  readonly appliesAhead?: boolean;
 }
 
 const RECEIVED_DATABASE = /\/([0-9a-f]{16})\.snap\.db$/;
@@ -57,6 +59,7 @@ export class OrderRules {
   private readonly paths: DataDirPaths;
   private readonly places: RevisionPlaces;
   private readonly logOptions: DurableLogOptions | undefined;
+  private readonly appliesAhead: boolean;
   private durableIndexBefore = 0;
   private snapshotsSeen = 0;
   /** Indices of snapshots that came from other members. */
@@ -67,6 +70,7 @@ export class OrderRules {
     this.paths = paths;
     this.places = options.places ?? new RevisionPlaces();
     this.logOptions = options.log;
+    this.appliesAhead = options.appliesAhead ?? false;
     this.log = new DurableLog(drive, paths.walDir, options.log);
   }
 
@@ -137,7 +141,7 @@ export class OrderRules {
   published(revision: number, view: MemberView): void {
     const index = view.appliedIndex() + 1;
     this.log.catchUp();
-    if (this.log.lastIndex < index) {
+    if (this.log.lastIndex < index && !this.appliesAhead) {
       violation(`rule 3: entry ${index} is applied, ${this.log.lastIndex} is durable in the log`);
     }
     if (this.log.state.term < this.log.lastTerm) {
@@ -153,7 +157,7 @@ export class OrderRules {
     const index = this.places.indexOf(revision);
     if (index === undefined) violation(`rule 3: an answer shows revision ${revision}, not applied`);
     this.log.catchUp();
-    if (this.log.lastIndex < index) {
+    if (this.log.lastIndex < index && !this.appliesAhead) {
       violation(`rule 3: an answer leaves before its entry ${index} is durable in the log`);
     }
   }

@@ -7,6 +7,7 @@
 //   log matching             the same index and term: the same entry, behind the same entries
 //   leader completeness      who leads has everything that earlier terms have committed
 //   committed entries        never change, come without gaps, are durable on a majority
+//   the database             never passes the member's own durable log; nor does a membership change
 //   configurations           are the same behind the same entry, also in a snapshot that is sent
 //                            and at a start, and differ by one voter
 //
@@ -32,6 +33,8 @@ export interface Replica {
   readonly durable: () => DurableLog;
   /** Of the last entry that was applied. */
   readonly appliedIndex: () => number;
+  /** Whether it may apply an entry that only a quorum of others has stored. */
+  readonly appliesAhead?: boolean;
 }
 
 /** What happens once a term. */
@@ -235,6 +238,15 @@ export class RaftRules {
     this.observe(id, raft);
   }
 
+  /** The member does something with a committed entry that needs it in its own durable log. */
+  demandLogged(id: MemberId, index: number, action: string): void {
+    const entry = this.committed[index];
+    if (index === 0 || entry === undefined || this.holds(id, index, entry.term)) return;
+    violation(
+      `rule 3: ${this.nameOf(id)} ${action} entry ${index}, which is not durable in its log`,
+    );
+  }
+
   /** Watches what a member's core hands out, and what configuration it comes to. */
   private observe(id: MemberId, raft: Raft): void {
     const rules = new CoreRules(this.nameOf(id), raft, (term, from) => {
@@ -254,6 +266,7 @@ export class RaftRules {
       const configuration = applyConfChange(change);
       rules.reconfigured();
       const index = this.replicaOf(id).appliedIndex() + 1;
+      this.demandLogged(id, index, 'applies the membership change of');
       this.configured(id, index, configuration);
       return configuration;
     };
@@ -277,7 +290,8 @@ export class RaftRules {
       }
     }
     const last = entries.at(-1);
-    if (last !== undefined && !this.holds(id, last.index, last.term)) {
+    const { appliesAhead } = this.replicaOf(id);
+    if (last !== undefined && !appliesAhead && !this.holds(id, last.index, last.term)) {
       violation(`rule 3: ${name} applies entry ${last.index}, which is not durable in its log`);
     }
     if (newest === undefined || newest.index <= this.founders) return;

@@ -61,6 +61,8 @@ interface Trap {
 export const USUAL_PACE: FaultPace = { pauseMsMin: 200, pauseMsMax: 5000, downMsMax: 1500 };
 const SLOW_MS_MAX = 2500;
 const SLOW_FACTOR_MAX = 150;
+/** A disk operation must not outlast the time that the members get to recover after the faults. */
+const OPERATION_US_MAX = 30_000_000;
 const RUSH_US_MAX = 40_000;
 const FULL_MS_MAX = 4000;
 const ROOM_BYTES_MAX = 400_000;
@@ -108,6 +110,8 @@ export class ProcessFaults {
   private mustReboot = false;
   private isPowerLoss = false;
   private slowFactor = 1;
+  /** The WAL has a disk of its own, which the database then outruns. */
+  private isOnlyWalSlow = false;
   private isFull = false;
   private isCalm = false;
 
@@ -119,7 +123,9 @@ export class ProcessFaults {
     this.diskLatency = (kind, sizeBytes, prng, path) => {
       const usualUs = usualDiskLatency(kind, sizeBytes, prng);
       const isSlower = kind === 'sync' && !this.isCalm && ON_DISK_OF_DATABASE.test(path);
-      return usualUs * Math.max(this.slowFactor, isSlower ? (options.databaseSlowFactor ?? 1) : 1);
+      const factor = this.isOnlyWalSlow && ON_DISK_OF_DATABASE.test(path) ? 1 : this.slowFactor;
+      const slowUs = usualUs * Math.max(factor, isSlower ? (options.databaseSlowFactor ?? 1) : 1);
+      return Math.min(slowUs, OPERATION_US_MAX);
     };
     this.faults = [
       [3, () => this.crash('power loss')],
@@ -271,7 +277,8 @@ export class ProcessFaults {
 
   private slowDisk(): void {
     this.slowFactor = this.prng.between(5, SLOW_FACTOR_MAX);
-    this.note(`disk ${this.slowFactor} times slower`);
+    this.isOnlyWalSlow = this.slowFactor % 3 === 0;
+    this.note(`${this.isOnlyWalSlow ? 'WAL' : 'disk'} ${this.slowFactor} times slower`);
     this.options.world.after(this.prng.between(50, SLOW_MS_MAX) * 1000, () => {
       this.slowFactor = 1;
     });

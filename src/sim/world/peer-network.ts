@@ -54,7 +54,22 @@ export class PeerNetwork {
 
   leave(line: PeerLine): void {
     const { localId } = line.peerHost;
-    if (this.lines.get(localId) === line) this.lines.delete(localId);
+    if (this.lines.get(localId) !== line) return;
+    this.lines.delete(localId);
+    this.reportExit(line);
+  }
+
+  private reportExit({ host, peerHost }: PeerLine): void {
+    const { links, world } = this.options;
+    const departure = { nowUs: world.nowUs, mayRepeat: false };
+    for (const other of this.lines.values()) {
+      const [arrivesUs] = links.arrivals(host.number, other.host.number, departure);
+      if (arrivesUs === undefined) continue;
+      other.host.schedule(EventKind.network, arrivesUs - world.nowUs, () => {
+        const isConnected = this.lines.get(other.peerHost.localId) === other;
+        if (isConnected) other.peerHost.reportExit?.(peerHost.localId);
+      });
+    }
   }
 }
 

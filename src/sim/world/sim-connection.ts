@@ -23,11 +23,25 @@ const WIPED = 0xdb;
 /** A host that is gone is noticed within this time. */
 const SILENCE_US_MAX = 15_000_000;
 
+/** A link with limited bandwidth delivers pieces of this size. */
+const PACKET_BYTES = 8192;
+
+export interface LinkShape {
+  readonly delayUs?: number;
+  /** For each connection. */
+  readonly bytesPerSecond?: number;
+  /** A larger write never arrives, and blocks its connection. */
+  readonly writeBytesMax?: number;
+}
+
 /** The way from one half to the other. */
 export interface Link {
   readonly splitsWrites: boolean;
   readonly from: string;
   readonly to: string;
+  /** This connection carries nothing any more, although new ones do. */
+  isSilent: boolean;
+  shape(): LinkShape | undefined;
   isCut(): boolean;
   drawLatencyUs(): number;
 }
@@ -119,7 +133,10 @@ export class Half implements Connection {
     const bytes = concatBytes(chunks);
     this.world.trace.mixBytes(bytes);
     this.sentBytes += bytes.length;
-    this.splitInto(bytes, done);
+    const shape = this.link.shape();
+    if (bytes.length > (shape?.writeBytesMax ?? Infinity)) this.link.isSilent = true;
+    if (shape?.bytesPerSecond === undefined) this.splitInto(bytes, done);
+    else this.sendSlowly(bytes, shape.bytesPerSecond, done);
     this.pump();
     if (this.sentBytes < WINDOW_BYTES) return true;
     this.mustDrain = true;
@@ -206,6 +223,15 @@ export class Half implements Connection {
       const piece = bytes.subarray(start, end);
       this.send({ kind: 'bytes', bytes: piece, done: isLast ? done : undefined });
       start = end;
+    }
+  }
+
+  private sendSlowly(all: Uint8Array, bytesPerSecond: number, done?: () => void): void {
+    for (let at = 0; at < all.length; at += PACKET_BYTES) {
+      const bytes = all.subarray(at, at + PACKET_BYTES);
+      const startUs = Math.max(this.lastArrivalUs, this.world.nowUs);
+      this.lastArrivalUs = startUs + Math.ceil((1e6 * bytes.length) / bytesPerSecond);
+      this.send({ kind: 'bytes', bytes, done: at + PACKET_BYTES < all.length ? undefined : done });
     }
   }
 

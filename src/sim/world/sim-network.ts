@@ -20,7 +20,7 @@ import {
 } from '../../host/host.js';
 import { errorOf, keyOf } from '../../host/memory/memory-network.js';
 import type { Prng } from '../../host/prng.js';
-import { connectPair, type Half, type Link } from './sim-connection.js';
+import { connectPair, type Half, type Link, type LinkShape } from './sim-connection.js';
 import type { SimHost } from './sim-host.js';
 import { EventKind, type World } from './world.js';
 
@@ -55,6 +55,8 @@ export class SimNetwork {
   private readonly prng: Prng;
   private readonly endpoints = new Map<string, Endpoint>();
   private readonly cutLinks = new Set<string>();
+  private readonly shapes = new Map<string, LinkShape>();
+  private readonly closedPorts = new Set<string>();
   private readonly halves = new Set<Half>();
   private readonly names = new Map<string, readonly string[]>();
   private nextPort = FIRST_FREE_PORT;
@@ -115,6 +117,28 @@ export class SimNetwork {
     }
   }
 
+  shape(from: string, to: string, shape: LinkShape): void {
+    this.shapes.set(`${from}>${to}`, shape);
+  }
+
+  /** The chosen open connections drop everything from now on, as behind a NAT that lost its state. */
+  silence(isHit: (half: Half) => boolean): void {
+    for (const half of this.halves) if (isHit(half)) half.link.isSilent = true;
+  }
+
+  /** Resets the connections to a port and refuses new ones for a while, as a restarting proxy does. */
+  closePort(host: string, port: number, durationUs: number): void {
+    const key = keyOf({ kind: 'tcp', host, port });
+    this.closedPorts.add(key);
+    for (const half of [...this.halves])
+      if (keyOf(half.local) === key) half.breakWith('ECONNRESET');
+    this.world.after(durationUs, () => this.closedPorts.delete(key));
+  }
+
+  isClosed(address: Address): boolean {
+    return this.closedPorts.has(keyOf(address));
+  }
+
   isCut(from: string, to: string): boolean {
     return this.cutLinks.has(`${from}>${to}`);
   }
@@ -148,13 +172,19 @@ export class SimNetwork {
     addresses: { local: Address; remote: Address },
   ): { client: Half; server: Half } {
     const { world, prng } = this;
-    const link = (from: Endpoint, to: Endpoint): Link => ({
-      from: from.name,
-      to: to.name,
-      splitsWrites: this.splitsWrites,
-      isCut: () => this.isCut(from.name, to.name),
-      drawLatencyUs: () => this.drawLatencyUs(),
-    });
+    const link = (from: Endpoint, to: Endpoint): Link => {
+      const key = `${from.name}>${to.name}`;
+      const made: Link = {
+        from: from.name,
+        to: to.name,
+        splitsWrites: this.splitsWrites,
+        isSilent: false,
+        shape: () => this.shapes.get(key),
+        isCut: () => made.isSilent || this.cutLinks.has(key),
+        drawLatencyUs: () => this.drawLatencyUs() + (made.shape()?.delayUs ?? 0),
+      };
+      return made;
+    };
     const pair = connectPair({
       world,
       prng,
@@ -262,6 +292,7 @@ class Endpoint implements Network {
   }
 
   private accepting(address: Address): Accept | undefined {
+    if (this.network.isClosed(address)) return undefined;
     const exact = this.listeners.get(keyOf(address));
     if (exact !== undefined || address.kind === 'unix') return exact;
     for (const host of LOOPBACK.includes(address.host) ? [...LOOPBACK, ...WILDCARDS] : WILDCARDS) {

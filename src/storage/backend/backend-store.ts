@@ -86,6 +86,7 @@ export class Store implements Backend {
   private durableIndex = 0;
 
   private stamper: MetaStamper | undefined;
+  private barrier: ((write: () => void) => void) | undefined;
   private revisionsCost = 0;
 
   private timer: TimerHandle | undefined;
@@ -348,6 +349,10 @@ export class Store implements Backend {
     this.sealIfPossible();
   }
 
+  commitAfter(barrier: (write: () => void) => void): void {
+    this.barrier = barrier;
+  }
+
   private sealIfPossible(): void {
     if (this.hasFailed || (this.ops === 0 && this.waiters.length === 0)) return;
     if (this.holds > 0 || this.isResting || this.files.database.isCommitting()) {
@@ -374,6 +379,7 @@ export class Store implements Backend {
         batches,
         (error, timings) => this.committed(error, timings),
         this.stamper,
+        this.barrier,
       );
     } catch (error) {
       // Reading an old page failed: reported, as above. Anything else is our own mistake.

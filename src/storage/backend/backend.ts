@@ -179,6 +179,8 @@ export interface Backend {
   commitSoon(): void;
   /** Seal now, or as soon as the commit in flight and holds allow; `durable` when that batch is. */
   commit(durable: () => void): void;
+  /** From now on, a sealed batch is written only when `barrier` calls back. */
+  commitAfter(barrier: (write: () => void) => void): void;
   /** Keys and values of the open batch. */
   openBatchBytes(): number;
   /** Open batch over 64 MiB while a commit is in flight: apply pauses. */

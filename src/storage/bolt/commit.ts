@@ -63,6 +63,7 @@ export class Commit {
   }
 
   start(): void {
+    if (this.isOver) return;
     this.writes = joinRuns(this.task);
     if (this.task.syncFirst) this.sync(() => this.grow());
     else this.grow();

@@ -200,6 +200,7 @@ export class Database {
     batches: readonly SortedBatch[],
     done: (error: DiskError | undefined, timings: CommitTimings | undefined) => void,
     stamper?: MetaStamper,
+    barrier: (write: () => void) => void = (write) => write(),
   ): void {
     assert(!this.commitInFlight, 'one commit in flight');
     this.commitInFlight = true;
@@ -213,7 +214,7 @@ export class Database {
     stamper?.stamp(task.metaPage, built.root.txid, this.reached.below(built.root.pagesEnd));
     const builtUs = this.options.clock.monotonicUs();
     let pagesUs = builtUs;
-    this.newestCommit = new Commit(task, {
+    const commit = new Commit(task, {
       onPages: () => {
         pagesUs = this.options.clock.monotonicUs();
       },
@@ -230,7 +231,8 @@ export class Database {
       },
       onError: (error) => done(error, undefined),
     });
-    this.newestCommit.start();
+    this.newestCommit = commit;
+    barrier(() => commit.start());
   }
 
   /** Closes the file, also while a commit is on its way. */

@@ -24,7 +24,7 @@ export function failCalls(t: TestContext, pid: number, fault: Fault): Promise<vo
 
 /** From when this resolves, every such call of the process hangs for `delayMs`. */
 export function delayCalls(
-  t: TestContext,
+  t: Pick<TestContext, 'after'>,
   pid: number,
   fault: Omit<Fault, 'error'>,
   delayMs: number,
@@ -33,7 +33,7 @@ export function delayCalls(
 }
 
 function inject(
-  t: TestContext,
+  t: Pick<TestContext, 'after'>,
   pid: number,
   fault: Omit<Fault, 'error'>,
   action: string,

@@ -2,6 +2,7 @@
 
 import { backup } from './backup-checks.js';
 import type { ClusterFacts, Finding, Observation } from './facts.js';
+import { failover } from './failover-checks.js';
 import { consistency } from './consistency-checks.js';
 import { certificates, lag, quorum, versions } from './member-checks.js';
 import { recovery } from './recovery-checks.js';
@@ -15,6 +16,7 @@ const CHECKS = {
   alarms,
   lag,
   disk,
+  failover,
   space,
   compaction,
   versions,
@@ -22,7 +24,7 @@ const CHECKS = {
   backup,
 };
 
-/** Each check except `recovery` has at least one finding. Most need the status of some member. */
+/** Each check except `recovery` and `failover` has at least one finding. Most need the status of some member. */
 export function diagnose(facts: ClusterFacts): Finding[] {
   const checks = facts.members.some(({ status }) => status) ? CHECKS : { recovery, certificates };
   return Object.entries(checks).flatMap(([check, run]) =>

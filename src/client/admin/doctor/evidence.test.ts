@@ -39,6 +39,7 @@ async function findingsOf(changes, facts = {}, source = hash) {
 }
 
 const removedBy = (commands) => [...commands.matchAll(/member remove (\w+)/g)].map(([, id]) => id);
+const HUNG = { text: 'etcd_server_wal_lag_entries 20\n' };
 const BAD = { damage: 1 };
 const LEARNER = { isLearner: true };
 const compactedTo = (compacted) => ({
@@ -163,6 +164,8 @@ etcd_backup_restorable_info{url="file:///b",timeline="v1-1-c1-ff"} 1\n`,
 
 for (const [name, [survivors, facts, expected]] of Object.entries({
   'the more recent survivor': [[survivor({ revision: 5 }), survivor()], {}, 'force b'],
+  'a hung WAL beside an equal survivor': [[survivor(HUNG), survivor()], {}, 'force b'],
+  'a hung WAL on the most recent survivor': [[survivor(HUNG), survivor({ revision: 5 })], {}, ''],
   'an older archive': [[survivor()], archiveAt(40), 'force a'],
   'a newer archive': [[survivor()], archiveAt(60), 'restore a'],
   'a newer archive in the metrics': [[reported(60)], {}, 'restore a'],

@@ -41,6 +41,7 @@ export function recovery(facts: ClusterFacts): Observation[] {
     .sort(
       (a, b) =>
         b.status.committedIndex - a.status.committedIndex ||
+        walLagOf(a) - walLagOf(b) ||
         Number(a.isLearner) - Number(b.isLearner),
     );
   const archive = facts.archive ?? archiveInMetrics(members);
@@ -81,6 +82,11 @@ function archiveInMetrics(members: readonly MemberFacts[]): ArchiveFacts | strin
     : undefined;
 }
 
+/** A restart loses these entries, although the member's status includes them. */
+function walLagOf({ metrics }: MemberFacts): number {
+  return metrics?.value('etcd_server_wal_lag_entries') ?? 0;
+}
+
 function positionText({ revision, appliedIndex }: Position): string {
   return `revision ${revision} (index ${appliedIndex})`;
 }
@@ -107,6 +113,7 @@ function doubtOf(
   if (!isOrdered || consistencyOf(facts).conflicts.length > 0)
     return 'the survivors have different data';
   if (alarmedIds(members, 'CORRUPT').length > 0) return 'a survivor may be damaged';
+  if (walLagOf(best) > 0) return `the disk of ${namesOf([best])} lacks its latest entries`;
   if (typeof archive === 'string') return 'the backup may be newer than every survivor';
   if (archive !== undefined) {
     const isOurs = clusterId === undefined || archive.timeline.split('-')[2] === clusterId;

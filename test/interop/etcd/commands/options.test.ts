@@ -141,7 +141,9 @@ test('mistakes are told as the real etcd tells them', options, async () => {
   const shared = OPTIONS.filter(
     (option) =>
       ![...LOGIN_OPTIONS, ...SCALING_OPTIONS, ...BACKUP_OPTIONS].includes(option) &&
-      !['discard-v2-keys', 'discovery', 'enable-v2', 'snapshot-interval'].includes(option.name),
+      !['discard-v2-keys', 'discovery', 'enable-v2', 'fast-failover', 'snapshot-interval'].includes(
+        option.name,
+      ),
   );
   const rows = [...togetherRows(), ...shared.flatMap(rowsOf)];
   const wrong: string[] = [];

@@ -3,7 +3,7 @@
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildWithFailpoints } from '../../../harness/crashes/failpoint-build.js';
 import { findOracles } from '../../../harness/oracles.js';
@@ -14,6 +14,7 @@ const USAGE = `npm run robustness -- [options]
   --list           print the faults: the suite's 38, and 6 variants that end in -afterDowntime
   --only REGEXP    run the faults whose names match
   --flags=FLAGS    add flags to each etcd-ts member, separated by spaces
+  --member PATH    run the third member on this binary: Go etcd or an earlier release. It has no failpoints
   --scenario NAME  EtcdHighTraffic, EtcdTrafficDeleteLeases, KubernetesHighTraffic or
                    KubernetesLowTraffic (default), then /ClusterOfSize3 (default) or /ClusterOfSize1
   --busy-machine   require no minimum request rate, and time requests out after 5 s instead of 200 ms
@@ -26,6 +27,7 @@ const { values } = parseArgs({
     list: { type: 'boolean', default: false },
     only: { type: 'string', default: '' },
     flags: { type: 'string', default: '' },
+    member: { type: 'string', default: '' },
     scenario: { type: 'string', default: 'KubernetesLowTraffic/ClusterOfSize3' },
     'busy-machine': { type: 'boolean', default: false },
   },
@@ -38,12 +40,14 @@ function serverIn(folder: string): string {
   const words = [
     join(folder, REACHED_LOG),
     buildWithFailpoints(folder),
+    resolve(values.member),
     ...values.flags.split(' ').filter(Boolean),
   ];
-  const [log, server, ...flags] = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`);
+  const [log, server, member, ...flags] = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`);
   const path = join(folder, 'etcd');
   const command = `FAILPOINTS_LOG=${log} exec ${server} "$@" ${flags.join(' ')}`;
-  writeFileSync(path, `#!/bin/sh\n${command}\n`, { mode: 0o755 });
+  const other = values.member && `case "$*" in *--name=*-test-2\\ *) exec ${member} "$@";; esac\n`;
+  writeFileSync(path, `#!/bin/sh\n${other}${command}\n`, { mode: 0o755 });
   return path;
 }
 

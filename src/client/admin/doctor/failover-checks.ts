@@ -1,0 +1,28 @@
+// The check of `diagnose` that shows the faults that members have recently hidden from clients.
+
+import type { ClusterFacts, Observation } from './facts.js';
+import { labelOf } from './wording.js';
+
+const RECENT_MINUTES = 60;
+const ACTIONS: Readonly<Record<string, string>> = {
+  'leader-exited': 'saw the leader exit and started an election',
+  'link-broken': 'transferred the leadership because it could not reach a voter',
+  'links-slow': 'transferred the leadership because its links were slow',
+  'appends-blocked': 'gave up the leadership because its large packets did not arrive',
+  'wal-stalled': 'transferred the leadership because a WAL write stalled',
+  'database-stalled': 'transferred the leadership because a database write stalled',
+  'wal-slow': 'served requests without waiting for its slow WAL',
+  'proposals-repeated': 'proposed requests again after a leader change',
+};
+
+export function failover({ members, nowMs }: ClusterFacts): Observation[] {
+  return members.flatMap((one) => {
+    const times = one.metrics?.samples('etcd_server_failover_last_action_timestamp_seconds') ?? [];
+    return times.flatMap(({ labels: { action }, value }): Observation[] => {
+      const minutes = Math.max(0, Math.round((nowMs / 1000 - value) / 60));
+      if (minutes > RECENT_MINUTES) return [];
+      const message = `${labelOf(one)} ${ACTIONS[action] ?? action}, last ${minutes} min ago. Search its log for ${action}.`;
+      return [{ severity: 'info', member: one.id, message }];
+    });
+  });
+}

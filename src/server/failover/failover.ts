@@ -1,0 +1,158 @@
+// Fast failover: replaces a leader that has exited or is badly connected. It only starts ordinary Raft
+// elections and transfers, so a wrong decision costs a leader change and never safety.
+
+import { EMPTY_BYTES } from '../../base/bytes.js';
+import { hex, type MemberId, type Term } from '../../base/units.js';
+import { decodeLinkReport, LINK_REPORT } from '../../peer/link-report.js';
+import { type Message, MessageType, newMessage } from '../../wire/gen/raftpb.js';
+import type { FailoverContext } from './context.js';
+import { LeaderExit } from './leader-exit.js';
+import { Links } from './links.js';
+import { Placement, type Reason } from './placement.js';
+
+/** With fewer voters, no quorum exists without the leader. */
+const VOTERS_MIN = 3;
+const REPORT_INTERVAL_MS_MAX = 500;
+/** Each transfer doubles this member's patience, so that a fault that follows the leader dies down. */
+const BACKOFF_MAX = 256;
+/** Election timeouts after which the backoff ends, and a member whose appends were blocked may lead. */
+const CALM_TIMEOUTS = 600;
+
+export class Failover {
+  private readonly context: FailoverContext;
+  private readonly isStorageBehind: () => boolean;
+  private readonly links: Links;
+  private readonly exit: LeaderExit;
+  private readonly reportTicks: number;
+  private leading: { readonly term: Term; readonly placement: Placement } | undefined;
+  /** The last operator's choice that this member has passed on. */
+  private choice = { id: 0n, term: 0 };
+  /** The last term that a leader has asked this member to campaign for. */
+  private handedTerm: Term = 0;
+  private ticks = 0;
+  private tickedUs: number;
+  /** How late the ticks of the last election timeout were. */
+  private readonly lagsUs: number[] = [];
+  private backoff = 1;
+  private backoffUntilTick = 0;
+  private impairedUntilTick = 0;
+
+  constructor(context: FailoverContext, isStorageBehind: () => boolean) {
+    const { electionTicks, heartbeatMs, host } = context;
+    this.context = context;
+    this.isStorageBehind = isStorageBehind;
+    this.links = new Links(context);
+    this.exit = new LeaderExit(context, this.links);
+    const ticks = Math.min(electionTicks / 2, REPORT_INTERVAL_MS_MAX / heartbeatMs);
+    this.reportTicks = Math.max(1, Math.floor(ticks));
+    this.tickedUs = host.clock.monotonicUs();
+  }
+
+  /** A leader that only seemed to have exited may renew leases this much longer than usual. */
+  get earlyUs(): number {
+    return this.exit.earlyUs;
+  }
+
+  tick(): void {
+    const { host, electionTicks, heartbeatMs } = this.context;
+    const nowUs = host.clock.monotonicUs();
+    this.lagsUs[this.ticks++ % electionTicks] = nowUs - this.tickedUs - heartbeatMs * 1000;
+    this.tickedUs = nowUs;
+    this.placement()?.tick();
+    if (this.ticks === this.backoffUntilTick) this.backoff = 1;
+    if (this.ticks % this.reportTicks === 0) this.report();
+  }
+
+  /** HOT. Sees each message from a peer before Raft does. */
+  observe({ type, from, term, context }: Message): void {
+    if (type === MessageType.heartbeatResp) this.placement()?.onResponse(from);
+    else if (type === MessageType.heartbeat) this.exit.onLeaderMessage();
+    else if (type === MessageType.timeoutNow) this.handedTerm = term + 1;
+    else if (type === LINK_REPORT) this.onReport(from, context ?? EMPTY_BYTES);
+  }
+
+  onPeerExit(peer: MemberId): void {
+    const { id, lead, term, lastIndex } = this.context.raft;
+    if (peer !== lead || !this.isActive()) return;
+    this.report(term);
+    this.exit.onNotice({ id, term, lastIndex });
+  }
+
+  /** An operator has asked this leader to make `id` the leader. */
+  onChosen(id: MemberId): void {
+    const { raft } = this.context;
+    this.choice = { id, term: raft.term + 1 };
+    // Starts anew, so that no automatic transfer is about to happen.
+    this.leading = undefined;
+    const placement = this.placement();
+    if (placement !== undefined) placement.isChosen = id === raft.id;
+    this.report();
+  }
+
+  stop(): void {
+    this.exit.stop();
+  }
+
+  private isActive(): boolean {
+    const { raft } = this.context;
+    return raft.configuration.incoming.length >= VOTERS_MIN && raft.isVoter(raft.id);
+  }
+
+  private placement(): Placement | undefined {
+    const { role, term } = this.context.raft;
+    if (role !== 'StateLeader') return undefined;
+    if (this.leading?.term !== term)
+      this.leading = {
+        term,
+        placement: new Placement(this.context, this.links, term === this.handedTerm),
+      };
+    return this.leading.placement;
+  }
+
+  private report(lostTerm: Term = 0): void {
+    if (!this.isActive()) return;
+    const impaired = Number(this.ticks < this.impairedUntilTick || this.isStorageBehind());
+    const { id, term } = this.choice;
+    this.links.broadcast((to) => ({ lostTerm, impaired, chosenTerm: to === id ? term : 0 }));
+  }
+
+  private onReport(id: MemberId, bytes: Uint8Array): void {
+    const { raft } = this.context;
+    const report = decodeLinkReport(bytes);
+    if (report === undefined || !this.isActive() || !raft.isVoter(id)) return;
+    const isResponse = this.links.receive(id, report);
+    const { lostTerm, lastIndex, chosenTerm } = report;
+    if (lostTerm === raft.term) this.exit.onNotice({ id, term: lostTerm, lastIndex });
+    const placement = this.placement();
+    if (placement === undefined) return;
+    if (isResponse) placement.onResponse(id);
+    placement.isChosen ||= chosenTerm === raft.term;
+    const reason = placement.judge(id, Math.max(0, ...this.lagsUs));
+    if (reason === undefined || raft.leadTransferee !== 0n) return;
+    this.backoffUntilTick = this.calmTick();
+    const backoff = reason.action === 'appends-blocked' ? 1 : this.backoff;
+    if (reason.heldFor < reason.patience * backoff) return;
+    placement.restartPatience();
+    this.transfer(id, reason);
+  }
+
+  private transfer(to: MemberId, { action, evidence }: Reason): void {
+    const { raft, transport, actions, scheduleTurn } = this.context;
+    actions.record(action, { 'transferee-member-id': hex(to), ...evidence });
+    this.backoff = Math.min(2 * this.backoff, BACKOFF_MAX);
+    if (action !== 'appends-blocked') {
+      raft.transferLeadership(to);
+      scheduleTurn();
+      return;
+    }
+    this.impairedUntilTick = this.calmTick();
+    this.report();
+    // Raft would wait for the transferee to catch up. The election still protects committed entries.
+    const { id: from, term } = raft;
+    transport.send([newMessage({ type: MessageType.timeoutNow, from, to, term })]);
+  }
+
+  private calmTick(): number {
+    return this.ticks + CALM_TIMEOUTS * this.context.electionTicks;
+  }
+}
