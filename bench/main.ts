@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 const SUITES: Readonly<Record<string, string>> = {
   main: 'reads and writes of one member (the default)',
   cluster: 'three members',
+  faults: 'one failed process, disk or link',
   kubernetes: 'the requests of kube-apiserver',
   serial: 'three members with TLS, and the time of the main thread',
   sizes: 'value sizes, and a cold start',

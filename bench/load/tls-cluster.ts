@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Client } from '../../src/client/client.js';
 import { Authority } from '../../test/harness/authority.js';
 import { foundersIn } from '../../test/harness/cluster-processes.js';
-import type { MemberProcess } from '../../test/harness/member-process.js';
+import { freePort, type MemberProcess } from '../../test/harness/member-process.js';
 import { mainThreadCpuMs, processCpuMs } from './process-figures.js';
 import type { ServerKind } from './server-process.js';
 
@@ -18,7 +18,12 @@ export interface TlsCluster {
   stop(): Promise<void>;
 }
 
-export async function startTlsCluster(kind: ServerKind, folder: string): Promise<TlsCluster> {
+/** By default HTTP has a port of its own. On a shared TLS port, Go etcd uses a slower gRPC server. */
+export async function startTlsCluster(
+  kind: ServerKind,
+  folder: string,
+  sharesPort = false,
+): Promise<TlsCluster> {
   const authority = new Authority(join(folder, 'tls'));
   const { cert, key } = authority.issue('all', {
     subject: '/CN=bench',
@@ -41,6 +46,8 @@ export async function startTlsCluster(kind: ServerKind, folder: string): Promise
       ...tlsFlags.flatMap((flag) => [`--${flag}`, `--peer-${flag}`]),
     ],
   });
+  for (const { lastingFlags } of sharesPort ? [] : members)
+    lastingFlags.push(`--listen-client-http-urls=https://127.0.0.1:${await freePort()}`);
   const [caPem, certificatePem, keyPem] = [authority.cert, cert, key].map((path) =>
     readFileSync(path, 'utf8'),
   );

@@ -6,6 +6,7 @@
 //   --seconds N   of each phase; 8
 //   --rate N      updates per second in the phase that compares latencies; 200
 //   --rounds N    3
+//   --shared-port serve HTTP on the gRPC port, as both servers do by default; recorded as a row of its own
 
 import { join } from 'node:path';
 import { dataFolder, parseFlags } from '../load/command-line.js';
@@ -21,11 +22,13 @@ const { values } = parseFlags({
     objects: { type: 'string', default: '100000' },
     seconds: { type: 'string', default: '8' },
     rate: { type: 'string', default: '200' },
+    'shared-port': { type: 'boolean', default: false },
     rounds: { type: 'string', default: '3' },
   },
 });
 const PHASE_MS = 1000 * Number(values.seconds);
 const [SATURATED, STEADY] = ['Kubernetes, saturated', 'Kubernetes, equal load'];
+const SHARED = 'Kubernetes, shared port';
 
 interface Cluster extends TlsCluster {
   readonly workload: KubernetesWorkload;
@@ -35,7 +38,7 @@ const folder = dataFolder(values.dir);
 const clusters = new Map<string, Cluster>();
 
 async function startCluster(kind: ServerKind): Promise<Cluster> {
-  const started = await startTlsCluster(kind, join(folder, kind.name));
+  const started = await startTlsCluster(kind, join(folder, kind.name), values['shared-port']);
   const workload = new KubernetesWorkload(started.clients, Number(values.objects));
   const cluster = { ...started, workload };
   clusters.set(kind.name, cluster);
@@ -49,6 +52,7 @@ const kubernetes: Scene = async (kind) => {
   const cpuPer = cpuMeter(kind, members);
   const { writes } = await workload.run(PHASE_MS);
   const cpu = cpuPer(writes.count);
+  if (values['shared-port']) return { [SHARED]: { 'updates/s': (writes.count * 1000) / PHASE_MS } };
   const steady = await workload.run(PHASE_MS, Number(values.rate));
   const resident = members.reduce((sum, { pid }) => sum + memoryBytes(pid ?? 0, 'VmRSS'), 0);
   return {
@@ -70,7 +74,7 @@ await runScenes(
   {
     script: 'kubernetes',
     scenes: { kubernetes },
-    rows: [SATURATED, STEADY],
+    rows: [SATURATED, STEADY, SHARED],
     marks: {
       'updates/s': { ratioMin: 1.3 },
       'write p99, ms': { ratio: 1 },

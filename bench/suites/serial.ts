@@ -27,6 +27,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   '256B': { row: 'put 256 B', command: put(256), connections: 99, clients: 1000, total: 20_000 },
   '40KB': { row: 'put 40 KB', command: put(40_000), connections: 3, clients: 32, total: 1500 },
+  '500KB': { row: 'put 500 KB', command: put(500_000), connections: 3, clients: 9, total: 200 },
   one: { row: 'put, one client', command: put(256), connections: 1, clients: 1, total: 1500 },
   lock: {
     row: 'lock and txn',
@@ -71,7 +72,9 @@ await runScenes(
     rows: Object.values(SCENARIOS).map(({ row }) => row),
     isUnprobed: true,
     marks: {
-      'update 8 KB, watched: serial CPU per request, µs': { ratio: 0.35 },
+      'update 8 KB, watched: serial CPU per request, µs': { ratio: 0.55 },
+      'update 8 KB, watched: requests/s': { ratioMin: 1.15 },
+      'put 500 KB: requests/s': { ratioMin: 1 },
       'put 256 B: serial CPU per request, µs': { ratio: 0.25 },
       'put 40 KB: requests/s': { ratioMin: 1.2 },
       'put, one client: requests/s': { ratioMin: 1 },

@@ -43,6 +43,13 @@ const SCENARIOS: Readonly<Record<string, Readonly<Record<string, Workload>>>> = 
       ...{ connections: 4, clients: 4, total: 500 },
     },
   },
+  ...Object.fromEntries(
+    [10, 20].map((connections) => {
+      const command = ['watch', '--streams=20', '--watch-per-stream=50'];
+      const workload = { command, connections, clients: connections, total: 500 };
+      return [`watch-${connections}`, { [`watch, ${connections} connections`]: workload }];
+    }),
+  ),
   txn: {
     'txn of 64 puts': {
       command: [
@@ -72,6 +79,8 @@ const MARKS: Marks = {
   'list 20,000 x 8 KiB: peak RSS, MiB': { ratio: 0.5 },
   'put 500 KB: requests/s': { ratioMin: 1 },
   'watch, 1,000 on one key: requests/s': { ratioMin: 1.2 },
+  'watch, 10 connections: requests/s': { ratioMin: 1.2 },
+  'watch, 20 connections: requests/s': { ratioMin: 1.2 },
   'txn of 64 puts: requests/s': { ratioMin: 1.4 },
   'txn of 64 puts: p99, ms': { ratio: 1 },
 };
