@@ -36,6 +36,7 @@ export const ROOT_ACCOUNT = { user: 'root', password: 'secret' };
 /** Longer than the library's chains of promises. A longer one would continue at the next event. */
 const MICROTASK_ROUNDS = 24;
 const WAIT_MS_MAX = 120_000;
+const APPLY_AHEAD_MS = 3200;
 const FIRST_CLIENT_NUMBER = 100;
 
 export interface ClusterMember {
@@ -257,6 +258,13 @@ export class ClientCluster {
         return isHit ? Math.max(0, endUs - this.world.nowUs) : 0;
       };
     }
+  }
+
+  /** Hangs the WAL until the member has stopped applying ahead of it, and for `durationMs` more. */
+  async blockApply(member: ClusterMember, writer: Client, durationMs: number): Promise<void> {
+    this.inject(member, 'hung WAL', APPLY_AHEAD_MS + durationMs);
+    await writer.rpc.maintenance.alarm();
+    await this.sleep(APPLY_AHEAD_MS);
   }
 
   /** Cuts the links between a machine and all other members. */

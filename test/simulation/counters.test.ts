@@ -77,22 +77,22 @@ scenario('200 callers get distinct values, and no member starves', 3, async (clu
   assert.ok(Math.min(...counts) > values.length / 10, `increments per member: ${counts}`);
 });
 
-scenario('an increment with an unknown outcome is not repeated', 3, async (cluster) => {
+scenario('an increment with an unknown outcome is not repeated', 3, async (cluster, admin) => {
   const slow = cluster.follower();
   const { kv } = cluster.newClient('slow', { endpoints: slow.endpoint, timeoutMs: 60_000 });
   await kv.increment('n');
   // The member forwards the swap, which commits, but cannot apply it in time.
-  cluster.inject(slow, 'hung WAL', 9000);
+  await cluster.blockApply(slow, admin, 9000);
   await assert.rejects(kv.increment('n'), { code: Code.unavailable });
   await cluster.sleep(10_000);
   assert.equal((await kv.get('n'))?.text, '2');
 });
 
-scenario('a lagging member does not reject on a stale value', 3, async (cluster) => {
+scenario('a lagging member does not reject on a stale value', 3, async (cluster, admin) => {
   const slow = cluster.follower();
   const { kv } = cluster.newClient('slow', { endpoints: slow.endpoint });
   await kv.put('n', 'text');
-  cluster.inject(slow, 'hung WAL', 500);
+  await cluster.blockApply(slow, admin, 500);
   await cluster.newClient('fast', { endpoints: cluster.leader().endpoint }).kv.put('n', '41');
   assert.equal(await kv.increment('n'), 42n);
 });

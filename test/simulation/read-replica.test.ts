@@ -48,8 +48,9 @@ for (const fault of ['cut off', 'hung WAL'] as const) {
     async (cluster, writer) => {
       const [replica, reader] = await addReplica(cluster);
       const stream = await openWatch(reader);
+      if (fault === 'hung WAL') await cluster.blockApply(replica, writer, 15_000);
+      else cluster.inject(replica, fault, 15_000);
       const startMs = cluster.nowMs;
-      cluster.inject(replica, fault, 15_000);
       await writer.kv.put('key', 'new');
       await assert.rejects(stream.next(), /read replica is cut off or too far behind/);
       assert.ok(cluster.nowMs - startMs < LAG_MS_MAX + 200);

@@ -23,7 +23,7 @@ export type ClientReason =
   | 'sessionClosed'
   | 'tooManyClients';
 
-export interface ClientStatus extends GrpcStatus {
+export interface ClientStatus extends Omit<GrpcStatus, 'rejectedFor'> {
   readonly reason?: Reason;
   readonly compactRevision?: number | undefined;
   readonly hint?: string | undefined;
