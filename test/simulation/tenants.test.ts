@@ -123,11 +123,11 @@ scenario(
   'a lagging member follows grants, deletions and moved users',
   3,
   async (cluster, admin) => {
-    const { a, b, tenant } = await setUp(cluster, admin, { maxKeys: 1 });
+    const { root, a, b, tenant } = await setUp(cluster, admin, { maxKeys: 1 });
     const slow = connect(cluster, 'a', cluster.follower().endpoint);
     const lagging = async <Result>(change: () => Promise<Result>): Promise<Result> => {
       await cluster.sleep(1000);
-      cluster.inject(cluster.follower(), 'hung WAL', 500);
+      await cluster.blockApply(cluster.follower(), root, 500);
       return change();
     };
     await slow.kv.put('first', 'a');
