@@ -8,6 +8,7 @@ const SUITES: Readonly<Record<string, string>> = {
   main: 'reads and writes of one member (the default)',
   cluster: 'three members',
   faults: 'one failed process, disk or link',
+  'false-alarms': 'conditions that must not move the leadership',
   kubernetes: 'the requests of kube-apiserver',
   serial: 'three members with TLS, and the time of the main thread',
   sizes: 'value sizes, and a cold start',
@@ -35,7 +36,7 @@ const MICRO = readdirSync(pathOf('micro')).flatMap((file) =>
 );
 const USAGE = [
   'Usage: npm run bench -- NAME [flags]; NAME --help lists the flags.',
-  ...Object.entries(SUITES).map(([name, subject]) => `  ${name.padEnd(12)}${subject}`),
+  ...Object.entries(SUITES).map(([name, subject]) => `  ${name.padEnd(14)}${subject}`),
   `Without a server: ${MICRO.join(', ')}`,
 ].join('\n');
 

@@ -104,6 +104,16 @@ test('blocked appends are noticed with a long election timeout', () => {
   });
 });
 
+scenario('a frozen leader is reported, and a planned transfer is not', 3, async (cluster) => {
+  const actions = actionsOf(cluster);
+  await cluster.sleep(500);
+  await moveLeader(cluster, cluster.follower());
+  await cluster.sleep(500);
+  cluster.inject(cluster.leader(), 'frozen', 4000);
+  await cluster.sleep(6000);
+  assert.deepEqual(actions, ['leader-timed-out']);
+});
+
 scenario('transfers die down when the delay follows the leader', 3, async (cluster) => {
   const actions = actionsOf(cluster);
   for (let second = 0; second < 120; second++) {
@@ -143,7 +153,7 @@ scenario('a member stops applying ahead of a WAL that hangs', 3, async (cluster)
   assert.equal(metrics.value('etcd_server_wal_lag_entries'), 2);
   const atMs = 1000 * metrics.value('etcd_server_failover_last_action_timestamp_seconds');
   const findings = (nowMs) => failover({ nowMs, members: [{ id: 'a', name: 'a', metrics }] });
-  assert.match(findings(atMs + 120_000)[0].message, /slow WAL, last 2 min ago/);
+  assert.match(findings(atMs + 120_000)[0].message, /slow WAL within the last 2 min/);
   assert.deepEqual(findings(atMs + 7_200_000), []);
 });
 

@@ -29,6 +29,8 @@ export class Failover {
   private choice = { id: 0n, term: 0 };
   /** The last term that a leader has asked this member to campaign for. */
   private handedTerm: Term = 0;
+  /** The last other leader since this member led, or 0n. */
+  private followed: MemberId = 0n;
   private ticks = 0;
   private tickedUs: number;
   /** How late the ticks of the last election timeout were. */
@@ -59,6 +61,7 @@ export class Failover {
     this.lagsUs[this.ticks++ % electionTicks] = nowUs - this.tickedUs - heartbeatMs * 1000;
     this.tickedUs = nowUs;
     this.placement()?.tick();
+    this.reportTakeover();
     if (this.ticks === this.backoffUntilTick) this.backoff = 1;
     if (this.ticks % this.reportTicks === 0) this.report();
   }
@@ -91,6 +94,17 @@ export class Failover {
 
   stop(): void {
     this.exit.stop();
+  }
+
+  /** An ordinary election is hidden from clients too, so the operator has to learn of it. */
+  private reportTakeover(): void {
+    const { raft, actions } = this.context;
+    const { followed } = this;
+    if (raft.lead === 0n) return;
+    this.followed = raft.lead === raft.id ? 0n : raft.lead;
+    const wasTimeout = raft.term !== this.handedTerm && this.earlyUs === 0;
+    if (raft.lead === raft.id && raft.isVoter(followed) && wasTimeout)
+      actions.record('leader-timed-out', { 'leader-member-id': hex(followed) });
   }
 
   private isActive(): boolean {

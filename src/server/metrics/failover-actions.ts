@@ -7,6 +7,8 @@ import type { ServerMetrics } from './metrics.js';
 const MESSAGES = {
   'leader-exited':
     'electing a new leader at once because a quorum saw its connections close and its port refuse',
+  'leader-timed-out':
+    'took over the leadership because the leader was silent for an election timeout',
   'link-broken':
     'transferring leadership because another voter reaches members that this one does not; check the network',
   'links-slow':

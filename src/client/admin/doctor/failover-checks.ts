@@ -6,6 +6,7 @@ import { labelOf } from './wording.js';
 const RECENT_MINUTES = 60;
 const ACTIONS: Readonly<Record<string, string>> = {
   'leader-exited': 'saw the leader exit and started an election',
+  'leader-timed-out': 'took over from a leader that had gone silent',
   'link-broken': 'transferred the leadership because it could not reach a voter',
   'links-slow': 'transferred the leadership because its links were slow',
   'appends-blocked': 'gave up the leadership because its large packets did not arrive',
@@ -19,9 +20,9 @@ export function failover({ members, nowMs }: ClusterFacts): Observation[] {
   return members.flatMap((one) => {
     const times = one.metrics?.samples('etcd_server_failover_last_action_timestamp_seconds') ?? [];
     return times.flatMap(({ labels: { action }, value }): Observation[] => {
-      const minutes = Math.max(0, Math.round((nowMs / 1000 - value) / 60));
+      const minutes = Math.max(1, Math.ceil((nowMs / 1000 - value) / 60));
       if (minutes > RECENT_MINUTES) return [];
-      const message = `${labelOf(one)} ${ACTIONS[action] ?? action}, last ${minutes} min ago. Search its log for ${action}.`;
+      const message = `${labelOf(one)} ${ACTIONS[action] ?? action} within the last ${minutes} min. Search its log for ${action}.`;
       return [{ severity: 'info', member: one.id, message }];
     });
   });
