@@ -33,7 +33,9 @@ export function sourceOf(file) {
 /** Finds `path` in the folder where npm was called, or else in the root of the checkout. */
 export function sourcePath(path) {
   const candidates = [resolve(process.env.INIT_CWD ?? '.', path), resolve(ROOT, path)];
-  const found = candidates.find(existsSync) ?? exitWith(`${path}: no such file or folder`);
+  const found =
+    candidates.find(existsSync) ??
+    exitWith(`${path}: no such file or folder; to run a suite, use --only`);
   const source = sourceOf(found);
   if (!SOURCE_FOLDERS.includes(source.split(/[\\/]/)[0]))
     exitWith(`${path} is in none of the folders ${SOURCE_FOLDERS.join(', ')}`);

@@ -99,7 +99,7 @@ export class Failover {
   /** An ordinary election is hidden from clients too, so the operator has to learn of it. */
   private reportTakeover(): void {
     const { raft, actions } = this.context;
-    const { followed } = this;
+    const followed = this.followed;
     if (raft.lead === 0n) return;
     this.followed = raft.lead === raft.id ? 0n : raft.lead;
     const wasTimeout = raft.term !== this.handedTerm && this.earlyUs === 0;
