@@ -5,15 +5,15 @@ import { labelOf } from './wording.js';
 
 const RECENT_MINUTES = 60;
 const ACTIONS: Readonly<Record<string, string>> = {
-  'leader-exited': 'saw the leader exit and started an election',
-  'leader-timed-out': 'took over from a leader that had gone silent',
-  'link-broken': 'transferred the leadership because it could not reach a voter',
-  'links-slow': 'transferred the leadership because its links were slow',
-  'appends-blocked': 'gave up the leadership because its large packets did not arrive',
-  'wal-stalled': 'transferred the leadership because a WAL write stalled',
-  'database-stalled': 'transferred the leadership because a database write stalled',
-  'wal-slow': 'served requests without waiting for its slow WAL',
-  'proposals-repeated': 'proposed requests again after a leader change',
+  'leader-exited': 'saw the leader exit',
+  'leader-timed-out': 'replaced a silent leader',
+  'link-broken': 'handed over because it could not reach a voter',
+  'links-slow': 'handed over because its links were slow',
+  'appends-blocked': 'handed over because its large packets did not arrive',
+  'wal-stalled': 'handed over because a WAL write stalled',
+  'database-stalled': 'handed over because a database write stalled',
+  'wal-slow': 'did not wait for its slow WAL',
+  'proposals-repeated': 'repeated lost proposals',
 };
 
 export function failover({ members, nowMs }: ClusterFacts): Observation[] {
