@@ -42,6 +42,7 @@ func TestFault(t *testing.T) {
 	}
 
 	config := &scenario.Cluster
+	config.GoFailEnabled = os.Getenv("OTHER_MEMBER") == ""
 	config.Logger = zaptest.NewLogger(t)
 	cluster, err := e2e.NewEtcdProcessCluster(t.Context(), t, e2e.WithConfig(config))
 	require.NoError(t, err)

@@ -14,7 +14,8 @@ const USAGE = `npm run robustness -- [options]
   --list           print the faults: the suite's 38, and 6 variants that end in -afterDowntime
   --only REGEXP    run the faults whose names match
   --flags=FLAGS    add flags to each etcd-ts member, separated by spaces
-  --member PATH    run the third member on this binary: Go etcd or an earlier release. It has no failpoints
+  --member PATH    run the third member on this binary: Go etcd or an earlier release. Faults
+                   that need failpoints are then unavailable
   --scenario NAME  EtcdHighTraffic, EtcdTrafficDeleteLeases, KubernetesHighTraffic or
                    KubernetesLowTraffic (default), then /ClusterOfSize3 (default) or /ClusterOfSize1
   --busy-machine   require no minimum request rate, and time requests out after 5 s instead of 200 ms
@@ -58,6 +59,7 @@ async function runFault(bed: TestBed, fault: string, log: string): Promise<boole
     // The log of a failed run then includes the members' output.
     EXPECT_DEBUG: 'true',
     FAULT: fault,
+    OTHER_MEMBER: values.member,
     SCENARIO: values.scenario,
     BUSY_MACHINE: values['busy-machine'] ? 'true' : '',
   };
