@@ -87,7 +87,7 @@ export class StreamWriter {
     if (this.isOpen() && this.isEtcdTs && !this.isFull) this.push(this.encode(report));
   }
 
-  /** Cuts the stream unless the peer has dialed it since the silence began. */
+  /** Cuts the stream if it predates the silence, and is full or has a reader that would not redial. */
   onPeerSilent(): void {
     const { clock, silence } = this.local;
     const ageMs = (clock.monotonicUs() - this.attachedAtUs) / 1000;

@@ -23,6 +23,7 @@
 //
 // Proposals that others have sent to a leader that hands over wait for the next one: raft drops
 // them, and whoever made them would wait for an answer until its time is over (as with etcd).
+// Those that are bound to a term are dropped when it ends, and their proposer repeats them.
 
 import { assert } from '../../base/assert.js';
 import {
