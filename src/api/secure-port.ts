@@ -8,11 +8,13 @@
 import { ThrottledLog } from '../base/throttled-log.js';
 import type { LogFields, Logger } from '../base/log.js';
 import type { Address, Clock } from '../host/host.js';
-import type { PortTls } from '../rpc/port-sharing.js';
+import type { PortTls, RejectedCertificate } from '../rpc/port-sharing.js';
 import { refusedByOther } from '../rpc/http/refused-handshakes.js';
 import type { Peer } from '../rpc/server-call.js';
-import type { TlsCredentials } from '../rpc/tls/tls-credentials.js';
+import type { CertificateCheck, TlsCredentials } from '../rpc/tls/tls-credentials.js';
 import { hostAndPort } from '../wire/ip-address.js';
+import { quote } from '../base/quote.js';
+import { encodeRejectionNotice } from '../wire/rejection-notice.js';
 import { parseCertificate } from '../wire/x509/x509.js';
 
 export interface SecurePortOptions {
@@ -25,6 +27,17 @@ export interface SecurePortOptions {
   readonly checksAddress: boolean;
   readonly endpoint: 'client' | 'peer';
 }
+
+const PEER_CAUSES: Readonly<Record<CertificateCheck, string>> = {
+  chain: 'is not valid under --peer-trusted-ca-file (peer-ca.crt in --certs-dir)',
+  commonName: 'is not listed in --peer-cert-allowed-cn',
+  hostname: 'has no host that --peer-cert-allowed-hostname lists',
+  revocation: 'is rejected by --peer-crl-file',
+  address:
+    'does not list the source address, which is required without --peer-skip-client-san-verification',
+};
+/** As in RFC 5280. An unverified certificate may claim a name of any length. */
+const COMMON_NAME_LENGTH_MAX = 64;
 
 export function securePort(options: SecurePortOptions): PortTls {
   const { credentials, alpn, checksAddress } = options;
@@ -39,8 +52,15 @@ export function securePort(options: SecurePortOptions): PortTls {
     // A client may only look whether somebody listens; a member always has something to say.
     ...(options.endpoint === 'peer' && {
       leftSilently: (peer) => refusals.tell(peer, refusedByOther('closed without sending data')),
+      refused: (peer, error, certificate) =>
+        refusals.tell(peer, error, certificate && causeOf(certificate)),
+      notice: (error, certificate) => encodeRejectionNotice(`${causeOf(certificate)}: ${error}`),
     }),
   };
+}
+
+function causeOf({ commonName, check }: RejectedCertificate): string {
+  return `the certificate with CN ${quote(commonName.slice(0, COMMON_NAME_LENGTH_MAX))} ${PEER_CAUSES[check]}`;
 }
 
 class Refusals {
@@ -52,12 +72,16 @@ class Refusals {
     this.message = `rejected connection on ${endpoint} endpoint`;
   }
 
-  tell(peer: Peer, error: string): void {
+  tell(peer: Peer, error: string, cause?: string): void {
     const { address } = peer;
     // The error of an expired certificate changes every second.
     const problem = error.replace(/current time \S+/, '');
     const source = `${address.kind === 'tcp' ? address.host : ''} ${problem}`;
-    this.log.write({ message: this.message, source }, () => ({ ...peerFields(peer), error }));
+    this.log.write({ message: this.message, source }, () => ({
+      ...peerFields(peer),
+      error,
+      ...(cause && { cause }),
+    }));
   }
 }
 

@@ -11,6 +11,7 @@ import type {
   PeerCertificate,
   TimerHandle,
   Timers,
+  RejectionNotice,
   TlsServerOptions,
 } from '../host/host.js';
 
@@ -191,10 +192,14 @@ export class FaultyConnection implements Connection {
     else this.link.timers.after(0, this.reportClose);
   }
 
-  upgradeTls(options: TlsServerOptions, firstBytes: Uint8Array): Connection {
+  upgradeTls(
+    options: TlsServerOptions,
+    firstBytes: Uint8Array,
+    notice?: RejectionNotice,
+  ): Connection {
     const held = this.incoming.held.splice(0).flatMap(({ bytes }) => bytes ?? []);
     this.link.connections.delete(this);
-    const secure = this.inner.upgradeTls(options, concatBytes([firstBytes, ...held]));
+    const secure = this.inner.upgradeTls(options, concatBytes([firstBytes, ...held]), notice);
     return new FaultyConnection(secure, this.link);
   }
 }

@@ -259,6 +259,16 @@ export class NetworkError extends Error {
   }
 }
 
+/** A client's certificate chain failed verification. */
+export class UnverifiedClientError extends NetworkError {
+  /** Only what the certificate claims. */
+  readonly commonName: string;
+  constructor(message: string, commonName: string) {
+    super('EPROTO', message);
+    this.commonName = commonName;
+  }
+}
+
 /** What a connection tells its owner. `onClose` is the last call, exactly once. */
 export interface ConnectionEvents {
   /** The bytes are only valid during the call: copy what must live longer. */
@@ -306,8 +316,15 @@ export interface Connection {
    * Starts the server side of TLS; `firstBytes` were already read. A new connection takes over. With
    * options that `Network.tlsComplaint` has nothing against.
    */
-  upgradeTls(options: TlsServerOptions, firstBytes: Uint8Array): Connection;
+  upgradeTls(
+    options: TlsServerOptions,
+    firstBytes: Uint8Array,
+    notice?: RejectionNotice,
+  ): Connection;
 }
+
+/** The last bytes for a client whose certificate failed verification. Delivery is best effort. */
+export type RejectionNotice = (error: UnverifiedClientError) => Uint8Array;
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';
 

@@ -29,21 +29,30 @@ import type {
   Timers,
   TlsServerOptions,
 } from '../host/host.js';
+import { UnverifiedClientError } from '../host/host.js';
 import { CLIENT_PREFACE } from '../wire/http2/frames.js';
 import type { OnDisconnect } from './disconnect-log.js';
 import { type FirstProtocol, protocolOf, TLS_HANDSHAKE } from './first-bytes.js';
 import type { GrpcServer } from './grpc/grpc-server.js';
 import type { HttpServer } from './http/http-server.js';
 import type { Peer } from './server-call.js';
+import type { CertificateCheck, Verdict } from './tls/tls-credentials.js';
+
+export interface RejectedCertificate {
+  readonly commonName: string;
+  readonly check: CertificateCheck;
+}
 
 /** TLS of a port. */
 export interface PortTls {
   /** Asked for each handshake, so that files can be replaced; a text says why there can be none. */
   options(): TlsServerOptions | string;
   /** Asked once the handshake is done; a text refuses the client. May answer within the call. */
-  judge(peer: Peer, done: (refusal: string | undefined) => void): void;
+  judge(peer: Peer, done: Verdict): void;
   /** Told of each connection that TLS, or `judge`, has refused. */
-  refused(peer: Peer, reason: string): void;
+  refused(peer: Peer, reason: string, certificate?: RejectedCertificate): void;
+  /** What a client with a rejected certificate is sent before its connection closes. */
+  readonly notice?: (reason: string, certificate: RejectedCertificate) => Uint8Array;
   /** Told of who has gone after the handshake, without a word. */
   leftSilently?(peer: Peer): void;
 }
@@ -189,6 +198,10 @@ class SharedPort implements Port {
   }
 }
 
+function unverified({ commonName }: UnverifiedClientError): RejectedCertificate {
+  return { commonName, check: 'chain' };
+}
+
 /** Reads the first bytes of one connection. */
 class Sniffer implements ConnectionEvents {
   private readonly port: SharedPort;
@@ -241,7 +254,9 @@ class Sniffer implements ConnectionEvents {
   onDrain(): void {}
 
   onClose(error: NetworkError | undefined): void {
-    if (this.isSecure && error?.code === TLS_FAILED) this.refuse(this.peer(), error.message);
+    if (error instanceof UnverifiedClientError)
+      this.refuse(this.peer(), error.message, unverified(error));
+    else if (this.isSecure && error?.code === TLS_FAILED) this.refuse(this.peer(), error.message);
     this.finish();
   }
 
@@ -257,7 +272,10 @@ class Sniffer implements ConnectionEvents {
     if (options === undefined) return this.drop();
     if (typeof options === 'string') return this.refuse(this.peer(), options);
     this.finish();
-    this.port.secured(this.connection.upgradeTls(options, this.bytes));
+    const notice = this.port.options.tls?.notice;
+    const explain =
+      notice && ((error: UnverifiedClientError) => notice(error.message, unverified(error)));
+    this.port.secured(this.connection.upgradeTls(options, this.bytes, explain));
   }
 
   /** An operator looks for this: `http://` where `https://` was meant. */
@@ -277,17 +295,27 @@ class Sniffer implements ConnectionEvents {
     const { tls } = this.port.options;
     const peer = this.peer();
     this.wait();
-    tls?.judge(peer, (refusal) => {
+    tls?.judge(peer, (refusal, check) => {
       if (this.isDone) return;
-      if (refusal !== undefined) return this.refuse(peer, refusal);
+      if (refusal !== undefined) return this.reject(peer, refusal, check);
       this.connection.resume();
       this.handOn(protocol, peer);
     });
   }
 
-  private refuse(peer: Peer, reason: string): void {
+  /** The connection stays paused, and the timer closes it if the notice cannot be sent. */
+  private reject(peer: Peer, reason: string, check: CertificateCheck | undefined): void {
+    const { tls } = this.port.options;
+    const certificate = check && { check, commonName: peer.certificate?.commonName ?? '' };
+    const notice = certificate && tls?.notice?.(reason, certificate);
+    tls?.refused(peer, reason, certificate);
+    if (notice === undefined) this.drop();
+    else this.connection.write([notice], () => this.drop());
+  }
+
+  private refuse(peer: Peer, reason: string, certificate?: RejectedCertificate): void {
     if (this.isDone) return;
-    this.port.options.tls?.refused(peer, reason);
+    this.port.options.tls?.refused(peer, reason, certificate);
     this.drop();
   }
 

@@ -264,7 +264,7 @@ function founderId({ name, initialCluster, initialClusterToken: token }: MemberO
  * before we do.
  */
 const RIGHTLY_REFUSED =
-  /cannot fetch cluster info from peer urls|error validating peerURLs|permanently removed|no other member reported a cluster version/;
+  /cannot fetch cluster info from peer urls|error validating peerURLs|permanently removed|no other member reported a cluster version|cannot connect to the peer port of any member/;
 
 /** Raft's words when it takes the snapshot of a leader. */
 const SNAPSHOT_TAKEN = /\] restored snapshot \[index: (\d+)/;

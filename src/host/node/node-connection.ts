@@ -22,6 +22,8 @@ import {
   NetworkError,
   type PeerCertificate,
   type TlsServerOptions,
+  type RejectionNotice,
+  UnverifiedClientError,
 } from '../host.js';
 import type { Reader, ReadingTurns } from './reading-turns.js';
 import { retained } from './reused-reads.js';
@@ -96,11 +98,13 @@ export class NodeConnection implements Connection, Reader {
     const { border, socket } = this;
     const onDrain = () => this.events?.onDrain();
     socket.on('data', (bytes: Uint8Array) => {
+      if (this.isUnverified && this.error !== undefined) return;
       if (this.isUnverified) socket.destroy(tlsError('tls: client certificate was not verified'));
       else if (this.ports.turns.mayRead()) border.run1(this.tellData, bytes);
       else this.keep(bytes);
     });
     socket.on('end', () => {
+      if (this.isUnverified && this.error !== undefined) return;
       this.isEndPending = true;
       if (this.kept !== undefined) return;
       if (this.ports.turns.mayRead()) this.deliverPending();
@@ -182,7 +186,11 @@ export class NodeConnection implements Connection, Reader {
     this.socket.destroy();
   }
 
-  upgradeTls(options: TlsServerOptions, firstBytes: Uint8Array): Connection {
+  upgradeTls(
+    options: TlsServerOptions,
+    firstBytes: Uint8Array,
+    notice?: RejectionNotice,
+  ): Connection {
     const socket = this.socket;
     this.isHandedOver = true;
     // Only the reader: Node's own listeners must stay, and TLS reads back what is buffered.
@@ -210,12 +218,22 @@ export class NodeConnection implements Connection, Reader {
       // A TLSSocket outside a tls.Server requires a certificate, but accepts any.
       connection.isUnverified = true;
       secure.on('secure', () => {
+        // Verification may remove the certificate from the socket.
+        const claimed = notice && this.ports.peers.certificateOf(secure);
         const error = this.ports.peers.verify(handshake, context, 'clientAuth');
         if (error === undefined) connection.isUnverified = false;
+        else if (notice && claimed)
+          connection.reject(new UnverifiedClientError(error, claimed.commonName), notice);
         else secure.destroy(tlsError(error));
       });
     }
     return connection;
+  }
+
+  /** The owner receives only `onClose`. */
+  private reject(error: UnverifiedClientError, notice: RejectionNotice): void {
+    this.error = error;
+    this.socket.write(notice(error), () => this.socket.destroy());
   }
 
   /** The same listener comes with every write: its wrapper is made once. */

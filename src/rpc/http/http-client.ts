@@ -32,6 +32,7 @@ import {
 } from '../../wire/http1.js';
 import { hostAndPort } from '../../wire/ip-address.js';
 import { BodyCollector } from './http-exchange.js';
+import { rejectionIn } from '../../wire/rejection-notice.js';
 import { RefusedHandshakes } from './refused-handshakes.js';
 
 export interface HttpRequest {
@@ -368,7 +369,8 @@ class ClientExchange implements HttpClientStream {
     const isNew = !this.wasReused && !this.hasAnswer;
     if (!isNew || this.isOver || this.request.serverName === undefined) return this.finish(error);
     const securedForMs = this.connection?.ageMs;
-    this.finish(this.client.refused.note(keyOf(this.request), { error, securedForMs }));
+    const rejection = this.connection?.rejection;
+    this.finish(this.client.refused.note(keyOf(this.request), { error, securedForMs, rejection }));
   }
 
   private finish(error: NetworkError | undefined): void {
@@ -382,6 +384,8 @@ class ClientExchange implements HttpClientStream {
 /** A connection, idle or with one exchange. */
 class ClientConnection implements ConnectionEvents, Http1Sink {
   readonly key: string;
+  /** Why the server rejects the local certificate, if it has said so. */
+  rejection: string | undefined = undefined;
   private readonly client: HttpClient;
   private readonly connection: Connection;
   private readonly reader: Http1Reader;
@@ -474,7 +478,10 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
 
   onHead(head: Http1Head): boolean {
     this.isInformational = head.status < 200;
-    if (this.isInformational) return true;
+    if (this.isInformational) {
+      this.rejection = rejectionIn(head.headers);
+      return true;
+    }
     this.serverCloses =
       head.headers.has('connection', 'close') ||
       (head.minorVersion === 0 && !head.headers.has('connection', 'keep-alive'));

@@ -27,6 +27,8 @@ export interface Unheard {
   readonly error: NetworkError;
   /** Since our part of the handshake was done; undefined: it never was. */
   readonly securedForMs: number | undefined;
+  /** The reason from the server's rejection notice. */
+  readonly rejection?: string | undefined;
 }
 
 export class RefusedHandshakes {
@@ -54,7 +56,8 @@ export class RefusedHandshakes {
   note(place: string, unheard: Unheard): NetworkError {
     if (!REFUSED.includes(unheard.error.code)) return unheard.error;
     const former = this.errors.get(place);
-    if (former !== undefined) return former;
+    if (former !== undefined && unheard.rejection === undefined) return former;
+    this.ends.get(place)?.cancel();
     const hasLetUsIn = this.letIn.delete(place);
     const words = refusalIn(unheard, hasLetUsIn);
     const error = words ? new NetworkError(unheard.error.code, words) : unheard.error;
@@ -79,6 +82,8 @@ export class RefusedHandshakes {
 /** What the other side says of our certificate, or would say; undefined: it is not about that. */
 function refusalIn(unheard: Unheard, hasLetUsIn: boolean): string | undefined {
   const { message } = unheard.error;
+  if (unheard.rejection !== undefined)
+    return `remote error: tls: bad certificate; the remote member reports: ${unheard.rejection}`;
   if (isAlert(unheard)) return `${message}; ${WHERE_TO_LOOK}`;
   return !hasLetUsIn && isCut(unheard) ? refusedByOther(message) : undefined;
 }

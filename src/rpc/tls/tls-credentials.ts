@@ -56,6 +56,10 @@ export interface TlsFileOptions {
   readonly cipherSuites: readonly string[];
 }
 
+/** The check that rejected a certificate. */
+export type CertificateCheck = 'chain' | 'commonName' | 'hostname' | 'revocation' | 'address';
+export type Verdict = (refusal: string | undefined, check?: CertificateCheck) => void;
+
 export interface TlsPorts {
   readonly host: Pick<Host, 'disk' | 'network' | 'crypto' | 'clock'>;
   readonly log: Logger;
@@ -152,20 +156,23 @@ export class TlsCredentials {
    * Whether somebody may stay whose certificate is genuine: is it on the lists, and not revoked?
    * May answer within the call.
    */
-  judge(peer: Peer, done: (refusal: string | undefined) => void): void {
+  judge(peer: Peer, done: Verdict): void {
     const { certificate } = peer;
-    done(certificate && (this.listRefusal(certificate) ?? this.revocationRefusal(certificate)));
+    const unlisted = certificate && this.listRefusal(certificate);
+    if (unlisted === undefined)
+      done(certificate && this.revocationRefusal(certificate), 'revocation');
+    else done(unlisted, this.options.allowedCommonNames.length > 0 ? 'commonName' : 'hostname');
   }
 
   /** The same, and he must come from an address that his certificate names. */
-  judgeWithAddress(peer: Peer, done: (refusal: string | undefined) => void): void {
+  judgeWithAddress(peer: Peer, done: Verdict): void {
     const { certificate, address } = peer;
     const names = namesOf(certificate);
     // Whoever opens a socket in a file is on this machine.
     if (names === undefined || address.kind !== 'tcp') return this.judge(peer, done);
     judgeClientAddress(this.ports.host.network, { names, host: address.host }, (refusal) => {
       if (refusal === undefined) this.judge(peer, done);
-      else done(refusal);
+      else done(refusal, 'address');
     });
   }
 

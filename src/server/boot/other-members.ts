@@ -44,14 +44,25 @@ export function askWhetherFit(
 ): Question {
   const found: { readonly member: MemberRecord; readonly version: SemanticVersion }[] = [];
   let isDowngrading = false;
+  let hasResponse = false;
+  const failures: string[] = [];
   let open = others.length + 1;
   const answered = (): void => {
     open -= 1;
-    if (open === 0) done(versionComplaint(asking.log, found, isDowngrading));
+    if (open > 0) return;
+    // Without any response, nothing is known about versions.
+    if (hasResponse || failures.length === 0)
+      done(versionComplaint(asking.log, found, isDowngrading));
+    else done(`cannot connect to the peer port of any member: ${failures.sort().join('; ')}`);
+  };
+  const parse = (answer: PeerAnswer): SemanticVersion | undefined => {
+    hasResponse = true;
+    return clusterVersion(answer);
   };
   const questions = others.map((member) =>
-    askMember(asking, { urls: member.peerUrls, path: '/version' }, clusterVersion, (version) => {
+    askMember(asking, { urls: member.peerUrls, path: '/version' }, parse, (version, reason) => {
       if (version !== undefined) found.push({ member, version });
+      else failures.push(`${member.peerUrls.at(-1)}: ${reason}`);
       answered();
     }),
   );

@@ -191,7 +191,11 @@ for (const [binary, who, version] of [
       `--peer-client-cert-file=${other?.cert}`,
       `--peer-client-key-file=${other?.key}`,
     ]);
-    await refused.untilLogged(/; the remote side probably rejected the local certificate/, 15_000);
+    const cause =
+      binary === GO_ETCD
+        ? /; the remote side probably rejected the local certificate/
+        : /bad certificate; the remote member reports: .*other.* --peer-cert-allowed-cn/;
+    await refused.untilLogged(cause, 15_000);
     await cluster.member(0).untilLogged(/"rejected connection on peer endpoint"/, 5000);
   });
 }
