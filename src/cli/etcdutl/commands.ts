@@ -4,6 +4,7 @@ import type { CommandRow } from '../command/command-row.js';
 import { flag } from '../command/flag-row.js';
 import { BACKUP_LIST, BACKUP_RELEASE, BACKUP_RESTORE, BACKUP_VERIFY } from './backup-rows.js';
 import type { Call } from './call.js';
+import { CERTS } from './certs/rows.js';
 import { LOCK_TIMEOUT, RESTORE, STATUS } from './snapshot-rows.js';
 
 const DEFRAG: CommandRow<Call> = {
@@ -124,6 +125,7 @@ export const ROOT: CommandRow<Call> = {
     COMPLETION,
     MIGRATE,
     BACKUP,
+    CERTS,
     CHECK,
     {
       name: 'help',

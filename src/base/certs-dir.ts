@@ -1,0 +1,12 @@
+// The names of the files in a --certs-dir. `etcdutl certs` writes them; members and clients read them.
+//
+// Peers have a CA of their own, so no client certificate is valid on a peer port, and no peer
+// certificate on a client port. That needs no list of names, and Go etcd enforces it too.
+
+export const CERTS_DIR_FILES = {
+  server: { ca: 'ca.crt', cert: 'server.crt', key: 'server.key' },
+  peer: { ca: 'peer-ca.crt', cert: 'peer.crt', key: 'peer.key' },
+  client: { ca: 'ca.crt', cert: 'client.crt', key: 'client.key' },
+} as const;
+
+export type CertificateRole = keyof typeof CERTS_DIR_FILES;

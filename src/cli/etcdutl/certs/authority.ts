@@ -1,0 +1,160 @@
+// The two certificate authorities (CAs) of a cluster: one for the client port, one for the peer port.
+
+import {
+  createHash,
+  createPrivateKey,
+  generateKeyPairSync,
+  type KeyObject,
+  type KeyPairKeyObjectResult,
+  randomBytes,
+  sign,
+  X509Certificate,
+} from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { CERTS_DIR_FILES, type CertificateRole } from '../../../base/certs-dir.js';
+import { decodePem, encryptedKeyError, normalizePem } from '../../../base/pem.js';
+import {
+  type DistinguishedName,
+  encodeIssuedCertificate,
+  type IssuedCertificate,
+} from '../../../wire/x509/issued-certificate.js';
+import { parseCertificate } from '../../../wire/x509/x509.js';
+import { ExitCode, Failure } from '../../command/failure.js';
+import type { Output } from '../../command/output.js';
+import { attempt, readCertificates, readText } from './files.js';
+import {
+  expiryText,
+  nowSeconds,
+  timeText,
+  type Validity,
+  validityError,
+  validityOf,
+} from './validity.js';
+
+export interface Authority {
+  /** The name of its certificate file. */
+  readonly file: string;
+  readonly certificate: X509Certificate;
+  readonly privateKey: KeyObject;
+}
+
+/** What a certificate says, apart from its validity. A renewal keeps it. */
+export interface Identity extends Pick<IssuedCertificate, 'usage' | 'subject' | 'hosts'> {
+  readonly publicKey: KeyObject;
+}
+
+export const CA_FILES = [CERTS_DIR_FILES.client.ca, CERTS_DIR_FILES.peer.ca] as const;
+const CA_UNIT = 'etcdutl certs';
+const SERIAL_BYTES = 16;
+const KEY_ID_BYTES = 20;
+
+export function newAuthority(file: string, validity: Validity): Authority {
+  const { publicKey, privateKey } = newKeyPair();
+  // The random part keeps the CAs of two clusters apart, in a bundle and in a CRL.
+  const commonName = `etcd-${file.replace('.crt', '')}-${randomBytes(4).toString('hex')}`;
+  const subject = { unit: CA_UNIT, commonName };
+  const own: Identity = { usage: 'ca', subject, hosts: [], publicKey };
+  return { file, privateKey, certificate: signed(own, validity, { ...own, privateKey }) };
+}
+
+export function readAuthority(root: string, file: string): Authority {
+  const directory = join(root, 'ca');
+  if (!existsSync(directory))
+    fail(`${root} has no CA; set --dir to the directory that "etcdutl certs init" created`);
+  const [certificate] = readCertificates(directory, file);
+  if (subjectOf(certificate).unit !== CA_UNIT || !certificate.ca)
+    fail(`${join(directory, file)} is not a CA of "etcdutl certs init"; use that CA's own tools`);
+  const privateKey = readKeyOf(certificate, directory, file);
+  return { file, certificate, privateKey };
+}
+
+/** Reads the key beside a certificate file, and checks that the two match. */
+function readKeyOf(certificate: X509Certificate, directory: string, file: string): KeyObject {
+  const path = join(directory, keyFileOf(file));
+  const text = readText(directory, keyFileOf(file));
+  const encrypted = encryptedKeyError(text, path);
+  if (encrypted !== undefined) fail(encrypted);
+  if (decodePem(text).length === 0) fail(`${path} contains no PEM key; restore it from a backup`);
+  const key = attempt(`parse the key in ${path}`, () => createPrivateKey(normalizePem(text)));
+  return certificate.checkPrivateKey(key) ? key : fail(`${path} is not the key of ${file}`);
+}
+
+/** The name and key stay, so the old and the new CA certificate verify the same certificates. */
+export function extendAuthority(ca: Authority, validity: Validity): Authority {
+  const own = identityOf(ca.certificate, 'ca');
+  return { ...ca, certificate: signed(own, validity, { ...own, privateKey: ca.privateKey }) };
+}
+
+/** Fails if the CA cannot issue now, and warns if it cuts `validity` short. */
+export function checkAuthority(ca: Authority, validity: Validity, warnings: Output): void {
+  const error = validityError(ca.certificate);
+  const fix = 'run "etcdutl certs renew --ca"';
+  if (error !== undefined) {
+    const clock = `this machine's clock shows ${timeText(nowSeconds())}`;
+    fail(`the CA ${ca.file} is ${error}, and ${clock}; correct the clock, or ${fix}`);
+  }
+  if (validityOf(ca.certificate).untilSeconds >= validity.untilSeconds) return;
+  warnings.line(
+    `Warning: the CA ${ca.file} expires at ${expiryText(ca.certificate)}, and its certificates with it; to extend it, ${fix}`,
+  );
+}
+
+export function authorityFor(cas: readonly Authority[], role: CertificateRole): Authority {
+  return cas[CA_FILES.indexOf(CERTS_DIR_FILES[role].ca)];
+}
+
+/** No certificate outlasts its CA, so monitoring the certificates covers the CA too. */
+export function issue(ca: Authority, identity: Identity, validity: Validity): X509Certificate {
+  const untilSeconds = Math.min(validity.untilSeconds, validityOf(ca.certificate).untilSeconds);
+  const issuer = { ...identityOf(ca.certificate, 'ca'), privateKey: ca.privateKey };
+  return signed(identity, { ...validity, untilSeconds }, issuer);
+}
+
+export function identityOf(certificate: X509Certificate, usage: Identity['usage']): Identity {
+  const { publicKey } = certificate;
+  return { usage, subject: subjectOf(certificate), hosts: hostsOf(certificate), publicKey };
+}
+
+export function subjectOf(certificate: X509Certificate): DistinguishedName {
+  const { subject } = certificate.toLegacyObject();
+  return { unit: [subject?.OU].flat().at(-1) ?? '', commonName: [subject?.CN].flat().at(-1) };
+}
+
+export function hostsOf(certificate: X509Certificate): string[] {
+  const names = parseCertificate(certificate.raw);
+  return names === undefined ? [] : [...names.ipAddresses, ...names.dnsNames];
+}
+
+export function newKeyPair(): KeyPairKeyObjectResult {
+  return generateKeyPairSync('ec', { namedCurve: 'P-256' });
+}
+
+export function keyFileOf(certificateFile: string): string {
+  return certificateFile.replace(/\.crt$/, '.key');
+}
+
+function signed(
+  identity: Identity,
+  validity: Validity,
+  issuer: Identity & { readonly privateKey: KeyObject },
+): X509Certificate {
+  const der = (key: KeyObject): Buffer => key.export({ type: 'spki', format: 'der' });
+  const idOf = (key: KeyObject): Buffer =>
+    createHash('sha256').update(der(key)).digest().subarray(0, KEY_ID_BYTES);
+  const contents = {
+    ...identity,
+    ...validity,
+    serial: randomBytes(SERIAL_BYTES),
+    publicKey: der(identity.publicKey),
+    subjectKeyId: idOf(identity.publicKey),
+    issuer: issuer.subject,
+    issuerKeyId: idOf(issuer.publicKey),
+  };
+  const key = { key: issuer.privateKey, dsaEncoding: 'ieee-p1363' } as const;
+  return new X509Certificate(encodeIssuedCertificate(contents, (tbs) => sign('sha256', tbs, key)));
+}
+
+function fail(message: string): never {
+  throw new Failure(ExitCode.error, message);
+}

@@ -1,0 +1,92 @@
+// `certs renew`. Keys and names stay, so any mix of old and new files works: after a crash, while
+// the files are copied to a member, and while that member reads them.
+
+import type { X509Certificate } from 'node:crypto';
+import { join } from 'node:path';
+import { CERTS_DIR_FILES, type CertificateRole } from '../../../base/certs-dir.js';
+import { quote } from '../../../base/quote.js';
+import { SERVER_AUTH } from '../../../wire/x509/issued-certificate.js';
+import type { CallParts } from '../../command/execution.js';
+import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import type { FlagValues } from '../../command/flag-set.js';
+import type { Outputs } from '../../command/output.js';
+import {
+  type Authority,
+  authorityFor,
+  CA_FILES,
+  checkAuthority,
+  extendAuthority,
+  identityOf,
+  issue,
+  readAuthority,
+} from './authority.js';
+import { type Holder, holdersIn, readCertificates, replaceCertificate, rootOf } from './files.js';
+import { expiryText, newValidity, renewedValidity } from './validity.js';
+
+interface Replacement {
+  readonly path: string;
+  readonly pem: string;
+  readonly renewed: X509Certificate;
+}
+
+export async function renew({ flags, operands, out, errors }: CallParts & Outputs): Promise<void> {
+  const root = rootOf(flags);
+  const extendsCas = flags.boolean('ca');
+  if (flags.isGiven('ca-days') && !extendsCas) throw badArguments('--ca-days requires --ca');
+  if (extendsCas && operands.length > 0)
+    throw badArguments('--ca takes no names, because every member and client needs the new CA');
+  const validity = newValidity(flags, 'days');
+  const cas = CA_FILES.map((file) => readAuthority(root, file)).map((ca) =>
+    extendsCas ? extendAuthority(ca, renewedValidity(flags, 'ca-days', ca.certificate)) : ca,
+  );
+  for (const ca of cas) checkAuthority(ca, validity, errors);
+  const replacements = cas.flatMap((ca) => caUpdate(ca, join(root, 'ca')));
+  for (const { directory, roles } of select(root, operands)) {
+    for (const role of roles) {
+      const ca = authorityFor(cas, role);
+      replacements.push(...caUpdate(ca, directory), renewal(ca, directory, role, flags));
+    }
+  }
+  for (const { path, pem, renewed } of replacements) {
+    replaceCertificate(path, pem);
+    out.line(`Renewed ${path} until ${expiryText(renewed)}`);
+  }
+}
+
+function select(root: string, names: readonly string[]): Holder[] {
+  const all = holdersIn(root);
+  const unknown = names.find((name) => !all.some((one) => one.name === name));
+  if (unknown !== undefined)
+    throw badArguments(`${root} has no member or client ${quote(unknown)}`);
+  return all.filter(({ name }) => names.length === 0 || names.includes(name));
+}
+
+/** Other CAs that the operator has appended to the file stay. */
+function caUpdate({ file, certificate: renewed }: Authority, directory: string): Replacement[] {
+  const bundle = readCertificates(directory, file);
+  const isOutdated = (one: X509Certificate): boolean =>
+    one.publicKey.equals(renewed.publicKey) && !one.raw.equals(renewed.raw);
+  if (!bundle.some(isOutdated)) return [];
+  const pem = bundle.map((one) => (isOutdated(one) ? renewed : one).toString()).join('');
+  return [{ path: join(directory, file), pem, renewed }];
+}
+
+function renewal(
+  ca: Authority,
+  directory: string,
+  role: CertificateRole,
+  flags: FlagValues,
+): Replacement {
+  const { cert } = CERTS_DIR_FILES[role];
+  const path = join(directory, cert);
+  const [old] = readCertificates(directory, cert);
+  const isMember = old.keyUsage?.includes(SERVER_AUTH) === true;
+  // A misplaced file must not gain this CA's signature, or another role.
+  if (old.ca || !old.verify(ca.certificate.publicKey) || isMember === (role === 'client')) {
+    const message = `${path} is not a ${role} certificate of this CA, so nothing was renewed; move ${directory} away`;
+    throw new Failure(ExitCode.error, message);
+  }
+  const identity = identityOf(old, isMember ? 'member' : 'client');
+  const renewed = issue(ca, identity, renewedValidity(flags, 'days', old));
+  return { path, pem: renewed.toString(), renewed };
+}

@@ -1,0 +1,66 @@
+// The help and flags of `etcdutl certs`.
+
+import type { CommandRow } from '../../command/command-row.js';
+import type { CallParts } from '../../command/execution.js';
+import { flag } from '../../command/flag-row.js';
+import type { Outputs } from '../../command/output.js';
+
+const DIR = flag('dir', 'string', 'Directory of the CAs and their certificates', {
+  standard: 'pki',
+});
+const DAYS = flag('days', 'uint', 'Validity of member and client certificates', {
+  standard: '365',
+});
+const CA_DAYS = flag('ca-days', 'uint', 'Validity of the CAs', { standard: '3650' });
+
+export const CERTS: CommandRow<CallParts & Outputs> = {
+  name: 'certs',
+  isExtension: true,
+  summary: 'Creates, lists and renews the certificates for --certs-dir',
+  commands: [
+    {
+      name: 'init',
+      operands: '[<name>=<host>[,<host>...]...]',
+      summary: 'Creates the CAs, and certificates for the given members and the user root',
+      examples: '  etcdutl certs init m1=10.0.0.1 m2=10.0.0.2 m3=10.0.0.3',
+      flags: [DIR, DAYS, CA_DAYS],
+      load: async () => (await import('./creation.js')).init,
+    },
+    {
+      name: 'add-member',
+      operands: '<name>=<host>[,<host>...]...',
+      summary: 'Creates the certificates of a member',
+      examples: '  etcdutl certs add-member m4=10.0.0.4,m4.example.com',
+      flags: [DIR, DAYS],
+      load: async () => (await import('./creation.js')).addMember,
+    },
+    {
+      name: 'add-client',
+      operands: '<user>...',
+      summary: 'Creates a client certificate that identifies a user',
+      examples: '  etcdutl certs add-client alice',
+      flags: [
+        DIR,
+        DAYS,
+        flag('no-user', 'bool', 'Identify no user: for metrics, or to log in with a password'),
+      ],
+      load: async () => (await import('./creation.js')).addClient,
+    },
+    {
+      name: 'list',
+      operandCount: 0,
+      summary: 'Lists certificates and their expiry, and fails if one is invalid',
+      examples: '  etcdutl certs list --dir /etc/etcd/certs --min-days 30',
+      flags: [DIR, flag('min-days', 'uint', 'Also fail if one expires within this many days')],
+      load: async () => (await import('./listing.js')).list,
+    },
+    {
+      name: 'renew',
+      operands: '[<name>...]',
+      summary: 'Extends all certificates, or those of the named members and clients',
+      examples: '  etcdutl certs renew',
+      flags: [DIR, DAYS, flag('ca', 'bool', 'Also extend the CAs'), CA_DAYS],
+      load: async () => (await import('./renewal.js')).renew,
+    },
+  ],
+};
