@@ -32,6 +32,7 @@ const NOTES: Readonly<Record<string, string>> = {
   etcd_server_quota_backend_bytes: 'Negative if the quota is disabled.',
   etcd_server_range_duration_seconds: 'Execution time only; excludes transactions.',
   etcd_server_read_replica_lag_seconds: 'Only with `--read-replica`; not in Go etcd.',
+  etcd_server_listener: 'Not in Go etcd.',
   etcd_server_release: 'Not in Go etcd.',
   etcd_server_request_duration_seconds: 'From arrival to response.',
   etcd_server_slow_apply_total: 'Applies and reads over `--warning-apply-duration`.',

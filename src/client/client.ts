@@ -20,6 +20,7 @@ import type { BalanceOptions } from './transport/balance.js';
 import { Caller, type Calls, type RequestOptions } from './calls/calls.js';
 import type { ClientPort } from './calls/call-port.js';
 import { CONNECTIONS } from './calls/connection-hint.js';
+import { CertsDirectory } from './transport/certs-directory.js';
 import { Connection } from './transport/connection.js';
 import type { Account } from './transport/credentials.js';
 import { type Endpoint, parseEndpoint, type TlsOptions } from './calls/endpoint.js';
@@ -120,6 +121,11 @@ export interface ClientOptions {
   /** Calls `syncEndpoints` at this interval; 0, the default, disables it. */
   readonly autoSyncIntervalMs?: number;
   readonly tls?: TlsOptions;
+  /**
+   * A client's directory from `etcdutl certs`, with `ca.crt`, `client.crt` and `client.key`. It turns on
+   * mutual TLS and is read again for each new connection. Options in `tls` take precedence.
+   */
+  readonly certsDir?: string;
   readonly account?: Account;
   /** Milliseconds that a usual call may take in all; 10 s if not given. */
   readonly timeoutMs?: number;
@@ -138,6 +144,8 @@ export interface ClientOptions {
   /** Instead of connections: a member in this program, as `etcd-ts/embed` gives it. */
   readonly port?: ClientPort;
 }
+
+type TlsSource = TlsOptions | CertsDirectory | undefined;
 
 const KEEPALIVE = { intervalMs: 10_000, timeoutMs: 6000 };
 const RECEIVE_BYTES_MAX = 2 ** 31 - 1;
@@ -168,6 +176,7 @@ const CLIENT_CHECKS: Checks = {
     if (typeof value === 'boolean') return value ? {} : undefined;
     return checkOptions(value, TLS_CHECKS, name);
   },
+  certsDir: asName,
   account: asAccount,
   timeoutMs: asNumber,
   connectTimeoutMs: asNumber,
@@ -186,7 +195,7 @@ const CLIENT_CHECKS: Checks = {
 };
 
 export class Client extends Scope {
-  private readonly tls: TlsOptions | undefined;
+  private readonly tls: TlsSource;
   private readonly connection: ClientPort;
   private readonly closed = new AbortController();
   private current: readonly Endpoint[];
@@ -207,7 +216,9 @@ export class Client extends Scope {
       isAddress ? { endpoints: given } : given,
       CLIENT_CHECKS,
     );
-    const endpoints = initialEndpoints(options);
+    const { certsDir } = options;
+    const tls = certsDir === undefined ? options.tls : new CertsDirectory(certsDir, options.tls);
+    const endpoints = initialEndpoints(options, tls);
     const connection = options.port ?? connectionOf(options, endpoints);
     const caller = new Caller(
       withDiagnostics(connection),
@@ -215,7 +226,7 @@ export class Client extends Scope {
       options.monotonicReads,
     );
     super(caller, new KeySpace(''));
-    this.tls = options.tls;
+    this.tls = tls;
     this.connection = connection;
     const services = Object.entries(METHOD_TABLES).map(([service, table]) => [
       service,
@@ -257,7 +268,8 @@ export class Client extends Scope {
 
   /** Resolves SRV records until there are some, and again whenever an automatic sync fails. */
   private async discover(connection: Connection, options: ClientOptions): Promise<void> {
-    const { discoverySrv, discoverySrvName, autoSyncIntervalMs = 0, tls } = options;
+    const { discoverySrv, discoverySrvName, autoSyncIntervalMs = 0 } = options;
+    const { tls } = this;
     const { signal } = this.closed;
     const resolve = async (): Promise<void> => {
       if (discoverySrv === undefined) return;
@@ -307,7 +319,10 @@ export class Client extends Scope {
   }
 }
 
-function initialEndpoints({ endpoints, discoverySrv, port, tls }: ClientOptions): Endpoint[] {
+function initialEndpoints(
+  { endpoints, discoverySrv, port }: ClientOptions,
+  tls: TlsSource,
+): Endpoint[] {
   if (port !== undefined) return [];
   if (discoverySrv === undefined) return endpointsOf(endpoints ?? '127.0.0.1:2379', tls);
   if (endpoints === undefined) return [];
@@ -333,11 +348,12 @@ function connectTimeoutOf(givenMs: number | undefined): number {
   return givenMs > 0 ? Math.min(givenMs, 2 ** 31 - 1) : GRPC_CONNECT_TIMEOUT_MS;
 }
 
-function endpointsOf(texts: string | readonly string[], tls: TlsOptions | undefined): Endpoint[] {
+function endpointsOf(texts: string | readonly string[], tls: TlsSource): Endpoint[] {
   const all = asEndpoints(texts, 'endpoints');
   if (all.length === 0) throw invalidArgument('no available endpoints');
   return all.map((text) => {
-    const endpoint = parseEndpoint(text, tls);
+    const endpoint =
+      tls instanceof CertsDirectory ? tls.endpointOf(text) : parseEndpoint(text, tls);
     if (endpoint === undefined) throw invalidArgument(`invalid endpoint: ${JSON.stringify(text)}`);
     return endpoint;
   });

@@ -70,7 +70,7 @@ function initialClusterOf(read: OptionReader): string {
   if (isOpen && (isSrv || read.set('discovery-endpoints').length > 0)) return '';
   const name = read.text('name');
   // A member that was only given a name founds a cluster of itself.
-  if (name === STANDARD_NAME || !isStandard) return given;
+  if ((name === STANDARD_NAME && read.text('certs-dir') === '') || !isStandard) return given;
   return initialClusterText(new Map([[name, read.urls('initial-advertise-peer-urls')]]));
 }
 

@@ -4,7 +4,7 @@
 
 import type { ListenAddress } from './listen-options.js';
 import type { Address } from '../host/host.js';
-import { parseIpAddress } from '../wire/ip-address.js';
+import { ipAddressText, parseIpAddress } from '../wire/ip-address.js';
 
 const PORT_MAX = 65_535;
 
@@ -85,6 +85,13 @@ function addressOf(parts: UrlParts): Address {
 export function listenHosts(urls: readonly string[]): readonly string[] {
   const hosts = urls.map(partsOf).map((parts) => (isSocket(parts) ? 'localhost' : parts.host));
   return [...new Set(hosts)];
+}
+
+/** Whether only this machine can connect to it. */
+export function isLocalAddress(address: Address): boolean {
+  if (address.kind === 'unix' || address.host.toLowerCase() === 'localhost') return true;
+  const bytes = parseIpAddress(address.host);
+  return bytes !== undefined && /^(127\.|::1$)/.test(ipAddressText(bytes));
 }
 
 /** As Go names a listener. */

@@ -61,8 +61,8 @@ export function extension<const Name extends string>(
   return { name, type, standard, isExtension: true, help };
 }
 
-/** Whether two option names differ at most in case and dashes. */
+/** Whether two option names differ at most in case, dashes and plurals. */
 export function isNearName(a: string, b: string): boolean {
-  const bare = (name: string): string => name.toLowerCase().replaceAll('-', '');
+  const bare = (name: string): string => name.toLowerCase().replace(/[-s]/g, '');
   return bare(a) === bare(b);
 }

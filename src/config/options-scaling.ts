@@ -34,6 +34,12 @@ export const SCALING_OPTIONS = optionRows([
     'User with the root role for --join, as name or name:password.',
   ),
   extension('join-password', 'string', '', 'Password of --join-user.'),
+  extension(
+    'join-certs-dir',
+    'string',
+    '',
+    "A client's directory from 'etcdutl certs' for --join, instead of this member's --certs-dir.",
+  ),
   extension('join-cacert', 'string', '', 'CA bundle that verifies the --join endpoints.'),
   extension('join-cert', 'string', '', 'Client certificate file for --join.'),
   extension('join-key', 'string', '', 'Client key file for --join.'),

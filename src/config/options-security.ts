@@ -2,9 +2,21 @@
 // Rows of the table in options.ts, where the rules for them stand; in the order of `etcd --help`.
 
 import { MEMBER_DEFAULTS } from './member-options.js';
-import { optionRows } from './option-row.js';
+import { extension, optionRows } from './option-row.js';
 
 export const SECURITY_OPTIONS = optionRows([
+  extension(
+    'certs-dir',
+    'string',
+    '',
+    "This member's directory from 'etcdutl certs'. Turns on mutual TLS for clients and peers.",
+  ),
+  extension(
+    'advertise-address',
+    'string',
+    '',
+    'With --certs-dir: host[:client port] that sets the listen and advertise URLs. Peers use the next port.',
+  ),
   {
     name: 'cert-file',
     type: 'string',

@@ -24,7 +24,8 @@ export class EmbeddedCluster implements EtcdCluster {
 
   /** Resolves when every member serves; if one does not, none is left. */
   static async start({ members: count = 3, signal, ...options }: ClusterOptions) {
-    const hasTls = options.peerAutoTls === true || Boolean(options.peerCertFile);
+    const hasTls =
+      options.peerAutoTls === true || Boolean(options.peerCertFile || options.certsDir);
     const members = Array.from({ length: count }, (_, position) => {
       return new EmbeddedMember({
         ...options,

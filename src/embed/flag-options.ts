@@ -156,6 +156,8 @@ export interface FlagOptions {
   readonly joinUser?: string;
   /** Password of --join-user. */
   readonly joinPassword?: string;
+  /** A client's directory from 'etcdutl certs' for --join, instead of this member's --certs-dir. */
+  readonly joinCertsDir?: string;
   /** CA bundle that verifies the --join endpoints. */
   readonly joinCacert?: string;
   /** Client certificate file for --join. */
@@ -171,6 +173,13 @@ export interface FlagOptions {
    * `20ms`.
    */
   readonly readReplicaBatchIntervalMs?: number;
+  /** This member's directory from 'etcdutl certs'. Turns on mutual TLS for clients and peers. */
+  readonly certsDir?: string;
+  /**
+   * With --certs-dir: host[:client port] that sets the listen and advertise URLs. Peers use the
+   * next port.
+   */
+  readonly advertiseAddress?: string;
   /** Path to the client server TLS cert file. */
   readonly certFile?: string;
   /** Path to the client server TLS key file. */

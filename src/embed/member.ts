@@ -25,6 +25,7 @@ import { BackupError } from '../host/object-store.js';
 import { Backup } from '../server/backup/backup.js';
 import { BackupTarget } from '../server/backup/target.js';
 import { backupMetrics } from '../server/metrics/backup-metrics.js';
+import { reportListeners } from './listener-metrics.js';
 import { PeerTls } from './peer-tls.js';
 import type { PeerTlsOptions } from '../config/listen-options.js';
 
@@ -81,6 +82,7 @@ export class Member {
     this.ports = ports;
     const { host, log, options } = ports;
     ports.sampleHost?.(this.metrics.registry);
+    reportListeners(this.metrics.registry, ports.listener, ports.peerTls);
     const { discovery } = options;
     const domain = discovery?.kind === 'srv' ? discovery.domain : undefined;
     this.peerTls = ports.peerTls && new PeerTls({ host, log }, ports.peerTls, domain);

@@ -10,6 +10,7 @@ import { initialClusterText } from '../cluster/initial-cluster.js';
 import { FOLDER_IN_MEMORY } from './disk-in-memory.js';
 import { complaint, optionTexts } from './option-texts.js';
 import { bindComplaint } from '../config/listen-addresses.js';
+import { certsDirDefaults } from '../config/certs-dir-settings.js';
 import { OptionReader } from '../config/option-reader.js';
 import { type Settings, settle } from '../config/settings.js';
 import { settingsComplaint, startComplaint } from '../config/validation.js';
@@ -35,6 +36,7 @@ const PAGE_CACHE_BYTES_IN_MEMORY = 1_048_576;
 const LOCK_WAIT_MS = 3000;
 const FLAGS_ABOUT_OTHERS = [
   ...[
+    'advertise-address',
     'listen-peer-urls',
     'initial-advertise-peer-urls',
     'initial-cluster',
@@ -72,8 +74,9 @@ export class ToldOptions {
     if (this.isInMemory) texts.set('data-dir', FOLDER_IN_MEMORY);
     this.hasOthers = FLAGS_ABOUT_OTHERS.some((name) => texts.has(name));
     this.isHidden = texts.get('listen-client-urls') === '';
-    if (texts.has('listen-client-urls')) return;
-    const hasTls = Boolean(texts.get('cert-file')) || this.read.boolean('auto-tls');
+    if (texts.has('listen-client-urls') || texts.has('advertise-address')) return;
+    const hasTls =
+      Boolean(texts.get('cert-file') || texts.get('certs-dir')) || this.read.boolean('auto-tls');
     texts.set('listen-client-urls', `${hasTls ? 'https' : 'http'}://${FREE_PORT}`);
   }
 
@@ -97,12 +100,16 @@ export class ToldOptions {
     }
     this.follow('advertise-client-urls', 'listen-client-urls');
     this.follow('initial-advertise-peer-urls', 'listen-peer-urls');
+    const defaults = certsDirDefaults(read);
+    if (typeof defaults === 'string') throw complaint(defaults);
+    for (const [name, value] of defaults)
+      if (this.hasOthers || name !== 'listen-peer-urls') texts.set(name, value);
   }
 
   /** Where others are to find it; without a word it is where it listens. */
   private follow(told: string, listened: string): void {
     const urls = this.texts.get(listened);
-    if (urls === undefined || this.texts.has(told)) return;
+    if (urls === undefined || this.texts.has(told) || this.texts.has('advertise-address')) return;
     if (WILDCARD.test(urls)) {
       throw complaint(`--${told} is required when --${listened} is set explicitly`);
     }

@@ -23,6 +23,7 @@ import { type TracingSettings, tracingSettings } from './tracing.js';
 import { help, USAGE, version } from './usage.js';
 import { ADVERTISE_MISSING, settingsComplaint, startComplaint } from '../../config/validation.js';
 import { strayWarning, withoutStrayCharacters } from '../command/stray-characters.js';
+import { certsDirDefaults } from '../../config/certs-dir-settings.js';
 import { OPTIONS } from '../../config/options.js';
 import { type AuditSettings, auditSettings } from '../log/audit-file.js';
 
@@ -137,9 +138,12 @@ async function loadYaml(): Promise<typeof import('./yaml-text.js')> {
 function decide(
   around: Surroundings,
   early: Logger,
-  read: OptionReader,
+  given: OptionReader,
   loaded: (log: Logger) => void = () => undefined,
 ): Configuration {
+  const defaults = certsDirDefaults(given);
+  if (typeof defaults === 'string') return refuse(around, early, defaults);
+  const read = defaults.reduce((all, [name, value]) => all.with(name, value), given);
   if (read.text('discovery-fallback') === 'proxy') {
     const words = `v2 proxy is deprecated, and --discovery-fallback can't be configured as "proxy"`;
     const hint = 'a member exits if the discovered cluster is full; remove --discovery-fallback';

@@ -6,6 +6,8 @@ import { TlsContexts } from '../../host/node/tls/tls-contexts.js';
 import { pairComplaint } from '../../rpc/tls/tls-files.js';
 import { Client } from '../../client/client.js';
 import type { Account, TlsOptions } from '../../client/client.js';
+import { parseEndpoint } from '../../client/calls/endpoint.js';
+import { readClientTls } from '../../client/transport/certs-directory.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
 import { quote, systemWords } from '../command/go-text.js';
@@ -26,11 +28,15 @@ export async function createClient(
   if (endpoints.length === 0) {
     throw new Failure(ExitCode.badConnection, 'etcdclient: no available endpoints');
   }
-  const tls = tlsOf(flags, side);
+  const certsDir = certsDirOf(flags, side);
+  // The client reads the directory itself, so that a long command picks up renewed files.
+  const tls = explicitTlsOf(flags, side);
+  if (certsDir !== undefined) requireTls(flags, side, endpoints);
   const account = withMechanism(await accountOf(call, side), flags, side);
   return new Client({
     endpoints,
     ...(tls === undefined ? {} : { tls }),
+    ...(certsDir === undefined ? {} : { certsDir }),
     ...(account === undefined ? {} : { account }),
     connectTimeoutMs: flags.durationMs('dial-timeout'),
     keepalive: {
@@ -46,6 +52,30 @@ export async function createClient(
 
 /** undefined: TLS only where an endpoint says `https://`. */
 export function tlsOf(flags: FlagValues, side: FlagSide): TlsOptions | undefined {
+  const certsDir = certsDirOf(flags, side);
+  const explicit = explicitTlsOf(flags, side);
+  const tls = certsDir === undefined ? explicit : readClientTls(certsDir, explicit);
+  if (typeof tls === 'string') throw badArguments(`--${side}certs-dir: ${tls}`);
+  return tls;
+}
+
+function certsDirOf(flags: FlagValues, side: FlagSide): string | undefined {
+  const name = `${side}certs-dir`;
+  if (!flags.isDeclared(name) || !flags.isGiven(name)) return undefined;
+  if (flags.text(name) === '') throw badArguments(`empty string is passed to --${name} option`);
+  return flags.text(name);
+}
+
+function requireTls(flags: FlagValues, side: FlagSide, endpoints: readonly string[]): void {
+  const tls = tlsOf(flags, side);
+  for (const text of endpoints) {
+    const endpoint = parseEndpoint(text, tls);
+    if (endpoint !== undefined && endpoint.tls === undefined)
+      throw badArguments(`--${side}certs-dir requires TLS, but ${text} is plaintext; use https://`);
+  }
+}
+
+function explicitTlsOf(flags: FlagValues, side: FlagSide): TlsOptions | undefined {
   for (const name of ['cert', 'key', 'cacert']) {
     if (flags.isGiven(side + name) && flags.text(side + name) === '') {
       throw badArguments(`empty string is passed to --${side}${name} option`);
@@ -59,7 +89,7 @@ export function tlsOf(flags: FlagValues, side: FlagSide): TlsOptions | undefined
   const isPlain = flags.boolean(`${side}insecure-transport`) && !skipVerification;
   const serverName =
     side === '' && !flags.boolean('insecure-discovery') ? flags.text('discovery-srv') : '';
-  if (cert === '' && cacert === '' && isPlain) return undefined;
+  if (cert === '' && cacert === '' && isPlain && !certsDirOf(flags, side)) return undefined;
   return {
     ...(cacert === '' ? {} : { caPem: readPem(cacert) }),
     ...(cert === '' ? {} : readPair(cert, key)),

@@ -12,8 +12,10 @@ export class ConnectionHints {
   /** Each endpoint is reported once. */
   private readonly reported = new Set<string>();
   private readonly warn: (line: string) => void;
+  private readonly hasCertsDir: (side: FlagSide) => boolean;
 
-  constructor(warn: (line: string) => void) {
+  constructor(warn: (line: string) => void, hasCertsDir: (side: FlagSide) => boolean) {
+    this.hasCertsDir = hasCertsDir;
     this.warn = warn;
   }
 
@@ -33,6 +35,10 @@ export class ConnectionHints {
       endpoints: side === '' ? '--endpoints' : 'the destination',
       ca: `--${side}cacert`,
       pair: `--${side}cert and --${side}key`,
+      ...(this.hasCertsDir(side) && {
+        ca: `ca.crt in --${side}certs-dir`,
+        pair: `--${side}certs-dir`,
+      }),
     };
     for (const failure of CONNECTIONS.get(client)?.failures() ?? []) {
       if (this.reported.has(failure.endpoint.text)) continue;

@@ -37,7 +37,10 @@ export class Invocation implements CommandContext {
   readonly args: readonly string[];
   readonly flags: FlagValues;
   readonly surroundings: Surroundings;
-  readonly hints = new ConnectionHints((line) => this.warn(line));
+  readonly hints = new ConnectionHints(
+    (line) => this.warn(line),
+    (side) => this.flags.isDeclared(`${side}certs-dir`) && this.flags.isGiven(`${side}certs-dir`),
+  );
   private printer: Printer = {};
   private readonly clients: Client[] = [];
   private hasReadEnvironment = false;

@@ -268,7 +268,7 @@ class SelfJoin {
         if (response !== undefined) succeeded(response);
         else if (CREDENTIAL_ERRORS.includes(status.message)) {
           this.end(
-            `${status.message}; --join-user or --join-cert must identify a user with the root role`,
+            `${status.message}; --join-user or --join-cert must identify a user with the root role (--join-certs-dir also sets the certificate)`,
           );
         } else failed(failureText(connection, status));
       },

@@ -17,6 +17,7 @@ test('any client TLS variable makes the default URLs https', () => {
     [{ ETCD_CERT_FILE: '', ETCD_AUTO_TLS: 'false', ETCD_CLIENT_CERT_AUTH: '0' }, 'http'],
     [{ ETCD_PEER_CERT_FILE: 'a', ETCD_PEER_AUTO_TLS: 'true' }, 'http'],
     [{ ETCD_CERT_FILE: 'a' }, 'https'],
+    [{ ETCD_CERTS_DIR: 'a' }, 'https'],
     [{ ETCD_KEY_FILE: 'a' }, 'https'],
     [{ ETCD_TRUSTED_CA_FILE: 'a' }, 'https'],
     [{ ETCD_CLIENT_CERT_AUTH: 'True' }, 'https'],
@@ -28,6 +29,25 @@ test('any client TLS variable makes the default URLs https', () => {
       execFileSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' }),
       `${scheme}://0.0.0.0:2379\n${scheme}://localhost:2379\n`,
       JSON.stringify(env),
+    );
+  }
+});
+
+test('with an advertised address, the default command listens on its ports on all interfaces', () => {
+  const script = readFileSync(join(ROOT, 'packaging/image/default-command.sh'), 'utf8').replace(
+    /^exec .*/m,
+    'echo $ETCD_LISTEN_CLIENT_URLS $ETCD_LISTEN_PEER_URLS $ETCD_ADVERTISE_CLIENT_URLS',
+  );
+  for (const [address, port] of [
+    ['a', 2379],
+    ['a:81', 81],
+    ['fd00::1', 2379],
+    ['[fd00::1]:81', 81],
+  ]) {
+    const env = { ETCD_CERTS_DIR: 'a', ETCD_ADVERTISE_ADDRESS: address };
+    assert.equal(
+      execFileSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' }),
+      `https://0.0.0.0:${port} https://0.0.0.0:${port + 1}\n`,
     );
   }
 });

@@ -86,6 +86,9 @@ const GLOBAL_FLAGS = [
     { short: 'd' },
   ),
   flag('discovery-srv-name', 'string', 'service name to query when using DNS discovery'),
+  flag('certs-dir', 'string', "use mutual TLS with a client's directory from 'etcdutl certs'", {
+    isExtension: true,
+  }),
   flag(
     'sasl-mechanism',
     'string',

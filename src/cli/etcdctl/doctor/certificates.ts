@@ -2,6 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
+import { CERTS_DIR_FILES } from '../../../base/certs-dir.js';
 import type { CertificateFacts } from '../../../client/admin/doctor/facts.js';
 import { type Endpoint, parseEndpoint } from '../../../client/calls/endpoint.js';
 import { tlsOf } from '../connect.js';
@@ -29,7 +30,10 @@ export function inspectCertificates(
     if (pem === undefined) return [];
     const times = pem.match(PEM)?.flatMap(expiryOf) ?? [];
     const expiresMs = times.length === 0 ? undefined : pick(...times);
-    return [{ source: call.flags.text(name), flag: `--${name}`, expiresMs }];
+    if (call.flags.isGiven(name))
+      return [{ source: call.flags.text(name), flag: `--${name}`, expiresMs }];
+    const file = CERTS_DIR_FILES.client[name === 'cert' ? 'cert' : 'ca'];
+    return [{ source: `${call.flags.text('certs-dir')}/${file}`, flag: '--certs-dir', expiresMs }];
   };
   return Promise.all([
     ...clientUrls.flatMap((url) => served(url, '--cert-file')),

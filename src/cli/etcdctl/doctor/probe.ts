@@ -3,7 +3,7 @@
 
 import { fromUtf8 } from '../../../base/bytes.js';
 import { hex } from '../../../base/units.js';
-import { type Client, EtcdError } from '../../../client/client.js';
+import { type Client, EtcdError, type TlsOptions } from '../../../client/client.js';
 import { type MemberStatus, statusFromMetrics } from '../../../client/admin/doctor/facts.js';
 import { Metrics } from '../../../client/admin/doctor/metrics-text.js';
 import { parseEndpoint } from '../../../client/calls/endpoint.js';
@@ -100,8 +100,9 @@ export function fetchText(
   call: Invocation,
   url: string,
   { target, timeoutMs, headers = [], body, bodyBytesMax = METRICS_BYTES_MAX }: TextRequest,
+  credentials: TlsOptions | undefined = tlsOf(call.flags, ''),
 ): Promise<string | Error> {
-  const endpoint = parseEndpoint(url, tlsOf(call.flags, ''));
+  const endpoint = parseEndpoint(url, credentials);
   if (endpoint === undefined) return Promise.resolve(new Error('invalid URL'));
   const { address, authority, tls } = endpoint;
   return new Promise((resolve, reject) => {

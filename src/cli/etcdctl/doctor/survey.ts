@@ -4,27 +4,37 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hex } from '../../../base/units.js';
 import type { ClusterFacts, Finding, MemberFacts } from '../../../client/admin/doctor/facts.js';
+import type { SecurityFacts } from '../../../client/admin/doctor/security-checks.js';
 import { needsUsage } from '../../../client/admin/doctor/space-checks.js';
 import { shellWord } from '../../../client/admin/doctor/wording.js';
 import { parseEndpoint } from '../../../client/calls/endpoint.js';
+import type { Client } from '../../../client/client.js';
 import { type Member, newMember } from '../../../wire/gen/etcdserverpb.js';
 import type { Invocation } from '../invocation.js';
 import { readArchive } from './archive.js';
 import { readHashes, readUsage } from './contents.js';
 import { inspectCertificates } from './certificates.js';
 import { type Probe, probe } from './probe.js';
+import { readSecurity } from './security.js';
 
 export interface Survey extends ClusterFacts {
   /** About the endpoints themselves. */
   readonly findings: readonly Finding[];
+  readonly security: SecurityFacts;
 }
 
 const SAMPLE_INTERVAL_MS = 1000;
 
 export async function survey(call: Invocation): Promise<Survey> {
+  const endpoints = await call.endpoints();
+  // With --certs-dir, a plaintext URL that a member advertises gets no login, only a metrics request.
+  const connect = (url: string): Promise<Client> | undefined =>
+    call.flags.isGiven('certs-dir') && url.startsWith('http:') && !endpoints.includes(url)
+      ? undefined
+      : call.connect(undefined, [url]);
   const visit = (urls: readonly string[]): Promise<Probe[]> =>
-    Promise.all(urls.map(async (url) => probe(call, url, await call.connect(undefined, [url]))));
-  const given = await visit(await call.endpoints());
+    Promise.all(urls.map(async (url) => probe(call, url, await connect(url))));
+  const given = await visit(endpoints);
   const clusterId = given.find((one) => one.clusterId !== undefined)?.clusterId;
   const isOfCluster = (one: Probe): boolean => (one.clusterId ?? clusterId) === clusterId;
   const known = [...given];
@@ -60,6 +70,7 @@ export async function survey(call: Invocation): Promise<Survey> {
     usage,
     archive,
     certificates,
+    security: await readSecurity(cluster, members),
     findings: given.flatMap((one) =>
       isOfCluster(one)
         ? endpointFindings(one, members, first)

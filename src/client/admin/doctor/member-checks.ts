@@ -160,7 +160,7 @@ export function certificates({ certificates: all, members, nowMs }: ClusterFacts
       {
         severity: days > EXPIRY_CRITICAL_DAYS ? 'warning' : 'critical',
         message: `The certificate of ${source} ${when}.`,
-        fix: `Issue a new certificate and replace the file that ${flag} names:`,
+        fix: `Issue a new certificate ("etcdutl certs renew" for a --certs-dir) and replace the file that ${flag} names:`,
         commands: ['cp NEW_CERTIFICATE FILE'],
       },
     ];

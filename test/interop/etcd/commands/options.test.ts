@@ -140,6 +140,7 @@ test('mistakes are told as the real etcd tells them', options, async () => {
   // Go etcd has none of these flags (O2); logins.test.ts covers them.
   const shared = OPTIONS.filter(
     (option) =>
+      !['certs-dir', 'advertise-address'].includes(option.name) &&
       ![...LOGIN_OPTIONS, ...SCALING_OPTIONS, ...BACKUP_OPTIONS].includes(option) &&
       !['discard-v2-keys', 'discovery', 'enable-v2', 'fast-failover', 'snapshot-interval'].includes(
         option.name,

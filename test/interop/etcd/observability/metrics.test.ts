@@ -99,6 +99,7 @@ test('metrics are those of 3.7.3', { skip }, async (t) => {
   await t.test('families, types, labels, bounds, help texts', () => {
     const [real, own] = [familiesOn(theirs.page), familiesOn(ours.page)];
     for (const name of own.keys()) if (name.startsWith('nodejs_')) own.delete(name);
+    assert.ok(own.delete('etcd_server_listener'));
     assert.ok(own.delete('etcd_server_release'));
     assert.ok(own.delete('etcd_server_wal_lag_entries'));
     assert.deepEqual(own, real);

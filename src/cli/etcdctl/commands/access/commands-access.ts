@@ -24,6 +24,23 @@ export const AUTH: CommandRow = {
       summary: 'Returns authentication status',
       load: async () => (await import('./auth.js')).status,
     },
+    {
+      name: 'setup',
+      isExtension: true,
+      operandCount: 0,
+      summary: 'Creates the user root and enables authentication',
+      examples: '  etcdctl auth setup --certs-dir pki/clients/root',
+      flags: [
+        flag(
+          'interactive',
+          'bool',
+          "Prompt for root's password, or if false read it from stdin. With root's certificate, only if this flag is given",
+          { standard: 'true' },
+        ),
+        flag('new-user-password', 'string', "Supply root's password from the command line flag"),
+      ],
+      load: async () => (await import('./auth-setup.js')).setup,
+    },
   ],
 };
 

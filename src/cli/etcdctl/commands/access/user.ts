@@ -29,7 +29,7 @@ async function newUserOf(
 }
 
 /** Typed twice, or with --interactive=false the first word of the input. */
-async function newPassword(call: Invocation, name: string): Promise<string> {
+export async function newPassword(call: Invocation, name: string): Promise<string> {
   if (!call.flags.boolean('interactive')) {
     const line = await call.surroundings.input.password();
     return line.trim().split(/\s/)[0] ?? '';

@@ -36,6 +36,7 @@ const ROWS: readonly CommandRow[] = [
     examples: '  etcdctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379',
     summary: 'Checks the cluster for problems and prints how to fix them',
     flags: [
+      flag('strict-security', 'bool', 'Count security findings as problems'),
       flag('backup-url', 'string', 'After a quorum loss, compare the survivors with this backup'),
       ...POINT_FLAGS.filter(({ name }) => name === 'timeline' || name === 'backup-key-file'),
     ],
@@ -120,6 +121,7 @@ const ROWS: readonly CommandRow[] = [
     summary: 'Replicates keys to another cluster, resuming where it stopped',
     flags: [
       ...(MAKE_MIRROR.flags ?? []).filter(({ name }) => name !== 'rev'),
+      flag('dest-certs-dir', 'string', 'Client certificate directory for the destination cluster'),
       flag(
         'dest-sasl-mechanism',
         'string',

@@ -4,9 +4,10 @@ import { utf8 } from '../../../../base/bytes.js';
 import { printableJson } from '../../../../base/unprintable.js';
 import { diagnose, isProblem } from '../../../../client/admin/doctor/diagnose.js';
 import type { Finding } from '../../../../client/admin/doctor/facts.js';
+import { security } from '../../../../client/admin/doctor/security-checks.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { Progress } from '../../../command/progress.js';
-import { survey } from '../../doctor/survey.js';
+import { type Survey, survey } from '../../doctor/survey.js';
 import type { Invocation } from '../../invocation.js';
 import { requireTextOrJson, textOf } from '../text-output.js';
 
@@ -18,7 +19,9 @@ export async function doctor(call: Invocation): Promise<void> {
   const progress = new Progress('checking members');
   progress.tick();
   const facts = await survey(call).finally(() => progress.end());
-  const findings = [...facts.findings, ...diagnose(facts)].map((one) => runnable(call, one));
+  const findings = [...facts.findings, ...diagnose(facts), ...securityFindings(call, facts)].map(
+    (one) => runnable(call, one),
+  );
   const { length: problems } = findings.filter(isProblem);
   if (call.format === 'json') call.say(printableJson({ healthy: problems === 0, findings }));
   else for (const finding of findings) print(call, finding);
@@ -28,6 +31,12 @@ export async function doctor(call: Invocation): Promise<void> {
       `found ${problems} ${problems === 1 ? 'problem' : 'problems'}`,
     );
   }
+}
+
+function securityFindings({ flags }: Invocation, facts: Survey): Finding[] {
+  if (facts.members.length === 0) return [];
+  const observations = security(facts.security, flags.boolean('strict-security'));
+  return observations.map((one) => ({ check: 'security', ...one }));
 }
 
 /** etcdctl rejects --endpoints while ETCDCTL_ENDPOINTS is set. */

@@ -10,7 +10,16 @@ import type { Invocation } from '../../invocation.js';
 type Flags = Map<string, string>;
 
 /** Flags that exist for the source as NAME and for the destination as dest-NAME. */
-const SIDED = ['user', 'password', 'sasl-mechanism', 'cacert', 'cert', 'key', 'insecure-transport'];
+const SIDED = [
+  'user',
+  'password',
+  'sasl-mechanism',
+  'certs-dir',
+  'cacert',
+  'cert',
+  'key',
+  'insecure-transport',
+];
 /** Global flags that say how to reach the source, and have no counterpart. */
 const SOURCE_ONLY = [
   'endpoints',

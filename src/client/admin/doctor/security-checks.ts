@@ -1,0 +1,107 @@
+// The security findings of `doctor`. A cluster may be open on purpose, so they are only advice,
+// unless the operator asks for a strict check.
+
+import type { MemberFacts, Observation } from './facts.js';
+import { namesOf, orPassed } from './wording.js';
+
+export interface ListenerFacts {
+  readonly kind: 'client' | 'peer';
+  /** Its address is neither loopback nor a Unix socket. */
+  readonly isExposed: boolean;
+  /** `ignored` is plaintext despite TLS flags. `unknown` is either `server` or `mutual`. */
+  readonly tls: 'none' | 'ignored' | 'server' | 'mutual' | 'unknown';
+}
+
+export interface MemberSecurity {
+  readonly member: MemberFacts;
+  readonly listeners: readonly ListenerFacts[];
+  /** False if they are only inferred from its advertised URLs. */
+  readonly isReported: boolean;
+}
+
+export interface SecurityFacts {
+  readonly members: readonly MemberSecurity[];
+  /** Undefined if it is unknown. */
+  readonly isAuthEnabled: boolean | undefined;
+}
+
+interface Rule {
+  readonly kind: ListenerFacts['kind'];
+  /** Receives a member's listeners of that kind. */
+  readonly applies: (listeners: readonly ListenerFacts[]) => boolean;
+  readonly message: (names: string) => string;
+  readonly fix?: string;
+}
+
+const exposed =
+  (...modes: ListenerFacts['tls'][]): Rule['applies'] =>
+  (listeners) =>
+    listeners.some(({ isExposed, tls }) => isExposed && modes.includes(tls));
+
+const RULES: readonly Rule[] = [
+  {
+    kind: 'client',
+    applies: exposed('none', 'ignored'),
+    message: (names) => `Clients reach ${names} in plaintext on an address other than loopback.`,
+    fix: 'Use --certs-dir and only https client URLs; see docs/operating/CERTIFICATES.md.',
+  },
+  {
+    kind: 'peer',
+    applies: exposed('none', 'ignored'),
+    message: (names) =>
+      `The peer port of ${names} is plaintext and unauthenticated, so any host that reaches it can read and change all data.`,
+    fix: 'Follow "Enable peer TLS without downtime" in docs/operating/CLUSTER.md.',
+  },
+  {
+    kind: 'peer',
+    applies: exposed('server'),
+    message: (names) =>
+      `The peer port of ${names} requires no certificate, so any host that reaches it can read and change all data.`,
+    fix: 'Use --certs-dir, or --peer-trusted-ca-file and --peer-client-cert-auth without --peer-auto-tls.',
+  },
+  {
+    kind: 'peer',
+    applies: exposed('unknown'),
+    message: (names) => `Not checked: whether the peer port of ${names} requires a certificate.`,
+  },
+  ...(['client', 'peer'] as const).map(
+    (kind): Rule => ({
+      kind,
+      applies: (all) => all.length > 0 && all.every(({ tls }) => tls === 'ignored'),
+      message: (names) => `The ${kind} TLS flags of ${names} protect no ${kind} URL.`,
+      fix: `Use https in --listen-${kind}-urls and in the advertised ${kind} URLs.`,
+    }),
+  ),
+];
+
+export function security(facts: SecurityFacts, isStrict: boolean): Observation[] {
+  const severity = isStrict ? 'warning' : 'info';
+  const namesWhere = (test: (one: MemberSecurity) => boolean): string =>
+    namesOf(facts.members.filter(test).map(({ member }) => member));
+  const problems = RULES.flatMap(({ kind, applies, message, fix }): Observation[] => {
+    const names = namesWhere(({ listeners }) =>
+      applies(listeners.filter((one) => one.kind === kind)),
+    );
+    return names === '' ? [] : [{ severity, message: message(names), ...(fix && { fix }) }];
+  });
+  const unknown = namesWhere(({ listeners }) => listeners.length === 0);
+  if (unknown !== '')
+    problems.push({ severity, message: `Not checked: the URLs of ${unknown} are unknown.` });
+  const open = namesWhere(servesRemoteClients);
+  if (open !== '' && facts.isAuthEnabled === undefined)
+    problems.push({ severity, message: 'Not checked: whether authentication is enabled.' });
+  else if (open !== '' && !facts.isAuthEnabled) {
+    problems.push({
+      severity,
+      message: `Authentication is disabled, so every client that can connect to ${open} has full access.`,
+      fix: 'Give your applications users and roles, and then run "etcdctl auth setup".',
+    });
+  }
+  const inferred = namesWhere(({ isReported }) => !isReported);
+  const caveat = inferred && ` Only the advertised URLs of ${inferred} were checked.`;
+  return orPassed(problems, `No address other than loopback lacks TLS or authentication.${caveat}`);
+}
+
+export function servesRemoteClients({ listeners }: MemberSecurity): boolean {
+  return listeners.some(({ kind, isExposed }) => kind === 'client' && isExposed);
+}
