@@ -241,8 +241,15 @@ func serviceDiscovery(ctx context.Context, client *clientv3.Client) {
 	check(len(found) == 2 && found["service/one"] == one, "found %v", found)
 	_, err = client.Revoke(ctx, granted.ID)
 	must(err)
-	for _, expected := range []endpoints.Operation{endpoints.Add, endpoints.Add, endpoints.Delete} {
-		update := <-updates
-		check(len(update) == 1 && update[0].Op == expected, "%v instead of %d", update, expected)
+	// The watch starts asynchronously, and one that catches up gets several updates at once.
+	var received []*endpoints.Update
+	for len(received) < 3 {
+		batch, isOpen := <-updates
+		check(isOpen, "the watch ended after %d updates", len(received))
+		received = append(received, batch...)
+	}
+	check(len(received) == 3, "%d updates instead of 3", len(received))
+	for i, expected := range []endpoints.Operation{endpoints.Add, endpoints.Add, endpoints.Delete} {
+		check(received[i].Op == expected, "%v instead of %d", received[i], expected)
 	}
 }
