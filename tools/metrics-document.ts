@@ -21,6 +21,10 @@ const NOTES: Readonly<Record<string, string>> = {
   etcd_network_peer_sent_failures_total: 'Rises while a member cannot be reached.',
   etcd_server_client_requests_total:
     'The version is `other` beyond a few thousand values or 256 characters.',
+  etcd_disk_repairs: 'Not in Go etcd.',
+  etcd_disk_scrub_bytes_total: 'Not in Go etcd.',
+  etcd_disk_scrub_interval_seconds: 'Not in Go etcd.',
+  etcd_disk_scrub_last_success_timestamp_seconds: 'Not in Go etcd.',
   etcd_server_failover_actions_total: 'Not in Go etcd.',
   etcd_server_failover_last_action_timestamp_seconds: 'Not in Go etcd.',
   etcd_server_wal_lag_entries: 'Not in Go etcd.',

@@ -56,6 +56,7 @@ const SLOW_TESTS = new Set([
   'test/simulation/backup-soundness',
   'test/simulation/cluster',
   'test/simulation/failover',
+  'test/simulation/repair',
   'test/simulation/half-alive',
   'test/simulation/peer-connections',
   'test/simulation/leases',

@@ -15,7 +15,6 @@ import {
   METRICS_CONNECTIONS_MAX,
   STARTUP_HOLD_MS,
 } from '../base/limits.js';
-import { BOOTSTRAPPING } from '../peer/ports.js';
 import type { Logger } from '../base/log.js';
 import type { Registry } from '../base/metrics.js';
 import { type Address, type Host, NetworkError, type TimerHandle } from '../host/host.js';
@@ -252,9 +251,9 @@ export class Listener {
     return places.flatMap(([all, rest]) => all.map((address) => ({ address, ...rest })));
   }
 
-  /** Until `serve`, peers are notified that this member has no data. */
-  announceBootstrap(): void {
-    this.startingText = BOOTSTRAPPING;
+  /** Until `serve`, peers get this text with their 503. */
+  announce(text: string): void {
+    this.startingText = text;
   }
 
   /** The member exists: peers are answered from now on. */

@@ -11,6 +11,7 @@ import type { LeaseRequests } from '../server/leases/lease-requests.js';
 import type { Housekeeping } from '../server/maintenance/housekeeping.js';
 import type { Administration } from '../server/membership/administration.js';
 import type { MemberMetrics } from '../server/metrics/metrics.js';
+import type { Donor } from '../server/repair/donor.js';
 import type { Counters } from '../server/requests/counters.js';
 import type { Proposal } from '../server/requests/propose.js';
 import type { ReadAnswer } from '../server/requests/read.js';
@@ -91,7 +92,9 @@ export interface ConsoleServer extends StatusView {
   isConnectedTo(id: MemberId): boolean;
 }
 
-export type PeerServer = ClusterServer & LeaseServer & StatusView;
+export interface PeerServer extends ClusterServer, LeaseServer, StatusView {
+  readonly donor: Pick<Donor, 'serve'>;
+}
 
 /** Everything that the listener hands to its services. */
-export type ApiServer = KvServer & LeaseServer & WatchServer & MaintenanceServer & ConsoleServer;
+export type ApiServer = KvServer & PeerServer & WatchServer & MaintenanceServer & ConsoleServer;

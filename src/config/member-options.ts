@@ -77,6 +77,10 @@ export interface MemberOptions extends MemoryBudgets {
   readonly electionTimeoutMs: number;
   readonly preVote: boolean;
   readonly fastFailover: boolean;
+  readonly pageChecksums: boolean;
+  /** 0: no scrub. */
+  readonly scrubIntervalMs: number;
+  readonly autoRepair: boolean;
   /** The first election after a start does not wait for a timeout. */
   readonly initialElectionTickAdvance: boolean;
   readonly learnersMax: number;
@@ -166,6 +170,9 @@ export const MEMBER_DEFAULTS = {
   electionTimeoutMs: 1000,
   preVote: true,
   fastFailover: true,
+  pageChecksums: true,
+  scrubIntervalMs: 6 * 3_600_000,
+  autoRepair: false,
   learnersMax: 1,
   peerReadTimeoutMs: PEER_STREAM_SILENCE_MS,
   peerWriteTimeoutMs: PEER_STREAM_SILENCE_MS,

@@ -113,6 +113,27 @@ export const MEMBER_OPTIONS = optionRows([
     help: 'Minimum number of free bytes for an automatic defragmentation.',
   },
   {
+    name: 'page-checksums',
+    isExtension: true,
+    type: 'bool',
+    standard: String(MEMBER_DEFAULTS.pageChecksums),
+    help: 'Verify each database page that is read against a checksum, and stop on damage. false also turns the scrub off.',
+  },
+  {
+    name: 'scrub-interval',
+    isExtension: true,
+    type: 'duration',
+    standard: `${MEMBER_DEFAULTS.scrubIntervalMs / 3_600_000}h`,
+    help: 'Pause between two background checks of the database and the WAL. 0 disables them.',
+  },
+  {
+    name: 'auto-repair',
+    isExtension: true,
+    type: 'bool',
+    standard: String(MEMBER_DEFAULTS.autoRepair),
+    help: 'Move a damaged database or WAL aside and recover from the other members, if they are a healthy quorum.',
+  },
+  {
     name: 'value-cache-bytes',
     isExtension: true,
     type: 'int64',

@@ -180,6 +180,7 @@ export class EmbeddedMember implements Etcd {
       peerAddresses: () => this.peerAddresses,
       diskOf: isInMemory ? diskInMemory : ({ disk }) => disk,
       failed: (error) => this.port.detach(ENDED, error),
+      repairing: (member) => (member ? this.port.attach(member) : this.port.detach(AWAY)),
     });
     life.keepAlive(this.keepsAlive);
     return life;

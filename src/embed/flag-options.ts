@@ -37,6 +37,21 @@ export interface FlagOptions {
   /** Minimum number of free bytes for an automatic defragmentation. Default: `67108864`. */
   readonly autoDefragMinBytes?: number;
   /**
+   * Verify each database page that is read against a checksum, and stop on damage. false also turns
+   * the scrub off. Default: `true`.
+   */
+  readonly pageChecksums?: boolean;
+  /**
+   * Pause between two background checks of the database and the WAL. 0 disables them. Default:
+   * `6h`.
+   */
+  readonly scrubIntervalMs?: number;
+  /**
+   * Move a damaged database or WAL aside and recover from the other members, if they are a healthy
+   * quorum. Default: `false`.
+   */
+  readonly autoRepair?: boolean;
+  /**
    * Cache size for large values (0 means 1/8 of the memory limit, at most 1 GiB; negative disables
    * it). Default: `0`.
    */

@@ -27,23 +27,23 @@ export interface LifeOptions {
   readonly diskOf: (host: Host) => Disk;
   /** It ends by itself, and from now on answers nobody; its files may still be open. */
   readonly failed: (error: Error) => void;
+  /** It is away for a repair (undefined), or back from one. */
+  readonly repairing: (member: ReachableMember | undefined) => void;
 }
 
 export class Life {
   /** Resolves when nothing of it is left, with what it died of. */
   readonly ended: Promise<Error | undefined>;
   private readonly options: LifeOptions;
-  private readonly host: NodeHost;
+  private host: NodeHost;
+  private keepsAlive = true;
   private member: Member | undefined;
   private isClosed = false;
   private tellEnded: (error: Error | undefined) => void = ignore;
 
   constructor(options: LifeOptions) {
     this.options = options;
-    this.host = createNodeHost({
-      onFatal: (thrown) => this.crash(thrown),
-      reusesPorts: options.reusesPorts,
-    });
+    this.host = this.newHost();
     this.ended = new Promise((resolve) => {
       this.tellEnded = resolve;
     });
@@ -63,7 +63,8 @@ export class Life {
   }
 
   /** Resolves when it serves; rejects with the one line that says why it does not. */
-  start({ member: options, listener, peerTls }: Settings, log: Logger): Promise<ReachableMember> {
+  start(settings: Settings, log: Logger): Promise<ReachableMember> {
+    const { member: options, listener, peerTls } = settings;
     const { host } = this;
     const disk = this.options.diskOf(host);
     return new Promise((resolve, reject) => {
@@ -84,6 +85,7 @@ export class Life {
         ready: () => resolve({ methods: member.methods, enter: host.enter }),
         failed: (message) => this.fail(complaint(message)),
         fatal: (error) => this.fail(error),
+        restart: () => this.restart(settings, log, resolve),
         removed: () => this.fail(new Error(REMOVED)),
       });
       this.member = member;
@@ -107,6 +109,7 @@ export class Life {
   }
 
   keepAlive(isOn: boolean): void {
+    this.keepsAlive = isOn;
     this.host.keepAlive(isOn);
   }
 
@@ -119,6 +122,31 @@ export class Life {
   /** As if its process had ended: connections break, and nothing more is written. */
   kill(): void {
     this.close(undefined);
+  }
+
+  private newHost(): NodeHost {
+    const { reusesPorts } = this.options;
+    return createNodeHost({ onFatal: (thrown) => this.crash(thrown), reusesPorts });
+  }
+
+  private restart(
+    settings: Settings,
+    log: Logger,
+    started: (member: ReachableMember) => void,
+  ): void {
+    const ready = (member: ReachableMember): void => {
+      this.options.repairing(member);
+      started(member);
+    };
+    this.member = undefined;
+    this.options.repairing(undefined);
+    this.host.close(() => {
+      if (this.isClosed) return;
+      this.host = this.newHost();
+      this.host.keepAlive(this.keepsAlive);
+      // A failure has ended this life, and `ended` reports it.
+      this.start(settings, log).then(ready, ignore);
+    });
   }
 
   private crash(thrown: unknown): void {

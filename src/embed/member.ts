@@ -4,7 +4,8 @@
 //
 // The command line, an embedding program and the simulator all start members through this class;
 // they differ in the host that they give it. Everything ends in exactly one of the events `failed`
-// (did not start), `fatal` (a disk failed), `removed` (by the others) or the callback of `stop`.
+// (did not start), `fatal` (a disk failed), `restart` (for a repair), `removed` (by the others) or the
+// callback of `stop`.
 
 import { CONNECTIONS_RESERVED } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
@@ -14,7 +15,13 @@ import { sampleState } from '../api/http/state-metrics.js';
 import { requestTimeoutMs } from '../config/member-options.js';
 import type { Address, Host } from '../host/host.js';
 import type { Publication } from '../mvcc/answers.js';
-import { type Booted, boot } from '../server/boot/boot.js';
+import { BOOTSTRAPPING } from '../peer/ports.js';
+import type { Booted } from '../server/boot/boot.js';
+import { damageAdvice } from '../server/repair/advice.js';
+import { RepairingBoot } from '../server/repair/repairing-boot.js';
+import { DataDamage, unreadablePart } from '../storage/data-damage.js';
+import { dataDirPaths } from '../storage/datadir.js';
+import { storeDamageVerdict } from '../storage/verdict-file.js';
 import type { MemberOptions } from '../config/member-options.js';
 import { newMemberMetrics } from '../server/metrics/metrics.js';
 import { localHostOf } from '../peer/peer-url.js';
@@ -51,9 +58,11 @@ export interface MemberPorts {
   /** The member serves clients. */
   readonly ready: () => void;
   /** It did not start; one line says why. Its ports are closed. */
-  readonly failed: (message: string, isFlagError?: boolean) => void;
+  readonly failed: (message: string, cause?: 'flags' | 'damage') => void;
   /** It stopped itself: a disk failed, or a bug was found. Nothing is answered any more. */
   readonly fatal: (error: Error) => void;
+  /** It has stopped as for `fatal`. Close its host and start a new member, which repairs the data. */
+  readonly restart?: () => void;
   /** The cluster has removed it, and it has stopped. */
   readonly removed: () => void;
   /** Each revision's changes, when they are visible. */
@@ -69,7 +78,8 @@ export class Member {
   private readonly peerTls: PeerTls | undefined;
   private readonly raftHttp: RaftHttp;
   private readonly listener: Listener;
-  private booting: { cancel(): void } | undefined;
+  private booting: RepairingBoot | undefined;
+  private isDamaged = false;
   private startedServer: Server | undefined;
   private backupTarget: BackupTarget | undefined;
   private backup: Backup | undefined;
@@ -131,7 +141,7 @@ export class Member {
     }
     const backupError = this.openBackupTarget();
     if (backupError !== undefined) {
-      this.fail(backupError, true);
+      this.fail(backupError, 'flags');
       return;
     }
     this.listener.open((error) => {
@@ -175,8 +185,8 @@ export class Member {
 
   /** Anything that must stop the member at once, from wherever it was noticed. */
   crash(error: Error): void {
-    if (this.startedServer === undefined) this.fail(error.message);
-    else this.startedServer.fail(error);
+    if (this.startedServer !== undefined) this.startedServer.fail(error);
+    else if (!this.stopIfDamaged(error)) this.fail(error.message);
   }
 
   /** What clients call, for who needs no network: only while it is ready. */
@@ -211,27 +221,30 @@ export class Member {
 
   private boot(): void {
     const { host, log, options } = this.ports;
-    this.booting = boot(
+    this.booting = new RepairingBoot(
       {
         host,
         log,
         member: options,
         metrics: this.metrics,
         askPeer: this.raftHttp.ask,
-        onBootstrapWait: () => this.listener.announceBootstrap(),
+        onBootstrapWait: () => this.listener.announce(BOOTSTRAPPING),
+        announce: (text) => this.listener.announce(text),
         onFatal: (error) => this.crash(error),
         onLogLoaded: () => this.startedServer?.logLoaded(),
       },
       (refusal, booted) => {
-        this.booting = undefined;
-        if (refusal !== undefined) this.fail(refusal.message);
+        if (this.isDamaged) return;
+        if (refusal !== undefined) this.fail(refusal.message, refusal.damage && 'damage');
         else if (booted !== undefined) this.serve(booted);
       },
     );
+    this.booting.start();
   }
 
   private serve(booted: Booted): void {
-    const { host, log, options, published } = this.ports;
+    const { host, log, published } = this.ports;
+    const options = this.booting?.memberOptions ?? this.ports.options;
     this.listener.keepCertificates();
     this.peerTls?.opened(booted);
     const target = this.backupTarget;
@@ -247,6 +260,7 @@ export class Member {
           target &&
           ((entry, revision) => target.buffer.append(entry, revision, target.clock.wallMs())),
         onFatal: (error) => {
+          if (this.stopIfDamaged(error)) return;
           this.cut();
           this.ports.fatal(error);
         },
@@ -276,10 +290,28 @@ export class Member {
     this.listener.serve(server);
     server.start(() => {
       if (this.stopping) return;
+      this.booting?.complete();
       this.backup?.start();
       this.listener.release();
       this.ports.ready();
     });
+  }
+
+  /** The verdict is stored, because the next boot may read a good copy from the kernel's cache. */
+  private stopIfDamaged(error: Error): boolean {
+    const { host, log, options, restart, fatal } = this.ports;
+    const paths = dataDirPaths({ dataDir: options.dataDir, walDir: options.walDir ?? '' });
+    const unreadable = options.autoRepair ? unreadablePart(error, paths) : undefined;
+    const damage = error instanceof DataDamage ? error : unreadable;
+    if (this.isDamaged || damage === undefined) return this.isDamaged;
+    this.isDamaged = true;
+    this.cut();
+    const isStored = storeDamageVerdict(host.disk, paths, damage);
+    if (isStored && options.autoRepair && !this.stopping && restart !== undefined) {
+      log.error('the data directory is damaged; restarting the member', { error: damage.detail });
+      restart();
+    } else fatal(new DataDamage(damage.part, damageAdvice(damage, options), { cause: error }));
+    return true;
   }
 
   private cut(): void {
@@ -289,10 +321,10 @@ export class Member {
     this.listener.cut();
   }
 
-  private fail(message: string, isFlagError = false): void {
+  private fail(message: string, cause?: 'flags' | 'damage'): void {
     this.stopping = true;
     this.cut();
-    this.ports.failed(message, isFlagError);
+    this.ports.failed(message, cause);
   }
 }
 

@@ -133,10 +133,12 @@ export interface Random {
 export class DiskError extends Error {
   override readonly name = 'DiskError';
   readonly code: string;
+  readonly call: string;
   readonly path: string;
   constructor(code: string, call: string, path: string) {
     super(`${call} ${path}: ${code}`);
     this.code = code;
+    this.call = call;
     this.path = path;
   }
 
@@ -184,6 +186,8 @@ export interface DiskFile {
     positionBytes: number,
     done: (error: DiskError | undefined, bytes: Uint8Array) => void,
   ): void;
+  /** Like `read`, but from the device instead of the kernel's cache. It may miss writes in flight. */
+  readonly readUncached?: DiskFile['read'];
   /**
    * Writes all of `bytes` (looping over short counts). `bytes` belongs to the disk until `done`.
    * Overlapping writes in flight are the caller's mistake.
@@ -200,6 +204,11 @@ export interface DiskFile {
   writeNow(bytes: Uint8Array, positionBytes: number): void;
   syncNow(): void;
   truncateNow(sizeBytes: number): void;
+}
+
+/** Bypasses the kernel's cache where the host can. */
+export function readUncached(file: DiskFile, ...read: Parameters<DiskFile['read']>): void {
+  (file.readUncached ?? file.read).apply(file, read);
 }
 
 export interface Disk {

@@ -46,6 +46,7 @@ import type { Opened } from './state/open-database.js';
 import { closeState, retireState, type State, StateBuilding } from './state/state.js';
 import { Versions } from './membership/versions.js';
 import { RequestKind } from '../wire/internal-raft-request.js';
+import { Donor } from './repair/donor.js';
 import { ReplicatedLog } from './replication/replicated-log.js';
 
 const NOBODY: MemberId = 0n;
@@ -81,6 +82,7 @@ export class Server {
   readonly administration: Administration;
   /** What it does for its data. */
   readonly housekeeping: Housekeeping;
+  readonly donor: Donor;
   private readonly ports: ServerPorts;
   private readonly booted: Booted;
   private readonly replication: ReplicatedLog;
@@ -117,7 +119,7 @@ export class Server {
     this.replica = this.makeReadReplica();
     this.apply = this.makeApply();
     this.replication = this.makeReplicatedLog();
-    this.state.backend.commitAfter((run) => this.whenLogged(run));
+    this.adopt(this.state);
     this.administration = this.makeAdministration();
     this.spaceAlarm = new SpaceAlarm({
       log,
@@ -128,7 +130,12 @@ export class Server {
       write: (request, answer) => this.write(request, answer),
     });
     const { dbPath } = booted.paths;
-    this.housekeeping = new Housekeeping(this, { dbPath, askPeer: ports.askPeer });
+    this.housekeeping = new Housekeeping(this, {
+      dbPath,
+      askPeer: ports.askPeer,
+      walExtent: () => this.replication.walExtent(),
+    });
+    this.donor = new Donor(this, booted.raftLog);
     this.versions = new Versions({
       clock: host.clock,
       timers: host.timers,
@@ -498,11 +505,16 @@ export class Server {
     });
   }
 
+  private adopt({ backend }: State): void {
+    backend.commitAfter((run) => this.whenLogged(run));
+    backend.belongTo(this.localId, this.booted.paths.dbPath);
+  }
+
   /** What a leader has sent is the state from now on; reads that were begun end on the old one. */
   private takeOver(state: State): void {
     const before = this.currentState;
     this.currentState = state;
-    state.backend.commitAfter((run) => this.whenLogged(run));
+    this.adopt(state);
     this.requests.proposals.onSnapshot();
     this.watch.moveTo(state.store);
     state.auth.follow(before.auth);
@@ -586,6 +598,7 @@ export class Server {
     this.watch.close();
     this.apply.stop();
     this.housekeeping.stop();
+    this.donor.stop();
     this.versions.stop();
     this.administration.cancelJoin();
     this.leaseTime.stop();

@@ -6,6 +6,7 @@ import { simulate } from './simulation.js';
 import { simulateBackup } from './suites/backup-simulation.js';
 import { simulateClusterLeases } from './suites/cluster-leases.js';
 import { simulateCluster } from './suites/cluster-simulation.js';
+import { simulateDamage } from './suites/damage-simulation.js';
 import { simulateDisasters } from './suites/disaster-simulation.js';
 import { simulateFailover } from './suites/failover-simulation.js';
 import { simulateLeases } from './suites/lease-simulation.js';
@@ -64,6 +65,7 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     about: 'one failed process, disk or link, which clients must not notice',
     run: simulateFailover,
   },
+  '--damage': { about: 'damaged files and --auto-repair', run: simulateDamage },
   '--tenants': { about: 'tenants and counters', run: simulateTenants },
   '--scaling': { about: 'joins, replacements and read replicas', run: simulateScaling },
   '--backup': { about: 'continuous backup and restore', run: simulateBackup },

@@ -69,7 +69,7 @@ export class ClientCluster {
   hasV2 = false;
   diskLatencyUsMax = Number.POSITIVE_INFINITY;
   onPublished: (publication: Publication) => void = () => undefined;
-  onLog: (message: string, fields: LogFields) => void = () => undefined;
+  onLog: (message: string, fields: LogFields, member: ClusterMember) => void = () => undefined;
   extendHost: (host: Host, name: string) => Host = (host) => host;
   private readonly print: ((line: string) => void) | undefined;
   private hosts = 0;
@@ -309,8 +309,8 @@ export class ClientCluster {
       sabotage: { host: (host) => this.extendHost(host, name) },
       events: {
         log: (level, message, fields) => {
-          this.trace(`${name} ${level} ${message} ${fields.reason ?? ''}`);
-          this.onLog(message, fields);
+          this.trace(`${name} ${level} ${message} ${fields.reason ?? fields.error ?? ''}`);
+          this.onLog(message, fields, member);
         },
         restored: (view) => {
           member.view = view;

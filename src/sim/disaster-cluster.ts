@@ -72,6 +72,8 @@ export class DisasterCluster extends BackupCluster {
     this.trace(`${life.name} starts at revision ${bumped}`);
     this.lives.push(life);
     for (const host of hosts) this.lifeOfHost.set(host, life);
+    // The archive must also withstand damage that page checksums miss, such as from before them.
+    this.memberOptions = { ...this.memberOptions, pageChecksums: false };
     this.backUp(options);
     if (images !== undefined) this.memberOptions = { ...this.memberOptions, backup: undefined };
     await this.start(voters, drives);

@@ -108,6 +108,8 @@ const RESTORED_LINE = 'starting etcd server';
 const KEEPALIVE = { minTimeMs: 5000, intervalMs: 7_200_000, timeoutMs: 20_000 };
 const STREAMS_MAX = 1000;
 
+export const RESTARTS_FOR_REPAIR = 'it restarts for a repair';
+
 export class SimulatedMember {
   /** Lives so far. */
   boots = 0;
@@ -412,6 +414,7 @@ class Life {
       },
       failed: (message) => this.refuse(message),
       fatal: (error) => this.stoppedItself(error),
+      restart: () => this.end({ kind: 'stopped itself', message: RESTARTS_FOR_REPAIR }),
       removed: () => this.end({ kind: 'stopped' }),
       published: (publication) => this.published(publication),
     });

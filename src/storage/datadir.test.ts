@@ -33,6 +33,7 @@ test('paths are etcd`s', () => {
     snapDir: '/data/member/snap',
     dbPath: '/data/member/snap/db',
     indexDir: '/data/member/index',
+    checksumsPath: '/data/member/checksums',
     walDir: '/data/member/wal',
   });
   assert.equal(dataDirPaths({ dataDir: '/data', walDir: '/fast/wal' }).walDir, '/fast/wal');

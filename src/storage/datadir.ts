@@ -4,6 +4,7 @@
 //   <data-dir>/member/snap/<term>-<index>.snap   raft snapshots; <index>.snap.db received databases
 //   <data-dir>/member/wal/<seq>-<index>.wal      the log; or directly in --wal-dir
 //   <data-dir>/member/index/<id>.*               the index checkpoint; Go etcd never lists member/
+//   <data-dir>/member/checksums                  the checksums of the database's pages
 //
 // Looking (`inspectDataDir`) changes nothing; only when the start is known to go on is anything
 // made or cleaned (`prepareDataDir`). Directories are 0700. Each is proved writable by `.touch`.
@@ -22,6 +23,7 @@ export interface DataDirPaths {
   readonly snapDir: string;
   readonly dbPath: string;
   readonly indexDir: string;
+  readonly checksumsPath: string;
   readonly walDir: string;
 }
 
@@ -35,6 +37,7 @@ export function dataDirPaths(options: { dataDir: string; walDir: string }): Data
     snapDir,
     dbPath: `${snapDir}/db`,
     indexDir: `${memberDir}/index`,
+    checksumsPath: `${memberDir}/checksums`,
     walDir: walDir === '' ? `${memberDir}/wal` : walDir,
   };
 }

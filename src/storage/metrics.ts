@@ -20,6 +20,10 @@ export function storageMetrics(registry: Registry) {
     ...logMetrics(registry),
     ...databaseMetrics(registry),
     ...snapshotMetrics(registry),
+    repairs: registry.gauge(
+      'etcd_disk_repairs',
+      'Repairs whose damaged files were in the data directory when the member started.',
+    ),
   };
 }
 

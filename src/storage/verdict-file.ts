@@ -2,13 +2,14 @@
 //
 // The file is plain text in member/, which Go etcd never lists. Its existence is the verdict: an
 // empty or damaged file also refuses the start. A member cannot know that its peer was the right
-// side, so the operator can lift the verdict by deleting the file. Nothing else deletes it.
+// side, so the operator can lift the verdict by deleting the file. A verdict of damage starts with
+// the damaged part, and ends with a repair or with `etcdutl accept-damage`.
 
-import { fromUtf8, utf8 } from '../base/bytes.js';
+import { utf8 } from '../base/bytes.js';
 import { type Disk, DiskError } from '../host/host.js';
+import type { Damage, DamagedPart } from './data-damage.js';
 import type { DataDirPaths } from './datadir.js';
-
-const REASON_BYTES_MAX = 4096;
+import { readSmallFile, replaceSmallFile } from './small-file.js';
 
 type Paths = Pick<DataDirPaths, 'memberDir'>;
 
@@ -16,6 +17,8 @@ type Paths = Pick<DataDirPaths, 'memberDir'>;
 export function checkVerdict(disk: Disk, paths: Paths): string | undefined {
   const path = verdictPath(paths);
   if (disk.stat(path) === undefined) return undefined;
+  const damage = readDamageVerdict(disk, paths);
+  if (damage !== undefined) return `${damage.detail}; an earlier run recorded this in ${path}`;
   const reason =
     readReason(disk, path) || 'its data does not match that of its cluster; replace this member';
   return `this member stopped itself in an earlier run: ${reason}. ${override(path)}`;
@@ -43,7 +46,26 @@ export function storeVerdict(disk: Disk, paths: Paths, reason: string): Error {
   }
 }
 
-function verdictPath({ memberDir }: Paths): string {
+/** Returns false if that failed, or if there is a verdict already. */
+export function storeDamageVerdict(disk: Disk, paths: Paths, { part, detail }: Damage): boolean {
+  try {
+    if (disk.stat(verdictPath(paths)) !== undefined) return false;
+    replaceSmallFile(disk, verdictPath(paths), `damaged ${part}: ${detail}\n`);
+    return true;
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return false;
+  }
+}
+
+/** Throws DiskError. */
+export function readDamageVerdict(disk: Disk, paths: Paths): Damage | undefined {
+  const path = verdictPath(paths);
+  const match = disk.stat(path) && /^damaged (database|log): (.+)/s.exec(readReason(disk, path));
+  return match ? { part: match[1] as DamagedPart, detail: match[2] } : undefined;
+}
+
+export function verdictPath({ memberDir }: Paths): string {
   return `${memberDir}/start-refused`;
 }
 
@@ -52,13 +74,5 @@ function override(path: string): string {
 }
 
 function readReason(disk: Disk, path: string): string {
-  const file = disk.open(path, { mode: 'read' });
-  try {
-    const bytes = new Uint8Array(REASON_BYTES_MAX);
-    return fromUtf8(bytes.subarray(0, file.readAt(bytes, 0)))
-      .replaceAll('\0', '')
-      .trim();
-  } finally {
-    file.close();
-  }
+  return readSmallFile(disk, path).replaceAll('\0', '').trim();
 }

@@ -21,9 +21,12 @@ const VOLUME_ENTRIES = new Set([
   '.keep',
 ]);
 
+/** Where a repair keeps damaged files that cannot leave their volume. */
+const QUARANTINE = /^damaged-\d$/;
+
 /** The names in a directory, without those entries. */
 export function listContents(disk: Disk, directory: string): string[] {
-  return disk.list(directory).filter((name) => !VOLUME_ENTRIES.has(name));
+  return disk.list(directory).filter((name) => !VOLUME_ENTRIES.has(name) && !QUARANTINE.test(name));
 }
 
 /** Whether the path is missing, or a directory with no contents except the `allowed` names. */

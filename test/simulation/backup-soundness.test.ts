@@ -5,11 +5,19 @@ import { fromUtf8 } from '../../src/base/bytes.js';
 import { readHistories } from '../../src/restore/archive-reader.js';
 import { verifyArchive } from '../../src/restore/verify.js';
 import { damageDatabase } from '../../src/sim/faults/database-damage.js';
-import { metric, scenario } from './backup-scenario.js';
+import { metric, scenario as withChecksums } from './backup-scenario.js';
 
 const SHORT = { snapshotIntervalMs: 5000, retentionMs: 8000, bufferBytes: 32_768 };
 const LEASE_ID = Buffer.from('lease id').readBigInt64BE();
 const PADDING = 'x'.repeat(1200);
+
+/** The archive must also withstand damage that page checksums miss, such as from before them. */
+function scenario(name, script) {
+  withChecksums(name, (cluster) => {
+    cluster.memberOptions = { ...cluster.memberOptions, pageChecksums: false };
+    return script(cluster);
+  });
+}
 
 /** Fills each bucket, so that the member does not write the pages of the first records again. */
 async function fill(cluster) {
@@ -47,6 +55,21 @@ async function moveLeader(cluster) {
 }
 
 const firstBase = async (cluster) => (await cluster.ranges())[0].bases[0];
+
+withChecksums(
+  'a page that fails its checksum stops the member before the upload',
+  async (cluster) => {
+    await cluster.begin(1, SHORT);
+    await fill(cluster);
+    const member = cluster.leader();
+    const exits = [];
+    member.onExit = (message) => exits.push(message);
+    damageDatabase(member.drive, 'cold value', 'flipped bit');
+    await cluster.write('v', 1, 11_000);
+    assert.match(exits.join(), /checksum mismatch/);
+    assert.equal(await verify(cluster), '');
+  },
+);
 
 for (const [damage, text, problem] of [
   ['zeroed header', 'cold value', /is not usable/],

@@ -36,7 +36,7 @@ export const FAILOVER_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/server/server.ts',
-        find: '    state.backend.commitAfter((run) => this.whenLogged(run));',
+        find: '    this.adopt(state);',
         replace: '',
       },
     ],

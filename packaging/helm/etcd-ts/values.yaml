@@ -46,6 +46,8 @@ quotaMiB: 2048
 autoCompactionRetention: ''
 # 0 disables automatic defragmentation.
 autoDefragRatio: 0.5
+# A member with damaged files recovers from the others. Its volume needs space for a second database.
+autoRepair: false
 
 # Names of secrets with tls.crt, tls.key and ca.crt. Each one enables mutual TLS.
 tls:

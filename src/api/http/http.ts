@@ -13,6 +13,7 @@ import {
   IMPLEMENTATION_PATH,
   implementationText,
 } from '../../server/membership/implementations.js';
+import { REPAIR_PATH } from '../../server/repair/protocol.js';
 import { MeteredSocket } from '../console/metered-socket.js';
 import { MetricHistory } from '../console/metric-history.js';
 import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
@@ -29,6 +30,7 @@ import { answerDowngradeEnabled, answerHash } from './peer-checks.js';
 import { answerLeaseQuestion } from './peer-leases.js';
 import { MetricsPage } from './metrics-page.js';
 import { answerPromotion, clusterHeader, membersJson } from './peer-members.js';
+import { answerRepair } from './peer-repair.js';
 import { type ProbePorts, Probes } from './probes.js';
 import type { ConsoleServer, PeerServer, StatusView } from '../server-views.js';
 
@@ -98,6 +100,7 @@ export function peerRoutes(server: PeerServer, ports?: HttpPorts): HttpRoutes {
   );
   routes.get('/members/hashkv', (exchange) => answerHash(server, exchange));
   routes.below('/members/promote/', (exchange) => answerPromotion(server, exchange, ports?.audit));
+  routes.below(REPAIR_PATH, (exchange) => answerRepair(server, exchange));
   routes.get('/downgrade/enabled', (exchange) => answerDowngradeEnabled(server, exchange));
   routes.any('/leases', (exchange) => answerLeaseQuestion(server, exchange));
   routes.any('/leases/internal', (exchange) => answerLeaseQuestion(server, exchange));

@@ -10,6 +10,7 @@ import { consoleFiles } from '../../host/node/inlined-files.js';
 import { createNodeHost } from '../../host/node/node-host.js';
 import { sampleServerProcess } from '../../host/node/node-process.js';
 import type { Tracing } from '../../rpc/call-trace.js';
+import { DataDamage } from '../../storage/data-damage.js';
 import { endBy } from '../command/signals.js';
 import { readFile } from './config-file.js';
 import { type Configuration, configure } from './configuration.js';
@@ -28,6 +29,9 @@ import { AuditFile, type AuditSettings } from '../log/audit-file.js';
 
 type Start = Extract<Configuration, { kind: 'start' }>;
 
+const DAMAGED = 'the data directory is damaged';
+const FAILURES = { flags: 'failed to verify flags', damage: DAMAGED };
+
 async function main(): Promise<void> {
   // Whoever read them is gone; the member is not there for its log.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -43,17 +47,26 @@ async function main(): Promise<void> {
   serve(configuration);
 }
 
-function serve({ settings, program, log }: Start): void {
+function serve(start: Start): void {
+  const { settings, program, log } = start;
   tuneV8(settings.member.memoryLimitBytes);
   logStart(log, settings);
   const initDaemon = new InitDaemon(log);
+  const audit = program.audit && openAudit(log, program.audit);
+  const running: Running = { audit, initDaemon, stop: (done) => done() };
+  onSignals(log, settings, running);
+  startMember(start, running);
+}
+
+function startMember(start: Start, running: Running): void {
+  const { settings, program, log } = start;
+  const { audit, initDaemon } = running;
   // The host is first: the border's errors have somewhere to go before anything can throw.
   const host = createNodeHost({
     onFatal: (thrown) => member.crash(asError(thrown)),
     reusesPorts: settings.reusesPorts,
   });
   const tracing = program.tracing && openTracing({ host, log }, program.tracing);
-  const audit = program.audit && openAudit(log, program.audit);
   const member: Member = new Member({
     host: { ...host, logins: createNodeLogins(host.enter), backups: createNodeBackups(host.enter) },
     log,
@@ -74,24 +87,31 @@ function serve({ settings, program, log }: Start): void {
       logReady(log, settings, member.server?.localId ?? 0n);
       initDaemon.ready();
     },
-    failed: (message, isFlagError) => {
+    failed: (message, cause) => {
       // etcd's words for whatever keeps a member from starting, from where it calls startEtcd.
-      log.fatal(isFlagError ? 'failed to verify flags' : 'discovery failed', {
+      log.fatal(cause ? FAILURES[cause] : 'discovery failed', {
         ...withHint(withPermissionAdvice(message, settings.member.dataDir)),
       });
       process.exit(1);
     },
     fatal: (error) => {
-      log.fatal('stopping the member after an I/O error or a failed assertion', {
-        error: error.message,
-        stacktrace: error.stack,
-      });
+      if (error instanceof DataDamage) log.fatal(DAMAGED, { error: error.message });
+      else {
+        log.fatal('stopping the member after an I/O error or a failed assertion', {
+          error: error.message,
+          stacktrace: error.stack,
+        });
+      }
       process.exit(1);
+    },
+    restart: () => {
+      running.stop = (done) => done();
+      host.close(() => startMember(start, running));
     },
     // Not an error: whoever restarts what has failed must let this one rest.
     removed: () => endTracing(tracing, () => process.exit(0)),
   });
-  onSignals(log, settings, { member, tracing, audit, initDaemon });
+  running.stop = (done) => member.stop(() => endTracing(tracing, done));
   member.start();
 }
 
@@ -111,8 +131,8 @@ function openAudit(log: ServerLog, settings: AuditSettings): AuditFile {
 interface Running {
   readonly audit: AuditFile | undefined;
   readonly initDaemon: InitDaemon;
-  readonly member: Member;
-  readonly tracing: Tracing | undefined;
+  /** Stops the current member; a repair replaces it. */
+  stop: (done: () => void) => void;
 }
 
 function endTracing(tracing: Tracing | undefined, done: () => void): void {
@@ -122,7 +142,7 @@ function endTracing(tracing: Tracing | undefined, done: () => void): void {
 
 /** A stop by a signal ends the process by that signal, as the real server does. */
 function onSignals(log: ServerLog, settings: Settings, running: Running): void {
-  const { member, tracing, audit, initDaemon } = running;
+  const { audit, initDaemon } = running;
   const names = { SIGTERM: 'terminated', SIGINT: 'interrupt' } as const;
   const { name, dataDir, advertisePeerUrls, advertiseClientUrls } = settings.member;
   const closing = {
@@ -141,10 +161,10 @@ function onSignals(log: ServerLog, settings: Settings, running: Running): void {
       log.info('received signal; shutting down', { signal: names[signal] });
       log.info('closing etcd server', closing);
       initDaemon.stopping();
-      member.stop(() => {
+      running.stop(() => {
         audit?.drain();
         log.info('closed etcd server', closing);
-        endTracing(tracing, () => endBy(signal));
+        endBy(signal);
       });
     });
   }

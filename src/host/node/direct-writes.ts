@@ -2,7 +2,7 @@
 // saves allocating and writing back its pages, which is most of the CPU time of a large write.
 //
 // Linux advises against mixing direct and buffered writes, so a file that gets one write which cannot
-// be direct stays buffered from then on. Reads are always buffered; the kernel keeps them coherent.
+// be direct stays buffered from then on. The kernel keeps reads coherent with both.
 
 import { constants, openSync, statfsSync } from 'node:fs';
 import { DISK_BLOCK_BYTES, WAL_BUFFER_KEPT_BYTES } from '../../base/limits.js';
@@ -10,11 +10,14 @@ import { DISK_BLOCK_BYTES, WAL_BUFFER_KEPT_BYTES } from '../../base/limits.js';
 /** statfs types of ext4 and XFS. Other file systems reject, ignore or emulate O_DIRECT. */
 const FILE_SYSTEMS = [0xef53, 0x58465342];
 
-/** Returns a second descriptor for direct, durable writes, or undefined if there can be none. */
-export function openDirect(path: string): number | undefined {
+/** Returns a second descriptor for direct I/O, or undefined if there can be none. */
+export function openDirect(
+  path: string,
+  flags: number = constants.O_WRONLY | constants.O_DSYNC,
+): number | undefined {
   try {
     if (!FILE_SYSTEMS.includes(statfsSync(path).type)) return undefined;
-    return openSync(path, constants.O_WRONLY | constants.O_DSYNC | constants.O_DIRECT);
+    return openSync(path, flags | constants.O_DIRECT);
   } catch {
     return undefined;
   }
@@ -30,12 +33,14 @@ export class AlignedBuffers {
 
   /** Returns a buffer that starts with a copy of `bytes`. */
   copyOf(bytes: Uint8Array): Uint8Array {
-    const buffer =
-      bytes.length > WAL_BUFFER_KEPT_BYTES
-        ? allocate(bytes.length)
-        : (this.free.pop() ?? allocate(WAL_BUFFER_KEPT_BYTES));
+    const buffer = this.take(bytes.length);
     buffer.set(bytes);
     return buffer;
+  }
+
+  take(sizeBytes: number): Uint8Array {
+    if (sizeBytes > WAL_BUFFER_KEPT_BYTES) return allocate(sizeBytes);
+    return this.free.pop() ?? allocate(WAL_BUFFER_KEPT_BYTES);
   }
 
   release(buffer: Uint8Array): void {

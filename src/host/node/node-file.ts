@@ -12,6 +12,7 @@
 import {
   close,
   closeSync,
+  constants,
   fdatasync,
   fdatasyncSync,
   fstatSync,
@@ -23,15 +24,18 @@ import {
   writeSync,
 } from 'node:fs';
 import { assert } from '../../base/assert.js';
+import { DISK_BLOCK_BYTES } from '../../base/limits.js';
 import type { Border } from './border.js';
 import { CachedReads } from './cached-reads.js';
-import { type AlignedBuffers, isBlockAligned } from './direct-writes.js';
+import { AlignedBuffers, isBlockAligned, openDirect } from './direct-writes.js';
 import type { DiskCalls } from './disk-calls.js';
 import { atOnce, toDiskError } from './disk-error.js';
 import { type DiskDone, DiskError, type DiskFile } from '../host.js';
 
 /** A regular file that says "try again" this often in a row is broken. */
 const RETRIES_MAX = 100;
+
+const READ_BUFFERS = new AlignedBuffers();
 
 type ReadDone = (error: DiskError | undefined, bytes: Uint8Array) => void;
 
@@ -121,6 +125,29 @@ export class NodeFile implements DiskFile {
     this.callsInFlight++;
     if (this.pausedReads === undefined) this.startRead(target, positionBytes, done);
     else this.pausedReads.push([target, positionBytes, done]);
+  }
+
+  readUncached(target: Uint8Array, positionBytes: number, done: ReadDone): void {
+    // The file's own path may name another file by now.
+    const fd = openDirect(`/proc/self/fd/${this.fd}`, constants.O_RDONLY);
+    if (fd === undefined) {
+      this.read(target, positionBytes, done);
+      return;
+    }
+    this.beginCall();
+    const sizeBytes = Math.ceil(target.length / DISK_BLOCK_BYTES) * DISK_BLOCK_BYTES;
+    const aligned = READ_BUFFERS.take(sizeBytes);
+    read(fd, aligned, 0, sizeBytes, positionBytes, (error, got) => {
+      closeSync(fd);
+      const count = error === null ? Math.min(got, target.length) : 0;
+      target.set(aligned.subarray(0, count));
+      READ_BUFFERS.release(aligned);
+      const call = { target, positionBytes, fileSizeBytes: 0, done, count, retries: 0 };
+      if (error?.code === 'EIO') this.endRead(call, toDiskError(error, 'read', this.path));
+      else if (count === target.length) this.endRead(call, undefined);
+      // A buffered read handles the end of the file, and a position that is not aligned.
+      else this.continueRead(call);
+    });
   }
 
   /** Queues new bulk reads, so that overlapping ones cannot keep the file busy indefinitely. */

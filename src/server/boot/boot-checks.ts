@@ -46,7 +46,7 @@ export function checkBackend(backend: Backend, localId: MemberId): Complaint {
  * Records that the state is built from must be readable now: later the start has written already.
  * Keys are looked at in the pass over the file, members below.
  */
-function checkRecords(backend: Backend): Complaint {
+export function checkRecords(backend: Backend): Complaint {
   return (
     checkCounter(backend, 'consistent_index') ??
     checkCounter(backend, 'term') ??

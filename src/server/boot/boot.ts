@@ -29,6 +29,13 @@ import {
   prepareDataDir,
   snapDbName,
 } from '../../storage/datadir.js';
+import {
+  type Damage,
+  type DamagedPart,
+  DataDamage,
+  unreadablePart,
+} from '../../storage/data-damage.js';
+import { readDamageVerdict } from '../../storage/verdict-file.js';
 import { walObserver } from '../../storage/metrics.js';
 import {
   createWal,
@@ -43,9 +50,11 @@ import {
   checkPlace,
   checkRestart,
   checkWithoutWal,
+  damagedPart,
   MISSING_SNAPSHOT_DATABASE,
 } from './directory-checks.js';
 import { bootstrap } from './bootstrap.js';
+import type { MembershipCalls } from './membership-calls.js';
 import { forceNewCluster } from './force-new-cluster.js';
 import { defragmentIfWorth } from '../maintenance/defragment.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
@@ -70,6 +79,7 @@ export interface BootOptions {
   /** A member without a log asks the others who it is. */
   readonly askPeer: AskPeer;
   readonly onBootstrapWait?: () => void;
+  readonly membershipCalls?: MembershipCalls;
   /** A disk failed while the member runs: it must stop before any further answer. */
   readonly onFatal: (error: Error) => void;
   /** Older entries were read back from the log: raft may go on. */
@@ -101,6 +111,7 @@ export interface Booted {
 /** One line that says why the member does not start. */
 export interface BootRefusal {
   readonly message: string;
+  readonly damage?: Damage;
 }
 
 export type BootDone = (refusal: BootRefusal | undefined, booted: Booted | undefined) => void;
@@ -142,7 +153,7 @@ class Boot {
       const facts = inspectDataDir(disk, this.paths);
       const complaint = checkPlace(disk, this.paths, facts);
       if (complaint !== undefined) {
-        this.refuse(complaint);
+        this.refuse(complaint, readDamageVerdict(disk, this.paths)?.part);
         return;
       }
       for (const filename of facts.foreignNames) {
@@ -281,7 +292,10 @@ class Boot {
     // Its lock keeps others away until the other one has a lock.
     this.outdated = before;
     if (!this.holdsSomething(path)) {
-      this.refuse(MISSING_SNAPSHOT_DATABASE);
+      // A directory without any snapshot file may be a volume that is not mounted.
+      const names = host.disk.stat(snapDir) ? host.disk.list(snapDir) : [];
+      const isMounted = names.some((name) => /\w\.snap$/.test(name));
+      this.refuse(MISSING_SNAPSHOT_DATABASE, isMounted ? 'database' : undefined);
       return;
     }
     this.openDatabase(path, (opened) => {
@@ -308,8 +322,9 @@ class Boot {
       this.v2Store = result.v2Store;
       return true;
     }
+    const part = damagedPart(opened, replay);
     opened?.backend.abandon();
-    this.refuse(result);
+    this.refuse(result, part);
     return false;
   }
 
@@ -351,7 +366,7 @@ class Boot {
       ...(!member.forceNewCluster && { entriesBytesMax: member.raftLogBytes }),
     });
     if (replay.kind === 'wal-replay') return replay;
-    this.refuse(replay.message);
+    this.refuse(replay.message, 'log');
     return undefined;
   }
 
@@ -421,13 +436,14 @@ class Boot {
     this.opening = resumeDatabase(
       host,
       { ...options, directory: this.paths.indexDir },
-      (refusal, database) => {
+      (refusal, database, isDamaged, cause) => {
         this.opening = undefined;
         const took = durationText(host.clock.monotonicUs() - startUs);
         if (database !== undefined) log.info('opened backend db', { path, took });
         if (this.cancelled) database?.backend.abandon();
         else if (database !== undefined) this.guarded(() => opened(database));
-        else if (refusal !== undefined) this.refuse(refusal);
+        else if (refusal !== undefined)
+          this.refuse(refusal, isDamaged ? 'database' : unreadablePart(cause, this.paths)?.part);
       },
     );
   }
@@ -454,7 +470,7 @@ class Boot {
       readOlder: (from, to, done) =>
         wal.readEntries({ from, to, bytesMax: RAFT_LOG_READ_BYTES }, (error, entries) => {
           if (error === undefined) done(entries);
-          else onFatal(error instanceof Error ? error : new Error(error.message));
+          else onFatal(error instanceof Error ? error : new DataDamage('log', error.message));
         }),
       onLoaded: onLogLoaded,
     });
@@ -508,10 +524,10 @@ class Boot {
     });
   }
 
-  private refuse(message: string): void {
+  private refuse(message: string, part?: DamagedPart): void {
     if (typeof this.tokens !== 'string') this.tokens.stop();
     this.dropOutdated();
-    this.done({ message }, undefined);
+    this.done({ message, ...(part && { damage: { part, detail: message } }) }, undefined);
   }
 
   /** Boot's border: what the disk says ends the boot in one line. */
@@ -520,7 +536,7 @@ class Boot {
       step();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      this.refuse(error.message);
+      this.refuse(error.message, unreadablePart(error, this.paths)?.part);
     }
   }
 }

@@ -4,13 +4,20 @@ import { configurationOf, storedClusterVersion } from '../../cluster/membership.
 import { isAtLeast36 } from '../../cluster/version-rules.js';
 import type { Disk } from '../../host/host.js';
 import type { Backend } from '../../storage/backend/backend.js';
+import type { DamagedPart } from '../../storage/data-damage.js';
 import type { DataDirFacts, DataDirPaths } from '../../storage/datadir.js';
 import { checkVerdict } from '../../storage/verdict-file.js';
 import { checkLogEnd, selectEntries, type WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Entry } from '../../wire/gen/raftpb.js';
 import type { Opened } from '../state/open-database.js';
 import { changesV2Store, type V2Store } from '../v2-store/v2-store.js';
-import { checkBackend, checkEntries, checkEntry, checkRevisions } from './boot-checks.js';
+import {
+  checkBackend,
+  checkEntries,
+  checkEntry,
+  checkRecords,
+  checkRevisions,
+} from './boot-checks.js';
 import { type CheckContext, checkEtcd35, checkEtcd36 } from './older-release.js';
 
 export interface Restartable {
@@ -84,6 +91,23 @@ export function checkRestart(
   return typeof v2Store === 'string' ? v2Store : { v2Store, entries };
 }
 
+/** The part whose damage explains a refusal by `checkRestart`, if there is one. */
+export function damagedPart(
+  opened: Opened | undefined,
+  replay: WalReplay,
+): DamagedPart | undefined {
+  if (lacksEntries(replay, opened?.backend.loggedIndex(replay.nodeId) ?? 0)) return 'log';
+  if (opened === undefined) return undefined;
+  const { backend, records } = opened;
+  if (checkRecords(backend) ?? checkRevisions(backend, records.newestMissing)) return 'database';
+  return undefined;
+}
+
+/** Whether the WAL ends before entries that it once had. */
+export function lacksEntries({ lastIndex, hardState }: WalReplay, loggedIndex: number): boolean {
+  return lastIndex < Math.max(loggedIndex, hardState.commit);
+}
+
 function checkDatabase(
   { dbPath }: DataDirPaths,
   { backend, records }: Opened,
@@ -96,6 +120,8 @@ function checkDatabase(
   if (replay.snapshot.index > consistentIndex) {
     return `database file (${dbPath} index ${consistentIndex}) does not match with snapshot (index ${replay.snapshot.index})`;
   }
-  const voters = configurationOf(backend).voters.length;
+  // Go etcd's database may be ahead of its WAL, but not one that vouches for it.
+  const isVouchedFor = backend.loggedIndex(replay.nodeId) > replay.lastIndex;
+  const voters = isVouchedFor ? 1 : configurationOf(backend).voters.length;
   return checkLogEnd(replay, { consistentIndex, voters })?.message;
 }

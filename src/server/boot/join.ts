@@ -15,6 +15,7 @@ import type { MemberRecord } from '../../cluster/member-record.js';
 import type { Host } from '../../host/host.js';
 import type { AskPeer } from '../../peer/ports.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import type { MembershipCalls } from './membership-calls.js';
 import { askCluster, askWhetherFit } from './other-members.js';
 
 export interface BootstrapPorts {
@@ -26,6 +27,8 @@ export interface BootstrapPorts {
   readonly startedAs?: MemberId;
   /** The member has no data and waits for the other initial members, which need to know that. */
   readonly onBootstrapWait?: () => void;
+  /** Replaces the client API for --join. */
+  readonly membershipCalls?: MembershipCalls;
 }
 
 /** `told`: everybody in the flags, us included. `done` once, later; a text says why not. */

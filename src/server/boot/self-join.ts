@@ -9,12 +9,8 @@
 // acknowledgements.
 
 import { Errors } from '../../base/errors.js';
-import { JOIN_RETRY_MS, JOINER_QUESTION_MS } from '../../base/limits.js';
+import { JOIN_RETRY_MS } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
-import { clusterMethods } from '../../wire/gen/methods.js';
-import { callWith } from '../../client/calls/call-port.js';
-import type { Connection } from '../../client/transport/connection.js';
-import type { UnaryMethod } from '../../wire/method.js';
 import type { Founding } from '../../cluster/founding.js';
 import type { RunningCluster } from '../../cluster/joining.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
@@ -22,8 +18,8 @@ import { areAlike } from '../../cluster/url-match.js';
 import { type JoinOptions, requestTimeoutMs } from '../../config/member-options.js';
 import { membershipText } from '../membership/join-completion.js';
 import { type BootstrapPorts, replicaIsVoter } from './join.js';
+import { clientCalls, type MembershipCall, type MembershipCalls } from './membership-calls.js';
 import { askWhetherFit } from './other-members.js';
-import { failureText, openConnection } from './registry.js';
 import { checkReplacement, describeMember } from './replacement.js';
 
 /** Past --join-timeout, a call still gets this long to report why it fails. */
@@ -45,12 +41,11 @@ export function selfJoin(
   options: JoinOptions,
   done: Done,
 ): { cancel(): void } {
-  const access = { ...options, dialTimeoutMs: JOINER_QUESTION_MS, keepalive: undefined };
-  const connection = openConnection(ports.host, access);
+  const calls = ports.membershipCalls ?? clientCalls(ports.host, options);
   const finish: Done = (result) =>
     done(typeof result === 'string' ? `cannot join the cluster: ${result}` : result);
-  if (typeof connection === 'string') return ports.host.timers.after(0, () => finish(connection));
-  const join = new SelfJoin(ports, options, connection, finish);
+  if (typeof calls === 'string') return ports.host.timers.after(0, () => finish(calls));
+  const join = new SelfJoin(ports, options, calls, finish);
   join.step();
   return join;
 }
@@ -58,7 +53,7 @@ export function selfJoin(
 class SelfJoin {
   private readonly ports: BootstrapPorts;
   private readonly options: JoinOptions;
-  private readonly connection: Connection;
+  private readonly calls: MembershipCalls;
   private readonly startUs: number;
   private done: Done | undefined;
   private pending: { cancel(): void } | undefined;
@@ -67,19 +62,18 @@ class SelfJoin {
   private fullMembership: string | undefined;
   private lastReason = '';
 
-  constructor(ports: BootstrapPorts, options: JoinOptions, connection: Connection, done: Done) {
+  constructor(ports: BootstrapPorts, options: JoinOptions, calls: MembershipCalls, done: Done) {
     this.ports = ports;
     this.options = options;
-    this.connection = connection;
+    this.calls = calls;
     this.startUs = ports.host.clock.monotonicUs();
     this.done = done;
   }
 
   step(): void {
-    this.call(
-      clusterMethods.memberList,
-      { linearizable: true },
-      ({ header, members }) => this.decide({ clusterId: header?.clusterId ?? 0n, members }),
+    this.call<RunningCluster>(
+      (call) => this.calls.list(true, call),
+      (cluster) => this.decide(cluster),
       (error) =>
         this.diagnose(`cannot list the members at ${this.options.endpoints.join()}: ${error}`),
     );
@@ -89,14 +83,13 @@ class SelfJoin {
     if (this.done === undefined) return;
     this.done = undefined;
     this.pending?.cancel();
-    this.connection.close();
+    this.calls.close();
   }
 
   /** Distinguishes a lost quorum from unreachable endpoints. A stale list never causes a change. */
   private diagnose(reason: string): void {
-    this.call(
-      clusterMethods.memberList,
-      { linearizable: false },
+    this.call<RunningCluster>(
+      (call) => this.calls.list(false, call),
       ({ members }) => {
         const wait = (): void => this.retry(`${reason}; the cluster may have lost its quorum`);
         const old = members.find((member) => this.conflictsWith(member));
@@ -168,8 +161,7 @@ class SelfJoin {
     const peerUrls = [...member.advertisePeerUrls];
     this.hasRequestedAdd = true;
     this.call(
-      clusterMethods.memberAdd,
-      { peerUrls, isLearner: true },
+      (call) => this.calls.addLearner(peerUrls, call),
       () => {
         log.info('added this member to the cluster as a learner', { 'peer-urls': peerUrls });
         this.step();
@@ -203,8 +195,7 @@ class SelfJoin {
 
   private remove(old: MemberRecord): void {
     this.call(
-      clusterMethods.memberRemove,
-      { id: old.id },
+      (call) => this.calls.remove(old.id, call),
       () => {
         this.ports.log.warn('removed the member that this one replaces', {
           'removed-member-id': hex(old.id),
@@ -248,31 +239,24 @@ class SelfJoin {
     });
   }
 
-  private call<Request, Response>(
-    method: UnaryMethod<Request, Response>,
-    request: Request,
-    succeeded: (response: Response) => void,
+  private call<Result>(
+    send: (call: MembershipCall<Result>) => void,
+    succeeded: (result: Result) => void,
     failed: (error: string) => void,
   ): void {
-    const { connection } = this;
     const allowedMs = Math.max(this.remainingMs(), JOIN_CALL_MS_MIN);
-    const options = { timeoutMs: Math.min(requestTimeoutMs(this.ports.member), allowedMs) };
-    callWith(
-      connection,
-      method,
-      method.encode(request),
-      options,
-      method.decode,
-      (status, response) => {
+    send({
+      timeoutMs: Math.min(requestTimeoutMs(this.ports.member), allowedMs),
+      succeeded: (result) => this.done && succeeded(result),
+      failed: (error) => {
         if (this.done === undefined) return;
-        if (response !== undefined) succeeded(response);
-        else if (CREDENTIAL_ERRORS.includes(status.message)) {
+        if (!CREDENTIAL_ERRORS.includes(error)) failed(error);
+        else
           this.end(
-            `${status.message}; --join-user or --join-cert must identify a user with the root role (--join-certs-dir also sets the certificate)`,
+            `${error}; --join-user or --join-cert must identify a user with the root role (--join-certs-dir also sets the certificate)`,
           );
-        } else failed(failureText(connection, status));
       },
-    );
+    });
   }
 
   private remainingMs(): number {

@@ -18,6 +18,7 @@ import type { MemberMetrics } from '../metrics/metrics.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { State } from '../state/state.js';
 import { AutoDefrag } from './auto-defrag.js';
+import { Scrub, type ScrubPorts } from './scrub.js';
 
 /** The server, as far as this needs it. */
 export interface KeptMember {
@@ -29,6 +30,7 @@ export interface KeptMember {
   readonly clusterId: ClusterId;
   readonly state: State;
   isLeader(): boolean;
+  fail(error: Error): void;
   read(answer: ReadAnswer): void;
   write(request: { readonly kind: number; readonly bytes: Uint8Array }, answer: Answer): void;
 }
@@ -39,10 +41,15 @@ export class Housekeeping {
   private readonly member: KeptMember;
   private readonly compaction: AutoCompaction | undefined;
   private readonly autoDefrag: AutoDefrag | undefined;
+  private readonly scrub: Scrub;
 
   constructor(
     member: KeptMember,
-    { dbPath, askPeer }: { readonly dbPath: string; readonly askPeer: AskPeer },
+    {
+      dbPath,
+      askPeer,
+      walExtent,
+    }: { readonly dbPath: string; readonly askPeer: AskPeer } & Pick<ScrubPorts, 'walExtent'>,
   ) {
     const { host, log, metrics, options, localId, clusterId } = member;
     const { clock, timers } = host;
@@ -54,6 +61,12 @@ export class Housekeeping {
       metrics: metrics.storage,
       dbPath,
       backend,
+    });
+    this.scrub = new Scrub({
+      ...{ host, log, backend, walExtent },
+      registry: metrics.registry,
+      intervalMs: options.pageChecksums ? options.scrubIntervalMs : 0,
+      onFatal: (error) => member.fail(error),
     });
     if (options.autoDefragRatio > 0) {
       this.autoDefrag = new AutoDefrag(member, this.defragmentations, dbPath);
@@ -82,12 +95,14 @@ export class Housekeeping {
     this.corruption.start();
     this.compaction?.start();
     this.autoDefrag?.start();
+    this.scrub.start();
   }
 
   stop(): void {
     this.corruption.stop();
     this.compaction?.stop();
     this.autoDefrag?.stop();
+    this.scrub.stop();
   }
 
   private compact(revision: Revision, done: (refusal: EtcdError | undefined) => void): void {

@@ -14,6 +14,7 @@ import type { PeerHost, PeerTransport } from '../../peer/ports.js';
 import type { Raft } from '../../raft/raft.js';
 import { statusOf } from '../../raft/status.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
+import type { WalExtent } from '../../storage/wal/wal-scrub.js';
 import type { ConfChange, ConfState, Message } from '../../wire/gen/raftpb.js';
 import type { Booted } from '../boot/boot.js';
 import { ApplyAhead } from '../consensus/apply-ahead.js';
@@ -128,6 +129,10 @@ export class ReplicatedLog {
 
   get control(): RaftControl {
     return this.raft;
+  }
+
+  walExtent(): WalExtent {
+    return this.ports.booted.wal.extentFrom(this.snapshots.savedIndex);
   }
 
   status(): Readonly<Record<string, unknown>> {

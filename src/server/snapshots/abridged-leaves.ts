@@ -72,7 +72,7 @@ export class AbridgedLeaves {
   }
 
   /** Reads whole pages like `file.readAt`, but may leave the bytes of values unwritten. */
-  readAt(file: DiskFile, target: Uint8Array, positionBytes: number): number {
+  readAt(file: Pick<DiskFile, 'readAt'>, target: Uint8Array, positionBytes: number): number {
     let at = 0;
     while (at < target.length && this.chunks.length > 0) {
       const place = this.places.get((positionBytes + at) / this.pageSizeBytes);

@@ -19,6 +19,7 @@ import { DiskError, type Host, type Job } from '../../host/host.js';
 import type { SnapshotTarget } from '../../peer/ports.js';
 import { peerMessageComplaint, type Raft, type StorageAppend } from '../../raft/raft.js';
 import type { Backend, BackendOptions } from '../../storage/backend/backend.js';
+import { StreamChecksums } from '../../storage/bolt/stream-checksums.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import type { SnapshotFiles } from '../../storage/snapshot-file.js';
 import type { Wal } from '../../storage/wal/wal.js';
@@ -121,6 +122,7 @@ class Incoming implements SnapshotTarget {
   private readonly ended: () => void;
   private readonly startUs: number;
   private readonly leaves: AbridgedLeaves;
+  private readonly checksums = new StreamChecksums();
   private receivedBytes = 0;
   private isOver = false;
   /** Its database is the member's own from then on. */
@@ -183,6 +185,7 @@ class Incoming implements SnapshotTarget {
       done(error === undefined ? undefined : notSaved(error.message));
     });
     this.leaves.add(bytes);
+    if (this.ports.backend.checksums !== 'off') this.checksums.add(bytes);
   }
 
   end(done: Refused): void {
@@ -203,9 +206,15 @@ class Incoming implements SnapshotTarget {
     };
     this.database.finish(
       (file) => {
+        const verified = this.checksums.verifying(file);
         const readAt = (target: Uint8Array, at: number): number =>
-          this.leaves.readAt(file, target, at);
-        this.open({ ...this.ports.backend, file, source: { readAt } }, refuse, ready);
+          this.leaves.readAt(verified, target, at);
+        const writtenChecksums = this.checksums.sums;
+        this.open(
+          { ...this.ports.backend, file, source: { readAt }, writtenChecksums },
+          refuse,
+          ready,
+        );
       },
       (error) => {
         if (error === undefined) {

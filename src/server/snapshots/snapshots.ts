@@ -91,6 +91,10 @@ export class Snapshots {
     });
   }
 
+  get savedIndex(): Index {
+    return this.own.savedIndex;
+  }
+
   start(): void {
     this.own.start();
   }

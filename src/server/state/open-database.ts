@@ -11,6 +11,7 @@ import { openBackend } from '../../storage/backend/backend-open.js';
 import { countCommit, type StorageMetrics } from '../../storage/metrics.js';
 import { CheckpointStamper } from '../../storage/backend/checkpoint-stamp.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
+import { dataDirPaths } from '../../storage/datadir.js';
 import { compactionRevision } from '../../storage/schema.js';
 import type { Host } from '../../host/host.js';
 import { CheckpointLoading, type SavedCheckpoint } from './checkpoint-loading.js';
@@ -34,6 +35,8 @@ export function databaseOptions(
     unsafeNoSync: member.unsafeNoFsync,
     unsafeNoLock: member.unsafeNoLock,
     lockWaitMs: member.lockWaitMs,
+    checksums: member.pageChecksums ? 'verify' : 'off',
+    checksumsPath: dataDirPaths({ dataDir: member.dataDir, walDir: '' }).checksumsPath,
     onCommit: (timings) => countCommit(metrics, timings),
   };
 }
@@ -59,6 +62,7 @@ export type OpenedDone = (
   refusal: string | undefined,
   opened: Opened | undefined,
   isDamaged?: boolean,
+  cause?: Error,
 ) => void;
 
 /** `cancel` ends a wait for the lock or the pass over the file; `done` then gets a refusal. */
@@ -89,7 +93,8 @@ export function openDatabase(
     },
   };
   return openBackend(host, { ...options, resumption: loading }, visitors, (refusal, backend) => {
-    if (backend === undefined) done(refusal?.message, undefined, refusal?.kind === 'damaged');
+    if (backend === undefined)
+      done(refusal?.message, undefined, refusal?.kind === 'damaged', refusal?.cause);
     else if (damage === undefined) done(undefined, { backend, records: records() });
     else {
       backend.abandon();
@@ -106,11 +111,11 @@ export function resumeDatabase(
 ): { cancel(): void } {
   const { logger: log, directory, hashSeed } = options;
   const loading = new CheckpointLoading({ disk: host.disk, log, directory, hashSeed });
-  const finish: OpenedDone = (refusal, opened, isDamaged) => {
+  const finish: OpenedDone = (refusal, opened, isDamaged, cause) => {
     loading.close();
     // A failed read or sync of the database is never retried.
     if (loading.loaded === undefined || (opened === undefined && isDamaged !== true)) {
-      done(refusal, opened);
+      done(refusal, opened, isDamaged, cause);
       return;
     }
     const { records: _, revision, compactRevision, ...checkpoint } = loading.loaded;

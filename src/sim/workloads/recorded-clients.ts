@@ -53,10 +53,10 @@ export class RecordedClients {
   private inFlight = 0;
   private isStopped = false;
 
-  constructor(host: Host, prng: Prng) {
+  constructor(host: Host, prng: Prng, mix: Partial<RequestMix> = {}) {
     this.host = host;
     this.prng = prng;
-    this.source = new RequestSource(prng, MIX, this.seen);
+    this.source = new RequestSource(prng, { ...MIX, ...mix }, this.seen);
   }
 
   /** Starts a client that sends one request at a time: of any kind, unless `only` is given. */

@@ -9,6 +9,7 @@ import type { DamagedFile } from '../bolt/page.js';
 import { Pin } from './backend-pin.js';
 import { Prefetch } from './backend-prefetch.js';
 import { Reads } from './backend-reads.js';
+import type { ChecksumFile } from './checksum-file.js';
 import { FormerFiles } from './former-files.js';
 
 export interface BackendFilesPorts {
@@ -22,7 +23,8 @@ export class BackendFiles {
   /** The current file's database and its reader. Only `replace` assigns them. */
   database: Database;
   reads: Reads;
-  private file: DiskFile;
+  file: DiskFile;
+  checksumFile: ChecksumFile | undefined;
   private readonly ports: BackendFilesPorts;
   private readonly former = new FormerFiles();
   private isRetired = false;
@@ -39,7 +41,14 @@ export class BackendFiles {
   pin(): Pin {
     const { database, file } = this;
     const { timers, onError } = this.ports;
-    return new Pin({ database, file, timers, onError, onRelease: () => this.closeUnused() });
+    return new Pin({
+      database,
+      file,
+      timers,
+      onError,
+      isClosed: () => this.isClosed,
+      onRelease: () => this.closeUnused(),
+    });
   }
 
   /** Loads pages into the cache. `done` is never called synchronously. */
@@ -85,6 +94,7 @@ export class BackendFiles {
   close(): void {
     this.isClosed = true;
     this.database.close();
+    this.checksumFile?.close();
     this.former.close();
   }
 

@@ -21,6 +21,8 @@ import {
   type OpenDone,
 } from './backend.js';
 import { Store } from './backend-store.js';
+import { readChecksumFile } from './checksum-file.js';
+import { damageText } from './damage-text.js';
 import { Opening } from '../bolt/database.js';
 import { isUnborn } from '../bolt/meta.js';
 import { DamagedFile, newFileImage } from '../bolt/page.js';
@@ -150,7 +152,11 @@ class Opener {
   }
 
   private beginPass(file: DiskFile, known: KnownPages | undefined): Opening {
-    const { clock, timers } = this.host;
+    const { clock, timers, disk } = this.host;
+    const { checksums, checksumsPath: path, writtenChecksums: written, source } = this.options;
+    const saved = (pagesEnd: number): Uint32Array | undefined =>
+      path === undefined ? undefined : readChecksumFile(disk, path, pagesEnd);
+    const isOff = checksums === 'off';
     return new Opening(
       {
         file,
@@ -160,7 +166,9 @@ class Opener {
         unsafeNoSync: this.options.unsafeNoSync === true,
         flatBuckets: new Set<string>(BUCKETS),
         known,
-        source: this.options.source,
+        // Checksums cannot be taken from a source that omits bytes.
+        source: isOff || written ? source : undefined,
+        checksums: isOff ? undefined : { ignoresStamp: checksums === 'rebuild', saved, written },
       },
       this.visitors,
     );
@@ -218,22 +226,22 @@ class Opener {
       act();
     } catch (error) {
       if (error instanceof DamagedFile) {
-        this.refuse('damaged', `${this.options.path} is corrupt: ${error.message}`);
+        this.refuse('damaged', damageText(this.options.path, this.file, error));
       } else if (error instanceof DiskError) {
-        this.refuse('disk', error.message);
+        this.refuse('disk', error.message, error);
       } else {
         throw error;
       }
     }
   }
 
-  private refuse(kind: BackendRefusal['kind'], message: string): void {
+  private refuse(kind: BackendRefusal['kind'], message: string, cause?: Error): void {
     if (this.isOver) return;
     this.isOver = true;
     this.timer?.cancel();
     this.job?.cancel();
     this.file?.close();
-    this.done({ kind, message }, undefined);
+    this.done({ kind, message, ...(cause && { cause }) }, undefined);
   }
 }
 

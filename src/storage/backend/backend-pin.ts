@@ -6,7 +6,7 @@
 
 import { assert } from '../../base/assert.js';
 import { PASS_WINDOW_BYTES } from '../../base/limits.js';
-import { DiskError, type DiskFile, type Timers } from '../../host/host.js';
+import { DiskError, type DiskFile, readUncached, type Timers } from '../../host/host.js';
 import {
   BUCKETS,
   type BucketObserver,
@@ -18,7 +18,7 @@ import {
 import type { SortedBatch } from '../bolt/batch.js';
 import type { Database } from '../bolt/database.js';
 import { Difference } from '../bolt/difference.js';
-import { DamagedFile, encodeMetaPage, type Meta } from '../bolt/page.js';
+import { DamagedFile, encodeMetaPage, type Meta, viewOf } from '../bolt/page.js';
 import { firstPageMissing } from '../bolt/reached-pages.js';
 import { Walk } from '../bolt/walk.js';
 
@@ -27,6 +27,7 @@ export interface PinOptions {
   readonly file: DiskFile;
   readonly timers: Pick<Timers, 'endOfTurn'>;
   readonly onError: (error: DiskError | DamagedFile) => void;
+  readonly isClosed: () => boolean;
   readonly onRelease: () => void;
 }
 
@@ -61,7 +62,12 @@ export class Pin implements RootPin {
     options.database.freelist.pin(this.txid);
   }
 
-  read(target: Uint8Array, positionBytes: number, done: (bytes: Uint8Array) => void): void {
+  read(
+    target: Uint8Array,
+    positionBytes: number,
+    done: (bytes: Uint8Array) => void,
+    isUncached = false,
+  ): void {
     assert(!this.isReleased, 'a released pin is not read');
     assert(!this.isReading, 'one read of a pin at a time');
     this.isReading = true;
@@ -79,17 +85,51 @@ export class Pin implements RootPin {
       this.options.timers.endOfTurn(finish);
       return;
     }
-    this.options.file.read(rest, positionBytes + fromMetas.length, (error, bytes) => {
-      if (error !== undefined) this.options.onError(error);
-      else if (bytes.length < rest.length) this.options.onError(new DamagedFile(SHORT));
-      else finish();
-    });
+    const { file, onError } = this.options;
+    const start = positionBytes + fromMetas.length;
+    const arrived = (error: DiskError | undefined, bytes: Uint8Array): void => {
+      if (this.options.isClosed()) return;
+      const failure =
+        error ?? (bytes.length < rest.length ? new DamagedFile(SHORT) : this.verify(rest, start));
+      if (failure === undefined) finish();
+      else onError(failure);
+    };
+    if (isUncached) readUncached(file, rest, start, arrived);
+    else file.read(rest, start, arrived);
+  }
+
+  /** Checks the pages that this root may use. One that is only partly in `bytes` is read whole. */
+  private verify(bytes: Uint8Array, start: number): DiskError | DamagedFile | undefined {
+    const { file, database } = this.options;
+    const { freelist, pageSizeBytes: size } = database;
+    const checksums = database.checksums?.pages;
+    if (checksums === undefined) return undefined;
+    const view = viewOf(bytes);
+    try {
+      for (let page = Math.floor(start / size); page * size < start + bytes.length; page++) {
+        const isUnused = freelist.isFree(page) || freelist.writtenBy(page) > this.txid;
+        // A stored freelist has no checksums.
+        if (isUnused || checksums.sums[page] === 0) continue;
+        const at = page * size - start;
+        if (at >= 0 && at + size <= bytes.length) checksums.verify(view, at, page, 1);
+        else {
+          const whole = new Uint8Array(size);
+          file.readAt(whole, page * size);
+          checksums.verify(viewOf(whole), 0, page, 1);
+          bytes.set(whole.subarray(Math.max(0, -at), bytes.length - at), Math.max(0, at));
+        }
+      }
+      return undefined;
+    } catch (error) {
+      if (error instanceof DiskError || error instanceof DamagedFile) return error;
+      throw error;
+    }
   }
 
   walk(observer: BucketObserver): RootWalk {
-    const { file } = this.options;
+    const { file, database } = this.options;
     const options = { ...this.meta, file, visitors: new Map(), windowBytes: PASS_WINDOW_BYTES };
-    const walk = new Walk({ ...options, observer });
+    const walk = new Walk({ ...options, observer, checksums: database.checksums?.pages });
     return { advance: (pastBudget) => this.reading(() => walk.advance(pastBudget)) };
   }
 
@@ -101,6 +141,7 @@ export class Pin implements RootPin {
     const walk = new Walk({
       ...this.meta,
       file,
+      checksums: database.checksums?.pages,
       visitors: new Map([['key', visitor]]),
       flatBuckets: new Set<string>(BUCKETS),
       windowBytes: PASS_WINDOW_BYTES,
@@ -122,7 +163,13 @@ export class Pin implements RootPin {
   changesSince(before: Pin | undefined): RootChanges {
     const { file, database } = this.options;
     const writtenBy = (page: number): number => database.freelist.writtenBy(page);
-    const difference = new Difference({ file, before: before?.meta, after: this.meta, writtenBy });
+    const difference = new Difference({
+      file,
+      checksums: database.checksums?.pages,
+      before: before?.meta,
+      after: this.meta,
+      writtenBy,
+    });
     return {
       next: (pastBudget) => this.reading(() => difference.next(pastBudget)),
       sizeBytes: () => difference.sizeBytes,

@@ -42,6 +42,11 @@ import type { TreePlace } from '../bolt/tree.js';
 import { Defragmentation } from './defragmentation.js';
 import { isRevision, TOMBSTONE_BYTES, writeRevision } from '../revision-key.js';
 import { BackendFiles } from './backend-files.js';
+import { hasIntactMetas } from '../bolt/meta.js';
+import { logOwnerOf, loggedIndexOf } from '../bolt/page-checksums.js';
+import { DataDamage } from '../data-damage.js';
+import { openChecksumFile } from './checksum-file.js';
+import { damageText } from './damage-text.js';
 
 export interface StoreParts {
   readonly host: BackendHost;
@@ -62,7 +67,7 @@ const TERM = 'term';
 
 export class Store implements Backend {
   private readonly host: BackendHost;
-  private readonly options: BackendOptions;
+  private options: BackendOptions;
   private readonly files: BackendFiles;
   private readonly opsMax: number;
   private readonly intervalMs: number;
@@ -88,6 +93,9 @@ export class Store implements Backend {
   private stamper: MetaStamper | undefined;
   private barrier: ((write: () => void) => void) | undefined;
   private revisionsCost = 0;
+  private memberId: bigint | undefined;
+  /** The last index that came from this member's WAL; a received database may be ahead of that. */
+  private indexFromLog = 0;
 
   private timer: TimerHandle | undefined;
   /** A look at the end of this turn is arranged. */
@@ -287,6 +295,7 @@ export class Store implements Backend {
   setConsistentIndex(index: number, term: number): void {
     assert(index > this.index, 'the consistent index only grows');
     this.index = index;
+    this.indexFromLog = index;
     this.term = term;
     if (this.isIndexOpen) return;
     this.isIndexOpen = true;
@@ -374,13 +383,18 @@ export class Store implements Backend {
     this.inFlightIndex = this.index;
     this.inFlightWaiters = this.waiters;
     this.waiters = [];
+    if (this.memberId !== undefined && this.options.unsafeNoSync !== true) {
+      const logOwner = logOwnerOf(this.memberId);
+      this.files.database.witness = { loggedIndex: this.indexFromLog, logOwner };
+    }
     try {
-      this.files.database.commit(
+      const placed = this.files.database.commit(
         batches,
         (error, timings) => this.committed(error, timings),
         this.stamper,
         this.barrier,
       );
+      this.files.checksumFile?.update(placed);
     } catch (error) {
       // Reading an old page failed: reported, as above. Anything else is our own mistake.
       const failure = this.failed(error);
@@ -454,7 +468,9 @@ export class Store implements Backend {
       const { path, onFatal } = this.options;
       if (error instanceof DamagedFile) {
         this.stamper?.discard();
-        onFatal(new DamagedFile(`${path} is corrupt: ${error.message}`, { cause: error }));
+        onFatal(
+          new DataDamage('database', damageText(path, this.files.file, error), { cause: error }),
+        );
       } else onFatal(error);
     }
     return error;
@@ -511,6 +527,49 @@ export class Store implements Backend {
     return this.files.pin().check(visitor);
   }
 
+  belongTo(memberId: bigint, path: string): void {
+    // A received database was opened under another name.
+    this.options = { ...this.options, path };
+    const { checksums } = this.files.database;
+    const { logger, writtenChecksums } = this.options;
+    this.memberId = memberId;
+    this.indexFromLog = this.loggedIndex(memberId);
+    this.saveChecksums();
+    if (checksums === undefined || checksums.isSaved || this.index === 0) return;
+    if (checksums.stamp === undefined) this.changed(0);
+    if (writtenChecksums !== undefined) return;
+    const reason = checksums.stamp
+      ? 'the checksum file is missing or out of date; the database matches its own checksum'
+      : 'another program or release wrote the database last, so its pages could not be verified';
+    logger.info('rebuilt the page checksums', { path, reason });
+  }
+
+  private saveChecksums(): void {
+    if (this.memberId === undefined) return;
+    this.files.checksumFile?.close();
+    this.files.checksumFile = openChecksumFile(this.host.disk, this.options, this.files.database);
+  }
+
+  loggedIndex(memberId: bigint): number {
+    return loggedIndexOf(this.files.database.checksums?.stamp, memberId);
+  }
+
+  scrub(target: Uint8Array, positionBytes: number, done: (bytes: Uint8Array) => void): void {
+    const { file, database } = this.files;
+    const hasMetas = (): boolean => hasIntactMetas(file, database.durableMeta());
+    // A busy member rewrites both meta pages all the time.
+    if (positionBytes === 0 && !database.isCommitting() && !this.reading(hasMetas)) {
+      this.options.logger.warn('rewriting a damaged meta page', { path: this.options.path });
+      this.commitStamp(() => this.commitStamp(() => undefined));
+    }
+    const pin = this.files.pin();
+    const finish = (bytes: Uint8Array): void => {
+      pin.release();
+      done(bytes);
+    };
+    pin.read(target, positionBytes, finish, true);
+  }
+
   reportDamage(message: string): never {
     throw this.failed(new DamagedFile(message));
   }
@@ -532,13 +591,16 @@ export class Store implements Backend {
       unsafeNoSync: options.unsafeNoSync === true,
       pin: (pinned) => this.commit(() => pinned(this.files.pin())),
       rest: (pinned) => this.rest(() => pinned(this.files.pin())),
-      replace: (file, next) => this.files.replace(file, next),
+      replace: (file, next) => {
+        this.files.replace(file, next);
+        this.saveChecksums();
+      },
       onFatal: (error) => void this.failed(error),
       done: (complaint) => {
         this.defragmentation = undefined;
         this.isResting = false;
         // The key index is the same in the new file, which only lacks a stamp.
-        if (complaint === undefined && this.stamper !== undefined)
+        if (complaint === undefined && (this.stamper ?? this.memberId) !== undefined)
           this.commitStamp(() => undefined);
         this.sealIfPossible();
         this.offerRoom();
@@ -586,10 +648,12 @@ export class Store implements Backend {
   }
 
   private closeNow(done: () => void): void {
-    const closed = (): void => {
+    const abandon = (): void => {
       this.abandon();
       done();
     };
+    const { checksumFile } = this.files;
+    const closed = (): void => (checksumFile ? checksumFile.flush(abandon) : abandon());
     if (this.hasFailed) this.host.timers.endOfTurn(closed);
     else if (this.holds === 0) this.commit(closed);
     // Half a write is not kept: the log has it whole, and what else is open.

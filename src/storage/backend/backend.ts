@@ -78,6 +78,12 @@ export interface BackendOptions {
   /** Told after each durable commit, for the metrics. */
   readonly onCommit?: (timings: CommitTimings) => void;
   readonly resumption?: Resumption | undefined;
+  /** 'rebuild' accepts the pages as they are. The default is 'verify'. */
+  readonly checksums?: 'verify' | 'rebuild' | 'off';
+  /** Read at the opening, and written after `belongTo`. */
+  readonly checksumsPath?: string;
+  /** The page checksums of `file`, taken while this process wrote it. */
+  readonly writtenChecksums?: Uint32Array | undefined;
 }
 
 /** Loads a checkpoint once the database is locked, before the pass over it. */
@@ -218,6 +224,12 @@ export interface Backend {
   revisionsCostBytes(): number;
   /** Pins the root, which must be durable, to check its pages and show bucket `key` to `visitor`. */
   checkRoot(visitor: ElementVisitor): RootCheck;
+  /** This is the database of a running member: keeps its checksum file, and vouches for its WAL. */
+  belongTo(memberId: bigint, path: string): void;
+  /** The index that this member's WAL had reached when the database was last committed, or 0. */
+  loggedIndex(memberId: bigint): number;
+  /** Like `RootPin.read` at the durable root, but from the device. Damage is reported as fatal. */
+  scrub(target: Uint8Array, positionBytes: number, done: (bytes: Uint8Array) => void): void;
   /** Fails the backend for damage that a caller found in its records, and throws DamagedFile. */
   reportDamage(message: string): never;
 
@@ -247,6 +259,7 @@ export interface Backend {
 export interface BackendRefusal {
   readonly kind: 'locked-out' | 'unlockable' | 'damaged' | 'disk' | 'canceled';
   readonly message: string;
+  readonly cause?: Error | undefined;
 }
 
 export type OpenDone = (refusal: BackendRefusal | undefined, backend: Backend | undefined) => void;

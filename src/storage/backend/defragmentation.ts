@@ -26,7 +26,7 @@ export interface DefragmentationPorts {
   readonly host: BackendHost;
   readonly place: DefragmentationPlace;
   /** What it copies. */
-  readonly present: Pick<Database, 'pageSizeBytes' | 'sizeInUseBytes'>;
+  readonly present: Pick<Database, 'pageSizeBytes' | 'sizeInUseBytes' | 'checksums'>;
   readonly cacheBytes: number;
   readonly unsafeNoSync: boolean;
   /** Pins the root of now, when it is durable. */
@@ -95,9 +95,13 @@ export class Defragmentation {
   }
 
   private open(file: DiskFile): void {
-    const { host, cacheBytes, unsafeNoSync } = this.ports;
+    const { host, cacheBytes, unsafeNoSync, present } = this.ports;
     const { clock, timers } = host;
-    const opening = new Opening({ file, clock, timers, cacheBytes, unsafeNoSync }, new Map());
+    const checksums = present.checksums && {};
+    const opening = new Opening(
+      { file, clock, timers, cacheBytes, unsafeNoSync, checksums },
+      new Map(),
+    );
     // Four pages: one step.
     opening.advance(() => false);
     this.database = opening.finish();

@@ -13,11 +13,13 @@ import { assert } from '../../base/assert.js';
 import type { Clock, DiskError, DiskFile, Timers } from '../../host/host.js';
 import type { SortedBatch } from './batch.js';
 import { Builder, type Built, type Root } from './build.js';
+import { ChecksumPass, type ChecksumSources, type OpenedChecksums } from './checksum-pass.js';
 import { Commit } from './commit.js';
 import { Freelist } from './freelist.js';
 import { freelistExtent, readMeta } from './meta.js';
-import { DamagedFile, encodeMetaPage, type Meta } from './page.js';
+import { DamagedFile, encodeMetaPage, type Meta, viewOf } from './page.js';
 import { PageCache } from './page-cache.js';
+import { type LogWitness, NO_WITNESS, writeChecksumStamp } from './page-checksums.js';
 import { firstPageMissing, ReachedPages } from './reached-pages.js';
 import { Cursor, type TreePlace } from './tree.js';
 import { type ElementVisitor, Walk } from './walk.js';
@@ -34,6 +36,8 @@ export interface DatabaseOptions {
   /** What the walk reads instead of `file`. */
   readonly source?: Pick<DiskFile, 'readAt'> | undefined;
   readonly known?: KnownPages | undefined;
+  /** Without it, pages have no checksums. */
+  readonly checksums?: ChecksumSources | undefined;
 }
 
 /** What a checkpoint says about the newest root, so that most of one bucket need not be walked. */
@@ -68,14 +72,17 @@ export class Opening {
   private readonly options: DatabaseOptions;
   private readonly meta: Meta;
   private readonly walk: Walk;
+  private readonly checksums: ChecksumPass | undefined;
 
   /** Throws DamagedFile, DiskError. */
   constructor(options: DatabaseOptions, visitors: ReadonlyMap<string, ElementVisitor>) {
     this.options = options;
     this.meta = readMeta(options.file, 4096);
     const { pageSizeBytes, rootPage, pagesEnd } = this.meta;
-    const { file, flatBuckets } = options;
+    const { file, flatBuckets, checksums, known } = options;
+    this.checksums = checksums && new ChecksumPass(file, this.meta, checksums, known?.reached);
     this.walk = new Walk({
+      checksums: this.checksums,
       file: options.source ?? file,
       pageSizeBytes,
       rootPage,
@@ -88,7 +95,7 @@ export class Opening {
 
   /** True when the file is read. Throws DamagedFile, DiskError; the file is not changed. */
   advance(pastBudget: () => boolean): boolean {
-    return this.walk.advance(pastBudget);
+    return this.walk.advance(pastBudget) && this.checksums?.advance(pastBudget) !== false;
   }
 
   /** The open database, once `advance` has said true. Throws DamagedFile, DiskError. */
@@ -105,6 +112,8 @@ export class Opening {
     for (let page = stored.first; page < storedEnd; page++) {
       if (reached.has(page)) throw new DamagedFile(`page ${page}: multiple references`);
     }
+    const checksums = this.checksums?.finish(reached);
+    checksums?.pages.sums.fill(0, stored.first, storedEnd);
     reached.add(stored.first, stored.count);
     for (let page = reached.next(2, meta.pagesEnd, false); page < meta.pagesEnd; ) {
       const end = reached.next(page, meta.pagesEnd, true);
@@ -113,7 +122,7 @@ export class Opening {
     }
     // Free for good once our first commit, which stores no list, is durable.
     if (stored.count > 0) freelist.free(stored.first, stored.count);
-    return new Database(this.options, meta, { freelist, reached }, walk.buckets);
+    return new Database(this.options, meta, { freelist, reached, checksums }, walk.buckets);
   }
 }
 
@@ -125,14 +134,20 @@ export class Database {
   readonly reached: ReachedPages;
   /** Bucket names found at the opening. */
   readonly bucketsAtOpen: readonly string[];
+  /** Its `pages` follow the commits; the rest describes the opening. */
+  readonly checksums: OpenedChecksums | undefined;
+  /** For the stamp of the next commit. */
+  witness: LogWitness = NO_WITNESS;
 
+  /** Of the built root. */
+  private digest: number;
   private readonly options: DatabaseOptions;
   private readonly builder: Builder;
   private readonly cursor: Cursor;
   private built: Root;
   private durable: Root;
   /** Transaction that the file was opened at: until the first commit is durable. */
-  private readonly bootTxid: number;
+  readonly bootTxid: number;
   private commitInFlight = false;
   private newestCommit: Commit | undefined;
   /** Where buckets are in the built root, as far as asked. */
@@ -141,7 +156,7 @@ export class Database {
   constructor(
     options: DatabaseOptions,
     meta: Meta,
-    { freelist, reached }: Pick<Database, 'freelist' | 'reached'>,
+    { freelist, reached, checksums }: Pick<Database, 'freelist' | 'reached' | 'checksums'>,
     bucketsAtOpen: readonly string[],
   ) {
     this.options = options;
@@ -149,7 +164,10 @@ export class Database {
     this.bucketsAtOpen = bucketsAtOpen;
     this.freelist = freelist;
     this.reached = reached;
+    this.checksums = checksums;
+    this.digest = checksums?.digest ?? 0;
     this.cache = new PageCache({
+      checksums: checksums?.pages,
       file: options.file,
       timers: options.timers,
       pageSizeBytes: meta.pageSizeBytes,
@@ -194,14 +212,14 @@ export class Database {
 
   /**
    * Builds the next transaction and starts its commit. Throws DiskError or DamagedFile if an old
-   * page cannot be read. `done` when durable, or with the error that ended it.
+   * page cannot be read. `done` when durable, or with the error that ended it. Returns the new pages.
    */
   commit(
     batches: readonly SortedBatch[],
     done: (error: DiskError | undefined, timings: CommitTimings | undefined) => void,
     stamper?: MetaStamper,
     barrier: (write: () => void) => void = (write) => write(),
-  ): void {
+  ): Built['placed'] {
     assert(!this.commitInFlight, 'one commit in flight');
     this.commitInFlight = true;
     const startUs = this.options.clock.monotonicUs();
@@ -211,6 +229,7 @@ export class Database {
     this.places.clear();
     this.updateReached(built);
     const task = this.taskOf(built);
+    this.stampChecksums(built, task.metaPage);
     stamper?.stamp(task.metaPage, built.root.txid, this.reached.below(built.root.pagesEnd));
     const builtUs = this.options.clock.monotonicUs();
     let pagesUs = builtUs;
@@ -233,6 +252,7 @@ export class Database {
     });
     this.newestCommit = commit;
     barrier(() => commit.start());
+    return built.placed;
   }
 
   /** Closes the file, also while a commit is on its way. */
@@ -245,6 +265,20 @@ export class Database {
     for (const { page, count } of built.placed) this.reached.add(page, count);
     const freed = this.freelist.freedRuns();
     for (let i = 0; i < freed.length; i += 2) this.reached.delete(freed[i], freed[i + 1]);
+  }
+
+  private stampChecksums({ arena, placed }: Built, metaPage: Uint8Array): void {
+    const pages = this.checksums?.pages;
+    if (pages === undefined) return;
+    const view = viewOf(arena);
+    for (const { page, count, arenaPage } of placed) {
+      pages.record(view, arenaPage * this.pageSizeBytes, page, count);
+      this.digest = (this.digest + pages.sumOf(page, count)) >>> 0;
+    }
+    const freed = this.freelist.freedRuns();
+    for (let i = 0; i < freed.length; i += 2)
+      this.digest = (this.digest - pages.sumOf(freed[i], freed[i + 1])) >>> 0;
+    writeChecksumStamp(metaPage, { ...this.witness, digest: this.digest });
   }
 
   private taskOf(built: Built): ConstructorParameters<typeof Commit>[0] {

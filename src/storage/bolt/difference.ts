@@ -17,11 +17,13 @@ import type { DiskFile } from '../../host/host.js';
 import { PASS_WINDOW_BYTES } from '../../base/limits.js';
 import type { SortedBatch } from './batch.js';
 import type { Meta } from './page.js';
+import type { PageChecksums } from './page-checksums.js';
 import { Transfer } from './transfer.js';
 import { Walk } from './walk.js';
 
 export interface DifferenceOptions {
   readonly file: DiskFile;
+  readonly checksums?: PageChecksums | undefined;
   readonly before: Meta | undefined;
   readonly after: Meta;
   /** The transaction that wrote a page of the newer root. */
@@ -98,12 +100,12 @@ export class Difference {
     transfer: Transfer | undefined,
     leaveOut: (page: number) => boolean,
   ): Step {
-    const { file } = this.options;
+    const { file, checksums } = this.options;
     const windowBytes = PASS_WINDOW_BYTES;
     const observer = transfer === undefined ? {} : { observer: transfer };
     const visitors = new Map();
     return {
-      walk: new Walk({ ...root, file, leaveOut, windowBytes, visitors, ...observer }),
+      walk: new Walk({ ...root, file, checksums, leaveOut, windowBytes, visitors, ...observer }),
       transfer,
     };
   }

@@ -62,6 +62,13 @@ function newestMeta(file: DiskFile, first: Meta): Meta {
   return plausible(file, newest);
 }
 
+/** Whether both metas are valid, and one of them is that of `newest`. */
+export function hasIntactMetas(file: DiskFile, newest: Meta): boolean {
+  const [first, second] = [metaAt(file, 0), metaAt(file, newest.pageSizeBytes)];
+  if (typeof first === 'string' || typeof second === 'string') return false;
+  return Math.max(first.txid, second.txid) === newest.txid;
+}
+
 /** The root that counts if the newest is lost: it is whole until the newest one is durable. */
 export function rootBefore(file: DiskFile, newest: Meta): Meta | undefined {
   const other = metaAt(file, ((newest.txid + 1) % 2) * newest.pageSizeBytes);

@@ -21,6 +21,7 @@ import {
   viewOf,
 } from './page.js';
 import { type OverflowPage, OverflowPages } from './overflow-pages.js';
+import type { PageChecksums } from './page-checksums.js';
 import { ScanWindow } from './scan-window.js';
 
 /** A commit arena above this size is not kept for the next commit. */
@@ -37,6 +38,7 @@ export interface CacheOptions {
   readonly pageSizeBytes: number;
   readonly cacheBytes: number;
   readonly pagesEnd: number;
+  readonly checksums?: PageChecksums | undefined;
 }
 
 export class PageCache {
@@ -54,6 +56,7 @@ export class PageCache {
   keepsWritten = true;
 
   private readonly file: DiskFile;
+  private readonly checksums: PageChecksums | undefined;
   private readonly timers: Pick<Timers, 'endOfTurn'>;
   /** Made once; it is handed to the timers every turn. */
   private readonly turnEnded = (): void => this.endTurn();
@@ -91,6 +94,7 @@ export class PageCache {
 
   constructor(options: CacheOptions) {
     this.file = options.file;
+    this.checksums = options.checksums;
     this.timers = options.timers;
     this.pageSizeBytes = options.pageSizeBytes;
     this.pagesEnd = options.pagesEnd;
@@ -210,6 +214,7 @@ export class PageCache {
       const { pagesEnd } = this;
       const place = { view, base, sizeBytes: pageSizeBytes, id: page + i, pagesEnd };
       if (pageComplaint(place) !== undefined) continue;
+      if (this.checksums?.matches(view, base, page + i) === false) continue;
       const frame = this.victim();
       if (frame < 0) return false;
       this.frames.set(ahead.subarray(base, base + pageSizeBytes), frame * pageSizeBytes);
@@ -249,6 +254,7 @@ export class PageCache {
 
   private check(at: { page: number; view: DataView; base: number; sizeBytes: number }): void {
     const { page, view, base, sizeBytes } = at;
+    this.checksums?.verify(view, base, page, sizeBytes / this.pageSizeBytes);
     const complaint = pageComplaint({ view, base, sizeBytes, id: page, pagesEnd: this.pagesEnd });
     if (complaint !== undefined) throw new DamagedFile(complaint);
   }

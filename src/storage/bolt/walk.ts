@@ -26,6 +26,7 @@ import {
   readU64,
   viewOf,
 } from './page.js';
+import type { PageChecksums } from './page-checksums.js';
 import { DEPTH_MAX } from './tree.js';
 
 const WINDOW_BYTES = 1024 * 1024;
@@ -50,6 +51,7 @@ export interface WalkOptions {
   readonly pageSizeBytes: number;
   readonly rootPage: number;
   readonly pagesEnd: number;
+  readonly checksums?: Pick<PageChecksums, 'verify'> | undefined;
   /** By bucket name (latin1). */
   readonly visitors: ReadonlyMap<string, ElementVisitor>;
   /** Only buckets with a visitor are walked; then `reached` says little. */
@@ -364,7 +366,8 @@ export class Walk {
   }
 
   private check(page: number, view: DataView, base: number, sizeBytes: number): void {
-    const { pagesEnd } = this.options;
+    const { pagesEnd, pageSizeBytes, checksums } = this.options;
+    checksums?.verify(view, base, page, sizeBytes / pageSizeBytes);
     const complaint = pageComplaint({ view, base, sizeBytes, id: page, pagesEnd });
     if (complaint !== undefined) throw new DamagedFile(complaint);
   }

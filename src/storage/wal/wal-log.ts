@@ -30,6 +30,7 @@ import type { WalIndex } from './wal-index.js';
 import { SegmentPurge } from './wal-purge.js';
 import { EntryReadback, type EntriesDone, type EntryRange } from './wal-readback.js';
 import { RecordEncoder } from './wal-record.js';
+import type { WalExtent } from './wal-scrub.js';
 import { releasableCount, type SegmentName, segmentName } from './wal-segments.js';
 import { SegmentSpare, SPARE_NAME, writeUnitBytes } from './wal-spare.js';
 import { WalTail } from './wal-tail.js';
@@ -235,6 +236,18 @@ export class Wal {
 
   segmentNames(): readonly string[] {
     return this.segments.map((segment) => segment.name);
+  }
+
+  /** What a restart from the snapshot at `index` would read. */
+  extentFrom(index: number): WalExtent {
+    const { segment, position } = this.tail;
+    const written = this.segments.filter(({ sequence }) => sequence <= segment.sequence);
+    const first = Math.max(
+      0,
+      written.findLastIndex((one) => one.index <= index),
+    );
+    const paths = written.slice(first).map(({ name }) => `${this.options.directory}/${name}`);
+    return { paths, endBytes: position };
   }
 
   /** The oldest entry that `readEntries` can bring. */

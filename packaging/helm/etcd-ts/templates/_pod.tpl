@@ -98,6 +98,9 @@ spec:
         {{- with $values.autoCompactionRetention }}
         - {{ printf "--auto-compaction-retention=%s" . | quote }}
         {{- end }}
+        {{- if $values.autoRepair }}
+        - --auto-repair
+        {{- end }}
         {{- with $values.autoDefragRatio }}
         - --auto-defrag-ratio={{ . }}
         {{- end }}

@@ -6,6 +6,7 @@ import { failover } from './failover-checks.js';
 import { consistency } from './consistency-checks.js';
 import { certificates, lag, quorum, versions } from './member-checks.js';
 import { recovery } from './recovery-checks.js';
+import { scrub } from './scrub-checks.js';
 import { space } from './space-checks.js';
 import { alarms, compaction, disk } from './storage-checks.js';
 
@@ -18,6 +19,7 @@ const CHECKS = {
   disk,
   failover,
   space,
+  scrub,
   compaction,
   versions,
   certificates,

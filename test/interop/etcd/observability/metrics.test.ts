@@ -100,6 +100,9 @@ test('metrics are those of 3.7.3', { skip }, async (t) => {
     const [real, own] = [familiesOn(theirs.page), familiesOn(ours.page)];
     for (const name of own.keys()) if (name.startsWith('nodejs_')) own.delete(name);
     assert.ok(own.delete('etcd_server_listener'));
+    const scrub = ['bytes_total', 'interval_seconds', 'last_success_timestamp_seconds'];
+    for (const name of scrub) assert.ok(own.delete(`etcd_disk_scrub_${name}`));
+    assert.ok(own.delete('etcd_disk_repairs'));
     assert.ok(own.delete('etcd_server_release'));
     assert.ok(own.delete('etcd_server_wal_lag_entries'));
     assert.deepEqual(own, real);

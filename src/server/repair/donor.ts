@@ -1,0 +1,198 @@
+// Serves the requests of a damaged member (protocol.ts).
+//
+// Every operation except `read` starts with a linearizable read. The damaged member takes no part in
+// Raft, so that read proves that the other voters are a working quorum, whichever program leads them.
+
+import { fromUtf8 } from '../../base/bytes.js';
+import { isEtcdError } from '../../base/errors.js';
+import type { Logger } from '../../base/log.js';
+import { hex } from '../../base/units.js';
+import { isAtLeast36 } from '../../cluster/version-rules.js';
+import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import type { Host, TimerHandle } from '../../host/host.js';
+import type { AskPeer, PeerAnswer } from '../../peer/ports.js';
+import type { MemoryStableLog } from '../../raft/raft.js';
+import type { RootPin } from '../../storage/backend/backend.js';
+import { askMember } from '../consensus/ask-member.js';
+import type { Administration } from '../membership/administration.js';
+import type { ReadAnswer } from '../requests/read.js';
+import type { Answer } from '../state/applied.js';
+import type { State } from '../state/state.js';
+import { entryConflict, recordConflict } from './history-check.js';
+import { announcementOf, FINAL_STATUS, PIECE_BYTES, type RepairRequest } from './protocol.js';
+
+/** A transfer that makes no progress for this long releases its pages. */
+const IDLE_MS = 60_000;
+
+export interface DonorMember {
+  readonly host: Host;
+  readonly log: Logger;
+  readonly options: MemberOptions;
+  readonly state: State;
+  readonly clusterId: bigint;
+  readonly appliedIndex: number;
+  readonly askPeer: AskPeer;
+  readonly administration: Administration;
+  read(answer: ReadAnswer): void;
+  isRunning(): boolean;
+}
+
+export interface RepairCall {
+  readonly operation: string;
+  readonly request: RepairRequest;
+  /** Responds with the members, and with the size of the database. */
+  succeed(sizeBytes?: number): void;
+  send(piece: Uint8Array): void;
+  refuse(reason: string, status?: number): void;
+  onClose(cancel: () => void): void;
+}
+
+interface Transfer {
+  readonly token: string;
+  readonly pin: RootPin;
+  /** Undefined during a read. */
+  idle: TimerHandle | undefined;
+}
+
+export class Donor {
+  private readonly member: DonorMember;
+  private readonly raftLog: MemoryStableLog;
+  /** By member ID. */
+  private readonly transfers = new Map<string, Transfer>();
+
+  constructor(member: DonorMember, raftLog: MemoryStableLog) {
+    this.member = member;
+    this.raftLog = raftLog;
+  }
+
+  serve(call: RepairCall): void {
+    const { member } = this;
+    if (call.request.clusterId !== hex(member.clusterId)) call.refuse('cluster ID mismatch');
+    else if (call.operation === 'read') this.read(call);
+    else {
+      member.read((error) => {
+        if (error !== undefined)
+          call.refuse(`the other voters are not a working quorum (${error.message})`);
+        else if (call.operation === 'list') call.succeed();
+        else this.ifAnnounced(call, () => this.act(call));
+      });
+    }
+  }
+
+  stop(): void {
+    for (const { idle } of this.transfers.values()) idle?.cancel();
+    this.transfers.clear();
+  }
+
+  private ifAnnounced(call: RepairCall, next: () => void): void {
+    const { host, log, options, state, askPeer } = this.member;
+    const { memberId, peerUrls, token } = call.request;
+    const id = BigInt(`0x${memberId}`);
+    const successorUrls = state.membership.isRemoved(id) ? peerUrls : undefined;
+    const urls = call.operation === 'add' ? successorUrls : state.membership.member(id)?.peerUrls;
+    if (urls === undefined) {
+      const problem = call.operation === 'add' ? 'has not been removed' : 'is not in the cluster';
+      call.refuse(`member ${memberId} ${problem}`, FINAL_STATUS);
+      return;
+    }
+    const announces = ({ body }: PeerAnswer): true | undefined =>
+      fromUtf8(body) === announcementOf(host.crypto, token) || undefined;
+    const asking = { log, askPeer, timeoutMs: requestTimeoutMs(options) / 2 };
+    const question = askMember(asking, { urls, path: '/version' }, announces, (isAnnounced) => {
+      if (isAnnounced && this.member.isRunning()) next();
+      else call.refuse(`the member at ${urls.join()} does not announce this repair`);
+    });
+    call.onClose(() => question.cancel());
+  }
+
+  private act(call: RepairCall): void {
+    const { operation } = call;
+    if (operation === 'check') this.check(call);
+    else if (operation === 'open') this.open(call);
+    else if (operation === 'remove' || operation === 'add') this.reconfigure(call);
+    else call.refuse('unknown operation', 404);
+  }
+
+  private check(call: RepairCall): void {
+    const { state, appliedIndex } = this.member;
+    const { entries = [], records = [] } = call.request;
+    const result = [
+      ...records.map((mark) => recordConflict(state, mark)),
+      ...entries.map((mark) => entryConflict(this.raftLog, appliedIndex, mark)),
+    ].find((one) => one !== undefined);
+    if (result === undefined) call.succeed();
+    else if (result === 'later') call.refuse('the entries to compare are not available yet');
+    else
+      call.refuse(
+        `the cluster has another history, as after a restore: ${result.conflict}`,
+        FINAL_STATUS,
+      );
+  }
+
+  private reconfigure(call: RepairCall): void {
+    const { log, administration } = this.member;
+    const { members } = administration;
+    const { operation, request } = call;
+    const answer: Answer = (outcome) => {
+      if (isEtcdError(outcome)) call.refuse(outcome.message);
+      else {
+        const fields = { operation, 'damaged-member-id': request.memberId };
+        log.warn('changed the membership to replace a damaged member', fields);
+        call.succeed();
+      }
+    };
+    const learner = members.newMember(request.peerUrls ?? [], true);
+    const change =
+      operation === 'remove'
+        ? members.remove(BigInt(`0x${request.memberId}`), answer)
+        : learner && members.add(learner, answer);
+    if (change === undefined) call.refuse('invalid peer URLs', 400);
+    else call.onClose(() => change.cancel());
+  }
+
+  private open(call: RepairCall): void {
+    const { state, log } = this.member;
+    const { memberId, token } = call.request;
+    if (!isAtLeast36(state.membership.clusterVersion())) {
+      call.refuse('below cluster version 3.6, the database is not the whole state');
+      return;
+    }
+    state.backend.pinRoot((pin) => {
+      this.release(memberId);
+      this.transfers.set(memberId, { token, pin, idle: this.releaseLater(memberId) });
+      log.info('sending the database to a damaged member', { to: memberId, bytes: pin.sizeBytes });
+      call.succeed(pin.sizeBytes);
+    });
+  }
+
+  private read(call: RepairCall): void {
+    const { memberId, token, position = 0 } = call.request;
+    const transfer = this.transfers.get(memberId);
+    if (transfer?.token !== token || transfer.idle === undefined) {
+      call.refuse('the transfer has ended');
+      return;
+    }
+    const { pin } = transfer;
+    transfer.idle.cancel();
+    transfer.idle = undefined;
+    pin.read(new Uint8Array(Math.min(PIECE_BYTES, pin.sizeBytes)), position, (piece) => {
+      if (this.transfers.get(memberId) !== transfer) call.refuse('the transfer has ended');
+      else {
+        if (position + piece.length >= pin.sizeBytes) this.release(memberId);
+        else transfer.idle = this.releaseLater(memberId);
+        call.send(piece);
+      }
+    });
+  }
+
+  private releaseLater(memberId: string): TimerHandle {
+    return this.member.host.timers.after(IDLE_MS, () => this.release(memberId));
+  }
+
+  private release(memberId: string): void {
+    const transfer = this.transfers.get(memberId);
+    this.transfers.delete(memberId);
+    transfer?.idle?.cancel();
+    transfer?.pin.release();
+  }
+}

@@ -1,0 +1,82 @@
+// Finds the cluster of a damaged member, and its own entry there, from the peer URLs that it knows.
+
+import { fromUtf8 } from '../../base/bytes.js';
+import { hex } from '../../base/units.js';
+import type { RunningCluster } from '../../cluster/joining.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import type { BootstrapPorts } from '../boot/join.js';
+import { clusterOf } from '../boot/other-members.js';
+import type { Evidence } from './evidence.js';
+import { REPAIRING } from './protocol.js';
+import type { ReplacementPlan } from './replacement-plan.js';
+
+export interface FoundCluster extends RunningCluster {
+  readonly own: MemberRecord;
+  /** Those of the other voters. */
+  readonly donorUrls: readonly string[];
+}
+
+export interface Leads {
+  readonly evidence: Evidence;
+  /** The damage has hit a member that was still replacing an earlier one. */
+  readonly plan: ReplacementPlan | undefined;
+}
+
+export function knownPeerUrls(member: MemberOptions, { evidence, plan }: Leads): string[] {
+  const others = evidence.members.filter(({ id }) => id !== evidence.identity?.nodeId);
+  const urls = [
+    ...others.flatMap(({ peerUrls }) => peerUrls),
+    ...[...member.initialCluster].flatMap(([name, listed]) => (name === member.name ? [] : listed)),
+    ...(plan?.donorUrls ?? []),
+  ];
+  return [...new Set(urls)].filter((url) => !member.advertisePeerUrls.includes(url));
+}
+
+/** Calls `done` once, later. A string lists what each peer said. There must be a known peer URL. */
+export function findCluster(
+  { member, askPeer }: BootstrapPorts,
+  leads: Leads,
+  done: (result: FoundCluster | string) => void,
+): { cancel(): void } {
+  const reasons: string[] = [];
+  const timeoutMs = requestTimeoutMs(member);
+  const cancel = (): void => {
+    for (const question of questions) question.cancel();
+  };
+  const questions = knownPeerUrls(member, leads).map((url) =>
+    askPeer({ url, method: 'GET', path: '/members', timeoutMs }, (response, reason) => {
+      const cluster = response && clusterOf(response);
+      const isDamaged = response !== undefined && fromUtf8(response.body).startsWith(REPAIRING);
+      const failure = isDamaged ? 'it is damaged too' : (reason ?? 'it is not serving');
+      const result = cluster ? placeIn(cluster, member, leads) : failure;
+      if (typeof result !== 'string') {
+        cancel();
+        done(result);
+      } else if (reasons.push(`${url}: ${result}`) === questions.length)
+        done(reasons.sort().join('; '));
+    }),
+  );
+  return { cancel };
+}
+
+function placeIn(
+  cluster: RunningCluster,
+  { advertisePeerUrls }: MemberOptions,
+  { evidence, plan }: Leads,
+): FoundCluster | string {
+  const { identity } = evidence;
+  const clusterId = identity ? hex(identity.clusterId) : plan?.clusterId;
+  if (clusterId !== undefined && clusterId !== hex(cluster.clusterId))
+    return `it belongs to cluster ${hex(cluster.clusterId)}, and this member to ${clusterId}`;
+  // Without the WAL's header, the other files must name the ID that the cluster has for our URL.
+  const isOwn = ({ id, peerUrls }: MemberRecord): boolean =>
+    identity
+      ? id === identity.nodeId
+      : peerUrls.some((url) => advertisePeerUrls.includes(url)) &&
+        (plan !== undefined || evidence.members.some((known) => known.id === id));
+  const own = cluster.members.find(isOwn);
+  if (own === undefined) return 'its cluster does not list this member';
+  const donors = cluster.members.filter((one) => one !== own && !one.isLearner);
+  return { ...cluster, own, donorUrls: donors.flatMap(({ peerUrls }) => peerUrls) };
+}

@@ -1,0 +1,57 @@
+// Moves damaged files to member/damaged-N, which has the layout of a data directory. Nothing deletes
+// these directories, and their number limits the repairs on a disk. Every function throws DiskError.
+
+import { type Disk, DiskError } from '../../host/host.js';
+import type { DamagedPart } from '../../storage/data-damage.js';
+import { type DataDirPaths, parentOf } from '../../storage/datadir.js';
+import { verdictPath } from '../../storage/verdict-file.js';
+import { listContents } from '../../storage/volume-entries.js';
+
+export const QUARANTINES: readonly string[] = ['damaged-1', 'damaged-2', 'damaged-3'];
+
+/** The first name without files. An interrupted repair may have created only its directories. */
+export function freeQuarantine(disk: Disk, paths: DataDirPaths): string | undefined {
+  const parents = [paths.memberDir, paths.snapDir, paths.walDir];
+  return QUARANTINES.find((name) => !parents.some((parent) => hasFiles(disk, `${parent}/${name}`)));
+}
+
+export function countQuarantines(disk: Disk, { memberDir }: DataDirPaths): number {
+  return QUARANTINES.filter((name) => disk.stat(`${memberDir}/${name}`) !== undefined).length;
+}
+
+function hasFiles(disk: Disk, path: string): boolean {
+  const kind = disk.stat(path)?.kind;
+  if (kind !== 'directory') return kind !== undefined;
+  return disk.list(path).some((name) => hasFiles(disk, `${path}/${name}`));
+}
+
+/** It can be repeated after a crash. The verdict moves last, so that it guards what is left. */
+export function moveAside(disk: Disk, paths: DataDirPaths, part: DamagedPart, name: string): void {
+  const { memberDir, snapDir, walDir } = paths;
+  const move = (path: string, folder: string): void => {
+    if (disk.stat(path) === undefined) return;
+    try {
+      moveInto(disk, path, `${memberDir}/${name}${folder}`);
+    } catch (error) {
+      if (!(error instanceof DiskError) || error.code !== 'EXDEV') throw error;
+      moveInto(disk, path, `${parentOf(path)}/${name}`);
+    }
+  };
+  const list = (path: string): string[] => (disk.stat(path) ? listContents(disk, path) : []);
+  if (part === 'log') for (const file of list(walDir)) move(`${walDir}/${file}`, '/member/wal');
+  for (const file of list(snapDir)) {
+    const isDatabase = file === 'db' || file.endsWith('.snap.db');
+    if (part === 'log' || isDatabase) move(`${snapDir}/${file}`, '/member/snap');
+  }
+  move(paths.checksumsPath, '/member');
+  move(verdictPath(paths), '');
+}
+
+function moveInto(disk: Disk, path: string, directory: string): void {
+  const target = directory + path.slice(path.lastIndexOf('/'));
+  if (disk.stat(target) !== undefined) throw new DiskError('EEXIST', 'rename to', target);
+  disk.makeDirectory(directory);
+  disk.renameNow(path, target);
+  disk.syncDirectoryNow(directory);
+  disk.syncDirectoryNow(parentOf(path));
+}

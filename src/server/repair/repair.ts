@@ -1,0 +1,190 @@
+// One repair of a damaged data directory, between two boots.
+//
+//   lock → read the evidence → find the cluster → a donor confirms the quorum and the history →
+//     log intact:  fetch a database → move the old one aside → put the new one in its place
+//     otherwise:   write the plan to replace this member; repairing-boot.ts carries it out
+//
+// Nothing changes before a donor has confirmed. A fetched database may be ahead of the log, as Go
+// etcd's can be: the entries that it has are skipped. After a crash, the next boot finds damage again.
+
+import { sizeText } from '../../base/quantities.js';
+import { hex } from '../../base/units.js';
+import { DiskError, type DiskFile } from '../../host/host.js';
+import type { DamagedPart } from '../../storage/data-damage.js';
+import type { DataDirPaths } from '../../storage/datadir.js';
+import type { BootstrapPorts } from '../boot/join.js';
+import { DatabaseFetch } from './database-fetch.js';
+import { DonorClient, type Failed } from './donor-client.js';
+import { Evidence } from './evidence.js';
+import { type FoundCluster, findCluster, knownPeerUrls, type Leads } from './find-cluster.js';
+import { SIZE_HEADER } from './protocol.js';
+import { freeQuarantine, moveAside, QUARANTINES } from './quarantine.js';
+import { type ReplacementPlan, writePlan } from './replacement-plan.js';
+
+/** How long the other members get to form a quorum, as after a power loss of all of them. */
+export const REPAIR_WAIT_MS = 120_000;
+const RETRY_MS = 250;
+const REASONS_MAX = 6;
+
+export interface RepairPorts extends BootstrapPorts {
+  readonly paths: DataDirPaths;
+  readonly token: string;
+  readonly part: DamagedPart;
+  readonly plan: ReplacementPlan | undefined;
+  /** With the reason if there was no repair. */
+  readonly done: (refusal: string | undefined) => void;
+}
+
+export class Repair {
+  private readonly ports: RepairPorts;
+  private readonly fetchedPath: string;
+  private readonly reasons = new Set<string>();
+  private part: DamagedPart;
+  private quarantine = '';
+  private deadlineUs = 0;
+  private attempts = 0;
+  private lock: DiskFile | undefined;
+  private donor: DonorClient | undefined;
+  private pending: { cancel(): void } | undefined;
+  private isOver = false;
+
+  constructor(ports: RepairPorts) {
+    this.ports = ports;
+    this.part = ports.part;
+    // A boot removes files with this prefix.
+    this.fetchedPath = `${ports.paths.snapDir}/tmp-repair`;
+    this.pending = ports.host.timers.after(0, () => this.guarded(() => this.start()));
+  }
+
+  cancel(): void {
+    this.isOver = true;
+    this.pending?.cancel();
+    this.donor?.close();
+    this.unlock();
+  }
+
+  private start(): void {
+    const { host, paths } = this.ports;
+    const { disk } = host;
+    this.quarantine = freeQuarantine(disk, paths) ?? '';
+    if (disk.stat(paths.dbPath) !== undefined)
+      this.lock = disk.open(paths.dbPath, { mode: 'read' });
+    if (this.lock !== undefined && disk.lockNow(this.lock) === 'busy')
+      this.end(`${paths.dbPath} is in use by another process`);
+    else if (disk.stat(paths.memberDir) === undefined)
+      this.end(`${paths.dataDir} is empty; check that its volume is mounted`);
+    else if (this.quarantine === '') {
+      this.end(
+        `this disk has needed ${QUARANTINES.length} repairs already; replace it, or move the directories named damaged-* out of ${paths.memberDir} and --wal-dir to allow more`,
+      );
+    } else {
+      const leads = { evidence: new Evidence(host, paths), plan: this.ports.plan };
+      if (!leads.evidence.isLogIntact) this.part = 'log';
+      const next = (): void => this.guarded(() => this.begin(leads));
+      if (this.part === 'log') this.pending = leads.evidence.readDatabase(next);
+      else next();
+    }
+  }
+
+  private begin(leads: Leads): void {
+    const { host, member } = this.ports;
+    this.deadlineUs = host.clock.monotonicUs() + REPAIR_WAIT_MS * 1000;
+    if (knownPeerUrls(member, leads).length === 0) this.end('no other member is known');
+    else if (leads.evidence.entries.length === 0 && leads.plan === undefined)
+      this.end('nothing is left that shows which history this member belongs to');
+    else this.attempt(leads);
+  }
+
+  private attempt(leads: Leads): void {
+    const failed: Failed = (reason, isFinal) =>
+      this.guarded(() => (isFinal ? this.end(reason) : this.retry(leads, reason)));
+    this.pending = findCluster(this.ports, leads, (cluster) => {
+      if (typeof cluster === 'string') failed(cluster);
+      else if (
+        cluster.members.filter(({ isLearner }) => !isLearner).length < 3 &&
+        !cluster.own.isLearner
+      )
+        this.end('the other voters cannot form a quorum without this member');
+      else this.confirm(cluster, leads.evidence, failed);
+    });
+  }
+
+  private confirm(cluster: FoundCluster, { entries, records }: Evidence, failed: Failed): void {
+    const { host, paths, member, token } = this.ports;
+    const { donorUrls, own } = cluster;
+    const ids = { clusterId: hex(cluster.clusterId), memberId: hex(own.id) };
+    const url = donorUrls[this.attempts++ % donorUrls.length];
+    const donor = new DonorClient(this.ports, [url], { ...ids, token });
+    this.donor = donor;
+    const act = (neededBytes: number): void => {
+      if (host.disk.stat(this.fetchedPath) !== undefined) host.disk.removeNow(this.fetchedPath);
+      const freeBytes = host.disk.freeBytes(paths.memberDir);
+      if (freeBytes < neededBytes)
+        this.end(
+          `it needs ${sizeText(neededBytes)} of disk space, and ${sizeText(freeBytes)} are free`,
+        );
+      else if (this.part === 'database') this.fetch(donor, failed);
+      else {
+        const wasVoter = !own.isLearner || this.ports.plan?.wasVoter === true;
+        writePlan(host.disk, paths, { ...ids, donorUrls, wasVoter, movesTo: this.quarantine });
+        this.end(undefined);
+      }
+    };
+    donor.ask(
+      'check',
+      { entries, records },
+      (response) =>
+        this.guarded(() => act(Number(response.header(SIZE_HEADER)) + 2 * member.walSegmentBytes)),
+      failed,
+    );
+  }
+
+  private fetch(donor: DonorClient, failed: Failed): void {
+    const { host, log, paths } = this.ports;
+    const path = this.fetchedPath;
+    const install = (): void => {
+      // Windows cannot rename a file that is open.
+      this.unlock();
+      moveAside(host.disk, paths, 'database', this.quarantine);
+      host.disk.renameNow(path, paths.dbPath);
+      host.disk.syncDirectoryNow(paths.snapDir);
+      log.warn('replaced the damaged database', {
+        from: donor.endpoints[0],
+        'damaged-files': `${paths.memberDir}/${this.quarantine}`,
+      });
+      this.end(undefined);
+    };
+    const succeeded = (): void => this.guarded(install);
+    this.pending = new DatabaseFetch({ host, log, donor, path, succeeded, failed });
+  }
+
+  private retry(leads: Leads, reason: string): void {
+    const { host, log } = this.ports;
+    if (host.clock.monotonicUs() >= this.deadlineUs) {
+      this.end([...this.reasons.add(reason)].slice(-REASONS_MAX).join('; '));
+      return;
+    }
+    if (!this.reasons.has(reason)) log.warn('waiting to repair the data directory', { reason });
+    this.reasons.add(reason);
+    this.pending = host.timers.after(RETRY_MS, () => this.attempt(leads));
+  }
+
+  private unlock(): void {
+    this.lock?.close();
+    this.lock = undefined;
+  }
+
+  private guarded(step: () => void): void {
+    try {
+      if (!this.isOver) step();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.end(error.message);
+    }
+  }
+
+  private end(refusal: string | undefined): void {
+    this.cancel();
+    this.ports.done(refusal);
+  }
+}

@@ -1,0 +1,136 @@
+// Boots a member, with a repair and another boot after each refusal for damage (--auto-repair).
+//
+// A replacement that has begun continues even without the flag, because its old files are gone.
+
+import type { JoinOptions, MemberOptions } from '../../config/member-options.js';
+import { DiskError } from '../../host/host.js';
+import type { Damage } from '../../storage/data-damage.js';
+import { type DataDirPaths, dataDirPaths } from '../../storage/datadir.js';
+import { type BootDone, type BootOptions, boot } from '../boot/boot.js';
+import { damageAdvice } from './advice.js';
+import { DonorClient } from './donor-client.js';
+import { announcementOf, newToken } from './protocol.js';
+import { countQuarantines, moveAside, QUARANTINES } from './quarantine.js';
+import { REPAIR_WAIT_MS, Repair } from './repair.js';
+import { type ReplacementPlan, readPlan, removePlan, writePlan } from './replacement-plan.js';
+
+export interface RepairingBootOptions extends BootOptions {
+  /** Sets the body of the 503 that the peer port responds with until the member has booted. */
+  readonly announce: (text: string) => void;
+}
+
+export class RepairingBoot {
+  private readonly options: RepairingBootOptions;
+  private readonly done: BootDone;
+  private readonly paths: DataDirPaths;
+  private plan: ReplacementPlan | undefined;
+  private pending: { cancel(): void } | undefined;
+  private repairs = 0;
+
+  constructor(options: RepairingBootOptions, done: BootDone) {
+    const { dataDir, walDir = '' } = options.member;
+    this.options = options;
+    this.done = done;
+    this.paths = dataDirPaths({ dataDir, walDir });
+  }
+
+  /** Those of the booted member: the successor of a voter promotes itself, as with --join. */
+  get memberOptions(): MemberOptions {
+    const { member } = this.options;
+    return this.plan?.wasVoter ? { ...member, join: joinOptions(this.plan) } : member;
+  }
+
+  start(): void {
+    const message = this.resumePlan();
+    if (message !== undefined) {
+      this.done({ message }, undefined);
+      return;
+    }
+    this.pending = boot(this.bootOptions(), (refusal, booted) => {
+      this.pending = undefined;
+      if (refusal?.damage === undefined) this.done(refusal, booted);
+      else this.repair(refusal.damage);
+    });
+  }
+
+  cancel(): void {
+    this.pending?.cancel();
+  }
+
+  /** The member serves in its final role. Throws DiskError. */
+  complete(): void {
+    const { host, log, metrics } = this.options;
+    if (this.plan !== undefined) removePlan(host.disk, this.paths);
+    if (this.plan !== undefined || this.repairs > 0)
+      log.warn('repaired the data directory; check the disk');
+    metrics.storage.repairs.value = countQuarantines(host.disk, this.paths);
+  }
+
+  /** Returns the reason for a refusal. */
+  private resumePlan(): string | undefined {
+    const { host, log } = this.options;
+    const { paths } = this;
+    try {
+      const plan = readPlan(host.disk, paths);
+      if (typeof plan === 'string') return plan;
+      this.plan = plan;
+      if (plan?.movesTo === undefined) return undefined;
+      moveAside(host.disk, paths, 'log', plan.movesTo);
+      writePlan(host.disk, paths, { ...plan, movesTo: undefined });
+      log.warn('replacing this member, because its log is damaged', {
+        'old-member-id': plan.memberId,
+        'damaged-files': `${paths.memberDir}/${plan.movesTo}`,
+      });
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      // Boot has the better words for a directory that it cannot access.
+      return error.call === 'stat' && error.code === 'EACCES' && !this.plan
+        ? undefined
+        : error.message;
+    }
+  }
+
+  private bootOptions(): BootOptions {
+    const { options, plan } = this;
+    if (plan === undefined) return options;
+    const identity = { clusterId: plan.clusterId, memberId: plan.memberId, token: this.announce() };
+    const membershipCalls = new DonorClient(options, plan.donorUrls, identity);
+    return { ...options, member: { ...options.member, join: joinOptions(plan) }, membershipCalls };
+  }
+
+  private repair(damage: Damage): void {
+    const { options, paths, plan } = this;
+    const { member, log } = options;
+    const refuse = (reason?: string): void =>
+      this.done({ message: damageAdvice(damage, member, reason), damage }, undefined);
+    if (!member.autoRepair) refuse();
+    else if (member.forceNewCluster) refuse('--force-new-cluster is set');
+    else if (this.repairs++ === QUARANTINES.length) refuse('the repaired files are damaged again');
+    else {
+      log.error('the data directory is damaged; repairing it', { error: damage.detail });
+      this.pending = new Repair({
+        ...{ ...options, paths, plan, part: damage.part, token: this.announce() },
+        done: (reason) => (reason === undefined ? this.start() : refuse(reason)),
+      });
+    }
+  }
+
+  /** Returns the token. */
+  private announce(): string {
+    const { host, announce } = this.options;
+    const token = newToken(host.crypto);
+    announce(announcementOf(host.crypto, token));
+    return token;
+  }
+}
+
+function joinOptions({ donorUrls: endpoints }: ReplacementPlan): JoinOptions {
+  return {
+    endpoints,
+    replaces: true,
+    timeoutMs: REPAIR_WAIT_MS,
+    tls: undefined,
+    account: undefined,
+  };
+}

@@ -1,0 +1,32 @@
+// Short text files in the data directory. Both functions throw DiskError.
+
+import { fromUtf8, utf8 } from '../base/bytes.js';
+import type { Disk } from '../host/host.js';
+import { parentOf } from './datadir.js';
+
+const BYTES_MAX = 65_536;
+
+export function readSmallFile(disk: Disk, path: string): string {
+  const file = disk.open(path, { mode: 'read' });
+  try {
+    const bytes = new Uint8Array(BYTES_MAX);
+    return fromUtf8(bytes.subarray(0, file.readAt(bytes, 0)));
+  } finally {
+    file.close();
+  }
+}
+
+/** Atomic and durable. */
+export function replaceSmallFile(disk: Disk, path: string, text: string): void {
+  const temporary = `${path}.tmp`;
+  const file = disk.open(temporary, { mode: 'create' });
+  try {
+    file.truncateNow(0);
+    file.writeNow(utf8(text), 0);
+    file.syncNow();
+  } finally {
+    file.close();
+  }
+  disk.renameNow(temporary, path);
+  disk.syncDirectoryNow(parentOf(path));
+}
