@@ -22,6 +22,7 @@ const SUITES: Readonly<Record<string, string>> = {
   counters: 'increments of one key',
   backup: 'continuous backup',
   audit: 'the cost of the audit log',
+  traffic: 'the cost of traffic accounting',
   'small-host': 'a low memory limit, and logins beside busy programs',
   soak: 'real clients on long-lived connections, for half an hour',
   du: 'key usage scans',

@@ -39,6 +39,7 @@ export function declaredMember(): DeclaredMember {
     ...{ metrics, host, log: silentLogger, localId: 1n },
     options: { featureGates: GATES_STANDARD },
     replica: { lagMs: 0 },
+    requests: { times: {} },
     state: { auth: { isEnabled: false } },
   } as unknown as Server;
   const methods = new GrpcMethods();

@@ -2,6 +2,7 @@
 // `npm test -- --slow` runs them.
 
 const SLOW_TESTS = new Set([
+  'src/api/traffic/meter',
   'src/auth/key-ranges',
   'src/console/data/level',
   'src/host/node/node-host',

@@ -46,7 +46,7 @@ const RANKS: Readonly<Record<string, number>> = {
 const BROWSER_ROOM = 'console';
 /** The web client and its messages, the client code that etcdctl shares, and the types of the console's routes. */
 const BROWSER_MAY_IMPORT =
-  /^src\/(client\/(web\/(web|gateway|json-messages)|admin\/(doctor\/.*|rollback|export-lines|batches)|calls\/(etcd-error|response-stream))|wire\/(console-messages|method|gen\/.*))\.ts$/;
+  /^src\/(client\/(web\/(web|gateway|json-messages)|admin\/(doctor\/.*|rollback|export-lines|batches|traffic)|calls\/(etcd-error|response-stream))|wire\/(console-messages|method|gen\/.*))\.ts$/;
 
 /** Rooms that may use promises and Node at their edge. */
 const EDGE_ROOMS = new Set(['cli', 'embed', 'client']);

@@ -44,6 +44,8 @@ import { observeCalls, registerMethods, type Services } from './services.js';
 import { descriptorBudget, type ListenerKind } from '../rpc/descriptor-budget.js';
 import type { AuditSink } from './grpc/audit-buffer.js';
 import { AuditLog } from './grpc/audit-log.js';
+import { userOf } from './grpc/callers.js';
+import { TrafficMeter } from './traffic/meter.js';
 
 export interface ListenerOptions extends ListenOptions {
   readonly host: Host;
@@ -62,6 +64,7 @@ export interface ListenerOptions extends ListenOptions {
   readonly startSpan?: StartSpan | undefined;
   /** Calls that take longer are told of. */
   readonly slowCallMs: number;
+  readonly accountsTraffic: boolean;
   readonly budgets?: { readonly requestsBytesMax: number; readonly outputBytesMax: number };
 }
 
@@ -98,6 +101,7 @@ export class Listener {
   private readonly peerPorts: Port[] = [];
   private readonly methods = new GrpcMethods();
   private readonly calls: CallMetrics;
+  private readonly meter: TrafficMeter | undefined;
   private readonly audit: AuditLog | undefined;
   private readonly clientTls: TlsCredentials | undefined;
   private server: ApiServer | undefined;
@@ -129,6 +133,7 @@ export class Listener {
       methods,
       areTimed: options.areCallsTimed,
     });
+    this.meter = options.accountsTraffic ? new TrafficMeter(clock, () => this.server) : undefined;
     this.grpc = new GrpcServer({
       clock,
       timers,
@@ -140,9 +145,10 @@ export class Listener {
         audit: this.audit,
         server: () => this.server,
       }),
+      meter: this.meter,
       slowCalls: {
         limitMs: options.slowCallMs,
-        tell: (call) => logSlowRequest(options.log, call),
+        tell: (call, origin) => logSlowRequest(options.log, call, userOf(this.server, origin)),
       },
       onDisconnect: disconnectLog(options.log, clock),
       ...options.budgets,
@@ -268,7 +274,7 @@ export class Listener {
         this.interceptor?.endStreams(STALE_REPLICA);
       };
     }
-    this.services = registerMethods(this.methods, server);
+    this.services = registerMethods(this.methods, server, this.meter);
     const isStopping = (): boolean => this.isStopping;
     const isStarting = (): boolean => this.hold !== undefined;
     const options = this.options.http ?? {};

@@ -24,6 +24,8 @@ import { WatchService } from './grpc/watch.js';
 import { tenantHandlers } from './tenants/administration.js';
 import { routeTenants } from './tenants/router.js';
 import type { ApiServer } from './server-views.js';
+import type { TrafficMeter } from './traffic/meter.js';
+import { trafficHandlers } from './traffic/service.js';
 
 export interface Services {
   /** Reports the member as healthy. */
@@ -40,7 +42,11 @@ interface ObserverPorts {
   readonly server: () => ApiServer | undefined;
 }
 
-export function registerMethods(methods: GrpcMethods, server: ApiServer): Services {
+export function registerMethods(
+  methods: GrpcMethods,
+  server: ApiServer,
+  meter?: TrafficMeter,
+): Services {
   const watch = new WatchService(server);
   const health = new HealthService(server.log);
   const inProcess = new InProcess(methods, server.host);
@@ -56,6 +62,7 @@ export function registerMethods(methods: GrpcMethods, server: ApiServer): Servic
     ...authHandlers(server),
     ...counterHandlers(server),
     ...usageHandlers(server),
+    ...trafficHandlers(watch, meter),
     ...tenantHandlers(server),
   };
   registerHandlers(methods, handlers);

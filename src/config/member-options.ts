@@ -136,6 +136,7 @@ export interface MemberOptions extends MemoryBudgets {
   /** Requests that take longer are told of. */
   readonly warningApplyMs: number;
   readonly warningCallMs: number;
+  readonly accountsTraffic: boolean;
 
   /** What users show instead of their passwords. */
   readonly tokens: TokenOptions;
@@ -208,6 +209,7 @@ export const MEMBER_DEFAULTS = {
   watchProgressIntervalMs: WATCH_PROGRESS_INTERVAL_MS,
   warningApplyMs: 100,
   warningCallMs: 300,
+  accountsTraffic: true,
   tokens: { kind: 'simple', ttlSeconds: 300 },
   bcryptCost: 10,
   clientCertAuth: false,

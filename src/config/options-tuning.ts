@@ -70,6 +70,13 @@ export const LOGGING_OPTIONS = optionRows([
     standard: durationText(MEMBER_DEFAULTS.warningCallMs * 1000),
     help: 'Set time duration after which a warning is logged if a unary request takes more than this duration.',
   },
+  {
+    name: 'traffic-accounting',
+    isExtension: true,
+    type: 'bool',
+    standard: String(MEMBER_DEFAULTS.accountsTraffic),
+    help: 'Count the requests of the last five minutes by client, method and key, for etcdctl top and the console.',
+  },
 ]);
 
 export const TRACING_OPTIONS = optionRows([

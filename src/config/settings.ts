@@ -112,6 +112,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     ),
     // Any other word is taken for `basic`, as by etcd.
     hasExtensiveMetrics: read.text('metrics') === 'extensive',
+    accountsTraffic: read.boolean('traffic-accounting'),
     warningApplyMs: read.durationMs('warning-apply-duration'),
     warningCallMs: read.durationMsOrDefault('warning-unary-request-duration'),
     ...userOptions(read),

@@ -292,6 +292,11 @@ export interface FlagOptions {
    * duration. Default: `300ms`.
    */
   readonly warningUnaryRequestDurationMs?: number;
+  /**
+   * Count the requests of the last five minutes by client, method and key, for etcdctl top and the
+   * console. Default: `true`.
+   */
+  readonly trafficAccounting?: boolean;
   /** Duration of time between cluster corruption check passes. Default: `0s`. */
   readonly corruptCheckTimeMs?: number;
   /** Duration of time between leader checks followers compaction hashes. Default: `1m0s`. */

@@ -49,6 +49,7 @@ export interface MemberPorts {
     | 'metrics'
     | 'areCallsTimed'
     | 'slowCallMs'
+    | 'accountsTraffic'
     | 'peerTls'
   >;
   /** Without it the others are only reached where they speak without TLS. */
@@ -121,6 +122,7 @@ export class Member {
         outputBytesMax: options.unreadResponsesBytes,
       },
       slowCallMs: options.warningCallMs,
+      accountsTraffic: options.accountsTraffic,
       peerTls: this.peerTls?.port,
     });
   }

@@ -6,6 +6,7 @@ import type { KeySpace } from '../base/key-space.js';
 import type { Address, PeerCertificate } from '../host/host.js';
 import type { CallTrace } from './call-trace.js';
 import type { CallShare } from './share.js';
+import type { EventTotals, WatchedKeys } from './call-meter.js';
 
 /** Who is at the other end of a connection. */
 export interface Peer {
@@ -37,6 +38,19 @@ export interface ResponseTail {
   cancel(): void;
 }
 
+/** A call as its client made it, before any translation, for traffic accounting and the log. */
+export interface CallOrigin extends Pick<ServerCall, 'path' | 'peer' | 'metadata' | 'origin'> {
+  /** Undefined for a client stream, and for a request that was rejected unread. */
+  readonly request: Uint8Array | undefined;
+  readonly answerBytes: number;
+  readonly isStream: boolean;
+  /** 0 unless the call is unary and was admitted. */
+  readonly startedUs: number;
+  /** Undefined until the caller has been identified; empty if that failed. */
+  user: string | undefined;
+  noteEvents(keys: WatchedKeys, events: EventTotals): void;
+}
+
 /** After the call is over (`isOver`) every method that acts is without effect. */
 export interface ServerCall {
   /** `/etcdserverpb.KV/Range` */
@@ -54,6 +68,7 @@ export interface ServerCall {
   /** Of a tenant's call: the handler translates the records of its responses into it. */
   readonly space?: KeySpace | undefined;
   readonly share?: CallShare | undefined;
+  readonly origin?: CallOrigin | undefined;
   /** Charges the call to a tenant, before its handler runs. Fails the call if it does not fit. */
   chargeTo?(share: CallShare): void;
   /** The unsent responses that precede this call's; Infinity if no more may be buffered. */

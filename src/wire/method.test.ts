@@ -39,6 +39,7 @@ test('what is repeated after Unavailable', () => {
         'tenantList',
         'mechanisms',
         'keyUsage',
+        'top',
       ],
     ].sort(),
   );

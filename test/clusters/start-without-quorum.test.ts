@@ -23,6 +23,7 @@ const AUTH_UNKNOWN = /^400 .*cannot check permissions/;
 const WITHHELD = [
   ...['v3/kv/range', 'v3/kv/txn', 'v3/watch', 'v3/watch/catchup', 'v3/maintenance/snapshot'],
   ...['v3/usage/keys', 'v3/lease/timetolive', 'v3/kv/%72ange', 'changes', 'defragment'],
+  ...['v3/traffic/top', 'traffic'],
 ];
 
 test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => {

@@ -138,6 +138,7 @@ export function methodRows(peerUrl: string): Readonly<Record<string, MethodRow>>
     'Tenant/TenantDelete': { access: 'root', request: byName },
     'Tenant/TenantAddUser': { access: 'root', request: tenantUser },
     'Tenant/TenantRemoveUser': { access: 'root', request: tenantUser },
+    'Traffic/Top': { access: 'root' },
     'Usage/KeyUsage': {
       access: 'login',
       request: (prefix) => ({ prefix, depth: 1 }),

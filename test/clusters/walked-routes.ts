@@ -66,6 +66,7 @@ export function routeRows(memberId: bigint): Record<PortName, Record<string, Rou
       },
       '/console/v3/': { ...OPEN, status: 404 },
       '/console/hash': { access: 'root', status: 200, suffix: `?member=${memberId}&revision=0` },
+      '/console/traffic': { access: 'root', status: 200, suffix: `?member=${memberId}&window=60` },
       '/console/defragment': { ...action, isSlow: true },
       '/console/move-leader': action,
     },
@@ -74,6 +75,13 @@ export function routeRows(memberId: bigint): Record<PortName, Record<string, Rou
       ...open(['/raft/probing', '/members/console/status', '/members/console/history']),
       '/members/hashkv': { ...OPEN, status: 400 },
       '/members/promote/': { access: 'root', status: 404, suffix: '1', body: EMPTY },
+      // Both need a ticket.
+      '/members/console/traffic': {
+        access: 'root',
+        status: 400,
+        suffix: `?member=${memberId}&window=60`,
+      },
+      '/members/console/ticket': { ...OPEN, status: 400 },
       '/members/console/defragment': { ...action, isSlow: true },
       '/members/console/move-leader': action,
       '/leases': { ...OPEN, body: Uint8Array.of(8, Number(STORED.lease)) },

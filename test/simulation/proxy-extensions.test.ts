@@ -33,6 +33,7 @@ scenario('an increment invalidates cached reads', 1, async (cluster) => {
 scenario('increments and usage stay within --namespace', 1, async (cluster, direct) => {
   const { rpc } = await proxyClient(cluster, {}, 'team/');
   await direct.kv.put('dir/outside', 'v');
+  await assert.rejects(rpc.traffic.top(), /not available through a proxy with --namespace/);
   await rpc.counter.increment({ key: 'dir/n', delta: 7n });
   assert.equal((await direct.kv.get('team/dir/n'))?.text, '7');
   await assert.rejects(rpc.counter.increment({ key: '', delta: 1n }), { reason: 'emptyKey' });

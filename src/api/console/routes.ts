@@ -34,6 +34,7 @@ import {
   PeerReport,
   recipientHeader,
 } from './peer-report.js';
+import { PEER_TICKET_PATH, PEER_TRAFFIC_PATH, type TrafficRoute } from './traffic-route.js';
 
 /** How long a member waits for a defragmentation that it has relayed. */
 const CONSOLE_RELAY_TIMEOUT_MS = 3_600_000;
@@ -58,6 +59,7 @@ export function addConsoleRoutes(
   routes: HttpRoutes,
   ports: ConsolePorts,
   history: MetricHistory,
+  traffic: TrafficRoute,
 ): void {
   const { server } = ports;
   const report = new PeerReport(server, history);
@@ -82,6 +84,7 @@ export function addConsoleRoutes(
   add('GET', 'cluster', 'user', (request) => report.get((message) => sendJson(request, message)));
   add('GET', 'history', 'user', (request) => sendHistory(server, history, request));
   add('POST', 'changes', 'user', (request) => sendChanges(ports, request));
+  add('GET', 'traffic', 'root', (request) => traffic.send(request));
   add('GET', 'hash', 'root', (request) => sendHash(ports, request));
   for (const action of ACTIONS) {
     add('POST', action, 'root', (request) =>
@@ -94,6 +97,7 @@ export function addConsolePeerRoutes(
   routes: HttpRoutes,
   ports: ConsolePorts,
   history: MetricHistory,
+  traffic: TrafficRoute,
 ): void {
   const { server } = ports;
   const add = (method: string, path: string, run: (exchange: HttpExchange) => void): void =>
@@ -104,6 +108,11 @@ export function addConsolePeerRoutes(
     });
   add('GET', PEER_STATUS_PATH, (exchange) => respondJson(exchange, localStatus(server)));
   add('GET', PEER_HISTORY_PATH, (exchange) => sendHistoryToPeer(history, exchange));
+  add('GET', PEER_TICKET_PATH, (exchange) => traffic.redeem(exchange));
+  add('GET', PEER_TRAFFIC_PATH, (exchange) => {
+    const request = new UserRequest(ports, exchange, PEER_TRAFFIC_PATH);
+    authorize(request, 'root', () => traffic.sendToPeer(request));
+  });
   for (const action of ACTIONS) {
     const path = `/members/console/${action}`;
     add('POST', path, (exchange) => {

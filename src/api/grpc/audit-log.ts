@@ -34,6 +34,10 @@ export interface AuditEntry {
   /** Further JSON members, each with a leading comma. */
   readonly fields: string;
   readonly revision: number;
+  /** Of a gRPC call, from any entry point: when it began, and the sizes of all its messages. */
+  readonly startedUs?: number;
+  readonly requestBytes?: number;
+  readonly responseBytes?: number;
 }
 
 /** After any other error, such as a timeout or NOSPACE, a write may have been applied. */
@@ -44,13 +48,16 @@ const REJECTIONS: ReadonlySet<number> = new Set([
 const SUMMARY_USER_LENGTH_MAX = 64;
 const OK = utf8(',"result":"OK"}\n');
 const REVISION = utf8(',"revision":');
+const REQUEST_BYTES = utf8(',"request_bytes":');
+const RESPONSE_BYTES = utf8(',"response_bytes":');
+const DURATION = utf8(',"duration_us":');
 
 export function isRejection({ code, rejectedFor }: GrpcStatus): boolean {
   return rejectedFor !== undefined || REJECTIONS.has(code);
 }
 
 export class AuditLog {
-  private readonly clock: Clock;
+  readonly clock: Clock;
   private readonly sink: AuditSink;
   private readonly anonymous: RejectionLimit;
   private readonly rejected: RejectionLimit;
@@ -106,6 +113,14 @@ export class AuditLog {
     buffer.add(caller.text);
     if (entry.description !== PutRequestDescription) buffer.add(utf8(fields));
     else if (request !== undefined) addPutFields(buffer, request);
+    if (entry.startedUs !== undefined) {
+      buffer.add(REQUEST_BYTES);
+      buffer.addInteger(entry.requestBytes ?? 0);
+      buffer.add(RESPONSE_BYTES);
+      buffer.addInteger(entry.responseBytes ?? 0);
+      buffer.add(DURATION);
+      buffer.addInteger(Math.round(this.clock.monotonicUs() - entry.startedUs));
+    }
     buffer.add(REVISION);
     buffer.addInteger(Math.max(0, entry.revision));
     buffer.add(result);

@@ -98,6 +98,9 @@ class AuditedCall implements CallObserver, AuditEntry {
   request: Uint8Array | undefined = undefined;
   fields = '';
   revision = 0;
+  readonly startedUs: number;
+  requestBytes = 0;
+  responseBytes = 0;
   /** The watch creations that await their responses, which come in order. */
   private watches: Uint8Array[] | undefined = undefined;
 
@@ -117,6 +120,7 @@ class AuditedCall implements CallObserver, AuditEntry {
     this.path = method.path;
     this.description = method.request;
     this.recorded = recorded;
+    this.startedUs = call.origin?.startedUs || ports.log.clock.monotonicUs();
     // Not at the end, because the call may invalidate its own token.
     const caller = callerOf(ports.server(), call);
     this.user = caller?.username ?? '';
@@ -131,6 +135,7 @@ class AuditedCall implements CallObserver, AuditEntry {
 
   received(sizeBytes: number, message?: Uint8Array): void {
     this.observer.received(sizeBytes);
+    this.requestBytes += sizeBytes;
     if (message === undefined) return;
     if (!this.method.clientStreaming) this.request = message;
     else if (this.description === WatchRequestDescription) this.receiveWatch(message);
@@ -148,6 +153,7 @@ class AuditedCall implements CallObserver, AuditEntry {
 
   sent(sizeBytes: number, message?: SentMessage): void {
     this.observer.sent(sizeBytes);
+    this.responseBytes += sizeBytes;
     if (message === undefined) return;
     if (!this.method.serverStreaming) {
       const head = headOf(message);

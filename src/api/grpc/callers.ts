@@ -10,7 +10,7 @@
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { AUTH_CHANGES_OUTLIVED_MAX } from '../../base/limits.js';
-import type { GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
+import type { CallOrigin, GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import type { Proposal } from '../../server/requests/propose.js';
 import type { Answer } from '../../server/state/applied.js';
 import { recordOf } from '../methods/records.js';
@@ -22,7 +22,7 @@ import type { MemberView, WriteServer } from '../server-views.js';
 const STREAM_TOKEN_CHECK_MS = 5000;
 
 /** What tells who somebody is. */
-export type Caller = Pick<ServerCall, 'metadata' | 'peer'>;
+export type Caller = Pick<ServerCall, 'metadata' | 'peer' | 'origin'>;
 
 const BEARER = 'Bearer ';
 /** The JSON gateway calls with a certificate of its own, which says nothing about its client. */
@@ -147,12 +147,25 @@ export function identityOf(server: MemberView, call: Caller): Identity | EtcdErr
   if (!auth.isEnabled) return NOBODY;
   const token = tokenOf(call);
   if (token !== undefined) {
-    return auth.identify(token) ?? Errors.invalidAuthToken;
+    const identity = auth.identify(token);
+    const { origin } = call;
+    if (origin !== undefined) origin.user ||= identity?.username ?? '';
+    return identity ?? Errors.invalidAuthToken;
   }
   const isOwn = server.options.clientCertAuth && call.metadata(GATEWAY_MARK) === undefined;
   const certificate = isOwn ? call.peer.certificate : undefined;
   if (certificate === undefined) return NOBODY;
   return { username: certificate.commonName, authRevision: auth.revision };
+}
+
+/**
+ * The caller's name for reports: its token's user, or else its certificate's common name. Checking a
+ * token renews it, so a call that has been identified is not checked again.
+ */
+export function userOf(server: MemberView | undefined, call: CallOrigin): string {
+  const isUnchecked = call.user === undefined && recordOf(call.path)?.access !== 'nothing';
+  if (isUnchecked && server?.isRunning()) identityOf(server, call);
+  return call.user ?? call.peer.certificate?.commonName ?? '';
 }
 
 /** Why he may not call; `need`: what the table says, where a request does not need more. */

@@ -40,7 +40,7 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { answer, goOnIfRoom } from './answers.js';
-import { callerRefusal, hasAged, identityOf, writeFor } from './callers.js';
+import { callerRefusal, hasAged, identityOf, writeFor, userOf } from './callers.js';
 import { putsAfterOpenDelete } from './duplicate-keys.js';
 import type { Handlers } from './handlers.js';
 import { headerOnly } from './headers.js';
@@ -55,6 +55,7 @@ import { discardedError, LargeReads, responseOfWrite } from './large-responses.j
 import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
+import { withRequest } from './slow-requests.js';
 
 /** RANGE_HEAD_BYTES for a tenant, whose lists must not delay other tenants with full collections. */
 const TENANT_RANGE_HEAD_BYTES = 262_144;
@@ -65,6 +66,8 @@ const PUT_AFTER_OPEN_DELETE = etcdError(
 );
 
 export function kvHandlers(server: KvServer): Handlers<'KV'> {
+  server.requests.times.describe = (fields, call) =>
+    withRequest(fields, call, userOf(server, call));
   const kv = new KvService(server);
   return {
     'KV.Range': (call, request) => kv.range(call, request),
@@ -106,7 +109,7 @@ class KvService {
     }
     this.server.read((refusal) => {
       if (refusal !== undefined) {
-        times.ended(RequestKind.range, false, sinceUs);
+        times.ended(RequestKind.range, false, sinceUs, call.origin);
         call.fail(refusal);
       } else if (!call.isOver()) this.readRange(request, call, sinceUs);
     });
@@ -128,7 +131,7 @@ class KvService {
     const who = this.readerOfKeys(request, call);
     if (who === undefined) {
       largeReads.release(call);
-      times.ended(RequestKind.range, false, sinceUs);
+      times.ended(RequestKind.range, false, sinceUs, call.origin);
       return;
     }
     const beganUs = times.nowUs();
@@ -141,7 +144,7 @@ class KvService {
         return;
       }
       times.rangeRead(!isEtcdError(result), beganUs);
-      times.ended(RequestKind.range, !isEtcdError(result), sinceUs);
+      times.ended(RequestKind.range, !isEtcdError(result), sinceUs, call.origin);
       if (hasAged(this.server, who)) {
         if (!isEtcdError(result)) result.tail?.cancel();
         call.fail(Errors.authOldRevision);
@@ -337,7 +340,7 @@ class KvService {
     const sinceUs = times.nowUs();
     const attempt = largeReads.begin(call);
     const respond = (result: TxnResult | EtcdError): void => {
-      times.ended(READONLY_TXN, !isEtcdError(result), sinceUs);
+      times.ended(READONLY_TXN, !isEtcdError(result), sinceUs, call.origin);
       largeReads.release(call);
       if (hasAged(this.server, who)) call.fail(Errors.authOldRevision);
       else if (isEtcdError(result)) call.fail(result);

@@ -25,7 +25,7 @@ function told(path: string, request: Uint8Array): LogFields {
   const log = loggerTo((_level, _message, fields) => lines.push(fields));
   const address = { kind: 'tcp', host: '10.0.0.9', port: 4711 } as const;
   const peer = { address, certificate: undefined, secure: false };
-  logSlowRequest(log, { path, peer, request, answerBytes: 30, tookUs: 500_000 });
+  logSlowRequest(log, { path, peer, request, answerBytes: 30, tookUs: 500_000 }, 'web');
   assert.equal(lines.length, 1);
   return lines[0] ?? {};
 }
@@ -35,6 +35,7 @@ test('a slow put, and whose it was', () => {
   assert.deepEqual(told('/etcdserverpb.KV/Put', request), {
     'time spent': '500ms',
     remote: '10.0.0.9:4711',
+    user: 'web',
     'response type': '/etcdserverpb.KV/Put',
     'request size': request.length,
     'response size': 30,

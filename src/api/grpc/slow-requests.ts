@@ -3,15 +3,17 @@
 // log leaves out: so what was asked is looked at only for a line that is written.
 // Source: etcd server/etcdserver/api/v3rpc/interceptor.go.
 
-import type { Logger } from '../../base/log.js';
+import type { LogFields, Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import type { SlowCall } from '../../rpc/grpc/slow-calls.js';
 import { ProtobufError } from '../../wire/protobuf.js';
 import { CONTENT_CHARACTERS_MAX } from '../methods/log-text.js';
 import { recordOf } from '../methods/records.js';
+import type { CallOrigin, Peer } from '../../rpc/server-call.js';
 
 /** What is no message was refused as such, after it had waited to be let in. */
-function contentOf({ path, request }: SlowCall): string {
+function contentOf({ path, request }: Pick<CallOrigin, 'path' | 'request'>): string {
+  if (request === undefined) return '';
   try {
     const record = recordOf(path);
     return record?.logText?.(record.request.decode(request)) ?? '';
@@ -21,12 +23,11 @@ function contentOf({ path, request }: SlowCall): string {
   }
 }
 
-export function logSlowRequest(log: Logger, call: SlowCall): void {
+export function logSlowRequest(log: Logger, call: SlowCall, user = ''): void {
   const { path, peer, request, answerBytes, tookUs } = call;
-  const { address } = peer;
   log.warn('request stats', {
     'time spent': durationText(tookUs),
-    remote: address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path,
+    ...callerFields(peer, user),
     'response type': path,
     'request size': request.length,
     'response size': answerBytes,
@@ -34,4 +35,21 @@ export function logSlowRequest(log: Logger, call: SlowCall): void {
       return contentOf(call).slice(0, CONTENT_CHARACTERS_MAX);
     },
   });
+}
+
+/** Adds a request to the fields of `apply request took too long`. */
+export function withRequest(fields: LogFields, call: CallOrigin, user: string): LogFields {
+  return {
+    ...fields,
+    ...callerFields(call.peer, user),
+    get request() {
+      return contentOf(call).slice(0, CONTENT_CHARACTERS_MAX);
+    },
+    response: `size:${call.answerBytes}`,
+  };
+}
+
+function callerFields({ address }: Peer, user: string): LogFields {
+  const remote = address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;
+  return user === '' ? { remote } : { remote, user: user.slice(0, CONTENT_CHARACTERS_MAX) };
 }

@@ -112,9 +112,9 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   readonly stalled: Watcher[] = [];
   private readonly service: WatchService;
   private readonly server: WatchServer;
-  private readonly call: ServerCall;
+  readonly call: ServerCall;
   private readonly pace: ConnectionPace;
-  private readonly watchers = new Map<bigint, Watcher>();
+  readonly watchers = new Map<bigint, Watcher>();
   /** Of the watchers that can see tenants' keys, and the auth revision at which all were valid. */
   private grants: Map<Watcher, WatchGrant> | undefined;
   private grantsRevision = 0;
@@ -431,6 +431,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     if (this.hasEnded || !this.checkGrants()) return;
     this.pace.count();
     this.service.events.value += batch.count;
+    this.call.origin?.noteEvents(watcher, batch);
     const header = this.server.header(batch.headerRevision);
     if (this.quiet.size > 0 && this.quiet.has(watcher)) this.quiet.set(watcher, false);
     const message = this.service.messages.whole(header, watcher.id, batch);

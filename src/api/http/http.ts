@@ -17,6 +17,7 @@ import { REPAIR_PATH } from '../../server/repair/protocol.js';
 import { MeteredSocket } from '../console/metered-socket.js';
 import { MetricHistory } from '../console/metric-history.js';
 import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
+import { TrafficRoute } from '../console/traffic-route.js';
 import type { AuditLog } from '../grpc/audit-log.js';
 import { addV2 } from '../v2/v2-routes.js';
 import { addConsole } from './console.js';
@@ -86,8 +87,9 @@ function addPages(
     gateway.answerConsole(exchange, new MeteredSocket(ports.server.host.clock)),
   );
   const history = new MetricHistory(ports.server);
-  addConsoleRoutes(routes, ports, history);
-  addConsolePeerRoutes(peer, ports, history);
+  const traffic = new TrafficRoute(ports);
+  addConsoleRoutes(routes, ports, history, traffic);
+  addConsolePeerRoutes(peer, ports, history, traffic);
 }
 
 /** What the other members may ask. */

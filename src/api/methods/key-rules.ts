@@ -2,7 +2,7 @@
 // Source: etcd client/v3/namespace.
 
 import { COUNTER_BYTES_MAX } from '../../base/counter-value.js';
-import { type EtcdError, Errors } from '../../base/errors.js';
+import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
 import {
   newPutRequest,
   type RequestOp,
@@ -138,3 +138,14 @@ function answerWithout(space: Namespace, answer: ResponseOp): ResponseOp {
     },
   };
 }
+
+/** A report covers the whole keyspace, so a namespace must not pass it on. */
+export const TRAFFIC_KEYS = {
+  request: () =>
+    etcdError(
+      Code.failedPrecondition,
+      'traffic reports are not available through a proxy with --namespace',
+    ),
+  response: (_space, response) => response,
+  writes: () => undefined,
+} satisfies KeysOf<'Traffic.Top'>;

@@ -11,6 +11,7 @@ import {
   PUT_KEYS,
   RANGE_KEYS,
   RANGE_STREAM_KEYS,
+  TRAFFIC_KEYS,
   TXN_KEYS,
   USAGE_KEYS,
 } from './key-rules.js';
@@ -176,13 +177,20 @@ const RULES = {
     ...VERBATIM,
   },
 
-  'Lock.Lock': { access: 'calls', backpressure: 'none', audit: ['name', 'lease'], ...VERBATIM },
+  'Lock.Lock': {
+    access: 'calls',
+    backpressure: 'none',
+    audit: ['name', 'lease'],
+    waitsForOthers: true,
+    ...VERBATIM,
+  },
   'Lock.Unlock': { access: 'calls', backpressure: 'none', audit: ['key'], ...VERBATIM },
 
   'Election.Campaign': {
     access: 'calls',
     backpressure: 'none',
     audit: ['name', 'lease'],
+    waitsForOthers: true,
     ...VERBATIM,
   },
   'Election.Proclaim': {
@@ -219,6 +227,16 @@ const RULES = {
     audit: ['prefix'],
     keys: USAGE_KEYS,
     tenant: 'unchanged',
+  },
+
+  'Traffic.Top': {
+    access: 'root',
+    backpressure: 'wait',
+    audit: [],
+    keys: TRAFFIC_KEYS,
+    tenant: 'unchanged',
+    learner: 'serves',
+    staleReplica: 'serves',
   },
 
   'Tenant.TenantAdd': { access: 'root', backpressure: 'wait', audit: ['name'] },

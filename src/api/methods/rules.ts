@@ -47,6 +47,8 @@ export interface Rules<Request = object, Response = object> {
   readonly tenant?: 'translated' | 'custom' | 'unchanged';
   readonly skipsRateLimit?: true;
   readonly clearsProxyCache?: true;
+  /** It blocks until another client acts, so traffic accounting ignores its duration. */
+  readonly waitsForOthers?: true;
   /** The stream ends by itself, so a server that stops lets it finish. */
   readonly isFinite?: true;
   /** A learner rejects all other calls. */

@@ -9,6 +9,7 @@ import type { Timers } from '../../host/host.js';
 import type { CallTrace } from '../../rpc/call-trace.js';
 import type {
   CallEvents,
+  CallOrigin,
   CancelReason,
   Peer,
   ResponseTail,
@@ -134,6 +135,10 @@ export class TranslatedCall implements ServerCall {
 
   get space(): KeySpace | undefined {
     return this.translation.space;
+  }
+
+  get origin(): CallOrigin | undefined {
+    return this.call.origin;
   }
 
   get share(): CallShare | undefined {

@@ -111,8 +111,8 @@ export class Invocation implements CommandContext {
     const { createClient } = await import('./connect.js');
     const client = await createClient(this, endpoints ?? (await this.endpoints()), side);
     this.clients.push(client);
-    // `doctor` has the causes in its report.
-    if (this.command.name !== 'doctor') this.hints.add(client, side);
+    // `doctor` and `top` have the causes in their reports.
+    if (!['doctor', 'top'].includes(this.command.name)) this.hints.add(client, side);
     return client;
   }
 

@@ -146,6 +146,15 @@ export class WatchFeed {
     );
   }
 
+  /** The revisions that have not been examined for this watcher yet. */
+  lagOf(watcher: Watcher): number {
+    const index = watcher.interest?.index;
+    if (index === this.synced) return 0;
+    const walk = this.walks.find(({ catchUp }) => catchUp.index === index);
+    const next = Math.max(watcher.next, walk?.catchUp.deliveredTo ?? 0);
+    return Math.max(0, this.store.currentRevision + 1 - next);
+  }
+
   /** Another store takes over, with the same history and more: everybody looks what is missing. */
   moveTo(store: Store): void {
     for (const { catchUp } of this.walks) {

@@ -21,6 +21,7 @@ import type { DeadlineWheel, WheelItem } from '../deadline-wheel.js';
 import type {
   CallKind,
   CallObserver,
+  CallOrigin,
   CancelReason,
   Peer,
   RunningCall,
@@ -29,6 +30,7 @@ import type {
 import type { CallShare } from '../share.js';
 import type { GrpcServerOptions } from './grpc-options.js';
 import type { SlowCalls } from './slow-calls.js';
+import type { EventTotals, WatchedKeys } from '../call-meter.js';
 
 export interface CallServer {
   readonly options: GrpcServerOptions;
@@ -52,7 +54,7 @@ interface ConnectionTotal {
 }
 
 export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
-  implements WheelItem, GateCall
+  implements WheelItem, GateCall, CallOrigin
 {
   abstract readonly path: string;
   abstract readonly peer: Peer;
@@ -63,13 +65,15 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   share: CallShare | undefined = undefined;
   /** The size of all messages sent so far. */
   answerBytes = 0;
+  isStream = false;
+  user: string | undefined = undefined;
 
   protected readonly server: CallServer;
   /** Without a gate, responses pass by reference to a caller that bounds its own calls. */
   protected gate: Gate;
   protected over = false;
   /** Of a unary call or a server stream. It is charged from `keep` to `end`. */
-  protected request: Uint8Array | undefined = undefined;
+  request: Uint8Array | undefined = undefined;
   /** `admit` has run. `report` is set only if it also succeeded. */
   protected isObserved = false;
   protected report: CallObserver | undefined = undefined;
@@ -78,7 +82,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   private connection: ConnectionTotal | undefined = undefined;
   private cancelListener: ((reason: CancelReason) => void) | undefined = undefined;
   /** 0 unless the call is unary and slow calls are logged. */
-  private startedUs = 0;
+  startedUs = 0;
   /** The lane of its reservation; 'now' if it has none. */
   private place: LaneName = 'now';
   /** The lane that refused it last. It waits there while `roomListener` is set. */
@@ -91,6 +95,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     this.deadlineUs = deadlineUs;
   }
 
+  abstract metadata(name: string): string | undefined;
   protected abstract writeStatus(status: GrpcStatus): void;
   /** Charges later responses to the tenant. */
   protected abstract useBudgetsOf(share: CallShare): void;
@@ -120,6 +125,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   protected admit(this: this & RunningCall, kind: CallKind): boolean {
     const { observer, intercept } = this.server.options;
     if (kind === 'unary') this.startedUs = this.server.slowCalls?.nowUs() ?? 0;
+    else this.isStream = true;
     this.isObserved = true;
     const report = observer?.started(this, kind);
     if (this.request !== undefined) report?.received(this.request.length, this.request);
@@ -203,6 +209,25 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   protected noteSent(sizeBytes: number, message: SentMessage): void {
     this.answerBytes += sizeBytes;
     this.report?.sent(sizeBytes, message);
+    if (this.isStream) this.server.options.meter?.sent(this, sizeBytes, this.nowUs());
+  }
+
+  /** A message of a client stream. */
+  protected noteReceived(message: Uint8Array): void {
+    this.report?.received(message.length, message);
+    this.server.options.meter?.received(this, message, this.nowUs());
+  }
+
+  noteEvents(keys: WatchedKeys, events: EventTotals): void {
+    this.server.options.meter?.delivered(this, keys, events);
+  }
+
+  get origin(): CallOrigin {
+    return this;
+  }
+
+  private nowUs(): number {
+    return this.server.slowCalls?.turnUs || this.server.options.clock.monotonicUs();
   }
 
   noteThrottled(): void {
@@ -257,6 +282,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     const { server, request } = this;
     const requestBytes = this.requestBytes();
     if (this.startedUs > 0 && request) server.slowCalls?.ended(this, request, this.startedUs);
+    server.options.meter?.ended(this, code, this.nowUs());
     if (this.connection !== undefined) this.connection.requestsBytes -= requestBytes;
     this.share?.requests.add(-requestBytes);
     server.requests.bytes -= requestBytes;

@@ -339,7 +339,7 @@ export class Http2ServerCall
 
   onDelivered(message: Uint8Array, wireBytes: number): void {
     this.stream.digest(wireBytes);
-    this.report?.received(message.length, message);
+    this.noteReceived(message);
   }
 
   /** The message as it was before the client packed it; undefined: the call has failed. */

@@ -3,8 +3,15 @@
 import type { EtcdError } from '../../base/errors.js';
 import type { Clock, Compression, Timers } from '../../host/host.js';
 import type { OnDisconnect } from '../disconnect-log.js';
-import type { CallKind, GrpcMethods, GrpcObserver, RunningCall } from '../server-call.js';
+import type {
+  CallKind,
+  CallOrigin,
+  GrpcMethods,
+  GrpcObserver,
+  RunningCall,
+} from '../server-call.js';
 import type { SlowCallsOptions } from './slow-calls.js';
+import type { CallMeter } from '../call-meter.js';
 
 export interface GrpcServerOptions {
   readonly clock: Clock;
@@ -36,4 +43,6 @@ export interface GrpcServerOptions {
   readonly onDisconnect?: OnDisconnect;
   readonly observer?: GrpcObserver;
   readonly slowCalls?: SlowCallsOptions;
+  /** It needs `slowCalls`, which times the calls. */
+  readonly meter?: CallMeter<CallOrigin> | undefined;
 }

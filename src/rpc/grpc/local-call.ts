@@ -203,7 +203,7 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
     while (this.events !== undefined && !this.isPaused && !this.over && this.held.length > 0) {
       const message = this.held.shift();
       if (message === undefined) return;
-      this.report?.received(message.length, message);
+      this.noteReceived(message);
       this.events.onMessage(message);
     }
     if (this.owesTaken && this.held.length === 0) this.arrangeDelivery();

@@ -5,7 +5,7 @@
 // hundreds of times as long as a turn.
 
 import type { Clock, Timers } from '../../host/host.js';
-import type { Peer } from '../server-call.js';
+import type { CallOrigin, Peer } from '../server-call.js';
 
 export interface SlowCall {
   readonly path: string;
@@ -17,7 +17,7 @@ export interface SlowCall {
 
 export interface SlowCallsOptions {
   readonly limitMs: number;
-  readonly tell: (call: SlowCall) => void;
+  readonly tell: (call: SlowCall, origin: CallOrigin) => void;
 }
 
 export class SlowCalls {
@@ -25,7 +25,7 @@ export class SlowCalls {
   private readonly timers: Timers;
   private readonly options: SlowCallsOptions;
   /** When this turn began; 0: nobody has asked yet. */
-  private turnUs = 0;
+  turnUs = 0;
 
   constructor(
     { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
@@ -46,11 +46,11 @@ export class SlowCalls {
   }
 
   /** HOT: bench/micro/grpc. */
-  ended(call: Omit<SlowCall, 'request' | 'tookUs'>, request: Uint8Array, startedUs: number): void {
+  ended(call: CallOrigin, request: Uint8Array, startedUs: number): void {
     const tookUs = this.nowUs() - startedUs;
     if (tookUs <= this.options.limitMs * 1000) return;
     const { path, peer, answerBytes } = call;
-    this.options.tell({ path, peer, request, answerBytes, tookUs });
+    this.options.tell({ path, peer, request, answerBytes, tookUs }, call);
   }
 
   private readonly endTurn = (): void => {

@@ -31,3 +31,15 @@ test('equal shares, and a warning for the slow', () => {
   assert.equal(valueOf('slow_apply_total'), 1);
   assert.deepEqual(lines, ['warn apply request took too long']);
 });
+
+test('the warning names the key and the user of the last request', () => {
+  const lines = [];
+  const log = loggerTo((_level, _message, fields) =>
+    lines.push([fields['last-key'], fields['last-user']]),
+  );
+  const times = new ApplyTimes({ log, metrics: serverMetrics(new Registry()), slowMs: 100 });
+  const txn = { success: [{ requestDeleteRange: { key: '/jobs/' } }] };
+  times.add(RequestKind.txn, true, { header: { username: 'web' }, txn });
+  times.settle(200_000);
+  assert.deepEqual(lines, [['/jobs/', 'web']]);
+});

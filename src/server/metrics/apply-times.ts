@@ -4,11 +4,15 @@
 // was applied in between shares the time. An entry that takes several turns has its own.
 // Source: etcd server/etcdserver/apply/uber_applier.go (dispatch), txn/{metrics,util}.go.
 
-import type { Logger } from '../../base/log.js';
+import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
+import type { LogFields, Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
+import type { InternalRaftRequest } from '../../wire/gen/etcdserverpb.js';
 import type { ServerMetrics } from './metrics.js';
 import { HistogramsByKind } from './request-names.js';
 import { SharedTimes } from './shared-times.js';
+
+const LOGGED_LENGTH_MAX = 1000;
 
 export interface ApplyTimesPorts {
   readonly log: Logger;
@@ -20,6 +24,8 @@ export class ApplyTimes {
   private readonly ports: ApplyTimesPorts;
   private readonly times: SharedTimes;
   private sinceUs = 0;
+  /** An entry that takes several event-loop iterations is the last of its batch. */
+  private last: InternalRaftRequest | undefined;
 
   constructor(ports: ApplyTimesPorts) {
     const labelsOf = (kind: string, success: string) => [kind, success, 'v3'];
@@ -33,7 +39,8 @@ export class ApplyTimes {
   }
 
   /** HOT: bench/load put. */
-  add(kind: number, success: boolean): void {
+  add(kind: number, success: boolean, request?: InternalRaftRequest): void {
+    this.last = request;
     this.times.add(kind, success);
   }
 
@@ -45,6 +52,8 @@ export class ApplyTimes {
   settle(nowUs: number): void {
     const { count } = this.times;
     if (count === 0) return;
+    const { last } = this;
+    this.last = undefined;
     const tookUs = nowUs - this.sinceUs;
     this.sinceUs = nowUs;
     this.times.settle(tookUs);
@@ -57,6 +66,18 @@ export class ApplyTimes {
       'expected-duration': durationText(slowMs * 1000),
       prefix: '',
       'request-count': count,
+      ...(last && fieldsOf(last)),
     });
   }
+}
+
+/** A log entry has no client address. The member that proposed it logs that in `request stats`. */
+function fieldsOf({ header, put, deleteRange, txn }: InternalRaftRequest): LogFields {
+  const first = txn?.success[0] ?? txn?.failure[0];
+  const keyed =
+    put ?? deleteRange ?? first?.requestPut ?? first?.requestDeleteRange ?? first?.requestRange;
+  return {
+    ...(keyed && { 'last-key': fromUtf8(fromLatin1(keyed.key.slice(0, LOGGED_LENGTH_MAX))) }),
+    ...(header?.username && { 'last-user': header.username.slice(0, LOGGED_LENGTH_MAX) }),
+  };
 }

@@ -6,13 +6,14 @@
 // Source: etcd server/etcdserver/v3_server.go (Range, Txn, processInternalRaftRequestOnce),
 // server/etcdserver/txn/{metrics,util}.go.
 
-import type { Logger } from '../../base/log.js';
+import type { LogFields, Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import type { Clock, Timers } from '../../host/host.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { ServerMetrics } from './metrics.js';
 import { HistogramsByKind, READONLY_TXN } from './request-names.js';
 import { SharedTimes } from './shared-times.js';
+import type { CallOrigin } from '../../rpc/server-call.js';
 
 export interface RequestTimesPorts {
   readonly host: { readonly clock: Clock; readonly timers: Timers };
@@ -28,9 +29,14 @@ interface Group {
   readonly success: boolean;
   readonly sinceUs: number;
   count: number;
+  /** The call with the largest response, except for `latest`, which may not have responded yet. */
+  largest: CallOrigin | undefined;
+  latest: CallOrigin | undefined;
 }
 
 export class RequestTimes {
+  /** Adds a call's client and keys to a log line. The API sets it, because it knows the methods. */
+  describe: ((fields: LogFields, call: CallOrigin) => LogFields) | undefined;
   private readonly ports: RequestTimesPorts;
   private readonly requests: HistogramsByKind;
   /** The work of the store for ranges, without any waiting. */
@@ -59,11 +65,14 @@ export class RequestTimes {
   }
 
   /** HOT: bench/load. Whether it was answered, or nobody knows what became of it. */
-  ended(kind: number, success: boolean, sinceUs: number): void {
+  ended(kind: number, success: boolean, sinceUs: number, call?: CallOrigin): void {
     const last = this.groups[this.groups.length - 1];
-    if (last?.sinceUs === sinceUs && last.kind === kind && last.success === success) last.count++;
-    else {
-      this.groups.push({ kind, success, sinceUs, count: 1 });
+    if (last?.sinceUs === sinceUs && last.kind === kind && last.success === success) {
+      last.count++;
+      last.largest = largestOf(last);
+      last.latest = call;
+    } else {
+      this.groups.push({ kind, success, sinceUs, count: 1, largest: call, latest: call });
       this.arrange();
     }
   }
@@ -99,15 +108,22 @@ export class RequestTimes {
   };
 
   /** Writes are judged by their apply. */
-  private tellOfSlow({ kind, count }: Group, tookUs: number): void {
+  private tellOfSlow(group: Group, tookUs: number): void {
+    const { kind, count } = group;
     if (kind !== RequestKind.range && kind !== READONLY_TXN) return;
     const { metrics, log, slowMs } = this.ports;
     metrics.slowApplies.value += count;
-    log.warn('apply request took too long', {
+    const fields = {
       took: durationText(tookUs),
       'expected-duration': durationText(slowMs * 1000),
       prefix: kind === READONLY_TXN ? 'read-only txn ' : 'read-only range ',
       'request-count': count,
-    });
+    };
+    const call = largestOf(group);
+    log.warn('apply request took too long', (call && this.describe?.(fields, call)) ?? fields);
   }
+}
+
+function largestOf({ largest, latest }: Group): CallOrigin | undefined {
+  return (latest?.answerBytes ?? -1) > (largest?.answerBytes ?? -1) ? latest : largest;
 }

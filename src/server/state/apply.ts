@@ -332,7 +332,7 @@ export class ApplyLoop {
     const waits = isOurs && this.ports.isWaiting(counter);
     this.kv.author = request.header;
     this.dispatch(request, waits ? counter : undefined, (outcome) => {
-      this.times.add(kindOf(request), !isEtcdError(outcome));
+      this.times.add(kindOf(request), !isEtcdError(outcome), request);
       finish();
       if (waits) this.answer(counter, outcome);
       else if (outcome === Errors.noSpace) this.raiseNoSpace(() => undefined);

@@ -1,4 +1,4 @@
-// Made by tools/gen-proto.ts from proto/etcdts-counter.proto, proto/etcdts-sasl.proto, proto/etcdts-tenant.proto, proto/etcdts-usage.proto: change those and run `npm run gen`.
+// Made by tools/gen-proto.ts from proto/etcdts-counter.proto, proto/etcdts-sasl.proto, proto/etcdts-tenant.proto, proto/etcdts-traffic.proto, proto/etcdts-usage.proto: change those and run `npm run gen`.
 //
 // Per message M: newM, sizeM, encodeM, writeM, decodeM for everybody; mergeM and prependM for
 // the other generated modules; MDescription for code that walks over fields.
@@ -1822,6 +1822,1521 @@ export const TenantListResponseDescription: DescriptionOf<TenantListResponse> = 
       presenceBit: 0,
       oneof: undefined,
       message: () => TenantInfoDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TopRequest {
+  windowSeconds: number;
+}
+
+export function newTopRequest(init?: Partial<TopRequest>): TopRequest {
+  if (init === undefined) {
+    return {
+      windowSeconds: 0,
+    };
+  }
+  return {
+    windowSeconds: init.windowSeconds ?? 0,
+  };
+}
+
+export function sizeTopRequest(m: TopRequest): number {
+  let n = 0;
+  if (m.windowSeconds !== 0) n += 1 + sizeVarint(m.windowSeconds);
+  return n;
+}
+
+export function prependTopRequest(m: TopRequest, w: Writer): void {
+  if (m.windowSeconds !== 0) {
+    w.varint(m.windowSeconds);
+    w.byte(8);
+  }
+}
+
+export function encodeTopRequest(m: TopRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTopRequest(m), arena);
+  prependTopRequest(m, w);
+  return written(w);
+}
+
+export function writeTopRequest(m: TopRequest, w: Writer): void {
+  const end = w.at + sizeTopRequest(m);
+  w.at = end;
+  prependTopRequest(m, w);
+  w.at = end;
+}
+
+export function decodeTopRequest(bytes: Uint8Array): TopRequest {
+  const m = newTopRequest();
+  mergeTopRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTopRequest(m: TopRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8: {
+        m.windowSeconds = r.uint32();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TopRequestDescription: DescriptionOf<TopRequest> = {
+  name: 'etcdts.v1.TopRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTopRequest,
+  encode: encodeTopRequest,
+  decode: decodeTopRequest,
+  fields: [
+    {
+      number: 1,
+      name: 'window_seconds',
+      jsonName: 'windowSeconds',
+      property: 'windowSeconds',
+      type: 'uint32',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TrafficSubject {
+  user: string;
+  host: string;
+  port: number;
+  method: string;
+  key: string;
+  scope: string;
+}
+
+export function newTrafficSubject(init?: Partial<TrafficSubject>): TrafficSubject {
+  if (init === undefined) {
+    return {
+      user: '',
+      host: '',
+      port: 0,
+      method: '',
+      key: '',
+      scope: '',
+    };
+  }
+  return {
+    user: init.user ?? '',
+    host: init.host ?? '',
+    port: init.port ?? 0,
+    method: init.method ?? '',
+    key: init.key ?? '',
+    scope: init.scope ?? '',
+  };
+}
+
+export function sizeTrafficSubject(m: TrafficSubject): number {
+  let n = 0;
+  if (m.user.length !== 0) n += 1 + sizeBlock(sizeText(m.user));
+  if (m.host.length !== 0) n += 1 + sizeBlock(sizeText(m.host));
+  if (m.port !== 0) n += 1 + sizeVarint(m.port);
+  if (m.method.length !== 0) n += 1 + sizeBlock(sizeText(m.method));
+  if (m.key.length !== 0) n += 1 + sizeBlock(m.key.length);
+  if (m.scope.length !== 0) n += 1 + sizeBlock(sizeText(m.scope));
+  return n;
+}
+
+export function prependTrafficSubject(m: TrafficSubject, w: Writer): void {
+  if (m.scope.length !== 0) {
+    w.text(m.scope);
+    w.byte(50);
+  }
+  if (m.key.length !== 0) {
+    w.key(m.key);
+    w.byte(42);
+  }
+  if (m.method.length !== 0) {
+    w.text(m.method);
+    w.byte(34);
+  }
+  if (m.port !== 0) {
+    w.varint(m.port);
+    w.byte(24);
+  }
+  if (m.host.length !== 0) {
+    w.text(m.host);
+    w.byte(18);
+  }
+  if (m.user.length !== 0) {
+    w.text(m.user);
+    w.byte(10);
+  }
+}
+
+export function encodeTrafficSubject(m: TrafficSubject, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTrafficSubject(m), arena);
+  prependTrafficSubject(m, w);
+  return written(w);
+}
+
+export function writeTrafficSubject(m: TrafficSubject, w: Writer): void {
+  const end = w.at + sizeTrafficSubject(m);
+  w.at = end;
+  prependTrafficSubject(m, w);
+  w.at = end;
+}
+
+export function decodeTrafficSubject(bytes: Uint8Array): TrafficSubject {
+  const m = newTrafficSubject();
+  mergeTrafficSubject(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTrafficSubject(m: TrafficSubject, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.user = r.text();
+        break;
+      }
+      case 18: {
+        m.host = r.text();
+        break;
+      }
+      case 24: {
+        m.port = r.uint32();
+        break;
+      }
+      case 34: {
+        m.method = r.text();
+        break;
+      }
+      case 42: {
+        m.key = r.key();
+        break;
+      }
+      case 50: {
+        m.scope = r.text();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TrafficSubjectDescription: DescriptionOf<TrafficSubject> = {
+  name: 'etcdts.v1.TrafficSubject',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTrafficSubject,
+  encode: encodeTrafficSubject,
+  decode: decodeTrafficSubject,
+  fields: [
+    {
+      number: 1,
+      name: 'user',
+      jsonName: 'user',
+      property: 'user',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'host',
+      jsonName: 'host',
+      property: 'host',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'port',
+      jsonName: 'port',
+      property: 'port',
+      type: 'uint32',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'method',
+      jsonName: 'method',
+      property: 'method',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 5,
+      name: 'key',
+      jsonName: 'key',
+      property: 'key',
+      type: 'bytes',
+      kind: 'key',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 6,
+      name: 'scope',
+      jsonName: 'scope',
+      property: 'scope',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TrafficRow {
+  subject: TrafficSubject | undefined;
+  requests: number;
+  receivedBytes: number;
+  sentBytes: number;
+  timeUs: number;
+  errors: number;
+  events: number;
+  estimated: boolean;
+  samples: number;
+}
+
+export function newTrafficRow(init?: Partial<TrafficRow>): TrafficRow {
+  if (init === undefined) {
+    return {
+      subject: undefined,
+      requests: 0,
+      receivedBytes: 0,
+      sentBytes: 0,
+      timeUs: 0,
+      errors: 0,
+      events: 0,
+      estimated: false,
+      samples: 0,
+    };
+  }
+  return {
+    subject: init.subject,
+    requests: init.requests ?? 0,
+    receivedBytes: init.receivedBytes ?? 0,
+    sentBytes: init.sentBytes ?? 0,
+    timeUs: init.timeUs ?? 0,
+    errors: init.errors ?? 0,
+    events: init.events ?? 0,
+    estimated: init.estimated ?? false,
+    samples: init.samples ?? 0,
+  };
+}
+
+export function sizeTrafficRow(m: TrafficRow): number {
+  let n = 0;
+  if (m.subject !== undefined) n += 1 + sizeBlock(sizeTrafficSubject(m.subject));
+  if (m.requests !== 0) n += 1 + sizeVarint(m.requests);
+  if (m.receivedBytes !== 0) n += 1 + sizeVarint(m.receivedBytes);
+  if (m.sentBytes !== 0) n += 1 + sizeVarint(m.sentBytes);
+  if (m.timeUs !== 0) n += 1 + sizeVarint(m.timeUs);
+  if (m.errors !== 0) n += 1 + sizeVarint(m.errors);
+  if (m.events !== 0) n += 1 + sizeVarint(m.events);
+  if (m.estimated) n += 1 + 1;
+  if (m.samples !== 0) n += 1 + sizeVarint(m.samples);
+  return n;
+}
+
+export function prependTrafficRow(m: TrafficRow, w: Writer): void {
+  if (m.samples !== 0) {
+    w.varint(m.samples);
+    w.byte(72);
+  }
+  if (m.estimated) {
+    w.byte(m.estimated ? 1 : 0);
+    w.byte(64);
+  }
+  if (m.events !== 0) {
+    w.varint(m.events);
+    w.byte(56);
+  }
+  if (m.errors !== 0) {
+    w.varint(m.errors);
+    w.byte(48);
+  }
+  if (m.timeUs !== 0) {
+    w.varint(m.timeUs);
+    w.byte(40);
+  }
+  if (m.sentBytes !== 0) {
+    w.varint(m.sentBytes);
+    w.byte(32);
+  }
+  if (m.receivedBytes !== 0) {
+    w.varint(m.receivedBytes);
+    w.byte(24);
+  }
+  if (m.requests !== 0) {
+    w.varint(m.requests);
+    w.byte(16);
+  }
+  if (m.subject !== undefined) {
+    const end = w.at;
+    prependTrafficSubject(m.subject, w);
+    w.varint(end - w.at);
+    w.byte(10);
+  }
+}
+
+export function encodeTrafficRow(m: TrafficRow, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTrafficRow(m), arena);
+  prependTrafficRow(m, w);
+  return written(w);
+}
+
+export function writeTrafficRow(m: TrafficRow, w: Writer): void {
+  const end = w.at + sizeTrafficRow(m);
+  w.at = end;
+  prependTrafficRow(m, w);
+  w.at = end;
+}
+
+export function decodeTrafficRow(bytes: Uint8Array): TrafficRow {
+  const m = newTrafficRow();
+  mergeTrafficRow(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTrafficRow(m: TrafficRow, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const end = r.open();
+        const value = m.subject ?? newTrafficSubject();
+        m.subject = value;
+        mergeTrafficSubject(value, r);
+        r.close(end);
+        break;
+      }
+      case 16: {
+        m.requests = r.counter();
+        break;
+      }
+      case 24: {
+        m.receivedBytes = r.counter();
+        break;
+      }
+      case 32: {
+        m.sentBytes = r.counter();
+        break;
+      }
+      case 40: {
+        m.timeUs = r.counter();
+        break;
+      }
+      case 48: {
+        m.errors = r.counter();
+        break;
+      }
+      case 56: {
+        m.events = r.counter();
+        break;
+      }
+      case 64: {
+        m.estimated = r.bool();
+        break;
+      }
+      case 72: {
+        m.samples = r.counter();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TrafficRowDescription: DescriptionOf<TrafficRow> = {
+  name: 'etcdts.v1.TrafficRow',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTrafficRow,
+  encode: encodeTrafficRow,
+  decode: decodeTrafficRow,
+  fields: [
+    {
+      number: 1,
+      name: 'subject',
+      jsonName: 'subject',
+      property: 'subject',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficSubjectDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'requests',
+      jsonName: 'requests',
+      property: 'requests',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'received_bytes',
+      jsonName: 'receivedBytes',
+      property: 'receivedBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'sent_bytes',
+      jsonName: 'sentBytes',
+      property: 'sentBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 5,
+      name: 'time_us',
+      jsonName: 'timeUs',
+      property: 'timeUs',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 6,
+      name: 'errors',
+      jsonName: 'errors',
+      property: 'errors',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 7,
+      name: 'events',
+      jsonName: 'events',
+      property: 'events',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 8,
+      name: 'estimated',
+      jsonName: 'estimated',
+      property: 'estimated',
+      type: 'bool',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 9,
+      name: 'samples',
+      jsonName: 'samples',
+      property: 'samples',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface SlowRequest {
+  subject: TrafficSubject | undefined;
+  timeUs: number;
+  ageMs: number;
+  sentBytes: number;
+  result: string;
+}
+
+export function newSlowRequest(init?: Partial<SlowRequest>): SlowRequest {
+  if (init === undefined) {
+    return {
+      subject: undefined,
+      timeUs: 0,
+      ageMs: 0,
+      sentBytes: 0,
+      result: '',
+    };
+  }
+  return {
+    subject: init.subject,
+    timeUs: init.timeUs ?? 0,
+    ageMs: init.ageMs ?? 0,
+    sentBytes: init.sentBytes ?? 0,
+    result: init.result ?? '',
+  };
+}
+
+export function sizeSlowRequest(m: SlowRequest): number {
+  let n = 0;
+  if (m.subject !== undefined) n += 1 + sizeBlock(sizeTrafficSubject(m.subject));
+  if (m.timeUs !== 0) n += 1 + sizeVarint(m.timeUs);
+  if (m.ageMs !== 0) n += 1 + sizeVarint(m.ageMs);
+  if (m.sentBytes !== 0) n += 1 + sizeVarint(m.sentBytes);
+  if (m.result.length !== 0) n += 1 + sizeBlock(sizeText(m.result));
+  return n;
+}
+
+export function prependSlowRequest(m: SlowRequest, w: Writer): void {
+  if (m.result.length !== 0) {
+    w.text(m.result);
+    w.byte(42);
+  }
+  if (m.sentBytes !== 0) {
+    w.varint(m.sentBytes);
+    w.byte(32);
+  }
+  if (m.ageMs !== 0) {
+    w.varint(m.ageMs);
+    w.byte(24);
+  }
+  if (m.timeUs !== 0) {
+    w.varint(m.timeUs);
+    w.byte(16);
+  }
+  if (m.subject !== undefined) {
+    const end = w.at;
+    prependTrafficSubject(m.subject, w);
+    w.varint(end - w.at);
+    w.byte(10);
+  }
+}
+
+export function encodeSlowRequest(m: SlowRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeSlowRequest(m), arena);
+  prependSlowRequest(m, w);
+  return written(w);
+}
+
+export function writeSlowRequest(m: SlowRequest, w: Writer): void {
+  const end = w.at + sizeSlowRequest(m);
+  w.at = end;
+  prependSlowRequest(m, w);
+  w.at = end;
+}
+
+export function decodeSlowRequest(bytes: Uint8Array): SlowRequest {
+  const m = newSlowRequest();
+  mergeSlowRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeSlowRequest(m: SlowRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const end = r.open();
+        const value = m.subject ?? newTrafficSubject();
+        m.subject = value;
+        mergeTrafficSubject(value, r);
+        r.close(end);
+        break;
+      }
+      case 16: {
+        m.timeUs = r.counter();
+        break;
+      }
+      case 24: {
+        m.ageMs = r.counter();
+        break;
+      }
+      case 32: {
+        m.sentBytes = r.counter();
+        break;
+      }
+      case 42: {
+        m.result = r.text();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const SlowRequestDescription: DescriptionOf<SlowRequest> = {
+  name: 'etcdts.v1.SlowRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newSlowRequest,
+  encode: encodeSlowRequest,
+  decode: decodeSlowRequest,
+  fields: [
+    {
+      number: 1,
+      name: 'subject',
+      jsonName: 'subject',
+      property: 'subject',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficSubjectDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'time_us',
+      jsonName: 'timeUs',
+      property: 'timeUs',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'age_ms',
+      jsonName: 'ageMs',
+      property: 'ageMs',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'sent_bytes',
+      jsonName: 'sentBytes',
+      property: 'sentBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 5,
+      name: 'result',
+      jsonName: 'result',
+      property: 'result',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface WatcherGroup {
+  subject: TrafficSubject | undefined;
+  watchers: number;
+  lagging: number;
+  lagRevisions: number;
+}
+
+export function newWatcherGroup(init?: Partial<WatcherGroup>): WatcherGroup {
+  if (init === undefined) {
+    return {
+      subject: undefined,
+      watchers: 0,
+      lagging: 0,
+      lagRevisions: 0,
+    };
+  }
+  return {
+    subject: init.subject,
+    watchers: init.watchers ?? 0,
+    lagging: init.lagging ?? 0,
+    lagRevisions: init.lagRevisions ?? 0,
+  };
+}
+
+export function sizeWatcherGroup(m: WatcherGroup): number {
+  let n = 0;
+  if (m.subject !== undefined) n += 1 + sizeBlock(sizeTrafficSubject(m.subject));
+  if (m.watchers !== 0) n += 1 + sizeVarint(m.watchers);
+  if (m.lagging !== 0) n += 1 + sizeVarint(m.lagging);
+  if (m.lagRevisions !== 0) n += 1 + sizeVarint(m.lagRevisions);
+  return n;
+}
+
+export function prependWatcherGroup(m: WatcherGroup, w: Writer): void {
+  if (m.lagRevisions !== 0) {
+    w.varint(m.lagRevisions);
+    w.byte(32);
+  }
+  if (m.lagging !== 0) {
+    w.varint(m.lagging);
+    w.byte(24);
+  }
+  if (m.watchers !== 0) {
+    w.varint(m.watchers);
+    w.byte(16);
+  }
+  if (m.subject !== undefined) {
+    const end = w.at;
+    prependTrafficSubject(m.subject, w);
+    w.varint(end - w.at);
+    w.byte(10);
+  }
+}
+
+export function encodeWatcherGroup(m: WatcherGroup, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeWatcherGroup(m), arena);
+  prependWatcherGroup(m, w);
+  return written(w);
+}
+
+export function writeWatcherGroup(m: WatcherGroup, w: Writer): void {
+  const end = w.at + sizeWatcherGroup(m);
+  w.at = end;
+  prependWatcherGroup(m, w);
+  w.at = end;
+}
+
+export function decodeWatcherGroup(bytes: Uint8Array): WatcherGroup {
+  const m = newWatcherGroup();
+  mergeWatcherGroup(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeWatcherGroup(m: WatcherGroup, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const end = r.open();
+        const value = m.subject ?? newTrafficSubject();
+        m.subject = value;
+        mergeTrafficSubject(value, r);
+        r.close(end);
+        break;
+      }
+      case 16: {
+        m.watchers = r.counter();
+        break;
+      }
+      case 24: {
+        m.lagging = r.counter();
+        break;
+      }
+      case 32: {
+        m.lagRevisions = r.counter();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const WatcherGroupDescription: DescriptionOf<WatcherGroup> = {
+  name: 'etcdts.v1.WatcherGroup',
+  syntax: 'proto3',
+  since: undefined,
+  create: newWatcherGroup,
+  encode: encodeWatcherGroup,
+  decode: decodeWatcherGroup,
+  fields: [
+    {
+      number: 1,
+      name: 'subject',
+      jsonName: 'subject',
+      property: 'subject',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficSubjectDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'watchers',
+      jsonName: 'watchers',
+      property: 'watchers',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'lagging',
+      jsonName: 'lagging',
+      property: 'lagging',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'lag_revisions',
+      jsonName: 'lagRevisions',
+      property: 'lagRevisions',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+};
+
+export interface TopResponse {
+  header: ResponseHeader | undefined;
+  windowMs: number;
+  total: TrafficRow | undefined;
+  flows: TrafficRow[];
+  users: TrafficRow[];
+  clients: TrafficRow[];
+  connections: TrafficRow[];
+  methods: TrafficRow[];
+  keys: TrafficRow[];
+  prefixes: TrafficRow[];
+  slowest: SlowRequest[];
+  watchers: WatcherGroup[];
+  watcherCount: number;
+  incomplete: boolean;
+}
+
+export function newTopResponse(init?: Partial<TopResponse>): TopResponse {
+  if (init === undefined) {
+    return {
+      header: undefined,
+      windowMs: 0,
+      total: undefined,
+      flows: [],
+      users: [],
+      clients: [],
+      connections: [],
+      methods: [],
+      keys: [],
+      prefixes: [],
+      slowest: [],
+      watchers: [],
+      watcherCount: 0,
+      incomplete: false,
+    };
+  }
+  return {
+    header: init.header,
+    windowMs: init.windowMs ?? 0,
+    total: init.total,
+    flows: init.flows ?? [],
+    users: init.users ?? [],
+    clients: init.clients ?? [],
+    connections: init.connections ?? [],
+    methods: init.methods ?? [],
+    keys: init.keys ?? [],
+    prefixes: init.prefixes ?? [],
+    slowest: init.slowest ?? [],
+    watchers: init.watchers ?? [],
+    watcherCount: init.watcherCount ?? 0,
+    incomplete: init.incomplete ?? false,
+  };
+}
+
+export function sizeTopResponse(m: TopResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeBlock(sizeResponseHeader(m.header));
+  if (m.windowMs !== 0) n += 1 + sizeVarint(m.windowMs);
+  if (m.total !== undefined) n += 1 + sizeBlock(sizeTrafficRow(m.total));
+  for (let i = 0; i < m.flows.length; i++) {
+    n += 1 + sizeBlock(sizeTrafficRow((m.flows[i] as TrafficRow)));
+  }
+  for (let i = 0; i < m.users.length; i++) {
+    n += 1 + sizeBlock(sizeTrafficRow((m.users[i] as TrafficRow)));
+  }
+  for (let i = 0; i < m.clients.length; i++) {
+    n += 1 + sizeBlock(sizeTrafficRow((m.clients[i] as TrafficRow)));
+  }
+  for (let i = 0; i < m.connections.length; i++) {
+    n += 1 + sizeBlock(sizeTrafficRow((m.connections[i] as TrafficRow)));
+  }
+  for (let i = 0; i < m.methods.length; i++) {
+    n += 1 + sizeBlock(sizeTrafficRow((m.methods[i] as TrafficRow)));
+  }
+  for (let i = 0; i < m.keys.length; i++) {
+    n += 1 + sizeBlock(sizeTrafficRow((m.keys[i] as TrafficRow)));
+  }
+  for (let i = 0; i < m.prefixes.length; i++) {
+    n += 1 + sizeBlock(sizeTrafficRow((m.prefixes[i] as TrafficRow)));
+  }
+  for (let i = 0; i < m.slowest.length; i++) {
+    n += 1 + sizeBlock(sizeSlowRequest((m.slowest[i] as SlowRequest)));
+  }
+  for (let i = 0; i < m.watchers.length; i++) {
+    n += 1 + sizeBlock(sizeWatcherGroup((m.watchers[i] as WatcherGroup)));
+  }
+  if (m.watcherCount !== 0) n += 1 + sizeVarint(m.watcherCount);
+  if (m.incomplete) n += 1 + 1;
+  return n;
+}
+
+export function prependTopResponse(m: TopResponse, w: Writer): void {
+  if (m.incomplete) {
+    w.byte(m.incomplete ? 1 : 0);
+    w.byte(112);
+  }
+  if (m.watcherCount !== 0) {
+    w.varint(m.watcherCount);
+    w.byte(104);
+  }
+  for (let i = m.watchers.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependWatcherGroup(m.watchers[i] as WatcherGroup, w);
+    w.varint(end - w.at);
+    w.byte(98);
+  }
+  for (let i = m.slowest.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependSlowRequest(m.slowest[i] as SlowRequest, w);
+    w.varint(end - w.at);
+    w.byte(90);
+  }
+  for (let i = m.prefixes.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependTrafficRow(m.prefixes[i] as TrafficRow, w);
+    w.varint(end - w.at);
+    w.byte(82);
+  }
+  for (let i = m.keys.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependTrafficRow(m.keys[i] as TrafficRow, w);
+    w.varint(end - w.at);
+    w.byte(74);
+  }
+  for (let i = m.methods.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependTrafficRow(m.methods[i] as TrafficRow, w);
+    w.varint(end - w.at);
+    w.byte(66);
+  }
+  for (let i = m.connections.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependTrafficRow(m.connections[i] as TrafficRow, w);
+    w.varint(end - w.at);
+    w.byte(58);
+  }
+  for (let i = m.clients.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependTrafficRow(m.clients[i] as TrafficRow, w);
+    w.varint(end - w.at);
+    w.byte(50);
+  }
+  for (let i = m.users.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependTrafficRow(m.users[i] as TrafficRow, w);
+    w.varint(end - w.at);
+    w.byte(42);
+  }
+  for (let i = m.flows.length - 1; i >= 0; i--) {
+    const end = w.at;
+    prependTrafficRow(m.flows[i] as TrafficRow, w);
+    w.varint(end - w.at);
+    w.byte(34);
+  }
+  if (m.total !== undefined) {
+    const end = w.at;
+    prependTrafficRow(m.total, w);
+    w.varint(end - w.at);
+    w.byte(26);
+  }
+  if (m.windowMs !== 0) {
+    w.varint(m.windowMs);
+    w.byte(16);
+  }
+  if (m.header !== undefined) {
+    const end = w.at;
+    prependResponseHeader(m.header, w);
+    w.varint(end - w.at);
+    w.byte(10);
+  }
+}
+
+export function encodeTopResponse(m: TopResponse, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTopResponse(m), arena);
+  prependTopResponse(m, w);
+  return written(w);
+}
+
+export function writeTopResponse(m: TopResponse, w: Writer): void {
+  const end = w.at + sizeTopResponse(m);
+  w.at = end;
+  prependTopResponse(m, w);
+  w.at = end;
+}
+
+export function decodeTopResponse(bytes: Uint8Array): TopResponse {
+  const m = newTopResponse();
+  mergeTopResponse(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTopResponse(m: TopResponse, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const end = r.open();
+        const value = m.header ?? newResponseHeader();
+        m.header = value;
+        mergeResponseHeader(value, r);
+        r.close(end);
+        break;
+      }
+      case 16: {
+        m.windowMs = r.counter();
+        break;
+      }
+      case 26: {
+        const end = r.open();
+        const value = m.total ?? newTrafficRow();
+        m.total = value;
+        mergeTrafficRow(value, r);
+        r.close(end);
+        break;
+      }
+      case 34: {
+        const value = newTrafficRow();
+        const end = r.open();
+        mergeTrafficRow(value, r);
+        r.close(end);
+        m.flows.push(value);
+        break;
+      }
+      case 42: {
+        const value = newTrafficRow();
+        const end = r.open();
+        mergeTrafficRow(value, r);
+        r.close(end);
+        m.users.push(value);
+        break;
+      }
+      case 50: {
+        const value = newTrafficRow();
+        const end = r.open();
+        mergeTrafficRow(value, r);
+        r.close(end);
+        m.clients.push(value);
+        break;
+      }
+      case 58: {
+        const value = newTrafficRow();
+        const end = r.open();
+        mergeTrafficRow(value, r);
+        r.close(end);
+        m.connections.push(value);
+        break;
+      }
+      case 66: {
+        const value = newTrafficRow();
+        const end = r.open();
+        mergeTrafficRow(value, r);
+        r.close(end);
+        m.methods.push(value);
+        break;
+      }
+      case 74: {
+        const value = newTrafficRow();
+        const end = r.open();
+        mergeTrafficRow(value, r);
+        r.close(end);
+        m.keys.push(value);
+        break;
+      }
+      case 82: {
+        const value = newTrafficRow();
+        const end = r.open();
+        mergeTrafficRow(value, r);
+        r.close(end);
+        m.prefixes.push(value);
+        break;
+      }
+      case 90: {
+        const value = newSlowRequest();
+        const end = r.open();
+        mergeSlowRequest(value, r);
+        r.close(end);
+        m.slowest.push(value);
+        break;
+      }
+      case 98: {
+        const value = newWatcherGroup();
+        const end = r.open();
+        mergeWatcherGroup(value, r);
+        r.close(end);
+        m.watchers.push(value);
+        break;
+      }
+      case 104: {
+        m.watcherCount = r.counter();
+        break;
+      }
+      case 112: {
+        m.incomplete = r.bool();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TopResponseDescription: DescriptionOf<TopResponse> = {
+  name: 'etcdts.v1.TopResponse',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTopResponse,
+  encode: encodeTopResponse,
+  decode: decodeTopResponse,
+  fields: [
+    {
+      number: 1,
+      name: 'header',
+      jsonName: 'header',
+      property: 'header',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => ResponseHeaderDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'window_ms',
+      jsonName: 'windowMs',
+      property: 'windowMs',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'total',
+      jsonName: 'total',
+      property: 'total',
+      type: 'message',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficRowDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'flows',
+      jsonName: 'flows',
+      property: 'flows',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficRowDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 5,
+      name: 'users',
+      jsonName: 'users',
+      property: 'users',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficRowDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 6,
+      name: 'clients',
+      jsonName: 'clients',
+      property: 'clients',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficRowDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 7,
+      name: 'connections',
+      jsonName: 'connections',
+      property: 'connections',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficRowDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 8,
+      name: 'methods',
+      jsonName: 'methods',
+      property: 'methods',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficRowDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 9,
+      name: 'keys',
+      jsonName: 'keys',
+      property: 'keys',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficRowDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 10,
+      name: 'prefixes',
+      jsonName: 'prefixes',
+      property: 'prefixes',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => TrafficRowDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 11,
+      name: 'slowest',
+      jsonName: 'slowest',
+      property: 'slowest',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => SlowRequestDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 12,
+      name: 'watchers',
+      jsonName: 'watchers',
+      property: 'watchers',
+      type: 'message',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: () => WatcherGroupDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 13,
+      name: 'watcher_count',
+      jsonName: 'watcherCount',
+      property: 'watcherCount',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 14,
+      name: 'incomplete',
+      jsonName: 'incomplete',
+      property: 'incomplete',
+      type: 'bool',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
       enumeration: undefined,
       since: undefined,
     },

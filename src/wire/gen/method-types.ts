@@ -60,6 +60,7 @@ export interface MethodTypes {
   'Tenant.TenantDelete': { kind: 'unary'; request: etcdts.TenantRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' };
   'Tenant.TenantAddUser': { kind: 'unary'; request: etcdts.TenantUserRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'user' };
   'Tenant.TenantRemoveUser': { kind: 'unary'; request: etcdts.TenantUserRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'user' };
+  'Traffic.Top': { kind: 'unary'; request: etcdts.TopRequest; response: etcdts.TopResponse; takesKeys: false; returnsKeys: true; field: 'window_seconds' };
   'Usage.KeyUsage': { kind: 'unary'; request: etcdts.KeyUsageRequest; response: etcdts.KeyUsageResponse; takesKeys: true; returnsKeys: true; field: 'prefix' | 'depth' | 'limit' | 'top' };
   'Health.Check': { kind: 'unary'; request: health.HealthCheckRequest; response: health.HealthCheckResponse; takesKeys: false; returnsKeys: false; field: 'service' };
   'Health.Watch': { kind: 'server-stream'; request: health.HealthCheckRequest; response: health.HealthCheckResponse; takesKeys: false; returnsKeys: false; field: 'service' };

@@ -5,7 +5,7 @@
 
 import type { MethodDescription, ServiceDescription } from '../description.js';
 import { AlarmRequestDescription, AlarmResponseDescription, AuthDisableRequestDescription, AuthDisableResponseDescription, AuthEnableRequestDescription, AuthEnableResponseDescription, AuthRoleAddRequestDescription, AuthRoleAddResponseDescription, AuthRoleDeleteRequestDescription, AuthRoleDeleteResponseDescription, AuthRoleGetRequestDescription, AuthRoleGetResponseDescription, AuthRoleGrantPermissionRequestDescription, AuthRoleGrantPermissionResponseDescription, AuthRoleListRequestDescription, AuthRoleListResponseDescription, AuthRoleRevokePermissionRequestDescription, AuthRoleRevokePermissionResponseDescription, AuthStatusRequestDescription, AuthStatusResponseDescription, AuthUserAddRequestDescription, AuthUserAddResponseDescription, AuthUserChangePasswordRequestDescription, AuthUserChangePasswordResponseDescription, AuthUserDeleteRequestDescription, AuthUserDeleteResponseDescription, AuthUserGetRequestDescription, AuthUserGetResponseDescription, AuthUserGrantRoleRequestDescription, AuthUserGrantRoleResponseDescription, AuthUserListRequestDescription, AuthUserListResponseDescription, AuthUserRevokeRoleRequestDescription, AuthUserRevokeRoleResponseDescription, AuthenticateRequestDescription, AuthenticateResponseDescription, CompactionRequestDescription, CompactionResponseDescription, DefragmentRequestDescription, DefragmentResponseDescription, DeleteRangeRequestDescription, DeleteRangeResponseDescription, DowngradeRequestDescription, DowngradeResponseDescription, HashKVRequestDescription, HashKVResponseDescription, HashRequestDescription, HashResponseDescription, LeaseGrantRequestDescription, LeaseGrantResponseDescription, LeaseKeepAliveRequestDescription, LeaseKeepAliveResponseDescription, LeaseLeasesRequestDescription, LeaseLeasesResponseDescription, LeaseRevokeRequestDescription, LeaseRevokeResponseDescription, LeaseTimeToLiveRequestDescription, LeaseTimeToLiveResponseDescription, MemberAddRequestDescription, MemberAddResponseDescription, MemberListRequestDescription, MemberListResponseDescription, MemberPromoteRequestDescription, MemberPromoteResponseDescription, MemberRemoveRequestDescription, MemberRemoveResponseDescription, MemberUpdateRequestDescription, MemberUpdateResponseDescription, MoveLeaderRequestDescription, MoveLeaderResponseDescription, PutRequestDescription, PutResponseDescription, RangeRequestDescription, RangeResponseDescription, RangeStreamResponseDescription, SnapshotRequestDescription, SnapshotResponseDescription, StatusRequestDescription, StatusResponseDescription, TxnRequestDescription, TxnResponseDescription, WatchRequestDescription, WatchResponseDescription } from './etcdserverpb.js';
-import { IncrementRequestDescription, IncrementResponseDescription, KeyUsageRequestDescription, KeyUsageResponseDescription, SaslMechanismsRequestDescription, SaslMechanismsResponseDescription, SaslStepRequestDescription, SaslStepResponseDescription, TenantLimitsRequestDescription, TenantListRequestDescription, TenantListResponseDescription, TenantRequestDescription, TenantResponseDescription, TenantUserRequestDescription } from './etcdts.js';
+import { IncrementRequestDescription, IncrementResponseDescription, KeyUsageRequestDescription, KeyUsageResponseDescription, SaslMechanismsRequestDescription, SaslMechanismsResponseDescription, SaslStepRequestDescription, SaslStepResponseDescription, TenantLimitsRequestDescription, TenantListRequestDescription, TenantListResponseDescription, TenantRequestDescription, TenantResponseDescription, TenantUserRequestDescription, TopRequestDescription, TopResponseDescription } from './etcdts.js';
 import { HealthCheckRequestDescription, HealthCheckResponseDescription, HealthListRequestDescription, HealthListResponseDescription } from './health.js';
 import { CampaignRequestDescription, CampaignResponseDescription, LeaderRequestDescription, LeaderResponseDescription, ProclaimRequestDescription, ProclaimResponseDescription, ResignRequestDescription, ResignResponseDescription } from './v3electionpb.js';
 import { LockRequestDescription, LockResponseDescription, UnlockRequestDescription, UnlockResponseDescription } from './v3lockpb.js';
@@ -584,6 +584,22 @@ export const TenantService: ServiceDescription = {
   ],
 };
 
+export const TrafficService: ServiceDescription = {
+  name: 'etcdts.v1.Traffic',
+  methods: [
+    {
+      name: 'Top',
+      path: '/etcdts.v1.Traffic/Top',
+      request: TopRequestDescription,
+      response: TopResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/traffic/top'],
+      extensionRest: [],
+    },
+  ],
+};
+
 export const UsageService: ServiceDescription = {
   name: 'etcdts.v1.Usage',
   methods: [
@@ -735,6 +751,7 @@ export const EXTENSION_SERVICES: readonly ServiceDescription[] = [
   CounterService,
   SaslService,
   TenantService,
+  TrafficService,
   UsageService,
 ];
 

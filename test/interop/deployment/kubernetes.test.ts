@@ -12,6 +12,7 @@ import { Authority } from '../../harness/authority.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ApiServer, CONFIG_MAPS, findApiServer, WAIT_MS } from './kube-apiserver.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
+import { EtcdctlProcess } from '../../harness/etcdctl-process.js';
 
 const oracles = findOracles();
 const apiserver = oracles === undefined ? undefined : findApiServer();
@@ -87,6 +88,12 @@ test('kube-apiserver goes on from etcd to ours and back', { skip }, async (t) =>
   const ours = await create(api, 'ours', OBJECTS);
   assert.equal(ours.length, OBJECTS);
   await api.until('the watch tells of all', () => ours.every((name) => added.has(name)));
+  // Reconnecting lists and watches every resource once; the config maps have 200 writes.
+  const top = await new EtcdctlProcess(
+    member.clientUrl,
+    'top --by=prefixes --sort=requests --window=5m',
+  ).output();
+  assert.equal(/\/registry\/([^/\n]+)\//.exec(top)?.[1], 'configmaps', top);
   await api.until('old revisions go', () => isCompacted(member));
 
   const writing = create(api, 'killed', 5 * OBJECTS);

@@ -32,6 +32,29 @@ const ROWS: readonly CommandRow[] = [
     load: async () => (await import('./du.js')).du,
   },
   {
+    name: 'top',
+    examples: '  etcdctl top --by keys --sort bytes --window 5m',
+    summary: 'Shows the clients, methods and keys that load the cluster',
+    flags: [
+      flag(
+        'by',
+        'string',
+        'View: summary, flows, users, clients, connections, methods, keys, prefixes, slowest, watchers or members',
+        { standard: 'summary' },
+      ),
+      flag('sort', 'string', 'Order: share, requests, bytes, time, errors or events', {
+        standard: 'share',
+      }),
+      flag('window', 'duration', 'How far to look back, up to 5m', { standard: '1m0s' }),
+      flag('limit', 'uint', 'Number of rows, up to 50; without it, a terminal is filled', {
+        standard: '10',
+      }),
+      flag('interval', 'duration', 'Time between refreshes on a terminal', { standard: '2s' }),
+      flag('once', 'bool', 'Print once and exit, also on a terminal'),
+    ],
+    load: async () => (await import('./top.js')).top,
+  },
+  {
     name: 'doctor',
     examples: '  etcdctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379',
     summary: 'Checks the cluster for problems and prints how to fix them',

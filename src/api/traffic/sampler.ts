@@ -1,0 +1,43 @@
+// Chooses the requests that traffic accounting examines: all of them on a quiet member, and a few
+// hundred a second on a busy one. A request is chosen with a probability that grows with its size,
+// and counts as the inverse of that probability, so sums are unbiased (Horvitz-Thompson).
+
+const SAMPLES_PER_SECOND = 250;
+/** The rate halves after this many samples within one adjustment, which bounds the cost of a burst. */
+const BURST_SAMPLES = 500;
+/** This many bytes weigh as much as one request. */
+const REQUEST_BYTES = 4096;
+
+export class Sampler {
+  /** One in this many small requests is chosen. */
+  private stride = 1;
+  private offered = 0;
+  private chosen = 0;
+  /** Xorshift. A fixed stride would miss periodic clients, and the host's source costs more. */
+  private random = 0x2545f491;
+
+  /** HOT: bench/suites/traffic. Returns the number of requests that this one stands for, or 0. */
+  scaleOf(sizeBytes: number): number {
+    this.offered++;
+    const weight = 1 + sizeBytes / REQUEST_BYTES;
+    let random = this.random;
+    random ^= random << 13;
+    random ^= random >>> 17;
+    random ^= random << 5;
+    this.random = random;
+    if ((random >>> 0) * this.stride >= weight * 2 ** 32) return 0;
+    const scale = Math.max(1, this.stride / weight);
+    if (++this.chosen % BURST_SAMPLES === 0) this.stride *= 2;
+    return scale;
+  }
+
+  /** Call it about once a second, with the time since the previous call. */
+  adjust(seconds: number): void {
+    const wanted = SAMPLES_PER_SECOND * seconds;
+    const isQuiet = this.offered <= wanted || seconds > 2;
+    const factor = Math.min(this.chosen, BURST_SAMPLES) / wanted;
+    this.stride = isQuiet ? 1 : Math.max(1, this.stride * factor);
+    this.offered = 0;
+    this.chosen = 0;
+  }
+}
