@@ -11,6 +11,7 @@ import { parseEndpoint } from '../../../client/calls/endpoint.js';
 import type { Client } from '../../../client/client.js';
 import { type Member, newMember } from '../../../wire/gen/etcdserverpb.js';
 import type { Invocation } from '../invocation.js';
+import { readTraffic } from '../member-traffic.js';
 import { readArchive } from './archive.js';
 import { readHashes, readUsage } from './contents.js';
 import { inspectCertificates } from './certificates.js';
@@ -24,6 +25,7 @@ export interface Survey extends ClusterFacts {
 }
 
 const SAMPLE_INTERVAL_MS = 1000;
+const TRAFFIC_WINDOW_SECONDS = 15;
 
 export async function survey(call: Invocation): Promise<Survey> {
   const endpoints = await call.endpoints();
@@ -57,6 +59,13 @@ export async function survey(call: Invocation): Promise<Survey> {
   const facts = members.map((member) => factsOf(member, first, second));
   const clients = new Map(second.flatMap(({ id, client }) => (id && client ? [[id, client]] : [])));
   const cluster = { call, clients, clusterId, members: facts };
+  const reports = await Promise.all(
+    Array.from(
+      clients,
+      async ([id, client]) =>
+        [id, await readTraffic(call, client, TRAFFIC_WINDOW_SECONDS)] as const,
+    ),
+  );
   const [hashes, usage, archive] = await Promise.all([
     readHashes(cluster),
     needsUsage(facts) ? readUsage(cluster) : undefined,
@@ -68,6 +77,7 @@ export async function survey(call: Invocation): Promise<Survey> {
     members: facts,
     hashes,
     usage,
+    traffic: new Map(reports),
     archive,
     certificates,
     security: await readSecurity(cluster, members),

@@ -79,7 +79,18 @@ const CASES = {
   ],
   'rare slow syncs': [[fsync(1000, 995)], ''],
   'too few syncs to tell': [[fsync(10, 5)], ''],
-  'slow syncs': [[fsync(1000, 980)], 'warning disk'],
+  'slow syncs in the past': [
+    [{ ...fsync(1000, 980), earlierMetrics: fsync(900, 880).metrics }],
+    '',
+  ],
+  'slow syncs that continue': [
+    [{ ...fsync(1000, 980), earlierMetrics: fsync(990, 971).metrics }],
+    'warning disk',
+  ],
+  'a new tail of slow syncs': [
+    [{ ...fsync(9200, 9195), earlierMetrics: fsync(9000, 9000).metrics }],
+    'warning disk',
+  ],
   'newly slow syncs': [
     [{ ...fsync(1003, 1000, 2), earlierMetrics: fsync(1000, 1000, 1).metrics }],
     'warning disk',

@@ -9,6 +9,7 @@ import { recovery } from './recovery-checks.js';
 import { scrub } from './scrub-checks.js';
 import { space } from './space-checks.js';
 import { alarms, compaction, disk } from './storage-checks.js';
+import { traffic } from './traffic-checks.js';
 
 const CHECKS = {
   quorum,
@@ -16,6 +17,7 @@ const CHECKS = {
   consistency,
   alarms,
   lag,
+  traffic,
   disk,
   failover,
   space,
@@ -26,7 +28,7 @@ const CHECKS = {
   backup,
 };
 
-/** Each check except `recovery` and `failover` has at least one finding. Most need the status of some member. */
+/** Each check except `recovery`, `traffic` and `failover` has at least one finding. Most need the status of some member. */
 export function diagnose(facts: ClusterFacts): Finding[] {
   const checks = facts.members.some(({ status }) => status) ? CHECKS : { recovery, certificates };
   return Object.entries(checks).flatMap(([check, run]) =>

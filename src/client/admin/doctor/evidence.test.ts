@@ -17,7 +17,7 @@ function member(id, more = {}) {
     ...{ version: '3.7.0', hasLeader: true, committedIndex: appliedIndex, appliedIndex, revision },
     ...{ dbBytes: 1e6, dbInUseBytes: 1e6, quotaBytes: 1e9, alarms: [], ...more.status },
   };
-  const metrics = new Metrics(text);
+  const metrics = text === null ? undefined : new Metrics(text);
   const known = { status, earlierStatus: status, metrics, earlierMetrics: metrics };
   const identity = { id, name: id, isLearner: false, isEtcdTs: true, endpoint: `http://${id}` };
   return { ...identity, isUp, ...rest, ...(isUp ? known : { status: undefined }) };
@@ -166,6 +166,22 @@ for (const [name, [survivors, facts, expected]] of Object.entries({
   'the more recent survivor': [[survivor({ revision: 5 }), survivor()], {}, 'force b'],
   'a hung WAL beside an equal survivor': [[survivor(HUNG), survivor()], {}, 'force b'],
   'a hung WAL on the most recent survivor': [[survivor(HUNG), survivor({ revision: 5 })], {}, ''],
+  'unreadable metrics on the most recent survivor': [
+    [survivor({ text: null }), survivor({ revision: 5 })],
+    {},
+    '',
+  ],
+  'unreadable metrics beside an equal survivor': [
+    [survivor({ text: null }), survivor()],
+    {},
+    'force b',
+  ],
+  'unreadable metrics and an older archive': [[survivor({ text: null })], archiveAt(40), ''],
+  'unreadable metrics and a newer archive': [
+    [survivor({ text: null })],
+    archiveAt(60),
+    'restore a',
+  ],
   'an older archive': [[survivor()], archiveAt(40), 'force a'],
   'a newer archive': [[survivor()], archiveAt(60), 'restore a'],
   'a newer archive in the metrics': [[reported(60)], {}, 'restore a'],

@@ -1,6 +1,7 @@
 // The input and output of `diagnose`. etcdctl and the console collect the facts in their own ways,
 // and leave out what they cannot find out.
 
+import type { TopResponse } from '../../../wire/gen/etcdts.js';
 import type { Metrics } from './metrics-text.js';
 
 export interface MemberStatus {
@@ -99,6 +100,8 @@ export interface ClusterFacts {
   readonly clusterId?: string | undefined;
   readonly hashes?: HashFacts | undefined;
   readonly usage?: UsageFacts | undefined;
+  /** By member ID. A string says why a member has no report. */
+  readonly traffic?: ReadonlyMap<string, TopResponse | string>;
   /** A string says why it could not be read. */
   readonly archive?: ArchiveFacts | string | undefined;
   readonly members: readonly MemberFacts[];
@@ -117,6 +120,13 @@ export interface Observation {
   /** What to do, as a sentence that introduces `commands`. */
   readonly fix?: string;
   readonly commands?: readonly string[];
+  /** The same advice as a procedure. */
+  readonly steps?: readonly Step[];
+}
+
+export interface Step {
+  readonly text: string;
+  readonly commands: readonly string[];
 }
 
 export interface Finding extends Observation {

@@ -33,10 +33,14 @@ export class Metrics {
     return this.samples(name).flatMap(({ labels, value }) => (value > 0 ? [labels] : []));
   }
 
-  /** The largest bucket bound that this quantile of a histogram is known to exceed, or 0. */
-  quantileAbove(name: string, quantile: number): number {
-    const rank = quantile * (this.value(`${name}_count`) ?? 0);
-    const below = this.samples(`${name}_bucket`).filter(({ value }) => value < rank);
+  /** The largest bucket bound that this quantile of a histogram is known to exceed, or 0; optionally since `earlier`. */
+  quantileAbove(name: string, quantile: number, earlier?: Metrics): number {
+    const before = earlier?.samples(`${name}_bucket`);
+    const rank =
+      quantile * ((this.value(`${name}_count`) ?? 0) - (earlier?.value(`${name}_count`) ?? 0));
+    const below = this.samples(`${name}_bucket`).filter(
+      ({ value }, at) => value - (before?.[at]?.value ?? 0) < rank,
+    );
     return Math.max(0, ...below.map(({ labels }) => Number(labels.le)));
   }
 }

@@ -22,13 +22,19 @@ import {
   type MemberFacts,
   type MemberStatus,
   type Observation,
+  type Step,
 } from './facts.js';
 import { namesOf, RECOVERY_PAGE, shellWord } from './wording.js';
 
+type Source = Pick<ArchiveFacts, 'url' | 'timeline' | 'keyFile' | 'timeMs'>;
 type Survivor = MemberFacts & { readonly status: MemberStatus };
 
 const CONDITION =
   'Only if the missing members are lost for good, and will never start with their data again';
+const CONFIRMATION: Step = {
+  text: 'Continue only if the missing members are lost for good, and will never start with their data again.',
+  commands: [],
+};
 /** Above any number of writes that watchers may have seen after the archive's end. */
 const REVISION_BUMP = 1_000_000_000;
 
@@ -41,7 +47,7 @@ export function recovery(facts: ClusterFacts): Observation[] {
     .sort(
       (a, b) =>
         b.status.committedIndex - a.status.committedIndex ||
-        walLagOf(a) - walLagOf(b) ||
+        (walLagOf(a) ?? Number.MAX_VALUE) - (walLagOf(b) ?? Number.MAX_VALUE) ||
         Number(a.isLearner) - Number(b.isLearner),
     );
   const archive = facts.archive ?? archiveInMetrics(members);
@@ -82,9 +88,13 @@ function archiveInMetrics(members: readonly MemberFacts[]): ArchiveFacts | strin
     : undefined;
 }
 
-/** A restart loses these entries, although the member's status includes them. */
-function walLagOf({ metrics }: MemberFacts): number {
-  return metrics?.value('etcd_server_wal_lag_entries') ?? 0;
+/**
+ * A restart loses these entries, although the member's status includes them. Undefined if that is
+ * unknown. Only etcd-ts, which reports 3.7 or later, applies ahead of its WAL, and then has the metric.
+ */
+function walLagOf({ metrics, status }: Survivor): number | undefined {
+  if (metrics === undefined) return /^3\.[0-6]\./.test(status.version) ? 0 : undefined;
+  return metrics.value('etcd_server_wal_lag_entries') ?? 0;
 }
 
 function positionText({ revision, appliedIndex }: Position): string {
@@ -113,7 +123,9 @@ function doubtOf(
   if (!isOrdered || consistencyOf(facts).conflicts.length > 0)
     return 'the survivors have different data';
   if (alarmedIds(members, 'CORRUPT').length > 0) return 'a survivor may be damaged';
-  if (walLagOf(best) > 0) return `the disk of ${namesOf([best])} lacks its latest entries`;
+  const walLag = walLagOf(best);
+  if (walLag !== undefined && walLag > 0)
+    return `the disk of ${namesOf([best])} lacks its latest entries`;
   if (typeof archive === 'string') return 'the backup may be newer than every survivor';
   if (archive !== undefined) {
     const isOurs = clusterId === undefined || archive.timeline.split('-')[2] === clusterId;
@@ -121,6 +133,8 @@ function doubtOf(
       return `timeline ${archive.timeline} is of another history; run etcdctl doctor with --backup-url and --timeline to select one`;
     if (archive.appliedIndex > best.status.committedIndex) return undefined;
   }
+  if (walLag === undefined)
+    return `the metrics of ${namesOf([best])} are unreadable, so its disk may lack its latest entries (see etcd_server_wal_lag_entries)`;
   return best.isLearner && !best.isEtcdTs
     ? `${namesOf([best])} is the most recent, but Go etcd cannot force a learner; restore its snapshot`
     : undefined;
@@ -136,28 +150,64 @@ function force(
   if (known?.isReported)
     check = `First run etcdctl doctor with --backup-url ${shellWord(known.url)}. `;
   else if (known !== undefined) check = '';
+  const name = namesOf([best]);
+  const steps = [
+    { text: 'Stop the surviving members.', commands: survivors.map(stopCommand) },
+    {
+      text: `Copy the data of member ${name}, which loses least.`,
+      commands: [onHostOf(best, `cp -a DATA_DIR DATA_DIR.${best.id}.copy`)],
+    },
+    {
+      text: `Start member ${name} as a new cluster. Drop --force-new-cluster after this start.`,
+      commands: [onHostOf(best, 'etcd FLAGS --force-new-cluster')],
+    },
+    ...rejoinSteps(rejoinCommands(others, [best], urlsOf([best]))),
+  ];
+  const comparison = {
+    text: 'If there is a backup, it may be newer: run etcdctl doctor with --backup-url, and follow its advice instead.',
+    commands: [
+      `etcdctl doctor --endpoints ${urlsOf(survivors)} --backup-url ${shellWord(known?.url ?? 'URL')}`,
+    ],
+  };
   return {
     member: best.id,
-    fix: `${check}${CONDITION}, continue from ${namesOf([best])}, which loses least. Drop --force-new-cluster after this start. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
-    commands: [
-      ...survivors.map(stopCommand),
-      onHostOf(best, `cp -a DATA_DIR DATA_DIR.${best.id}.copy`),
-      onHostOf(best, 'etcd FLAGS --force-new-cluster'),
-      ...rejoinCommands(others, [best], urlsOf([best])),
-    ],
+    fix: `${check}${CONDITION}, continue from ${name}, which loses least. Drop --force-new-cluster after this start. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
+    commands: steps.flatMap(({ commands }) => commands),
+    steps: [CONFIRMATION, ...(check ? [comparison] : []), ...steps],
   };
 }
 
 function restore(survivors: readonly Survivor[], archive: ArchiveFacts): Partial<Observation> {
-  return restoreAdvice(`${CONDITION}, restore the backup, which loses least`, survivors, archive);
+  const advice = restoreAdvice(
+    `${CONDITION}, restore the backup, which loses least`,
+    survivors,
+    archive,
+  );
+  return { ...advice, steps: [CONFIRMATION, ...restoreSteps(survivors, archive)] };
+}
+
+function rejoinSteps(commands: readonly string[]): Step[] {
+  const text = `Add the other survivors again, without their data; ${JOIN_CREDENTIALS}.`;
+  return commands.length === 0 ? [] : [{ text, commands }];
 }
 
 /** Replaces the cluster of `survivors` with a restored one. Their data is only moved aside. */
 export function restoreAdvice(
   introduction: string,
   survivors: readonly MemberFacts[],
-  archive: Pick<ArchiveFacts, 'url' | 'timeline' | 'keyFile' | 'timeMs'>,
+  archive: Source,
 ): Pick<Observation, 'fix' | 'commands'> {
+  return {
+    fix: `${introduction}. ${verificationText(archive)}. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
+    commands: restoreSteps(survivors, archive).flatMap(({ commands }) => commands),
+  };
+}
+
+function verificationText({ keyFile }: Source): string {
+  return `Stop if it does not verify, unless the latest state can still be restored${keyFile ? '' : '; an encrypted one needs --backup-key-file'}`;
+}
+
+function restoreSteps(survivors: readonly MemberFacts[], archive: Source): Step[] {
   const first = survivors.find(({ isLearner }) => !isLearner) ?? survivors[0];
   const others = survivors.filter((member) => member !== first);
   const named = { ...first, name: first.name || 'NAME' };
@@ -171,15 +221,18 @@ export function restoreAdvice(
     `--initial-cluster-token restored-${Math.round(archive.timeMs)}`,
   ].join(' ');
   const bump = `--bump-revision ${REVISION_BUMP} --mark-compacted`;
-  return {
-    fix: `${introduction}. Stop if it does not verify, unless the latest state can still be restored${key ? '' : '; an encrypted one needs --backup-key-file'}. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
-    commands: [
-      onHostOf(first, `etcdutl backup verify ${source}`),
-      ...survivors.map(stopCommand),
-      moveAsideCommand(first),
-      onHostOf(first, `etcdutl backup restore ${source} --data-dir DATA_DIR ${identity} ${bump}`),
-      onHostOf(first, 'etcd FLAGS'),
-      ...rejoinCommands(others, [named], urlsOf([first])),
-    ],
-  };
+  const restoration = `etcdutl backup restore ${source} --data-dir DATA_DIR ${identity} ${bump}`;
+  return [
+    {
+      text: `Verify the backup. ${verificationText(archive)}.`,
+      commands: [onHostOf(first, `etcdutl backup verify ${source}`)],
+    },
+    { text: 'Stop the surviving members.', commands: survivors.map(stopCommand) },
+    {
+      text: 'Move the old data aside, and restore the backup.',
+      commands: [moveAsideCommand(first), onHostOf(first, restoration)],
+    },
+    { text: 'Start the restored member.', commands: [onHostOf(first, 'etcd FLAGS')] },
+    ...rejoinSteps(rejoinCommands(others, [named], urlsOf([first]))),
+  ];
 }

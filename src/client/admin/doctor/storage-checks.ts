@@ -53,34 +53,45 @@ export function compaction(facts: ClusterFacts): Observation[] {
   ];
 }
 
-function slowDiskTimes({ metrics, earlierMetrics = metrics }: MemberFacts): string[] {
-  if (metrics === undefined) return [];
-  return DISK_TIMES.flatMap(({ what, metric, limit }) => {
+/** The times since the start only lower the evidence that the present needs. */
+function slowDiskTimes({
+  metrics,
+  earlierMetrics = metrics,
+}: MemberFacts): Record<'now' | 'past', string[]> {
+  const times: Record<'now' | 'past', string[]> = { now: [], past: [] };
+  if (metrics === undefined) return times;
+  for (const { what, metric, limit } of DISK_TIMES) {
     const growth = (name: string): number =>
       (metrics.value(name) ?? 0) - (earlierMetrics?.value(name) ?? 0);
-    // A long healthy past would hide a disk that has just become slow.
     const recentCount = growth(`${metric}_count`);
-    const recent = growth(`${metric}_sum`) / recentCount;
-    if (recentCount >= RECENT_DISK_SAMPLES && recent > limit) {
-      return `a ${what} now takes ${secondsText(recent)}`;
-    }
+    const mean = growth(`${metric}_sum`) / recentCount;
     const p99 = metrics.quantileAbove(metric, 0.99);
-    if (p99 < limit || (metrics.value(`${metric}_count`) ?? 0) < DISK_SAMPLES) return [];
-    return `the ${what} p99 since its start exceeds ${secondsText(p99)}`;
-  });
+    const wasSlow = p99 >= limit && (metrics.value(`${metric}_count`) ?? 0) >= DISK_SAMPLES;
+    const recentP99 = metrics.quantileAbove(metric, 0.99, earlierMetrics);
+    if (recentCount >= RECENT_DISK_SAMPLES && mean > limit)
+      times.now.push(`a ${what} now takes ${secondsText(mean)}`);
+    else if (recentP99 >= limit && recentCount >= (wasSlow ? 1 : DISK_SAMPLES))
+      times.now.push(`the ${what} p99 now exceeds ${secondsText(recentP99)}`);
+    else if (wasSlow)
+      times.past.push(`the ${what} p99 since its start exceeds ${secondsText(p99)}`);
+  }
+  return times;
 }
 
 export function disk({ members }: ClusterFacts): Observation[] {
   if (!members.some(({ metrics }) => metrics)) return notChecked(NO_METRICS);
   const problems = members.flatMap((one): Observation[] => {
-    const times = slowDiskTimes(one);
-    if (times.length === 0) return [];
+    const { now, past } = slowDiskTimes(one);
+    if (now.length === 0) {
+      const message = `${labelOf(one)} completed no slow write during this check, but ${past.join(', and ')}.`;
+      return past.length === 0 ? [] : [{ severity: 'info', member: one.id, message }];
+    }
     return [
       {
         severity: 'warning',
         member: one.id,
-        message: `${labelOf(one)} has a slow disk: ${times.join(', and ')}.`,
-        fix: 'Give it a faster or dedicated disk. On a shared one, raise its I/O priority:',
+        message: `${labelOf(one)} has a slow disk: ${now.join(', and ')}.`,
+        fix: 'Overload also raises these times, so check etcdctl top first. Otherwise give it a faster or dedicated disk. On a shared one, raise its I/O priority:',
         commands: [onHostOf(one, 'ionice -c2 -n0 -p $(ls /proc/PROCESS_ID/task)')],
       },
     ];

@@ -1,0 +1,38 @@
+// When `doctor` names a client.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { newTopResponse } from '../../../wire/gen/etcdts.js';
+import { emptyRow, NO_SUBJECT } from '../../../wire/traffic-rows.js';
+import { traffic } from './traffic-checks.js';
+
+const WEB = { user: 'web', host: '::1', port: 7, method: 'KV.Range', key: '/hot', scope: 'key' };
+const row = (counts, subject = WEB) => ({ ...emptyRow({ ...NO_SUBJECT, ...subject }), ...counts });
+const reportOf = (total, own, more) =>
+  newTopResponse({
+    windowMs: 10_000,
+    total: row(total),
+    clients: [row(own)],
+    flows: [row(own)],
+    ...more,
+  });
+
+for (const [name, [report, expected]] of Object.entries({
+  'a quiet member': [reportOf({ requests: 100 }, { requests: 100 }), /^ok/],
+  'an even load': [reportOf({ requests: 1e4 }, { requests: 3000 }), /^ok/],
+  'a hot key': [
+    reportOf({ requests: 1e4 }, { requests: 9000 }),
+    /1000 requests a second, about 90% for user web at \[::1\]:7, mostly KV.Range of \/hot\.$/,
+  ],
+  'large responses': [reportOf({ sentBytes: 2e8 }, { sentBytes: 2e8 }), /20 MB a second.*user web/],
+  'one user on many hosts': [
+    reportOf({ events: 1e5 }, { events: 1 }, { users: [row({ events: 8e4 }, { user: 'web' })] }),
+    /80% for user web\.$/,
+  ],
+  'no report': ['it is off', /^info Not checked: a: it is off/],
+})) {
+  test(name, () => {
+    const found = traffic({ members: [{ id: '1', name: 'a' }], traffic: new Map([['1', report]]) });
+    assert.match(found.map(({ severity, message }) => `${severity} ${message}`).join(), expected);
+  });
+}
