@@ -16,6 +16,7 @@ import { KeysPage } from './pages/keys/keys-page.js';
 import { LeasesPage } from './pages/leases-page.js';
 import { Login } from './pages/login.js';
 import { SpacePage } from './pages/space-page.js';
+import { TrafficPage } from './pages/traffic-page.js';
 import { AppContext, type Dialog, type Notice } from './ui/context.js';
 import { Button, Empty } from './ui/controls.js';
 import { DialogView } from './ui/dialog.js';
@@ -29,6 +30,7 @@ const PAGE_VIEWS: Readonly<Record<Page, () => ComponentChildren>> = {
   changes: ChangesPage,
   space: SpacePage,
   leases: LeasesPage,
+  traffic: TrafficPage,
   cluster: ClusterPage,
   access: AccessPage,
 };

@@ -73,6 +73,34 @@ export const CLUSTER_CASES: Cases = {
     }
   },
 
+  async 'Traffic names a key, as text, and includes every member'({ page, client }) {
+    const key = '/traffic/<b>hot</b>';
+    for (let i = 0; i < 3; i++) await client.kv.get(key.padEnd(1e6, 'x'));
+    await page.go('#traffic');
+    await page.click('.choice button', 'keys');
+    await page.click('.choice button', 'bytes');
+    await page.read('.traffic td', key);
+    await page.click('.choice button', 'members');
+    await page.read('[aria-label=Load] th', 'Member');
+    await page.read('[aria-label=Load] tr:nth-child(3) td', 'c');
+  },
+
+  async 'Leases tells the holder of a lock from its waiters'({ page, client }) {
+    const ids = [0xc, 0xa, 0xb];
+    for (const ID of ids) {
+      await client.call('lease/grant', { ID, TTL: 600 });
+      await client.call('kv/put', { key: btoa(`/queue/${ID.toString(16)}`), lease: ID });
+    }
+    await page.go('#leases?key=/queue/');
+    await page.read('.leases .badge', 'Holder');
+    assert.deepEqual(await page.readAll('.leases .badge'), [
+      'Waiter 1 of 2',
+      'Waiter 2 of 2',
+      'Holder, 2 waiting',
+    ]);
+    for (const ID of ids) await client.call('lease/revoke', { ID });
+  },
+
   async 'Cluster shows the etcd-ts release'({ page }) {
     await page.go('#cluster');
     await page.read('td small', `etcd-ts ${RELEASE}`);
@@ -180,6 +208,10 @@ export const CLUSTER_CASES: Cases = {
     assert.match(
       await page.read('.incident', 'reaches 1 of 3 voters'),
       /Restart the members.*Member a has revision \d+.*etcdctl doctor with --backup-url.*--force-new-cluster/s,
+    );
+    assert.equal(
+      await page.read('.incident .steps li:last-child code'),
+      'etcd FLAGS --force-new-cluster  # on member a',
     );
     assert.deepEqual(await page.readAll('tbody code'), ids.map(hexOf));
     await page.read('.chart canvas');

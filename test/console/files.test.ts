@@ -8,7 +8,7 @@ import { put } from '../harness/browser/demo-store.js';
 
 const FILES = ['', 'console.js', 'console.css', 'icon.svg'];
 /** As transferred, with gzip. */
-const BYTES_MAX = 150_000;
+const BYTES_MAX = 162_000;
 
 test('the files of the console', async (t) => {
   const { clientUrl } = await startServer(t);

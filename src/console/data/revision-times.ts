@@ -2,7 +2,7 @@
 // (api/revision-times): since its own start. Other servers of etcd know no such thing, and then
 // nothing is said.
 
-import { durationText } from '../format/quantities.js';
+import { durationText, timeOfDayText } from '../format/quantities.js';
 
 interface TimesMessage {
   /** The first revision that is not compacted. */
@@ -19,6 +19,7 @@ export interface RevisionTime {
 }
 
 const PAUSE_MS = 2000;
+const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 
 export class RevisionTimes {
   /** The first revision that can be looked at; 0: nobody says. */
@@ -72,9 +73,8 @@ export class RevisionTimes {
 export function clockText({ wallMs, isEarlier }: RevisionTime): string {
   const time = new Date(wallMs);
   const isToday = new Date().toDateString() === time.toDateString();
-  const clock = time.toLocaleTimeString('en-GB');
-  const day = time.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' });
-  const text = isToday ? clock : `${day} ${clock}`;
+  const clock = timeOfDayText(time);
+  const text = isToday ? clock : `${DAY.format(time)} ${clock}`;
   return isEarlier ? `before ${text}` : text;
 }
 

@@ -2,10 +2,11 @@
 
 const SIZE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 const UNIT = 1024;
+const COUNT = new Intl.NumberFormat('en');
 
 /** `1,204` */
 export function countText(count: number): string {
-  return count.toLocaleString('en');
+  return COUNT.format(count);
 }
 
 /** `1 key`, `1,204 keys` */
@@ -34,4 +35,9 @@ export function durationText(durationMs: number): string {
   const hours = Math.floor(minutes / 60);
   if (hours < 48) return minutes % 60 === 0 ? `${hours} h` : `${hours} h ${minutes % 60} min`;
   return `${Math.round(hours / 24)} d`;
+}
+
+/** `02:49:12`, in local time. `toLocaleTimeString` would build a formatter for each call. */
+export function timeOfDayText(time: Date): string {
+  return time.toTimeString().slice(0, 8);
 }

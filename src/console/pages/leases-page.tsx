@@ -6,12 +6,15 @@ import { hexOf } from '../data/cluster.js';
 import { isDenied } from '../data/gateway.js';
 import { LeaseList } from '../data/lease-list.js';
 import { type Lease, leaseText, secondsLeft } from '../data/leases.js';
+import { type LockPlace, readLockPlaces } from '../data/lock-places.js';
 import { keyText } from '../format/bytes.js';
 import { countOf, countText } from '../format/quantities.js';
 import { type Dialog, useApp } from '../ui/context.js';
-import { Action, Bar, Button, Empty, Page, Pending, Table } from '../ui/controls.js';
+import { Action, Badge, Bar, Button, Empty, Page, Pending, Table } from '../ui/controls.js';
 import { useInterval, useLoad, useVersion } from '../ui/hooks.js';
 import { placeHash } from '../ui/place.js';
+
+type Places = ReadonlyMap<string, LockPlace>;
 
 /** Each lease takes a request. */
 const PAGE_LEASES = 50;
@@ -46,7 +49,11 @@ function Leases(): VNode {
       if (filter !== '') await new Promise((resolve) => setTimeout(resolve, TYPING_MS));
       const isQuick = filter !== shownFilter.current;
       return list.find({ filter, limit, searchedMax, isQuick }, signal).then(
-        (matches) => ({ ...matches, filter }),
+        async (matches) => ({
+          ...matches,
+          filter,
+          places: await readLockPlaces(store.gateway, matches.leases, signal),
+        }),
         (error) => (isDenied(error) ? null : Promise.reject(error)),
       );
     },
@@ -59,6 +66,7 @@ function Leases(): VNode {
     matching: count = 0,
     unsearched = 0,
     leases = [],
+    places = new Map(),
     filter,
   } = loaded.value ?? {};
   // The quick result of a new filter stays on the page while the rest is searched.
@@ -100,7 +108,7 @@ function Leases(): VNode {
         <div class="card leases">
           <Table columns={['ID', 'Time to live', 'Attached keys', 'Actions']} isStacked>
             {leases.map((lease) => (
-              <LeaseRow key={lease.id} lease={lease} />
+              <LeaseRow key={lease.id} lease={lease} places={places} />
             ))}
           </Table>
           {count > limit && (
@@ -125,7 +133,7 @@ function Leases(): VNode {
   );
 }
 
-function LeaseRow({ lease }: { lease: Lease }): VNode {
+function LeaseRow({ lease, places }: { lease: Lease; places: Places }): VNode {
   const { gateway, session } = useApp();
   const { id, keys, grantedSeconds } = lease;
   const revoke = (): Dialog => ({
@@ -136,7 +144,7 @@ function LeaseRow({ lease }: { lease: Lease }): VNode {
           This deletes its {countOf(keys.length, 'attached key')}. The owner loses any lock or
           election that depends on it.
         </p>
-        <KeyLinks keys={keys} />
+        <KeyLinks keys={keys} places={places} />
       </>
     ),
     verb: 'Revoke lease',
@@ -155,7 +163,13 @@ function LeaseRow({ lease }: { lease: Lease }): VNode {
         {leaseText(lease)}
         <Bar share={secondsLeft(lease) / grantedSeconds} />
       </td>
-      <td>{keys.length > 0 ? <KeyLinks keys={keys} /> : <span class="quiet">None</span>}</td>
+      <td>
+        {keys.length > 0 ? (
+          <KeyLinks keys={keys} places={places} />
+        ) : (
+          <span class="quiet">None</span>
+        )}
+      </td>
       <td class="row-actions">
         {keys.every((from) => session.writable.covers({ from })) && (
           <Action dialog={revoke}>Revoke</Action>
@@ -165,19 +179,43 @@ function LeaseRow({ lease }: { lease: Lease }): VNode {
   );
 }
 
-function KeyLinks({ keys }: { keys: readonly string[] }): VNode {
+function KeyLinks({ keys, places }: { keys: readonly string[]; places: Places }): VNode {
+  const shown = keys.filter((key, at) => at < KEYS_SHOWN || places.has(key));
   return (
     <ul>
-      {keys.slice(0, KEYS_SHOWN).map((key) => (
+      {shown.map((key) => (
         <li key={key}>
           <a class="mono" href={placeHash({ page: 'keys', prefix: '', key })}>
             {keyText(key)}
           </a>
+          <LockBadge place={places.get(key)} />
         </li>
       ))}
-      {keys.length > KEYS_SHOWN && (
-        <li class="quiet">and {countOf(keys.length - KEYS_SHOWN, 'more key')}</li>
+      {keys.length > shown.length && (
+        <li class="quiet">and {countOf(keys.length - shown.length, 'more key')}</li>
       )}
     </ul>
+  );
+}
+
+function LockBadge({ place }: { place: LockPlace | undefined }): VNode | null {
+  if (place === undefined) return null;
+  const { position, waiters } = place;
+  return (
+    <>
+      {' '}
+      {position === 0 ? (
+        <Badge
+          tone="good"
+          title="It holds the lock or leads the election. Revoking its lease releases that."
+        >
+          Holder{waiters > 0 && `, ${countText(waiters)} waiting`}
+        </Badge>
+      ) : (
+        <Badge title="Revoking a waiter's lease does not release the lock.">
+          Waiter{position && ` ${position} of ${countText(waiters)}`}
+        </Badge>
+      )}
+    </>
   );
 }

@@ -6,6 +6,7 @@ import uPlot from 'uplot';
 import type { MetricSample } from '../../wire/console-messages.js';
 import { useApp } from './context.js';
 import { Choice } from './controls.js';
+import { timeOfDayText } from '../format/quantities.js';
 
 export interface ChartSpec {
   readonly title: string;
@@ -37,9 +38,7 @@ const COLOUR_COUNT = 7;
 const POWERS_OF_TWO = Array.from({ length: 44 }, (_, i) => 2 ** i);
 
 function clock(seconds: number, withSeconds: boolean): string {
-  return new Date(seconds * 1000).toLocaleTimeString('en-GB', {
-    timeStyle: withSeconds ? 'medium' : 'short',
-  });
+  return timeOfDayText(new Date(seconds * 1000)).slice(0, withSeconds ? 8 : 5);
 }
 
 function optionsOf(

@@ -27,16 +27,16 @@ export function Button(props: ComponentProps<'button'>): VNode {
 }
 
 /** A row of buttons, of which one is selected. */
-export function Choice({
+export function Choice<Option extends string>({
   label,
   options,
   value,
   onChange,
 }: {
   label: string;
-  options: readonly string[];
-  value: string;
-  onChange: (option: string) => void;
+  options: readonly Option[];
+  value: Option;
+  onChange: (option: Option) => void;
 }): VNode {
   return (
     <fieldset class="choice" aria-label={label}>

@@ -11,6 +11,7 @@ export const PAGES = [
   'overview',
   'keys',
   'changes',
+  'traffic',
   'space',
   'leases',
   'cluster',

@@ -1,14 +1,35 @@
 // What a finding of `etcdctl doctor` recommends.
 
 import type { VNode } from 'preact';
-import type { Finding } from '../../../client/admin/doctor/facts.js';
+import { PLACEHOLDERS } from '../../../client/admin/doctor/commands.js';
+import type { Finding, Step } from '../../../client/admin/doctor/facts.js';
 import { Command } from '../../ui/copy.js';
 
-export function Advice({ finding: { fix, commands } }: { finding: Finding }): VNode {
+export function Advice({ finding: { fix, commands, steps } }: { finding: Finding }): VNode {
+  if (steps) return <Steps steps={steps} />;
   return (
     <>
       {fix && <p>{fix}</p>}
       {commands && <Command text={commands.join('\n')} />}
+    </>
+  );
+}
+
+/** Each command is copied alone, because they run on different hosts. */
+function Steps({ steps }: { steps: readonly Step[] }): VNode {
+  return (
+    <>
+      <ol class="steps">
+        {steps.map(({ text, commands }) => (
+          <li key={text}>
+            {text}
+            {commands.map((line, at) => (
+              <Command key={at} text={line} />
+            ))}
+          </li>
+        ))}
+      </ol>
+      <p class="quiet">{PLACEHOLDERS}.</p>
     </>
   );
 }

@@ -58,7 +58,7 @@ export function RecoverySteps({ cluster }: { cluster?: Cluster }): VNode {
         <b>If a majority is lost for good,</b> continue from the most recent copy.{' '}
         {recovery ? (
           <>
-            {recovery.message}
+            <p class="quiet">{recovery.message}</p>
             <Advice finding={recovery} />
           </>
         ) : (

@@ -8,7 +8,7 @@ import { metricsOf } from '../../data/findings.js';
 import { countOf, countText, durationText, sizeText } from '../../format/quantities.js';
 import { useApp } from '../../ui/context.js';
 import { Badge, Bar, Card, Page, Table, Tile } from '../../ui/controls.js';
-import { Command } from '../../ui/copy.js';
+import { Advice } from './advice.js';
 import { Charts } from './charts.js';
 import { headline, Role } from './cluster-page.js';
 import { contactText, Incidents } from './incidents.js';
@@ -141,10 +141,8 @@ function Findings({ cluster }: { cluster: Cluster }): VNode {
   );
 }
 
-function findingView(
-  { check, member, severity, message, fix, commands }: Finding,
-  at: number,
-): VNode {
+function findingView(finding: Finding, at: number): VNode {
+  const { check, member, severity, message, fix } = finding;
   const { label, tone } = SEVERITIES[severity];
   return (
     <div key={`${check} ${member} ${at}`} class="finding">
@@ -152,8 +150,7 @@ function findingView(
       {fix ? (
         <details>
           <summary>{message}</summary>
-          <p class="quiet">{fix}</p>
-          {commands && <Command text={commands.join('\n')} />}
+          <Advice finding={finding} />
         </details>
       ) : (
         <p>
