@@ -133,11 +133,15 @@ function Rows({ table, limit }: { table: TextTable; limit: number }): VNode {
     at < numberCount ? 'number' : at === columns.length - 1 ? 'mono' : '';
   return (
     <div class="traffic">
-      <Table columns={order.map((at) => columns[at])} numeric={columns.slice(0, numberCount)}>
+      <Table
+        columns={order.map((at) => columns[at])}
+        numeric={columns.slice(0, numberCount)}
+        isStacked
+      >
         {(isWhole ? rows : rows.slice(0, limit)).map((row, rank) => (
           <tr key={rank}>
             {order.map((at) => (
-              <td key={at} class={classOf(at)}>
+              <td key={at} class={classOf(at)} style={{ '--label': `'${columns[at]}'` }}>
                 {row[at]}
               </td>
             ))}
