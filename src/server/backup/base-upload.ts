@@ -99,7 +99,10 @@ export class BaseUpload {
     const quotaBytes = effectiveQuotaBytes(this.member.options.quotaBackendBytes);
     if (this.pin === undefined || quotaBytes === undefined) return;
     const pinnedBytes = backend.pendingPages() * this.pin.pageSizeBytes;
-    const isNearQuota = backend.sizeInUseBytes() > QUOTA_SHARE_USED_MAX * quotaBytes;
+    // The quota counts the file, which grows early if its last free pages are scattered.
+    const hasFewFree = backend.sizeBytes() - backend.sizeInUseBytes() < pinnedBytes;
+    const usedBytes = hasFewFree ? backend.sizeBytes() : backend.sizeInUseBytes();
+    const isNearQuota = usedBytes > QUOTA_SHARE_USED_MAX * quotaBytes;
     if (isNearQuota && pinnedBytes > QUOTA_SHARE_PINNED_MAX * quotaBytes) {
       this.cancel('its pinned pages would exhaust --quota-backend-bytes');
     }
