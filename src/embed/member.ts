@@ -59,7 +59,9 @@ export interface MemberPorts {
   /** The member serves clients. */
   readonly ready: () => void;
   /** It did not start; one line says why. Its ports are closed. */
-  readonly failed: (message: string, cause?: 'flags' | 'damage') => void;
+  readonly failed: (message: string, isFlagError?: boolean) => void;
+  /** Takes the place of `failed` and `fatal` if its files are damaged. */
+  readonly damaged?: (error: string, advice: string) => void;
   /** It stopped itself: a disk failed, or a bug was found. Nothing is answered any more. */
   readonly fatal: (error: Error) => void;
   /** It has stopped as for `fatal`. Close its host and start a new member, which repairs the data. */
@@ -143,7 +145,7 @@ export class Member {
     }
     const backupError = this.openBackupTarget();
     if (backupError !== undefined) {
-      this.fail(backupError, 'flags');
+      this.fail(backupError, true);
       return;
     }
     this.listener.open((error) => {
@@ -237,7 +239,8 @@ export class Member {
       },
       (refusal, booted) => {
         if (this.isDamaged) return;
-        if (refusal !== undefined) this.fail(refusal.message, refusal.damage && 'damage');
+        if (refusal?.advice !== undefined) this.refuseDamage(refusal.message, refusal.advice);
+        else if (refusal !== undefined) this.fail(refusal.message);
         else if (booted !== undefined) this.serve(booted);
       },
     );
@@ -301,19 +304,28 @@ export class Member {
 
   /** The verdict is stored, because the next boot may read a good copy from the kernel's cache. */
   private stopIfDamaged(error: Error): boolean {
-    const { host, log, options, restart, fatal } = this.ports;
+    const { host, log, options, restart, damaged, fatal } = this.ports;
     const paths = dataDirPaths({ dataDir: options.dataDir, walDir: options.walDir ?? '' });
     const unreadable = options.autoRepair ? unreadablePart(error, paths) : undefined;
     const damage = error instanceof DataDamage ? error : unreadable;
     if (this.isDamaged || damage === undefined) return this.isDamaged;
     this.isDamaged = true;
     this.cut();
+    const advice = damageAdvice(damage, options);
     const isStored = storeDamageVerdict(host.disk, paths, damage);
     if (isStored && options.autoRepair && !this.stopping && restart !== undefined) {
       log.error('the data directory is damaged; restarting the member', { error: damage.detail });
       restart();
-    } else fatal(new DataDamage(damage.part, damageAdvice(damage, options), { cause: error }));
+    } else if (damaged !== undefined) damaged(damage.detail, advice);
+    else fatal(new Error(`${damage.detail}. ${advice}`, { cause: error }));
     return true;
+  }
+
+  private refuseDamage(error: string, advice: string): void {
+    this.stopping = true;
+    this.cut();
+    if (this.ports.damaged === undefined) this.ports.failed(`${error}. ${advice}`);
+    else this.ports.damaged(error, advice);
   }
 
   private cut(): void {
@@ -323,10 +335,10 @@ export class Member {
     this.listener.cut();
   }
 
-  private fail(message: string, cause?: 'flags' | 'damage'): void {
+  private fail(message: string, isFlagError = false): void {
     this.stopping = true;
     this.cut();
-    this.ports.failed(message, cause);
+    this.ports.failed(message, isFlagError);
   }
 }
 

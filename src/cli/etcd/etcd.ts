@@ -10,7 +10,6 @@ import { consoleFiles } from '../../host/node/inlined-files.js';
 import { createNodeHost } from '../../host/node/node-host.js';
 import { sampleServerProcess } from '../../host/node/node-process.js';
 import type { Tracing } from '../../rpc/call-trace.js';
-import { DataDamage } from '../../storage/data-damage.js';
 import { endBy } from '../command/signals.js';
 import { readFile } from './config-file.js';
 import { type Configuration, configure } from './configuration.js';
@@ -28,9 +27,6 @@ import { createNodeLogins } from '../../host/node/node-logins.js';
 import { AuditFile, type AuditSettings } from '../log/audit-file.js';
 
 type Start = Extract<Configuration, { kind: 'start' }>;
-
-const DAMAGED = 'the data directory is damaged';
-const FAILURES = { flags: 'failed to verify flags', damage: DAMAGED };
 
 async function main(): Promise<void> {
   // Whoever read them is gone; the member is not there for its log.
@@ -87,21 +83,22 @@ function startMember(start: Start, running: Running): void {
       logReady(log, settings, member.server?.localId ?? 0n);
       initDaemon.ready();
     },
-    failed: (message, cause) => {
+    failed: (message, isFlagError) => {
       // etcd's words for whatever keeps a member from starting, from where it calls startEtcd.
-      log.fatal(cause ? FAILURES[cause] : 'discovery failed', {
+      log.fatal(isFlagError ? 'failed to verify flags' : 'discovery failed', {
         ...withHint(withPermissionAdvice(message, settings.member.dataDir)),
       });
       process.exit(1);
     },
     fatal: (error) => {
-      if (error instanceof DataDamage) log.fatal(DAMAGED, { error: error.message });
-      else {
-        log.fatal('stopping the member after an I/O error or a failed assertion', {
-          error: error.message,
-          stacktrace: error.stack,
-        });
-      }
+      log.fatal('stopping the member after an I/O error or a failed assertion', {
+        error: error.message,
+        stacktrace: error.stack,
+      });
+      process.exit(1);
+    },
+    damaged: (error, hint) => {
+      log.fatal('the data directory is damaged', { hint, error });
       process.exit(1);
     },
     restart: () => {

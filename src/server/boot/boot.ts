@@ -112,6 +112,8 @@ export interface Booted {
 export interface BootRefusal {
   readonly message: string;
   readonly damage?: Damage;
+  /** What to do about damage that was not repaired. */
+  readonly advice?: string;
 }
 
 export type BootDone = (refusal: BootRefusal | undefined, booted: Booted | undefined) => void;

@@ -1,15 +1,13 @@
-// The message with which a damaged member stops: the damage, and the operator's next commands.
+// The operator's next commands when a damaged member stops.
 
 import { shellWord } from '../../client/admin/doctor/wording.js';
 import type { MemberOptions } from '../../config/member-options.js';
 import type { Damage } from '../../storage/data-damage.js';
+import { dataDirPaths } from '../../storage/datadir.js';
 
 /** `refusal`: why --auto-repair did not act. */
-export function damageAdvice(
-  { part, detail }: Damage,
-  member: MemberOptions,
-  refusal?: string,
-): string {
+export function damageAdvice({ part }: Damage, member: MemberOptions, refusal?: string): string {
+  const paths = dataDirPaths({ dataDir: member.dataDir, walDir: member.walDir ?? '' });
   const walDir = member.walDir === undefined ? '' : ` --wal-dir ${shellWord(member.walDir)}`;
   const place = `--data-dir ${shellWord(member.dataDir)}${walDir}`;
   const accept =
@@ -17,7 +15,7 @@ export function damageAdvice(
       ? `, or start on the damaged values after \`etcdutl accept-damage ${place}\``
       : '';
   return [
-    detail,
+    part === 'log' ? `The WAL in ${paths.walDir} is damaged` : `${paths.dbPath} is damaged`,
     refusal === undefined
       ? 'If the other members are healthy, start this one with --auto-repair'
       : `--auto-repair cannot proceed: ${refusal}`,

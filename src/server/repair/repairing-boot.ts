@@ -103,7 +103,10 @@ export class RepairingBoot {
     const { options, paths, plan } = this;
     const { member, log } = options;
     const refuse = (reason?: string): void =>
-      this.done({ message: damageAdvice(damage, member, reason), damage }, undefined);
+      this.done(
+        { message: damage.detail, advice: damageAdvice(damage, member, reason) },
+        undefined,
+      );
     if (!member.autoRepair) refuse();
     else if (member.forceNewCluster) refuse('--force-new-cluster is set');
     else if (this.repairs++ === QUARANTINES.length) refuse('the repaired files are damaged again');
