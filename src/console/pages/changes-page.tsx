@@ -1,7 +1,7 @@
 // The Changes page: live and past changes under a prefix, newest first, grouped by transaction.
 
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import type { KeyRange } from '../data/key-set.js';
 import type { ChangeRow, Moment } from '../data/moments.js';
 import { agoText, clockText } from '../data/revision-times.js';
@@ -152,19 +152,35 @@ function latestByKey(moments: readonly Moment[]): VNode[] {
 }
 
 function Event({ row, count }: { row: ChangeRow; count: number }): VNode {
-  const { times, link } = useApp();
+  const { times, link, place } = useApp();
   const { kind, key, revision, gist, writer } = row;
   const time = times.of(revision);
-  return (
-    <a class={`event ${kind}`} href={link({ page: 'keys', key, change: revision })}>
-      <time title={time && agoText(time)}>{time && clockText(time)}</time>
-      <span>{countText(revision)}</span>
-      <span class="kind">{KINDS[kind]}</span>
-      <span class="key mono">
-        {keyText(key)} {count > 1 && <small>× {count}</small>}
-      </span>
-      <span class="gist">{gist}</span>
-      <span>{writer?.name}</span>
-    </a>
+  const showAge = ({ currentTarget }: { currentTarget: HTMLElement }): void => {
+    if (time) currentTarget.title = agoText(time);
+  };
+  // Every write renders the whole list, and Preact skips a row that returns the same node.
+  return useMemo(
+    () => (
+      <a class={`event ${kind}`} href={link({ page: 'keys', key, change: revision })}>
+        <time onPointerEnter={showAge}>{time && clockText(time)}</time>
+        <span>{countText(revision)}</span>
+        <span class="kind">{KINDS[kind]}</span>
+        <span class="key mono">
+          {keyText(key)} {count > 1 && <small>× {count}</small>}
+        </span>
+        <span class="gist">{gist}</span>
+        <span>{writer?.name}</span>
+      </a>
+    ),
+    [
+      row,
+      gist,
+      writer,
+      count,
+      place,
+      time && Math.floor(time.wallMs / 1000),
+      time?.isEarlier,
+      new Date().getDate(),
+    ],
   );
 }
