@@ -1,7 +1,7 @@
 // `npm run bench -- traffic`: put and read throughput with and without traffic accounting. Every put
 // has a new key, which is the most expensive case. Needs Go.
 //
-//   --rounds N   5      --total N   requests in each run; 200000
+//   --rounds N   5      --total N   requests in each run; 500000
 
 import { put } from '../load/benchmark-tool.js';
 import { parseFlags } from '../load/command-line.js';
@@ -10,7 +10,7 @@ import { printCost } from '../load/flag-cost.js';
 const { values } = parseFlags({
   options: {
     rounds: { type: 'string', default: '5' },
-    total: { type: 'string', default: '200000' },
+    total: { type: 'string', default: '500000' },
   },
 });
 const COMMANDS = { 'Put 256 B': put(256), Read: ['range', '/registry/pods/default/web'] };

@@ -80,7 +80,7 @@ test('under load, few requests are examined, and rare large or slow ones are not
     if (i === 777_777) end(callOf('KV.Put', { key: 'slow' }), 0, 900_000);
   }
   const { total, keys, flows, users, slowest } = meter.report(60);
-  assert.ok(total.estimated && total.samples < 40 * 400, `${total.samples} samples`);
+  assert.ok(total.estimated && total.samples < 40 * 130, `${total.samples} samples`);
   assertNear(total.requests, 2e6);
   assertNear(countsOf(keys)['/hot'], 1e6);
   assertNear(countsOf(flows)['/w/'], 1e6);

@@ -1,12 +1,14 @@
-// Chooses the requests that traffic accounting examines: all of them on a quiet member, and a few
+// Chooses the requests that traffic accounting examines: all of them on a quiet member, and about a
 // hundred a second on a busy one. A request is chosen with a probability that grows with its size,
 // and counts as the inverse of that probability, so sums are unbiased (Horvitz-Thompson).
 
-const SAMPLES_PER_SECOND = 250;
-/** The rate halves after this many samples within one adjustment, which bounds the cost of a burst. */
-const BURST_SAMPLES = 500;
+const QUIET_PER_SECOND = 250;
+const SAMPLES_PER_SECOND = 100;
+/** Beyond this many samples between two adjustments, the rate halves after every BURST_STEP. */
+const BURST_SAMPLES = 300;
+const BURST_STEP = 50;
 /** This many bytes weigh as much as one request. */
-const REQUEST_BYTES = 4096;
+const REQUEST_BYTES = 1024;
 
 export class Sampler {
   /** One in this many small requests is chosen. */
@@ -27,15 +29,15 @@ export class Sampler {
     this.random = random;
     if ((random >>> 0) * this.stride >= weight * 2 ** 32) return 0;
     const scale = Math.max(1, this.stride / weight);
-    if (++this.chosen % BURST_SAMPLES === 0) this.stride *= 2;
+    if (++this.chosen >= BURST_SAMPLES && this.chosen % BURST_STEP === 0) this.stride *= 2;
     return scale;
   }
 
   /** Call it about once a second, with the time since the previous call. */
   adjust(seconds: number): void {
-    const wanted = SAMPLES_PER_SECOND * seconds;
-    const isQuiet = this.offered <= wanted || seconds > 2;
-    const factor = Math.min(this.chosen, BURST_SAMPLES) / wanted;
+    const isQuiet = this.offered <= QUIET_PER_SECOND * seconds || seconds > 2;
+    // A burst has raised the stride already.
+    const factor = this.chosen >= BURST_SAMPLES ? 1 : this.chosen / (SAMPLES_PER_SECOND * seconds);
     this.stride = isQuiet ? 1 : Math.max(1, this.stride * factor);
     this.offered = 0;
     this.chosen = 0;
