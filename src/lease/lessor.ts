@@ -289,7 +289,7 @@ export class Lessor {
 }
 
 /** Eight bytes, big-endian. */
-function recordKey(id: LeaseId): string {
+export function recordKey(id: LeaseId): string {
   const high = Number(BigInt.asUintN(32, id >> 32n));
   const low = Number(BigInt.asUintN(32, id));
   return halfKey(high) + halfKey(low);

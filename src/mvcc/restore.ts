@@ -168,7 +168,7 @@ export class Restore {
  * A record says more than once what it is; where that differs, a bit has changed on the disk. The
  * file has no checksum that would tell.
  */
-function isPlausible(fields: KeyValueFields, main: Revision, isTombstone: boolean): boolean {
+export function isPlausible(fields: KeyValueFields, main: Revision, isTombstone: boolean): boolean {
   const { created, version } = fields;
   if (!fields.isCanonical || fields.keyLength === 0) return false;
   if (isTombstone) return fields.main === 0 && created === 0 && version === 0;

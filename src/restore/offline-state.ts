@@ -7,7 +7,11 @@ import type { RangeResult } from '../mvcc/answers.js';
 import type { DatabaseCopy } from '../server/backup/database-copy.js';
 import type { State } from '../server/state/state.js';
 import type { ChangeRecord } from '../storage/archive/records.js';
-import { decodeRangeResponse, newRangeRequest } from '../wire/gen/etcdserverpb.js';
+import {
+  decodeRangeResponse,
+  newRangeRequest,
+  type RangeRequest,
+} from '../wire/gen/etcdserverpb.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
 import { resultOf } from './archive-reader.js';
 
@@ -34,13 +38,27 @@ export class OfflineState {
     return resultOf((done) => this.copy.apply(records, done));
   }
 
-  async range(key: string, rangeEnd: string): Promise<readonly KeyValue[]> {
-    const request = newRangeRequest({ key, rangeEnd });
+  async range(
+    key: string,
+    rangeEnd: string,
+    options: Partial<RangeRequest> = {},
+  ): Promise<readonly KeyValue[]> {
+    const request = newRangeRequest({ ...options, key, rangeEnd });
     const result = await resultOf<RangeResult | EtcdError>((done) =>
       this.copy.run((finish) => this.state.store.range(request, finish), done),
     );
     assert(!isEtcdError(result), 'the current revision is readable');
     return decodeRangeResponse(concatBytes(result.kvs)).kvs;
+  }
+
+  /** Removes all history, and waits until that is done. */
+  compact(): Promise<undefined> {
+    return resultOf((done) =>
+      this.copy.run(
+        (finish) => this.state.store.compact(this.revision, () => finish(undefined)),
+        done,
+      ),
+    );
   }
 
   close(): Promise<undefined> {

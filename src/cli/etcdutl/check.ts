@@ -1,26 +1,31 @@
-// `check`: runs the guards of a start on a data directory, and opens every file read-only.
+// `check`: runs the guards of a start on a data directory, and lists all its damage. It opens every file
+// read-only.
 
 import { silentLogger as logger } from '../../base/log.js';
 import { hex } from '../../base/units.js';
 import { minorText, SERVER_VERSION } from '../../base/version.js';
 import { Membership } from '../../cluster/membership.js';
 import { isDecided } from '../../cluster/version-rules.js';
-import type { Host } from '../../host/host.js';
+import { DiskError, type Host } from '../../host/host.js';
+import { findDamage } from '../../restore/salvage/reconciliation.js';
+import { NO_CHECKSUMS } from '../../restore/salvage/salvage-plan.js';
 import {
   checkPlace,
   checkRestart,
+  checkWithoutWal,
   MISSING_SNAPSHOT_DATABASE,
   type Restartable,
 } from '../../server/boot/directory-checks.js';
 import type { CheckContext } from '../../server/boot/older-release.js';
 import { type Opened, openDatabase } from '../../server/state/open-database.js';
 import { membershipDrift } from '../../server/v2-store/membership-repair.js';
-import { dataDirPaths, inspectDataDir, snapDbName } from '../../storage/datadir.js';
+import { inspectDataDir, snapDbName } from '../../storage/datadir.js';
 import { replayWal, type WalReplay } from '../../storage/wal/wal-replay.js';
 import { ConfChangeType, decodeConfChange, EntryType } from '../../wire/gen/raftpb.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import type { Call } from './call.js';
-import { newHost, openForReading } from './database-file.js';
+import { damageLines, isJsonWanted, openUnused, pathsOf, withSurvey } from './damaged-directory.js';
+import { newHost } from './database-file.js';
 
 interface Report {
   readonly wouldStart: boolean;
@@ -42,17 +47,28 @@ const ROLLBACKS = {
 };
 
 export async function check(call: Call): Promise<void> {
-  const format = call.flags.text('write-out');
-  if (format !== 'simple' && format !== 'json')
-    throw new Failure(ExitCode.badFeature, 'check supports the output formats simple and json');
-  const result = await inspect(call);
+  const isJson = isJsonWanted(call, 'check');
+  const result = await inspect(call).catch(ioRefusal);
   const report: Report =
     typeof result === 'string'
       ? { wouldStart: false, reason: result, rollback: 'unchanged' }
       : result;
-  for (const line of format === 'json' ? [JSON.stringify(report)] : linesOf(report))
-    call.out.line(line);
-  if (report.reason !== undefined) throw new Failure(ExitCode.error, report.reason);
+  const { damage, hasChecksums, wrong } = await withSurvey(call, 'check', findDamage);
+  const lines = isJson
+    ? [JSON.stringify({ ...report, damage, hasChecksums })]
+    : [
+        ...linesOf(report),
+        ...damageLines(damage),
+        ...(hasChecksums === false ? [NO_CHECKSUMS] : []),
+      ];
+  for (const line of lines) call.out.line(line);
+  const reason = report.reason ?? wrong.at(0)?.problem;
+  if (reason !== undefined) throw new Failure(ExitCode.error, reason);
+}
+
+function ioRefusal(error: unknown): string {
+  if (error instanceof DiskError && error.code === 'EIO') return error.message;
+  throw error;
 }
 
 function linesOf(report: Report): string[] {
@@ -69,12 +85,19 @@ function linesOf(report: Report): string[] {
 async function inspect(call: Call): Promise<Report | string> {
   const { flags } = call;
   const host = newHost();
-  const paths = dataDirPaths({ dataDir: flags.text('data-dir'), walDir: flags.text('wal-dir') });
+  const paths = pathsOf(call);
   const facts = inspectDataDir(host.disk, paths);
   const refusal = checkPlace(host.disk, paths, facts);
   if (refusal !== undefined) return refusal;
   if (facts.kind !== 'member') {
     const message = `nothing to check: there is no WAL in ${paths.walDir}; correct --data-dir or --wal-dir`;
+    const lost = await withDatabase(
+      call,
+      host,
+      paths.dbPath,
+      (opened) => (opened && checkWithoutWal(opened.backend, paths)) ?? '',
+    );
+    if (lost !== '') return lost;
     throw new Failure(ExitCode.error, message);
   }
   const member = {
@@ -103,11 +126,9 @@ async function withDatabase(
   use: (opened: Opened | undefined) => Report | string | Promise<Report | string>,
 ): Promise<Report | string> {
   if (!host.disk.stat(path)?.sizeBytes) return use(undefined);
-  const file = await openForReading(call, host, path).catch((error: unknown) => {
-    if (!(error instanceof Failure)) throw error;
-    throw new Failure(ExitCode.error, `cannot check: ${path} is in use; stop the member first`);
-  });
-  const options = { path, file, logger, hashSeed: host.random.u32() };
+  const file = await openUnused(call, host, { path, action: 'check' });
+  const { checksumsPath } = pathsOf(call);
+  const options = { path, file, logger, checksumsPath, hashSeed: host.random.u32() };
   const opened = await new Promise<Opened | string>((resolve, onFatal) =>
     openDatabase(host, { ...options, onFatal }, (refusal, result) =>
       resolve(result ?? `${refusal}`),

@@ -5,6 +5,7 @@ import { flag } from '../command/flag-row.js';
 import { BACKUP_LIST, BACKUP_RELEASE, BACKUP_RESTORE, BACKUP_VERIFY } from './backup-rows.js';
 import type { Call } from './call.js';
 import { CERTS } from './certs/rows.js';
+import { ACCEPT_DAMAGE, SALVAGE } from './damage-rows.js';
 import { LOCK_TIMEOUT, RESTORE, STATUS } from './snapshot-rows.js';
 
 const DEFRAG: CommandRow<Call> = {
@@ -127,6 +128,8 @@ export const ROOT: CommandRow<Call> = {
     BACKUP,
     CERTS,
     CHECK,
+    SALVAGE,
+    ACCEPT_DAMAGE,
     {
       name: 'help',
       operands: '[command]',

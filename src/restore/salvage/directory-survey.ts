@@ -1,0 +1,112 @@
+// Reads every file of a stopped member that holds data, and lists the damage. Nothing here writes.
+
+import { DiskError, type DiskFile, type Host } from '../../host/host.js';
+import { MemoryDisk } from '../../host/memory/memory-disk.js';
+import { readChecksumFile } from '../../storage/backend/checksum-file.js';
+import type { Meta } from '../../storage/bolt/page.js';
+import { loggedIndexOf, readChecksumStamp } from '../../storage/bolt/page-checksums.js';
+import type { DataDirPaths } from '../../storage/datadir.js';
+import { readSnapshotFile } from '../../storage/snapshot-file.js';
+import { type Damage, keyText, type OnProgress } from './damage.js';
+import { PageSource } from './page-source.js';
+import { type PageDamage, type Root, RootSurvey } from './root-survey.js';
+import { SurvivingLog } from './surviving-log.js';
+
+export interface Directory {
+  readonly host: Host;
+  readonly paths: DataDirPaths;
+  /** Locked by the caller; undefined if it is missing. */
+  readonly database: DiskFile | undefined;
+  readonly progress: OnProgress;
+}
+
+export interface DirectorySurvey extends Directory {
+  readonly log: SurvivingLog;
+  readonly newest: RootSurvey;
+  readonly older: Root | undefined;
+  /** The member is known to have had the entries up to this one. */
+  readonly lastIndex: number;
+  readonly damage: readonly Damage[];
+}
+
+export function surveyDirectory(directory: Directory): DirectorySurvey {
+  const { host, paths, progress } = directory;
+  const log = new SurvivingLog(host.disk, paths.walDir, progress);
+  const file = directory.database ?? new MemoryDisk(host.timers).open('/db', { mode: 'create' });
+  const source = new PageSource(file, progress);
+  const checksums = readChecksumFile(host.disk, paths.checksumsPath, source.pagesCount);
+  const [root = rootAt(source, 0), older] = rootsOf(source, checksums);
+  const newest = new RootSurvey(root);
+  const loggedIndexes = metasOf(source).map((meta) => {
+    const stamp = readChecksumStamp(file, meta);
+    return loggedIndexOf(stamp, log.memberId ?? BigInt(stamp?.logOwner ?? 0));
+  });
+  const lastIndex = Math.max(log.lastIndex, log.commit, ...loggedIndexes);
+  const short = `the WAL ends at entry ${log.lastIndex}, but had reached entry ${lastIndex}`;
+  const damage = [
+    ...databaseProblems(newest).map((problem) => ({ file: paths.dbPath, problem })),
+    ...log.damage,
+    ...(lastIndex > log.lastIndex ? [{ file: paths.walDir, problem: short }] : []),
+    ...snapFiles(directory, '.snap').flatMap((path) => snapshotDamage(host, path)),
+  ];
+  return { ...directory, log, newest, older, lastIndex, damage };
+}
+
+/** Newest first. */
+export function rootsOf(source: PageSource, checksums: Uint32Array | undefined): Root[] {
+  return metasOf(source).map((meta) => {
+    const digest = readChecksumStamp(source.file, meta)?.digest;
+    return {
+      source,
+      page: meta.rootPage,
+      digest,
+      checksums: digest === undefined ? undefined : checksums,
+    };
+  });
+}
+
+/** A root that no meta page vouches for. It matches no digest, because its pages may have been reused. */
+export function rootAt(source: PageSource, page: number): Root {
+  return { source, page, digest: Number.NaN, checksums: undefined };
+}
+
+export function snapFiles({ host: { disk }, paths }: Directory, suffix: string): string[] {
+  const names = disk.stat(paths.snapDir)?.kind === 'directory' ? disk.list(paths.snapDir) : [];
+  return names.filter((name) => name.endsWith(suffix)).map((name) => `${paths.snapDir}/${name}`);
+}
+
+function metasOf({ metas }: PageSource): Meta[] {
+  return metas.filter((meta) => typeof meta !== 'string').sort((a, b) => b.txid - a.txid);
+}
+
+function databaseProblems({ root: { source }, damage, verification }: RootSurvey): string[] {
+  if (source.pagesCount === 0) return ['the file is missing or empty'];
+  const problems = source.metas.flatMap((meta, page) =>
+    typeof meta === 'string' ? `meta page ${page}: ${meta}` : [],
+  );
+  const meta = metasOf(source).at(0);
+  if (meta === undefined) return problems;
+  const [sizeBytes, neededBytes] = [source.file.sizeBytes(), meta.pagesEnd * meta.pageSizeBytes];
+  if (sizeBytes < neededBytes) problems.push(`truncated to ${sizeBytes} of ${neededBytes} bytes`);
+  if (verification === 'unlocated')
+    problems.push('the pages fail their total checksum, and the checksum file cannot tell which');
+  return [...problems, ...damage.map(damageText)];
+}
+
+const NAMED_KEYS_MAX = 100;
+
+function damageText({ problem, keys }: PageDamage): string {
+  if (keys.length === 0) return problem;
+  const names = keys.slice(0, NAMED_KEYS_MAX).map(keyText).join(', ');
+  return `${problem}, keys ${names}${keys.length > NAMED_KEYS_MAX ? ' and more' : ''}`;
+}
+
+function snapshotDamage({ disk }: Host, file: string): Damage[] {
+  try {
+    const snapshot = readSnapshotFile(disk, file);
+    return 'kind' in snapshot ? [{ file, problem: snapshot.message }] : [];
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return [{ file, problem: `cannot be read (${error.code})` }];
+  }
+}
