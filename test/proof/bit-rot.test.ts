@@ -1,6 +1,5 @@
 // A hundred thousand flipped bits in the files of a data directory, one at a time: each is refused
-// with one line, or changes nothing that anybody reads. What the format cannot tell is counted, and
-// must lie where test/e2e/BAD_INPUT.md says: in what users and the server have stored in the database.
+// with one line, or changes nothing that anybody reads.
 //
 // SEED chooses the bits, ROT_FLIPS how many. A few are tried on the built server too.
 
@@ -28,8 +27,6 @@ import { makeRotFiles, type RotFile, RotWorld, type Verdict } from './rot-world.
 import { countFrom, SEED } from '../harness/run-settings.js';
 
 const FLIPS = countFrom('ROT_FLIPS', 100_000);
-/** Where a flipped bit may change what is served: no checksum is there. */
-const UNTOLD: readonly (string | undefined)[] = ['record', 'pointer'];
 /** Starts of the built server. */
 const SAMPLES = 30;
 /** Of all flips; a database takes longest to judge. */
@@ -93,15 +90,13 @@ function flipMany(world: RotWorld, files: readonly RotFile[], random: Prng, tabl
         throw error;
       }
       world.flip(file, at, 0);
-      if (!UNTOLD.includes(part)) {
-        assert.notEqual(outcome, 'changed', `silently wrong: ${place}`);
-      }
+      assert.notEqual(outcome, 'changed', `silently wrong: ${place}`);
       table.count(part === undefined ? kind : `database: ${part}`, outcome);
     }
   }
 }
 
-test('flipped bits are refused, or harmless, or where no checksum is', () => {
+test('flipped bits are refused or harmless', () => {
   const files = makeRotFiles();
   const table = new Table();
   flipMany(new RotWorld(files), files, createPrng(SEED), table);
@@ -155,9 +150,7 @@ test('the same on the built server', CONCURRENCY, async (t) => {
     const content = await contentOf(subtest, dataDir);
     const served = content === whole ? 'harmless' : 'changed';
     const outcome = content === undefined ? 'refused' : served;
-    if (!UNTOLD.includes(part.replace('database: ', ''))) {
-      assert.notEqual(outcome, 'changed', place);
-    }
+    assert.notEqual(outcome, 'changed', place);
     table.count(part, outcome);
   };
   const names = Array.from({ length: SAMPLES }, (_, i) => `sample ${i}`);

@@ -19,6 +19,8 @@ const INDEX = '/data/member/index';
 const DB = '/data/member/snap/db';
 const VERDICT = '/data/member/start-refused';
 const KEYS = 60;
+/** The index must also catch damage that page checksums miss, such as from before them. */
+const UNCHECKED = { pageChecksums: false };
 
 const hasLogged = (member: MemberOnVirtualTime, text: string): boolean =>
   member.lines.some((line) => line.includes(text));
@@ -47,8 +49,12 @@ function fill(member: MemberOnVirtualTime, prefix: string): void {
   member.time.advance(200);
 }
 
-function filled(prefix = 'a', checkpointCostBytes = 50_000): MemberOnVirtualTime {
-  const member = new MemberOnVirtualTime({ checkpointCostBytes, walSegmentBytes: 262_144 });
+function filled(prefix = 'a', checkpointCostBytes = 50_000, options = {}): MemberOnVirtualTime {
+  const member = new MemberOnVirtualTime({
+    checkpointCostBytes,
+    walSegmentBytes: 262_144,
+    ...options,
+  });
   member.start();
   fill(member, prefix);
   return member;
@@ -186,8 +192,25 @@ test('without disk space for a checkpoint, the member compacts, serves and rebui
   assert.ok(!resumes(member));
 });
 
-test('damage that boot skips stops the member in the background, and the next boot refuses', () => {
+test('a checkpoint still serves without the checksum file, and then boot verifies every page', () => {
   const member = filled();
+  member.stop();
+  member.disk.removeNow('/data/member/checksums');
+  assert.ok(resumes(member));
+  member.stop();
+  replaceInDatabase(member, 'value 20 ', 'value 21 ');
+  assert.ok(resumes(member));
+  assert.throws(() => member.get('a20'), /checksum mismatch/);
+  const other = filled();
+  other.stop();
+  replaceInDatabase(other, 'value 20 ', 'value 21 ');
+  other.disk.removeNow('/data/member/checksums');
+  other.start();
+  assert.match(other.refusal ?? '', /do not match the checksum/);
+});
+
+test('damage that boot skips stops the member in the background, and the next boot refuses', () => {
+  const member = filled('a', 50_000, UNCHECKED);
   member.stop();
   const bytes = read(member, DB);
   // The mod_revision of key a20, which follows its create_revision.
@@ -204,7 +227,7 @@ test('damage that boot skips stops the member in the background, and the next bo
 
 /** Keys a0 to a59 and `twice` are compacted at revision 64. The checkpoint has all later changes too. */
 function withHistory(): MemberOnVirtualTime {
-  const member = filled();
+  const member = filled('a', 50_000, UNCHECKED);
   for (const value of ['1', '2', '3']) member.put('twice', value);
   const grant = newLeaseGrantRequest({ id: 5n, ttl: 1000 });
   member.write(RequestKind.leaseGrant, encodeLeaseGrantRequest(grant));
@@ -322,7 +345,7 @@ test('a watch does not replay a record that differs from the checkpoint', () => 
 });
 
 test('a compaction keeps a live record whose name was damaged after the start', () => {
-  const member = filled('a', 1_000_000);
+  const member = filled('a', 1_000_000, UNCHECKED);
   member.stop();
   member.start();
   replaceInDatabase(member, 'a20\x10', 'q20\x10');
@@ -335,7 +358,7 @@ test('a compaction keeps a live record whose name was damaged after the start', 
 
 test('a read never returns a key whose name was damaged after the start', () => {
   for (const length of [10, 127, 128, 5000, 20_000]) {
-    const member = filled('a', 1_000_000);
+    const member = filled('a', 1_000_000, UNCHECKED);
     const [sound, damaged] = ['sound', 'name'].map((name) => name.padStart(length, '/'));
     member.put(sound, 'kept');
     fill(member, 'b');

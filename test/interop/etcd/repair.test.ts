@@ -1,0 +1,117 @@
+// What only real processes show of --auto-repair: the restart within one process, direct reads, peer
+// TLS, a Go etcd leader, and the embedded server. The rest is in test/simulation/repair.test.ts.
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { closeSync, existsSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
+import { test } from 'node:test';
+import { startCluster as startEmbedded } from '../../../src/embed/etcd.js';
+import { Pki } from '../../harness/certs-command.js';
+import { startCluster, statusOf } from '../../harness/cluster-processes.js';
+import { databasePath, segmentPaths } from '../../harness/disks/data-directory.js';
+import { eventually, until } from '../../harness/eventually.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import { GO_ETCD, skip } from '../../harness/go-etcd.js';
+import { openClient } from '../../harness/open-client.js';
+import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
+
+/** Enough follows the cold value that a member never writes its page or its WAL block again. */
+async function fill(client, dataDir) {
+  await eventually(() => client.kv.put('key', 'cold value'));
+  for (let i = 0; i < 8; i++) await eventually(() => client.kv.put('other', '.'.repeat(3000)));
+  for (const mark of ['first mark', 'second mark']) {
+    await eventually(() => client.kv.put('other', mark));
+    await until(() => readFileSync(databasePath(dataDir)).includes(mark));
+  }
+}
+
+function damage(path) {
+  const bytes = readFileSync(path);
+  const fd = openSync(path, 'r+');
+  for (let at = bytes.indexOf('cold value'); at >= 0; at = bytes.indexOf('cold value', at + 1))
+    writeSync(fd, 'b', at);
+  closeSync(fd);
+}
+
+test('a running member repairs itself over TLS under a Go etcd leader', { skip }, async (t) => {
+  const files = new Pki(t, 'all=127.0.0.1').path('members/all');
+  const flags = [
+    `--peer-cert-file=${files}/peer.crt`,
+    `--peer-key-file=${files}/peer.key`,
+    `--peer-trusted-ca-file=${files}/peer-ca.crt`,
+    '--peer-client-cert-auth',
+    '--log-level=info',
+  ];
+  const binaries = [GO_ETCD, OUR_ETCD, OUR_ETCD];
+  const cluster = await startCluster(t, { binaries, flags, peerScheme: 'https' });
+  const victim = cluster.member(2);
+  await victim.stop();
+  await victim.start(['--auto-repair', '--scrub-interval=200ms']);
+  await eventually(() => cluster.lead('a'));
+  await fill(openClient(t, { endpoints: victim.clientUrl }), victim.dataDir);
+  const idOf = async () => (await eventually(() => statusOf(victim))).header.memberId;
+  const id = await idOf();
+  for (const path of [databasePath(victim.dataDir), segmentPaths(victim.dataDir)[0]]) {
+    const { logBytes } = victim;
+    damage(path);
+    await victim.untilLogged(/repaired the data directory/, 120_000, logBytes);
+    assert.equal((await idOf()) === id, path.endsWith('/db'));
+    await cluster.assertEqualHashes();
+  }
+  assert.equal((await statusOf(victim)).isLearner, false);
+  assert.equal((await victim.stop()).signal, 'SIGTERM');
+  for (const binary of [GO_ETCD, OUR_ETCD]) {
+    await victim.stop();
+    victim.binary = binary;
+    await victim.start();
+    await cluster.assertEqualHashes();
+  }
+  assert.match(victim.logText, /rebuilt the page checksums.*another program/);
+});
+
+test('an embedded member repairs itself, and its client continues', async (t) => {
+  const cluster = await startEmbedded({
+    dataDir: temporaryFolder(t, 'repair'),
+    autoRepair: true,
+    scrubIntervalMs: 100,
+  });
+  try {
+    const [{ client, dataDir }] = cluster.members;
+    await fill(client, dataDir);
+    damage(databasePath(dataDir));
+    await until(() => existsSync(`${dataDir}/member/damaged-1`));
+    assert.equal((await client.kv.get('key', { timeoutMs: 120_000 })).text, 'cold value');
+  } finally {
+    await cluster.stop();
+  }
+});
+
+test('the alerts fire for an overdue scrub and a repair, and not without scrubs', (t) => {
+  const series = (name, instance, values) => ({
+    series: `etcd_disk_${name}{instance="${instance}"}`,
+    values,
+  });
+  const input_series = [
+    ...[
+      ['stuck', 3600, 0],
+      ['off', 0, 0],
+      ['healthy', 3600, 60],
+    ].flatMap(([instance, interval, step]) => [
+      series('scrub_interval_seconds', instance, `${interval}x300`),
+      series('scrub_last_success_timestamp_seconds', instance, `0+${step}x300`),
+    ]),
+    series('repairs', 'healthy', '0x300'),
+    series('repairs', 'repaired', '1x300'),
+  ];
+  const expr = 'count by (instance) (ALERTS{alertstate="firing"})';
+  const exp_samples = ['stuck', 'repaired'].map((name) => ({
+    labels: `{instance="${name}"}`,
+    value: 1,
+  }));
+  const tests = [
+    { interval: '1m', input_series, promql_expr_test: [{ expr, eval_time: '290m', exp_samples }] },
+  ];
+  const path = `${temporaryFolder(t, 'alerts')}/test.json`;
+  writeFileSync(path, JSON.stringify({ rule_files: [`${ROOT}/packaging/disk-alerts.yml`], tests }));
+  assert.match(execFileSync('promtool', ['test', 'rules', path], { encoding: 'utf8' }), /SUCCESS/);
+});
