@@ -109,6 +109,7 @@ export class Listener {
   private routes: Record<'client' | 'metrics' | 'peer', HttpRoutes> | undefined;
   private services: Services | undefined;
   private isStopping = false;
+  private isRepairing = false;
   private startingText = STARTING;
   /** Until the member is ready. */
   private hold: StartupHold | undefined = new StartupHold((exchange) =>
@@ -163,8 +164,10 @@ export class Listener {
     this.clientHttp = new HttpServer({
       clock,
       timers,
-      handle: (exchange) =>
-        this.hold ? this.hold.handle(exchange, this.server) : this.answerClient(exchange),
+      handle: (exchange) => {
+        if (this.hold === undefined) this.answerClient(exchange);
+        else if (!this.answerDuringRepair(exchange)) this.hold.handle(exchange, this.server);
+      },
       onDisconnect: this.grpc.options.onDisconnect,
       gates: {
         open: (peer, cut) => this.grpc.openGate(peer, cut, this.grpc.httpBudget),
@@ -258,7 +261,8 @@ export class Listener {
   }
 
   /** Until `serve`, peers get this text with their 503. */
-  announce(text: string): void {
+  announce(text: string, isRepairing = false): void {
+    this.isRepairing = isRepairing;
     this.startingText = text;
   }
 
@@ -356,9 +360,17 @@ export class Listener {
 
   /** At any time: also that a member starts or stops is an answer. */
   private answerWatcher(exchange: HttpExchange): void {
+    if (this.answerDuringRepair(exchange)) return;
     if (this.routes === undefined) plainError(exchange, 503, STARTING);
     else if (this.isServing()) this.routes.metrics.answer(exchange);
     else plainError(exchange, 503, `${Errors.stopped.message}\n`);
+  }
+
+  /** A liveness probe must not restart a member while it fetches a large database. */
+  private answerDuringRepair(exchange: HttpExchange): boolean {
+    if (!this.isRepairing || this.routes !== undefined || exchange.path !== '/livez') return false;
+    plainError(exchange, 200, 'ok\n');
+    return true;
   }
 
   private answerPeer(exchange: HttpExchange): void {

@@ -233,7 +233,7 @@ export class Member {
         metrics: this.metrics,
         askPeer: this.raftHttp.ask,
         onBootstrapWait: () => this.listener.announce(BOOTSTRAPPING),
-        announce: (text) => this.listener.announce(text),
+        announce: (text) => this.listener.announce(text, true),
         onFatal: (error) => this.crash(error),
         onLogLoaded: () => this.startedServer?.logLoaded(),
       },

@@ -200,6 +200,11 @@ for (const [part, damage] of Object.entries(DAMAGES)) {
 for (const [name, damage] of Object.entries({
   'lost its last records': (member) =>
     walOf(member).overwriteEverywhere(new Uint8Array(32_768), coldAt(member) & ~511),
+  'is truncated, like the database,': (member) => {
+    const database = member.drive.inodeAt(`${MEMBER}/snap/db`);
+    database.finish(database.issueTruncate(12_288), true);
+    walOf(member).finish(walOf(member).issueTruncate(coldAt(member)), true);
+  },
   'lost its header': (member) => walOf(member).overwriteEverywhere(new Uint8Array(512), 0),
   'is damaged with the database': (member) => DAMAGES.database(member) && DAMAGES.log(member),
 }))
@@ -233,6 +238,13 @@ for (const [folder, reason] of [
       await stage.assertRefused(reason);
     },
   );
+
+scenario('a replacement that could not join moves no file', {}, async (stage, victim) => {
+  await stage.client.rpc.cluster.memberAdd({ peerUrls: ['http://m9:2380'], isLearner: true });
+  await stage.stop();
+  DAMAGES.log(victim);
+  await stage.assertRefused(/--max-learners=1 is reached/);
+});
 
 scenario('a removed member does not come back', {}, async (stage, victim) => {
   const id = await stage.assertHealthy();

@@ -14,6 +14,8 @@ import { checkFile } from '../../storage/bolt/check.js';
 import { readMeta } from '../../storage/bolt/meta.js';
 import { DamagedFile, type Meta } from '../../storage/bolt/page.js';
 import { type BucketObserver, type ElementVisitor, Walk } from '../../storage/bolt/walk.js';
+import { ChecksumPass } from '../../storage/bolt/checksum-pass.js';
+import { ReachedPages } from '../../storage/bolt/reached-pages.js';
 import { DatabaseHash } from '../../storage/database-hash.js';
 
 export interface DatabaseStatus {
@@ -65,8 +67,10 @@ class StatusPass implements BucketObserver {
 
   run(): DatabaseStatus {
     const { file, meta } = this;
-    const walk = new Walk({ ...meta, file, visitors: new Map(), observer: this });
+    const checksums = new ChecksumPass(file, meta, {});
+    const walk = new Walk({ ...meta, file, checksums, visitors: new Map(), observer: this });
     walk.advance(() => false);
+    checksums.finish(new ReachedPages(walk.reached));
     return {
       hash: this.sum.digest(),
       revision: this.revisionsCount === 0 ? 0 : this.records.newestMain,

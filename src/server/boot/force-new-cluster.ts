@@ -55,7 +55,8 @@ export function forceNewCluster(
   if (first > consistentIndex + 1 || lastIndex < consistentIndex) {
     return (
       `--force-new-cluster requires log entries from index ${consistentIndex + 1}; the WAL ` +
-      `contains ${first} to ${lastIndex}`
+      `contains ${first} to ${lastIndex}. To keep the database alone, pass member/snap/db to ` +
+      'etcdutl snapshot restore --skip-hash-check'
     );
   }
   const pending = entries.filter((entry) => entry.index > consistentIndex);

@@ -268,7 +268,7 @@ class SelfJoin {
   private retry(reason: string): void {
     const { host, log } = this.ports;
     if (this.remainingMs() <= 0) {
-      this.end(`--join-timeout has passed: ${reason}`);
+      this.end(this.ports.membershipCalls ? reason : `--join-timeout has passed: ${reason}`);
       return;
     }
     if (reason !== this.lastReason) log.warn('waiting to join the cluster', { reason });

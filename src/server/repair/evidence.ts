@@ -6,7 +6,7 @@ import { crc32c } from '../../base/crc32c.js';
 import { silentLogger } from '../../base/log.js';
 import { type MemberRecord, parseMember } from '../../cluster/member-record.js';
 import { type Disk, DiskError, type DiskFile, type Host } from '../../host/host.js';
-import { readMeta } from '../../storage/bolt/meta.js';
+import { validMetas } from '../../storage/bolt/meta.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import {
   type LogWitness,
@@ -53,17 +53,19 @@ export class Evidence {
       );
     for (const name of disk.stat(paths.snapDir) ? disk.list(paths.snapDir) : [])
       if (/\w\.snap$/.test(name)) this.tolerate(() => this.readSnapshot(name));
-    let witness: LogWitness | undefined;
+    let witnesses: (LogWitness | undefined)[] = [];
     const readWitness = (file: DiskFile): void => {
-      witness = readChecksumStamp(file, readMeta(file, 4096));
+      witnesses = validMetas(file).map((meta) => readChecksumStamp(file, meta));
     };
     if (disk.stat(paths.dbPath)) this.tolerate(() => withFile(disk, paths.dbPath, readWitness));
     this.tolerate(() => {
       const options = { directory: paths.walDir, logger: silentLogger, entriesBytesMax: 0 };
       const replay = replayWal(disk, options);
-      this.isLogIntact =
-        replay.kind === 'wal-replay' &&
-        !lacksEntries(replay, loggedIndexOf(witness, replay.nodeId));
+      if (replay.kind !== 'wal-replay') return;
+      const logged = witnesses.map((witness) => loggedIndexOf(witness, replay.nodeId));
+      // The lost meta may be the only proof that a torn tail had been durable.
+      const isInDoubt = witnesses.length < 2 && (replay.end.torn || replay.end.dirty);
+      this.isLogIntact = !isInDoubt && !lacksEntries(replay, Math.max(0, ...logged));
     });
   }
 

@@ -9,10 +9,12 @@
 
 import { sizeText } from '../../base/quantities.js';
 import { hex } from '../../base/units.js';
+import { requestTimeoutMs } from '../../config/member-options.js';
 import { DiskError, type DiskFile } from '../../host/host.js';
 import type { DamagedPart } from '../../storage/data-damage.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import type { BootstrapPorts } from '../boot/join.js';
+import { askWhetherFit } from '../boot/other-members.js';
 import { DatabaseFetch } from './database-fetch.js';
 import { DonorClient, type Failed } from './donor-client.js';
 import { Evidence } from './evidence.js';
@@ -23,6 +25,8 @@ import { type ReplacementPlan, writePlan } from './replacement-plan.js';
 
 /** How long the other members get to form a quorum, as after a power loss of all of them. */
 export const REPAIR_WAIT_MS = 120_000;
+/** This many transfers do not count towards that time. */
+const UNTIMED_FETCHES = 5;
 const RETRY_MS = 250;
 const REASONS_MAX = 6;
 
@@ -43,6 +47,7 @@ export class Repair {
   private quarantine = '';
   private deadlineUs = 0;
   private attempts = 0;
+  private fetches = 0;
   private lock: DiskFile | undefined;
   private donor: DonorClient | undefined;
   private pending: { cancel(): void } | undefined;
@@ -100,13 +105,28 @@ export class Repair {
       this.guarded(() => (isFinal ? this.end(reason) : this.retry(leads, reason)));
     this.pending = findCluster(this.ports, leads, (cluster) => {
       if (typeof cluster === 'string') failed(cluster);
-      else if (
-        cluster.members.filter(({ isLearner }) => !isLearner).length < 3 &&
-        !cluster.own.isLearner
-      )
-        this.end('the other voters cannot form a quorum without this member');
-      else this.confirm(cluster, leads.evidence, failed);
+      else this.admit(cluster, () => this.confirm(cluster, leads.evidence, failed), failed);
     });
+  }
+
+  /** A replacement must be able to join before its files move. */
+  private admit({ members, own }: FoundCluster, next: () => void, failed: Failed): void {
+    const { member } = this.ports;
+    const others = members.filter((one) => one !== own && !one.isLearner);
+    const learners = members.length - 1 - others.length;
+    const asking = { ...this.ports, timeoutMs: requestTimeoutMs(member) };
+    if (others.length < (own.isLearner ? 1 : 2))
+      this.end('the other voters cannot form a quorum without this member');
+    else if (this.part === 'database') next();
+    else if (learners >= member.learnersMax) {
+      failed(
+        `its replacement must join as a learner, but --max-learners=${member.learnersMax} is reached; remove a learner, or raise the limit on all members`,
+      );
+    } else {
+      this.pending = askWhetherFit(asking, { others, isLearner: true }, (error) =>
+        error === undefined ? next() : failed(error),
+      );
+    }
   }
 
   private confirm(cluster: FoundCluster, { entries, records }: Evidence, failed: Failed): void {
@@ -155,7 +175,12 @@ export class Repair {
       this.end(undefined);
     };
     const succeeded = (): void => this.guarded(install);
-    this.pending = new DatabaseFetch({ host, log, donor, path, succeeded, failed });
+    const startUs = host.clock.monotonicUs();
+    const interrupted: Failed = (reason, isFinal) => {
+      if (++this.fetches < UNTIMED_FETCHES) this.deadlineUs += host.clock.monotonicUs() - startUs;
+      failed(reason, isFinal);
+    };
+    this.pending = new DatabaseFetch({ host, log, donor, path, succeeded, failed: interrupted });
   }
 
   private retry(leads: Leads, reason: string): void {

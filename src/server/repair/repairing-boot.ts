@@ -12,7 +12,13 @@ import { DonorClient } from './donor-client.js';
 import { announcementOf, newToken } from './protocol.js';
 import { countQuarantines, moveAside, QUARANTINES } from './quarantine.js';
 import { REPAIR_WAIT_MS, Repair } from './repair.js';
-import { type ReplacementPlan, readPlan, removePlan, writePlan } from './replacement-plan.js';
+import {
+  type ReplacementPlan,
+  planPath,
+  readPlan,
+  removePlan,
+  writePlan,
+} from './replacement-plan.js';
 
 export interface RepairingBootOptions extends BootOptions {
   /** Sets the body of the 503 that the peer port responds with until the member has booted. */
@@ -48,8 +54,12 @@ export class RepairingBoot {
     }
     this.pending = boot(this.bootOptions(), (refusal, booted) => {
       this.pending = undefined;
-      if (refusal?.damage === undefined) this.done(refusal, booted);
-      else this.repair(refusal.damage);
+      if (refusal?.damage !== undefined) this.repair(refusal.damage);
+      else if (refusal === undefined || this.plan === undefined) this.done(refusal, booted);
+      else {
+        const advice = `This member is replacing itself after damage to its WAL, as ${planPath(this.paths)} records, and continues at its next start. Its old files are in ${this.paths.memberDir}/damaged-*, which etcdutl salvage can read`;
+        this.done({ ...refusal, advice }, undefined);
+      }
     });
   }
 

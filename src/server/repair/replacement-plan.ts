@@ -37,6 +37,6 @@ export function removePlan(disk: Disk, paths: DataDirPaths): void {
   disk.syncDirectoryNow(paths.memberDir);
 }
 
-function planPath({ memberDir }: DataDirPaths): string {
+export function planPath({ memberDir }: DataDirPaths): string {
   return `${memberDir}/repair`;
 }

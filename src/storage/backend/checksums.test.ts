@@ -149,7 +149,11 @@ test('a scrub rewrites a damaged meta page', () => {
 });
 
 test('a database vouches only for the WAL of the member that wrote it', () => {
-  const backend = filled().open();
+  const world = filled();
+  const tool = world.open();
+  tool.defragment({ path: PATH, temporaryPath: '/data/db.tmp' }, () => tool.abandon());
+  world.time.runUntil(() => false);
+  const backend = world.open();
   assert.deepEqual([backend.loggedIndex(1n), backend.loggedIndex(2n)], [7, 0]);
 });
 

@@ -105,6 +105,7 @@ export class Defragmentation {
     // Four pages: one step.
     opening.advance(() => false);
     this.database = opening.finish();
+    this.database.witness = present.checksums?.stamp ?? this.database.witness;
     this.database.cache.keepsWritten = false;
     this.nextRound(Number.POSITIVE_INFINITY);
   }

@@ -62,11 +62,17 @@ function newestMeta(file: DiskFile, first: Meta): Meta {
   return plausible(file, newest);
 }
 
+/** The metas that have a good checksum, whatever else is wrong with the file. */
+export function validMetas(file: DiskFile): Meta[] {
+  return [metaAt(file, 0), findSecondMeta(file, file.sizeBytes())].filter(
+    (meta) => typeof meta === 'object',
+  );
+}
+
 /** Whether both metas are valid, and one of them is that of `newest`. */
 export function hasIntactMetas(file: DiskFile, newest: Meta): boolean {
-  const [first, second] = [metaAt(file, 0), metaAt(file, newest.pageSizeBytes)];
-  if (typeof first === 'string' || typeof second === 'string') return false;
-  return Math.max(first.txid, second.txid) === newest.txid;
+  const txids = validMetas(file).map(({ txid }) => txid);
+  return txids.length === 2 && Math.max(...txids) === newest.txid;
 }
 
 /** The root that counts if the newest is lost: it is whole until the newest one is durable. */

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { test } from 'node:test';
-import { startCluster as startEmbedded } from '../../../src/embed/etcd.js';
+import { startCluster as startEmbedded, startEtcd } from '../../../src/embed/etcd.js';
 import { Pki } from '../../harness/certs-command.js';
 import { startCluster, statusOf } from '../../harness/cluster-processes.js';
 import { databasePath, segmentPaths } from '../../harness/disks/data-directory.js';
@@ -70,19 +70,31 @@ test('a running member repairs itself over TLS under a Go etcd leader', { skip }
 });
 
 test('an embedded member repairs itself, and its client continues', async (t) => {
-  const cluster = await startEmbedded({
-    dataDir: temporaryFolder(t, 'repair'),
-    autoRepair: true,
-    scrubIntervalMs: 100,
-  });
+  const strictReconfigCheck = false;
+  const cluster = await startEmbedded({ members: 2, strictReconfigCheck });
+  t.after(() => cluster.stop());
+  const dataDir = temporaryFolder(t, 'repair');
+  const options = { dataDir, strictReconfigCheck, autoRepair: true, scrubIntervalMs: 100 };
+  const member = await startEtcd({ ...options, name: 'victim', join: cluster.endpoints });
+  const { client } = member;
   try {
-    const [{ client, dataDir }] = cluster.members;
     await fill(client, dataDir);
     damage(databasePath(dataDir));
     await until(() => existsSync(`${dataDir}/member/damaged-1`));
     assert.equal((await client.kv.get('key', { timeoutMs: 120_000 })).text, 'cold value');
-  } finally {
+    const copy = databasePath(`${dataDir}/member/damaged-1`);
+    const status = () =>
+      execFileSync(`${ROOT}/bin/etcdutl`, ['snapshot', 'status', copy], { stdio: 'pipe' });
+    assert.throws(status, /do not match the checksum/);
+
     await cluster.stop();
+    damage(databasePath(dataDir));
+    await until(() => existsSync(`${dataDir}/member/start-refused`));
+    const probe = async (name) => (await fetch(`${member.endpoints[0]}/${name}`)).status;
+    await eventually(async () => assert.equal(await probe('livez'), 200));
+    assert.equal(await probe('readyz'), 503);
+  } finally {
+    await member.stop();
   }
 });
 
