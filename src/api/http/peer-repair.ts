@@ -2,9 +2,15 @@
 
 import { utf8 } from '../../base/bytes.js';
 import { PEER_QUESTION_BYTES_MAX } from '../../base/limits.js';
+import { isAtLeast36 } from '../../cluster/version-rules.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { plainError } from '../../rpc/http/plain-error.js';
-import { parseRequest, REPAIR_PATH, SIZE_HEADER } from '../../server/repair/protocol.js';
+import {
+  parseRequest,
+  REPAIR_PATH,
+  SIZE_HEADER,
+  WHOLE_HEADER,
+} from '../../server/repair/protocol.js';
 import type { PeerServer } from '../server-views.js';
 import { clusterHeader, membersJson } from './peer-members.js';
 
@@ -29,8 +35,13 @@ export function answerRepair(server: PeerServer, exchange: HttpExchange): void {
       operation: exchange.path.slice(REPAIR_PATH.length),
       request,
       succeed: (sizeBytes = server.state.backend.sizeBytes()) => {
-        const members = utf8(membersJson(server.state.membership.members()));
-        exchange.respond(200, [clusterHeader(server), [SIZE_HEADER, String(sizeBytes)]], members);
+        const { membership } = server.state;
+        const headers = [
+          clusterHeader(server),
+          [SIZE_HEADER, String(sizeBytes)],
+          [WHOLE_HEADER, String(isAtLeast36(membership.clusterVersion()))],
+        ] as const;
+        exchange.respond(200, headers, utf8(membersJson(membership.members())));
       },
       send: (piece) => exchange.respond(200, [], piece),
       refuse: (reason, status = 503) => plainError(exchange, status, `${reason}\n`),

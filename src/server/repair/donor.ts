@@ -7,7 +7,6 @@ import { fromUtf8 } from '../../base/bytes.js';
 import { isEtcdError } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
 import { hex } from '../../base/units.js';
-import { isAtLeast36 } from '../../cluster/version-rules.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';
 import type { AskPeer, PeerAnswer } from '../../peer/ports.js';
@@ -153,10 +152,6 @@ export class Donor {
   private open(call: RepairCall): void {
     const { state, log } = this.member;
     const { memberId, token } = call.request;
-    if (!isAtLeast36(state.membership.clusterVersion())) {
-      call.refuse('below cluster version 3.6, the database is not the whole state');
-      return;
-    }
     state.backend.pinRoot((pin) => {
       this.release(memberId);
       this.transfers.set(memberId, { token, pin, idle: this.releaseLater(memberId) });

@@ -14,6 +14,8 @@ export const FINAL_STATUS = 409;
 /** `read` responds with a piece of the database, and the others with the members. */
 export type Operation = 'list' | 'check' | 'open' | 'read' | 'remove' | 'add';
 export const SIZE_HEADER = 'x-etcd-database-size';
+/** `false` below cluster version 3.6, where the database is not the whole state. */
+export const WHOLE_HEADER = 'x-etcd-database-is-whole';
 
 /** A committed entry. `crc` is that of its data, or -1 if unknown. */
 export type EntryMark = readonly [index: number, term: number, crc: number];

@@ -11,6 +11,7 @@ import { sizeText } from '../../base/quantities.js';
 import { hex } from '../../base/units.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
 import { DiskError, type DiskFile } from '../../host/host.js';
+import type { PeerAnswer } from '../../peer/ports.js';
 import type { DamagedPart } from '../../storage/data-damage.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import type { BootstrapPorts } from '../boot/join.js';
@@ -19,7 +20,7 @@ import { DatabaseFetch } from './database-fetch.js';
 import { DonorClient, type Failed } from './donor-client.js';
 import { Evidence } from './evidence.js';
 import { type FoundCluster, findCluster, knownPeerUrls, type Leads } from './find-cluster.js';
-import { SIZE_HEADER } from './protocol.js';
+import { SIZE_HEADER, WHOLE_HEADER } from './protocol.js';
 import { freeQuarantine, moveAside, QUARANTINES } from './quarantine.js';
 import { type ReplacementPlan, writePlan } from './replacement-plan.js';
 
@@ -150,11 +151,16 @@ export class Repair {
         this.end(undefined);
       }
     };
+    const confirmed = (response: PeerAnswer): void => {
+      if (this.part === 'database' && response.header(WHOLE_HEADER) !== 'true') {
+        this.part = 'log';
+        failed('the cluster version is below 3.6, so the whole member must be replaced');
+      } else act(Number(response.header(SIZE_HEADER)) + 2 * member.walSegmentBytes);
+    };
     donor.ask(
       'check',
       { entries, records },
-      (response) =>
-        this.guarded(() => act(Number(response.header(SIZE_HEADER)) + 2 * member.walSegmentBytes)),
+      (response) => this.guarded(() => confirmed(response)),
       failed,
     );
   }

@@ -57,7 +57,7 @@ export class RepairingBoot {
       if (refusal?.damage !== undefined) this.repair(refusal.damage);
       else if (refusal === undefined || this.plan === undefined) this.done(refusal, booted);
       else {
-        const advice = `This member is replacing itself after damage to its WAL, as ${planPath(this.paths)} records, and continues at its next start. Its old files are in ${this.paths.memberDir}/damaged-*, which etcdutl salvage can read`;
+        const advice = `This member is replacing itself after damage, as ${planPath(this.paths)} records, and continues at its next start. Its old files are in ${this.paths.memberDir}/damaged-*, which etcdutl salvage can read`;
         this.done({ ...refusal, advice }, undefined);
       }
     });
@@ -87,7 +87,7 @@ export class RepairingBoot {
       if (plan?.movesTo === undefined) return undefined;
       moveAside(host.disk, paths, 'log', plan.movesTo);
       writePlan(host.disk, paths, { ...plan, movesTo: undefined });
-      log.warn('replacing this member, because its log is damaged', {
+      log.warn('replacing this damaged member with a new one', {
         'old-member-id': plan.memberId,
         'damaged-files': `${paths.memberDir}/${plan.movesTo}`,
       });

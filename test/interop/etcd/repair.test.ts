@@ -11,6 +11,7 @@ import { startCluster, statusOf } from '../../harness/cluster-processes.js';
 import { databasePath, segmentPaths } from '../../harness/disks/data-directory.js';
 import { eventually, until } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
+import { freePort } from '../../harness/member-process.js';
 import { GO_ETCD, skip } from '../../harness/go-etcd.js';
 import { openClient } from '../../harness/open-client.js';
 import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
@@ -45,6 +46,7 @@ test('a running member repairs itself over TLS under a Go etcd leader', { skip }
   const binaries = [GO_ETCD, OUR_ETCD, OUR_ETCD];
   const cluster = await startCluster(t, { binaries, flags, peerScheme: 'https' });
   const victim = cluster.member(2);
+  await until(async () => (await statusOf(victim)).storageVersion === '3.7.0');
   await victim.stop();
   await victim.start(['--auto-repair', '--scrub-interval=200ms']);
   await eventually(() => cluster.lead('a'));
@@ -75,7 +77,14 @@ test('an embedded member repairs itself, and its client continues', async (t) =>
   t.after(() => cluster.stop());
   const dataDir = temporaryFolder(t, 'repair');
   const options = { dataDir, strictReconfigCheck, autoRepair: true, scrubIntervalMs: 100 };
-  const member = await startEtcd({ ...options, name: 'victim', join: cluster.endpoints });
+  const urls = [`http://127.0.0.1:${await freePort()}`];
+  const member = await startEtcd({
+    ...options,
+    listenPeerUrls: urls,
+    initialAdvertisePeerUrls: urls,
+    name: 'victim',
+    join: cluster.endpoints,
+  });
   const { client } = member;
   try {
     await fill(client, dataDir);
