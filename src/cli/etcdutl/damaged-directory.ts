@@ -34,9 +34,18 @@ export async function withSurvey<Result>(
   const exists = host.disk.stat(path)?.kind === 'file';
   const database = exists ? await openUnused(call, host, { path, action }) : undefined;
   const line = new Progress(action);
+  const show = displayOf(call, line);
+  let state = '';
+  const progress: OnProgress = (step, done = 0, total = 0) => {
+    state = total ? `${step}, ${Math.min(100, Math.floor((100 * done) / total))} %` : step;
+    show(state);
+  };
+  // Indexing and compaction report nothing until they end.
+  const ticker = setInterval(() => show(state), 1000).unref();
   try {
-    return await use(surveyDirectory({ host, paths, database, progress: progressOf(call, line) }));
+    return await use(surveyDirectory({ host, paths, database, progress }));
   } finally {
+    clearInterval(ticker);
     line.end();
     database?.close();
   }
@@ -61,10 +70,9 @@ export function damageLines(damage: readonly Damage[]): string[] {
   return moreCount > 0 ? [...lines, `damage: ${moreCount} more, which -w json lists`] : lines;
 }
 
-function progressOf({ errors }: Call, line: Progress): OnProgress {
+function displayOf({ errors }: Call, line: Progress): (state: string) => void {
   let nextMs = performance.now() + LINE_INTERVAL_MS;
-  return (step, done = 0, total = 0) => {
-    const state = total ? `${step}, ${Math.min(100, Math.floor((100 * done) / total))} %` : step;
+  return (state) => {
     line.tell(state);
     if (process.stderr.isTTY || performance.now() < nextMs) return;
     nextMs = performance.now() + LINE_INTERVAL_MS;

@@ -9,6 +9,7 @@ import { DiskError } from '../../../src/host/host.js';
 import { createPrng } from '../../../src/host/prng.js';
 import { surveyDirectory } from '../../../src/restore/salvage/directory-survey.js';
 import { salvage } from '../../../src/restore/salvage/salvage.js';
+import { FLAG_BRANCH } from '../../../src/storage/bolt/page.js';
 import { dataDirPaths } from '../../../src/storage/datadir.js';
 import { imageOf, newMember, OUR_ETCD } from '../../harness/built-server.js';
 import {
@@ -120,6 +121,17 @@ async function withPurgedLog(t) {
   await t.test('without meta pages, the root is searched for', async () => {
     const report = await salvaged((_, db) => editFile(db, (bytes) => bytes.fill(0, 0, 2 * PAGE)));
     assert.deepEqual([report.result, report.differing], ['incomplete', []]);
+  });
+
+  await t.test('the leaves below a lost branch are found', async () => {
+    const zeroBranches = (bytes) => {
+      for (let at = 0; at < bytes.length; at += PAGE)
+        if (bytes.readUInt16LE(at + 8) === FLAG_BRANCH) zeroPage(bytes, at);
+    };
+    const { doubts, content } = await salvaged((_, db) => editFile(db, zeroBranches));
+    assert.match(doubts.join(), /unreferenced pages/);
+    for (const [key, { value }] of specimen.truth.keys)
+      assert.equal(content.keys.get(key)?.value, value);
   });
 
   await t.test('the WAL and the database fill the holes of each other', async () => {
