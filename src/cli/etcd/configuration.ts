@@ -117,6 +117,11 @@ async function fromFile(
   }
   const beside = [...flags].filter(([name]) => BESIDE_FILE.includes(name));
   const values = new Map([...config.values, ...beside]);
+  const wantsTls = flags.has('certs-dir') || around.environment[variableOf('certs-dir')];
+  if (wantsTls && !values.has('certs-dir')) {
+    const error = `--certs-dir and ETCD_CERTS_DIR have no effect beside a configuration file; set certs-dir in ${path}`;
+    return refuse(around, early, error);
+  }
   return decide(around, early, new OptionReader(values, true), (log) => {
     log.info(
       'loaded server configuration, other configuration command line flags and environment variables will be ignored if provided',

@@ -13,6 +13,12 @@ export async function findEndpoints(call: CommandContext): Promise<readonly stri
   return found.length > 0 ? found : flags.list('endpoints').map((endpoint) => endpoint.trim());
 }
 
+/** With --certs-dir, omits the plaintext URLs of a member, unless that would omit the member. */
+export function usableUrls({ flags }: CommandContext, urls: readonly string[]): readonly string[] {
+  const secure = urls.filter((url) => !url.startsWith('http:'));
+  return flags.isGiven('certs-dir') && secure.length > 0 ? secure : urls;
+}
+
 async function discover(call: CommandContext): Promise<readonly string[]> {
   const { flags } = call;
   const found = await findClientRecords(

@@ -101,6 +101,16 @@ test('--certs-dir expands to flags, or names the mistake', async (t) => {
     ['--join=10.0.0.2', /set --advertise-address/],
   ])
     assert.match((await tell([dir, flag])).words, message);
+  const withFile = (flags, variables, text = 'name: a') =>
+    tell(['--config-file=a.yml', ...flags], variables, text);
+  assert.match((await withFile([dir], {})).words, /set certs-dir in a.yml/);
+  assert.match((await withFile([], { ETCD_CERTS_DIR: 'a' })).words, /set certs-dir in a.yml/);
+  const { settings } = await withFile([], {}, `certs-dir: ${pki.path('members/m1')}`);
+  assert.deepEqual(
+    [...settings.urls.client, ...settings.urls.peer],
+    ['https://localhost:2379', 'https://localhost:2380'],
+  );
+  assert.equal(settings.listener.clientTls.trustedCaPath, pki.path('members/m1/ca.crt'));
   assert.equal(parseFlags(['--cert-dir=a']).refusal.hint, '--cert-dir: did you mean --certs-dir?');
   assert.match((await tell(['--advertise-address=10.0.0.1'])).words, /requires --certs-dir/);
   fs.copyFileSync(pki.path('ca/ca.crt'), pki.path('members/m1/peer-ca.crt'));

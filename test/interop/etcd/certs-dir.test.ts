@@ -117,6 +117,31 @@ describe('certificate directories', { skip, concurrency: true }, () => {
     );
   });
 
+  test('commands skip a plaintext URL that another member also advertises', async (t) => {
+    const pki = new Pki(t, `a=${HOST} b=${HOST}`);
+    const cluster = `--initial-cluster=a=https://${HOST}:2880,b=https://${HOST}:2882`;
+    const urls = urlFlags(`http://127.0.0.1:2883,https://${HOST}:2881`, `https://${HOST}:2882`);
+    spawnMember(t, 'a', [cluster, ...ownFlags(pki, 'a', 2879)]);
+    const b = spawnMember(t, 'b', [cluster, ...ownFlags(pki, 'b', 2881), ...urls]);
+    await b.untilLogged(/ready to serve client requests/, WAIT_MS);
+    const dir = pki.path('clients/root');
+    const prints = (line, pattern) =>
+      eventually(async () =>
+        assert.match(await new EtcdctlProcess(`${HOST}:2879`, line).output(), pattern),
+      );
+    await prints(`--certs-dir=${dir} top`, /on 2 of 2 members/);
+    await prints(`--certs-dir=${dir} endpoint status --cluster`, /:2881/);
+    const flags = `--cacert=${dir}/ca.crt --cert=${dir}/client.crt --key=${dir}/client.key`;
+    await prints(`${flags} --user=root:secret top`, /on 2 of 2 members/);
+    const client = openClient(t, { endpoints: `${HOST}:2881`, certsDir: dir });
+    const { flows } = await client.rpc.traffic.top({ windowSeconds: 300 });
+    const logins = flows.filter(({ subject }) => subject.method === 'Auth.Authenticate');
+    assert.deepEqual(
+      logins.map(({ subject }) => subject.host),
+      [HOST],
+    );
+  });
+
   test('both sides log why a peer is rejected', async (t) => {
     const pki = new Pki(t, `m1=${HOST} m2=${HOST}`);
     const first = spawnMember(t, 'm1', [...ownFlags(pki, 'm1', 2479), '--peer-cert-allowed-cn=m1']);

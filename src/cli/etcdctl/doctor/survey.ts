@@ -10,6 +10,7 @@ import { shellWord } from '../../../client/admin/doctor/wording.js';
 import { parseEndpoint } from '../../../client/calls/endpoint.js';
 import type { Client } from '../../../client/client.js';
 import { type Member, newMember } from '../../../wire/gen/etcdserverpb.js';
+import { usableUrls } from '../endpoints.js';
 import type { Invocation } from '../invocation.js';
 import { readTraffic } from '../member-traffic.js';
 import { readArchive } from './archive.js';
@@ -42,7 +43,7 @@ export async function survey(call: Invocation): Promise<Survey> {
   const known = [...given];
   // A stale or diverged member may lack members that the others list.
   for (let hop = 0; hop < 2; hop++)
-    known.push(...(await visit(unvisitedUrls(known.filter(isOfCluster), known))));
+    known.push(...(await visit(unvisitedUrls(call, known.filter(isOfCluster), known))));
   const first = known.filter(isOfCluster);
   const members = membersOf(first);
   const [certificates] = await Promise.all([
@@ -93,10 +94,14 @@ function isAt({ endpoint }: Probe, url: string): boolean {
   return parseEndpoint(endpoint, undefined)?.authority === parseEndpoint(url, undefined)?.authority;
 }
 
-function unvisitedUrls(probes: readonly Probe[], visited: readonly Probe[]): string[] {
+function unvisitedUrls(
+  call: Invocation,
+  probes: readonly Probe[],
+  visited: readonly Probe[],
+): string[] {
   const urls = membersOf(probes)
     .filter((member) => !probes.some(({ id }) => id === hex(member.id)))
-    .flatMap(({ clientUrls }) => clientUrls);
+    .flatMap(({ clientUrls }) => usableUrls(call, clientUrls));
   return urls.filter(
     (url) => parseEndpoint(url, undefined) && !visited.some((one) => isAt(one, url)),
   );

@@ -3,10 +3,11 @@
 
 import { hex } from '../../../base/units.js';
 import { ClusterTraffic, type MemberTraffic } from '../../../client/admin/traffic.js';
-import { parseEndpoint } from '../../../client/calls/endpoint.js';
+import { parseEndpoint, type TlsOptions } from '../../../client/calls/endpoint.js';
 import { type Client, EtcdError } from '../../../client/client.js';
 import type { Member } from '../../../wire/gen/etcdserverpb.js';
 import type { TopResponse } from '../../../wire/gen/etcdts.js';
+import { tlsOf } from '../connect.js';
 import type { Invocation } from '../invocation.js';
 import { readTraffic } from '../member-traffic.js';
 
@@ -16,12 +17,14 @@ type Results = Map<string, TopResponse | string>;
 export class Collector {
   private readonly call: Invocation;
   private readonly windowSeconds: number;
+  private readonly tls: TlsOptions | undefined;
   private readonly clients = new Map<string, Promise<Client>>();
   /** The last list stays in use when the given endpoints fail. */
   private members: readonly Member[] = [];
 
   constructor(call: Invocation, windowSeconds: number) {
     this.call = call;
+    this.tls = tlsOf(call.flags, '');
     this.windowSeconds = windowSeconds;
   }
 
@@ -42,7 +45,10 @@ export class Collector {
       .filter(
         (url) => authorityOf(url) && !given.some((one) => authorityOf(one) === authorityOf(url)),
       );
-    await Promise.all(others.map(ask));
+    // A login that was meant for TLS endpoints must not follow the member list into plaintext.
+    const skipped = given.some(this.isPlaintext) ? [] : others.filter(this.isPlaintext);
+    await Promise.all(others.filter((url) => !skipped.includes(url)).map(ask));
+    for (const url of skipped) results.set(url, `${url} is plaintext, but the endpoints use TLS`);
     if (this.members.length === 0) return new ClusterTraffic(unlisted(results));
     const members = this.members.map((member) => ({
       name: member.name || hex(member.id),
@@ -57,6 +63,9 @@ export class Collector {
     }
     return new ClusterTraffic(members.sort((a, b) => (a.name < b.name ? -1 : 1)));
   }
+
+  private readonly isPlaintext = (url: string): boolean =>
+    parseEndpoint(url, this.tls)?.tls === undefined;
 
   private clientOf(url: string): Promise<Client> {
     const client = this.clients.get(url) ?? this.call.connect(undefined, [url]);

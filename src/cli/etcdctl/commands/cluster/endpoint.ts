@@ -6,6 +6,7 @@
 import { Errors } from '../../../../base/errors.js';
 import { type Client, EtcdError } from '../../../../client/client.js';
 import { AlarmAction, type AlarmMember, AlarmType } from '../../../../wire/gen/etcdserverpb.js';
+import { usableUrls } from '../../endpoints.js';
 import { explain } from '../../explain.js';
 import { ExitCode, Failure } from '../../../command/failure.js';
 import { Progress } from '../../../command/progress.js';
@@ -23,7 +24,7 @@ async function endpointsOf(
   const client = await call.connect(prints);
   try {
     const { members } = await client.rpc.cluster.memberList({ linearizable: true }, call.limit);
-    return members.flatMap((member) => member.clientUrls);
+    return members.flatMap((member) => usableUrls(call, member.clientUrls));
   } catch (error) {
     const words = `failed to fetch endpoints from etcd cluster member list: ${wordsOf(error)}`;
     throw new Failure(ExitCode.error, words);

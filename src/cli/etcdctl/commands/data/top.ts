@@ -16,11 +16,12 @@ export async function top(call: Invocation): Promise<void> {
   if (call.operands.length > 0)
     throw badArguments('top takes no arguments; use --by to select a view');
   const layout = layoutOf(call);
-  const collector = new Collector(call, Math.ceil(secondsOf(call, 'window')));
+  const windowSeconds = Math.ceil(secondsOf(call, 'window'));
   const intervalMs = 1000 * secondsOf(call, 'interval');
   await requireTextOrJson(call);
   // Prompts for a password once, before the members are asked concurrently.
   (await call.connect(undefined)).close();
+  const collector = new Collector(call, windowSeconds);
   const traffic = await collector.collect();
   if (traffic.reports.length === 0)
     throw new Failure(
