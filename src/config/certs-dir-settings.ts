@@ -44,6 +44,8 @@ function flagsError(read: OptionReader): string | undefined {
   // An unset shell variable must not start a member without TLS.
   for (const name of ['certs-dir', 'advertise-address'] as const)
     if (read.isGiven(name) && !has(name)) return `--${name} must not be empty`;
+  if (has('join') && read.isGiven('join-certs-dir') && !has('join-certs-dir') && !has('certs-dir'))
+    return '--join-certs-dir must not be empty';
   if ((has('certs-dir') || has('join-certs-dir')) && isPlain('join'))
     return '--join has an http:// URL, but a certificate directory requires TLS; use https://';
   if (!has('certs-dir'))

@@ -111,6 +111,8 @@ test('--certs-dir expands to flags, or names the mistake', async (t) => {
     ['https://localhost:2379', 'https://localhost:2380'],
   );
   assert.equal(settings.listener.clientTls.trustedCaPath, pki.path('members/m1/ca.crt'));
+  const join = ['--join=127.0.0.1:1', '--initial-advertise-peer-urls=http://127.0.0.1:2'];
+  assert.match((await tell([...join, '--join-certs-dir='])).words, /must not be empty/);
   assert.equal(parseFlags(['--cert-dir=a']).refusal.hint, '--cert-dir: did you mean --certs-dir?');
   assert.match((await tell(['--advertise-address=10.0.0.1'])).words, /requires --certs-dir/);
   fs.copyFileSync(pki.path('ca/ca.crt'), pki.path('members/m1/peer-ca.crt'));
