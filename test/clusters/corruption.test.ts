@@ -12,6 +12,7 @@ import { type ClusterProcesses, startCluster, statusOf } from '../harness/cluste
 import type { MemberProcess } from '../harness/member-process.js';
 import { openClient } from '../harness/open-client.js';
 import { until } from '../harness/eventually.js';
+import { forgetChecksums } from '../harness/disks/forget-checksums.js';
 
 const PATIENCE_MS = 30_000;
 const SECRET = 'the value as it was written';
@@ -32,6 +33,7 @@ function alter(member: MemberProcess): void {
   }
   assert.ok(count > 0, 'the value lies in the database');
   writeFileSync(path, file);
+  forgetChecksums(path);
 }
 
 /** A cluster with an altered member, which is down; it never was the leader. */

@@ -12,6 +12,7 @@ import { Operator } from './operator.js';
 import { temporaryFolder } from './folders.js';
 import { until } from './eventually.js';
 import { openClient } from './open-client.js';
+import { forgetChecksums } from './disks/forget-checksums.js';
 
 const FLAGS = ['--election-timeout=800', '--bcrypt-cost=4'];
 const SECRET = 'the value as it was written';
@@ -107,6 +108,7 @@ export class World {
     const file = readFileSync(path, 'latin1');
     assert.ok(file.includes(SECRET));
     writeFileSync(path, file.replaceAll(SECRET, text + SECRET.slice(text.length)), 'latin1');
+    forgetChecksums(path);
     const fromBytes = member.logBytes;
     member.spawn();
     await member.untilLogged(/ready to serve client requests/, 60_000, fromBytes);

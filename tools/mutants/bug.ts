@@ -23,6 +23,7 @@ export interface Bug {
     | 'cluster unrest'
     | 'cluster leases'
     | 'disasters'
+    | 'damage'
     | 'migration'
     | 'sessions';
   readonly edits: readonly Edit[];

@@ -5,6 +5,7 @@
 import { ACCESS_BUGS } from './access-bugs.js';
 import { BACKUP_BUGS } from './backup-bugs.js';
 import type { Bug } from './bug.js';
+import { DAMAGE_BUGS } from './damage-bugs.js';
 import { FAILOVER_BUGS } from './failover-bugs.js';
 import { MIGRATION_BUGS } from './migration-bugs.js';
 import { RAFT_BUGS } from './raft-bugs.js';
@@ -175,4 +176,5 @@ export const BUGS: readonly Bug[] = [
   ...MIGRATION_BUGS,
   ...SESSION_BUGS,
   ...FAILOVER_BUGS,
+  ...DAMAGE_BUGS,
 ];

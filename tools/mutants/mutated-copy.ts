@@ -17,6 +17,7 @@ const MODULES: Readonly<Record<Bug['simulation'], string>> = {
   'cluster unrest': 'suites/cluster-simulation.ts',
   'cluster leases': 'suites/cluster-leases.ts',
   disasters: 'suites/disaster-simulation.ts',
+  damage: 'suites/damage-simulation.ts',
   migration: 'suites/migration-simulation.ts',
   sessions: 'suites/session-simulation.ts',
 };
@@ -87,6 +88,10 @@ async function simulationIn(path: string, kind: Bug['simulation']): Promise<RunS
     const { simulateDisasters }: typeof import('../../src/sim/suites/disaster-simulation.js') =
       loaded;
     return async (seed) => (await simulateDisasters({ seed })).failure;
+  }
+  if (kind === 'damage') {
+    const { simulateDamage }: typeof import('../../src/sim/suites/damage-simulation.js') = loaded;
+    return async (seed) => (await simulateDamage({ seed })).failure;
   }
   if (kind === 'migration') {
     const { simulateMigration }: typeof import('../../src/sim/suites/migration-simulation.js') =

@@ -11,6 +11,7 @@ import { OUR_ETCD } from '../../harness/oracles.js';
 import { archiveAt, etcdutlBackup, untilArchived } from '../../harness/backup-archive.js';
 import { MemberProcess } from '../../harness/member-process.js';
 import { Operator } from '../../harness/operator.js';
+import { forgetChecksums } from '../../harness/disks/forget-checksums.js';
 
 async function setUp(t: TestContext, flags: string[] = []) {
   const folder = mkdtempSync(join(tmpdir(), 'etcd-backup-advice-'));
@@ -104,6 +105,7 @@ describe('advice about the backup', { concurrency: true }, () => {
       contents('data').replaceAll('value-0', 'value-1'),
       'latin1',
     );
+    forgetChecksums(databaseIn(member.dataDir));
     await member.start();
     await operator.finds(/critical backup: .* from a damaged database.* up to revision 5/);
     await member.stop();
