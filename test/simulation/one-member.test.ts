@@ -169,7 +169,11 @@ test('a consistent index that lags behind its change', () => {
       if (index % 3 !== 0) set(index, term);
     };
   };
-  assert.match(failureOf({ booted }), /^(rule 4|a snapshot names an index)/);
+  const failures = failuresOf({ booted });
+  let failure = failures.next().value;
+  // In some seeds, the auth model is the first to see an entry that is applied twice.
+  while (/^the users or alarms/.test(failure)) failure = failures.next().value;
+  assert.match(failure ?? 'none found', /^(rule 4|a snapshot names an index)/);
 });
 
 test('a change that never reaches the database', () => {

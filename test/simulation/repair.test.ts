@@ -216,6 +216,20 @@ for (const [name, damage] of Object.entries({
     assert.notEqual(await stage.assertHealthy(), id);
   });
 
+scenario(
+  'a database ahead of a slow WAL causes no snapshot past that WAL',
+  {},
+  async (stage, victim) => {
+    await stage.stop();
+    DAMAGES.database(victim);
+    await stage.fill('cold value', 150);
+    victim.running.reconfigure({ snapshotCount: 50, snapshotCatchupEntries: 2 });
+    victim.diskDelayUs = (path) => (path.endsWith('.wal') ? 100_000 : 0);
+    assert.equal(await stage.restart(), undefined);
+    await stage.assertHealthy();
+  },
+);
+
 scenario('the fourth repair is refused', {}, async (stage, victim) => {
   for (let repair = 1; repair <= 4; repair++) {
     await stage.stop();

@@ -22,6 +22,8 @@ export interface ApplyAheadPorts {
   readonly electionTicks: number;
   readonly actions: FailoverActions;
   readonly backlogBytes: () => number;
+  /** The durable consistent index. */
+  readonly databaseIndex: () => Index;
 }
 
 export class ApplyAhead {
@@ -48,8 +50,10 @@ export class ApplyAhead {
 
   /** HOT. */
   isAllowed(): boolean {
-    const { isEnabled, electionTicks, backlogBytes } = this.ports;
+    const { isEnabled, electionTicks, backlogBytes, databaseIndex, raft } = this.ports;
     if (!isEnabled || this.stalledTicks >= STALL_TIMEOUTS_MAX * electionTicks) return false;
+    // A fetched database, or Go etcd's, may be ahead of the WAL. No commit would then delay a snapshot.
+    if (databaseIndex() > raft.stableIndex) return false;
     return backlogBytes() < BACKLOG_BYTES_MAX;
   }
 

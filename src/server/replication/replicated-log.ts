@@ -91,6 +91,7 @@ export class ReplicatedLog {
       ...shared,
       isEnabled: ports.options.fastFailover,
       backlogBytes: () => ports.booted.wal.backlogBytes(),
+      databaseIndex: () => ports.state().backend.durableConsistentIndex(),
     });
     this.snapshots = this.makeSnapshots();
     this.peers = this.makePeers();
