@@ -202,7 +202,8 @@ class Incoming implements SnapshotTarget {
     let stepsLeft = 2;
     const ready = (): void => {
       stepsLeft--;
-      if (stepsLeft === 0) this.offer(done);
+      // Without a stamp, damage after a crash would pass for the work of another program.
+      if (stepsLeft === 0) this.backend?.commitStamp(() => this.offer(done));
     };
     this.database.finish(
       (file) => {

@@ -536,8 +536,8 @@ export class Store implements Backend {
     this.indexFromLog = this.loggedIndex(memberId);
     this.saveChecksums();
     if (checksums === undefined || checksums.isSaved || this.index === 0) return;
-    if (checksums.stamp === undefined) this.changed(0);
     if (writtenChecksums !== undefined) return;
+    if (checksums.stamp === undefined) this.changed(0);
     const reason = checksums.stamp
       ? 'the checksum file is missing or out of date; the database matches its own checksum'
       : 'another program or release wrote the database last, so its pages could not be verified';
