@@ -205,6 +205,10 @@ for (const [name, damage] of Object.entries({
     database.finish(database.issueTruncate(12_288), true);
     walOf(member).finish(walOf(member).issueTruncate(coldAt(member)), true);
   },
+  'is truncated, and the database gone,': (member) => {
+    member.drive.remove(`${MEMBER}/snap/db`);
+    walOf(member).finish(walOf(member).issueTruncate(coldAt(member)), true);
+  },
   'lost its header': (member) => walOf(member).overwriteEverywhere(new Uint8Array(512), 0),
   'is damaged with the database': (member) => DAMAGES.database(member) && DAMAGES.log(member),
 }))
@@ -258,6 +262,8 @@ scenario('a replacement that could not join moves no file', {}, async (stage, vi
   await stage.stop();
   DAMAGES.log(victim);
   await stage.assertRefused(/--max-learners=1 is reached/);
+  victim.running.reconfigure({ learnersMax: 2 });
+  await stage.assertRefused(/--max-learners=1 is reached on that member/);
 });
 
 scenario('a removed member does not come back', {}, async (stage, victim) => {

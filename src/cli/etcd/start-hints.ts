@@ -15,7 +15,11 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /has already been bootstrapped/,
-    'the cluster knows this member, but its data is missing; check --data-dir, or replace the member with --join and --join-replace, without discovery flags; if the cluster has lost its quorum, run "etcdctl doctor" first',
+    'the cluster knows this member, but its data is missing; check --data-dir and --wal-dir, or replace the member with --join and --join-replace, without discovery flags; if the cluster has lost its quorum, run "etcdctl doctor" first',
+  ],
+  [
+    /failed to find database snapshot file/,
+    'the WAL is there, but the database is not; check --data-dir and its mount',
   ],
   [
     /has been registered with discovery service/,

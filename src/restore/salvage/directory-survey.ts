@@ -2,7 +2,7 @@
 
 import { DiskError, type DiskFile, type Host } from '../../host/host.js';
 import { MemoryDisk } from '../../host/memory/memory-disk.js';
-import { readChecksumFile } from '../../storage/backend/checksum-file.js';
+import { readChecksumFile, savedLoggedIndex } from '../../storage/backend/checksum-file.js';
 import type { Meta } from '../../storage/bolt/page.js';
 import { loggedIndexOf, readChecksumStamp } from '../../storage/bolt/page-checksums.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
@@ -26,6 +26,8 @@ export interface DirectorySurvey extends Directory {
   readonly older: Root | undefined;
   /** The member is known to have had the entries up to this one. */
   readonly lastIndex: number;
+  /** Whether any other file shows how far the WAL had reached. */
+  readonly hasLogWitness: boolean;
   readonly damage: readonly Damage[];
 }
 
@@ -41,6 +43,9 @@ export function surveyDirectory(directory: Directory): DirectorySurvey {
     const stamp = readChecksumStamp(file, meta);
     return loggedIndexOf(stamp, log.memberId ?? BigInt(stamp?.logOwner ?? 0));
   });
+  if (loggedIndexes.length < 2)
+    loggedIndexes.push(savedLoggedIndex(host.disk, paths.checksumsPath, log.memberId ?? 0n));
+  const hasLogWitness = newest.index !== undefined || Math.max(...loggedIndexes) > 0;
   const lastIndex = Math.max(log.lastIndex, log.commit, ...loggedIndexes);
   const short = `the WAL ends at entry ${log.lastIndex}, but had reached entry ${lastIndex}`;
   const damage = [
@@ -49,7 +54,7 @@ export function surveyDirectory(directory: Directory): DirectorySurvey {
     ...(lastIndex > log.lastIndex ? [{ file: paths.walDir, problem: short }] : []),
     ...snapFiles(directory, '.snap').flatMap((path) => snapshotDamage(host, path)),
   ];
-  return { ...directory, log, newest, older, lastIndex, damage };
+  return { ...directory, hasLogWitness, log, newest, older, lastIndex, damage };
 }
 
 /** Newest first. */

@@ -164,6 +164,7 @@ class Completion {
     return [
       ...this.plan.doubts,
       openEnd && `${openEnd}, so writes after entry ${this.plan.indexes.to} may be lost`,
+      this.directory.hasLogWitness ? undefined : 'nothing proves that the WAL has kept its end',
       verdict,
       this.divergence,
     ].filter((doubt) => doubt !== undefined);

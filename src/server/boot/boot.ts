@@ -319,12 +319,13 @@ class Boot {
 
   /** false: refused already, and closed. */
   private isFit(opened: Opened | undefined, replay: WalReplay): boolean {
-    const result = checkRestart({ ...this.options, paths: this.paths }, opened, replay);
+    const context = { ...this.options, paths: this.paths };
+    const result = checkRestart(context, opened, replay);
     if (typeof result !== 'string') {
       this.v2Store = result.v2Store;
       return true;
     }
-    const part = damagedPart(opened, replay);
+    const part = damagedPart(context, opened, replay);
     opened?.backend.abandon();
     this.refuse(result, part);
     return false;

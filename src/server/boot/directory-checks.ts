@@ -4,6 +4,7 @@ import { configurationOf, storedClusterVersion } from '../../cluster/membership.
 import { isAtLeast36 } from '../../cluster/version-rules.js';
 import type { Disk } from '../../host/host.js';
 import type { Backend } from '../../storage/backend/backend.js';
+import { savedLoggedIndex } from '../../storage/backend/checksum-file.js';
 import type { DamagedPart } from '../../storage/data-damage.js';
 import type { DataDirFacts, DataDirPaths } from '../../storage/datadir.js';
 import { checkVerdict } from '../../storage/verdict-file.js';
@@ -66,7 +67,9 @@ export function checkRestart(
   opened: Opened | undefined,
   replay: WalReplay,
 ): string | Restartable {
-  const refusal = opened && checkDatabase(context.paths, opened, replay);
+  const refusal = opened
+    ? checkDatabase(context.paths, opened, replay)
+    : checkLostDatabase(context, replay);
   if (refusal !== undefined) return refusal;
   const consistentIndex = opened?.backend.consistentIndex() ?? 0;
   const version = opened && storedClusterVersion(opened.backend);
@@ -93,11 +96,12 @@ export function checkRestart(
 
 /** The part whose damage explains a refusal by `checkRestart`, if there is one. */
 export function damagedPart(
+  context: CheckContext,
   opened: Opened | undefined,
   replay: WalReplay,
 ): DamagedPart | undefined {
   if (lacksEntries(replay, opened?.backend.loggedIndex(replay.nodeId) ?? 0)) return 'log';
-  if (opened === undefined) return undefined;
+  if (opened === undefined) return checkLostDatabase(context, replay) ? 'log' : undefined;
   const { backend, records } = opened;
   if (checkRecords(backend) ?? checkRevisions(backend, records.newestMissing)) return 'database';
   return undefined;
@@ -106,6 +110,13 @@ export function damagedPart(
 /** Whether the WAL ends before entries that it once had. */
 export function lacksEntries({ lastIndex, hardState }: WalReplay, loggedIndex: number): boolean {
   return lastIndex < Math.max(loggedIndex, hardState.commit);
+}
+
+/** A WAL can rebuild a lost database only if it has not lost its end too. */
+function checkLostDatabase({ host, paths }: CheckContext, replay: WalReplay): string | undefined {
+  const index = savedLoggedIndex(host.disk, paths.checksumsPath, replay.nodeId);
+  if (index <= replay.lastIndex) return undefined;
+  return `${paths.dbPath} is missing or empty, and the WAL ends at index ${replay.lastIndex} although it had reached ${index}`;
 }
 
 function checkDatabase(

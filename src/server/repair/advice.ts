@@ -12,13 +12,13 @@ export function damageAdvice({ part }: Damage, member: MemberOptions, refusal?: 
   const place = `--data-dir ${shellWord(member.dataDir)}${walDir}`;
   const accept =
     part === 'database'
-      ? `, or start on the damaged values after \`etcdutl accept-damage ${place}\``
+      ? `. If only checksums fail, \`etcdutl accept-damage ${place}\` lets the member start on the damaged values`
       : '';
   return [
     part === 'log' ? `The WAL in ${paths.walDir} is damaged` : `${paths.dbPath} is damaged`,
     refusal === undefined
       ? 'If the other members are healthy, start this one with --auto-repair'
-      : `--auto-repair cannot proceed: ${refusal}`,
+      : `--auto-repair cannot proceed: ${refusal}. If a running cluster has the right data, move this directory aside and start with --join and --join-replace`,
     `\`etcdutl check ${place}\` lists all damage`,
     `Without a healthy copy, restore a backup or run \`etcdutl salvage ${place} OUT.db\`${accept}`,
   ].join('. ');

@@ -113,8 +113,13 @@ export class Donor {
   }
 
   private check(call: RepairCall): void {
-    const { state, appliedIndex } = this.member;
-    const { entries = [], records = [] } = call.request;
+    const { state, appliedIndex, options } = this.member;
+    const { entries = [], records = [], replaces, memberId } = call.request;
+    const learners = state.membership.configuration().learners.filter((id) => hex(id) !== memberId);
+    if (replaces === true && learners.length >= options.learnersMax) {
+      call.refuse(`--max-learners=${options.learnersMax} is reached on that member`);
+      return;
+    }
     const result = [
       ...records.map((mark) => recordConflict(state, mark)),
       ...entries.map((mark) => entryConflict(this.raftLog, appliedIndex, mark)),

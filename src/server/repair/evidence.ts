@@ -6,6 +6,7 @@ import { crc32c } from '../../base/crc32c.js';
 import { silentLogger } from '../../base/log.js';
 import { type MemberRecord, parseMember } from '../../cluster/member-record.js';
 import { type Disk, DiskError, type DiskFile, type Host } from '../../host/host.js';
+import { savedLoggedIndex } from '../../storage/backend/checksum-file.js';
 import { validMetas } from '../../storage/bolt/meta.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import {
@@ -63,6 +64,7 @@ export class Evidence {
       const replay = replayWal(disk, options);
       if (replay.kind !== 'wal-replay') return;
       const logged = witnesses.map((witness) => loggedIndexOf(witness, replay.nodeId));
+      logged.push(savedLoggedIndex(disk, paths.checksumsPath, replay.nodeId));
       // The lost meta may be the only proof that a torn tail had been durable.
       const isInDoubt = witnesses.length < 2 && (replay.end.torn || replay.end.dirty);
       this.isLogIntact = !isInDoubt && !lacksEntries(replay, Math.max(0, ...logged));

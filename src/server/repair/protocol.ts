@@ -29,6 +29,8 @@ export interface RepairRequest {
   readonly memberId: string;
   readonly entries?: readonly EntryMark[];
   readonly records?: readonly RecordMark[];
+  /** For `check`: the member will need a place as a learner. */
+  readonly replaces?: boolean;
   readonly peerUrls?: readonly string[];
   readonly position?: number;
 }

@@ -159,7 +159,7 @@ export class Repair {
     };
     donor.ask(
       'check',
-      { entries, records },
+      { entries, records, replaces: this.part === 'log' },
       (response) => this.guarded(() => confirmed(response)),
       failed,
     );

@@ -423,6 +423,7 @@ export class Store implements Backend {
     }
     // failpoint: afterCommit
     this.durableIndex = this.inFlightIndex;
+    this.files.checksumFile?.onDurable(this.files.database.witness);
     // Taken before the next seal, which puts its own waiters there.
     const waiters = this.inFlightWaiters;
     this.inFlightWaiters = [];

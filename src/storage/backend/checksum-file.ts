@@ -3,11 +3,15 @@
 // It is updated in place beside each commit and never synced. A commit changes only the entries of
 // pages that the durable root does not use, so the file is right after a killed process. Whatever
 // else happens to it, bolt/checksum-pass.ts notices that it does not add up and rebuilds it.
+//
+// The meta pages need no entries. Those two words repeat the logged index of the last durable stamp,
+// with a CRC, as evidence about the WAL if the database is lost.
 
+import { crc32c } from '../../base/crc32c.js';
 import type { Logger } from '../../base/log.js';
 import { type Disk, DiskError, type DiskFile } from '../../host/host.js';
 import type { Database } from '../bolt/database.js';
-import type { PageChecksums } from '../bolt/page-checksums.js';
+import { type LogWitness, logOwnerOf, type PageChecksums } from '../bolt/page-checksums.js';
 import type { BackendOptions } from './backend.js';
 
 const ENTRY_BYTES = 4;
@@ -33,6 +37,16 @@ export function readChecksumFile(
   } finally {
     file?.close();
   }
+}
+
+/** An index that this member's WAL once had, or 0. */
+export function savedLoggedIndex(disk: Disk, path: string, memberId: bigint): number {
+  const [loggedIndex, crc] = readChecksumFile(disk, path, 2) ?? [0, 0];
+  return crc === crcOf({ loggedIndex, logOwner: logOwnerOf(memberId) }) ? loggedIndex : 0;
+}
+
+function crcOf({ loggedIndex, logOwner }: LogWitness): number {
+  return crc32c(0, new Uint8Array(Uint32Array.of(loggedIndex, logOwner).buffer));
 }
 
 export function openChecksumFile(
@@ -75,6 +89,11 @@ export class ChecksumFile {
         this.changedBlocks.add(i);
     }
     if (!this.isWriting) this.writeNext();
+  }
+
+  onDurable(witness: LogWitness): void {
+    this.pages.sums.set([witness.loggedIndex, crcOf(witness)]);
+    this.update([{ page: 0, count: 2 }]);
   }
 
   /** Calls `done` when no write is in flight, possibly at once. */

@@ -94,7 +94,9 @@ function assertOlder(file: DiskFile, positionBytes: number, good: Meta): void {
   // Its transaction may be what is damaged.
   writeU64(view, META_TRANSACTION, Math.max(good.txid - 1, 0));
   if (typeof decodeMeta(view, 0) !== 'string') return;
-  throw new DamagedFile(`the newest meta page is corrupt (${metaAt(file, positionBytes)})`);
+  throw new DamagedFile(
+    `what may be the newest meta page is corrupt (${metaAt(file, positionBytes)})`,
+  );
 }
 
 function findSecondMeta(file: DiskFile, sizeBytes: number): Meta | undefined {
