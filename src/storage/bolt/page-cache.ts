@@ -138,7 +138,9 @@ export class PageCache {
       this.locate(page);
       return;
     }
-    this.check({ page, view, base, sizeBytes: span * this.pageSizeBytes });
+    if (this.window.checkedPage !== page)
+      this.check({ page, view, base, sizeBytes: span * this.pageSizeBytes });
+    this.window.checkedPage = page;
     this.pointAt(bytes, view, base);
   }
 

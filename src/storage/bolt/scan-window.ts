@@ -11,6 +11,8 @@ const FIRST_READ_PAGES = 4;
 export class ScanWindow {
   readonly bytes: Uint8Array;
   readonly view: DataView;
+  /** The page that the caller has validated since the last read, or 0. */
+  checkedPage = 0;
   private readonly file: DiskFile;
   private readonly pageSizeBytes: number;
   /** The window holds pages [first, end). */
@@ -42,6 +44,7 @@ export class ScanWindow {
   private read(page: number, count: number): void {
     const size = this.pageSizeBytes;
     const readBytes = this.file.readAt(this.bytes.subarray(0, count * size), page * size);
+    this.checkedPage = 0;
     this.first = page;
     this.end = page + Math.floor(readBytes / size);
   }
