@@ -17,6 +17,7 @@ import {
   type Restartable,
 } from '../../server/boot/directory-checks.js';
 import type { CheckContext } from '../../server/boot/older-release.js';
+import { readPlan } from '../../server/repair/replacement-plan.js';
 import { type Opened, openDatabase } from '../../server/state/open-database.js';
 import { membershipDrift } from '../../server/v2-store/membership-repair.js';
 import { inspectDataDir, snapDbName } from '../../storage/datadir.js';
@@ -30,6 +31,8 @@ import { newHost } from './database-file.js';
 interface Report {
   readonly wouldStart: boolean;
   readonly reason?: string;
+  /** The member is replacing itself, and has no WAL under its new ID yet. */
+  readonly continuesRepair?: boolean;
   readonly memberId?: string;
   readonly clusterVersion?: string;
   readonly corrections?: readonly string[];
@@ -46,6 +49,8 @@ const ROLLBACKS = {
     'unknown, because the database has no cluster version; copy the data directory beforehand',
 };
 
+const REPAIRING: Report = { wouldStart: true, continuesRepair: true, rollback: 'unknown' };
+
 export async function check(call: Call): Promise<void> {
   const isJson = isJsonWanted(call, 'check');
   const result = await inspect(call).catch(ioRefusal);
@@ -53,7 +58,9 @@ export async function check(call: Call): Promise<void> {
     typeof result === 'string'
       ? { wouldStart: false, reason: result, rollback: 'unchanged' }
       : result;
-  const { damage, hasChecksums, wrong } = await withSurvey(call, 'check', findDamage);
+  const { damage, hasChecksums, wrong } = report.continuesRepair
+    ? { damage: [], hasChecksums: undefined, wrong: [] }
+    : await withSurvey(call, 'check', findDamage);
   const lines = isJson
     ? [JSON.stringify({ ...report, damage, hasChecksums })]
     : [
@@ -72,6 +79,12 @@ function ioRefusal(error: unknown): string {
 }
 
 function linesOf(report: Report): string[] {
+  if (report.continuesRepair) {
+    return [
+      'etcd-ts would start: yes, if the other voters are a healthy quorum',
+      'an unfinished repair continues at the next start; it keeps the old files in member/damaged-*, and they were not checked',
+    ];
+  }
   const { memberId, clusterVersion = 'unknown', corrections = [] } = report;
   return [
     ...(memberId === undefined ? [] : [`member ${memberId}, cluster version ${clusterVersion}`]),
@@ -87,6 +100,9 @@ async function inspect(call: Call): Promise<Report | string> {
   const host = newHost();
   const paths = pathsOf(call);
   const facts = inspectDataDir(host.disk, paths);
+  const plan = facts.hasMember ? readPlan(host.disk, paths) : undefined;
+  if (typeof plan === 'string') return plan;
+  if (plan?.movesTo !== undefined) return REPAIRING;
   const refusal = checkPlace(host.disk, paths, facts);
   if (refusal !== undefined) return refusal;
   if (facts.kind !== 'member') {
@@ -98,6 +114,7 @@ async function inspect(call: Call): Promise<Report | string> {
       (opened) => (opened && checkWithoutWal(opened.backend, paths)) ?? '',
     );
     if (lost !== '') return lost;
+    if (plan !== undefined) return REPAIRING;
     throw new Failure(ExitCode.error, message);
   }
   const member = {

@@ -50,6 +50,9 @@ export function surveyDirectory(directory: Directory): DirectorySurvey {
   const short = `the WAL ends at entry ${log.lastIndex}, but had reached entry ${lastIndex}`;
   const damage = [
     ...databaseProblems(newest).map((problem) => ({ file: paths.dbPath, problem })),
+    ...snapFiles(directory, '.snap.db')
+      .filter((path) => receivedIndexOf(path) > (newest.index ?? 0))
+      .flatMap((path) => receivedDamage(directory, path)),
     ...log.damage,
     ...(lastIndex > log.lastIndex ? [{ file: paths.walDir, problem: short }] : []),
     ...snapFiles(directory, '.snap').flatMap((path) => snapshotDamage(host, path)),
@@ -78,6 +81,22 @@ export function rootAt(source: PageSource, page: number): Root {
 export function snapFiles({ host: { disk }, paths }: Directory, suffix: string): string[] {
   const names = disk.stat(paths.snapDir)?.kind === 'directory' ? disk.list(paths.snapDir) : [];
   return names.filter((name) => name.endsWith(suffix)).map((name) => `${paths.snapDir}/${name}`);
+}
+
+/** The index in the name of a .snap.db file, or 0. */
+export function receivedIndexOf(path: string): number {
+  return Number.parseInt(/\/([0-9a-f]{16})\.snap\.db$/.exec(path)?.[1] ?? '0', 16);
+}
+
+function receivedDamage({ host, progress }: Directory, path: string): Damage[] {
+  const file = host.disk.open(path, { mode: 'read' });
+  try {
+    const source = new PageSource(file, progress);
+    const [root = rootAt(source, 0)] = rootsOf(source, undefined);
+    return databaseProblems(new RootSurvey(root)).map((problem) => ({ file: path, problem }));
+  } finally {
+    file.close();
+  }
 }
 
 function metasOf({ metas }: PageSource): Meta[] {

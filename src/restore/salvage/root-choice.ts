@@ -4,7 +4,7 @@
 import { readU64BigEndian } from '../../base/bytes.js';
 import type { DiskFile } from '../../host/host.js';
 import { BUCKET_HEADER_BYTES, EMPTY_INLINE_BYTES } from '../../storage/bolt/page.js';
-import { type DirectorySurvey, rootAt, rootsOf } from './directory-survey.js';
+import { type DirectorySurvey, receivedIndexOf, rootAt, rootsOf } from './directory-survey.js';
 import { elementsOf, PageSource } from './page-source.js';
 import { type Root, RootSurvey } from './root-survey.js';
 import { reaches } from './tree-walk.js';
@@ -24,7 +24,8 @@ export interface RootChoice {
 export function chooseRoot(directory: DirectorySurvey, received: readonly DiskFile[]): RootChoice {
   const { older, log, progress } = directory;
   const newest = withCorrectedBits(directory.newest);
-  const lastIndex = Math.max(directory.lastIndex, newest.index ?? 0);
+  const receivedIndexes = received.map(({ path }) => receivedIndexOf(path));
+  const lastIndex = Math.max(directory.lastIndex, newest.index ?? 0, ...receivedIndexes);
   const costOf = ({ index, verification, damage }: RootSurvey): number[] => [
     Number(index === undefined),
     log

@@ -9,12 +9,12 @@ import { BackupError } from '../../host/object-store.js';
 import type { State } from '../../server/state/state.js';
 import { readMeta } from '../../storage/bolt/meta.js';
 import { encodeConfState, migrateStorage } from '../../storage/schema.js';
-import { checkVerdict, readDamageVerdict } from '../../storage/verdict-file.js';
 import { type Entry, newConfState } from '../../wire/gen/raftpb.js';
 import type { OfflineState } from '../offline-state.js';
 import { type AffectedKey, AffectedKeys, type KeyRisk } from './affected-keys.js';
 import { type Authentication, settleAuthentication } from './authentication.js';
 import type { Damage } from './damage.js';
+import { directoryDoubts } from './directory-doubts.js';
 import { type DirectorySurvey, snapFiles } from './directory-survey.js';
 import { changesAccess, isConditional, operationsOf, requestOf } from './logged-requests.js';
 import { applyEntries, createDatabase } from './new-database.js';
@@ -99,12 +99,13 @@ class Completion {
 
   async run({ allowsAuthOff }: SalvageOptions): Promise<SalvageReport> {
     const { database, plan, keys } = this;
-    const { log, paths, progress } = this.directory;
+    const { log, paths, progress, hasLogWitness } = this.directory;
     await this.replay();
     if (this.hasLoss && database.revision === 1)
       throw new BackupError(`no key can be salvaged from ${paths.dataDir}`);
     const lacksEntries = this.missingEntries.some(({ to }) => to > plan.appliedIndex);
-    const evidence = { plan, log, mayLackEntries: lacksEntries || this.openEnd() !== undefined };
+    const mayLackEntries = lacksEntries || !hasLogWitness || this.openEnd() !== undefined;
+    const evidence = { plan, log, mayLackEntries };
     const authentication = settleAuthentication(database.state, evidence, allowsAuthOff);
     progress('listing affected keys');
     await keys.addNamed(database, plan, log);
@@ -156,16 +157,12 @@ class Completion {
   }
 
   private doubts(): string[] {
-    const { host, paths } = this.directory;
     const openEnd = this.openEnd();
-    const verdict = readDamageVerdict(host.disk, paths)
-      ? undefined
-      : checkVerdict(host.disk, paths);
     return [
       ...this.plan.doubts,
       openEnd && `${openEnd}, so writes after entry ${this.plan.indexes.to} may be lost`,
       this.directory.hasLogWitness ? undefined : 'nothing proves that the WAL has kept its end',
-      verdict,
+      ...directoryDoubts(this.directory, this.database.state),
       this.divergence,
     ].filter((doubt) => doubt !== undefined);
   }

@@ -1,7 +1,7 @@
 // `etcdutl check`, `salvage` and `accept-damage` on chosen damage, and salvage on SALVAGES seeded ones.
 
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { newHost } from '../../../src/cli/etcdutl/database-file.js';
@@ -9,18 +9,21 @@ import { DiskError } from '../../../src/host/host.js';
 import { createPrng } from '../../../src/host/prng.js';
 import { surveyDirectory } from '../../../src/restore/salvage/directory-survey.js';
 import { salvage } from '../../../src/restore/salvage/salvage.js';
+import { writePlan } from '../../../src/server/repair/replacement-plan.js';
 import { FLAG_BRANCH } from '../../../src/storage/bolt/page.js';
-import { dataDirPaths } from '../../../src/storage/datadir.js';
+import { dataDirPaths, snapDbName } from '../../../src/storage/datadir.js';
 import { imageOf, newMember, OUR_ETCD } from '../../harness/built-server.js';
 import {
   copyOf,
   databasePath,
   editDatabase,
   editFile,
+  replay,
   segmentPaths,
   walDir,
 } from '../../harness/disks/data-directory.js';
 import { GO_ETCD, GO_ETCDUTL, skip } from '../../harness/go-etcd.js';
+import { findInteropProgram } from '../../harness/oracles.js';
 import { countFrom, SEED } from '../../harness/run-settings.js';
 import { damageDirectory } from './seeded-damage.js';
 import { call, makeSpecimen, reset, served } from './specimens.js';
@@ -212,6 +215,47 @@ async function withPurgedLog(t) {
     assert.equal(result, 'unverified');
   });
 
+  await t.test('a received snapshot that is not installed yet is used and checked', async () => {
+    const receive = (dataDir, db) => {
+      const path = join(dataDir, 'member/snap', snapDbName(replay(dataDir).lastIndex));
+      renameSync(db, path);
+      rmSync(walDir(dataDir), { recursive: true });
+      cpSync(specimen.earlier, dataDir, { recursive: true });
+      return path;
+    };
+    const { source, differing } = await salvaged(receive);
+    assert.deepEqual([source.endsWith('.snap.db'), differing], [true, []]);
+    const { damage } = await salvaged((...args) => damageText(receive(...args), '<280>', garble));
+    assert.match(damage[0].file, /snap\.db$/);
+  });
+
+  await t.test('the WAL of a member that the database does not list is a doubt', async (t) => {
+    const dataDir = copyOf(t, specimen.dataDir);
+    await editDatabase(dataDir, (backend) => {
+      backend.delete('members', replay(dataDir).nodeId.toString(16));
+      backend.put('members', '1', Buffer.from('{"id":1}'));
+    });
+    const { doubts } = await salvageCopy(t, { ...specimen, dataDir }, () => undefined);
+    assert.match(doubts.join(), /may be from another cluster/);
+  });
+
+  await t.test('an unfinished repair is named', async (t) => {
+    const dataDir = copyOf(t, specimen.dataDir);
+    const paths = dataDirPaths({ dataDir, walDir: '' });
+    writePlan(newHost().disk, paths, {
+      clusterId: '1',
+      memberId: '2',
+      wasVoter: true,
+      donorUrls: [],
+    });
+    const { doubts } = await salvageCopy(t, { ...specimen, dataDir }, () => undefined);
+    for (const path of [paths.walDir, paths.snapDir]) rmSync(path, { recursive: true });
+    const { code, stdout } = await run(ETCDUTL, 'check', `--data-dir=${dataDir}`);
+    assert.match(stdout, /an unfinished repair continues at the next start/);
+    assert.deepEqual([code, stdout.includes('damage:')], [0, false]);
+    assert.match(doubts.join(), /a repair is unfinished/);
+  });
+
   await t.test('seeded damage to the database and the WAL', async (t) => {
     for (let seed = SEED; seed < SEED + countFrom('SALVAGES', 10); seed++) {
       const damage = (dataDir) => damageDirectory(dataDir, specimen.earlier, createPrng(seed));
@@ -321,8 +365,34 @@ async function ofGoEtcd(t) {
   assert.equal((await check()).stdout.match(/^damage: /gm).length, 2);
 }
 
+async function withLostAuthEnable(t) {
+  const member = newMember(t);
+  const { dataDir } = member;
+  await member.start();
+  await call(member, 'auth/user/add', { name: 'root', password: 'secret' });
+  await call(member, 'auth/user/grant', { user: 'root', role: 'root' });
+  await member.stop();
+  // A lost end of the WAL, with the request that enabled authentication, would leave the same files.
+  const { dbPath, checksumsPath } = dataDirPaths({ dataDir, walDir: '' });
+  for (const path of [dbPath, checksumsPath]) rmSync(path);
+  const { stderr } = await runSalvage(dataDir, `${dataDir}.db`);
+  assert.match(stderr, /lost data may have enabled authentication/);
+}
+
+async function withV2Keys(t) {
+  const member = newMember(t, { binary: findInteropProgram('etcd-3.5'), flags: ['--enable-v2'] });
+  await member.start();
+  const response = await fetch(`${member.clientUrl}/v2/keys/a?value=b`, { method: 'PUT' });
+  assert.equal(response.status, 201, await response.text());
+  await member.stop();
+  const { report } = await runSalvage(member.dataDir, `${member.dataDir}.db`);
+  assert.match(report.doubts.join(), /the v2 store may have keys/);
+}
+
 describe('salvage', { concurrency: true }, () => {
   test('a directory whose WAL lacks its oldest segments', withPurgedLog);
   test('authentication is never turned off silently', withAuthentication);
+  test('an unproven end of the WAL leaves authentication in doubt', withLostAuthEnable);
+  test('the v2 keys of etcd 3.5 are not dropped silently', { skip }, withV2Keys);
   test('a directory of Go etcd', { skip }, ofGoEtcd);
 });
