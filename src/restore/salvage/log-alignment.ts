@@ -59,6 +59,8 @@ export function align(history: KeyHistory, log: SurvivingLog): Alignment {
     } else if (anchors.delete(hash)) indexes.set(hash, AMBIGUOUS);
     else if (index !== AMBIGUOUS) anchors.set(hash, { revision: main, index });
   }
+  // The newest puts were not read, so a record may be logged after all.
+  if (indexes.size > PUTS_MAX) unlogged.length = 0;
   return { anchors: [...anchors.values()], unlogged, isExhaustive, isMostlyLogged: balance >= -1 };
 }
 
