@@ -21,6 +21,7 @@ import {
   makeTemplate,
   replay,
 } from '../../harness/disks/data-directory.js';
+import { forgetChecksums } from '../../harness/disks/forget-checksums.js';
 import { assertDocumented } from '../../harness/documented.js';
 import { latin1Bytes } from '../../harness/disks/log-entries.js';
 import { CONCURRENCY, type Refused, refuseAll } from '../../harness/disks/refusals.js';
@@ -105,10 +106,13 @@ const DATABASES: readonly Refused[] = [
   },
   {
     name: 'key record whose key is no revision',
-    damage: inDatabaseFile((file) => {
-      const element = elementAt(firstLeaf(file), 1);
-      file.writeUInt8(0x60, element + file.readUInt32LE(element + 4) + 8);
-    }),
+    damage: async (dataDir) => {
+      await inDatabaseFile((file) => {
+        const element = elementAt(firstLeaf(file), 1);
+        file.writeUInt8(0x60, element + file.readUInt32LE(element + 4) + 8);
+      })(dataDir);
+      forgetChecksums(databasePath(dataDir));
+    },
     words: /^the database is corrupt: a key in bucket key is not a valid revision$/,
   },
   {
