@@ -74,6 +74,7 @@ export function routeRows(memberId: bigint): Record<PortName, Record<string, Rou
       ...open(['/version', '/members', '/members/implementation', '/downgrade/enabled']),
       ...open(['/raft/probing', '/members/console/status', '/members/console/history']),
       '/members/hashkv': { ...OPEN, status: 400 },
+      '/members/repair/': { access: 'anyone', status: 400, suffix: 'open', body: EMPTY },
       '/members/promote/': { access: 'root', status: 404, suffix: '1', body: EMPTY },
       // Both need a ticket.
       '/members/console/traffic': {

@@ -122,7 +122,8 @@ class FaultyRun {
 
   /** It has not heard of it yet, or no room is left for what lies ahead of the log. */
   private mayGoOn(): boolean {
-    // The index checkpoint is a cache.
+    // The index checkpoint and the checksum file are caches.
+    if (this.operation.path === PATHS.checksumsPath) return true;
     if (this.operation.path.startsWith(PATHS.indexDir)) return true;
     return !this.hasHeard || (this.fault === 'ENOSPC' && this.isAhead());
   }

@@ -71,7 +71,7 @@ test('a running member repairs itself over TLS under a Go etcd leader', { skip }
   assert.match(victim.logText, /rebuilt the page checksums.*another program/);
 });
 
-test('an embedded member repairs itself, and its client continues', async (t) => {
+test('an embedded member refuses unannounced repairs, repairs itself, and keeps its client', async (t) => {
   const strictReconfigCheck = false;
   const cluster = await startEmbedded({ members: 2, strictReconfigCheck });
   t.after(() => cluster.stop());
@@ -87,6 +87,19 @@ test('an embedded member repairs itself, and its client continues', async (t) =>
   });
   const { client } = member;
   try {
+    const { header } = await client.rpc.maintenance.status();
+    const [clusterId, memberId] = [header.clusterId, header.memberId].map((id) => id.toString(16));
+    const body = JSON.stringify({ token: 'guess', clusterId, memberId, peerUrls: urls });
+    for (const [operation, refusal] of Object.entries({
+      open: /does not announce/,
+      remove: /does not announce/,
+      read: /transfer has ended/,
+      add: /has not been removed/,
+    })) {
+      const ask = () => fetch(`${urls[0]}/members/repair/${operation}`, { method: 'POST', body });
+      await eventually(async () => assert.match(await (await ask()).text(), refusal));
+    }
+
     await fill(client, dataDir);
     damage(databasePath(dataDir));
     await until(() => existsSync(`${dataDir}/member/damaged-1`));
