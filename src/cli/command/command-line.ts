@@ -119,8 +119,11 @@ function unknownCommand(root: AnyRow, typed: string): string {
   return `${error}\n\nDid you mean this?\n${similar.map((name) => `\t${name}\n`).join('')}`;
 }
 
-function isSimilar({ name }: AnyRow, typed: string): boolean {
-  const distanceMax = Math.min(SUGGESTION_DISTANCE_MAX, name.length - 1);
+function isSimilar({ name, isExtension }: AnyRow, typed: string): boolean {
+  const distanceMax = Math.min(
+    SUGGESTION_DISTANCE_MAX,
+    isExtension ? name.length >> 1 : name.length - 1,
+  );
   return name.startsWith(typed) || editDistance(name, typed) <= distanceMax;
 }
 

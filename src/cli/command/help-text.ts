@@ -81,7 +81,9 @@ function groupsOf(root: AnyRow): string[] {
 }
 
 function commandLines(parent: AnyRow, commands: readonly AnyRow[]): string {
-  const lengths = (parent.commands ?? []).map((row) => row.name.length);
+  const lengths = (parent.commands ?? [])
+    .filter((row) => !row.isExtension || commands.includes(row))
+    .map((row) => row.name.length);
   const columns = Math.max(NAME_COLUMNS_MIN, ...lengths);
   return [...commands]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
