@@ -260,7 +260,9 @@ export class Cluster {
     if (apply === undefined) return;
     for (const one of apply.entries) {
       // A snapshot overtook what was handed out before it.
-      if (one.index > node.appliedIndex) this.applyEntry(node, one);
+      // Raft has its configuration even before it is stored.
+      const coveredIndex = Math.max(node.appliedIndex, node.raft.receivedSnapshotIndex);
+      if (one.index > coveredIndex) this.applyEntry(node, one);
     }
     node.raft.applied(apply);
   }
