@@ -1,0 +1,37 @@
+// A built checkout of release 0.4.0, made once from the git history and cached in interop/bin.
+
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildAlone, ROOT } from '../../harness/oracles.js';
+import { outputOf } from '../../harness/program-output.js';
+
+const COMMIT = '1e2244e';
+
+/** The path of the checkout. Undefined if git lacks the commit, as in a shallow clone. */
+export function previousRelease(): string | undefined {
+  const checkout = join(ROOT, 'interop', 'bin', `etcd-ts-${COMMIT}`);
+  if (existsSync(checkout)) return checkout;
+  const lookup = spawnSync('git', ['-C', ROOT, 'cat-file', '-e', `${COMMIT}^{commit}`]);
+  if (lookup.status !== 0) return undefined;
+  buildAlone(() => {
+    if (!existsSync(checkout)) build(checkout);
+  });
+  return checkout;
+}
+
+/** Builds under a temporary name, so that an interrupted build is never used. */
+function build(checkout: string): void {
+  const staging = `${checkout}.new`;
+  const archive = join(staging, 'source.tar');
+  const modules = join(staging, 'node_modules');
+  rmSync(staging, { recursive: true, force: true });
+  mkdirSync(staging);
+  outputOf('git', ['-C', ROOT, 'archive', '--output', archive, COMMIT]);
+  outputOf('tar', ['-xf', archive, '-C', staging]);
+  symlinkSync(join(ROOT, 'node_modules'), modules);
+  outputOf(process.execPath, [join(staging, 'tools', 'build.mjs'), '--quiet']);
+  // At run time, Node finds the node_modules above interop/bin. Biome rejects a nested configuration.
+  for (const path of [archive, modules, join(staging, 'biome.json')]) rmSync(path);
+  renameSync(staging, checkout);
+}
