@@ -1,0 +1,131 @@
+// Bundles the sources of a checkout's etcd, etcdctl and etcdutl for the virtual site.
+//
+// The bundle is a CommonJS function body, so its caller supplies `require` and the globals. The
+// statements of each entry file become a function that runs once per process. All other modules are
+// shared by the processes: the codebase has no module-level mutable state, and V8 optimizes them once.
+
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { compileFunction } from 'node:vm';
+import type { Plugin } from 'esbuild';
+
+const PROGRAM_NAMES = ['etcd', 'etcdctl', 'etcdutl'] as const;
+export type ProgramName = (typeof PROGRAM_NAMES)[number];
+export type Programs = Readonly<Record<ProgramName, () => void>>;
+
+export interface Substitutes {
+  /** By the name of a Node.js module, or by the path of a source file such as `src/host/host.js`. */
+  readonly modules: Readonly<Record<string, object>>;
+  /** What stands in for any other package or Node.js module. */
+  readonly otherModule: (name: string) => object;
+  readonly globals: Readonly<Record<string, unknown>>;
+}
+
+interface Bundle {
+  readonly inputs: readonly string[];
+  readonly code: string;
+}
+
+const THIS_FILE = fileURLToPath(import.meta.url);
+/** This file runs from dist/. */
+export const CURRENT_CHECKOUT = join(dirname(THIS_FILE), '../../../../..');
+const CACHE = join(CURRENT_CHECKOUT, 'dist', 'drill');
+/** Members of global objects, and the keys of `Substitutes.globals` that replace them. */
+const GLOBAL_MEMBERS = {
+  'globalThis.process': 'process',
+  'Math.random': 'mathRandom',
+  'AbortSignal.timeout': 'abortSignalTimeout',
+};
+
+export async function loadPrograms(checkout: string, substitutes: Substitutes): Promise<Programs> {
+  const { modules, otherModule, globals } = substitutes;
+  const replaced = Object.keys(modules);
+  const key = createHash('sha1')
+    .update([checkout, ...replaced].join())
+    .digest('hex');
+  const filename = join(CACHE, `programs-${key.slice(0, 8)}.cjs`);
+  const code = readIfFresh(filename) ?? store(filename, await bundle(checkout, replaced));
+  const module = { exports: {} };
+  const require = (name: string): object => modules[name] ?? otherModule(name);
+  const parameters = { module, require, ...globals };
+  compileFunction(code, Object.keys(parameters), { filename })(...Object.values(parameters));
+  return module.exports as Programs;
+}
+
+/** The first line lists the inputs. */
+function readIfFresh(path: string): string | undefined {
+  if (!existsSync(path)) return undefined;
+  const builtMs = statSync(path).mtimeMs;
+  const text = readFileSync(path, 'utf8');
+  const inputs: string[] = JSON.parse(text.slice('//'.length, text.indexOf('\n')));
+  const isOlder = (input: string): boolean =>
+    (statSync(input, { throwIfNoEntry: false })?.mtimeMs ?? builtMs) < builtMs;
+  return inputs.every(isOlder) ? text : undefined;
+}
+
+/** Replaces the file whole, because another test process may be reading it. */
+function store(path: string, { inputs, code }: Bundle): string {
+  const text = `//${JSON.stringify(inputs)}\n${code}`;
+  mkdirSync(CACHE, { recursive: true });
+  writeFileSync(`${path}.${process.pid}`, text);
+  renameSync(`${path}.${process.pid}`, path);
+  return text;
+}
+
+async function bundle(checkout: string, replaced: readonly string[]): Promise<Bundle> {
+  const { build } = await import('esbuild');
+  const exports = PROGRAM_NAMES.map((name) => `export { ${name} } from './${name}/${name}.js';`);
+  const { outputFiles, metafile } = await build({
+    absWorkingDir: checkout,
+    stdin: { contents: exports.join('\n'), resolveDir: join(checkout, 'src/cli') },
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    format: 'cjs',
+    packages: 'external',
+    banner: { js: "'use strict';" },
+    define: { ...GLOBAL_MEMBERS, 'import.meta.url': 'undefined' },
+    // A native import() would load the real module.
+    supported: { 'dynamic-import': false },
+    plugins: [entriesAsFunctions(), externalSources(checkout, replaced)],
+    metafile: true,
+    write: false,
+    logLevel: 'error',
+  });
+  const sources = Object.keys(metafile.inputs).filter((input) => input !== '<stdin>');
+  const inputs = [THIS_FILE, ...sources.map((source) => join(checkout, source))];
+  return { inputs, code: outputFiles[0].text };
+}
+
+function entriesAsFunctions(): Plugin {
+  return {
+    name: 'entries-as-functions',
+    setup({ onLoad }) {
+      for (const name of PROGRAM_NAMES) {
+        onLoad({ filter: new RegExp(`src.cli.${name}.${name}\\.ts$`) }, ({ path }) => {
+          const source = readFileSync(path, 'utf8');
+          const imports = /^import [^;]*;/gm;
+          const body = source.replace(imports, '');
+          const head = source.match(imports)?.join('\n');
+          return { contents: `${head}\nexport function ${name}() {\n${body}\n}`, loader: 'ts' };
+        });
+      }
+    },
+  };
+}
+
+function externalSources(checkout: string, replaced: readonly string[]): Plugin {
+  const names = replaced
+    .filter((name) => name.startsWith('src/'))
+    .map((name) => name.slice(name.lastIndexOf('/')));
+  return {
+    name: 'external-sources',
+    setup: ({ onResolve }) =>
+      onResolve({ filter: new RegExp(`^\\..*(${names.join('|')})$`) }, ({ path, resolveDir }) => {
+        const source = relative(checkout, join(resolveDir, path)).replaceAll('\\', '/');
+        return replaced.includes(source) ? { path: source, external: true } : undefined;
+      }),
+  };
+}
