@@ -5,11 +5,20 @@
 // shared by the processes: the codebase has no module-level mutable state, and V8 optimizes them once.
 
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compileFunction } from 'node:vm';
 import type { Plugin } from 'esbuild';
+import { ROOT } from '../../../harness/oracles.js';
 
 const PROGRAM_NAMES = ['etcd', 'etcdctl', 'etcdutl'] as const;
 export type ProgramName = (typeof PROGRAM_NAMES)[number];
@@ -29,9 +38,7 @@ interface Bundle {
 }
 
 const THIS_FILE = fileURLToPath(import.meta.url);
-/** This file runs from dist/. */
-export const CURRENT_CHECKOUT = join(dirname(THIS_FILE), '../../../../..');
-const CACHE = join(CURRENT_CHECKOUT, 'dist', 'drill');
+const CACHE = join(ROOT, 'dist', 'drill');
 /** Members of global objects, and the keys of `Substitutes.globals` that replace them. */
 const GLOBAL_MEMBERS = {
   'globalThis.process': 'process',
@@ -39,14 +46,27 @@ const GLOBAL_MEMBERS = {
   'AbortSignal.timeout': 'abortSignalTimeout',
 };
 
-export async function loadPrograms(checkout: string, substitutes: Substitutes): Promise<Programs> {
-  const { modules, otherModule, globals } = substitutes;
-  const replaced = Object.keys(modules);
+/** The result compiles the bundle at its first call. */
+export async function loadPrograms(
+  checkout: string,
+  substitutes: Substitutes,
+): Promise<() => Programs> {
+  const replaced = Object.keys(substitutes.modules);
   const key = createHash('sha1')
     .update([checkout, ...replaced].join())
     .digest('hex');
   const filename = join(CACHE, `programs-${key.slice(0, 8)}.cjs`);
-  const code = readIfFresh(filename) ?? store(filename, await bundle(checkout, replaced));
+  const code =
+    readIfFresh(filename) ?? store(filename, await bundle(realpathSync(checkout), replaced));
+  let programs: Programs | undefined;
+  return () => {
+    programs ??= evaluate(code, filename, substitutes);
+    return programs;
+  };
+}
+
+function evaluate(code: string, filename: string, substitutes: Substitutes): Programs {
+  const { modules, otherModule, globals } = substitutes;
   const module = { exports: {} };
   const require = (name: string): object => modules[name] ?? otherModule(name);
   const parameters = { module, require, ...globals };
@@ -74,6 +94,7 @@ function store(path: string, { inputs, code }: Bundle): string {
   return text;
 }
 
+/** `checkout` must contain no symbolic link, because esbuild reports real paths. */
 async function bundle(checkout: string, replaced: readonly string[]): Promise<Bundle> {
   const { build } = await import('esbuild');
   const exports = PROGRAM_NAMES.map((name) => `export { ${name} } from './${name}/${name}.js';`);

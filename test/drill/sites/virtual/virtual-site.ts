@@ -8,14 +8,11 @@ import { createBorder } from '../../../../src/host/node/border.js';
 import { SimBucket } from '../../../../src/sim/world/sim-bucket.js';
 import { SimDrive } from '../../../../src/sim/world/sim-drive.js';
 import { SimHost } from '../../../../src/sim/world/sim-host.js';
+import { ROOT } from '../../../harness/oracles.js';
+import { previousRelease } from '../previous-release.js';
 import type { Address, Capability, Launch, Machine, Release, Site } from '../site.js';
 import { PortTable, Sockets, type Stack } from './port-table.js';
-import {
-  CURRENT_CHECKOUT,
-  loadPrograms,
-  type ProgramName,
-  type Programs,
-} from './program-bundle.js';
+import { loadPrograms, type ProgramName, type Programs } from './program-bundle.js';
 import { Scheduler } from './scheduler.js';
 import { substitutesFor } from './substitutes.js';
 import { VirtualProcess } from './virtual-process.js';
@@ -25,7 +22,7 @@ const HOME = '/srv/etcd';
 const CLIENT_HOST = '10.0.0.1';
 const FIRST_PID = 100;
 
-type Releases = Readonly<Partial<Record<Release, Programs>>>;
+type Releases = Readonly<Partial<Record<Release, () => Programs>>>;
 
 // All sites share the loaded programs, so they run one at a time.
 let loading: Promise<Releases> | undefined;
@@ -42,7 +39,11 @@ async function loadReleases(): Promise<Releases> {
     if (running instanceof VirtualProcess) return running;
     throw new Error('a program runs outside of its process');
   });
-  return { current: await loadPrograms(CURRENT_CHECKOUT, substitutes) };
+  const previous = previousRelease();
+  return {
+    current: await loadPrograms(ROOT, substitutes),
+    ...(previous !== undefined && { '0.4.0': await loadPrograms(previous, substitutes) }),
+  };
 }
 
 class VirtualSite implements Site {
@@ -158,7 +159,7 @@ class VirtualSite implements Site {
       ...{ scheduler, ports, bucket: this.bucket, launch, ...place },
       pid: FIRST_PID + processes.length,
       commandLine: [program, ...args],
-      main: programs[program],
+      main: () => programs()[program](),
     });
     processes.push(process);
     return process;
