@@ -5,7 +5,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { etcdutlBackup } from '../harness/backup-archive.js';
+import { readHistories } from '../../src/restore/archive-reader.js';
+import { archiveAt, etcdutlBackup } from '../harness/backup-archive.js';
 import { startServer } from '../harness/built-server.js';
 import { EtcdctlProcess } from '../harness/etcdctl-process.js';
 import { temporaryFolder } from '../harness/folders.js';
@@ -173,5 +174,21 @@ for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) 
     const member = await startServer(t, { dataDir: path('restored') });
     assert.equal(keysOf(member), recorded.markers.keys);
     await member.kill9();
+  });
+
+  if (release === '0.3.0') continue;
+
+  test(`the base snapshots that ${release} verified still count as verified`, async (t) => {
+    const path = unpacked(t);
+    for (const [name, points] of Object.entries(recorded.archives)) {
+      const archive = archiveAt(pathToFileURL(path(name)).href);
+      const ranges = (await readHistories(archive)).flatMap((history) => history.ranges);
+      const bases = ranges.flatMap((range) => range.bases);
+      archive.store.close();
+      assert.deepEqual(
+        bases.map(({ verdict }) => verdict),
+        points.map(() => 'verified'),
+      );
+    }
   });
 }

@@ -2,7 +2,7 @@
 //
 //   node dist/test/compatibility/record-release.js VERSION [CHECKOUT]
 //
-// CHECKOUT is a build of the released commit, by default this one.
+// CHECKOUT is a build of the released commit, by default this one. Existing files are kept.
 
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -10,6 +10,7 @@ import { join, resolve } from 'node:path';
 import { ROOT } from '../harness/oracles.js';
 import { publicSurface } from './public-surface.js';
 import { recordFeatures } from './record-features.js';
+import { recordOperations } from './record-operations.js';
 import { Recording } from './recording.js';
 import {
   COMPACTED_REVISION,
@@ -23,21 +24,23 @@ const [version = '', checkout = ROOT] = process.argv.slice(2);
 assert.match(version, /^\d+\.\d+\.\d+$/, 'usage: record-release.js VERSION [CHECKOUT]');
 const root = resolve(checkout);
 const target = join(RELEASES, version);
-assert.ok(!existsSync(target), `release ${version} is already recorded in ${target}`);
+const isMissing = (name) => !existsSync(join(target, name));
+const parts = [
+  ['contents.json', 'files.json.gz', recordData],
+  ['features.json', 'features.json.gz', recordFeatures],
+  ['operations.json', 'operations.json.gz', recordOperations],
+].filter(([jsonName]) => isMissing(jsonName));
+assert.ok(parts.length > 0, `release ${version} is already recorded in ${target}`);
 
-const surface = await publicSurface(root);
-const data = await Recording.of(root, recordData);
-const features = await Recording.of(root, recordFeatures);
-mkdirSync(target);
-for (const [name, content] of Object.entries({
-  'surface.txt': `${surface.join('\n')}\n`,
-  'contents.json': data.json,
-  'files.json.gz': data.files,
-  'features.json': features.json,
-  'features.json.gz': features.files,
-})) {
-  writeFileSync(join(target, name), content);
+const files = {};
+if (isMissing('surface.txt')) files['surface.txt'] = `${(await publicSurface(root)).join('\n')}\n`;
+for (const [jsonName, archiveName, record] of parts) {
+  const recorded = await Recording.of(root, record);
+  files[jsonName] = recorded.json;
+  files[archiveName] = recorded.files;
 }
+mkdirSync(target, { recursive: true });
+for (const [name, content] of Object.entries(files)) writeFileSync(join(target, name), content);
 
 async function recordData(recording) {
   const member = await recording.start('data', '--snapshot-count=15');

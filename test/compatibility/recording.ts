@@ -38,14 +38,26 @@ export class Recording {
 
   /** Runs the release's server from its modules, after `script` has run in the same process. */
   startAfter(script, name, ...flags) {
+    return this.startWith(this.preloading(script), name, ...flags);
+  }
+
+  /** The member options of `startAfter`. */
+  preloading(script) {
     const leadingArgs = [
       `--import=data:text/javascript,${encodeURIComponent(script)}`,
       join(this.root, 'dist/src/cli/etcd/etcd.js'),
     ];
-    return this.startWith({ binary: process.execPath, leadingArgs }, name, ...flags);
+    return { binary: process.execPath, leadingArgs };
   }
 
   async startWith(options, name, ...flags) {
+    const member = this.create(options, name, ...flags);
+    await member.start();
+    return member;
+  }
+
+  /** A member that is not started yet. */
+  create(options, name, ...flags) {
     const member = new MemberProcess({
       binary: join(this.root, 'bin', 'etcd'),
       dataDir: this.path(name),
@@ -53,7 +65,6 @@ export class Recording {
       ...options,
     });
     this.members.push(member);
-    await member.start();
     const run = (...lines) => lines.map((line) => etcdctl(member, ...line.split(' '))).at(-1);
     return Object.assign(member, { root: this.root, run });
   }

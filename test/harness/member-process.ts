@@ -30,7 +30,7 @@ export interface MemberOptions {
   /** Address that it listens on and is reached at. */
   readonly host?: string;
   /** Of its peer URL; `https` needs flags with certificates. */
-  readonly peerScheme?: 'http' | 'https';
+  readonly peerScheme?: 'http' | 'https' | 'unix';
   /** Ports and cluster of a member of several; by default free ports and a cluster of one. */
   readonly clientPort?: number;
   readonly peerPort?: number;

@@ -21,23 +21,30 @@ export const SCRAM = '--sasl-mechanism=SCRAM-SHA-256';
 export const MIGRATED_PREFIXES = ['--prefix=app/', '--dest-prefix=copy/'];
 export const COMPACTED_REVISION = 3;
 
-/** Trailing zeros are stored as a size, because WAL segments are preallocated. */
+/** Trailing zeros are stored as a size, because WAL segments are preallocated. A directory has none. */
 export function pack(folder) {
   const files = readdirSync(folder, { recursive: true })
-    .filter((name) => statSync(join(folder, name)).isFile() && !name.endsWith('.log'))
-    .map((name) => {
+    .map((name) => ({ name, stats: statSync(join(folder, name)) }))
+    .filter(({ name, stats }) => stats.isDirectory() || (stats.isFile() && !name.endsWith('.log')))
+    .map(({ name, stats }) => {
+      const mode = stats.mode & 0o777;
+      if (stats.isDirectory()) return { name, mode };
       const bytes = readFileSync(join(folder, name));
       const used = bytes.findLastIndex((byte) => byte !== 0) + 1;
-      return { name, size: bytes.length, base64: bytes.toString('base64', 0, used) };
+      return { name, mode, size: bytes.length, base64: bytes.toString('base64', 0, used) };
     });
   return gzipSync(JSON.stringify(files));
 }
 
 export function unpack(archive, folder) {
-  for (const { name, size, base64 } of JSON.parse(gunzipSync(readFileSync(archive)))) {
+  for (const { name, mode, size, base64 } of JSON.parse(gunzipSync(readFileSync(archive)))) {
     const path = join(folder, name);
+    if (size === undefined) {
+      mkdirSync(path, { recursive: true, mode });
+      continue;
+    }
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    writeFileSync(path, base64, 'base64');
+    writeFileSync(path, base64, { encoding: 'base64', mode });
     truncateSync(path, size);
   }
 }

@@ -30,7 +30,7 @@ async function serve(machine: Machine, how?: Launch): Promise<Process> {
   return member;
 }
 
-test('a real site runs programs with faults, and leaves nothing behind', { skip }, async () => {
+test('a real site runs programs with faults, and leaves nothing behind', { skip }, async (t) => {
   const site = await realSite(['current']);
   const machine = site.machine('a');
   const survivor = await site.run(async () => {
@@ -61,8 +61,10 @@ test('a real site runs programs with faults, and leaves nothing behind', { skip 
     assert.deepEqual([await killed.exited, killed.hasFaulted], [137, true]);
 
     const before = machine.fingerprint('data');
-    // The service user cannot read a checkout in a private directory.
-    if (!site.capabilities.has('users')) return serve(machine);
+    if (!site.capabilities.has('users')) {
+      t.skip('the service user cannot read this checkout');
+      return serve(machine);
+    }
     const refused = startMember(machine, { asServiceUser: true });
     assert.equal(await refused.exited, 1);
     assert.match(refused.stderr, /EACCES; etcd runs as .*uid 65534/);
