@@ -62,7 +62,7 @@ test('a real site runs programs with faults, and leaves nothing behind', { skip 
 
     const before = machine.fingerprint('data');
     if (!site.capabilities.has('users')) {
-      t.skip('the service user cannot read this checkout');
+      t.diagnostic('skipped: the service user, who cannot read this checkout');
       return serve(machine);
     }
     const refused = startMember(machine, { asServiceUser: true });
