@@ -5,6 +5,9 @@ import type { StoreDriver } from '../../../../src/host/node/backup/store-driver.
 import { BackupError, type StoreDone } from '../../../../src/host/object-store.js';
 import type { VirtualProcess } from './virtual-process.js';
 
+const LIST_MS = 20;
+const PAGE_OBJECTS = 1000;
+
 export function bucketDriver(owner: VirtualProcess, location: S3Location): StoreDriver {
   const { thread, options } = owner;
   const store = options.bucket.connect(thread, options.machineName);
@@ -17,15 +20,15 @@ export function bucketDriver(owner: VirtualProcess, location: S3Location): Store
       );
     });
   return {
+    // SimBucket's small pages make a listing quadratic.
     list: (prefix, after) =>
       request((done) =>
-        store.list(root + prefix, root + after, (page) => {
-          if (page instanceof BackupError) return done(page);
-          const objects = page.objects.map((one) => ({
-            ...one,
-            name: one.name.slice(root.length),
-          }));
-          done({ ...page, objects });
+        thread.timers.after(LIST_MS, () => {
+          const objects = [...options.bucket.objects]
+            .filter(([name]) => name.startsWith(root + prefix) && name > root + after)
+            .map(([name, bytes]) => ({ name: name.slice(root.length), sizeBytes: bytes.length }))
+            .sort((a, b) => (a.name < b.name ? -1 : 1));
+          done({ objects: objects.slice(0, PAGE_OBJECTS), hasMore: objects.length > PAGE_OBJECTS });
         }),
       ),
     read: (name, offset, length) =>

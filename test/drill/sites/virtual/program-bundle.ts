@@ -44,7 +44,10 @@ const GLOBAL_MEMBERS = {
   'globalThis.process': 'process',
   'Math.random': 'mathRandom',
   'AbortSignal.timeout': 'abortSignalTimeout',
+  'Error.captureStackTrace': 'captureStackTrace',
 };
+/** Constants of src/base/limits.ts. At their real sizes they take most of the CPU time of a start. */
+const SMALLER_LIMITS = { WAL_SEGMENT_BYTES: 524_288, PAGE_CACHE_BYTES: 1_048_576 };
 
 /** The result compiles the bundle at its first call. */
 export async function loadPrograms(
@@ -110,7 +113,7 @@ async function bundle(checkout: string, replaced: readonly string[]): Promise<Bu
     define: { ...GLOBAL_MEMBERS, 'import.meta.url': 'undefined' },
     // A native import() would load the real module.
     supported: { 'dynamic-import': false },
-    plugins: [entriesAsFunctions(), externalSources(checkout, replaced)],
+    plugins: [entriesAsFunctions(), smallerLimits(), externalSources(checkout, replaced)],
     metafile: true,
     write: false,
     logLevel: 'error',
@@ -134,6 +137,22 @@ function entriesAsFunctions(): Plugin {
         });
       }
     },
+  };
+}
+
+function smallerLimits(): Plugin {
+  return {
+    name: 'smaller-limits',
+    setup: ({ onLoad }) =>
+      onLoad({ filter: /src.base.limits\.ts$/ }, ({ path }) => {
+        let contents = readFileSync(path, 'utf8');
+        for (const [name, value] of Object.entries(SMALLER_LIMITS)) {
+          const definition = new RegExp(`(?<=^export const ${name} = )[^;]+`, 'm');
+          if (!definition.test(contents)) throw new Error(`${path} does not define ${name}`);
+          contents = contents.replace(definition, String(value));
+        }
+        return { contents, loader: 'ts' };
+      }),
   };
 }
 

@@ -50,6 +50,8 @@ export function substitutesFor(running: Running): Substitutes {
         },
       }),
       mathRandom: () => running().thread.random.u32() / 2 ** 32,
+      // The log captures a stack for the `caller` of each line, which would be a line of the bundle.
+      captureStackTrace: () => undefined,
       fetch: unsupported('fetch'),
       console: partial('console', {}),
     },

@@ -1,7 +1,8 @@
 // The drill's site on virtual time: the real programs run from their command lines inside this process,
 // on the simulator's drives and connections. A seed and a script determine all output.
 //
-// It has no TLS, users, SASL or Go etcd, and machines never lose power.
+// It has no TLS, users, SASL or Go etcd, and machines never lose power. WAL segments and the page cache
+// are smaller than in a release (program-bundle.ts).
 
 import { Client, type ClientOptions } from '../../../../src/client/client.js';
 import { createBorder } from '../../../../src/host/node/border.js';
