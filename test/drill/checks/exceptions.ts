@@ -1,0 +1,46 @@
+// Where a rule deliberately does not apply, and why.
+
+export interface Signature {
+  readonly name: string;
+  /** Matches "rule N, KIND: DETAIL". */
+  readonly violation: RegExp;
+  /** Each must match one of the run's facts; see `factsOf` in run.ts. */
+  readonly facts?: readonly RegExp[];
+  readonly reason: string;
+}
+
+/** A run that meets one of these ends there, and is counted in the report. */
+export const EXCEPTIONS: readonly Signature[] = [
+  {
+    name: 'the old majority still runs',
+    violation: /^rule 1, split/,
+    facts: [/^the old majority runs/, /^members of different histories/],
+    reason:
+      'The manual forbids a restore or --force-new-cluster while a majority runs or may start again. The two groups need not ever contact each other.',
+  },
+];
+
+/** Rule 4: refusals that are deliberate, although a reference may keep serving. */
+export const DELIBERATE_OUTAGES: readonly {
+  readonly outage: RegExp;
+  readonly release: 'go' | '0.4.0';
+  readonly reason: string;
+}[] = [
+  {
+    outage: /the data directory is damaged/,
+    release: 'go',
+    reason: 'Go etcd has no page checksums, and serves a damaged database until it reads the page.',
+  },
+];
+
+export function findSignature(
+  table: readonly Signature[],
+  violation: string,
+  facts: readonly string[],
+): Signature | undefined {
+  return table.find(
+    (row) =>
+      row.violation.test(violation) &&
+      (row.facts ?? []).every((pattern) => facts.some((fact) => pattern.test(fact))),
+  );
+}

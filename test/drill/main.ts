@@ -1,0 +1,153 @@
+// `npm run drill`: runs a block of seeds in child processes, and prints the failures and the counts.
+
+import { fork } from 'node:child_process';
+import { availableParallelism } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { COVERING_SEEDS, Report } from './report.js';
+import { runSeed, type SeedOptions, type SeedResult } from './seed.js';
+
+const USAGE = `Usage: npm run drill -- [--from SEED] [--seeds N] [OPTIONS]
+
+  --from SEED           the first seed (default: 1)
+  --seeds N             the number of seeds (default: 1, or no limit with --seconds)
+  --seconds N           start no further seed after this time
+  --jobs N              seeds at a time (default: one per core)
+  --site virtual|real   use only this site, and skip the seeds that it cannot run
+  --shrink-seconds N    the time for shortening each failure (default: 60)
+  --strict              fail on known faults too
+  --trace               print each command as it runs, and the members' logs after a violation`;
+
+/** A real seed with its replays takes minutes. */
+const SEED_TIMEOUT_MS = 10 * 60_000;
+const V8_FLAGS: readonly string[] = ['--max-semi-space-size=32', '--single-threaded-gc'];
+
+interface Settings extends SeedOptions {
+  readonly from: number;
+  readonly seeds: number;
+  readonly seconds: number;
+  readonly jobs: number;
+}
+
+function parseSettings(): Settings {
+  const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+  const numbers = { from: text, seeds: text, seconds: text, jobs: text, 'shrink-seconds': text };
+  const { values } = parseArgs({
+    options: { ...numbers, site: text, strict: flag, trace: flag, help: flag },
+  });
+  if (values.help) exit(USAGE, 0);
+  const number = (name: keyof typeof numbers, fallback: number, min = 1): number => {
+    const given = values[name];
+    if (given === undefined) return fallback;
+    if (/^\d{1,15}$/.test(given) && Number(given) >= min) return Number(given);
+    throw new Error(`--${name} must be a whole number of at least ${min}, not "${given}"`);
+  };
+  const { site } = values;
+  if (site !== undefined && site !== 'virtual' && site !== 'real')
+    throw new Error(`--site must be virtual or real, not "${site}"`);
+  return {
+    from: number('from', 1, 0),
+    seeds: number('seeds', values.seconds ? Infinity : 1),
+    seconds: number('seconds', Infinity),
+    jobs: values.trace ? 1 : number('jobs', availableParallelism()),
+    shrinkSeconds: number('shrink-seconds', 60, 0),
+    site,
+    isStrict: values.strict,
+    references: ['0.4.0', 'go'],
+    trace: values.trace ? console.log : undefined,
+  };
+}
+
+function exit(message: string, code: number): never {
+  (code === 0 ? console.log : console.error)(message);
+  process.exit(code);
+}
+
+async function runBlock(settings: Settings): Promise<void> {
+  const startMs = performance.now();
+  const report = new Report();
+  let [seeds, failures] = [0, 0];
+  const onResult = (seed: number, { counts, failure, reproduction = [] }: SeedResult): void => {
+    seeds++;
+    report.add(counts);
+    if (failure === undefined) return;
+    failures++;
+    const flags = [settings.site && `--site ${settings.site}`, settings.isStrict && '--strict'];
+    const replay = [`npm run drill -- --from ${seed}`, ...flags, '--trace'].filter(Boolean);
+    console.log(`FAILED: seed ${seed}: ${failure.split('\n')[0]} (${replay.join(' ')})`);
+    for (const line of reproduction) console.log(`    ${line}`);
+  };
+  const queue = seedsOf(settings);
+  await Promise.all(Array.from({ length: settings.jobs }, () => runInChild(queue, settings, onResult)));
+  if (seeds > 1) console.log(report.lines().join('\n'));
+  const missing = seeds >= COVERING_SEEDS && !settings.site ? report.neverRun() : [];
+  if (missing.length > 0) console.log(`FAILED: never ran in ${seeds} seeds: ${missing.join(', ')}`);
+  const seconds = Math.round((performance.now() - startMs) / 1000);
+  console.log(`drill: ${seeds} seeds from ${settings.from} in ${seconds} s, ${failures} failures`);
+  process.exitCode = failures + missing.length === 0 ? 0 : 1;
+}
+
+/** Yields at least one seed, however short the time. */
+function* seedsOf({ from, seeds, seconds }: Settings): Generator<number, undefined> {
+  const deadlineMs = performance.now() + seconds * 1000;
+  let seed = from;
+  do yield seed++;
+  while (seed < from + seeds && performance.now() < deadlineMs);
+}
+
+/** Gives a child process one seed after the other, and replaces the process if it dies or hangs. */
+async function runInChild(
+  queue: Iterator<number, undefined>,
+  settings: Settings,
+  onResult: (seed: number, result: SeedResult) => void,
+): Promise<void> {
+  let seed = queue.next().value;
+  if (seed === undefined) return;
+  const child = fork(fileURLToPath(import.meta.url), process.argv.slice(2), {
+    execArgv: [...V8_FLAGS],
+    serialization: 'advanced',
+  });
+  const timeoutMs = SEED_TIMEOUT_MS + settings.shrinkSeconds * 1000;
+  const watchdog = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
+  child.on('message', ([finished, result]: [number, SeedResult]) => {
+    onResult(finished, result);
+    watchdog.refresh();
+    seed = queue.next().value;
+    if (seed === undefined) child.disconnect();
+    else child.send(seed);
+  });
+  child.send(seed);
+  await new Promise((resolve) => child.once('exit', resolve));
+  clearTimeout(watchdog);
+  if (seed === undefined) return;
+  const failure = child.killed
+    ? `no result within ${timeoutMs / 1000} s`
+    : `the process exited with ${child.signalCode ?? child.exitCode}`;
+  onResult(seed, { counts: new Map(), failure });
+  await runInChild(queue, settings, onResult);
+}
+
+function serve(settings: Settings): void {
+  process.on('message', async (seed: number) => {
+    const result = await runSeed(seed, settings).catch((error: Error) => ({
+      counts: new Map(),
+      failure: `the drill failed: ${error.message}`,
+      reproduction: error.stack?.split('\n'),
+    }));
+    process.send?.([seed, result]);
+  });
+  process.on('disconnect', () => process.exit());
+}
+
+async function main(): Promise<void> {
+  let settings: Settings;
+  try {
+    settings = parseSettings();
+  } catch (error) {
+    exit(`${(error as Error).message}\n\n${USAGE}`, 2);
+  }
+  if (process.send) serve(settings);
+  else await runBlock(settings);
+}
+
+await main();

@@ -1,0 +1,169 @@
+// The advice that the operator recognizes in a refusal, and follows literally. A message that Go etcd
+// shares has its advice in TROUBLESHOOTING.md. A refusal that matches no row violates rule 3.
+
+import { observe } from '../checks/traffic.js';
+import { type Action, type Command, moveAside, sleep, type Start, start, stop } from './actions.js';
+import { type Host, without } from './host.js';
+import { add, join, replace, salvage } from './recipes.js';
+import type { World } from './world.js';
+
+/** Undefined if the advice cannot be followed now, as without a quorum. */
+type Remedy = readonly Action[] | undefined;
+export type Advice = () => Promise<Remedy>;
+
+interface Refusal<A> {
+  readonly world: World;
+  readonly host: Host;
+  /** The refused action, without the mistake. */
+  readonly again: A;
+  readonly match: RegExpExecArray;
+}
+
+type Row<A> = readonly [RegExp, (refusal: Refusal<A>) => Remedy | Promise<Remedy>];
+
+const ANY_PROGRAM: readonly Row<Action>[] = [
+  [
+    /give this user ownership of "([^"]+)"|"([^"]+)" belongs to uid.*give this user access to it/,
+    ({ host, again, match }) => [{ kind: 'chown', host, path: match[1] ?? match[2] }, again],
+  ],
+];
+
+const STARTS: readonly Row<Start>[] = [
+  [/permanently removed from the cluster/, ({ host }) => [stop(host)]],
+  [
+    /is an unfinished restore; wait for it or run it again/,
+    ({ host, again }) => host.lastRestore && [host.lastRestore, again],
+  ],
+  [/--auto-repair cannot proceed.*move this directory aside/, afterRefusedRepair],
+  [/start this one with --auto-repair/, afterDamage],
+  [/has already been bootstrapped.*--join-replace/, replaceIfQuorum],
+  [/pass --join-replace if its disk is lost/, replaceIfQuorum],
+  [/To start on this data directory again, delete (\S+)/, afterVerdict],
+  [
+    /check --join, or delete the directory/,
+    ({ host, again }) => [{ kind: 'delete', host, path: host.dataDir }, again],
+  ],
+  [/member count is unequal|error validating peerURLs/, addFirst],
+  [/start the others first|cannot fetch cluster info from peer urls/, retryWithQuorum],
+  [/incompatible with current running cluster|cannot connect to the peer port/, retryWithQuorum],
+  [/--join-timeout has passed/, retryWithQuorum],
+  [/the WAL is there, but the database is not|the WAL is missing from/, withItsData],
+  [
+    /\b(?:remove|drop) (?:the flag )?--([a-z-]+)/i,
+    ({ host, match }) => [start(host, { edit: without(match[1]) })],
+  ],
+];
+
+const COMMANDS: readonly Row<Command>[] = [
+  [
+    /unhealthy cluster|not enough started members|in sync with leader|too many learner/,
+    ({ host, again }) => [sleep(host, 3), again],
+  ],
+  [/deadline exceeded|timed out|no leader|leader changed|server stopped/, retryWithQuorum],
+  // The cluster is already as the command would leave it, or the command came too early.
+  [/Peer URLs already exists|member not found|can only promote a learner member/, () => []],
+  [/(user|role) name already exists/, () => []],
+  [/root user does not exist|user name not found/, () => undefined],
+  [/no such file or directory|does not exist|ENOENT/, () => undefined],
+  [/stop the member first/, ({ host, again }) => [stop(host), again]],
+  [/not empty/, ({ host, again }) => [stop(host), moveAside(host), again]],
+  [
+    /(\S+) exists; remove it/,
+    ({ host, again, match }) => [{ kind: 'delete', host, path: match[1] }, again],
+  ],
+  [/start this member with --auto-repair/, afterDamage],
+  [/run "etcdutl salvage/, afterDamage],
+];
+
+/** What a message must name for the operator to see that the file was the wrong one. */
+const WRONG_FILE = /certificate|sha256|checksum|hash|truncated/;
+
+export function startAdvice(world: World, again: Start, message: string): Advice | undefined {
+  const advice = adviceOf([...ANY_PROGRAM, ...STARTS], world, again, message);
+  if (advice !== undefined || again.host.release !== 'go') return advice;
+  // The messages of Go etcd are not under test.
+  return async () =>
+    (await hasQuorum(world, again.host)) ? replace(world, again.host) : putBack(again.host);
+}
+
+export function commandAdvice(world: World, again: Command, message: string): Advice | undefined {
+  return adviceOf([...ANY_PROGRAM, ...COMMANDS], world, again, message);
+}
+
+function adviceOf<A extends Action>(
+  rows: readonly Row<A>[],
+  world: World,
+  again: A,
+  message: string,
+): Advice | undefined {
+  const { host } = again;
+  for (const [pattern, remedy] of rows) {
+    const match = pattern.exec(message);
+    if (match !== null) return async () => remedy({ world, host, again, match });
+  }
+  const { correction } = world;
+  if (correction?.host !== host || !WRONG_FILE.test(message)) return undefined;
+  return async () => [correction, again];
+}
+
+/** Whether the other members serve. An election may be in progress, so it checks twice. */
+async function hasQuorum(world: World, except?: Host): Promise<boolean> {
+  const isServing = (): boolean => world.serving.some((host) => host !== except);
+  await observe(world);
+  if (isServing() || !world.hosts.some(({ isRunning }) => isRunning)) return isServing();
+  await world.site.sleep(3000);
+  await observe(world);
+  return isServing();
+}
+
+async function retryWithQuorum({ world, host, again }: Refusal<Action>): Promise<Remedy> {
+  if (await hasQuorum(world)) return [sleep(host, 1), again];
+  return again.kind === 'start' ? putBack(host) : undefined;
+}
+
+/** Without a quorum, only the member's own data helps. */
+function putBack(host: Host): Remedy {
+  return host.aside && [stop(host), { kind: 'put-back', host }, start(host)];
+}
+
+async function replaceIfQuorum({ world, host }: Refusal<Start>): Promise<Remedy> {
+  if (!(await hasQuorum(world, host))) return putBack(host);
+  return [moveAside(host), join(world, host, { once: { 'join-replace': true } })];
+}
+
+function withItsData({ host }: Refusal<Start>): Remedy {
+  return putBack(host);
+}
+
+async function addFirst({ world, host }: Refusal<Start>): Promise<Remedy> {
+  if (!(await hasQuorum(world, host))) return undefined;
+  return world.memberOf(host) ? replace(world, host, true) : add(world, host, false);
+}
+
+/** DISASTER_RECOVERY.md, "A member refuses to restart". */
+async function afterVerdict({ world, host, match }: Refusal<Start>): Promise<Remedy> {
+  if (await hasQuorum(world, host)) return replace(world, host);
+  if (!world.isCurrent(host)) return undefined;
+  const wrong = world.hosts.filter((one) => one.isRunning && !world.isCurrent(one));
+  return wrong.length > 0 ? undefined : [{ kind: 'delete', host, path: match[1] }, start(host)];
+}
+
+async function afterDamage({ world, host, match }: Refusal<Action>): Promise<Remedy> {
+  if (await hasQuorum(world, host)) return [start(host, { once: { 'auto-repair': true } })];
+  return salvageAsPrinted(world, host, match.input);
+}
+
+async function afterRefusedRepair({ world, host, match }: Refusal<Start>): Promise<Remedy> {
+  if (!(await hasQuorum(world, host))) return salvageAsPrinted(world, host, match.input);
+  const move: Action = { kind: 'move-aside', host, keepsWal: !match.input.includes('WAL directory') };
+  return [move, join(world, host, { once: { 'join-replace': true } })];
+}
+
+/** The operator first starts the other voters, because they may be a quorum. */
+function salvageAsPrinted(world: World, host: Host, message: string): Remedy {
+  const others = world.voters.filter((one) => one !== host && one.offSteps !== Infinity);
+  if (2 * others.length > world.voters.length && others.some(({ isRunning }) => !isRunning))
+    return undefined;
+  const printed = /[`"]etcdutl (salvage [^`"]+)/.exec(message)?.[1];
+  return printed === undefined ? [start(host)] : salvage(world, host, printed.split(' '));
+}

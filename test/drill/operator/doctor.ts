@@ -1,0 +1,92 @@
+// Runs `etcdctl doctor`, and turns the commands that it prints into actions, as DIAGNOSIS.md describes
+// under "Run the printed commands".
+
+import type { Finding } from '../../../src/client/admin/doctor/facts.js';
+import { read } from '../checks/traffic.js';
+import { Violated } from '../violation.js';
+import { type Action, etcdctl, etcdutl, moveAside, restoreCommand } from './actions.js';
+import { sleep, start, stop } from './actions.js';
+import { flagsOf, type Host, USUAL_FLAGS } from './host.js';
+import { connected, finish, launch } from './programs.js';
+import { joinCredentials } from './recipes.js';
+import type { World } from './world.js';
+
+export interface Diagnosis {
+  readonly exitCode: number;
+  readonly findings: readonly Finding[];
+  /** The warnings and the critical findings. */
+  readonly problems: readonly Finding[];
+}
+
+export async function runDoctor(world: World): Promise<Diagnosis> {
+  const args = connected(world, ['doctor', '-w', 'json']);
+  const process = launch(world, { machine: world.admin, program: 'etcdctl', args });
+  await finish(world, process);
+  const report = process.stdout.startsWith('{') ? JSON.parse(process.stdout) : { findings: [] };
+  const findings: Finding[] = report.findings;
+  const problems = findings.filter(({ severity }) => /warning|critical/.test(severity));
+  for (const { check, message } of problems) world.note(`${check}: ${message}`);
+  return { exitCode: process.exitCode ?? 1, findings, problems };
+}
+
+/** How many voters may fail, according to doctor. */
+export function marginOf({ findings }: Diagnosis): number {
+  const counts = findings.map(({ message }) => /(\d+) more may fail/.exec(message)?.[1]);
+  return Number(counts.find((count) => count !== undefined) ?? 0);
+}
+
+/** The commands of a finding, without those that only display something. */
+export async function actionsOf(world: World, finding: Finding): Promise<Action[]> {
+  const named = world.members.find(({ id }) => id === finding.member)?.host;
+  if (named?.isRunning) {
+    // Continuing from this member, or from a backup that is ahead of it, must keep what it has.
+    const view = await read(world, named, { serializable: true });
+    if (view) named.directory = { ...named.directory, data: view.data };
+  }
+  return (finding.commands ?? []).flatMap((line) => parseCommand(world, line));
+}
+
+function parseCommand(world: World, line: string): Action[] {
+  const [command, comment = ''] = line.split('  # ');
+  const host = hostOf(world, comment);
+  if (host === undefined) return [];
+  const [program, ...args] = command
+    .split(' ')
+    .map((word) => word.replace(/^'(.*)'$/, '$1'))
+    .flatMap((word, at, words) => {
+      if (word === 'DATA_DIR' && words[at - 1] === '--data-dir') return host.place.slice(1);
+      return [word];
+    });
+  if (/^etcdctl (doctor|member list|endpoint status)/.test(command)) return [];
+  if (command === 'systemctl start etcd') return [start(host, { isBackground: true })];
+  if (command === 'systemctl stop etcd') return [stop(host)];
+  if (program === 'mv') return [moveAside(host)];
+  if (command.startsWith('cp -a DATA_DIR')) return [{ kind: 'copy-aside', host }];
+  if (program === 'sleep') return [sleep(host, Number(args[0]))];
+  if (program === 'etcdctl') return [etcdctl(host, args)];
+  if (program === 'etcdutl' && args[1] === 'restore') {
+    const { data } = host.directory;
+    return [restoreCommand(host, args, world.newOrigin('restore'), () => data)];
+  }
+  if (program === 'etcdutl') return [etcdutl(host, args)];
+  if (program === 'etcd') return [startWith(world, host, args)];
+  const detail = `the drill cannot run doctor's command: ${line}`;
+  throw new Violated({ rule: 3, kind: 'no advice', detail, hosts: [] });
+}
+
+function startWith(world: World, host: Host, args: readonly string[]): Action {
+  const { 'force-new-cluster': force, 'join-replace': replaces, ...flags } = flagsOf(args);
+  const credentials = flags.join === undefined ? {} : joinCredentials(world, String(flags.join));
+  const once = { ...(force && { 'force-new-cluster': force }), ...(replaces && { 'join-replace': replaces }) };
+  return start(host, { edit: { ...USUAL_FLAGS, ...flags, ...credentials }, once });
+}
+
+function hostOf(world: World, comment: string): Host | undefined {
+  if (comment === 'on a new host') return world.spareHost();
+  const name = /^on member (\S+)/.exec(comment)?.[1];
+  if (name === undefined) return world.hosts.find(({ isOff }) => !isOff);
+  return (
+    world.hosts.find((host) => host.name === name) ??
+    world.members.find(({ id }) => id === name)?.host
+  );
+}

@@ -1,0 +1,131 @@
+// Sequences of the manual that several procedures and pieces of advice share.
+
+import { etcdctl, etcdutl, moveAside, restoreCommand, sleep, start, stop } from './actions.js';
+import type { Action, Start } from './actions.js';
+import { argumentsOf, type Flags, type Host, USUAL_FLAGS } from './host.js';
+import { ROOT_ACCOUNT, type World } from './world.js';
+
+export const BUMP = ['--bump-revision', '1000000000', '--mark-compacted'];
+
+export function joinCredentials(world: World, endpoints: string): Flags {
+  const account = { 'join-user': ROOT_ACCOUNT.name, 'join-password': ROOT_ACCOUNT.password };
+  return {
+    ...(world.hasRoot && account),
+    ...(endpoints.startsWith('https') && { 'join-certs-dir': 'root-certs' }),
+  };
+}
+
+/** SCALING.md, "Grow a cluster". */
+export function join(world: World, host: Host, how: Partial<Start> & { extra?: Flags } = {}): Start {
+  const edit = (): Flags => {
+    const endpoints = world.endpoints(host);
+    return {
+      ...USUAL_FLAGS,
+      ...backupFlag(world, host),
+      join: endpoints,
+      ...joinCredentials(world, endpoints),
+      ...(host.isReplica && { 'read-replica': true }),
+      ...how.extra,
+    };
+  };
+  return start(host, { ...how, edit });
+}
+
+/** CLUSTER.md, "Add a member". */
+export function add(world: World, host: Host, isLearner: boolean): Action[] {
+  const onSuccess = (stdout: string): void => {
+    host.printedCluster = /ETCD_INITIAL_CLUSTER="(.*)"/.exec(stdout)?.[1];
+  };
+  const edit = (): Flags => ({
+    ...USUAL_FLAGS,
+    ...backupFlag(world, host),
+    'initial-cluster':
+      host.printedCluster ?? world.initialCluster([...new Set([...world.roster, host])]),
+    'initial-cluster-state': 'existing',
+  });
+  host.printedCluster = undefined;
+  const flags = argumentsOf({ 'peer-urls': world.peerUrlOf(host), learner: isLearner || undefined });
+  return [
+    sleep(host, 5),
+    etcdctl(host, ['member', 'add', host.name, ...flags], { onSuccess }),
+    start(host, { edit }),
+    ...(isLearner ? [promote(world, host)] : []),
+  ];
+}
+
+export function promote(world: World, host: Host): Action {
+  return etcdctl(host, () => ['member', 'promote', idOf(world, host)]);
+}
+
+export function remove(world: World, host: Host): Action {
+  const id = idOf(world, host);
+  return etcdctl(host, () => ['member', 'remove', id, '--endpoints', world.endpoints(host)]);
+}
+
+/** An ID that no member has, if the host has none. */
+export function idOf(world: World, host: Host): string {
+  return world.memberOf(host)?.id ?? 'ffff';
+}
+
+/** DISASTER_RECOVERY.md, "Replace a member". */
+export function replace(world: World, host: Host, isManual = host.release === 'go'): Action[] {
+  const rest = isManual
+    ? [remove(world, host), ...add(world, host, false)]
+    : [join(world, host, { once: { 'join-replace': true } })];
+  return [stop(host), moveAside(host), ...rest];
+}
+
+/** Adds the former members again, on empty directories. */
+export function regrow(world: World, hosts: readonly Host[]): Action[] {
+  return hosts.flatMap((host) => [
+    moveAside(host),
+    ...(host.release === 'go' ? add(world, host, false) : [join(world, host)]),
+  ]);
+}
+
+export function identityFlags(
+  world: World,
+  host: Host,
+  cluster: { readonly hosts: readonly Host[]; readonly token: string | undefined },
+): string[] {
+  return argumentsOf({
+    name: host.name,
+    'initial-cluster': world.initialCluster(cluster.hosts),
+    'initial-advertise-peer-urls': world.peerUrlOf(host),
+    'initial-cluster-token': cluster.token,
+  });
+}
+
+/** A cluster with new IDs needs a new archive after `snapshot restore`. */
+export function renewBackupUrl(world: World): void {
+  if (world.sharedFlags['backup-url'] === undefined) return;
+  const url = `${world.site.backupUrl}/cluster${world.next()}`;
+  world.sharedFlags = { ...world.sharedFlags, 'backup-url': url };
+}
+
+export function backupFlag(world: World, { release }: Host): Flags {
+  return { 'backup-url': release === 'go' ? undefined : world.sharedFlags['backup-url'] };
+}
+
+/** DISASTER_RECOVERY.md, "Salvage a snapshot". `command` ends with the name of the snapshot. */
+export function salvage(world: World, host: Host, command: readonly string[]): Action[] {
+  const file = `salvaged${world.next()}.db`;
+  const { data } = host.directory;
+  // Only a report of a loss is consent to one.
+  const onSuccess = (_: string, exitCode: number): void => {
+    host.snapshotData = exitCode === 0 ? data : new Map();
+  };
+  const identity = identityFlags(world, host, { hosts: [host], token: `salvaged-${world.next()}` });
+  const restore = ['snapshot', 'restore', file, ...host.place, ...identity, ...BUMP];
+  const edit = (): Flags => {
+    renewBackupUrl(world);
+    return { ...USUAL_FLAGS, ...backupFlag(world, host) };
+  };
+  return [
+    etcdutl(host, [...command.slice(0, -1), file], { accepts: [2, 3], onSuccess }),
+    ...world.roster.map(stop),
+    moveAside(host),
+    restoreCommand(host, restore, world.newOrigin('restore'), () => host.snapshotData),
+    start(host, { edit }),
+  ];
+}
