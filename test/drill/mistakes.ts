@@ -192,6 +192,7 @@ async function saveOtherCluster(world: World, path: string): Promise<void> {
   const [client, peer] = [clientPort, peerPort].map((port) => `http://${host}:${port}`);
   const args = argumentsOf({
     'data-dir': `${path}.etcd`,
+    'initial-cluster': `default=${peer}`,
     'listen-client-urls': client,
     'advertise-client-urls': client,
     'listen-peer-urls': peer,

@@ -57,9 +57,7 @@ const REAL_THEMES: readonly Theme[] = [
   { options: [], procedure: 'enable-certs-dir' },
   { options: ['service-user'], mistake: 'as-root' },
   { options: [], procedure: 'switch-to-go' },
-  { options: ['0.4.0-members'], procedure: 'upgrade' },
-  { options: [], procedure: 'roll-back' },
-];
+  ];
 
 export function drawPlan(seed: number): Plan {
   const random = createPrng(seed).stream('plan');
@@ -71,13 +69,14 @@ export function drawPlan(seed: number): Plan {
   for (const [option, capability] of Object.entries(OPTIONS))
     if (capability === undefined && random.chance(1, 3)) options.add(option as Option);
   if (steps.some(({ procedure }) => procedure === 'backup-restore')) options.add('backup');
+  if (steps.some(({ procedure }) => procedure === 'upgrade')) options.add('0.4.0-members');
   const size = pick(random, theme ? [1, 2, 3, 3] : [1, 1, 2, 3, 3, 3, 3, 4, SIZE_MAX]);
   return { seed, size, options: [...options], steps };
 }
 
 function drawStep(random: Prng, theme?: Theme): Step {
   const everywhere = Object.keys(PROCEDURES).filter(
-    (name) => PROCEDURES[name as ProcedureName].needs === undefined,
+    (name) => [undefined, '0.4.0'].includes(PROCEDURES[name as ProcedureName].needs),
   ) as ProcedureName[];
   const procedure = theme?.procedure ?? pick(random, everywhere);
   const fitting = (Object.keys(MISTAKES) as MistakeName[]).filter((name) => {

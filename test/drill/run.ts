@@ -58,9 +58,11 @@ async function runStep(world: World, step: Step, isLast: boolean): Promise<void>
   world.correction = undefined;
   let actions = await PROCEDURES[procedure].commands(world, random.stream('procedure'));
   let isCareless = world.roster.some(({ isOff }) => isOff);
+  let hasErred = false;
   const onMistake = (): void => {
-    if (!world.facts.has(`step ${step.seed}`)) world.count(`mistake: ${mistake}`);
-    world.facts.add(`step ${step.seed}`).add(describeStep(step));
+    if (!hasErred) world.count(`mistake: ${mistake}`);
+    world.facts.add(describeStep(step));
+    hasErred = true;
     isCareless = true;
   };
   if (actions !== undefined) {

@@ -3,4 +3,23 @@
 
 import type { Signature } from './exceptions.js';
 
-export const KNOWN_FAULTS: readonly Signature[] = [];
+export const KNOWN_FAULTS: readonly Signature[] = [
+  {
+    name: 'a new member replays the values that accept-damage has changed',
+    violation: /^rule 1, (hashes|diverged)/,
+    facts: [/^accepted damage$/],
+    reason:
+      'accept-damage keeps the WAL, so a member that is added later builds the original values from the log.',
+  },
+  {
+    name: 'members restored from different snapshots serve as one cluster',
+    violation: /^rule 1, (hashes|diverged)/,
+    facts: [/^snapshot-restore \(wrong-file\)$/, /^a member whose origin is restore$/],
+    reason: 'The cluster ID does not depend on the snapshot, and no start compares the data.',
+  },
+  {
+    name: 'etcdutl defrag does not say that the member is running',
+    violation: /^rule 3, no advice: .*defrag: .*failed to open database .*: timeout/,
+    reason: 'The message names neither the lock nor the remedy.',
+  },
+];

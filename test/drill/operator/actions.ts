@@ -2,7 +2,7 @@
 
 import type { Prng } from '../../../src/host/prng.js';
 import type { Fault, Release } from '../sites/site.js';
-import type { Data, Flags, Host, Origin } from './host.js';
+import type { Data, Flags, Host } from './host.js';
 
 /** A value that may depend on the output of an earlier command. */
 export type Late<T> = T | (() => T);
@@ -88,22 +88,6 @@ export function etcdctl(host: Host, args: Command['args'], how: Partial<Command>
 
 export function etcdutl(host: Host, args: Command['args'], how: Partial<Command> = {}): Command {
   return { ...how, kind: 'etcdutl', host, args };
-}
-
-/** A restore into the member's directory, after which it must serve `data`. */
-export function restoreCommand(
-  host: Host,
-  args: readonly string[],
-  origin: Origin,
-  data: () => Data,
-): Command {
-  const onSuccess = (): void => {
-    const restored = data();
-    const shared = [...(origin.keeps ?? restored)].filter(([k, v]) => restored.get(k) === v);
-    origin.keeps = new Map(shared);
-    host.directory = { origin, data: restored };
-  };
-  return etcdutl(host, args, { onSuccess });
 }
 
 export function now<T extends object>(value: Late<T>): T {

@@ -35,6 +35,7 @@ async function heal(world: World, isCareless: boolean): Promise<Diagnosis> {
       world.outages.push(...unwell.map(({ name }) => `${name} does not serve`));
     const diagnosis = await runDoctor(world);
     if (diagnosis.exitCode === 0) await proveService(world, []);
+    checkHashes(world, diagnosis);
     const strays = world.hosts.filter((host) => host.isEnabled && !isWanted(world, host));
     if (unhealthy(world).length === 0 && strays.length === 0 && !world.hosts.some(hasExited))
       return diagnosis;
@@ -44,6 +45,13 @@ async function heal(world: World, isCareless: boolean): Promise<Diagnosis> {
     if (actions.length === 0 && round > 2) throw stuck(world, diagnosis);
     await perform(world, actions);
   }
+}
+
+/** The hashes also cover earlier revisions, which the drill does not read. */
+function checkHashes({ serving }: World, { problems }: Diagnosis): void {
+  const detail = problems.find(({ message }) => /the hashes at .* differ/.test(message))?.message;
+  const hosts = serving.map(({ name }) => name).filter((name) => detail?.includes(name));
+  if (detail && hosts.length > 1) enforce({ rule: 1, kind: 'hashes', detail, hosts });
 }
 
 function hasExited(host: Host): boolean {
@@ -130,7 +138,8 @@ function finishProcedure(world: World): Action[] {
     if (recipe !== undefined && (member !== undefined || !hasQuorum)) return recipe;
     if (!host.isEnabled) return [];
     if (hasQuorum && member !== undefined) return replace(world, host);
-    const hasOwnData = !hasQuorum && host.aside?.directory.origin === world.origin;
+    const isEmpty = host.directory.origin?.kind === 'empty';
+    const hasOwnData = !hasQuorum && isEmpty && host.aside !== undefined;
     const back: Action[] = [{ kind: 'put-back', host }, start(host, { isBackground: true })];
     return [stop(host), ...(hasOwnData ? back : [])];
   });

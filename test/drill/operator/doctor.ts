@@ -4,11 +4,11 @@
 import type { Finding } from '../../../src/client/admin/doctor/facts.js';
 import { read } from '../checks/traffic.js';
 import { Violated } from '../violation.js';
-import { type Action, etcdctl, etcdutl, moveAside, restoreCommand } from './actions.js';
+import { type Action, etcdctl, etcdutl, moveAside } from './actions.js';
 import { sleep, start, stop } from './actions.js';
 import { flagsOf, type Host, USUAL_FLAGS } from './host.js';
 import { connected, finish, launch } from './programs.js';
-import { joinCredentials } from './recipes.js';
+import { joinCredentials, restoration } from './recipes.js';
 import type { World } from './world.js';
 
 export interface Diagnosis {
@@ -66,7 +66,7 @@ function parseCommand(world: World, line: string): Action[] {
   if (program === 'etcdctl') return [etcdctl(host, args)];
   if (program === 'etcdutl' && args[1] === 'restore') {
     const { data } = host.directory;
-    return [restoreCommand(host, args, world.newOrigin('restore'), () => data)];
+    return [restoration(world)(host, args, () => data)];
   }
   if (program === 'etcdutl') return [etcdutl(host, args)];
   if (program === 'etcd') return [startWith(world, host, args)];

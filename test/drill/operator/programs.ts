@@ -69,7 +69,7 @@ export function connected(world: World, args: readonly string[]): string[] {
   const flags = {
     ...(given < 0 && { endpoints }),
     ...(world.hasCertificates && tls),
-    ...(world.hasRoot && { user: `${ROOT_ACCOUNT.name}:${ROOT_ACCOUNT.password}` }),
+    ...(world.hasRoot && { user: `${ROOT_ACCOUNT.user}:${ROOT_ACCOUNT.password}` }),
   };
   return [...args, ...argumentsOf(flags)];
 }

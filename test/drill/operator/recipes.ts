@@ -1,14 +1,14 @@
 // Sequences of the manual that several procedures and pieces of advice share.
 
-import { etcdctl, etcdutl, moveAside, restoreCommand, sleep, start, stop } from './actions.js';
+import { etcdctl, etcdutl, moveAside,  sleep, start, stop } from './actions.js';
 import type { Action, Start } from './actions.js';
-import { argumentsOf, type Flags, type Host, USUAL_FLAGS } from './host.js';
+import { argumentsOf, type Data, type Flags, type Host, type Origin, USUAL_FLAGS } from './host.js';
 import { ROOT_ACCOUNT, type World } from './world.js';
 
 export const BUMP = ['--bump-revision', '1000000000', '--mark-compacted'];
 
 export function joinCredentials(world: World, endpoints: string): Flags {
-  const account = { 'join-user': ROOT_ACCOUNT.name, 'join-password': ROOT_ACCOUNT.password };
+  const account = { 'join-user': ROOT_ACCOUNT.user, 'join-password': ROOT_ACCOUNT.password };
   return {
     ...(world.hasRoot && account),
     ...(endpoints.startsWith('https') && { 'join-certs-dir': 'root-certs' }),
@@ -96,6 +96,23 @@ export function identityFlags(
   });
 }
 
+/** Makes the commands of one restore. After each, its member must serve `data`. */
+export function restoration(world: World, recipes: Origin['recipes'] = new Map()) {
+  let origin = { ...world.newOrigin('restore'), recipes };
+  return (host: Host, args: readonly string[], data: () => Data): Action => {
+    const onSuccess = (): void => {
+      // The same commands begin another history once the previous one has run and been stopped.
+      const isRunning = world.hosts.some((one) => one.isRunning && one.directory.origin === origin);
+      if (world.origin === origin && !isRunning) origin = { ...world.newOrigin('restore'), recipes };
+      const restored = data();
+      const shared = [...(origin.keeps ?? restored)].filter(([k, v]) => restored.get(k) === v);
+      origin.keeps = new Map(shared);
+      host.directory = { origin, data: restored };
+    };
+    return etcdutl(host, args, { onSuccess });
+  };
+}
+
 /** A cluster with new IDs needs a new archive after `snapshot restore`. */
 export function renewBackupUrl(world: World): void {
   if (world.sharedFlags['backup-url'] === undefined) return;
@@ -125,7 +142,7 @@ export function salvage(world: World, host: Host, command: readonly string[]): A
     etcdutl(host, [...command.slice(0, -1), file], { accepts: [2, 3], onSuccess }),
     ...world.roster.map(stop),
     moveAside(host),
-    restoreCommand(host, restore, world.newOrigin('restore'), () => host.snapshotData),
+    restoration(world)(host, restore, () => host.snapshotData),
     start(host, { edit }),
   ];
 }

@@ -21,7 +21,7 @@ export interface RunOptions {
   readonly trace?: (line: string) => void;
 }
 
-export const ROOT_ACCOUNT = { name: 'root', password: 'secret' } as const;
+export const ROOT_ACCOUNT = { user: 'root', password: 'secret' } as const;
 export const ROOT_CERTS = 'pki/clients/root';
 export const HOSTS_MAX = 8;
 const POLL_MS = 100;

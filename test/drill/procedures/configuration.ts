@@ -46,7 +46,7 @@ export function enableAuth(world: World): Commands {
   // Clients may present credentials before the cluster requires them.
   world.hasRoot = true;
   return [
-    etcdctl(host, ['user', 'add', `${ROOT_ACCOUNT.name}:${ROOT_ACCOUNT.password}`]),
+    etcdctl(host, ['user', 'add', `${ROOT_ACCOUNT.user}:${ROOT_ACCOUNT.password}`]),
     etcdctl(host, ['auth', 'enable']),
   ];
 }

@@ -28,6 +28,7 @@ export async function acceptDamage(world: World, random: Prng): Promise<Commands
   const onSuccess = (stdout: string): void => {
     // The report lists the keys of the damaged page, and so asks for consent to this one.
     if (!/accepted the database/.test(stdout)) return;
+    world.facts.add('accepted damage');
     world.ledger.delete(key);
     host.directory = { ...host.directory, data: new Map(world.ledger) };
   };

@@ -3,11 +3,11 @@
 import type { Prng } from '../../../src/host/prng.js';
 import { read } from '../checks/traffic.js';
 import { type Action, etcdctl, etcdutl, moveAside, pick } from '../operator/actions.js';
-import { restoreCommand, shuffled, start, stop } from '../operator/actions.js';
+import { shuffled, start, stop } from '../operator/actions.js';
 import { actionsOf, runDoctor } from '../operator/doctor.js';
 import { type Data, type Flags, type Host, NO_JOIN_FLAGS, USUAL_FLAGS } from '../operator/host.js';
 import { perform } from '../operator/operator.js';
-import { backupFlag, BUMP, identityFlags, regrow, renewBackupUrl } from '../operator/recipes.js';
+import { backupFlag, BUMP, identityFlags, regrow, renewBackupUrl, restoration } from '../operator/recipes.js';
 import type { World } from '../operator/world.js';
 import type { Commands } from './catalog.js';
 
@@ -68,7 +68,8 @@ function restore(world: World, random: Prng, source: Source): Action[] {
   const hosts = random.chance(1, 2) ? voters : voters.slice(0, 1);
   const token = random.chance(1, 2) ? `restored-${world.next()}` : undefined;
   const bump = random.chance(1, 2) ? BUMP : [];
-  const origin = world.newOrigin('restore');
+  const recipes = new Map<Host, readonly Action[]>();
+  const restoreCommand = restoration(world, recipes);
   let isRenewed = false;
   const editOf = (host: Host) => (): Flags => {
     if (!isRenewed) source.onNewToken?.();
@@ -78,10 +79,10 @@ function restore(world: World, random: Prng, source: Source): Action[] {
   const parts = hosts.map((host) => {
     const identity = identityFlags(world, host, { hosts, token });
     const args = [...source.command, ...host.place, ...identity, ...bump];
-    const command = restoreCommand(host, args, origin, () => source.data(host));
+    const command = restoreCommand(host, args, () => source.data(host));
     const files = [...source.prepare(host), moveAside(host), command];
     const launch = start(host, { edit: editOf(host), isBackground: hosts.length > 1 });
-    origin.recipes.set(host, [stop(host), ...files, launch]);
+    recipes.set(host, [stop(host), ...files, launch]);
     return { files, launch };
   });
   return [
