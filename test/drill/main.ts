@@ -78,7 +78,9 @@ async function runBlock(settings: Settings): Promise<void> {
     for (const line of reproduction) console.log(`    ${line}`);
   };
   const queue = seedsOf(settings);
-  await Promise.all(Array.from({ length: settings.jobs }, () => runInChild(queue, settings, onResult)));
+  await Promise.all(
+    Array.from({ length: settings.jobs }, () => runInChild(queue, settings, onResult)),
+  );
   if (seeds > 1) console.log(report.lines().join('\n'));
   const missing = seeds >= COVERING_SEEDS && !settings.site ? report.neverRun() : [];
   if (missing.length > 0) console.log(`FAILED: never ran in ${seeds} seeds: ${missing.join(', ')}`);

@@ -109,10 +109,17 @@ function failingCall(situation: Situation): Commands {
 
 function withFault(situation: Situation, effect: Fault['effect']): Commands {
   const { random, mark } = situation;
-  const calls = ['write', 'sync', 'rename', ...(effect === 'ENOSPC' ? [] : ['read' as const])] as const;
+  const calls = [
+    'write',
+    'sync',
+    'rename',
+    ...(effect === 'ENOSPC' ? [] : ['read' as const]),
+  ] as const;
   const call = pick(random, calls);
   const nth = random.between(1, call === 'rename' ? 2 : pick(random, [3, 12]));
-  return change(situation, usesDisk, (action) => [mark({ ...action, fault: { call, nth, effect } })]);
+  return change(situation, usesDisk, (action) => [
+    mark({ ...action, fault: { call, nth, effect } }),
+  ]);
 }
 
 function fullVolume(situation: Situation): Commands {

@@ -57,7 +57,7 @@ const REAL_THEMES: readonly Theme[] = [
   { options: [], procedure: 'enable-certs-dir' },
   { options: ['service-user'], mistake: 'as-root' },
   { options: [], procedure: 'switch-to-go' },
-  ];
+];
 
 export function drawPlan(seed: number): Plan {
   const random = createPrng(seed).stream('plan');
@@ -75,8 +75,8 @@ export function drawPlan(seed: number): Plan {
 }
 
 function drawStep(random: Prng, theme?: Theme): Step {
-  const everywhere = Object.keys(PROCEDURES).filter(
-    (name) => [undefined, '0.4.0'].includes(PROCEDURES[name as ProcedureName].needs),
+  const everywhere = Object.keys(PROCEDURES).filter((name) =>
+    [undefined, '0.4.0'].includes(PROCEDURES[name as ProcedureName].needs),
   ) as ProcedureName[];
   const procedure = theme?.procedure ?? pick(random, everywhere);
   const fitting = (Object.keys(MISTAKES) as MistakeName[]).filter((name) => {

@@ -47,7 +47,13 @@ export function runPlan(site: Site, plan: Plan, options: RunOptions = {}): Promi
       else if (!(error instanceof NotPortable)) throw error;
     }
     const { transcript, counts } = world;
-    return { violation, facts: violation ? factsOf(world, violation) : [], outcomes, transcript, counts };
+    return {
+      violation,
+      facts: violation ? factsOf(world, violation) : [],
+      outcomes,
+      transcript,
+      counts,
+    };
   });
 }
 

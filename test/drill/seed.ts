@@ -56,7 +56,9 @@ async function reproduce(plan: Plan, first: Result, options: SeedOptions): Promi
   const isRule4 = first.violation?.rule === 4;
   const quiet = { ...options, trace: undefined, references: isRule4 ? options.references : [] };
   let shortest = first;
-  const reached = isRule4 ? plan : { ...plan, steps: plan.steps.slice(0, first.outcomes.length + 1) };
+  const reached = isRule4
+    ? plan
+    : { ...plan, steps: plan.steps.slice(0, first.outcomes.length + 1) };
   const shrunk = await shrink(reached, async (candidate) => {
     const result = performance.now() < deadlineMs ? await check(candidate, quiet) : undefined;
     const isSame = result?.violation && result.violation.kind === first.violation?.kind;
@@ -65,7 +67,12 @@ async function reproduce(plan: Plan, first: Result, options: SeedOptions): Promi
     return true;
   });
   const ending = shortest.violation ? [`# ${describeViolation(shortest.violation)}`] : [];
-  return [`# ${describePlan(shrunk)}`, ...shortest.transcript, ...ending, `# ${shortest.facts.join('; ')}`];
+  return [
+    `# ${describePlan(shrunk)}`,
+    ...shortest.transcript,
+    ...ending,
+    `# ${shortest.facts.join('; ')}`,
+  ];
 }
 
 /** Undefined if no site has the plan's capabilities. */
@@ -82,7 +89,13 @@ async function check(plan: Plan, options: SeedOptions): Promise<Result | undefin
     const last = outcomes.findLastIndex(({ outages }) => outages.length > 0);
     if (last < 0) continue;
     const replayed = { ...plan, steps: plan.steps.slice(0, last + 1) };
-    if (release === 'go' && ours.transcript.some((line) => /--join|--auto-repair|--certs-dir|etcdutl (backup|salvage|accept)/.test(line))) continue;
+    if (
+      release === 'go' &&
+      ours.transcript.some((line) =>
+        /--join|--auto-repair|--certs-dir|etcdutl (backup|salvage|accept)/.test(line),
+      )
+    )
+      continue;
     const other = await openSite(plan, [...capabilitiesOf(plan), release], options.site);
     if (other === undefined) continue;
     options.trace?.(`replay with ${release}`);

@@ -4,7 +4,8 @@ import type { Plan } from './plan.js';
 
 /** Takes every simplification after which the plan still fails, until there is none left. */
 export async function shrink(plan: Plan, fails: (plan: Plan) => Promise<boolean>): Promise<Plan> {
-  for (const simpler of simplifications(plan)) if (await fails(simpler)) return shrink(simpler, fails);
+  for (const simpler of simplifications(plan))
+    if (await fails(simpler)) return shrink(simpler, fails);
   return plan;
 }
 

@@ -31,6 +31,15 @@ function ofCatalog(flags) {
   };
 }
 
+const DRILL = {
+  name: 'drill',
+  run(seed, seconds) {
+    const options = `--from ${seed} --seconds ${seconds} --jobs 1`;
+    const args = [join('dist', 'test', 'drill', 'main.js'), ...options.split(' ')];
+    return { args, replay: `npm run drill -- ${options}` };
+  },
+};
+
 function ofTestFile(file) {
   const name = sourceOf(file);
   return {
@@ -43,7 +52,7 @@ function allSimulations() {
   const seededTests = testFiles('test/simulation', 'test/scenarios').filter(
     (file) => !COVERED_TESTS.test(file) && /\bSEED\b/.test(readFileSync(join(ROOT, file), 'utf8')),
   );
-  return [...Object.keys(SIMULATIONS).map(ofCatalog), ...seededTests.map(ofTestFile)];
+  return [...Object.keys(SIMULATIONS).map(ofCatalog), DRILL, ...seededTests.map(ofTestFile)];
 }
 
 /** Returns a line for each failure. */

@@ -155,7 +155,11 @@ async function afterDamage({ world, host, match }: Refusal<Action>): Promise<Rem
 
 async function afterRefusedRepair({ world, host, match }: Refusal<Start>): Promise<Remedy> {
   if (!(await hasQuorum(world, host))) return salvageAsPrinted(world, host, match.input);
-  const move: Action = { kind: 'move-aside', host, keepsWal: !match.input.includes('WAL directory') };
+  const move: Action = {
+    kind: 'move-aside',
+    host,
+    keepsWal: !match.input.includes('WAL directory'),
+  };
   return [move, join(world, host, { once: { 'join-replace': true } })];
 }
 

@@ -77,7 +77,10 @@ function parseCommand(world: World, line: string): Action[] {
 function startWith(world: World, host: Host, args: readonly string[]): Action {
   const { 'force-new-cluster': force, 'join-replace': replaces, ...flags } = flagsOf(args);
   const credentials = flags.join === undefined ? {} : joinCredentials(world, String(flags.join));
-  const once = { ...(force && { 'force-new-cluster': force }), ...(replaces && { 'join-replace': replaces }) };
+  const once = {
+    ...(force && { 'force-new-cluster': force }),
+    ...(replaces && { 'join-replace': replaces }),
+  };
   return start(host, { edit: { ...USUAL_FLAGS, ...flags, ...credentials }, once });
 }
 

@@ -140,7 +140,12 @@ async function runCommand(world: World, action: Command, depth: number): Promise
 function launchCommand(world: World, action: Command, args: readonly string[]): Process {
   const { host, kind, asRoot, fault } = action;
   if (kind === 'etcdctl')
-    return launch(world, { machine: world.admin, program: kind, args: connected(world, args), fault });
+    return launch(world, {
+      machine: world.admin,
+      program: kind,
+      args: connected(world, args),
+      fault,
+    });
   const machine = kind === 'certs' ? world.admin : host.machine;
   return launch(world, { machine, program: 'etcdutl', args, asRoot, fault });
 }

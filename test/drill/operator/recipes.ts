@@ -1,6 +1,6 @@
 // Sequences of the manual that several procedures and pieces of advice share.
 
-import { etcdctl, etcdutl, moveAside,  sleep, start, stop } from './actions.js';
+import { etcdctl, etcdutl, moveAside, sleep, start, stop } from './actions.js';
 import type { Action, Start } from './actions.js';
 import { argumentsOf, type Data, type Flags, type Host, type Origin, USUAL_FLAGS } from './host.js';
 import { ROOT_ACCOUNT, type World } from './world.js';
@@ -16,7 +16,11 @@ export function joinCredentials(world: World, endpoints: string): Flags {
 }
 
 /** SCALING.md, "Grow a cluster". */
-export function join(world: World, host: Host, how: Partial<Start> & { extra?: Flags } = {}): Start {
+export function join(
+  world: World,
+  host: Host,
+  how: Partial<Start> & { extra?: Flags } = {},
+): Start {
   const edit = (): Flags => {
     const endpoints = world.endpoints(host);
     return {
@@ -44,7 +48,10 @@ export function add(world: World, host: Host, isLearner: boolean): Action[] {
     'initial-cluster-state': 'existing',
   });
   host.printedCluster = undefined;
-  const flags = argumentsOf({ 'peer-urls': world.peerUrlOf(host), learner: isLearner || undefined });
+  const flags = argumentsOf({
+    'peer-urls': world.peerUrlOf(host),
+    learner: isLearner || undefined,
+  });
   return [
     sleep(host, 5),
     etcdctl(host, ['member', 'add', host.name, ...flags], { onSuccess }),
@@ -103,7 +110,8 @@ export function restoration(world: World, recipes: Origin['recipes'] = new Map()
     const onSuccess = (): void => {
       // The same commands begin another history once the previous one has run and been stopped.
       const isRunning = world.hosts.some((one) => one.isRunning && one.directory.origin === origin);
-      if (world.origin === origin && !isRunning) origin = { ...world.newOrigin('restore'), recipes };
+      if (world.origin === origin && !isRunning)
+        origin = { ...world.newOrigin('restore'), recipes };
       const restored = data();
       const shared = [...(origin.keeps ?? restored)].filter(([k, v]) => restored.get(k) === v);
       origin.keeps = new Map(shared);

@@ -27,7 +27,8 @@ export async function bootstrap(world: World, random: Prng): Promise<void> {
     const isManual = host.release === 'go' || random.chance(1, 2);
     await perform(world, isManual ? add(world, host, false) : [join(world, host)]);
   }
-  for (let count = 0; count < FIRST_WRITES; count++) await write(world, hosts[count % hosts.length]);
+  for (let count = 0; count < FIRST_WRITES; count++)
+    await write(world, hosts[count % hosts.length]);
   await observe(world);
   if (world.serving.length < hosts.length) throw new Error('the first cluster does not serve');
   await perform(world, (await saveSnapshot(world, random)) ?? []);

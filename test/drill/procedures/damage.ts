@@ -64,7 +64,9 @@ async function damageMember(
   // A change in the last record of the WAL would be a torn write, not damage.
   const [key, value] = [...world.ledger][Math.floor(world.ledger.size * 0.8)];
   await stopMember(world, host);
-  for (const path of host.files().filter((file) => file.endsWith(suffix) && !/damaged-/.test(file))) {
+  for (const path of host
+    .files()
+    .filter((file) => file.endsWith(suffix) && !/damaged-/.test(file))) {
     const bytes = Buffer.from(host.machine.read(path) ?? []);
     if (!bytes.includes(value)) continue;
     for (let at = bytes.indexOf(value); at >= 0; at = bytes.indexOf(value, at)) bytes[at] ^= mask;

@@ -7,7 +7,14 @@ import { shuffled, start, stop } from '../operator/actions.js';
 import { actionsOf, runDoctor } from '../operator/doctor.js';
 import { type Data, type Flags, type Host, NO_JOIN_FLAGS, USUAL_FLAGS } from '../operator/host.js';
 import { perform } from '../operator/operator.js';
-import { backupFlag, BUMP, identityFlags, regrow, renewBackupUrl, restoration } from '../operator/recipes.js';
+import {
+  backupFlag,
+  BUMP,
+  identityFlags,
+  regrow,
+  renewBackupUrl,
+  restoration,
+} from '../operator/recipes.js';
 import type { World } from '../operator/world.js';
 import type { Commands } from './catalog.js';
 
