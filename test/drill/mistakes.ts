@@ -1,13 +1,25 @@
 // The operator's mistakes, as transformations of any procedure's commands.
 
 import type { Prng } from '../../src/host/prng.js';
-import { type Action, type File, pick, restart, shuffled, start } from './operator/actions.js';
-import type { Command, Start, Upload } from './operator/actions.js';
+import {
+  type Action,
+  type Command,
+  type Commands,
+  type File,
+  pick,
+  restart,
+  shuffled,
+  sleep,
+  stop,
+  start,
+  type Start,
+  type Upload,
+} from './operator/actions.js';
 import { argumentsOf } from './operator/host.js';
 import { finish, launch } from './operator/programs.js';
 import { isReady } from './operator/supervisor.js';
 import type { World } from './operator/world.js';
-import type { Commands, ProcedureName } from './procedures/catalog.js';
+import type { ProcedureName } from './procedures/catalog.js';
 import type { Capability, Fault } from './sites/site.js';
 
 export interface Situation {
@@ -25,21 +37,22 @@ interface Mistake {
   readonly needs?: Capability;
 }
 
+const RESTORES = ['snapshot-restore', 'backup-restore', 'force-new-cluster', 'salvage'] as const;
+const TLS_ROLLOUTS = ['enable-tls', 'enable-certs-dir', 'renew-certificates'] as const;
+const ROLLOUTS = ['change-flag', 'upgrade', 'roll-back', 'switch-to-go', ...TLS_ROLLOUTS] as const;
+
 const TABLE = {
-  'some-members': { apply: onlySomeMembers },
+  'some-members': { apply: onlySomeMembers, only: [...RESTORES, ...ROLLOUTS] },
   'wrong-order': { apply: wrongOrder },
   twice: { apply: twice },
   interrupted: { apply: interrupted },
-  'wrong-file': {
-    apply: wrongFile,
-    only: ['snapshot-restore', 'enable-tls', 'enable-certs-dir', 'renew-certificates'],
-  },
+  'wrong-file': { apply: wrongFile, only: ['snapshot-restore', ...TLS_ROLLOUTS] },
   'flag-left': { apply: flagLeft, only: ['force-new-cluster', 'replace', 'repair'] },
   'as-root': { apply: asRoot, needs: 'users' },
   'full-volume': { apply: fullVolume },
   'failing-call': { apply: failingCall },
   'member-down': { apply: memberDown },
-  'old-machine': { apply: oldMachine },
+  'old-directory': { apply: oldDirectory, only: ['remove', 'replace', ...RESTORES] },
 } as const;
 
 export type MistakeName = keyof typeof TABLE;
@@ -131,7 +144,13 @@ function fullVolume(situation: Situation): Commands {
 function flagLeft(situation: Situation): Commands {
   const hasFlag = (action: Action): action is Start =>
     action.kind === 'start' && Object.keys(action.once ?? {}).length > 0;
-  return change(situation, hasFlag, (action) => [situation.mark({ ...action, keepsFlags: true })]);
+  const { random, actions, mark } = situation;
+  const flagged = actions.find(hasFlag);
+  if (flagged === undefined) return undefined;
+  const kept = actions.map((one) =>
+    one === flagged ? mark({ ...flagged, keepsFlags: true }) : one,
+  );
+  return random.chance(1, 2) ? [...kept, ...restart(flagged.host)] : kept;
 }
 
 /** A server that ran as root is later started by its unit again. */
@@ -152,16 +171,14 @@ function memberDown({ world, random, actions, mark }: Situation): Commands {
   return [mark({ kind: 'power-off', host, steps: random.between(1, 3) }), ...actions];
 }
 
-/** A machine that is no longer a member is switched on again. */
-function oldMachine({ world, random, actions, mark }: Situation): Commands {
-  const retired = world.hosts.filter(
-    (host) => host.directory.origin !== undefined && !host.isEnabled && !world.memberOf(host),
-  );
-  if (retired.length === 0) return undefined;
-  const host = pick(random, retired);
-  host.offSteps = 0;
-  const at = random.between(0, actions.length);
-  return [...actions.slice(0, at), mark(start(host, { isBackground: true })), ...actions.slice(at)];
+/** Afterwards, a machine starts on the directory that it had before it was removed or restored. */
+function oldDirectory({ world, random, actions, mark }: Situation): Commands {
+  const moved = actions.filter(({ kind }) => kind === 'move-aside').map(({ host }) => host);
+  // The others must remain a quorum, or the mistake itself would lose writes.
+  if (moved.length > 0 && world.voters.length < 3) return undefined;
+  const host = moved.length > 0 ? pick(random, moved) : actions[0].host;
+  const putBack: Action[] = moved.length > 0 ? [{ kind: 'put-back', host }] : [];
+  return [...actions, sleep(host, 1), stop(host), ...putBack, mark(start(host))];
 }
 
 async function wrongFile(situation: Situation): Promise<Commands> {

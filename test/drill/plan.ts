@@ -5,25 +5,8 @@ import { createPrng, type Prng } from '../../src/host/prng.js';
 import { MISTAKES, type MistakeName } from './mistakes.js';
 import { pick } from './operator/actions.js';
 import { PROCEDURES, type ProcedureName } from './procedures/catalog.js';
+import { type Option, OPTIONS, type Setting, SIZE_MAX } from './setting.js';
 import type { Capability } from './sites/site.js';
-
-/** Each option, and the capability that it needs. */
-export const OPTIONS = {
-  'wal-dir': undefined,
-  'relative-path': undefined,
-  /** The unit files lose the --initial-cluster… flags after the first start. */
-  'no-initial-flags': undefined,
-  /** One member bootstraps the cluster, and the others join. */
-  grown: undefined,
-  backup: undefined,
-  /** Members that lag receive a snapshot. */
-  'short-log': undefined,
-  'service-user': 'users',
-  'certs-dir': 'tls',
-  'go-members': 'go',
-  '0.4.0-members': '0.4.0',
-} as const satisfies Record<string, Capability | undefined>;
-export type Option = keyof typeof OPTIONS;
 
 export interface Step {
   readonly procedure: ProcedureName;
@@ -31,16 +14,16 @@ export interface Step {
   readonly seed: number;
 }
 
-export interface Plan {
+export interface Plan extends Setting {
   readonly seed: number;
-  readonly size: number;
-  readonly options: readonly Option[];
   readonly steps: readonly Step[];
 }
 
-export const SIZE_MAX = 5;
 /** One seed in this many needs the built programs. */
 const REAL_EACH = 10;
+
+/** These have the most variants, and are drawn twice as often. */
+const RISKIEST: readonly ProcedureName[] = ['snapshot-restore', 'force-new-cluster', 'replace'];
 
 interface Theme {
   readonly options: readonly Option[];
@@ -78,7 +61,7 @@ function drawStep(random: Prng, theme?: Theme): Step {
   const everywhere = Object.keys(PROCEDURES).filter((name) =>
     [undefined, '0.4.0'].includes(PROCEDURES[name as ProcedureName].needs),
   ) as ProcedureName[];
-  const procedure = theme?.procedure ?? pick(random, everywhere);
+  const procedure = theme?.procedure ?? pick(random, [...everywhere, ...RISKIEST]);
   const fitting = (Object.keys(MISTAKES) as MistakeName[]).filter((name) => {
     const { needs, only } = MISTAKES[name];
     return needs === undefined && (only?.includes(procedure) ?? true);

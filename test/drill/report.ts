@@ -1,7 +1,7 @@
 // Adds up the counts of a block of seeds.
 
 import { MISTAKES } from './mistakes.js';
-import { OPTIONS, SIZE_MAX } from './plan.js';
+import { OPTIONS, SIZE_MAX } from './setting.js';
 import { PROCEDURES } from './procedures/catalog.js';
 
 /** From this many seeds, every procedure, mistake and setting must have run. */

@@ -116,7 +116,7 @@ function factsOf(world: World, { hosts: names }: Violation): string[] {
     ...origins.map((origin) => `a member whose origin is ${origin?.kind}`),
     ...(new Set(origins).size > 1 ? ['members of different histories'] : []),
     ...(2 * oldRunning.length > earlierVoters.length ? ['the old majority runs'] : []),
-    ...world.plan.options,
+    ...world.setting.options,
   ];
 }
 

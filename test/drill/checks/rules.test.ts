@@ -3,8 +3,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findSignature } from './exceptions.js';
-import { checkAgreement, checkDoctor, checkLedger, checkReference } from './rules.js';
-import { checkUnchanged, type View } from './rules.js';
+import {
+  checkAgreement,
+  checkDoctor,
+  checkLedger,
+  checkReference,
+  checkUnchanged,
+  type View,
+} from './rules.js';
 
 /** The keys were written in this order, from revision 2. */
 function view(host: string, data: Record<string, string>, more: Partial<View> = {}): View {

@@ -70,6 +70,9 @@ export type Action =
   | (Common & { readonly kind: 'power-off'; readonly steps: number })
   | (Common & { readonly kind: 'sleep'; readonly seconds: number });
 
+/** Undefined if a procedure or a mistake does not apply to the cluster. */
+export type Commands = Action[] | undefined;
+
 export const stop = (host: Host): Action => ({ kind: 'stop', host });
 export const moveAside = (host: Host): Action => ({ kind: 'move-aside', host });
 export const sleep = (host: Host, seconds: number): Action => ({ kind: 'sleep', host, seconds });

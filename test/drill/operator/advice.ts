@@ -32,7 +32,10 @@ const STARTS: readonly Row<Start>[] = [
   [/permanently removed from the cluster/, ({ host }) => [stop(host)]],
   [
     /is an unfinished restore; wait for it or run it again/,
-    ({ host, again }) => host.lastRestore && [host.lastRestore, again],
+    ({ world, host, again }) => {
+      const restore = world.lastRestores.get(host);
+      return restore && [restore, again];
+    },
   ],
   [/--auto-repair cannot proceed.*move this directory aside/, afterRefusedRepair],
   [/start this one with --auto-repair/, afterDamage],
@@ -47,6 +50,12 @@ const STARTS: readonly Row<Start>[] = [
   [/start the others first|cannot fetch cluster info from peer urls/, retryWithQuorum],
   [/incompatible with current running cluster|cannot connect to the peer port/, retryWithQuorum],
   [/--join-timeout has passed/, retryWithQuorum],
+  [
+    /--join has an http:.* use https:/,
+    ({ host, again }) => [
+      { ...again, edit: { join: String(host.flags.join).replaceAll('http:', 'https:') } },
+    ],
+  ],
   [/the WAL is there, but the database is not|the WAL is missing from/, withItsData],
   [
     /\b(?:remove|drop) (?:the flag )?--([a-z-]+)/i,
@@ -61,7 +70,10 @@ const COMMANDS: readonly Row<Command>[] = [
   ],
   [/deadline exceeded|timed out|no leader|leader changed|server stopped/, retryWithQuorum],
   // The cluster is already as the command would leave it, or the command came too early.
-  [/Peer URLs already exists|member not found|can only promote a learner member/, () => []],
+  [
+    /Peer URLs already exists|member ID already exist|member not found|can only promote a learner member/,
+    () => [],
+  ],
   [/(user|role) name already exists/, () => []],
   [/root user does not exist|user name not found/, () => undefined],
   [/no such file or directory|does not exist|ENOENT/, () => undefined],

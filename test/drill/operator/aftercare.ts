@@ -116,7 +116,7 @@ async function nextActions(
   // Doctor has no command if it reaches no member. DISASTER_RECOVERY.md says to start them first.
   const stopped = world.roster.filter(({ isEnabled, isOff }) => !isEnabled && !isOff);
   if (stopped.length > 0) return stopped.map((host) => start(host, { isBackground: true }));
-  return isCareless ? matchPeerUrls(world) : [];
+  return isCareless ? [...matchPeerUrls(world), ...(hasQuorum ? [] : undoJoins(world))] : [];
 }
 
 function hasEffect({ kind, host }: Action): boolean {
@@ -134,14 +134,14 @@ function finishProcedure(world: World): Action[] {
       const isWaiting = member?.isLearner && host.isRunning && !host.isReplica && !host.flags.join;
       return hasQuorum && isWaiting ? [promote(world, host)] : [];
     }
-    const recipe = world.origin.recipes.get(host);
+    const recipe = world.recipes.get(world.origin)?.get(host);
     if (recipe !== undefined && (member !== undefined || !hasQuorum)) return recipe;
     if (!host.isEnabled) return [];
     if (hasQuorum && member !== undefined) return replace(world, host);
     const isEmpty = host.directory.origin?.kind === 'empty';
     const hasOwnData = !hasQuorum && isEmpty && host.aside !== undefined;
-    const back: Action[] = [{ kind: 'put-back', host }, start(host, { isBackground: true })];
-    return [stop(host), ...(hasOwnData ? back : [])];
+
+    return [stop(host), ...(hasOwnData ? startOnOldData(host) : [])];
   });
 }
 
@@ -149,6 +149,19 @@ function replaceForeign(world: World, { member, fix }: Finding): Action[] {
   const host = world.members.find(({ id }) => id === member)?.host;
   if (!host?.isRunning || !fix?.includes('--join-replace')) return [];
   return FOREIGN_LOG.test(host.run?.process.stderr ?? '') ? replace(world, host) : [];
+}
+
+/** Members that wait to join a cluster without a quorum get their own data back. */
+function undoJoins(world: World): Action[] {
+  return world.roster
+    .filter(
+      ({ aside, directory }) => aside?.directory.origin === world.origin && !directory.data.size,
+    )
+    .flatMap((host) => [stop(host), ...startOnOldData(host)]);
+}
+
+function startOnOldData(host: Host): Action[] {
+  return [{ kind: 'put-back', host }, start(host, { isBackground: true })];
 }
 
 /** Undoes half a change of address or scheme: each member listens where the others expect it. */

@@ -4,8 +4,7 @@
 import type { Finding } from '../../../src/client/admin/doctor/facts.js';
 import { read } from '../checks/traffic.js';
 import { Violated } from '../violation.js';
-import { type Action, etcdctl, etcdutl, moveAside } from './actions.js';
-import { sleep, start, stop } from './actions.js';
+import { type Action, etcdctl, etcdutl, moveAside, sleep, start, stop } from './actions.js';
 import { flagsOf, type Host, USUAL_FLAGS } from './host.js';
 import { connected, finish, launch } from './programs.js';
 import { joinCredentials, restoration } from './recipes.js';

@@ -1,7 +1,6 @@
 // A machine as its operator knows it: the unit file, the process, and where its data came from.
 
 import type { Machine, Process, Release } from '../sites/site.js';
-import type { Action } from './actions.js';
 
 /** Without the dashes. `true` is a flag without a value, and `undefined` removes the flag. */
 export type Flags = Readonly<Record<string, string | true | undefined>>;
@@ -15,8 +14,6 @@ export interface Origin {
   keeps: Data | undefined;
   /** The voters of the history before it. */
   readonly earlierVoters: readonly Host[];
-  /** For a restore of all members, the commands that bring each one into this history. */
-  readonly recipes: Map<Host, readonly Action[]>;
 }
 
 export interface Directory {
@@ -54,7 +51,6 @@ export class Host {
   snapshotData: Data = new Map();
   /** The --initial-cluster that `member add` printed for it. */
   printedCluster: string | undefined;
-  lastRestore: Action | undefined;
 
   constructor(machine: Machine, layout: { isRelative: boolean; hasWalDir: boolean }) {
     const prefix = layout.isRelative ? '' : `${machine.home}/`;

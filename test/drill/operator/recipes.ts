@@ -1,8 +1,16 @@
 // Sequences of the manual that several procedures and pieces of advice share.
 
-import { etcdctl, etcdutl, moveAside, sleep, start, stop } from './actions.js';
-import type { Action, Start } from './actions.js';
-import { argumentsOf, type Data, type Flags, type Host, type Origin, USUAL_FLAGS } from './host.js';
+import {
+  type Action,
+  etcdctl,
+  etcdutl,
+  moveAside,
+  sleep,
+  start,
+  type Start,
+  stop,
+} from './actions.js';
+import { argumentsOf, type Data, type Flags, type Host, USUAL_FLAGS } from './host.js';
 import { ROOT_ACCOUNT, type World } from './world.js';
 
 export const BUMP = ['--bump-revision', '1000000000', '--mark-compacted'];
@@ -104,14 +112,14 @@ export function identityFlags(
 }
 
 /** Makes the commands of one restore. After each, its member must serve `data`. */
-export function restoration(world: World, recipes: Origin['recipes'] = new Map()) {
-  let origin = { ...world.newOrigin('restore'), recipes };
+export function restoration(world: World, recipes?: ReadonlyMap<Host, readonly Action[]>) {
+  let origin = world.newOrigin('restore');
   return (host: Host, args: readonly string[], data: () => Data): Action => {
     const onSuccess = (): void => {
       // The same commands begin another history once the previous one has run and been stopped.
       const isRunning = world.hosts.some((one) => one.isRunning && one.directory.origin === origin);
-      if (world.origin === origin && !isRunning)
-        origin = { ...world.newOrigin('restore'), recipes };
+      if (world.origin === origin && !isRunning) origin = world.newOrigin('restore');
+      if (recipes) world.recipes.set(origin, recipes);
       const restored = data();
       const shared = [...(origin.keeps ?? restored)].filter(([k, v]) => restored.get(k) === v);
       origin.keeps = new Map(shared);

@@ -2,7 +2,7 @@
 // and the transcript of commands.
 
 import type { Client } from '../../../src/client/client.js';
-import type { Option, Plan } from '../plan.js';
+import type { Option, Setting } from '../setting.js';
 import type { Machine, Release, Site } from '../sites/site.js';
 import type { Action, File } from './actions.js';
 import { type Flags, Host, type Origin } from './host.js';
@@ -23,12 +23,12 @@ export interface RunOptions {
 
 export const ROOT_ACCOUNT = { user: 'root', password: 'secret' } as const;
 export const ROOT_CERTS = 'pki/clients/root';
-export const HOSTS_MAX = 8;
+const HOSTS_MAX = 8;
 const POLL_MS = 100;
 
 export class World {
   readonly site: Site;
-  readonly plan: Plan;
+  readonly setting: Setting;
   readonly options: RunOptions;
   /** The operator's own machine. */
   readonly admin: Machine;
@@ -38,6 +38,9 @@ export class World {
   readonly facts = new Set<string>();
   readonly counts = new Map<string, number>();
   readonly snapshots: File[] = [];
+  /** For a restore of all members, the commands that bring each one into its history. */
+  readonly recipes = new Map<Origin, ReadonlyMap<Host, readonly Action[]>>();
+  readonly lastRestores = new Map<Host, Action>();
   /** The history that the operator wants. */
   origin: Origin;
   /** The writes that the members of that history must serve. */
@@ -58,9 +61,9 @@ export class World {
   private readonly origins = new Set<Origin>();
   private serial = 0;
 
-  constructor(site: Site, plan: Plan, options: RunOptions) {
+  constructor(site: Site, setting: Setting, options: RunOptions) {
     this.site = site;
-    this.plan = plan;
+    this.setting = setting;
     this.options = options;
     this.admin = site.machine('admin');
     const layout = { isRelative: this.has('relative-path'), hasWalDir: this.has('wal-dir') };
@@ -72,7 +75,7 @@ export class World {
   }
 
   has(option: Option): boolean {
-    return this.plan.options.includes(option);
+    return this.setting.options.includes(option);
   }
 
   /** The hosts of the members, by name. */
@@ -98,7 +101,7 @@ export class World {
   }
 
   newOrigin(kind: Origin['kind']): Origin {
-    return { kind, keeps: undefined, earlierVoters: this.voters, recipes: new Map() };
+    return { kind, keeps: undefined, earlierVoters: this.voters };
   }
 
   /** The first start in a history gives up the writes that its consent covers. Later ones do not. */

@@ -15,7 +15,7 @@ const FIRST_WRITES = 20;
 
 export async function bootstrap(world: World, random: Prng): Promise<void> {
   await configure(world);
-  const hosts = world.hosts.slice(0, world.plan.size);
+  const hosts = world.hosts.slice(0, world.setting.size);
   for (const [at, host] of hosts.entries()) {
     if (at > 0 && random.chance(1, 2)) continue;
     if (world.has('go-members')) host.release = 'go';

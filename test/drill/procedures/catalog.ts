@@ -1,7 +1,7 @@
 // The manual's procedures. Each returns its commands for the cluster as it is now.
 
 import type { Prng } from '../../../src/host/prng.js';
-import type { Action } from '../operator/actions.js';
+import type { Commands } from '../operator/actions.js';
 import type { World } from '../operator/world.js';
 import type { Capability } from '../sites/site.js';
 import * as configuration from './configuration.js';
@@ -9,9 +9,6 @@ import * as damage from './damage.js';
 import * as membership from './membership.js';
 import * as restore from './restore.js';
 import * as tls from './tls.js';
-
-/** Undefined if the procedure does not apply to this cluster. */
-export type Commands = Action[] | undefined;
 
 interface Procedure {
   /** It may first prepare the situation, such as the damage that the commands repair. */

@@ -1,11 +1,19 @@
 // The procedures of OPERATIONS.md, AUTH.md, UPGRADING.md and SWITCH_FROM_GO.md.
 
 import type { Prng } from '../../../src/host/prng.js';
-import { type Action, etcdctl, etcdutl, pick, restart, shuffled } from '../operator/actions.js';
-import { start, stop } from '../operator/actions.js';
+import {
+  type Action,
+  type Commands,
+  etcdctl,
+  etcdutl,
+  pick,
+  restart,
+  shuffled,
+  start,
+  stop,
+} from '../operator/actions.js';
 import { type Flags, NO_JOIN_FLAGS, without } from '../operator/host.js';
 import { ROOT_ACCOUNT, type World } from '../operator/world.js';
-import type { Commands } from './catalog.js';
 
 /** All releases have these. */
 const FLAG_CHANGES: readonly Flags[] = [

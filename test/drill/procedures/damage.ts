@@ -1,12 +1,11 @@
 // The procedures of DISK_DAMAGE.md, and "The only copy is damaged" of DISASTER_RECOVERY.md.
 
 import type { Prng } from '../../../src/host/prng.js';
-import { etcdctl, etcdutl, pick, start } from '../operator/actions.js';
+import { type Commands, etcdctl, etcdutl, pick, start } from '../operator/actions.js';
 import type { Host } from '../operator/host.js';
 import { regrow, salvage } from '../operator/recipes.js';
 import { stopMember } from '../operator/supervisor.js';
 import type { World } from '../operator/world.js';
-import type { Commands } from './catalog.js';
 
 interface Damage {
   readonly host: Host;

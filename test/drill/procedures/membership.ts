@@ -1,11 +1,10 @@
 // The procedures of CLUSTER.md and SCALING.md.
 
 import type { Prng } from '../../../src/host/prng.js';
-import { etcdctl, pick, restart, stop } from '../operator/actions.js';
+import { type Commands, etcdctl, pick, restart, stop } from '../operator/actions.js';
 import { add, idOf, join, remove, replace } from '../operator/recipes.js';
 import type { World } from '../operator/world.js';
-import { SIZE_MAX } from '../plan.js';
-import type { Commands } from './catalog.js';
+import { SIZE_MAX } from '../setting.js';
 
 export function addMember(world: World, random: Prng): Commands {
   const host = world.spareHost();

@@ -2,8 +2,17 @@
 
 import type { Prng } from '../../../src/host/prng.js';
 import { read } from '../checks/traffic.js';
-import { type Action, etcdctl, etcdutl, moveAside, pick } from '../operator/actions.js';
-import { shuffled, start, stop } from '../operator/actions.js';
+import {
+  type Action,
+  type Commands,
+  etcdctl,
+  etcdutl,
+  moveAside,
+  pick,
+  shuffled,
+  start,
+  stop,
+} from '../operator/actions.js';
 import { actionsOf, runDoctor } from '../operator/doctor.js';
 import { type Data, type Flags, type Host, NO_JOIN_FLAGS, USUAL_FLAGS } from '../operator/host.js';
 import { perform } from '../operator/operator.js';
@@ -16,7 +25,6 @@ import {
   restoration,
 } from '../operator/recipes.js';
 import type { World } from '../operator/world.js';
-import type { Commands } from './catalog.js';
 
 interface Source {
   readonly prepare: (host: Host) => Action[];

@@ -1,12 +1,11 @@
 // The procedures of CERTIFICATES.md, and "Enable peer TLS without downtime" of CLUSTER.md.
 
 import type { Prng } from '../../../src/host/prng.js';
-import { type Action, etcdctl, restart, shuffled } from '../operator/actions.js';
+import { type Action, type Commands, etcdctl, restart, shuffled } from '../operator/actions.js';
 import type { Flags, Host } from '../operator/host.js';
 import { perform } from '../operator/operator.js';
 import { idOf } from '../operator/recipes.js';
 import { ROOT_CERTS, type World } from '../operator/world.js';
-import type { Commands } from './catalog.js';
 
 export const CERTS_DIR: Flags = { 'certs-dir': 'certs' };
 const TLS_FILES: Flags = {
