@@ -1,0 +1,54 @@
+// Runs the mutation tool on a small project in a temporary folder.
+
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+
+const MAIN = fileURLToPath(new URL('./main.js', import.meta.url));
+const SOURCE = `export const isAdult = (age) => age >= 18;
+export function countTo(end) {
+  let count = 0;
+  while (count !== end) count++;
+  return count;
+}
+`;
+
+test('it reports survivors, ends endless loops, selects changed lines and refuses failing tests', (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'mutate-test-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  const write = (path, text) => writeFileSync(join(cwd, path), text);
+  const git = (...args) => execFileSync('git', args, { cwd, stdio: 'pipe' });
+  const mutate = (assertions, ...args) => {
+    write(
+      'dist/src/a.test.js',
+      `import { equal } from 'node:assert'; import { test } from 'node:test';
+       import { countTo, isAdult } from './a.js'; test('rules', () => { ${assertions} });`,
+    );
+    return spawnSync(process.execPath, [MAIN, ...args], { cwd, encoding: 'utf8' });
+  };
+  for (const folder of ['src', 'dist/src']) mkdirSync(join(cwd, folder), { recursive: true });
+  write('package.json', '{ "type": "module" }');
+  write('src/a.test.ts', '');
+  write('dist/src/a.js', '');
+  write('src/a.ts', SOURCE.replace('18', '21').replace('count++', 'count += 1'));
+  git('init');
+  git('add', '.');
+  const tree = git('write-tree').toString().trim();
+  write('src/a.ts', SOURCE);
+
+  const weak = 'equal(isAdult(30), true); equal(isAdult(3), false); equal(countTo(2), 2);';
+  const { status, stdout } = mutate(weak, '--since', tree);
+  assert.deepEqual(stdout.split('\n').slice(0, 2), [
+    '  src/a.ts:1: survived: age >= 18  →  age > 18',
+    'src/a.ts: 5 of 6 caught (83.3 %)',
+  ]);
+  assert.equal(status, 1);
+
+  const failing = mutate('equal(isAdult(3), true);', 'src');
+  assert.match(failing.stderr, /"rules" fails without a mutant/);
+  assert.equal(failing.status, 2);
+});
