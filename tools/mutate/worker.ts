@@ -1,12 +1,13 @@
 // The process that loads the tests once, and then runs one test with one mutant per request.
 
 import { register } from 'node:module';
-import { runTest, tests } from './test-api.js';
+import type * as loader from './loader.js';
+import * as testApi from './test-api.js';
 
 export type Request =
   | {
       readonly kind: 'load';
-      readonly modules: Readonly<Record<string, string>>;
+      readonly modules: Parameters<typeof loader.initialize>[0];
       readonly testUrls: readonly string[];
       readonly mutant?: number;
     }
@@ -47,7 +48,7 @@ async function perform(request: Request): Promise<void> {
   if (request.kind === 'load') {
     register('./loader.js', import.meta.url, { data: request.modules });
     for (const url of request.testUrls) await import(url);
-  } else await runTest(tests[request.test].body);
+  } else await testApi.runTest(testApi.tests[request.test].body);
   // An unhandled rejection belongs to this test, not to the next one.
   await new Promise(setImmediate);
 }
@@ -61,7 +62,7 @@ async function respond(request: Request): Promise<void> {
     () => undefined,
     (error) => String(error),
   );
-  const testNames = request.kind === 'load' ? tests.map(({ name }) => name) : [];
+  const testNames = request.kind === 'load' ? testApi.tests.map(({ name }) => name) : [];
   const elapsedMs = performance.now() - startedMs;
   process.send?.({ failure, testNames, hits: [...hits], elapsedMs } satisfies Response);
 }
