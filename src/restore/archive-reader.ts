@@ -97,8 +97,22 @@ export async function readStart(
   if (start === undefined)
     throw new BackupError(`the .start object of timeline ${id} is missing`, 'missing');
   const { payload } = await readWhole(archive, start);
-  const { heartbeatIntervalMs, electionTimeoutMs } = JSON.parse(fromUtf8(payload));
-  return { heartbeatIntervalMs, electionTimeoutMs };
+  const settings = parseSettings(fromUtf8(payload));
+  if (settings === undefined) throw damaged(start.name);
+  return settings;
+}
+
+function parseSettings(text: string): TimelineSettings | undefined {
+  try {
+    const { heartbeatIntervalMs, electionTimeoutMs } = JSON.parse(text) ?? {};
+    const settings = { heartbeatIntervalMs, electionTimeoutMs };
+    return Object.values(settings).every((ms) => Number.isFinite(ms) && ms > 0)
+      ? settings
+      : undefined;
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
 }
 
 /** Passes on the database without its checksum. It is valid only if the promise resolves. */

@@ -3,7 +3,8 @@
 
 import { fromUtf8 } from '../../base/bytes.js';
 import { timeText } from '../../host/calendar.js';
-import { nameOf, subtree, type TreeNode, V2Tree } from './v2-tree.js';
+import { cleanPath } from '../../wire/http-target.js';
+import { KEYS_PATH, nameOf, subtree, type TreeNode, V2Tree } from './v2-tree.js';
 
 export interface ParsedTree {
   readonly tree: V2Tree;
@@ -31,7 +32,7 @@ export function parseTree(bytes: Uint8Array): ParsedTree | string {
     if (error instanceof SyntaxError) return 'it is not valid JSON';
     throw error;
   }
-  if (typeof store.CurrentIndex !== 'number') return 'it has no index';
+  if (!isIndex(store.CurrentIndex)) return 'it has no index';
   const tree = new V2Tree();
   tree.index = store.CurrentIndex;
   const pending = [fieldsOf(store.Root)];
@@ -41,6 +42,8 @@ export function parseTree(bytes: Uint8Array): ParsedTree | string {
       return 'it has an invalid node';
     for (const child of Object.values(fieldsOf(fields.Children))) pending.push(fieldsOf(child));
   }
+  const keys = tree.get(KEYS_PATH);
+  if (keys?.children === undefined || keys.expirationNs !== 0n) return 'it has an invalid node';
   const events = fieldsOf(fieldsOf(fieldsOf(store.WatcherHub).EventHistory).Queue);
   return { tree, isByGo: events.Size !== 0, carried: store.Carried };
 }
@@ -70,11 +73,15 @@ function fieldsOf(value: unknown): Record<string, unknown> {
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
 }
 
+function isIndex(value: unknown): value is number {
+  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
+}
+
 function nodeOf(fields: Record<string, unknown>): TreeNode | undefined {
   const { Path: path, CreatedIndex: createdIndex, ModifiedIndex: modifiedIndex } = fields;
   const { Value: value, ExpireTime: time } = fields;
   if (typeof path !== 'string' || typeof value !== 'string' || typeof time !== 'string') return;
-  if (typeof createdIndex !== 'number' || typeof modifiedIndex !== 'number') return;
+  if (!isIndex(createdIndex) || !isIndex(modifiedIndex) || path !== cleanPath(`/${path}`)) return;
   const expirationNs = parseExpiration(time);
   if (expirationNs === undefined) return;
   const children = fields.Children === null ? undefined : new Map<string, TreeNode>();
@@ -86,7 +93,9 @@ function parseExpiration(text: string): bigint | undefined {
   const [fraction = '.'] = /\.\d{1,9}/.exec(text) ?? [];
   const wholeMs = Date.parse(text.replace(fraction, ''));
   if (Number.isNaN(wholeMs)) return undefined;
-  return BigInt(wholeMs) * 1_000_000n + BigInt(fraction.slice(1).padEnd(9, '0'));
+  const timeNs = BigInt(wholeMs) * 1_000_000n + BigInt(fraction.slice(1).padEnd(9, '0'));
+  // A request has the time as an int64.
+  return timeNs === BigInt.asIntN(64, timeNs) ? timeNs : undefined;
 }
 
 function expirationText(timeNs: bigint): string {

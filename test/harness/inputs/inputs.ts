@@ -25,20 +25,39 @@ export function fuzz(
   passing: string,
   one: (random: Prng, place: number) => boolean,
 ): void {
-  const seeds = createPrng(SEED).stream(name);
-  const base = seeds.u32();
   let passed = 0;
-  for (let place = FIRST; place < FIRST + INPUTS; place++) {
-    try {
-      if (one(createPrng(base * 2 ** 20 + place), place)) passed++;
-    } catch (error) {
+  for (const [random, place] of inputsOf(name, INPUTS)) if (one(random, place)) passed++;
+  report({ name, passing, passed, count: INPUTS });
+}
+
+/** Like `fuzz`, for an asynchronous input that costs as much as `cost` ordinary ones. */
+export async function fuzzAsync(
+  name: string,
+  { passing, cost }: { readonly passing: string; readonly cost: number },
+  one: (random: Prng) => Promise<boolean>,
+): Promise<void> {
+  const count = Math.ceil(INPUTS / cost);
+  let passed = 0;
+  for (const [random] of inputsOf(name, count)) if (await one(random)) passed++;
+  report({ name, passing, passed, count });
+}
+
+/** Names the input at which the caller's loop ends early. */
+function* inputsOf(name: string, count: number): Generator<[Prng, number]> {
+  const base = createPrng(SEED).stream(name).u32();
+  let place = FIRST;
+  try {
+    for (; place < FIRST + count; place++) yield [createPrng(base * 2 ** 20 + place), place];
+  } finally {
+    if (place < FIRST + count)
       console.log(`SEED=${SEED} FUZZ_FIRST=${place} FUZZ_INPUTS=1 repeats it`);
-      throw error;
-    }
   }
-  const share = ((100 * passed) / INPUTS).toFixed(1);
-  console.log(`${name}: ran ${INPUTS} of ${INPUTS} inputs, ${share} % ${passing}`);
-  assert.ok(INPUTS < INPUTS_JUDGED || passed >= SHARE_MIN * INPUTS, `only ${share} % ${passing}`);
+}
+
+function report({ name, passing, passed, count }): void {
+  const share = ((100 * passed) / count).toFixed(1);
+  console.log(`${name}: ran ${count} of ${count} inputs, ${share} % ${passing}`);
+  assert.ok(count < INPUTS_JUDGED || passed >= SHARE_MIN * count, `only ${share} % ${passing}`);
 }
 
 const ODD_BYTES = [0x00, 0x01, 0x07, 0x08, 0x0a, 0x12, 0x22, 0x7f, 0x80, 0xfe, 0xff];
