@@ -113,6 +113,9 @@ async function settingsOf(name) {
         define: { 'import.meta.url': 'moduleUrl' },
         plugins: [separateBundle(/\/yaml-text\.js$/, './yaml-text.cjs'), INLINED_FILES],
       };
+    case 'etcdutl.cjs':
+    case 'snapshot-commands.cjs':
+      return { plugins: [INLINED_FILES] };
     case 'etcdctl.cjs':
       return {
         plugins: [separateBundle(/\/snapshot-commands\.js$/, './snapshot-commands.cjs')],

@@ -1,6 +1,7 @@
 // `salvage`: writes a snapshot from a damaged data directory, and prints what it lacks.
 
 import { dirname } from 'node:path';
+import type { Disk, DiskFile } from '../../host/host.js';
 import { BackupError } from '../../host/object-store.js';
 import { namesBelow } from '../../host/node/node-paths.js';
 import { KEY_RISKS } from '../../restore/salvage/affected-keys.js';
@@ -15,7 +16,7 @@ import { assertExists, diskWords, newHost } from './database-file.js';
 const RESULTS = {
   complete: { exitCode: 0, text: 'nothing was lost' },
   incomplete: { exitCode: 2, text: 'data was lost' },
-  unverified: { exitCode: 3, text: 'no loss was found, but it cannot be ruled out' },
+  unverified: { exitCode: 3, text: 'data may be lost or wrong' },
 };
 
 const SHOWN_KEYS_MAX = 50;
@@ -36,9 +37,14 @@ async function save(call: Call, target: string): Promise<SalvageReport> {
     throw badArguments('the snapshot must be a file outside the data and WAL directories');
   assertExists(host, call.flags.text('wal-dir') || memberDir);
   const path = `${target}.part`;
-  const taken = [target, path].find((each) => disk.stat(each) !== undefined);
-  if (taken) throw new Failure(ExitCode.error, `${taken} exists; remove it or choose another name`);
-  disk.open(path, { mode: 'create-new', permissions: 0o600 }).close();
+  if (disk.stat(target) !== undefined)
+    throw new Failure(ExitCode.error, `${target} exists; remove it or choose another name`);
+  // An interrupted run leaves its file, but not its lock.
+  if (disk.stat(path)?.kind === 'file') {
+    (await locked(disk, disk.open(path, { mode: 'read' }))).close();
+    disk.removeNow(path);
+  }
+  const part = await locked(disk, disk.open(path, { mode: 'create-new', permissions: 0o600 }));
   try {
     const options = { path, allowsAuthOff: call.flags.boolean('allow-auth-off') };
     const report = await withSurvey(call, 'salvage', (survey) => writeSnapshot(survey, options));
@@ -50,7 +56,16 @@ async function save(call: Call, target: string): Promise<SalvageReport> {
     throw error instanceof BackupError
       ? new Failure(ExitCode.error, diskWords(error.message))
       : error;
+  } finally {
+    part.close();
   }
+}
+
+async function locked(disk: Disk, file: DiskFile): Promise<DiskFile> {
+  const result = await new Promise((resolve) => disk.lock(file, (_error, each) => resolve(each)));
+  if (result !== 'busy') return file;
+  file.close();
+  throw new Failure(ExitCode.error, `another salvage is writing ${file.path}; choose another name`);
 }
 
 /** Keys are base64, as in etcd's other JSON output. An infinite revision becomes null. */

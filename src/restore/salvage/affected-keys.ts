@@ -8,6 +8,9 @@ import type { SurvivingLog } from './surviving-log.js';
 
 /** In the order of their likelihood. */
 export const KEY_RISKS = {
+  disputed: 'may be wrong or missing: the database and the WAL disagree',
+  rejected:
+    'may be wrong or missing: the replay rejects a write that an older etcd may have applied',
   missing: 'may be missing: named by lost data, and not in the snapshot',
   changed: 'probably stale or deleted: named by lost data, and not written since',
   replayed: 'may be wrong: a conditional write was replayed on incomplete data',

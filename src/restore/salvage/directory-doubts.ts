@@ -9,15 +9,23 @@ import { V2Store } from '../../server/v2-store/v2-store.js';
 import { KEYS_PATH } from '../../server/v2-store/v2-tree.js';
 import { readSnapshotFile } from '../../storage/snapshot-file.js';
 import { checkVerdict, readDamageVerdict } from '../../storage/verdict-file.js';
+import { AlarmType } from '../../wire/gen/etcdserverpb.js';
 import { type DirectorySurvey, snapFiles } from './directory-survey.js';
 
-export function directoryDoubts(directory: DirectorySurvey, { membership }: State): string[] {
-  const { host, paths } = directory;
+export function directoryDoubts(
+  directory: DirectorySurvey,
+  { membership, alarms }: State,
+): string[] {
+  const { host, paths, log } = directory;
   return [
     !readDamageVerdict(host.disk, paths) && checkVerdict(host.disk, paths),
     host.disk.stat(planPath(paths)) &&
       `a repair is unfinished, so ${paths.memberDir}/damaged-* may have more data; salvage that too`,
     foreignLog(directory),
+    alarms
+      .list(AlarmType.corrupt)
+      .some(({ memberId }) => [0n, log.memberId ?? memberId].includes(memberId)) &&
+      'a CORRUPT alarm says that the data of this member may differ from that of the others',
     !isAtLeast36(membership.clusterVersion()) &&
       mayHaveV2Keys(directory) &&
       'the v2 store may have keys, which a snapshot lacks unless etcdctl copy-v2 has copied them',

@@ -39,14 +39,7 @@ export function surveyDirectory(directory: Directory): DirectorySurvey {
   const checksums = readChecksumFile(host.disk, paths.checksumsPath, source.pagesCount);
   const [root = rootAt(source, 0), older] = rootsOf(source, checksums);
   const newest = new RootSurvey(root);
-  const loggedIndexes = metasOf(source).map((meta) => {
-    const stamp = readChecksumStamp(file, meta);
-    return loggedIndexOf(stamp, log.memberId ?? BigInt(stamp?.logOwner ?? 0));
-  });
-  if (loggedIndexes.length < 2)
-    loggedIndexes.push(savedLoggedIndex(host.disk, paths.checksumsPath, log.memberId ?? 0n));
-  const hasLogWitness = newest.index !== undefined || Math.max(...loggedIndexes) > 0;
-  const lastIndex = Math.max(log.lastIndex, log.commit, ...loggedIndexes);
+  const { lastIndex, hasLogWitness } = logReachOf(directory, log, newest);
   const short = `the WAL ends at entry ${log.lastIndex}, but had reached entry ${lastIndex}`;
   const damage = [
     ...databaseProblems(newest).map((problem) => ({ file: paths.dbPath, problem })),
@@ -58,6 +51,24 @@ export function surveyDirectory(directory: Directory): DirectorySurvey {
     ...snapFiles(directory, '.snap').flatMap((path) => snapshotDamage(host, path)),
   ];
   return { ...directory, hasLogWitness, log, newest, older, lastIndex, damage };
+}
+
+/** How far the WAL had reached, by its own records, the stamps and the checksum file. */
+function logReachOf(
+  { host, paths }: Directory,
+  log: SurvivingLog,
+  { root: { source }, index }: RootSurvey,
+): Pick<DirectorySurvey, 'lastIndex' | 'hasLogWitness'> {
+  const loggedIndexes = metasOf(source).map((meta) => {
+    const stamp = readChecksumStamp(source.file, meta);
+    return loggedIndexOf(stamp, log.memberId ?? BigInt(stamp?.logOwner ?? 0));
+  });
+  if (loggedIndexes.length < 2)
+    loggedIndexes.push(savedLoggedIndex(host.disk, paths.checksumsPath, log.memberId ?? 0n));
+  return {
+    lastIndex: Math.max(log.lastIndex, log.commit, ...loggedIndexes),
+    hasLogWitness: index !== undefined || Math.max(...loggedIndexes) > 0,
+  };
 }
 
 /** Newest first. */

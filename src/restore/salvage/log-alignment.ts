@@ -7,7 +7,7 @@ import { LISTED_MAX } from './damage.js';
 import type { KeyHistory } from './key-history.js';
 import { operationsOf, requestOf } from './logged-requests.js';
 import { fieldsOf, keyOf, type Position } from './stored-records.js';
-import type { SurvivingLog } from './surviving-log.js';
+import type { Span, SurvivingLog } from './surviving-log.js';
 
 /** Only the newest entries are compared, to bound the memory. */
 const ENTRIES_MAX = 1_000_000;
@@ -17,9 +17,11 @@ const AMBIGUOUS = 0;
 export interface Anchor {
   readonly revision: number;
   readonly index: number;
+  /** A Put request. One in a Txn often has no effect, and may resemble an older record. */
+  readonly isUnconditional: boolean;
 }
 
-export interface UnloggedPut extends Position {
+export interface KeyAt extends Position {
   readonly key: string;
 }
 
@@ -27,20 +29,20 @@ export interface Alignment {
   /** In revision order. */
   readonly anchors: readonly Anchor[];
   /** The newest stored puts that no entry has. */
-  readonly unlogged: readonly UnloggedPut[];
-  /** Whether every entry that the database has applied was compared, from its creation on. */
-  readonly isExhaustive: boolean;
-  readonly isMostlyLogged: boolean;
+  readonly unlogged: readonly KeyAt[];
+  /** Those of them whose entry the WAL should have. */
+  readonly contradicted: readonly KeyAt[];
+  /** Whether the WAL has every entry that the database has applied, and most of its puts. */
+  readonly isLogComplete: boolean;
 }
 
 /** Makes one pass over the records of `history`. */
 export function align(history: KeyHistory, log: SurvivingLog): Alignment {
-  const { indexes, keyFilter, reusedKeys, isExhaustive } = readPuts(
-    log,
-    history.survey.index ?? log.lastIndex,
-  );
+  const to = history.survey.index ?? log.lastIndex;
+  const from = Math.max(1, to - ENTRIES_MAX);
+  const { indexes, keyFilter, reusedKeys, putIndexes } = readPuts(log, { from, to });
   const anchors = new Map<number, Anchor>();
-  const unlogged: UnloggedPut[] = [];
+  const unlogged: KeyAt[] = [];
   let balance = 0;
   for (const { main, sub, isTombstone, bytes } of history.records('comparing with the WAL')) {
     if (isTombstone || bytes.length === 0) continue;
@@ -57,11 +59,27 @@ export function align(history: KeyHistory, log: SurvivingLog): Alignment {
       if (!reusedKeys.has(key)) unlogged.push({ main, sub, key });
       if (unlogged.length === 2 * LISTED_MAX) unlogged.splice(0, LISTED_MAX);
     } else if (anchors.delete(hash)) indexes.set(hash, AMBIGUOUS);
-    else if (index !== AMBIGUOUS) anchors.set(hash, { revision: main, index });
+    else if (index !== AMBIGUOUS)
+      anchors.set(hash, { revision: main, index, isUnconditional: putIndexes.has(index) });
   }
+  const found = [...anchors.values()];
   // The newest puts were not read, so a record may be logged after all.
-  if (indexes.size > PUTS_MAX) unlogged.length = 0;
-  return { anchors: [...anchors.values()], unlogged, isExhaustive, isMostlyLogged: balance >= -1 };
+  if (indexes.size > PUTS_MAX)
+    return { anchors: found, unlogged: [], contradicted: [], isLogComplete: false };
+  const isFromStart = log.startsEmpty && from === 1;
+  const starts = found.filter(({ isUnconditional }) => isUnconditional);
+  const isCovered = ({ main }: KeyAt): boolean => {
+    const first = starts[countUpTo(starts, main) - 1]?.index ?? (isFromStart ? 1 : 0);
+    const last = found.at(countUpTo(found, main))?.index ?? to;
+    return log.missing({ from: first, to: last }).length === 0;
+  };
+  const isLogComplete = isFromStart && log.missing({ from, to }).length === 0 && balance >= -1;
+  return { anchors: found, unlogged, contradicted: unlogged.filter(isCovered), isLogComplete };
+}
+
+function countUpTo(anchors: readonly Anchor[], main: number): number {
+  const at = anchors.findIndex(({ revision }) => revision > main);
+  return at < 0 ? anchors.length : at;
 }
 
 interface LoggedPuts {
@@ -70,18 +88,21 @@ interface LoggedPuts {
   readonly keyFilter: Uint8Array;
   /** Keys that were put with their previous value. */
   readonly reusedKeys: ReadonlySet<string>;
-  readonly isExhaustive: boolean;
+  /** The entries that are Put requests. */
+  readonly putIndexes: ReadonlySet<number>;
 }
 
-function readPuts(log: SurvivingLog, to: number): LoggedPuts {
+function readPuts(log: SurvivingLog, { from, to }: Span): LoggedPuts {
   const indexes = new Map<number, number>();
   const keyFilter = new Uint8Array(2 ** 20);
   const reusedKeys = new Set<string>();
-  const span = { from: Math.max(1, to - ENTRIES_MAX), to };
+  const putIndexes = new Set<number>();
   // Later entries count too, because the stored index may be what is damaged.
-  for (const entry of log.entries({ ...span, to: log.lastIndex })) {
-    if (indexes.size > PUTS_MAX) return { indexes, keyFilter, reusedKeys, isExhaustive: false };
-    for (const { key, value, ignoreValue } of operationsOf(requestOf(entry)).puts) {
+  for (const entry of log.entries({ from, to: log.lastIndex })) {
+    if (indexes.size > PUTS_MAX) break;
+    const request = requestOf(entry);
+    if (request.put) putIndexes.add(entry.index);
+    for (const { key, value, ignoreValue } of operationsOf(request).puts) {
       const keyCrc = crc32c(0, fromLatin1(key));
       keyFilter[keyCrc >>> 12] = 1;
       const hash = hashOf(keyCrc, value);
@@ -90,8 +111,7 @@ function readPuts(log: SurvivingLog, to: number): LoggedPuts {
       else indexes.set(hash, isUnique ? entry.index : AMBIGUOUS);
     }
   }
-  const isExhaustive = log.startsEmpty && span.from === 1 && log.missing(span).length === 0;
-  return { indexes, keyFilter, reusedKeys, isExhaustive };
+  return { indexes, keyFilter, reusedKeys, putIndexes };
 }
 
 /** 52 bits. */

@@ -13,7 +13,7 @@ import type { Entry } from '../../wire/gen/raftpb.js';
 import type { KeyHistory } from './key-history.js';
 import type { Anchor } from './log-alignment.js';
 import { changesAccess, operationsOf, requestOf } from './logged-requests.js';
-import { applyEntries, type Content, createDatabase } from './new-database.js';
+import { applyEntries, type Content, createDatabase, recordsFrom } from './new-database.js';
 import type { RootSurvey } from './root-survey.js';
 import { fieldsOf, keyOf, type Position, type StoredRecord } from './stored-records.js';
 import type { Span, SurvivingLog } from './surviving-log.js';
@@ -179,6 +179,7 @@ function accessOf({ buckets }: RootSurvey): Content['buckets'] {
   return access.set('auth', new Map(access.get('auth')).set('authRevision', u64BigEndian(1)));
 }
 
+/** Returns nothing if an older etcd may have written more, and no later record could show it. */
 async function replay(
   host: Host,
   window: Window,
@@ -192,15 +193,11 @@ async function replay(
     compaction: { key: 'finishedCompactRev', revision: window.from - 1 },
   });
   try {
-    await applyEntries(database, window.entries);
-    const records: StoredRecord[] = [];
-    database.state.backend.scanRevisions(
-      { main: window.from, sub: 0 },
-      undefined,
-      (main, sub, isTombstone, value) =>
-        records.push({ main, sub, isTombstone, bytes: new Uint8Array(value) }) > 0,
-    );
-    return records;
+    let isCertain = true;
+    await applyEntries(database, window.entries, () => {
+      isCertain = Number.isFinite(window.to);
+    });
+    return isCertain ? [...recordsFrom(database.state.backend, window.from)] : [];
   } finally {
     database.abandon();
   }

@@ -21,6 +21,8 @@ export interface Operations {
   readonly puts: PutRequest[];
   readonly deletes: KeyRange[];
   readonly compares: KeyRange[];
+  /** Of the ranges that name one. */
+  readonly readRevisions: number[];
 }
 
 /** Empty for an entry that is not a v3 request. */
@@ -37,13 +39,18 @@ export function requestOf(entry: Entry): InternalRaftRequest {
 }
 
 export function operationsOf({ put, deleteRange, txn }: InternalRaftRequest): Operations {
-  const operations: Operations = { puts: [], deletes: [], compares: [] };
+  const operations: Operations = { puts: [], deletes: [], compares: [], readRevisions: [] };
   if (put) operations.puts.push(put);
   if (deleteRange) operations.deletes.push(deleteRange);
   const txns: TxnRequest[] = txn ? [txn] : [];
   for (const { compare, success, failure } of txns) {
     for (const range of compare) operations.compares.push(range);
-    for (const { requestPut, requestDeleteRange, requestTxn } of [...success, ...failure]) {
+    for (const { requestRange, requestPut, requestDeleteRange, requestTxn } of [
+      ...success,
+      ...failure,
+    ]) {
+      if (requestRange && requestRange.revision > 0)
+        operations.readRevisions.push(requestRange.revision);
       if (requestPut) operations.puts.push(requestPut);
       if (requestDeleteRange) operations.deletes.push(requestDeleteRange);
       if (requestTxn) txns.push(requestTxn);

@@ -13,13 +13,16 @@ import { openBackend } from '../../storage/backend/backend-open.js';
 import { newFileImage } from '../../storage/bolt/page.js';
 import { encodeRevision } from '../../storage/revision-key.js';
 import { compactionRevision } from '../../storage/schema.js';
-import { type Entry, EntryType } from '../../wire/gen/raftpb.js';
+import type { Entry } from '../../wire/gen/raftpb.js';
 import { OfflineState } from '../offline-state.js';
 import type { OnProgress } from './damage.js';
+import { requestOf } from './logged-requests.js';
 import type { StoredRecord } from './stored-records.js';
+import { mayDependOnVersion, mayHaveSucceeded } from './version-differences.js';
 
 const BATCH_BYTES = 4 * 1_048_576;
 const ENTRY_OVERHEAD_BYTES = 256;
+const PAGE_RECORDS = 32;
 
 /** A restore replaces the membership. */
 export const SALVAGED_BUCKETS = BUCKETS.filter((name) => !/^(key|members)/.test(name));
@@ -34,7 +37,7 @@ export interface Content {
   };
 }
 
-/** `open` opens the same, initially empty file each time. Nothing is synced. */
+/** `open` opens the same file each time, whose content is replaced. Nothing is synced. */
 export async function createDatabase(
   host: Host,
   open: () => DiskFile,
@@ -58,26 +61,57 @@ export async function createDatabase(
   }
 }
 
+/** `onRejected` receives each entry that has no effect here, but may have had one in an older etcd. */
 export async function applyEntries(
   database: OfflineState,
   entries: Iterable<Entry>,
+  onRejected: (entry: Entry) => void,
 ): Promise<void> {
+  const { state } = database;
+  const changesCount = (): number => database.revision + state.auth.revision;
   let batch: ChangeRecord[] = [];
   let sizeBytes = 0;
-  for (const { type, term, data = EMPTY_BYTES } of entries) {
-    const request = type === EntryType.confChange ? EMPTY_BYTES : data;
-    batch.push({ term, data: request, revision: 0, timeMs: 0 });
-    sizeBytes += data.length + ENTRY_OVERHEAD_BYTES;
-    if (sizeBytes < BATCH_BYTES) continue;
-    await database.apply(batch);
+  const flush = async (): Promise<void> => {
+    if (batch.length > 0) await database.apply(batch);
     batch = [];
     sizeBytes = 0;
+  };
+  for (const entry of entries) {
+    const { type, term, data = EMPTY_BYTES } = entry;
+    const request = requestOf(entry);
+    const isObserved = mayDependOnVersion(request);
+    if (isObserved || sizeBytes >= BATCH_BYTES) await flush();
+    // A restore replaces the membership, so no limit on learners matters either.
+    batch.push({ term, data: type ? EMPTY_BYTES : data, revision: 0, timeMs: 0 });
+    sizeBytes += data.length + ENTRY_OVERHEAD_BYTES;
+    if (!isObserved) continue;
+    const earlierCount = changesCount();
+    await flush();
+    if (changesCount() === earlierCount && mayHaveSucceeded(state, request)) onRejected(entry);
   }
-  await database.apply(batch);
+  await flush();
+}
+
+/** Copies the records from a revision on, a few at a time. */
+export function* recordsFrom(backend: Backend, revision: number): Generator<StoredRecord> {
+  for (let from = { main: revision, sub: 0 }; ; ) {
+    const records: StoredRecord[] = [];
+    backend.scanRevisions(
+      from,
+      undefined,
+      (main, sub, isTombstone, value) =>
+        records.push({ main, sub, isTombstone, bytes: new Uint8Array(value) }) < PAGE_RECORDS,
+    );
+    const last = records.at(-1);
+    if (last === undefined) return;
+    yield* records;
+    from = { main: last.main, sub: last.sub + 1 };
+  }
 }
 
 /** Returns the revision of the database. */
 function write(host: Host, file: DiskFile, content: Content): Promise<number> {
+  file.truncateNow(0);
   file.writeNow(newFileImage(NEW_PAGE_BYTES), 0);
   const options = { path: file.path, file, logger, cacheBytes: BATCH_BYTES, unsafeNoSync: true };
   return new Promise((resolve, onFatal) =>

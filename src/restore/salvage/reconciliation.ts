@@ -3,43 +3,42 @@
 import { type Damage, keyText } from './damage.js';
 import type { DirectorySurvey } from './directory-survey.js';
 import { KeyHistory } from './key-history.js';
-import { align, type Anchor, type UnloggedPut } from './log-alignment.js';
+import { type Alignment, align, type Anchor, type KeyAt } from './log-alignment.js';
 import { findPatches, type Patch } from './log-patches.js';
 import type { Span } from './surviving-log.js';
 
 export interface Reconciliation {
   readonly history: KeyHistory;
-  /** The WAL has everything that the database has applied, so the database is not needed. */
-  readonly isLogComplete: boolean;
   readonly anchors: readonly Anchor[];
   readonly patches: readonly Patch[];
   /** What the patches leave. */
   readonly gaps: readonly Span[];
-  /** Records that the WAL proves wrong. */
-  readonly wrong: readonly Damage[];
+  /** Records that the WAL proves wrong, and that the patches replace. */
+  readonly corrected: readonly KeyAt[];
+  /** Records that the WAL contradicts, and that stay. */
+  readonly disputed: readonly KeyAt[];
 }
 
+/** Checksums excuse no record, because they may have been taken after the damage. */
 export async function reconcile(
-  { host, log, paths }: DirectorySurvey,
+  { host, log }: DirectorySurvey,
   history: KeyHistory,
+  { anchors, unlogged, contradicted }: Alignment,
 ): Promise<Reconciliation> {
-  const { verification } = history.survey;
-  const { anchors, unlogged, isExhaustive, isMostlyLogged } = align(history, log);
-  const isVerified = verification === 'intact' || verification === 'located';
-  const isLogComplete = isExhaustive && (isVerified ? unlogged.length === 0 : isMostlyLogged);
-  const describe = ({ main, key }: UnloggedPut): Damage => ({
-    file: paths.dbPath,
-    problem: `revision ${main} of key ${keyText(key)} differs from the WAL`,
-  });
-  const result = { history, isLogComplete, anchors };
-  if (isLogComplete) return { ...result, patches: [], gaps: [], wrong: unlogged.map(describe) };
-  const suspects = isVerified ? [] : unlogged;
-  const patches = await findPatches({ host, history, log, anchors, suspects });
+  const patches = await findPatches({ host, history, log, anchors, suspects: unlogged });
   const isPatched = ({ from, to }: Span): boolean =>
     patches.some((patch) => patch.from <= from && to <= patch.to);
   const gaps = history.gaps.filter((gap) => !isPatched(gap));
-  const wrong = suspects.filter(({ main }) => isPatched({ from: main, to: main })).map(describe);
-  return { ...result, patches, gaps, wrong };
+  const corrected = unlogged.filter(({ main }) => isPatched({ from: main, to: main }));
+  const disputed = contradicted.filter((record) => !corrected.includes(record));
+  return { history, anchors, patches, gaps, corrected, disputed };
+}
+
+export function wrongRecords({ paths }: DirectorySurvey, records: readonly KeyAt[]): Damage[] {
+  return records.map(({ main, key }) => ({
+    file: paths.dbPath,
+    problem: `revision ${main} of key ${keyText(key)} differs from the WAL`,
+  }));
 }
 
 interface Findings {
@@ -57,6 +56,11 @@ export async function findDamage(survey: DirectorySurvey): Promise<Findings> {
   const hasChecksums = Number.isNaN(digest) ? undefined : digest !== undefined;
   if (newest.verification === 'intact' || newest.verification === 'located')
     return { damage, hasChecksums, wrong: [] };
-  const { wrong } = await reconcile(survey, new KeyHistory(newest, { usesOrphans: false }));
+  const history = new KeyHistory(newest, { usesOrphans: false });
+  const alignment = align(history, survey.log);
+  const records = alignment.isLogComplete
+    ? alignment.unlogged
+    : (await reconcile(survey, history, alignment)).corrected;
+  const wrong = wrongRecords(survey, records);
   return { damage: [...damage, ...wrong], hasChecksums, wrong };
 }

@@ -1,14 +1,21 @@
-// Decides what a salvaged snapshot is made of, and what it will lack. Nothing here writes.
+// Decides what a salvaged snapshot is made of, and what it will lack. It writes only a scratch file.
+//
+// The database is the source, and the WAL fills its gaps. A replay of a complete WAL replaces it only if
+// every difference between the two is proven to be damage to the database. Other differences are reported.
 
-import type { Damage } from './damage.js';
+import type { DiskFile } from '../../host/host.js';
+import { type Damage, LISTED_MAX } from './damage.js';
 import type { DirectorySurvey } from './directory-survey.js';
 import { KeyHistory } from './key-history.js';
-import type { Anchor } from './log-alignment.js';
+import { align, type KeyAt } from './log-alignment.js';
 import { patched } from './log-patches.js';
 import { type Content, SALVAGED_BUCKETS } from './new-database.js';
-import { type Reconciliation, reconcile } from './reconciliation.js';
+import { type Reconciliation, reconcile, wrongRecords } from './reconciliation.js';
 import type { RootChoice } from './root-choice.js';
+import { comparePositions } from './stored-records.js';
 import type { Span } from './surviving-log.js';
+import { type Trial, tryReplay } from './trial-replay.js';
+import { hasOlderMembers } from './version-differences.js';
 
 export interface Gap extends Span {
   /** The entries that may have written these revisions. */
@@ -22,8 +29,8 @@ export interface SalvagePlan {
   readonly indexes: Span;
   /** The buckets other than `key` have applied the entries up to this one. */
   readonly appliedIndex: number;
-  /** Where the database was, if the WAL is replayed instead. */
-  readonly expected?: Anchor | undefined;
+  /** The database has confirmed the effect of the entries up to this one. */
+  readonly confirmedIndex: number;
   readonly gaps: readonly Gap[];
   readonly incompleteBuckets: readonly string[];
   /** A key that was last changed up to this revision may have a lost change. */
@@ -32,57 +39,100 @@ export interface SalvagePlan {
   readonly legibleKeys: readonly string[];
   readonly hasUnlocatedDamage: boolean;
   readonly wrong: readonly Damage[];
+  /** The database and the WAL disagree on these keys, and neither is proven right. */
+  readonly disputedKeys: readonly string[];
   readonly repairs: readonly string[];
   /** Why the content is not proven right. */
   readonly doubts: readonly string[];
 }
 
-const NO_LOSS = {
-  gaps: [],
-  incompleteBuckets: [],
-  staleRevision: 0,
-  legibleKeys: [],
-  hasUnlocatedDamage: false,
-  repairs: [],
-  doubts: [],
-};
-
+/** `openScratch` opens a file whose content may be replaced. */
 export async function planSalvage(
   directory: DirectorySurvey,
   choice: RootChoice,
+  openScratch: () => DiskFile,
 ): Promise<SalvagePlan> {
-  const { survey, lastIndex } = choice;
-  let result = await reconcile(directory, new KeyHistory(survey, { usesOrphans: false }));
-  const isSound = survey.verification === 'intact' && survey.damage.length === 0;
+  const { log } = directory;
+  const { survey } = choice;
+  const history = new KeyHistory(survey, { usesOrphans: false });
+  const alignment = align(history, log);
+  if (survey.index === undefined && history.lastRevision === 1 && log.startsEmpty)
+    return planFromLog(directory, choice, undefined);
+  const trial = alignment.isLogComplete
+    ? await tryReplay(directory, history, openScratch)
+    : undefined;
+  if (trial && isReplayBetter(directory, history, trial, alignment.unlogged))
+    return planFromLog(directory, choice, trial);
+  let result = await reconcile(directory, history, alignment);
   const widened = new KeyHistory(survey, { usesOrphans: result.gaps.length > 0 });
   if (result.gaps.some((gap) => widened.hasOrphansIn(gap)))
-    result = await reconcile(directory, widened);
-  const hasNothing = survey.index === undefined && result.history.lastRevision === 1;
-  const isLogBetter = result.isLogComplete
-    ? !isSound || result.history.gaps.length > 0
-    : hasNothing && directory.log.startsEmpty;
-  if (!isLogBetter) return planFromDatabase(choice, result);
+    result = await reconcile(directory, widened, align(widened, log));
+  return planFromDatabase(directory, choice, result, trial);
+}
+
+function isReplayBetter(
+  { log }: DirectorySurvey,
+  { survey, gaps }: KeyHistory,
+  trial: Trial,
+  unlogged: readonly KeyAt[],
+): boolean {
+  const { hasSameRevision, changed, unmatched, settings } = trial;
+  const { verification, damage } = survey;
+  if (verification === 'unlocated' && !trial.hasRejections) return true;
+  // No version of etcd stores a key and value that no entry has.
+  const isProvenWrong = (record: KeyAt): boolean =>
+    unlogged.some((each) => comparePositions(each, record) === 0);
+  if (hasSameRevision && unmatched.length + settings.length === 0 && changed.every(isProvenWrong))
+    return (
+      changed.length + gaps.length + damage.length > 0 ||
+      trial.index !== survey.index ||
+      verification === 'unlocated'
+    );
+  return verification === 'no-checksums' && !hasOlderMembers(log);
+}
+
+function planFromLog(
+  directory: DirectorySurvey,
+  { survey, lastIndex }: RootChoice,
+  trial: Trial | undefined,
+): SalvagePlan {
+  // A database that fails its total checksum is no witness against the replay.
+  const witness = survey.verification === 'unlocated' ? undefined : trial;
+  const disputedKeys = witness?.unmatched.map(({ key }) => key) ?? [];
+  const isDisputed = disputedKeys.length > 0 || witness?.hasSameRevision === false;
+  const settings = witness?.settings ?? [];
   return {
-    ...NO_LOSS,
     source: 'an empty database',
     content: { buckets: new Map(), records: [] },
     indexes: { from: 1, to: lastIndex },
     appliedIndex: 0,
-    expected: endOf(result.history),
-    wrong: result.wrong,
+    confirmedIndex: trial?.index ?? 0,
+    gaps: [],
+    incompleteBuckets: [],
+    staleRevision: 0,
+    legibleKeys: [],
+    hasUnlocatedDamage: false,
+    wrong: [
+      ...wrongRecords(directory, trial?.changed.slice(0, LISTED_MAX) ?? []),
+      ...settings.map((name) => ({
+        file: directory.paths.dbPath,
+        problem: `${name} differs from the WAL`,
+      })),
+    ],
+    disputedKeys,
+    repairs: [],
+    doubts: isDisputed ? [`${DISAGREEMENT}; the snapshot follows the WAL`] : [],
   };
 }
 
-function endOf({ survey, gaps, lastRevision }: KeyHistory): Anchor | undefined {
-  const { index, verification, compactRevision } = survey;
-  const revision = Math.max(lastRevision, compactRevision, gaps.at(-1)?.to ?? 0);
-  if (index === undefined || verification === 'unlocated' || !Number.isFinite(revision)) return;
-  return { index, revision };
-}
-
-function planFromDatabase(choice: RootChoice, result: Reconciliation): SalvagePlan {
-  const { survey, name, lastIndex } = choice;
-  const { history, patches, anchors, wrong } = result;
+function planFromDatabase(
+  directory: DirectorySurvey,
+  { survey, name, lastIndex }: RootChoice,
+  result: Reconciliation,
+  trial: Trial | undefined,
+): SalvagePlan {
+  const { history, patches, anchors, corrected, disputed } = result;
+  const differing = trial ? [...trial.changed, ...trial.unmatched] : disputed;
   const appliedIndex = survey.index ?? 0;
   const gaps = result.gaps.map(({ from, to }) => {
     const first = anchors.findLast(({ revision }) => revision < from)?.index ?? 0;
@@ -109,14 +159,16 @@ function planFromDatabase(choice: RootChoice, result: Reconciliation): SalvagePl
     },
     indexes: { from, to: lastIndex },
     appliedIndex,
+    confirmedIndex: 0,
     gaps,
     incompleteBuckets: SALVAGED_BUCKETS.filter((bucket) => survey.incompleteBuckets.has(bucket)),
     staleRevision: Math.max(isCompacted ? 0 : revision, revived),
     legibleKeys: survey.damage.flatMap(({ keys }) => keys),
     hasUnlocatedDamage: survey.verification === 'unlocated',
-    wrong,
+    wrong: wrongRecords(directory, corrected),
+    disputedKeys: differing.map(({ key }) => key),
     repairs: repairsOf(result),
-    doubts: doubtsOf(result),
+    doubts: doubtsOf(result, trial, differing),
   };
 }
 
@@ -133,10 +185,20 @@ function repairsOf({ history, patches }: Reconciliation): string[] {
 export const NO_CHECKSUMS =
   'the database has no checksums, so its values cannot be verified except against the WAL';
 
-function doubtsOf({ history, patches }: Reconciliation): string[] {
+const DISAGREEMENT = 'the database and the WAL disagree';
+
+function doubtsOf(
+  { history, patches }: Reconciliation,
+  trial: Trial | undefined,
+  differing: readonly KeyAt[],
+): string[] {
   const open = patches.find(({ to }) => !Number.isFinite(to));
+  const isDisputed = differing.length > 0 || trial?.hasSameRevision === false;
+  const settings = trial?.settings.slice(0, LISTED_MAX) ?? [];
   return [
-    history.survey.verification === 'no-checksums' && NO_CHECKSUMS,
+    isDisputed && `${DISAGREEMENT}; the snapshot follows the database`,
+    ...settings.map((name) => `${DISAGREEMENT} on ${name}; the snapshot follows the database`),
+    history.survey.verification === 'no-checksums' && !trial && NO_CHECKSUMS,
     history.orphanRevision > 0 &&
       `some records up to revision ${history.orphanRevision} come from unreferenced pages`,
     open !== undefined && `no later record confirms the revisions rebuilt from ${open.from} on`,

@@ -9,6 +9,7 @@ import { BackupError } from '../../host/object-store.js';
 import type { State } from '../../server/state/state.js';
 import { readMeta } from '../../storage/bolt/meta.js';
 import { encodeConfState, migrateStorage } from '../../storage/schema.js';
+import type { InternalRaftRequest } from '../../wire/gen/etcdserverpb.js';
 import { type Entry, newConfState } from '../../wire/gen/raftpb.js';
 import type { OfflineState } from '../offline-state.js';
 import { type AffectedKey, AffectedKeys, type KeyRisk } from './affected-keys.js';
@@ -23,13 +24,13 @@ import { planSalvage, type SalvagePlan } from './salvage-plan.js';
 import type { Span } from './surviving-log.js';
 
 export interface SalvageOptions {
-  /** An empty file, which becomes the snapshot. */
+  /** An existing file, which becomes the snapshot. */
   readonly path: string;
   readonly allowsAuthOff: boolean;
 }
 
 export interface SalvageReport {
-  /** `unverified`: no loss was found, but `doubts` says why none can be ruled out. */
+  /** `unverified`: no loss is proven, but `doubts` says why there may be one. */
   readonly result: 'complete' | 'unverified' | 'incomplete';
   readonly revision: number;
   readonly keyCount: number;
@@ -63,7 +64,7 @@ export async function salvage(
   );
   let database: OfflineState | undefined;
   try {
-    const plan = await planSalvage(directory, chooseRoot(directory, received));
+    const plan = await planSalvage(directory, chooseRoot(directory, received), open);
     database = await createDatabase(host, open, plan.content, directory.progress);
     const report = await new Completion(directory, plan, database).run(options);
     await database.close();
@@ -86,7 +87,8 @@ class Completion {
   private staleRevision: number;
   private hasLoss: boolean;
   private replayedEntries = 0;
-  private divergence: string | undefined;
+  /** The first entry that only an older etcd may have applied. */
+  private rejectedIndex: number | undefined;
 
   constructor(directory: DirectorySurvey, plan: SalvagePlan, database: OfflineState) {
     this.directory = directory;
@@ -100,6 +102,7 @@ class Completion {
   async run({ allowsAuthOff }: SalvageOptions): Promise<SalvageReport> {
     const { database, plan, keys } = this;
     const { log, paths, progress, hasLogWitness } = this.directory;
+    for (const key of plan.disputedKeys) keys.add({ key }, 'disputed');
     await this.replay();
     if (this.hasLoss && database.revision === 1)
       throw new BackupError(`no key can be salvaged from ${paths.dataDir}`);
@@ -119,20 +122,26 @@ class Completion {
 
   private async replay(): Promise<void> {
     let { from } = this.plan.indexes;
-    const { expected } = this.plan;
-    if (expected !== undefined) {
-      await applyEntries(this.database, this.entries({ from, to: expected.index }));
-      from = expected.index + 1;
-      if (this.database.revision !== expected.revision)
-        this.divergence = `the WAL leads to revision ${this.database.revision} where the database had ${expected.revision}`;
-    }
     for (const gap of this.missingEntries) {
-      await applyEntries(this.database, this.entries({ from, to: gap.from - 1 }));
+      await this.apply({ from, to: gap.from - 1 });
       this.staleRevision = this.database.revision;
       this.hasLoss = true;
       from = gap.to + 1;
     }
-    await applyEntries(this.database, this.entries({ from, to: this.plan.indexes.to }));
+    await this.apply({ from, to: this.plan.indexes.to });
+  }
+
+  private apply(span: Span): Promise<void> {
+    return applyEntries(this.database, this.entries(span), (entry) => {
+      if (entry.index <= this.plan.confirmedIndex) return;
+      this.rejectedIndex ??= entry.index;
+      this.addWritten(requestOf(entry), 'rejected');
+    });
+  }
+
+  private addWritten(request: InternalRaftRequest, risk: KeyRisk): void {
+    const { puts, deletes } = operationsOf(request);
+    for (const range of [...puts, ...deletes]) this.keys.add(range, risk);
   }
 
   private *entries(span: Span): Generator<Entry> {
@@ -140,14 +149,11 @@ class Completion {
     for (const entry of this.directory.log.entries(span)) {
       const total = indexes.to - indexes.from + 1;
       this.directory.progress('replaying the WAL', entry.index - indexes.from, total);
-      const request = this.hasLoss ? requestOf(entry) : undefined;
+      const request = this.hasLoss || this.rejectedIndex ? requestOf(entry) : undefined;
       if (request && entry.index <= appliedIndex && changesAccess(request)) continue;
-      if (request && isConditional(request)) {
-        const { puts, deletes } = operationsOf(request);
-        for (const range of [...puts, ...deletes]) this.keys.add(range, 'replayed');
-      }
       this.replayedEntries++;
       yield entry;
+      if (request && isConditional(request)) this.addWritten(request, 'replayed');
     }
   }
 
@@ -163,8 +169,9 @@ class Completion {
       openEnd && `${openEnd}, so writes after entry ${this.plan.indexes.to} may be lost`,
       this.directory.hasLogWitness ? undefined : 'nothing proves that the WAL has kept its end',
       ...directoryDoubts(this.directory, this.database.state),
-      this.divergence,
-    ].filter((doubt) => doubt !== undefined);
+      this.rejectedIndex &&
+        `the replay rejects entry ${this.rejectedIndex}, which etcd 3.6 or older may have applied`,
+    ].filter((doubt) => typeof doubt === 'string');
   }
 
   private report(authentication: Authentication): SalvageReport {

@@ -1,6 +1,6 @@
 // A host and a file whose callbacks run inside the caller's error boundary.
 
-import type { DiskFile, Host, Jobs, SliceResult, Timers } from '../../host/host.js';
+import type { DiskFile, Host, Jobs, Passwords, SliceResult, Timers } from '../../host/host.js';
 
 /** Runs the step, unless an earlier one has failed. */
 type Guard = (step: () => void) => void;
@@ -21,7 +21,12 @@ export function guardedHost(host: Host, guard: Guard): Host {
         return result;
       }),
   };
-  return { ...host, timers, jobs };
+  const passwords: Passwords = {
+    ...host.passwords,
+    hash: (password, cost, done) =>
+      host.passwords.hash(password, cost, (hash) => guard(() => done(hash))),
+  };
+  return { ...host, timers, jobs, passwords };
 }
 
 /** It may be closed more than once, because a failure leaves open who owns it. */
