@@ -41,7 +41,7 @@ export function numberedPuts(from, to) {
   return Array.from({ length: to - from + 1 }, (_, i) => numbered(from + i));
 }
 
-export function entryOf(index, request, term = 1) {
+function entryOf(index, request, term = 1) {
   const data = messages.encodeInternalRaftRequest(messages.newInternalRaftRequest(request));
   return { type: EntryType.normal, term, index, data };
 }
@@ -199,7 +199,7 @@ export class SalvageWorld {
  * A directory whose WAL has `requests` from entry `firstIndex` on, and whose database has applied `stored`.
  * `truth` is the result of `applied`: what the cluster did.
  */
-export async function specimenOf(requests, options = {}) {
+async function specimenOf(requests, options = {}) {
   const { applied = requests, stored = applied, firstIndex = 1, version } = options;
   const world = new SalvageWorld();
   await world.writeDatabase(entriesOf(applied, version));
@@ -249,7 +249,7 @@ export function testSalvages(test, rows) {
 
 /** Builds the specimen at its first use. */
 export function lazySpecimen(requests, options) {
-  let specimen;
+  let specimen: ReturnType<typeof specimenOf> | undefined;
   return () => {
     specimen ??= specimenOf(requests, options);
     return specimen;

@@ -1,4 +1,4 @@
-// `npm run search`: runs every simulation on fresh seeds for a given time, and lists the commands that
+// `npm run search`: runs every simulation and fuzzer on fresh seeds for a given time, and lists the commands that
 // replay its failures. The simulations get equal shares of the time, and each runs at least once.
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -17,6 +17,8 @@ const USAGE = `Usage: npm run search -- [--minutes N] [--only WORDS]
 const BLOCK_SECONDS_MAX = 60;
 /** Longer than the simulator's own timeout, which names the seed. */
 const TIMEOUT_MS = 20 * 60_000;
+/** Keeps each fuzzer within a block. An input depends only on the seed and its position. */
+const { FUZZ_INPUTS = '50000' } = process.env;
 /** Their random parts only call simulations of the catalog. */
 const COVERED_TESTS = /seed-blocks|migration-continuity/;
 
@@ -49,7 +51,7 @@ function ofTestFile(file) {
 }
 
 function allSimulations() {
-  const seededTests = testFiles('test/simulation', 'test/scenarios').filter(
+  const seededTests = testFiles('test/simulation', 'test/scenarios', 'test/fuzz').filter(
     (file) => !COVERED_TESTS.test(file) && /\bSEED\b/.test(readFileSync(join(ROOT, file), 'utf8')),
   );
   return [...Object.keys(SIMULATIONS).map(ofCatalog), DRILL, ...seededTests.map(ofTestFile)];
@@ -64,7 +66,7 @@ async function runOnce({ name, run }, seconds) {
     name: `${name}, seed ${seed}`,
     command: process.execPath,
     args,
-    env: { SEED: String(seed) },
+    env: { SEED: String(seed), FUZZ_INPUTS },
     timeoutMs: TIMEOUT_MS,
     onOutput: (text) => {
       failures = text.match(/^FAILED: .*/gm);

@@ -20,7 +20,6 @@ import {
   PATHS,
   putOf,
   SalvageWorld,
-  segmentOf,
   segmentPath,
   testSalvages,
   txnOf,

@@ -22,6 +22,7 @@ import { Envelope } from '../../../src/storage/archive/envelope.js';
 import {
   baseName,
   markerName,
+  type Segment,
   segmentName,
   startName,
   timelineId,
@@ -133,7 +134,7 @@ async function readRange(archive, { timeline, bases, segments, first, last }) {
     const problem = await readBase(archive, base, (part) => parts.push(part)).catch(asProblem);
     if (problem === undefined) assert.deepEqual(joined(...parts), DATABASE);
   }
-  let previous;
+  let previous: Segment | undefined;
   for await (const [segment, changes] of readSegments(archive, segments)) {
     if (previous) assert.deepEqual(segment.parent, { index: previous.index, mark: previous.mark });
     previous = segment;
