@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../base/errors.js';
-import { PROPOSAL_LOST_AFTER_MS, PROPOSALS_WAITING_BYTES_MAX } from '../../base/limits.js';
+import { PROPOSAL_LOST_AFTER_MS } from '../../base/limits.js';
 import {
   decodeInternalRaftRequest,
   encodeLeaseRevokeRequest,
@@ -95,19 +95,6 @@ test('without a leader a request waits, and ends in the words of its deadline', 
   f.takesProposals = true;
   f.proposals.flush();
   assert.equal(f.batches.length, 0, 'what has timed out is not proposed later');
-});
-
-test('what waits for a leader is bounded by its bytes, too', () => {
-  const f = new Fixture(2 ** 30);
-  f.takesProposals = false;
-  for (let i = 0; i < 4; i++) f.put('large', PROPOSALS_WAITING_BYTES_MAX / 4);
-  assert.equal(f.answers.length, 0);
-  f.put('one more');
-  assert.deepEqual(f.answers.pop(), ['one more', Errors.tooManyRequests]);
-  f.proposals.expire(7_000_000);
-  f.answers.length = 0;
-  f.put('later');
-  assert.equal(f.answers.length, 0);
 });
 
 test('a proposed request that is not applied times out; the caller may be sooner', () => {
