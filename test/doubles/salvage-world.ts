@@ -12,6 +12,7 @@ import { surveyDirectory } from '../../src/restore/salvage/directory-survey.js';
 import { applyEntries, createDatabase } from '../../src/restore/salvage/new-database.js';
 import { salvage } from '../../src/restore/salvage/salvage.js';
 import { openBackend } from '../../src/storage/backend/backend-open.js';
+import { readMeta } from '../../src/storage/bolt/meta.js';
 import { dataDirPaths } from '../../src/storage/datadir.js';
 import { RecordEncoder } from '../../src/storage/wal/wal-record.js';
 import { hex16 } from '../../src/storage/wal/wal-segments.js';
@@ -151,6 +152,10 @@ export class SalvageWorld {
     backend.belongTo(MEMBER_ID, dbPath);
     change(backend);
     await new Promise((done) => backend.close(done));
+    // Without its spare space, the file is quicker to copy and search.
+    const file = this.disk.open(dbPath, { mode: 'read-write' });
+    file.truncateNow(readMeta(file, 0).pagesEnd * PAGE);
+    file.close();
   }
 
   open(path, more = {}) {

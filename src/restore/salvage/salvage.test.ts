@@ -37,6 +37,7 @@ import { storeDamageVerdict, storeVerdict } from '../../storage/verdict-file.js'
 import { newCompare } from '../../wire/gen/etcdserverpb.js';
 import { newConfState } from '../../wire/gen/raftpb.js';
 import { findDamage } from './reconciliation.js';
+import { NO_CHECKSUMS } from './salvage-plan.js';
 
 const intact = () => undefined;
 const all =
@@ -79,9 +80,7 @@ describe('a damaged database', () => {
       ofGo,
       {
         result: 'unverified at 19 from the database + 0',
-        doubts: [
-          'the database has no checksums, so its values cannot be verified except against the WAL',
-        ],
+        doubts: [NO_CHECKSUMS],
       },
     ],
     [
@@ -359,9 +358,7 @@ describe('a damaged database', () => {
         result: 'unverified at 19 from the database + 0',
         damage: ['revision 14 of key "k14" differs from the WAL'],
         repairs: ['rebuilt revisions 13 to 15 from the WAL'],
-        doubts: [
-          'the database has no checksums, so its values cannot be verified except against the WAL',
-        ],
+        doubts: [NO_CHECKSUMS],
       },
     ],
     [
@@ -888,9 +885,7 @@ describe('authentication', () => {
       ofGo,
       {
         result: 'unverified at 3 from the database + 0',
-        doubts: [
-          'the database has no checksums, so its values cannot be verified except against the WAL',
-        ],
+        doubts: [NO_CHECKSUMS],
       },
     ],
     [
@@ -899,9 +894,7 @@ describe('authentication', () => {
       ofGo,
       {
         result: 'unverified at 19 from the database + 6',
-        doubts: [
-          'the database has no checksums, so its values cannot be verified except against the WAL',
-        ],
+        doubts: [NO_CHECKSUMS],
       },
     ],
     [
@@ -928,9 +921,7 @@ describe('authentication', () => {
       ofGo,
       {
         result: 'unverified at 6 from the database + 2',
-        doubts: [
-          'the database has no checksums, so its values cannot be verified except against the WAL',
-        ],
+        doubts: [NO_CHECKSUMS],
       },
     ],
     [

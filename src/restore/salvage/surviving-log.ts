@@ -189,6 +189,8 @@ export class SurvivingLog {
   private takeSnapshot(data: Uint8Array): boolean {
     const snapshot = parseSnapshot(data);
     if (snapshot === undefined || snapshot.index > Number.MAX_SAFE_INTEGER) return false;
+    // An entry parses as a snapshot too.
+    if (parseEntry(data, 0, data.length)?.index) return false;
     if (snapshot.index === 0) return true;
     this.isInBootstrap = false;
     const own = this.places.at(this.seek(snapshot.index));
