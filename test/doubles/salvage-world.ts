@@ -3,6 +3,7 @@
 // Entry 1 adds the member and entry 2 sets the cluster version, so the put with revision r is entry r + 1.
 
 import assert from 'node:assert/strict';
+import { test } from 'node:test';
 import { fromLatin1, latin1 } from '../../src/base/bytes.js';
 import { silentLogger as logger } from '../../src/base/log.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
@@ -239,9 +240,9 @@ export function summaryOf(report) {
 }
 
 /** A row is a title, the specimen, what happens to it, and the summary or the refusal. */
-export function testSalvages(test, rows) {
+export function testSalvages(subject, rows) {
   for (const [title, specimen, prepare, expected] of rows) {
-    test(title, async () => {
+    test(`${subject}: ${title}`, async () => {
       const { files, truth } = await specimen();
       const world = new SalvageWorld(files);
       await prepare(world);

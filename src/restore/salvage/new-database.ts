@@ -21,6 +21,7 @@ import type { StoredRecord } from './stored-records.js';
 import { mayDependOnVersion, mayHaveSucceeded } from './version-differences.js';
 
 const BATCH_BYTES = 4 * 1_048_576;
+const CACHE_BYTES = 1_048_576;
 const ENTRY_OVERHEAD_BYTES = 256;
 const PAGE_RECORDS = 32;
 
@@ -48,7 +49,7 @@ export async function createDatabase(
   progress?.('indexing');
   const file = open();
   const point = { index: 0, mark: '', revision, timeMs: 0 };
-  const base = { name: 'the salvaged data', sizeBytes: BATCH_BYTES, ...point };
+  const base = { name: 'the salvaged data', sizeBytes: CACHE_BYTES, ...point };
   const { heartbeatIntervalMs, electionTimeoutMs } = MEMBER_DEFAULTS;
   const settings = { heartbeatIntervalMs, electionTimeoutMs };
   const database = new OfflineState(new DatabaseCopy(host, file, base, settings));
@@ -113,7 +114,7 @@ export function* recordsFrom(backend: Backend, revision: number): Generator<Stor
 function write(host: Host, file: DiskFile, content: Content): Promise<number> {
   file.truncateNow(0);
   file.writeNow(newFileImage(NEW_PAGE_BYTES), 0);
-  const options = { path: file.path, file, logger, cacheBytes: BATCH_BYTES, unsafeNoSync: true };
+  const options = { path: file.path, file, logger, cacheBytes: CACHE_BYTES, unsafeNoSync: true };
   return new Promise((resolve, onFatal) =>
     openBackend(host, { ...options, onFatal }, {}, (refusal, backend) => {
       if (backend === undefined) onFatal(new BackupError(refusal?.message ?? ''));

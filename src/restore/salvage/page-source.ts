@@ -114,6 +114,8 @@ export class PageSource {
   /** If exactly one flipped bit explains the page's checksum, later reads return it corrected. */
   correctBit(page: number, checksum: number): boolean {
     const bytes = this.read(page, 1).bytes.slice();
+    // A sector that was never written, or cannot be read, is not worth the search.
+    if (!bytes.some(Boolean)) return false;
     const view = viewOf(bytes);
     const solutions: Uint8Array[] = [];
     for (let bit = 0; bit < bytes.length * 8 && solutions.length < 2; bit++) {

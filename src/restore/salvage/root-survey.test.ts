@@ -1,6 +1,5 @@
 // Damage to the structure of a database that has no checksums to show it.
 
-import { describe, test } from 'node:test';
 import { put } from '../../../test/doubles/mvcc-requests.js';
 import {
   compactionOf,
@@ -52,7 +51,7 @@ const inRevision = (main, change) =>
 const withoutBranch = inBranch((page) => zeroPage(page, 0));
 const childAt = (i) => 16 + 16 * i + 8;
 
-describe('a leaf', () => {
+{
   const overflowing = alone([
     numbered(2),
     numbered(3),
@@ -64,7 +63,7 @@ describe('a leaf', () => {
     txnOf(...['a', 'b', 'c', 'd', 'e', 'f'].map(large)),
     ...numberedPuts(4, 6),
   ]);
-  testSalvages(test, [
+  testSalvages('a leaf', [
     [
       'lacks its last element',
       puts,
@@ -239,9 +238,9 @@ describe('a leaf', () => {
       },
     ],
   ]);
-});
+}
 
-describe('a branch', () => {
+{
   const churn = alone([
     ...PUTS,
     deleteOf('k2'),
@@ -262,7 +261,7 @@ describe('a branch', () => {
     copy.writeUInt32LE(bytes.length / PAGE, 0);
     world.write(PATHS.dbPath, Buffer.concat([bytes, copy]));
   };
-  testSalvages(test, [
+  testSalvages('a branch', [
     [
       'points twice to one leaf',
       puts,
@@ -392,9 +391,9 @@ describe('a branch', () => {
       },
     ],
   ]);
-});
+}
 
-describe('a small bucket', () => {
+{
   const leased = alone([
     grantOf(1n),
     grantOf(2n),
@@ -407,7 +406,7 @@ describe('a small bucket', () => {
     putOf('a', '', { lease: 1n }),
   ]);
   const LEASE = '\0\x01\x08\x01\x10\x64';
-  testSalvages(test, [
+  testSalvages('a small bucket', [
     [
       'has an invalid lease',
       leased,
@@ -478,4 +477,4 @@ describe('a small bucket', () => {
       },
     ],
   ]);
-});
+}

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { describe, test } from 'node:test';
+import { test } from 'node:test';
 import { del, put, txn } from '../../../test/doubles/mvcc-requests.js';
 import {
   by,
@@ -70,9 +70,9 @@ const changed = (changes, options = {}) =>
     { ...PURGED, ...options },
   );
 
-describe('a damaged database', () => {
+{
   const compacted = lazySpecimen([...PUTS, compactionOf(13)], PURGED);
-  testSalvages(test, [
+  testSalvages('a damaged database', [
     ['is intact', purged, intact, { result: 'complete at 19 from the database + 0' }],
     [
       'has no checksums',
@@ -443,9 +443,9 @@ describe('a damaged database', () => {
       { result: 'complete at 19 from the database + 0' },
     ],
   ]);
-});
+}
 
-describe('a lost page is rebuilt with', () => {
+{
   const lost = damaged('<14>');
   const then = (...requests) =>
     lazySpecimen([...numberedPuts(2, 14), ...requests, ...numberedPuts(20, 26)], PURGED);
@@ -456,7 +456,7 @@ describe('a lost page is rebuilt with', () => {
   const authenticated = (requests) => [...WITH_AUTH, ...requests.map((each) => by('writer', each))];
   const denied = txnOf(put('k', 'v', { prevKv: true }));
   const old = { firstIndex: 18, version: '3.6.0' };
-  testSalvages(test, [
+  testSalvages('a lost page is rebuilt with', [
     [
       'an overwritten key',
       then(putOf('k3', 'new')),
@@ -648,9 +648,9 @@ describe('a lost page is rebuilt with', () => {
       },
     ],
   ]);
-});
+}
 
-describe('a damaged WAL', () => {
+{
   const reached = (loggedIndex, logOwner = Number(MEMBER_ID)) =>
     edited((bytes) => {
       for (const page of [bytes, bytes.subarray(PAGE)])
@@ -665,7 +665,7 @@ describe('a damaged WAL', () => {
     const [[, bytes]] = (await purged()).files;
     world.write(`${PATHS.snapDir}/${snapDbName(index)}`, bytes);
   };
-  testSalvages(test, [
+  testSalvages('a damaged WAL', [
     [
       'has entries that the database lacks',
       lagging,
@@ -824,9 +824,9 @@ describe('a damaged WAL', () => {
       { result: 'complete at 19 from the database + 0' },
     ],
   ]);
-});
+}
 
-describe('authentication', () => {
+{
   const enabled = lazySpecimen([...WITH_AUTH, ...PUTS.map((each) => by('root', each))], {
     firstIndex: 18,
   });
@@ -846,7 +846,7 @@ describe('authentication', () => {
   ];
   const named = [putOf('a'), by('client', putOf('b')), putOf('c'), putOf('lost'), putOf('d')];
   const withName = lazySpecimen(named, { firstIndex: 3, stored: named.slice(0, 3) });
-  testSalvages(test, [
+  testSalvages('authentication', [
     [
       'stays enabled',
       enabled,
@@ -931,9 +931,9 @@ describe('authentication', () => {
       'the WAL has authenticated requests, but the salvaged data has authentication disabled; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
     ],
   ]);
-});
+}
 
-describe('other evidence in the directory', () => {
+{
   const one = lazySpecimen([putOf('a')]);
   const of35 = lazySpecimen([putOf('a')], { version: '3.5.0' });
   const alarmed = (memberId) =>
@@ -971,7 +971,7 @@ describe('other evidence in the directory', () => {
     JSON.stringify({ CurrentIndex: 1, Root: node('/', { 1: node('/1', keys) }) });
   const [empty, filled] = [tree({}), tree({ a: node('/1/a', null) })];
   const plan = { clusterId: '1', memberId: '2', wasVoter: true, donorUrls: [] };
-  testSalvages(test, [
+  testSalvages('other evidence in the directory', [
     [
       'a CORRUPT alarm of this member',
       alarmed(MEMBER_ID),
@@ -1105,7 +1105,7 @@ describe('other evidence in the directory', () => {
       },
     ],
   ]);
-});
+}
 
 test('the snapshot has its hash and schema, and no history after a loss', async () => {
   const { files, truth } = await purged();

@@ -1,6 +1,5 @@
 // A database beside a WAL that reaches back to the cluster's creation: which of the two is believed.
 
-import { describe, test } from 'node:test';
 import { del, nested, put, range, txn } from '../../../test/doubles/mvcc-requests.js';
 import {
   by,
@@ -52,11 +51,11 @@ const current = lazySpecimen(PUTS);
 const old = lazySpecimen(PUTS, OLD);
 const dropLast = (backend) => backend.deleteRevision(13, 0, false);
 
-describe('a complete WAL and a damaged database', () => {
+{
   const two = [putOf('a', 'one'), putOf('b', 'two'), putOf('c', 'six')];
   const churn = [...PUTS, deleteOf('k3'), putOf('k4', 'new'), putOf('k5', 'new'), compactionOf(15)];
   const compacted = lazySpecimen(churn, OLD);
-  testSalvages(test, [
+  testSalvages('a complete WAL and a damaged database', [
     [
       'an intact database is used',
       current,
@@ -282,9 +281,9 @@ describe('a complete WAL and a damaged database', () => {
       },
     ],
   ]);
-});
+}
 
-describe('leases, users and alarms', () => {
+{
   const leased = lazySpecimen([grantOf(1n), putOf('a')]);
   const lease = (fields) => (backend) =>
     backend.put(
@@ -294,7 +293,7 @@ describe('leases, users and alarms', () => {
     );
   const users = lazySpecimen([...WITH_AUTH, by('root', putOf('a'))]);
   const userOf = (password) => ({ authUserAdd: newAuthUserAddRequest({ name: 'u', password }) });
-  testSalvages(test, [
+  testSalvages('leases, users and alarms', [
     [
       'a remaining TTL is no difference',
       leased,
@@ -404,9 +403,9 @@ describe('leases, users and alarms', () => {
       },
     ],
   ]);
-});
+}
 
-describe('requests that an older etcd has applied, and etcd 3.7 rejects', () => {
+{
   const first = by('writer', numbered(2));
   const denied = by('writer', txnOf(put('k3', 'v', { prevKv: true })));
   const later = numberedPuts(4, 13).map((request) => by('writer', request));
@@ -426,7 +425,7 @@ describe('requests that an older etcd has applied, and etcd 3.7 rejects', () => 
   const password = (length) => ({
     authUserChangePassword: { name: 'nobody', password: 'p'.repeat(length), hashedPassword: '' },
   });
-  testSalvages(test, [
+  testSalvages('requests that an older etcd has applied, and etcd 3.7 rejects', [
     [
       'an undamaged database keeps them',
       accepted,
@@ -627,4 +626,4 @@ describe('requests that an older etcd has applied, and etcd 3.7 rejects', () => 
       { result: 'complete at 2 from the database + 1' },
     ],
   ]);
-});
+}
