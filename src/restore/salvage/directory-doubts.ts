@@ -1,5 +1,6 @@
 // Why a snapshot may not have the member's data, even if every file that it was made from is intact.
 
+import { EMPTY_BYTES } from '../../base/bytes.js';
 import { hex } from '../../base/units.js';
 import { isAtLeast36 } from '../../cluster/version-rules.js';
 import { planPath } from '../../server/repair/replacement-plan.js';
@@ -50,7 +51,6 @@ function mayHaveV2Keys(directory: DirectorySurvey): boolean {
   if (path === undefined) return false;
   if (damage.some(({ file }) => file === path)) return true;
   const snapshot = readSnapshotFile(host.disk, path);
-  if ('kind' in snapshot || snapshot.data === undefined) return true;
-  const store = V2Store.parse(0n, 0, snapshot.data);
+  const store = V2Store.parse(0n, 0, ('data' in snapshot && snapshot.data) || EMPTY_BYTES);
   return typeof store === 'string' || Boolean(store.tree.get(KEYS_PATH)?.children?.size);
 }
