@@ -6,6 +6,8 @@ import {
   type Command,
   type Commands,
   type File,
+  moveAside,
+  now,
   pick,
   restart,
   shuffled,
@@ -48,6 +50,7 @@ const TABLE = {
   interrupted: { apply: interrupted },
   'wrong-file': { apply: wrongFile, only: ['snapshot-restore', ...TLS_ROLLOUTS] },
   'flag-left': { apply: flagLeft, only: ['force-new-cluster', 'replace', 'repair'] },
+  'wal-dir-forgotten': { apply: walDirForgotten, only: ['replace', 'accept-damage', ...RESTORES] },
   'as-root': { apply: asRoot, needs: 'users' },
   'full-volume': { apply: fullVolume },
   'failing-call': { apply: failingCall },
@@ -129,7 +132,7 @@ function withFault(situation: Situation, effect: Fault['effect']): Commands {
     ...(effect === 'ENOSPC' ? [] : ['read' as const]),
   ] as const;
   const call = pick(random, calls);
-  const nth = random.between(1, call === 'rename' ? 2 : pick(random, [3, 12]));
+  const nth = random.between(1, call === 'rename' ? 2 : pick(random, [3, 10, 30]));
   return change(situation, usesDisk, (action) => [
     mark({ ...action, fault: { call, nth, effect } }),
   ]);
@@ -151,6 +154,25 @@ function flagLeft(situation: Situation): Commands {
     one === flagged ? mark({ ...flagged, keepsFlags: true }) : one,
   );
   return random.chance(1, 2) ? [...kept, ...restart(flagged.host)] : kept;
+}
+
+/** One command treats the member as if its WAL were in the data directory. */
+function walDirForgotten(situation: Situation): Commands {
+  const { world, mark } = situation;
+  if (!world.has('wal-dir')) return undefined;
+  const namesWal = (action: Action): action is Action =>
+    action.kind === 'move-aside' ||
+    (action.kind === 'etcdutl' && now(action.args).includes('--wal-dir'));
+  return change(situation, namesWal, (action) => {
+    const { host } = action;
+    if (action.kind !== 'etcdutl') {
+      world.correction = [action];
+      return [mark({ kind: 'move-aside', host, keepsWal: true })];
+    }
+    const args = now(action.args).filter((word) => word !== '--wal-dir' && word !== host.walDir);
+    if (args[1] === 'restore') world.correction = [moveAside(host), action];
+    return [mark({ ...action, args })];
+  });
 }
 
 /** A server that ran as root is later started by its unit again. */
@@ -177,7 +199,7 @@ function oldDirectory({ world, random, actions, mark }: Situation): Commands {
   // The others must remain a quorum, or the mistake itself would lose writes.
   if (moved.length > 0 && world.voters.length < 3) return undefined;
   const host = moved.length > 0 ? pick(random, moved) : actions[0].host;
-  const putBack: Action[] = moved.length > 0 ? [{ kind: 'put-back', host }] : [];
+  const putBack: Action[] = moved.length > 0 ? [{ kind: 'put-back', host, isSwap: true }] : [];
   return [...actions, sleep(host, 1), stop(host), ...putBack, mark(start(host))];
 }
 
@@ -190,7 +212,7 @@ async function wrongFile(situation: Situation): Promise<Commands> {
     ? await otherSnapshot(world, random, right)
     : { path: `pki/members/${world.hosts.at(-1)?.name}` };
   return change(situation, isUpload, (action) => {
-    world.correction = action;
+    world.correction = [action];
     return [mark({ ...action, file })];
   });
 }

@@ -53,6 +53,7 @@ export function drawPlan(seed: number): Plan {
     if (capability === undefined && random.chance(1, 3)) options.add(option as Option);
   if (steps.some(({ procedure }) => procedure === 'backup-restore')) options.add('backup');
   if (steps.some(({ procedure }) => procedure === 'upgrade')) options.add('0.4.0-members');
+  if (steps.some(({ mistake }) => mistake === 'wal-dir-forgotten')) options.add('wal-dir');
   const size = pick(random, theme ? [1, 2, 3, 3] : [1, 1, 2, 3, 3, 3, 3, 4, SIZE_MAX]);
   return { seed, size, options: [...options], steps };
 }

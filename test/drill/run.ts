@@ -61,15 +61,15 @@ async function runStep(world: World, step: Step, isLast: boolean): Promise<void>
   const { procedure, mistake } = step;
   const random = createPrng(step.seed);
   world.note(`step: ${describeStep(step)}`);
-  world.correction = undefined;
+  world.correction = [];
   let actions = await PROCEDURES[procedure].commands(world, random.stream('procedure'));
-  let isCareless = world.roster.some(({ isOff }) => isOff);
+
   let hasErred = false;
   const onMistake = (): void => {
     if (!hasErred) world.count(`mistake: ${mistake}`);
     world.facts.add(describeStep(step));
     hasErred = true;
-    isCareless = true;
+    world.isCareless = true;
   };
   if (actions !== undefined) {
     world.count(`procedure: ${procedure}`);
@@ -77,15 +77,15 @@ async function runStep(world: World, step: Step, isLast: boolean): Promise<void>
     const mark = <A extends Action>(action: A): A => ({ ...action, onMistake });
     const situation = { world, random: random.stream('mistake'), actions, mark };
     if (mistake) actions = (await MISTAKES[mistake].apply(situation)) ?? actions;
-    if (!(await perform(world, actions))) isCareless = true;
-    await recover(world, random.stream('recovery'), isCareless);
+    await perform(world, actions);
+    await recover(world, random.stream('recovery'));
   }
   const returning = world.hosts.filter(
     ({ offSteps }) => offSteps === 1 || (isLast && offSteps > 0 && offSteps < Infinity),
   );
   for (const host of world.hosts) host.offSteps = Math.max(0, host.offSteps - 1);
   if (returning.length > 0) await switchOn(world, returning);
-  if (returning.length > 0) await recover(world, random.stream('return'), true);
+  if (returning.length > 0) await recover(world, random.stream('return'));
 }
 
 async function switchOn(world: World, hosts: readonly Host[]): Promise<void> {

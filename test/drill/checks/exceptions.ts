@@ -18,6 +18,19 @@ export const EXCEPTIONS: readonly Signature[] = [
     reason:
       'The manual forbids a restore or --force-new-cluster while a majority runs or may start again. The two groups need not ever contact each other.',
   },
+  {
+    name: 'another release restarts with --force-new-cluster',
+    violation: /^rule (1, split|2, lost|3, stuck)/,
+    facts: [/^release (go|0\.4\.0) restarted with --force-new-cluster$/],
+    reason:
+      'Go etcd and 0.4.0 force a new cluster at every start with the flag, and cannot be changed.',
+  },
+  {
+    name: 'a start of another release is refused badly',
+    violation: /^rule 3, (changed|no advice|cause not named): (?!.*\betcd(ctl|utl) [a-z-]+: )/,
+    facts: [/^a member of release (go|0\.4\.0)$/],
+    reason: 'The messages of Go etcd and 0.4.0 cannot be changed.',
+  },
 ];
 
 /** Rule 4: refusals that are deliberate, although a reference may keep serving. */

@@ -5,6 +5,20 @@ import type { Signature } from './exceptions.js';
 
 export const KNOWN_FAULTS: readonly Signature[] = [
   {
+    name: 'a restart with --force-new-cluster left in place splits the cluster',
+    violation: /^rule (1, split|2, lost)/,
+    facts: [/^release current restarted with --force-new-cluster$/],
+    reason:
+      'Every start with the flag removes the other members, which keep serving as the same cluster.',
+  },
+  {
+    name: '--certs-dir on a plaintext cluster ends the quorum',
+    violation: /^rule 3, stuck/,
+    facts: [/^--certs-dir changed the peer scheme$/],
+    reason:
+      'Members start on https although the membership has http URLs, and neither they nor doctor say so.',
+  },
+  {
     name: 'a new member replays the values that accept-damage has changed',
     violation: /^rule 1, (hashes|diverged)/,
     facts: [/^accepted damage$/],

@@ -65,7 +65,7 @@ export type Action =
   | Upload
   | (Common & { readonly kind: 'stop'; readonly signal?: 'SIGKILL' })
   | (Common & { readonly kind: 'move-aside' | 'copy-aside'; readonly keepsWal?: boolean })
-  | (Common & { readonly kind: 'put-back' })
+  | (Common & { readonly kind: 'put-back'; readonly isSwap?: boolean })
   | (Common & { readonly kind: 'chown' | 'delete'; readonly path: string })
   | (Common & { readonly kind: 'power-off'; readonly steps: number })
   | (Common & { readonly kind: 'sleep'; readonly seconds: number });

@@ -4,7 +4,7 @@
 import { observe } from '../checks/traffic.js';
 import { type Action, type Command, moveAside, sleep, type Start, start, stop } from './actions.js';
 import { type Host, without } from './host.js';
-import { add, join, replace, salvage } from './recipes.js';
+import { add, join, matchPeerUrls, replace, salvage } from './recipes.js';
 import type { World } from './world.js';
 
 /** Undefined if the advice cannot be followed now, as without a quorum. */
@@ -29,7 +29,7 @@ const ANY_PROGRAM: readonly Row<Action>[] = [
 ];
 
 const STARTS: readonly Row<Start>[] = [
-  [/permanently removed from the cluster/, ({ host }) => [stop(host)]],
+  [/permanently removed from the cluster/, afterRemoval],
   [
     /is an unfinished restore; wait for it or run it again/,
     ({ world, host, again }) => {
@@ -47,8 +47,8 @@ const STARTS: readonly Row<Start>[] = [
     ({ host, again }) => [{ kind: 'delete', host, path: host.dataDir }, again],
   ],
   [/member count is unequal|error validating peerURLs/, addFirst],
-  [/start the others first|cannot fetch cluster info from peer urls/, retryWithQuorum],
-  [/incompatible with current running cluster|cannot connect to the peer port/, retryWithQuorum],
+  [/start the others first|incompatible with current running cluster/, retryWithQuorum],
+  [/cannot fetch cluster info from peer urls|cannot connect to the peer port/, checkPeerUrls],
   [/--join-timeout has passed/, retryWithQuorum],
   [
     /--join has an http:.* use https:/,
@@ -88,7 +88,8 @@ const COMMANDS: readonly Row<Command>[] = [
 ];
 
 /** What a message must name for the operator to see that the file was the wrong one. */
-const WRONG_FILE = /certificate|sha256|checksum|hash|truncated/;
+const WRONG_FILE =
+  /certificate|sha256|hash|truncated|--wal-dir and|check --data-dir|wal.* not empty/i;
 
 export function startAdvice(world: World, again: Start, message: string): Advice | undefined {
   const advice = adviceOf([...ANY_PROGRAM, ...STARTS], world, again, message);
@@ -109,13 +110,18 @@ function adviceOf<A extends Action>(
   message: string,
 ): Advice | undefined {
   const { host } = again;
+  const { correction } = world;
+  if (correction[0]?.host === host && WRONG_FILE.test(message)) {
+    return async () => {
+      world.correction = [];
+      return [...correction, again];
+    };
+  }
   for (const [pattern, remedy] of rows) {
     const match = pattern.exec(message);
     if (match !== null) return async () => remedy({ world, host, again, match });
   }
-  const { correction } = world;
-  if (correction?.host !== host || !WRONG_FILE.test(message)) return undefined;
-  return async () => [correction, again];
+  return undefined;
 }
 
 /** Whether the other members serve. An election may be in progress, so it checks twice. */
@@ -133,6 +139,12 @@ async function retryWithQuorum({ world, host, again }: Refusal<Action>): Promise
   return again.kind === 'start' ? putBack(host) : undefined;
 }
 
+async function checkPeerUrls(refusal: Refusal<Start>): Promise<Remedy> {
+  const { world, host, again } = refusal;
+  const moves = matchPeerUrls(world);
+  return moves.length > 0 ? [...moves, sleep(host, 1), again] : retryWithQuorum(refusal);
+}
+
 /** Without a quorum, only the member's own data helps. */
 function putBack(host: Host): Remedy {
   return host.aside && [stop(host), { kind: 'put-back', host }, start(host)];
@@ -141,6 +153,13 @@ function putBack(host: Host): Remedy {
 async function replaceIfQuorum({ world, host }: Refusal<Start>): Promise<Remedy> {
   if (!(await hasQuorum(world, host))) return putBack(host);
   return [moveAside(host), join(world, host, { once: { 'join-replace': true } })];
+}
+
+/** CLUSTER.md: its data directory cannot be reused. The cluster may list it under a new ID. */
+async function afterRemoval({ world, host }: Refusal<Start>): Promise<Remedy> {
+  if (!(await hasQuorum(world, host)) && host.aside?.directory.origin === world.origin)
+    return putBack(host);
+  return world.serving.length > 0 && world.memberOf(host) ? replace(world, host) : [stop(host)];
 }
 
 function withItsData({ host }: Refusal<Start>): Remedy {

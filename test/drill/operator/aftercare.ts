@@ -10,24 +10,26 @@ import { type Action, restart, shuffled, start, stop } from './actions.js';
 import { actionsOf, type Diagnosis, marginOf, runDoctor } from './doctor.js';
 import type { Host } from './host.js';
 import { perform, revive } from './operator.js';
-import { promote, replace } from './recipes.js';
+import { matchPeerUrls, promote, replace } from './recipes.js';
+import { isReady } from './supervisor.js';
 import type { World } from './world.js';
 
 const ROUNDS_MAX = 8;
 /** Enough for several elections, or for a join. */
 const PATIENCE_MS = 12_000;
+/** --auto-repair waits two minutes for the other voters. */
+const REPAIR_TIMEOUT_MS = 130_000;
 /** What a member logs when its peers belong to another cluster or history. */
 const FOREIGN_LOG = /cluster ID mismatch|another history/;
 
-/** `isCareless`: the operator has made a mistake, and may undo it. */
-export async function recover(world: World, random: Prng, isCareless: boolean): Promise<void> {
-  const diagnosis = await heal(world, isCareless);
+export async function recover(world: World, random: Prng): Promise<void> {
+  const diagnosis = await heal(world);
   if (world.options.reference !== undefined) return;
   if (diagnosis.exitCode === 0) await proveMargin(world, random, marginOf(diagnosis));
   else if (random.chance(1, 2)) await followWarnings(world, diagnosis);
 }
 
-async function heal(world: World, isCareless: boolean): Promise<Diagnosis> {
+async function heal(world: World): Promise<Diagnosis> {
   for (let round = 1; ; round++) {
     await awaitService(world);
     const unwell = unhealthy(world);
@@ -41,7 +43,7 @@ async function heal(world: World, isCareless: boolean): Promise<Diagnosis> {
       return diagnosis;
     if (round > ROUNDS_MAX) throw stuck(world, diagnosis);
     if (await reviveAll(world)) continue;
-    const actions = await nextActions(world, diagnosis, isCareless);
+    const actions = await nextActions(world, diagnosis);
     if (actions.length === 0 && round > 2) throw stuck(world, diagnosis);
     await perform(world, actions);
   }
@@ -58,6 +60,10 @@ function hasExited(host: Host): boolean {
   return host.isEnabled && !host.isRunning;
 }
 
+function isRepairing({ isRunning, run }: Host): boolean {
+  return isRunning && run?.flags['auto-repair'] !== undefined && !isReady(run.process);
+}
+
 function isWanted(world: World, host: Host): boolean {
   return world.isCurrent(host) && (world.serving.length === 0 || !!world.memberOf(host));
 }
@@ -69,6 +75,7 @@ function unhealthy(world: World): Host[] {
 
 /** Observes until all running members of the wanted history serve, or patience runs out. */
 async function awaitService(world: World): Promise<void> {
+  await world.until(() => !world.hosts.some(isRepairing), REPAIR_TIMEOUT_MS);
   const deadlineMs = world.site.nowMs() + PATIENCE_MS;
   const isAwaited = (host: Host): boolean =>
     host.isRunning && world.isCurrent(host) && !world.serving.includes(host);
@@ -94,11 +101,7 @@ async function reviveAll(world: World): Promise<boolean> {
   return hasActed;
 }
 
-async function nextActions(
-  world: World,
-  diagnosis: Diagnosis,
-  isCareless: boolean,
-): Promise<Action[]> {
+async function nextActions(world: World, diagnosis: Diagnosis): Promise<Action[]> {
   const unfinished = finishProcedure(world);
   if (unfinished.length > 0) return unfinished;
   const hasQuorum = world.serving.length > 0;
@@ -116,7 +119,7 @@ async function nextActions(
   // Doctor has no command if it reaches no member. DISASTER_RECOVERY.md says to start them first.
   const stopped = world.roster.filter(({ isEnabled, isOff }) => !isEnabled && !isOff);
   if (stopped.length > 0) return stopped.map((host) => start(host, { isBackground: true }));
-  return isCareless ? [...matchPeerUrls(world), ...(hasQuorum ? [] : undoJoins(world))] : [];
+  return world.isCareless ? [...matchPeerUrls(world), ...(hasQuorum ? [] : undoJoins(world))] : [];
 }
 
 function hasEffect({ kind, host }: Action): boolean {
@@ -135,11 +138,12 @@ function finishProcedure(world: World): Action[] {
       return hasQuorum && isWaiting ? [promote(world, host)] : [];
     }
     const recipe = world.recipes.get(world.origin)?.get(host);
-    if (recipe !== undefined && (member !== undefined || !hasQuorum)) return recipe;
+    if (recipe !== undefined && !hasQuorum) return recipe;
     if (!host.isEnabled) return [];
     if (hasQuorum && member !== undefined) return replace(world, host);
     const isEmpty = host.directory.origin?.kind === 'empty';
-    const hasOwnData = !hasQuorum && isEmpty && host.aside !== undefined;
+    const asideOrigin = host.aside?.directory.origin;
+    const hasOwnData = !hasQuorum && asideOrigin && (isEmpty || asideOrigin === world.origin);
 
     return [stop(host), ...(hasOwnData ? startOnOldData(host) : [])];
   });
@@ -162,15 +166,6 @@ function undoJoins(world: World): Action[] {
 
 function startOnOldData(host: Host): Action[] {
   return [{ kind: 'put-back', host }, start(host, { isBackground: true })];
-}
-
-/** Undoes half a change of address or scheme: each member listens where the others expect it. */
-function matchPeerUrls(world: World): Action[] {
-  return world.members.flatMap(({ host, peerUrl }) => {
-    if (String(host.flags['listen-peer-urls']).split(',').includes(peerUrl)) return [];
-    const edit = { 'listen-peer-urls': peerUrl, 'initial-advertise-peer-urls': peerUrl };
-    return restart(host, { edit, isBackground: true });
-  });
 }
 
 function stuck(world: World, { problems }: Diagnosis): Violated {
@@ -205,7 +200,7 @@ async function proveMargin(world: World, random: Prng, margin: number): Promise<
     victims.map((host) => start(host)),
   );
   await awaitService(world);
-  if (unhealthy(world).length > 0 || world.hosts.some(hasExited)) await heal(world, false);
+  if (unhealthy(world).length > 0 || world.hosts.some(hasExited)) await heal(world);
 }
 
 /** The cluster serves, and must still do so after doctor's advice on its warnings. */
@@ -217,7 +212,7 @@ async function followWarnings(world: World, { problems }: Diagnosis): Promise<vo
     if (!actions.some(hasEffect)) continue;
     world.count('check: warning followed');
     await perform(world, actions);
-    await heal(world, false);
+    await heal(world);
     return;
   }
 }

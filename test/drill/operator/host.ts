@@ -1,6 +1,7 @@
 // A machine as its operator knows it: the unit file, the process, and where its data came from.
 
 import type { Machine, Process, Release } from '../sites/site.js';
+import type { Violation } from '../violation.js';
 
 /** Without the dashes. `true` is a flag without a value, and `undefined` removes the flag. */
 export type Flags = Readonly<Record<string, string | true | undefined>>;
@@ -26,8 +27,11 @@ export const NO_DIRECTORY: Directory = { origin: undefined, data: new Map() };
 
 export interface Run {
   readonly process: Process;
+  readonly flags: Flags;
   /** Its volume was full at some time. */
   wasFull: boolean;
+  /** Set if it refused to start, but changed its directory. */
+  violation?: Violation;
 }
 
 export class Host {

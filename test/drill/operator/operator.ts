@@ -69,7 +69,7 @@ function changeFiles(world: World, action: Action): void {
     if (host.isRunning) world.facts.add('moved the directory of a running member');
     shell.moveAside(world, host, action.keepsWal);
   } else if (action.kind === 'copy-aside') shell.copyAside(world, host);
-  else if (action.kind === 'put-back') shell.putBack(world, host);
+  else if (action.kind === 'put-back') shell.putBack(world, host, action.isSwap);
   else if (action.kind === 'upload') shell.upload(world, action);
   else if (action.kind === 'chown') shell.chown(world, host, action.path);
   else if (action.kind === 'delete') shell.remove(world, host, action.path);
@@ -85,6 +85,7 @@ export async function revive(world: World, failed: Start, depth = 0): Promise<bo
   const { process, wasFull } = host.run;
   const message = causeOf(process);
   world.note(`${host.name} exits with ${process.exitCode}: ${message}`);
+  enforce(host.run.violation);
   const once = isReady(process) ? undefined : failed.once;
   const again = start(host, { once, isBackground: failed.isBackground });
   if (process.hasFaulted || wasFull) {
@@ -122,9 +123,10 @@ async function runCommand(world: World, action: Command, depth: number): Promise
   const lines = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('{'));
   const message = lines.join(' ') || stdout.trim().replaceAll('\n', '; ') || 'no message';
   world.note(`exits with ${exitCode}: ${message}`);
+  const detail = `${kind === 'etcdctl' ? kind : 'etcdutl'} ${args[0]}: ${message}`;
   const isDisturbed = hasFaulted || action.isVolumeFull === true;
   if (before && !isDisturbed)
-    enforce(checkUnchanged({ host: host.name, message }, { before, after: stateOf(host) }));
+    enforce(checkUnchanged({ host: host.name, message: detail }, { before, after: stateOf(host) }));
   if (action.isRepeat) return true;
   if (depth > DEPTH_MAX) return false;
   const again = withoutMistake(action);
@@ -132,7 +134,7 @@ async function runCommand(world: World, action: Command, depth: number): Promise
     return perform(world, [again], depth + 1);
   const advice = commandAdvice(world, again, message);
   if (advice === undefined)
-    throw unadvised(host, isDisturbed ? 'cause not named' : 'no advice', `${args[0]}: ${message}`);
+    throw unadvised(host, isDisturbed ? 'cause not named' : 'no advice', detail);
   const actions = await advice();
   return actions !== undefined && perform(world, actions, depth + 1);
 }

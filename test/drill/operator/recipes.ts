@@ -5,6 +5,7 @@ import {
   etcdctl,
   etcdutl,
   moveAside,
+  restart,
   sleep,
   start,
   type Start,
@@ -96,6 +97,18 @@ export function regrow(world: World, hosts: readonly Host[]): Action[] {
     moveAside(host),
     ...(host.release === 'go' ? add(world, host, false) : [join(world, host)]),
   ]);
+}
+
+/** Undoes half a change of address or scheme: each member listens where the others expect it. */
+export function matchPeerUrls(world: World): Action[] {
+  // That change follows doctor's advice, and is not the operator's mistake.
+  if (world.facts.has('--certs-dir changed the peer scheme')) return [];
+  return world.members.flatMap(({ host, peerUrl }) => {
+    const urls = String(host.flags['listen-peer-urls']).split(',');
+    if (!host.isRunning || urls.includes(peerUrl)) return [];
+    const edit = { 'listen-peer-urls': peerUrl, 'initial-advertise-peer-urls': peerUrl };
+    return restart(host, { edit, isBackground: true });
+  });
 }
 
 export function identityFlags(

@@ -11,18 +11,21 @@ export function moveAside(world: World, host: Host, keepsWal = false): void {
   for (const path of paths) move(world, host, { from: path, to: path + suffix });
   if (host.directory.origin?.kind !== 'empty' && host.directory.origin !== undefined)
     host.aside = { suffix, directory: host.directory };
-  host.directory = NO_DIRECTORY;
+  // A WAL can rebuild the database.
+  if (!keepsWal || host.walDir === undefined) host.directory = NO_DIRECTORY;
 }
 
-export function putBack(world: World, host: Host): void {
+/** `isSwap`: the present directory is moved aside instead of being deleted. */
+export function putBack(world: World, host: Host, isSwap = false): void {
   const { aside } = host;
   if (aside === undefined) return;
+  host.aside = undefined;
+  if (isSwap) moveAside(world, host);
   for (const path of host.directories.filter((one) => has(host, one + aside.suffix))) {
     remove(world, host, path);
     move(world, host, { from: path + aside.suffix, to: path });
   }
   host.directory = aside.directory;
-  host.aside = undefined;
 }
 
 export function copyAside(world: World, host: Host): void {

@@ -5,7 +5,7 @@ import { read } from '../checks/traffic.js';
 import type { Process } from '../sites/site.js';
 import { enforce } from '../violation.js';
 import { now, type Start } from './actions.js';
-import { argumentsOf, type Flags, type Host, NO_INITIAL_FLAGS } from './host.js';
+import { argumentsOf, type Flags, type Host, NO_INITIAL_FLAGS, type Run } from './host.js';
 import { causeOf, launch } from './programs.js';
 import { upload, withVolume } from './shell.js';
 import { ROOT_CERTS, type World } from './world.js';
@@ -44,6 +44,7 @@ export async function startMember(world: World, action: Start): Promise<void> {
   const { host, fault, asRoot, isVolumeFull } = action;
   editUnit(world, action);
   if (host.isRunning) return;
+  enforce(host.run?.violation);
   const flags = { ...host.flags, ...action.once };
   if (action.keepsFlags) host.edit(flags);
   trackOrigin(world, action, flags);
@@ -52,7 +53,8 @@ export async function startMember(world: World, action: Start): Promise<void> {
     const { machine, release } = host;
     const args = argumentsOf(flags);
     const started = launch(world, { machine, program: 'etcd', args, release, asRoot, fault });
-    host.run = { process: started, wasFull: false };
+    host.run = { process: started, flags, wasFull: isVolumeFull === true };
+    if (release !== 'go') void watchRefusal(host, host.run, before);
     host.isEnabled = true;
     const waitsMs = action.isBackground ? (fault || isVolumeFull ? 1000 : 0) : START_TIMEOUT_MS;
     await world.until(() => isReady(started) || !host.isRunning, waitsMs);
@@ -62,11 +64,17 @@ export async function startMember(world: World, action: Start): Promise<void> {
   if (isReady(process)) {
     world.reconnect(host);
     if (world.has('no-initial-flags')) host.edit(NO_INITIAL_FLAGS);
-  } else if (!host.isRunning && !process.hasFaulted && !isVolumeFull && host.release !== 'go') {
-    const refusal = { host: host.name, message: causeOf(process) };
-    if (REFUSAL.test(refusal.message))
-      enforce(checkUnchanged(refusal, { before, after: stateOf(host) }));
   }
+}
+
+/** Compares the directory at the moment of a refusal, which the operator may notice only later. */
+async function watchRefusal(host: Host, run: Run, before: DirectoryState): Promise<void> {
+  const { process } = run;
+  const exitCode = await process.exited;
+  if (exitCode !== 1 || isReady(process) || process.hasFaulted || run.wasFull) return;
+  const refusal = { host: host.name, message: causeOf(process) };
+  if (REFUSAL.test(refusal.message))
+    run.violation = checkUnchanged(refusal, { before, after: stateOf(host) });
 }
 
 /** A fault that has not struck by now must not strike during a later check. */
@@ -90,7 +98,7 @@ function trackOrigin(world: World, { host, once }: Start, flags: Flags): void {
   else if (origin === undefined)
     host.directory = { origin: joins ? world.origin : world.newOrigin('empty'), data };
   if (flags['force-new-cluster'] && !once?.['force-new-cluster'])
-    world.facts.add('restarted with --force-new-cluster');
+    world.facts.add(`release ${host.release} restarted with --force-new-cluster`);
   if (host.directory.origin?.kind === 'empty') world.facts.add('started without data');
   if (host.directory.origin) world.adopt(host.directory.origin);
 }

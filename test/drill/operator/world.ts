@@ -55,8 +55,10 @@ export class World {
   hasRoot = false;
   /** The members that exited or did not serve in this step, with the reason. */
   outages: string[] = [];
-  /** Replaces the wrong file of this step with the right one. */
-  correction: Action | undefined;
+  /** The operator has made a mistake, and may undo it where no advice helps. */
+  isCareless = false;
+  /** Replaces the wrong file or directory of this step with the right one. */
+  correction: readonly Action[] = [];
   private readonly clients = new Map<string, Client>();
   private readonly origins = new Set<Origin>();
   private serial = 0;
