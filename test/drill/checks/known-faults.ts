@@ -5,6 +5,26 @@ import type { Signature } from './exceptions.js';
 
 export const KNOWN_FAULTS: readonly Signature[] = [
   {
+    name: 'a directory from before a restore serves in the restored cluster',
+    violation: /^rule 1, diverged/,
+    facts: [/^members of different histories$/, /^a member whose origin is restore$/],
+    reason:
+      'A restore without a new token keeps all IDs, and the two logs can have the same terms.',
+  },
+  {
+    name: 'doctor uses member IDs as names in --initial-cluster',
+    violation: /^rule 3, no advice: .*couldn't find local name/,
+    facts: [/^doctor had no member list$/],
+    reason:
+      'Without a quorum it may not know the names, and then prints a start command that is refused.',
+  },
+  {
+    name: 'etcdutl salvage does not say that the WAL is missing',
+    violation: /^rule 3, no advice: .*no key can be salvaged/,
+    facts: [/^(salvage|accept-damage) \(wal-dir-forgotten\)$/],
+    reason: 'With --wal-dir everything could be salvaged, but the message does not mention it.',
+  },
+  {
     name: 'a restart with --force-new-cluster left in place splits the cluster',
     violation: /^rule (1, split|2, lost)/,
     facts: [/^release current restarted with --force-new-cluster$/],

@@ -78,7 +78,7 @@ const COMMANDS: readonly Row<Command>[] = [
   [/root user does not exist|user name not found/, () => undefined],
   [/no such file or directory|does not exist|ENOENT/, () => undefined],
   [/stop the member first/, ({ host, again }) => [stop(host), again]],
-  [/not empty/, ({ host, again }) => [stop(host), moveAside(host), again]],
+  [/not empty|wal-dir ".*" exists/, ({ host, again }) => [stop(host), moveAside(host), again]],
   [
     /(\S+) exists; remove it/,
     ({ host, again, match }) => [{ kind: 'delete', host, path: match[1] }, again],
@@ -88,8 +88,7 @@ const COMMANDS: readonly Row<Command>[] = [
 ];
 
 /** What a message must name for the operator to see that the file was the wrong one. */
-const WRONG_FILE =
-  /certificate|sha256|hash|truncated|--wal-dir and|check --data-dir|wal.* not empty/i;
+const WRONG_FILE = /certificate|sha256|hash|truncated|--wal-dir and|check --data-dir/;
 
 export function startAdvice(world: World, again: Start, message: string): Advice | undefined {
   const advice = adviceOf([...ANY_PROGRAM, ...STARTS], world, again, message);

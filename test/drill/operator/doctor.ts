@@ -49,7 +49,7 @@ function parseCommand(world: World, line: string): Action[] {
   const [command, comment = ''] = line.split('  # ');
   const host = hostOf(world, comment);
   if (host === undefined) return [];
-  const [program, ...args] = command
+  const [program, ...args] = fillPlaceholders(world, host, command)
     .split(' ')
     .map((word) => word.replace(/^'(.*)'$/, '$1'))
     .flatMap((word, at, words) => {
@@ -71,6 +71,18 @@ function parseCommand(world: World, line: string): Action[] {
   if (program === 'etcd') return [startWith(world, host, args)];
   const detail = `the drill cannot run doctor's command: ${line}`;
   throw new Violated({ rule: 3, kind: 'no advice', detail, hosts: [] });
+}
+
+/** Without a member list, doctor knows the members only by their IDs. */
+function fillPlaceholders(world: World, host: Host, command: string): string {
+  if (command.includes('PEER_URL')) world.facts.add('doctor had no member list');
+  return command
+    .replace(/\b(\w+)(=| --peer-urls )PEER_URL/g, (_, id, separator) => {
+      const named = world.members.find((member) => member.id === id)?.host ?? host;
+      return `${id}${separator}${world.peerUrlOf(named)}`;
+    })
+    .replaceAll('PEER_URL', world.peerUrlOf(host))
+    .replace(/\bNAME\b/g, host.name);
 }
 
 function startWith(world: World, host: Host, args: readonly string[]): Action {

@@ -22,7 +22,7 @@ export function putBack(world: World, host: Host, isSwap = false): void {
   host.aside = undefined;
   if (isSwap) moveAside(world, host);
   for (const path of host.directories.filter((one) => has(host, one + aside.suffix))) {
-    remove(world, host, path);
+    if (!isSwap) remove(world, host, path);
     move(world, host, { from: path + aside.suffix, to: path });
   }
   host.directory = aside.directory;
