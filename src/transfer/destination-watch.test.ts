@@ -3,12 +3,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { errorOf, kv, ScriptedCluster, settle } from '../../test/doubles/scripted-cluster.js';
+import { EXTRA_KEYS_MAX } from './comparison.js';
 import { DestinationWatch } from './destination-watch.js';
 import { PositionStore } from './position-store.js';
 import { hashKey } from './witnesses.js';
 
 /** The comparison has found the copy `d/copy` and another client's `d/extra`. */
-async function start() {
+async function start(extraKeys = new Set([hashKey('d/extra')])) {
   const cluster = new ScriptedCluster();
   for (const key of ['d/extra', 'd/copy', 'd/copy']) cluster.write(key, 'v');
   const warnings = [];
@@ -21,7 +22,7 @@ async function start() {
   const store = new PositionStore(options);
   await store.load();
   const context = { ...options, store, warn: (message) => warnings.push(message) };
-  const watch = new DestinationWatch(context, { extraKeys: new Set([hashKey('d/extra')]) });
+  const watch = new DestinationWatch(context, { extraKeys });
   await store.claim({ revision: 1, copying: false });
   const replicate = (key) =>
     store.commit({ changes: [{ key, value: Uint8Array.of(1) }] }, (all) =>
@@ -117,4 +118,28 @@ test('a response with several revisions confirms its last one, and earlier runs 
   stream.push({ events });
   assert.equal(await watch.check(), 'intact');
   assert.equal(store.checkpoint.wrote([claimed, claimed]), false);
+});
+
+test('a closed watch ignores the event that it was waiting to check', async () => {
+  const { cluster, watch, replicate } = await start();
+  cluster.respondsLate = true;
+  cluster.onRequest = () => {
+    cluster.write('d/copy', 'x');
+    settle().then(() => watch.close());
+  };
+  await replicate('outside');
+  await settle();
+  assert.deepEqual([watch.isClosed, watch.hasSeenDamage], [true, false]);
+});
+
+test('beyond the limit, a new extra key is not remembered, so its next change needs a comparison', async () => {
+  const results = [];
+  for (const size of [EXTRA_KEYS_MAX - 1, EXTRA_KEYS_MAX]) {
+    const { cluster, watch } = await start(
+      Object.defineProperty(new Set(), 'size', { value: size }),
+    );
+    for (const value of ['1', '2']) cluster.write('d/new', value);
+    results.push(await watch.check());
+  }
+  assert.deepEqual(results, ['intact', 'suspect']);
 });

@@ -463,3 +463,16 @@ test('a repair that a compaction interrupts still keeps extra keys', async () =>
   it.foreign('x=1 a');
   assert.deepEqual([await state(), it.copy()], ['following', 'a=1 b=1 c=1 x=1']);
 });
+
+test('a source that was another one for a moment of the claim is inspected again', async () => {
+  const it = start();
+  const migration = it.create();
+  const phases = [];
+  it.source.onRequest = (method) => {
+    if (method !== 'status') return undefined;
+    phases.push(migration.phase);
+    return phases.length === 2 ? { raftTerm: 2, raftIndex: 1, raftAppliedIndex: 1 } : undefined;
+  };
+  await migration.once();
+  assert.deepEqual(phases.slice(0, 3), ['comparing', 'claiming', 'comparing']);
+});

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { Runner } from './runner.js';
 
 const MAIN = fileURLToPath(new URL('./main.js', import.meta.url));
 const SOURCE = `export const isAdult = (age) => age >= 18;
@@ -17,7 +18,7 @@ export function countTo(end) {
 }
 `;
 
-test('it reports survivors, ends endless loops, selects changed lines and refuses failing tests', (t) => {
+test('it reports survivors, ends endless loops and selects changed lines', (t) => {
   const cwd = mkdtempSync(join(tmpdir(), 'mutate-test-'));
   t.after(() => rmSync(cwd, { recursive: true }));
   const write = (path, text) => writeFileSync(join(cwd, path), text);
@@ -47,8 +48,12 @@ test('it reports survivors, ends endless loops, selects changed lines and refuse
     'src/a.ts: 5 of 6 caught (83.3 %)',
   ]);
   assert.equal(status, 1);
+});
 
-  const failing = mutate('equal(isAdult(3), true);', 'src');
-  assert.match(failing.stderr, /"rules" fails without a mutant/);
-  assert.equal(failing.status, 2);
+test('a test that fails without a mutant ends the run', async (t) => {
+  const code = "import { test } from 'node:test'; test('rules', () => { throw 'broken'; });";
+  const testUrls = [`data:text/javascript,${code}`];
+  const runner = new Runner({ modules: {}, testUrls, temporaryFolder: tmpdir() });
+  t.after(() => runner.stop());
+  await assert.rejects(runner.measureCoverage(), /"rules" fails without a mutant: broken/);
 });
