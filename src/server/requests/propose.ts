@@ -254,9 +254,9 @@ export class Proposals {
 
   /** The repeatable proposals of earlier terms that have not been seen in the log, oldest first. */
   private undecidedBefore(term: Term): Waiter[] {
-    return [...this.waiters.all()]
-      .filter((waiter) => waiter.entry !== undefined && waiter.term > 0 && waiter.term < term)
-      .sort((a, b) => a.id - b.id);
+    return this.waiters
+      .all()
+      .filter((waiter) => waiter.entry !== undefined && waiter.term > 0 && waiter.term < term);
   }
 
   /** Called by the member's ticker: answers those whose time is over. */
