@@ -27,7 +27,8 @@ export function additionRefusal(health: ClusterHealth, isLearner: boolean): Etcd
     return Errors.memberNotEnoughStarted;
   }
   if (voters.length === 1) return undefined;
-  const isSafe = connectedCount(health, voters) >= quorumOf(voters.length + 1);
+  // A learner changes no quorum. Go etcd counts it as a voter that is down.
+  const isSafe = connectedCount(health, voters) >= quorumOf(voters.length + (isLearner ? 0 : 1));
   return isSafe ? undefined : Errors.unhealthy;
 }
 
