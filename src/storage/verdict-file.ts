@@ -6,6 +6,7 @@
 // the damaged part, and ends with a repair or with `etcdutl accept-damage`.
 
 import { utf8 } from '../base/bytes.js';
+import { Refusal } from '../base/refusal.js';
 import { type Disk, DiskError } from '../host/host.js';
 import type { Damage, DamagedPart } from './data-damage.js';
 import type { DataDirPaths } from './datadir.js';
@@ -37,10 +38,10 @@ export function storeVerdict(disk: Disk, paths: Paths, reason: string): Error {
     } finally {
       file.close();
     }
-    return new Error(`${reason}. ${override(path)}`);
+    return new Refusal(`${reason}. ${override(path)}`);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
-    return new Error(
+    return new Refusal(
       `${reason}. Disable automatic restarts of this member, because recording this failed: ${error.message}`,
     );
   }

@@ -54,7 +54,10 @@ async function refusalOf(member: MemberProcess, flags: readonly string[] = []): 
     readonly msg: string;
     readonly error: string;
   };
-  assert.deepEqual([last.level, last.msg], ['fatal', 'discovery failed']);
+  assert.deepEqual(
+    [last.level, last.msg],
+    ['fatal', `failed to start: ${last.error.split(/[.;] |\n/)[0]}`],
+  );
   assert.equal(existsSync(join(member.dataDir, 'member')), false, 'something was written');
   return last.error;
 }

@@ -16,7 +16,7 @@ import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js
 import { OptionReader } from '../../config/option-reader.js';
 import { explainRemoved } from './removed-options.js';
 import { maskArguments } from '../command/secrets.js';
-import { withHint } from './start-hints.js';
+import { causeOf, withHint } from './start-hints.js';
 import type { ServerLog } from '../log/server-log.js';
 import { type Settings, settle } from '../../config/settings.js';
 import { type TracingSettings, tracingSettings } from './tracing.js';
@@ -177,7 +177,7 @@ function decide(
   if (typeof settings !== 'string') {
     return { kind: 'start', settings, program: programSettings(read), log };
   }
-  log.fatal('discovery failed', withHint(settings));
+  log.fatal(`failed to start: ${causeOf(settings)}`, withHint(settings));
   return { kind: 'end', exitCode: 1 };
 }
 

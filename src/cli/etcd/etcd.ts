@@ -5,6 +5,7 @@
 // of the running member ends the process at once: after it, nothing may be answered. Source: etcd
 // server/etcdmain/{main,etcd,config}.go.
 
+import { Refusal } from '../../base/refusal.js';
 import { Member } from '../../embed/member.js';
 import { consoleFiles } from '../../host/node/inlined-files.js';
 import { createNodeHost } from '../../host/node/node-host.js';
@@ -17,7 +18,7 @@ import { InitDaemon } from '../command/init-daemon.js';
 import { processView } from '../command/process-view.js';
 import type { Settings } from '../../config/settings.js';
 import { withPermissionAdvice } from './permission-advice.js';
-import { withHint } from './start-hints.js';
+import { causeOf, withHint } from './start-hints.js';
 import { logReady, logStart } from './start-log.js';
 import { openServerLog, type ServerLog } from '../log/server-log.js';
 import { openTracing } from './tracing.js';
@@ -84,17 +85,20 @@ function startMember(start: Start, running: Running): void {
       initDaemon.ready();
     },
     failed: (message, isFlagError) => {
-      // etcd's words for whatever keeps a member from starting, from where it calls startEtcd.
-      log.fatal(isFlagError ? 'failed to verify flags' : 'discovery failed', {
+      log.fatal(isFlagError ? 'failed to verify flags' : `failed to start: ${causeOf(message)}`, {
         ...withHint(withPermissionAdvice(message, settings.member.dataDir)),
       });
       process.exit(1);
     },
     fatal: (error) => {
-      log.fatal('stopping the member after an I/O error or a failed assertion', {
-        error: error.message,
-        stacktrace: error.stack,
-      });
+      if (error instanceof Refusal)
+        log.fatal(`stopping the member: ${causeOf(error.message)}`, { error: error.message });
+      else {
+        log.fatal('stopping the member after an I/O error or a failed assertion', {
+          error: error.message,
+          stacktrace: error.stack,
+        });
+      }
       process.exit(1);
     },
     damaged: (error, hint) => {

@@ -26,10 +26,19 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     'this member may have lost its data; check --data-dir, or restore a backup. A new, empty cluster needs a new discovery URL',
   ],
   [
+    /has been permanently removed/,
+    'this data directory cannot be used again; to add the member again, move the directory aside and start with --join',
+  ],
+  [
     /discovery: cluster is full/,
     'to add a member to that cluster, use --join instead of the discovery flags; a new cluster needs a new token or URL',
   ],
 ];
+
+/** The start of an error, before its advice. Go etcd logs every failed start as `discovery failed`. */
+export function causeOf(error: string): string {
+  return error.split(/[.;] |\n/, 1)[0];
+}
 
 /** Log fields for `error`. */
 export function withHint(error: string): { hint?: string; error: string } {
