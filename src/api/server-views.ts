@@ -94,6 +94,7 @@ export interface ConsoleServer extends StatusView {
 
 export interface PeerServer extends ClusterServer, LeaseServer, StatusView {
   readonly donor: Pick<Donor, 'serve'>;
+  originReport(): string;
 }
 
 /** Everything that the listener hands to its services. */

@@ -21,7 +21,7 @@ export type MembershipChange =
   | { readonly kind: 'add'; readonly member: MemberRecord }
   | { readonly kind: 'promote'; readonly id: MemberId }
   | { readonly kind: 'update'; readonly member: MemberRecord }
-  | { readonly kind: 'remove'; readonly id: MemberId };
+  | { readonly kind: 'remove'; readonly id: MemberId; readonly isRepair?: boolean };
 
 export interface DowngradeInfo {
   readonly enabled: boolean;
@@ -41,6 +41,7 @@ export class Membership {
   private isLearner = false;
   /** For ever: see the head. */
   private readonly removed = new Set<MemberId>();
+  private readonly removedForRepair = new Set<MemberId>();
   private agreedVersion: SemanticVersion | undefined;
   private downgradeInfo: DowngradeInfo = { enabled: false, targetVersion: '' };
 
@@ -73,6 +74,11 @@ export class Membership {
 
   isRemoved(id: MemberId): boolean {
     return this.removed.has(id);
+  }
+
+  /** Whether it removed itself to be replaced. Known only of removals that this state has applied. */
+  isRemovedForRepair(id: MemberId): boolean {
+    return this.removedForRepair.has(id);
   }
 
   /** Ids that may never come back. */
@@ -139,6 +145,7 @@ export class Membership {
         this.byId.delete(change.id);
         if (change.id === this.localId) this.isLearner = false;
         this.removed.add(change.id);
+        if (change.isRepair) this.removedForRepair.add(change.id);
         this.store.delete('members', hex(change.id));
         this.store.put('members_removed', hex(change.id), utf8('removed'));
         return;
@@ -251,7 +258,7 @@ function split(members: readonly MemberRecord[]): { voters: MemberId[]; learners
   };
 }
 
-function storedMembers(store: MembershipStore): MemberRecord[] {
+export function storedMembers(store: MembershipStore): MemberRecord[] {
   const members: MemberRecord[] = [];
   store.scan('members', '', undefined, (_key, value) => {
     const member = parseMember(fromUtf8(value));

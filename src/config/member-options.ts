@@ -59,6 +59,8 @@ export interface MemberOptions extends MemoryBudgets {
   /** Sorted, without duplicates. */
   readonly advertisePeerUrls: readonly string[];
   readonly advertiseClientUrls: readonly string[];
+  /** Undefined where the member is not started from flags. */
+  readonly listenPeerUrls?: readonly string[] | undefined;
   /** Name → peer URLs of every founding member, this one included. */
   readonly initialCluster: ReadonlyMap<string, readonly string[]>;
   /** What is wrong with it: refuses the founding of a member, and nothing else. */
@@ -69,6 +71,8 @@ export interface MemberOptions extends MemoryBudgets {
   readonly discovery: DiscoveryOptions | undefined;
   /** The others are lost: go on without them. */
   readonly forceNewCluster: boolean;
+  /** Restored members compare their data before they connect. */
+  readonly checksRestore: boolean;
   readonly waitsForInitialMembers?: boolean;
   readonly join?: JoinOptions;
   readonly readReplica?: ReadReplicaOptions;
@@ -167,6 +171,7 @@ export const MEMBER_DEFAULTS = {
   initialClusterToken: 'etcd-cluster',
   discovery: undefined,
   forceNewCluster: false,
+  checksRestore: true,
   heartbeatIntervalMs: 100,
   electionTimeoutMs: 1000,
   preVote: true,

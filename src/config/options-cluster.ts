@@ -174,6 +174,13 @@ export const CLUSTER_OPTIONS = optionRows([
     help: 'Hide a failed process, disk or link from clients: elect at once when the leader exits, repeat lost proposals, do not wait for a slow local WAL, and move a badly connected leader.',
   },
   {
+    name: 'restore-check',
+    isExtension: true,
+    type: 'bool',
+    standard: String(MEMBER_DEFAULTS.checksRestore),
+    help: 'After a restore, connect only to members that were restored from the same data, and stop if those cannot be a majority.',
+  },
+  {
     name: 'auto-compaction-retention',
     type: 'string',
     standard: '0',

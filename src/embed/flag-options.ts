@@ -149,6 +149,11 @@ export interface FlagOptions {
    * `true`.
    */
   readonly fastFailover?: boolean;
+  /**
+   * After a restore, connect only to members that were restored from the same data, and stop if
+   * those cannot be a majority. Default: `true`.
+   */
+  readonly restoreCheck?: boolean;
   /** Auto compaction retention length. 0 means disable auto compaction. Default: `0`. */
   readonly autoCompactionRetention?: string;
   /** Interpret 'auto-compaction-retention' one of: periodic|revision. Default: `periodic`. */

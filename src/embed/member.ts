@@ -110,6 +110,7 @@ export class Member {
         ? localHostOf(options.advertisePeerUrls)
         : undefined,
       tls: this.peerTls?.client,
+      triesTls: options.listenPeerUrls?.every((url) => url.startsWith('https:')),
     });
     this.listener = new Listener({
       ...ports.listener,

@@ -31,6 +31,8 @@ export interface LocalMember {
   readonly silence: StreamSilence;
   /** Where the others may answer, as they are told with each request. */
   readonly peerUrls: readonly string[];
+  /** See `withTlsForms`. */
+  readonly triesTls?: boolean | undefined;
 }
 
 /** On every request about raft, in Go's letters. */

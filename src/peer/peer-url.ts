@@ -56,6 +56,14 @@ export function isPeerUrl(url: string): boolean {
   return /^(https?:\/\/[^/]+:\d{1,5}|unixs?:\/\/.+)$/.test(url);
 }
 
+/**
+ * Adds the https form of each http URL. A member that listens only with TLS dials these too, because
+ * its peers may have made the same change without `member update`. The reverse never happens.
+ */
+export function withTlsForms(urls: readonly string[]): string[] {
+  return [...new Set(urls.flatMap((url) => [url, url.replace(/^http:/, 'https:')]))];
+}
+
 export class UrlPicker {
   private urls: readonly string[];
   private at = 0;

@@ -103,6 +103,10 @@ export class Peer implements StreamPeer {
     this.messages.onPeerSilent();
   }
 
+  hasDialed(): boolean {
+    return this.messages.isOpen();
+  }
+
   bulkReceivedUs(): number | undefined {
     return this.readers[1].bulkAtUs;
   }

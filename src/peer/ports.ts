@@ -26,6 +26,8 @@ export interface PeerTransport {
   sendSnapshot(message: Message, database: SnapshotSource, done: (arrived: boolean) => void): void;
   /** Since when the member answers without a break, on the monotonic clock; undefined: not now. */
   activeSinceUs(id: MemberId): number | undefined;
+  /** Whether the member has a stream open that it has dialed. */
+  isDialedBy?(id: MemberId): boolean;
   /** When much data last arrived on the member's message stream. Its responses may wait behind that. */
   bulkReceivedUs?(id: MemberId): number | undefined;
   /** How much longer the member's open append stream has been silent than its message stream. */
@@ -57,6 +59,12 @@ export interface PeerHost {
   isRemoved(id: MemberId): boolean;
   /** The others say that this member is none of them any more. */
   onRemoved(): void;
+  /** Nothing may be exchanged with it, because it is not known to have the same restored data. */
+  blocks?(id: MemberId): boolean;
+  /** It is known to have other data. */
+  differs?(id: MemberId): boolean;
+  /** It has responded with OTHER_ORIGIN. */
+  reportOtherOrigin?(id: MemberId): void;
 }
 
 /** Where the database of a received snapshot goes. */
@@ -84,6 +92,9 @@ export interface PeerQuestion {
 
 /** The body of the 503 from a member that has no data and runs with --initial-cluster-wait. */
 export const BOOTSTRAPPING = 'the member has no data and waits for the other initial members\n';
+
+/** The body of the 412 from a restored member to a peer that has other data. */
+export const OTHER_ORIGIN = 'the cluster was restored from a snapshot, and the sender was not';
 
 export interface PeerAnswer {
   readonly status: number;

@@ -30,7 +30,7 @@ import type { LocalMember } from './local-member.js';
 import { readMessage } from './message-frames.js';
 import { countSnapshot } from './metrics.js';
 import { isPeerUrl } from './peer-url.js';
-import type { SnapshotTarget } from './ports.js';
+import { OTHER_ORIGIN, type SnapshotTarget } from './ports.js';
 import { SNAPSHOTS_HEADER } from './prober.js';
 import { logRejectedRequest } from './rejection-log.js';
 import { type Refusal, SnapshotIntake } from './snapshot-intake.js';
@@ -168,7 +168,7 @@ export class RaftHandler {
     if (isOtherMethod(exchange, 'GET')) return;
     const refusal = this.senderRefusal(exchange) ?? this.streamRefusal(exchange);
     if (refusal !== undefined) {
-      logRejectedRequest(this.local, exchange, refusal.words);
+      if (refusal !== COMPARING) logRejectedRequest(this.local, exchange, refusal.words);
       refuse(exchange, refusal, headers);
       return;
     }
@@ -182,6 +182,8 @@ export class RaftHandler {
     if (kind === undefined) return { status: 404, words: 'invalid path' };
     if (from === undefined) return { status: 404, words: 'invalid from' };
     if (this.local.host.isRemoved(from)) return { status: 410, words: 'removed member' };
+    if (this.local.host.differs?.(from)) return { status: 412, words: OTHER_ORIGIN };
+    if (this.local.host.blocks?.(from)) return COMPARING;
     if (this.transport.peer(from) === undefined) {
       return this.meetSender(exchange) ?? { status: 404, words: 'error sender not found' };
     }
@@ -221,6 +223,7 @@ export class RaftHandler {
   }
 }
 
+const COMPARING: Refusal = { status: 503, words: 'the member is comparing its restored data' };
 const READING: Refusal = { status: 400, words: 'error reading raft message' };
 const UNMARSHALLING: Refusal = { status: 400, words: 'error unmarshalling raft message' };
 const PROCESSING: Refusal = { status: 500, words: 'error processing raft message' };

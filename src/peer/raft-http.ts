@@ -10,7 +10,7 @@ import { ThrottledLog } from '../base/throttled-log.js';
 import type { Host } from '../host/host.js';
 import { HttpClient, type HttpClientOptions } from '../rpc/http/http-client.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
-import { askThrough } from './ask.js';
+import { askThrough, tryingTls } from './ask.js';
 import type { StreamSilence } from './local-member.js';
 import type { PeerMetrics } from './metrics.js';
 import type { AskPeer, PeerHost, PeerTransport } from './ports.js';
@@ -27,6 +27,8 @@ export interface RaftHttpOptions {
   readonly localHost: string | undefined;
   /** For members with `https` URLs. */
   readonly tls?: HttpClientOptions['tls'];
+  /** See `withTlsForms`. */
+  readonly triesTls?: boolean | undefined;
 }
 
 export class RaftHttp {
@@ -48,7 +50,8 @@ export class RaftHttp {
       tls,
       idleConnectionsMax: HTTP1_IDLE_CONNECTIONS_MAX,
     });
-    this.ask = askThrough(this.client, host.timers);
+    const ask = askThrough(this.client, host.timers);
+    this.ask = options.triesTls ? tryingTls(ask, host.clock) : ask;
   }
 
   connect(host: PeerHost): PeerTransport {
@@ -57,7 +60,7 @@ export class RaftHttp {
     const { client } = this;
     const throttledLog = new ThrottledLog(log, clock);
     const local = { host, log, throttledLog, metrics, clock, timers, client, silence, peerUrls };
-    const transport = new Transport(local);
+    const transport = new Transport({ ...local, triesTls: this.options.triesTls });
     this.handler = new RaftHandler(local, transport);
     return transport;
   }

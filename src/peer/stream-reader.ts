@@ -17,6 +17,7 @@ import { identityHeaders, type LocalMember } from './local-member.js';
 import type { PeerFigures } from './metrics.js';
 import type { PeerStatus } from './peer-status.js';
 import { placeOf, type UrlPicker } from './peer-url.js';
+import { OTHER_ORIGIN } from './ports.js';
 import { logRejection } from './rejection-log.js';
 import type { FrameReader, StreamKind } from './stream-kinds.js';
 
@@ -198,6 +199,8 @@ class Dialled implements HttpStreamEvents {
       });
     }
     if (this.status === GONE && !this.isOver) this.local.host.onRemoved();
+    if (body.trim() === OTHER_ORIGIN && !this.isOver)
+      this.local.host.reportOtherOrigin?.(remote.id);
     const state = status === 0 && REFUSALS.includes(error?.code ?? '') ? 'refused' : 'closed';
     this.end(this.status === 200 || error !== undefined ? error?.message : this.refused(), state);
   }

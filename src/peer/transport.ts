@@ -15,7 +15,7 @@ import type { LocalMember } from './local-member.js';
 import { figuresOf } from './metrics.js';
 import { Peer } from './peer.js';
 import { PeerStatus } from './peer-status.js';
-import { UrlPicker } from './peer-url.js';
+import { UrlPicker, withTlsForms } from './peer-url.js';
 import { Pipeline } from './pipeline.js';
 import type { PeerAddress, PeerTransport, SnapshotSource } from './ports.js';
 import type { FrameMemory } from './stream-kinds.js';
@@ -44,12 +44,12 @@ export class Transport implements PeerTransport {
     for (const address of addresses) this.setPeer(address);
   }
 
-  private setPeer(address: PeerAddress): void {
-    const { id, peerUrls } = address;
+  private setPeer({ id, peerUrls }: PeerAddress): void {
+    const address = { id, peerUrls: this.local.triesTls ? withTlsForms(peerUrls) : peerUrls };
     const fields = { 'remote-peer-id': hex(id), 'remote-peer-urls': peerUrls };
     const known = this.peers.get(id);
     if (known !== undefined) {
-      if (known.urls.update(peerUrls)) this.tell('updated remote peer', fields);
+      if (known.urls.update(address.peerUrls)) this.tell('updated remote peer', fields);
       return;
     }
     this.dropRemote(id);
@@ -84,6 +84,10 @@ export class Transport implements PeerTransport {
     return this.peers.get(id)?.status.activeSinceUs;
   }
 
+  isDialedBy(id: MemberId): boolean {
+    return this.peers.get(id)?.hasDialed() ?? false;
+  }
+
   bulkReceivedUs(id: MemberId): number | undefined {
     return this.peers.get(id)?.bulkReceivedUs();
   }
@@ -110,7 +114,7 @@ export class Transport implements PeerTransport {
     const { host, log } = this.local;
     if (this.peers.has(id) || this.remotes.has(id) || id === host.localId || id === 0n) return;
     // It may not come back; what it has to know its stream is told.
-    if (host.isRemoved(id)) return;
+    if (host.isRemoved(id) || host.blocks?.(id)) return;
     if (this.remotes.size >= PEER_REMOTES_MAX) this.dropRemote([...this.remotes.keys()][0] ?? id);
     const figures = figuresOf(this.local.metrics, { local: host.localId, remote: id });
     const status = new PeerStatus(id, this.local, figures);

@@ -46,6 +46,7 @@ import type { Opened } from './state/open-database.js';
 import { closeState, retireState, type State, StateBuilding } from './state/state.js';
 import { Versions } from './membership/versions.js';
 import { RequestKind } from '../wire/internal-raft-request.js';
+import { reportText } from './origin/peer-report.js';
 import { Donor } from './repair/donor.js';
 import { ReplicatedLog } from './replication/replicated-log.js';
 
@@ -97,6 +98,7 @@ export class Server {
   private readonly ownRemoval: OwnRemoval;
   private readonly spaceAlarm: SpaceAlarm;
   private ticker: TimerHandle | undefined;
+  private isReady = false;
   private phase: 'new' | 'running' | 'stopping' | 'dead' = 'new';
 
   constructor(ports: ServerPorts, booted: Booted) {
@@ -169,11 +171,21 @@ export class Server {
       ...(version !== undefined && { 'cluster-id': hex(this.booted.clusterId) }),
       'cluster-version': version ?? 'to_be_decided',
     });
+    this.booted.restoreCheck?.attach({
+      state: () => this.currentState,
+      read: (answer) => this.read(answer),
+      lead: () => this.lead,
+      onChanged: () => this.replication.onMembersChanged(),
+      onRefused: (error) => this.fail(error),
+    });
     this.replication.connect();
     this.leaseTime.start();
     this.housekeeping.start();
     this.versions.start(() => {
-      if (this.phase === 'running') this.completeStart(ready);
+      if (this.phase !== 'running') return;
+      const { restoreCheck } = this.booted;
+      if (restoreCheck === undefined) this.completeStart(ready);
+      else restoreCheck.whenConfirmed(() => this.completeStart(ready));
     });
     this.tickLater();
     this.replication.start();
@@ -181,6 +193,8 @@ export class Server {
 
   private completeStart(ready: () => void): void {
     this.administration.completeJoin(() => {
+      this.administration.peerUrls.refresh();
+      this.isReady = true;
       this.replica?.start();
       ready();
     });
@@ -325,6 +339,15 @@ export class Server {
 
   get term(): Term {
     return this.apply.appliedTerm;
+  }
+
+  /** What a restored peer compares its data with. */
+  originReport(): string {
+    return reportText(this.clusterId, {
+      members: this.state.membership.members(),
+      origin: this.booted.restoreCheck?.origin,
+      hasLog: this.committedIndex > 0,
+    });
   }
 
   /** For people: see raft/status. */
@@ -549,6 +572,7 @@ export class Server {
     this.administration.leadership.onLead(lead);
     this.leaseTime.onLeaderChanged(this.isLeader());
     if (lead === NOBODY) return;
+    this.booted.restoreCheck?.onLeader();
     this.requests.reads.onNewLeader();
     this.replication.scheduleTurn();
   }
@@ -557,6 +581,7 @@ export class Server {
     this.replication.onMembersChanged();
     this.versions.onMembersChanged();
     this.ownRemoval.onApplied();
+    if (this.isReady) this.administration.peerUrls.refresh();
   }
 
   /** The cluster has removed it. Source: etcd server/embed/etcd.go. */
@@ -586,6 +611,7 @@ export class Server {
       this.requests.expire(nowUs);
       this.replica?.tick(nowUs);
       this.counters.expire(nowUs);
+      this.administration.peerUrls.tick(nowUs);
       this.leaseTime.expire(nowUs);
       if (this.isLeader()) this.spaceAlarm.disarmRemoved();
     });
@@ -599,6 +625,7 @@ export class Server {
     this.apply.stop();
     this.housekeeping.stop();
     this.donor.stop();
+    this.booted.restoreCheck?.stop();
     this.versions.stop();
     this.administration.cancelJoin();
     this.leaseTime.stop();

@@ -13,6 +13,7 @@ import {
   IMPLEMENTATION_PATH,
   implementationText,
 } from '../../server/membership/implementations.js';
+import { ORIGIN_PATH } from '../../server/origin/peer-report.js';
 import { REPAIR_PATH } from '../../server/repair/protocol.js';
 import { MeteredSocket } from '../console/metered-socket.js';
 import { MetricHistory } from '../console/metric-history.js';
@@ -99,6 +100,9 @@ export function peerRoutes(server: PeerServer, ports?: HttpPorts): HttpRoutes {
   routes.get('/members', (exchange) => members(server, exchange));
   routes.get(IMPLEMENTATION_PATH, (exchange) =>
     exchange.respond(200, [TEXT_TYPE], utf8(implementationText(server.localId))),
+  );
+  routes.get(ORIGIN_PATH, (exchange) =>
+    exchange.respond(200, [JSON_TYPE], utf8(server.originReport())),
   );
   routes.get('/members/hashkv', (exchange) => answerHash(server, exchange));
   routes.below('/members/promote/', (exchange) => answerPromotion(server, exchange, ports?.audit));

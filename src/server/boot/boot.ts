@@ -55,7 +55,10 @@ import {
 } from './directory-checks.js';
 import { bootstrap } from './bootstrap.js';
 import type { MembershipCalls } from './membership-calls.js';
-import { forceNewCluster } from './force-new-cluster.js';
+import { decideForce, recordForceFlag } from './force-guard.js';
+import { forceNewCluster, membersAfter } from './force-new-cluster.js';
+import { checkRestore, type OpenedMember } from './restored-start.js';
+import type { RestoreCheck } from '../origin/restore-check.js';
 import { defragmentIfWorth } from '../maintenance/defragment.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
@@ -79,6 +82,8 @@ export interface BootOptions {
   /** A member without a log asks the others who it is. */
   readonly askPeer: AskPeer;
   readonly onBootstrapWait?: () => void;
+  /** Sets the body of the 503 that the peer port responds with until the member has booted. */
+  readonly announce?: (text: string) => void;
   readonly membershipCalls?: MembershipCalls;
   /** A disk failed while the member runs: it must stop before any further answer. */
   readonly onFatal: (error: Error) => void;
@@ -95,6 +100,8 @@ export interface Booted {
   readonly records: Restore;
   readonly resumed?: Resumed | undefined;
   readonly v2Store?: V2Store | undefined;
+  /** Set for a member that was restored with others. */
+  readonly restoreCheck?: RestoreCheck | undefined;
   readonly wal: Wal;
   readonly raft: Raft;
   readonly raftLog: MemoryStableLog;
@@ -134,6 +141,7 @@ class Boot {
   /** A database that a received one is about to replace. */
   private outdated: Backend | undefined;
   private v2Store: V2Store | undefined;
+  private restoreCheck: RestoreCheck | undefined;
   private readonly tokens: Tokens | string;
 
   constructor(options: BootOptions, done: BootDone) {
@@ -170,6 +178,7 @@ class Boot {
   cancel(): void {
     this.cancelled = true;
     this.opening?.cancel();
+    this.restoreCheck?.stop();
     this.dropOutdated();
   }
 
@@ -375,12 +384,67 @@ class Boot {
 
   /** `founding`: its first start was broken off. */
   private startAgain(opened: Opened, replay: WalReplay, founding: Founding | undefined): void {
-    const { host, log, member } = this.options;
+    const { log, member } = this.options;
     const { backend } = opened;
     const ids = { clusterId: replay.clusterId, localId: replay.nodeId };
-    const stored = new Membership({ store: backend, ...ids, learnersMax: member.learnersMax });
-    repairMembership(this.v2Store, stored, log);
-    const isForced = member.forceNewCluster && founding === undefined;
+    const membership = new Membership({ store: backend, ...ids, learnersMax: member.learnersMax });
+    repairMembership(this.v2Store, membership, log);
+    const stored = { opened, replay, membership };
+    if (founding !== undefined) this.resume(stored, founding, false);
+    else if (!member.forceNewCluster) this.compareWithPeers(stored);
+    else {
+      const forced = { paths: this.paths, ...ids, members: membersAfter(backend, replay) };
+      this.awaitPeers(backend, (proceed) =>
+        decideForce(this.options, forced, (decision) => {
+          if (decision.kind === 'force') proceed(() => this.resume(stored, undefined, true));
+          else if (decision.kind === 'refuse') proceed(decision.reason);
+          else {
+            log.warn('ignoring --force-new-cluster', { reason: decision.reason });
+            proceed(() => this.compareWithPeers(stored));
+          }
+        }),
+      );
+    }
+  }
+
+  private compareWithPeers(stored: OpenedMember): void {
+    this.awaitPeers(stored.opened.backend, (proceed) =>
+      checkRestore({ ...this.options, paths: this.paths }, stored, (result) => {
+        if (typeof result !== 'string') this.restoreCheck = result;
+        proceed(typeof result === 'string' ? result : () => this.resume(stored, undefined, false));
+      }),
+    );
+  }
+
+  /** `ask` calls `proceed`, at once or later, with the next step or the reason for a refusal. */
+  private awaitPeers(
+    backend: Backend,
+    ask: (proceed: (next: string | (() => void)) => void) => { cancel(): void } | undefined,
+  ): void {
+    let question: { cancel(): void } | undefined;
+    this.opening = {
+      cancel: () => {
+        question?.cancel();
+        backend.abandon();
+      },
+    };
+    question = ask((next) => {
+      this.opening = undefined;
+      if (typeof next !== 'string') this.guarded(next);
+      else {
+        backend.abandon();
+        this.refuse(next);
+      }
+    });
+  }
+
+  private resume(
+    { opened, replay }: OpenedMember,
+    founding: Founding | undefined,
+    isForced: boolean,
+  ): void {
+    const { host, log } = this.options;
+    const { backend } = opened;
     const forced = isForced ? forceNewCluster(backend, replay, log) : undefined;
     if (typeof forced === 'string') {
       backend.abandon();
@@ -512,23 +576,25 @@ class Boot {
   }
 
   private finish(parts: Omit<Booted, 'paths' | 'tokens' | 'metrics'>): void {
-    const { paths, tokens, v2Store } = this;
+    const { paths, tokens, v2Store, restoreCheck } = this;
     const { host, log, member, metrics } = this.options;
     assert(typeof tokens !== 'string', 'a boot without tokens is refused at once');
     const { backend, wal } = parts;
+    recordForceFlag(host.disk, log, paths, member.forceNewCluster);
     this.opening = { cancel: () => backend.keepPlace(ignore) };
     defragmentIfWorth({ host, log, metrics: metrics.storage, dbPath: paths.dbPath }, backend, {
       thresholdMebibytes: member.bootstrapDefragMebibytes,
       done: () => {
         this.opening = undefined;
         if (this.cancelled) wal.close(() => backend.abandon());
-        else this.done(undefined, { ...parts, paths, tokens, metrics, v2Store });
+        else this.done(undefined, { ...parts, paths, tokens, metrics, v2Store, restoreCheck });
       },
     });
   }
 
   private refuse(message: string, part?: DamagedPart): void {
     if (typeof this.tokens !== 'string') this.tokens.stop();
+    this.restoreCheck?.stop();
     this.dropOutdated();
     this.done({ message, ...(part && { damage: { part, detail: message } }) }, undefined);
   }

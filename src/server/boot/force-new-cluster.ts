@@ -15,9 +15,10 @@
 import { utf8 } from '../../base/bytes.js';
 import type { Logger } from '../../base/log.js';
 import { hex, type MemberId } from '../../base/units.js';
+import { membershipChangeOf } from '../../cluster/conf-change.js';
 import { compareIds } from '../../cluster/identity.js';
 import { type MemberRecord, memberJson, promotionJson } from '../../cluster/member-record.js';
-import { configurationOf } from '../../cluster/membership.js';
+import { storedMembers } from '../../cluster/membership.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import {
@@ -59,8 +60,7 @@ export function forceNewCluster(
       'etcdutl snapshot restore --skip-hash-check'
     );
   }
-  const pending = entries.filter((entry) => entry.index > consistentIndex);
-  const added = changesTo(nodeId, membersAfter(backend, pending)).map((change, at) =>
+  const added = changesTo(nodeId, membersAfter(backend, replay)).map((change, at) =>
     newEntry({
       type: EntryType.confChange,
       term: hardState.term,
@@ -78,33 +78,34 @@ export function forceNewCluster(
   return { entries: [...entries, ...added], added, hardState: state };
 }
 
-type Role = 'voter' | 'learner';
-
 /** Everybody, once the entries that the database does not show yet are applied. */
-function membersAfter(backend: Backend, pending: readonly Entry[]): ReadonlyMap<MemberId, Role> {
-  const { voters, learners } = configurationOf(backend);
-  const roles = new Map<MemberId, Role>();
-  for (const id of voters) roles.set(id, 'voter');
-  for (const id of learners) roles.set(id, 'learner');
-  for (const { type, data } of pending) {
-    if (type !== EntryType.confChange || data === undefined) continue;
+export function membersAfter(backend: Backend, { entries }: WalReplay): MemberRecord[] {
+  const members = new Map(storedMembers(backend).map((member) => [member.id, member]));
+  const consistentIndex = backend.consistentIndex();
+  for (const { index, type, data } of entries) {
+    if (index <= consistentIndex || type !== EntryType.confChange || data === undefined) continue;
     const change = decodeConfChange(data);
-    if (change.type === ConfChangeType.removeNode) roles.delete(change.nodeId);
-    else if (change.type === ConfChangeType.addNode) roles.set(change.nodeId, 'voter');
-    else if (change.type === ConfChangeType.addLearnerNode) roles.set(change.nodeId, 'learner');
+    const { nodeId: id } = change;
+    const wanted = membershipChangeOf(change);
+    const known = members.get(id);
+    const record = (wanted && 'member' in wanted && wanted.member) || known || unknownMember(id);
+    if (change.type === ConfChangeType.removeNode) members.delete(id);
+    else if (change.type !== ConfChangeType.updateNode)
+      members.set(id, { ...record, id, isLearner: change.type === ConfChangeType.addLearnerNode });
+    else if (known !== undefined) members.set(id, { ...known, peerUrls: record.peerUrls });
   }
-  return roles;
+  return [...members.values()];
 }
 
-function changesTo(localId: MemberId, roles: ReadonlyMap<MemberId, Role>): ConfChange[] {
-  const others = [...roles.keys()].filter((id) => id !== localId).sort(compareIds);
+function changesTo(localId: MemberId, members: readonly MemberRecord[]): ConfChange[] {
+  const others = members.flatMap(({ id }) => (id === localId ? [] : id)).sort(compareIds);
   const removals = others.map((nodeId) => {
     return newConfChange({ type: ConfChangeType.removeNode, nodeId });
   });
-  const role = roles.get(localId);
-  if (role === 'voter') return removals;
+  const own = members.find(({ id }) => id === localId);
+  if (own?.isLearner === false) return removals;
   // The real server leaves a learner as it is, and can never start again.
-  const context = role === 'learner' ? promotionJson(localId) : memberJson(unknownMember(localId));
+  const context = own ? promotionJson(localId) : memberJson(unknownMember(localId));
   const first = { type: ConfChangeType.addNode, nodeId: localId, context: utf8(context) };
   return [newConfChange(first), ...removals];
 }

@@ -12,7 +12,8 @@ import { failureText, openConnection } from './registry.js';
 export interface MembershipCall<Result = unknown> {
   readonly timeoutMs: number;
   readonly succeeded: (result: Result) => void;
-  readonly failed: (error: string) => void;
+  /** `isFinal`: a retry cannot succeed. */
+  readonly failed: (error: string, isFinal?: boolean) => void;
 }
 
 export interface MembershipCalls {

@@ -248,9 +248,10 @@ class SelfJoin {
     send({
       timeoutMs: Math.min(requestTimeoutMs(this.ports.member), allowedMs),
       succeeded: (result) => this.done && succeeded(result),
-      failed: (error) => {
+      failed: (error, isFinal) => {
         if (this.done === undefined) return;
-        if (!CREDENTIAL_ERRORS.includes(error)) failed(error);
+        if (isFinal) this.end(error);
+        else if (!CREDENTIAL_ERRORS.includes(error)) failed(error);
         else
           this.end(
             `${error}; --join-user or --join-cert must identify a user with the root role (--join-certs-dir also sets the certificate)`,

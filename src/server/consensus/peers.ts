@@ -25,6 +25,13 @@ export interface PeersPorts {
   readonly reportUnreachable: (id: MemberId) => void;
   readonly reportExit: (id: MemberId) => void;
   readonly onRemoved: () => void;
+  readonly restoreCheck?: PeerFilter | undefined;
+  readonly reportOtherOrigin?: (id: MemberId) => void;
+}
+
+interface PeerFilter {
+  blocks(id: MemberId): boolean;
+  differenceOf(id: MemberId): string | undefined;
 }
 
 /** For a member that has nobody to talk to. */
@@ -69,7 +76,7 @@ export class Peers implements PeerHost {
       if (membership.member(id) !== undefined || membership.isRemoved(id)) this.expected.delete(id);
     }
     const members = [...membership.members(), ...this.expected.values()];
-    const others = members.filter((member) => member.id !== this.localId);
+    const others = members.filter(({ id }) => id !== this.localId && !this.blocks(id));
     const addresses = others.map(({ id, peerUrls }) => ({
       id,
       peerUrls: this.urlsOf(id, peerUrls),
@@ -94,12 +101,26 @@ export class Peers implements PeerHost {
       return mayBePassedOn(message) ? undefined : 'the sender was removed from the cluster';
     }
     const complaint = peerMessageComplaint(message, this.localId);
-    if (complaint === undefined) this.ports.receive(message);
+    if (complaint === undefined && !this.blocks(message.from)) this.ports.receive(message);
     return complaint;
   }
 
   receiveSnapshot(message: Message): SnapshotTarget | string {
+    if (this.blocks(message.from))
+      return 'the sender may have other data than this restored member';
     return this.ports.receiveSnapshot(message);
+  }
+
+  blocks(id: MemberId): boolean {
+    return this.ports.restoreCheck?.blocks(id) === true;
+  }
+
+  differs(id: MemberId): boolean {
+    return this.blocks(id) && this.ports.restoreCheck?.differenceOf(id) !== undefined;
+  }
+
+  reportOtherOrigin(id: MemberId): void {
+    this.ports.reportOtherOrigin?.(id);
   }
 
   reportUnreachable(id: MemberId): void {

@@ -14,6 +14,7 @@ import { JoinCompletion } from './join-completion.js';
 import { Leadership, type LeadershipPorts } from '../consensus/leadership.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { ServerMetrics } from '../metrics/metrics.js';
+import { PeerUrlCheck } from './peer-url-check.js';
 import { Promotion, type PromotionPorts } from './promotion.js';
 import type { Proposals } from '../requests/propose.js';
 import type { ReadAnswer } from '../requests/read.js';
@@ -50,6 +51,7 @@ export class Administration {
   readonly leadership: Leadership;
   readonly downgrades: Downgrades;
   readonly implementations: Implementations;
+  readonly peerUrls: PeerUrlCheck;
   private readonly ports: AdministrationPorts;
   private readonly timeoutMs: number;
   private join: JoinCompletion | undefined;
@@ -63,8 +65,10 @@ export class Administration {
       timeoutMs: this.timeoutMs,
       activeSinceUs: (id: MemberId) => ports.transport().activeSinceUs(id),
     };
+    this.peerUrls = new PeerUrlCheck(ports);
     this.members = new Reconfiguration({
       ...shared,
+      peerUrlProblem: () => this.peerUrls.problem,
       nowUs: () => host.clock.monotonicUs(),
       wallUs: () => host.clock.wallUs(),
       sha1: (bytes) => host.crypto.sha1(bytes),
@@ -115,6 +119,7 @@ export class Administration {
 
   stop(): void {
     this.members.stop();
+    this.peerUrls.stop();
     this.leadership.stop();
   }
 }

@@ -11,7 +11,7 @@
 // Source: etcd server/etcdserver/server.go (AddMember to UpdateMember, configure).
 
 import { utf8 } from '../../base/bytes.js';
-import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import {
   MEMBER_CHANGE_REPEAT_MS,
   MEMBER_CHANGES_WAITING_MAX,
@@ -56,6 +56,8 @@ export interface ReconfigurationPorts {
   >;
   /** As the transport's. */
   readonly activeSinceUs: (id: MemberId) => number | undefined;
+  /** Why a new member could not connect to this one. */
+  readonly peerUrlProblem?: () => string | undefined;
   readonly scheduleTurn: () => void;
 }
 
@@ -63,7 +65,7 @@ interface Wanted {
   readonly type: number;
   readonly id: MemberId;
   /** JSON for those who apply it. */
-  readonly context?: string;
+  readonly context?: string | undefined;
   /** Why it may not be proposed now. */
   readonly refusal: () => EtcdError | undefined;
   /** Whether the members are as it wants them. */
@@ -105,21 +107,22 @@ export class Reconfiguration {
         type: isLearner ? ConfChangeType.addLearnerNode : ConfChangeType.addNode,
         id,
         context: memberJson(member),
-        refusal: () => this.ifStrict((health) => additionRefusal(health, isLearner)),
+        refusal: () =>
+          this.ifStrict((health) => additionRefusal(health, isLearner) ?? this.isolation(member)),
         isDone: () => this.ports.membership().member(id) !== undefined,
       },
       answer,
     );
   }
 
-  remove(id: MemberId, answer: Answer): { cancel(): void } {
+  remove(id: MemberId, answer: Answer, context?: string): { cancel(): void } {
     // Without a voter raft has no configuration: the member would die of the entry at each start.
     const refusal = (): EtcdError | undefined =>
       this.isOnlyVoter(id)
         ? Errors.memberNotEnoughStarted
         : this.ifStrict((health) => removalRefusal(health, id));
     const isDone = (): boolean => this.ports.membership().isRemoved(id);
-    return this.submit({ type: ConfChangeType.removeNode, id, refusal, isDone }, answer);
+    return this.submit({ type: ConfChangeType.removeNode, id, context, refusal, isDone }, answer);
   }
 
   /** etcd lets any text into the log here, and dies of it. */
@@ -238,6 +241,14 @@ export class Reconfiguration {
     }
     const at = this.queue.indexOf(change);
     if (at >= 0) this.queue.splice(at, 1);
+  }
+
+  /** A second voter that cannot reach the first ends the quorum, which the correction needs. */
+  private isolation({ isLearner }: MemberRecord): EtcdError | undefined {
+    const problem = this.ports.peerUrlProblem?.();
+    if (isLearner || problem === undefined || !this.isOnlyVoter(this.ports.membership().localId))
+      return undefined;
+    return etcdError(Code.failedPrecondition, `etcdserver: cannot add a voter: ${problem}`);
   }
 
   private isOnlyVoter(id: MemberId): boolean {

@@ -60,6 +60,11 @@ function consensusMetrics(registry: Registry) {
       '1 while a member of another history with the same cluster ID requests votes.',
       ['Remote'],
     ),
+    peerUrlMismatch: registry.gauges(
+      'etcd_server_peer_url_mismatch',
+      '1 while the peer URLs that the cluster has stored for this member differ from its flags.',
+      ['configured', 'stored', 'stored_is_reachable'],
+    ),
     failoverActions: registry.counters(
       'etcd_server_failover_actions_total',
       'Automatic actions that hid a failed process, disk or link from clients.',

@@ -1,13 +1,9 @@
 // Sends a damaged member's requests to a donor, and turns to the next one after a failure.
 
 import { fromUtf8, utf8 } from '../../base/bytes.js';
-import { hex } from '../../base/units.js';
-import type { RunningCluster } from '../../cluster/joining.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
 import type { PeerAnswer } from '../../peer/ports.js';
 import type { BootstrapPorts } from '../boot/join.js';
-import type { MembershipCall, MembershipCalls } from '../boot/membership-calls.js';
-import { clusterOf } from '../boot/other-members.js';
 import { FINAL_STATUS, type Operation, REPAIR_PATH, type RepairRequest } from './protocol.js';
 
 /** Enough for a piece of the database at 300 kbit/s. */
@@ -17,7 +13,7 @@ const REASON_BYTES_MAX = 500;
 export type Failed = (reason: string, isFinal?: boolean) => void;
 export type Identity = Pick<RepairRequest, 'token' | 'clusterId' | 'memberId'>;
 
-export class DonorClient implements MembershipCalls {
+export class DonorClient {
   readonly endpoints: readonly string[];
   readonly identity: Identity;
   private readonly ports: BootstrapPorts;
@@ -58,23 +54,6 @@ export class DonorClient implements MembershipCalls {
         );
       }
     });
-  }
-
-  list(_isLinearizable: boolean, { succeeded, failed }: MembershipCall<RunningCluster>): void {
-    const parse = (response: PeerAnswer): void => {
-      const cluster = clusterOf(response);
-      if (cluster === undefined) failed('invalid member list');
-      else succeeded(cluster);
-    };
-    this.ask('list', {}, parse, failed);
-  }
-
-  addLearner(peerUrls: string[], { succeeded, failed }: MembershipCall): void {
-    this.ask('add', { peerUrls }, succeeded, failed);
-  }
-
-  remove(id: bigint, { succeeded, failed }: MembershipCall): void {
-    this.ask('remove', { memberId: hex(id) }, succeeded, failed);
   }
 
   close(): void {

@@ -7,6 +7,8 @@ import { fromUtf8 } from '../../base/bytes.js';
 import { isEtcdError } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
 import { hex } from '../../base/units.js';
+import { REPAIR_CONTEXT } from '../../cluster/conf-change.js';
+import { foundingMemberId } from '../../cluster/identity.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';
 import type { AskPeer, PeerAnswer } from '../../peer/ports.js';
@@ -18,7 +20,13 @@ import type { ReadAnswer } from '../requests/read.js';
 import type { Answer } from '../state/applied.js';
 import type { State } from '../state/state.js';
 import { entryConflict, recordConflict } from './history-check.js';
-import { announcementOf, FINAL_STATUS, PIECE_BYTES, type RepairRequest } from './protocol.js';
+import {
+  announcementOf,
+  FINAL_STATUS,
+  PIECE_BYTES,
+  REMOVED,
+  type RepairRequest,
+} from './protocol.js';
 
 /** A transfer that makes no progress for this long releases its pages. */
 const IDLE_MS = 60_000;
@@ -108,7 +116,8 @@ export class Donor {
     const { operation } = call;
     if (operation === 'check') this.check(call);
     else if (operation === 'open') this.open(call);
-    else if (operation === 'remove' || operation === 'add') this.reconfigure(call);
+    else if (operation === 'remove') this.remove(call);
+    else if (operation === 'add') this.add(call);
     else call.refuse('unknown operation', 404);
   }
 
@@ -133,25 +142,38 @@ export class Donor {
       );
   }
 
-  private reconfigure(call: RepairCall): void {
-    const { log, administration } = this.member;
-    const { members } = administration;
-    const { operation, request } = call;
-    const answer: Answer = (outcome) => {
+  private remove(call: RepairCall): void {
+    const id = BigInt(`0x${call.request.memberId}`);
+    const change = this.member.administration.members.remove(id, this.answer(call), REPAIR_CONTEXT);
+    call.onClose(() => change.cancel());
+  }
+
+  /** A member has only one successor ID, so an operator's removal of the successor is final too. */
+  private add(call: RepairCall): void {
+    const { host, state, administration } = this.member;
+    const { memberId, peerUrls = [], isUnconfirmed } = call.request;
+    const learner = administration.members.newMember(peerUrls, true);
+    const token = `successor of ${memberId}`;
+    const id = foundingMemberId((bytes) => host.crypto.sha1(bytes), { peerUrls: [], token });
+    const isOwnRemoval =
+      !isUnconfirmed || state.membership.isRemovedForRepair(BigInt(`0x${memberId}`));
+    if (learner === undefined) call.refuse('invalid peer URLs', 400);
+    else if (!isOwnRemoval || state.membership.isRemoved(id)) call.refuse(REMOVED, FINAL_STATUS);
+    else {
+      const change = administration.members.add({ ...learner, id }, this.answer(call));
+      call.onClose(() => change.cancel());
+    }
+  }
+
+  private answer(call: RepairCall): Answer {
+    return (outcome) => {
       if (isEtcdError(outcome)) call.refuse(outcome.message);
       else {
-        const fields = { operation, 'damaged-member-id': request.memberId };
-        log.warn('changed the membership to replace a damaged member', fields);
+        const fields = { operation: call.operation, 'damaged-member-id': call.request.memberId };
+        this.member.log.warn('changed the membership to replace a damaged member', fields);
         call.succeed();
       }
     };
-    const learner = members.newMember(request.peerUrls ?? [], true);
-    const change =
-      operation === 'remove'
-        ? members.remove(BigInt(`0x${request.memberId}`), answer)
-        : learner && members.add(learner, answer);
-    if (change === undefined) call.refuse('invalid peer URLs', 400);
-    else call.onClose(() => change.cancel());
   }
 
   private open(call: RepairCall): void {

@@ -5,6 +5,7 @@
 
 import { fromUtf8, utf8 } from '../../base/bytes.js';
 import type { Crypto } from '../../host/host.js';
+import { parseJson } from '../origin/origin-file.js';
 
 export const REPAIR_PATH = '/members/repair/';
 export const PIECE_BYTES = 1_048_576;
@@ -32,9 +33,12 @@ export interface RepairRequest {
   /** For `check`: the member will need a place as a learner. */
   readonly replaces?: boolean;
   readonly peerUrls?: readonly string[];
+  /** For `add`: the member has requested its removal, but has not received the result. */
+  readonly isUnconfirmed?: boolean;
   readonly position?: number;
 }
 
+export const REMOVED = 'this member was removed from the cluster during its repair';
 export const REPAIRING = 'the member is repairing its data';
 
 /** The body of the 503 from a damaged member's peer port. */
@@ -49,7 +53,7 @@ export function newToken(crypto: Crypto): string {
 }
 
 export function parseRequest(body: Uint8Array): RepairRequest | undefined {
-  const request = parseObject(fromUtf8(body));
+  const request = parseJson(fromUtf8(body));
   const { token, clusterId, memberId, position = 0 } = request;
   const { entries = [], records = [], peerUrls = [] } = request;
   const isMark = (mark: unknown): boolean =>
@@ -62,15 +66,6 @@ export function parseRequest(body: Uint8Array): RepairRequest | undefined {
     Number.isSafeInteger(position) &&
     Number(position) >= 0;
   return isValid ? (request as unknown as RepairRequest) : undefined;
-}
-
-/** An empty object for anything that is not the JSON of one. */
-function parseObject(json: string): Record<string, unknown> {
-  try {
-    return { ...JSON.parse(json) };
-  } catch {
-    return {};
-  }
 }
 
 function isId(value: unknown): boolean {

@@ -147,7 +147,8 @@ export class Repair {
       else if (this.part === 'database') this.fetch(donor, failed);
       else {
         const wasVoter = !own.isLearner || this.ports.plan?.wasVoter === true;
-        writePlan(host.disk, paths, { ...ids, donorUrls, wasVoter, movesTo: this.quarantine });
+        const plan = { ...ids, donorUrls, wasVoter, movesTo: this.quarantine };
+        writePlan(host.disk, paths, { ...plan, removal: 'pending' });
         this.end(undefined);
       }
     };

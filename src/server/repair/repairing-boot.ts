@@ -9,9 +9,10 @@ import { type DataDirPaths, dataDirPaths } from '../../storage/datadir.js';
 import { type BootDone, type BootOptions, boot } from '../boot/boot.js';
 import { damageAdvice } from './advice.js';
 import { DonorClient } from './donor-client.js';
-import { announcementOf, newToken } from './protocol.js';
+import { announcementOf, newToken, REMOVED } from './protocol.js';
 import { countQuarantines, moveAside, QUARANTINES } from './quarantine.js';
 import { REPAIR_WAIT_MS, Repair } from './repair.js';
+import { ReplacementCalls } from './replacement-calls.js';
 import {
   type ReplacementPlan,
   planPath,
@@ -21,8 +22,7 @@ import {
 } from './replacement-plan.js';
 
 export interface RepairingBootOptions extends BootOptions {
-  /** Sets the body of the 503 that the peer port responds with until the member has booted. */
-  readonly announce: (text: string) => void;
+  readonly announce: NonNullable<BootOptions['announce']>;
 }
 
 export class RepairingBoot {
@@ -56,7 +56,10 @@ export class RepairingBoot {
       this.pending = undefined;
       if (refusal?.damage !== undefined) this.repair(refusal.damage);
       else if (refusal === undefined || this.plan === undefined) this.done(refusal, booted);
-      else {
+      else if (refusal.message.endsWith(REMOVED)) {
+        const message = `${REMOVED}. It stays out; to add it again, move ${this.paths.dataDir} and any --wal-dir aside, and start with --join`;
+        this.done({ message }, undefined);
+      } else {
         const advice = `This member is replacing itself after damage, as ${planPath(this.paths)} records, and continues at its next start. Its old files are in ${this.paths.memberDir}/damaged-*, which etcdutl salvage can read`;
         this.done({ ...refusal, advice }, undefined);
       }
@@ -105,7 +108,10 @@ export class RepairingBoot {
     const { options, plan } = this;
     if (plan === undefined) return options;
     const identity = { clusterId: plan.clusterId, memberId: plan.memberId, token: this.announce() };
-    const membershipCalls = new DonorClient(options, plan.donorUrls, identity);
+    const donor = new DonorClient(options, plan.donorUrls, identity);
+    const membershipCalls = new ReplacementCalls(donor, plan, (next) =>
+      writePlan(options.host.disk, this.paths, { ...next, movesTo: undefined }),
+    );
     return { ...options, member: { ...options.member, join: joinOptions(plan) }, membershipCalls };
   }
 

@@ -10,8 +10,10 @@ import { readSmallFile, replaceSmallFile } from '../../storage/small-file.js';
 
 export interface ReplacementPlan {
   readonly clusterId: string;
-  /** The old ID. */
+  /** The ID that is replaced. */
   readonly memberId: string;
+  /** Of that ID, by this repair. Release 0.4.0 did not record it. */
+  readonly removal?: 'pending' | 'requested' | 'done' | undefined;
   readonly wasVoter: boolean;
   readonly donorUrls: readonly string[];
   /** Set while the old files have not all moved to this quarantine. */

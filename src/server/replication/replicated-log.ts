@@ -6,6 +6,7 @@
 import { fail } from '../../base/assert.js';
 import { APPLY_BACKLOG_ENTRIES_MAX } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
+import { Refusal } from '../../base/refusal.js';
 import type { Index, MemberId, Term } from '../../base/units.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
 import type { Host } from '../../host/host.js';
@@ -27,6 +28,7 @@ import { StorageStall } from '../consensus/storage-stall.js';
 import { Failover } from '../failover/failover.js';
 import type { RaftControl } from '../membership/administration.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
+import { Rejections } from '../origin/refusals.js';
 import { Snapshots } from '../snapshots/snapshots.js';
 import type { ApplyLoop } from '../state/apply.js';
 import type { Opened } from '../state/open-database.js';
@@ -291,8 +293,14 @@ export class ReplicatedLog {
   }
 
   private makePeers(): Peers {
-    const { log, booted, state, connectPeers, onRemoved } = this.ports;
+    const { host, log, booted, state, connectPeers, onRemoved, onFatal } = this.ports;
+    const rejections = new Rejections(host.clock, booted.paths);
     return new Peers({
+      restoreCheck: booted.restoreCheck,
+      reportOtherOrigin: (id) => {
+        const reason = rejections.add(id, state().membership);
+        if (reason !== undefined) onFatal(new Refusal(reason));
+      },
       log,
       membership: () => state().membership,
       expectedMembers: booted.expectedMembers,

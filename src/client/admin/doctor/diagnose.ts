@@ -1,5 +1,6 @@
 // Turns facts about a cluster into findings, for `etcdctl doctor` and the console. It does no I/O.
 
+import { addresses } from './address-checks.js';
 import { backup } from './backup-checks.js';
 import type { ClusterFacts, Finding, Observation } from './facts.js';
 import { failover } from './failover-checks.js';
@@ -13,6 +14,7 @@ import { traffic } from './traffic-checks.js';
 
 const CHECKS = {
   quorum,
+  addresses,
   recovery,
   consistency,
   alarms,
@@ -28,7 +30,7 @@ const CHECKS = {
   backup,
 };
 
-/** Each check except `recovery`, `traffic` and `failover` has at least one finding. Most need the status of some member. */
+/** Each check except `addresses`, `recovery`, `traffic` and `failover` has at least one finding. Most need the status of some member. */
 export function diagnose(facts: ClusterFacts): Finding[] {
   const checks = facts.members.some(({ status }) => status) ? CHECKS : { recovery, certificates };
   return Object.entries(checks).flatMap(([check, run]) =>

@@ -159,7 +159,10 @@ function force(
     },
     {
       text: `Start member ${name} as a new cluster. Drop --force-new-cluster after this start.`,
-      commands: [onHostOf(best, 'etcd FLAGS --force-new-cluster')],
+      commands: [
+        onHostOf(best, 'rm -f DATA_DIR/member/forced'),
+        onHostOf(best, 'etcd FLAGS --force-new-cluster'),
+      ],
     },
     ...rejoinSteps(rejoinCommands(others, [best], urlsOf([best]))),
   ];

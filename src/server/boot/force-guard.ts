@@ -1,0 +1,126 @@
+// Decides whether --force-new-cluster takes effect. The flag removes every other member, so it must not
+// act again because it was left in a unit file.
+//
+// There are two kinds of evidence. `member/forced` exists if the previous start had the flag too, which
+// needs no peer. Peers that serve a linearizable read show that the quorum is not lost, also if Go etcd
+// or an earlier release made that start.
+
+import type { Logger } from '../../base/log.js';
+import { hex, type MemberId } from '../../base/units.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+import { isAtStoredAddress } from '../../cluster/own-peer-urls.js';
+import { type Disk, DiskError } from '../../host/host.js';
+import type { PeerAnswer } from '../../peer/ports.js';
+import type { DataDirPaths } from '../../storage/datadir.js';
+import { replaceSmallFile } from '../../storage/small-file.js';
+import { askMember, type Question } from '../consensus/ask-member.js';
+import type { BootstrapPorts } from './join.js';
+import { clusterOf } from './other-members.js';
+
+/** Enough for the others to replace this member as their leader. */
+const ELECTIONS_AWAITED = 3;
+const MARKER_TEXT =
+  'The last start had --force-new-cluster, so the next one ignores that flag. To force a new cluster again, delete this file.\n';
+
+export type ForceDecision =
+  | { readonly kind: 'force' }
+  | { readonly kind: 'ignore' | 'refuse'; readonly reason: string };
+
+export interface ForcedMember {
+  readonly paths: DataDirPaths;
+  readonly clusterId: bigint;
+  readonly localId: MemberId;
+  readonly members: readonly MemberRecord[];
+}
+
+/** `done` may run in this call. Throws DiskError. */
+export function decideForce(
+  ports: BootstrapPorts,
+  forced: ForcedMember,
+  done: (decision: ForceDecision) => void,
+): Question | undefined {
+  const { paths, localId, members } = forced;
+  const marker = markerPath(paths);
+  const others = members.filter(({ id }) => id !== localId);
+  const stored = members.find(({ id }) => id === localId)?.peerUrls ?? [];
+  // A copy on another machine must not join the cluster that it was taken from, and cannot harm it.
+  const isInPlace = isAtStoredAddress(ports.member, stored);
+  const remedy = `Remove the flag. Only if the other members are lost for good, delete ${marker} and start with the flag again`;
+  if (others.length === 0) done({ kind: 'force' });
+  else if (ports.host.disk.stat(marker) !== undefined) {
+    const reason = `--force-new-cluster is still set from an earlier start, and would remove the other members. ${remedy}`;
+    done({ kind: isInPlace ? 'ignore' : 'refuse', reason });
+  } else if (!isInPlace) done({ kind: 'force' });
+  else {
+    return findQuorum(ports, forced.clusterId, others, (running) => {
+      if (running === undefined) done({ kind: 'force' });
+      else if (running.some(({ id }) => id === localId)) {
+        const reason = `--force-new-cluster is set, but the other members are running and have a quorum. Remove the flag. To continue without them, stop them, delete ${marker} and start with the flag again`;
+        done({ kind: 'ignore', reason });
+      } else {
+        const names = running.map(({ id, name }) => name || hex(id)).join(', ');
+        const reason = `--force-new-cluster would split the cluster, which continues without this member on ${names}. Remove the flag, move ${paths.dataDir} aside and start with --join. If this member has the right data, stop the others first`;
+        done({ kind: 'refuse', reason });
+      }
+    });
+  }
+  return undefined;
+}
+
+/** Call it once the flag has had its effect. A member that cannot record it still starts. */
+export function recordForceFlag(
+  disk: Disk,
+  log: Logger,
+  paths: DataDirPaths,
+  isSet: boolean,
+): void {
+  const path = markerPath(paths);
+  try {
+    if (isSet === (disk.stat(path) !== undefined)) return;
+    if (isSet) replaceSmallFile(disk, path, MARKER_TEXT);
+    else disk.removeNow(path);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    log.warn('failed to record whether --force-new-cluster is set', { error: error.message });
+  }
+}
+
+function markerPath({ memberDir }: DataDirPaths): string {
+  return `${memberDir}/forced`;
+}
+
+/** Calls `done` once, later, with the members that the first peer with a quorum lists. */
+function findQuorum(
+  ports: BootstrapPorts,
+  clusterId: bigint,
+  others: readonly MemberRecord[],
+  done: (members: readonly MemberRecord[] | undefined) => void,
+): Question {
+  const asking = { ...ports, timeoutMs: ELECTIONS_AWAITED * ports.member.electionTimeoutMs };
+  const questions: Question[] = [];
+  const cancel = (): void => {
+    for (const question of questions) question.cancel();
+  };
+  let open = others.length;
+  const answered = (members: readonly MemberRecord[] | undefined): void => {
+    if (members === undefined && --open > 0) return;
+    cancel();
+    done(members);
+  };
+  const isRead = ({ status }: PeerAnswer): true | undefined => status === 200 || undefined;
+  for (const { peerUrls: urls } of others) {
+    const list = (): number =>
+      questions.push(
+        askMember(asking, { urls, path: '/members' }, clusterOf, (cluster) =>
+          answered(cluster?.clusterId === clusterId ? cluster.members : undefined),
+        ),
+      );
+    // The only linearizable read on the peer port of Go etcd.
+    questions.push(
+      askMember(asking, { urls, path: '/downgrade/enabled' }, isRead, (hasQuorum) =>
+        hasQuorum ? list() : answered(undefined),
+      ),
+    );
+  }
+  return { cancel };
+}

@@ -1,0 +1,91 @@
+// member/origin records the state that a restored member began with, and which peers began with the same.
+//
+// Raft cannot detect a difference, because every restore writes the same log. The file is written at the
+// first start, whichever program made the restore. Go etcd and earlier releases ignore it.
+
+import type { Logger } from '../../base/log.js';
+import type { Revision } from '../../base/units.js';
+import { type Disk, DiskError } from '../../host/host.js';
+import type { DataDirPaths } from '../../storage/datadir.js';
+import { readSmallFile, replaceSmallFile } from '../../storage/small-file.js';
+
+export interface Fingerprint {
+  readonly revision: Revision;
+  /** Of the current keys, leases, users, roles and alarms. */
+  readonly digest: string;
+  /** HashKV, for peers that report nothing else. Undefined without keys, where it is not reliable. */
+  readonly hash?: number | undefined;
+  readonly compactRevision: Revision;
+}
+
+/** Not compared yet, or found different. No message is exchanged with it. */
+export const BLOCKED = 'blocked';
+/** Its revision may be the result of later writes, which shows once this member has applied them. */
+export const PROVISIONAL = 'provisional';
+/** An accepted peer that has an origin is recorded with its `nonce` instead. */
+export const ACCEPTED = 'accepted';
+
+export interface Origin extends Fingerprint {
+  /** Distinguishes two restores of one snapshot. */
+  readonly nonce: string;
+  /** By hexadecimal member ID. */
+  readonly peers: Record<string, string>;
+}
+
+/** It has exchanged no Raft message, so no peer can know of it. */
+export function isUnused({ peers }: Origin): boolean {
+  return Object.values(peers).every((state) => state === BLOCKED);
+}
+
+export function hasProvisional({ peers }: Origin): boolean {
+  return Object.values(peers).includes(PROVISIONAL);
+}
+
+/** An unreadable file counts as none, and does not prevent the start. */
+export function readOrigin(disk: Disk, log: Logger, paths: DataDirPaths): Origin | undefined {
+  const path = originPath(paths);
+  let error = 'it cannot be parsed';
+  try {
+    if (disk.stat(path) === undefined) return undefined;
+    const origin = asOrigin(parseJson(readSmallFile(disk, path)));
+    if (origin !== undefined) return origin;
+  } catch (thrown) {
+    if (!(thrown instanceof DiskError)) throw thrown;
+    error = thrown.message;
+  }
+  log.warn('ignored the record of the last restore', { path, error });
+  return undefined;
+}
+
+/** Throws DiskError. */
+export function writeOrigin(disk: Disk, paths: DataDirPaths, origin: Origin): void {
+  replaceSmallFile(disk, originPath(paths), `${JSON.stringify(origin)}\n`);
+}
+
+/** An empty object for anything that is not the JSON of one. */
+export function parseJson(text: string): Record<string, unknown> {
+  try {
+    return { ...JSON.parse(text) };
+  } catch {
+    return {};
+  }
+}
+
+export function asOrigin(value: unknown): Origin | undefined {
+  const fields: Record<string, unknown> = Object(value);
+  const { revision, compactRevision, hash = 0, digest, nonce, peers } = fields;
+  const isValid =
+    [revision, compactRevision, hash].every(Number.isSafeInteger) &&
+    typeof digest === 'string' &&
+    typeof nonce === 'string' &&
+    typeof peers === 'object' &&
+    peers !== null &&
+    Object.entries(peers).every(
+      ([id, state]) => /^[0-9a-f]{1,16}$/.test(id) && typeof state === 'string',
+    );
+  return isValid ? (value as Origin) : undefined;
+}
+
+function originPath({ memberDir }: DataDirPaths): string {
+  return `${memberDir}/origin`;
+}
