@@ -1,0 +1,109 @@
+// --force-new-cluster acts once, however long it stays in a member's flags.
+
+import assert from 'node:assert/strict';
+import { story } from './stage.js';
+
+const FORCE = '--force-new-cluster';
+
+/** Returns three members. The first has forced the cluster, and still has the flag. */
+async function regrown(stage) {
+  const hosts = stage.hosts('abc');
+  await stage.bootstrap(hosts);
+  await stage.stop(hosts);
+  const [a, b, c] = hosts;
+  a.flags += ` ${FORCE}`;
+  await stage.start([a]);
+  assert.equal((await a.members()).length, 1);
+  for (const host of [b, c]) await stage.join(host, a);
+  await a.stop();
+  await b.run('etcdctl put key acknowledged');
+  return hosts;
+}
+
+async function assertWhole(hosts) {
+  for (const host of hosts) {
+    assert.equal(await host.get('key'), 'acknowledged');
+    assert.equal((await host.members()).length, hosts.length);
+  }
+}
+
+story('a flag that was left in place removes no member, running or not', async (stage) => {
+  const [a, b, c] = await regrown(stage);
+  await stage.stop([b, c]);
+  a.start();
+  await a.logged(/ignoring --force-new-cluster.*Remove the flag/);
+  await stage.site.sleep(10_000);
+  assert.equal(a.isServing, false);
+  await stage.start([b, c]);
+  await assertWhole([a, b, c]);
+  await a.stop();
+  await stage.start([a]);
+  await assertWhole([a, b, c]);
+});
+
+story('a second use works as the warning says, or after a start without it', async (stage) => {
+  const [a, b, c] = await regrown(stage);
+  await stage.stop([b, c]);
+  a.start();
+  await a.logged(/ignoring/);
+  await a.stop();
+  a.machine.remove(/delete (\S+) and start/.exec(a.log)[1]);
+  await stage.start([a]);
+  assert.equal((await a.members()).length, 1);
+
+  await stage.join(b, a);
+  await a.stop();
+  await stage.start([a], `${FORCE}=false`);
+  await stage.stop([a, b]);
+  await stage.start([a]);
+  assert.equal((await a.members()).length, 1);
+});
+
+story('a flag that an earlier release has used is ignored beside a quorum', async (stage) => {
+  const [a, b, c] = await regrown(stage);
+  a.machine.remove('data/member/forced');
+  await stage.start([a]);
+  assert.match(a.log, /the other members are running and have a quorum/);
+  await stage.stop([a, b, c]);
+  await stage.start([a, b, c]);
+  await assertWhole([a, b, c]);
+});
+
+story('a flag that all members had from their first start removes nobody', async (stage) => {
+  const hosts = stage.hosts('abc');
+  for (const host of hosts) host.flags = FORCE;
+  await stage.bootstrap(hosts);
+  await hosts[0].run('etcdctl put key acknowledged');
+  await stage.stop(hosts);
+  await stage.start(hosts);
+  await assertWhole(hosts);
+});
+
+story('a second member is not forced beside the first', async (stage) => {
+  const [a, b, c] = stage.hosts('abc');
+  await stage.bootstrap([a, b, c]);
+  await a.run('etcdctl put key acknowledged');
+  await stage.site.sleep(1000);
+  await stage.stop([a, b, c]);
+  await stage.start([a], FORCE);
+  const before = b.machine.fingerprint('data');
+  b.start(FORCE);
+  const { error } = await b.refuses(/would split the cluster, which continues .* on a$/);
+  assert.equal(b.machine.fingerprint('data'), before);
+  assert.match(error, /move data aside and start with --join\b/);
+  await stage.join(b, a);
+  await assertWhole([a, b]);
+});
+
+story('a copy on another machine is forced, and never joins its source', async (stage) => {
+  const [a, b, c] = await regrown(stage);
+  const [copy] = stage.hosts('d');
+  a.machine.copy('data', 'data', copy.machine);
+  await stage.start([a]);
+  copy.start(FORCE);
+  const { error } = await copy.refuses(/is still set from an earlier start/);
+  copy.machine.remove(/delete (\S+) and start/.exec(error)[1]);
+  await stage.start([copy], FORCE);
+  assert.equal((await copy.members()).length, 1);
+  await assertWhole([a, b, c]);
+});
