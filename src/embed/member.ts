@@ -303,7 +303,10 @@ export class Member {
     });
   }
 
-  /** The verdict is stored, because the next boot may read a good copy from the kernel's cache. */
+  /**
+   * Confirmed damage is stored, because the next boot may read a good copy from the kernel's cache. For
+   * other damage, that boot is the second read.
+   */
   private stopIfDamaged(error: Error): boolean {
     const { host, log, options, restart, damaged, fatal } = this.ports;
     const paths = dataDirPaths({ dataDir: options.dataDir, walDir: options.walDir ?? '' });
@@ -313,8 +316,9 @@ export class Member {
     this.isDamaged = true;
     this.cut();
     const advice = damageAdvice(damage, options);
-    const isStored = storeDamageVerdict(host.disk, paths, damage);
-    if (isStored && options.autoRepair && !this.stopping && restart !== undefined) {
+    if (error instanceof DataDamage && error.isConfirmed)
+      storeDamageVerdict(host.disk, paths, damage);
+    if (options.autoRepair && !this.stopping && restart !== undefined) {
       log.error('the data directory is damaged; restarting the member', { error: damage.detail });
       restart();
     } else if (damaged !== undefined) damaged(damage.detail, advice);

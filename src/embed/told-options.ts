@@ -13,6 +13,7 @@ import { bindComplaint } from '../config/listen-addresses.js';
 import { certsDirDefaults } from '../config/certs-dir-settings.js';
 import { OptionReader } from '../config/option-reader.js';
 import { type Settings, settle } from '../config/settings.js';
+import { absolutePath } from '../host/node/node-disk.js';
 import { settingsComplaint, startComplaint } from '../config/validation.js';
 
 const FREE_PORT = '127.0.0.1:0';
@@ -58,6 +59,8 @@ export class ToldOptions {
   private readonly hasOthers: boolean;
   /** Only its own program can reach it. */
   private readonly isHidden: boolean;
+  /** Absolute, because the application may change its working directory. */
+  private readonly dataDir: string;
   private readonly texts: Map<string, string>;
 
   /** Throws an Error with one line for what cannot be. */
@@ -72,6 +75,8 @@ export class ToldOptions {
     }
     if (this.isInMemory && texts.has('wal-dir')) throw new Error('walDir requires dataDir');
     if (this.isInMemory) texts.set('data-dir', FOLDER_IN_MEMORY);
+    const dataDir = texts.get('data-dir') ?? '';
+    this.dataDir = this.isInMemory ? dataDir : absolutePath(dataDir);
     this.hasOthers = FLAGS_ABOUT_OTHERS.some((name) => texts.has(name));
     this.isHidden = texts.get('listen-client-urls') === '';
     if (texts.has('listen-client-urls') || texts.has('advertise-address')) return;
@@ -133,7 +138,7 @@ export class ToldOptions {
   settle(log: Logger): Settings {
     const { read, isHidden } = this;
     const words = settingsComplaint(read, log) ?? startComplaint(read, log);
-    const settings = words ?? settle(read);
+    const settings = words ?? settle(read.with('data-dir', this.dataDir));
     if (typeof settings === 'string') throw complaint(settings);
     const { member, listener } = settings;
     return {

@@ -136,6 +136,7 @@ export class Server {
       dbPath,
       askPeer: ports.askPeer,
       walExtent: () => this.replication.walExtent(),
+      renewLog: (onSegment) => this.replication.renewLog(onSegment),
     });
     this.donor = new Donor(this, booted.raftLog);
     this.versions = new Versions({

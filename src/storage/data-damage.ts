@@ -16,9 +16,16 @@ export interface Damage {
 export class DataDamage extends DamagedFile implements Damage {
   readonly part: DamagedPart;
   readonly detail: string;
+  /** A second read from the device has found it too. */
+  readonly isConfirmed: boolean;
 
-  constructor(part: DamagedPart, detail: string, options?: ErrorOptions) {
+  constructor(
+    part: DamagedPart,
+    detail: string,
+    options?: ErrorOptions & { isConfirmed: boolean },
+  ) {
     super(detail, options);
+    this.isConfirmed = options?.isConfirmed ?? false;
     this.part = part;
     this.detail = detail;
   }

@@ -120,7 +120,7 @@ const PROBE_NAME = '.touch';
 const DIRECTORY_PERMISSIONS = 0o700;
 
 /** Throws DiskError if no file can be made in the directory. */
-function probeWritable(disk: Disk, directory: string): void {
+export function probeWritable(disk: Disk, directory: string): void {
   const path = `${directory}/${PROBE_NAME}`;
   try {
     disk.open(path, { mode: 'create' }).close();

@@ -3,7 +3,7 @@
 // The file is plain text in member/, which Go etcd never lists. Its existence is the verdict: an
 // empty or damaged file also refuses the start. A member cannot know that its peer was the right
 // side, so the operator can lift the verdict by deleting the file. A verdict of damage starts with
-// the damaged part, and ends with a repair or with `etcdutl accept-damage`.
+// the damaged part. It ends when the files contradict it, with a repair or with `etcdutl accept-damage`.
 
 import { utf8 } from '../base/bytes.js';
 import { Refusal } from '../base/refusal.js';
@@ -47,15 +47,13 @@ export function storeVerdict(disk: Disk, paths: Paths, reason: string): Error {
   }
 }
 
-/** Returns false if that failed, or if there is a verdict already. */
-export function storeDamageVerdict(disk: Disk, paths: Paths, { part, detail }: Damage): boolean {
+/** Keeps an earlier verdict. If the disk does not take this one, the next scrub finds the damage again. */
+export function storeDamageVerdict(disk: Disk, paths: Paths, { part, detail }: Damage): void {
   try {
-    if (disk.stat(verdictPath(paths)) !== undefined) return false;
-    replaceSmallFile(disk, verdictPath(paths), `damaged ${part}: ${detail}\n`);
-    return true;
+    if (disk.stat(verdictPath(paths)) === undefined)
+      replaceSmallFile(disk, verdictPath(paths), `damaged ${part}: ${detail}\n`);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
-    return false;
   }
 }
 
@@ -64,6 +62,12 @@ export function readDamageVerdict(disk: Disk, paths: Paths): Damage | undefined 
   const path = verdictPath(paths);
   const match = disk.stat(path) && /^damaged (database|log): (.+)/s.exec(readReason(disk, path));
   return match ? { part: match[1] as DamagedPart, detail: match[2] } : undefined;
+}
+
+/** Throws DiskError. */
+export function removeVerdict(disk: Disk, paths: Paths): void {
+  disk.removeNow(verdictPath(paths));
+  disk.syncDirectoryNow(paths.memberDir);
 }
 
 export function verdictPath({ memberDir }: Paths): string {

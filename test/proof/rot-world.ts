@@ -13,11 +13,16 @@ import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
 import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { DamagedRecord } from '../../src/mvcc/damaged-record.js';
 import { Restore } from '../../src/mvcc/restore.js';
-import { checkBackend, checkEntries, checkRevisions } from '../../src/server/boot/boot-checks.js';
+import {
+  checkBackend,
+  checkEntries,
+  checkRevisions,
+} from '../../src/server/examination/boot-checks.js';
 import { type Backend, BUCKETS } from '../../src/storage/backend/backend.js';
 import { openBackend } from '../../src/storage/backend/backend-open.js';
 import { decodeSnapshotFile } from '../../src/storage/snapshot-file.js';
-import { checkLogEnd, replayWal, type WalReplay } from '../../src/storage/wal/wal-replay.js';
+import { logEndOf, logReach } from '../../src/storage/log-reach.js';
+import { replayWal, type WalReplay } from '../../src/storage/wal/wal-replay.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
 const MEMBER_OPTIONS = {
@@ -145,9 +150,12 @@ export class RotWorld {
     const replay = this.readLog();
     if (replay.kind === 'wal-error') return { refusal: replay.message };
     const { consistentIndex } = this;
+    const applied = { consistentIndex, isOnlyVoter: true };
+    const reach = logReach(logEndOf(replay), { stamps: [], savedIndex: 0 }, applied);
     const refusal =
-      checkLogEnd(replay, { consistentIndex, voters: 1 })?.message ??
-      checkEntries(replay, consistentIndex);
+      reach.state === 'short'
+        ? 'wal: the log has lost its end'
+        : checkEntries(replay, consistentIndex);
     if (refusal !== undefined) return { refusal };
     const { metadata, snapshot, hardState, entries, lastIndex, lastTerm } = replay;
     const head = { metadata, snapshot, hardState, lastIndex, lastTerm };

@@ -94,51 +94,93 @@ test('random damage is contained and repaired', async () => {
     assert.equal((await simulateDamage({ seed })).failure, undefined, `seed ${seed}`);
 });
 
+const strict = { scrubIntervalMs: 500, strictReconfigCheck: true };
+scenario(
+  'a scrub finds a damaged database, which is repaired under authentication',
+  strict,
+  async (stage, victim) => {
+    const id = await stage.assertHealthy();
+    await stage.enableAuth(stage.client);
+    DAMAGES.database(victim);
+    await stage.until(() => victim.running.boots === 2 && victim.running.isServing);
+    assert.equal(await stage.assertHealthy({ account: ROOT_ACCOUNT }), id);
+    const kept = filesOf(victim.drive, `${MEMBER}/damaged-1`).join();
+    assert.match(kept, /snap\/db/);
+    await stage.sleep(1000);
+    const metrics = new Metrics(victim.view.metricsPage());
+    const atMs = 1000 * metrics.value('etcd_disk_scrub_last_success_timestamp_seconds');
+    const report = (ageMs) =>
+      scrub({ nowMs: atMs + ageMs, members: [{ id: '1', name: 'a', metrics }] })
+        .map(({ message }) => message)
+        .join();
+    assert.match(report(5000), /used 1 of its 3 repairs.*without damage: a 5s ago/);
+    assert.match(report(4 * 3_600_000), /not completed a scrub for 4h/);
+  },
+);
+
+const manual = { scrubIntervalMs: 500, autoRepair: false };
+scenario(
+  'without the flag, a damaged database stops the member until it gets it',
+  manual,
+  async (stage, victim) => {
+    DAMAGES.database(victim);
+    await stage.until(() => stage.exits.length > 0);
+    const place = /db is corrupt: page \d+.*"cold key"/;
+    assert.match(stage.exits.pop(), place);
+    await stage.assertRefused(/earlier run.*--auto-repair.*etcdutl salvage --data-dir/);
+    victim.running.reconfigure({ autoRepair: true });
+    assert.equal(await stage.restart(), undefined);
+    await stage.assertHealthy();
+  },
+);
+
+scenario(
+  'a damaged log is repaired under authentication',
+  { strictReconfigCheck: true },
+  async (stage, victim) => {
+    const id = await stage.assertHealthy();
+    await stage.enableAuth(stage.client);
+    await stage.stop();
+    DAMAGES.log(victim);
+    assert.equal(await stage.restart(), undefined);
+    assert.notEqual(await stage.assertHealthy({ account: ROOT_ACCOUNT }), id);
+    assert.match(filesOf(victim.drive, `${MEMBER}/damaged-1`).join(), /snap\/db.*\.wal/);
+  },
+);
+
+for (const [name, damage] of Object.entries({
+  'a flipped byte': DAMAGES.log,
+  'lost records': (member) =>
+    walOf(member).overwriteEverywhere(new Uint8Array(32_768), coldAt(member) & ~511),
+  'a missing file': ({ drive }) => drive.remove(filesOf(drive, `${MEMBER}/wal`)[0]),
+}))
+  for (const voters of [1, 3])
+    scenario(
+      `one of ${voters} running members replaces a WAL with ${name}`,
+      { scrubIntervalMs: 500, autoRepair: false },
+      async (stage, victim) => {
+        const [first] = filesOf(victim.drive, `${MEMBER}/wal`);
+        const messages = [];
+        stage.onLog = (message, _, member) => member === victim && messages.push(message);
+        damage(victim);
+        await stage.until(() => messages.at(-1) === 'scrubbed the database and the WAL');
+        assert.match(
+          messages.join(),
+          /WAL is damaged.*created a new WAL segment.*saved snapshot.*replaced the damaged WAL/,
+        );
+        assert.ok(!filesOf(victim.drive, `${MEMBER}/wal`).includes(first));
+        assert.deepEqual([victim.running.boots, stage.exits], [1, []]);
+        victim.running.crash();
+        await stage.sleep(1);
+        victim.drive.crash(stage.world.streams.disk);
+        assert.equal(await stage.restart(), undefined);
+        const client = stage.newClient('auditor', { endpoints: victim.endpoint });
+        assert.equal((await client.kv.get('cold key')).text, 'cold value');
+      },
+      voters,
+    );
+
 for (const [part, damage] of Object.entries(DAMAGES)) {
-  const strict = { scrubIntervalMs: 500, strictReconfigCheck: true };
-  scenario(
-    `a scrub finds a damaged ${part}, which is repaired under authentication`,
-    strict,
-    async (stage, victim) => {
-      const id = await stage.assertHealthy();
-      await stage.enableAuth(stage.client);
-      damage(victim);
-      await stage.until(() => victim.running.boots === 2 && victim.running.isServing);
-      assert.equal(
-        (await stage.assertHealthy({ account: ROOT_ACCOUNT })) === id,
-        part === 'database',
-      );
-      const kept = filesOf(victim.drive, `${MEMBER}/damaged-1`).join();
-      assert.match(kept, part === 'log' ? /snap\/db.*\.wal/ : /snap\/db/);
-      await stage.sleep(1000);
-      const metrics = new Metrics(victim.view.metricsPage());
-      const atMs = 1000 * metrics.value('etcd_disk_scrub_last_success_timestamp_seconds');
-      const report = (ageMs) =>
-        scrub({ nowMs: atMs + ageMs, members: [{ id: '1', name: 'a', metrics }] })
-          .map(({ message }) => message)
-          .join();
-      assert.match(report(5000), /used 1 of its 3 repairs.*without damage: a 5s ago/);
-      assert.match(report(4 * 3_600_000), /not completed a scrub for 4h/);
-    },
-  );
-
-  const manual = { scrubIntervalMs: 500, autoRepair: false };
-  scenario(
-    `without the flag, a damaged ${part} stops the member until it gets it`,
-    manual,
-    async (stage, victim) => {
-      damage(victim);
-      await stage.until(() => stage.exits.length > 0);
-      const place =
-        part === 'log' ? /\.wal is corrupt at position \d+/ : /db is corrupt: page \d+.*"cold key"/;
-      assert.match(stage.exits.pop(), place);
-      await stage.assertRefused(/earlier run.*--auto-repair.*etcdutl salvage --data-dir/);
-      victim.running.reconfigure({ autoRepair: true });
-      assert.equal(await stage.restart(), undefined);
-      await stage.assertHealthy();
-    },
-  );
-
   test(`the repair of a ${part} survives a power loss at each change of the disk`, async () => {
     let hasCrashed = true;
     let step = 0;

@@ -3,18 +3,17 @@
 // Every guard of a start runs before the first write. The verdict is removed last, so the member stays
 // stopped if the command is interrupted.
 
-import { silentLogger as logger } from '../../base/log.js';
 import { configurationOf } from '../../cluster/membership.js';
 import type { DirectorySurvey } from '../../restore/salvage/directory-survey.js';
 import { findDamage } from '../../restore/salvage/reconciliation.js';
-import { checkRestart } from '../../server/boot/directory-checks.js';
-import { type Opened, openDatabase } from '../../server/state/open-database.js';
-import { checkVerdict, readDamageVerdict, verdictPath } from '../../storage/verdict-file.js';
-import { replayWal } from '../../storage/wal/wal-replay.js';
+import type { Examination } from '../../server/examination/examine.js';
+import { decide } from '../../server/examination/findings.js';
+import type { Opened } from '../../server/state/open-database.js';
+import { readDamageVerdict, removeVerdict } from '../../storage/verdict-file.js';
 import { EntryType } from '../../wire/gen/raftpb.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import type { Call } from './call.js';
-import { damageLines, pathsOf, withSurvey } from './damaged-directory.js';
+import { damageLines, examineOffline, pathsOf, withSurvey } from './damaged-directory.js';
 import { assertExists, diskWords, newHost } from './database-file.js';
 
 export async function acceptDamage(call: Call): Promise<void> {
@@ -25,21 +24,15 @@ export async function acceptDamage(call: Call): Promise<void> {
   }));
   const { host, paths, newest } = survey;
   for (const line of damageLines(survey.damage)) call.out.line(line);
-  const verdict = readDamageVerdict(host.disk, paths);
-  if (verdict?.part === 'log') throw beyondChecksums(survey, verdict.detail);
-  const otherVerdict = verdict ? undefined : checkVerdict(host.disk, paths);
-  if (otherVerdict !== undefined) throw new Failure(ExitCode.error, otherVerdict);
   if (newest.malformed.length > 0) throw beyondChecksums(survey, 'the database is malformed');
-  if (verdict) call.out.line(`the member stopped for: ${verdict.detail}`);
+  const verdict = readDamageVerdict(host.disk, paths);
   const isFailing = newest.verification === 'located' || newest.verification === 'unlocated';
-  if (!(await restamp(call, survey, isFailing || verdict !== undefined))) {
+  if (verdict) call.out.line(`the member stopped for: ${verdict.detail}`);
+  if (!(await restamp(call, survey, isFailing || verdict?.part === 'database'))) {
     call.out.line('the database does not fail its checksums; nothing was changed');
     return;
   }
-  if (verdict) {
-    host.disk.removeNow(verdictPath(paths));
-    host.disk.syncDirectoryNow(paths.memberDir);
-  }
+  if (verdict) removeVerdict(host.disk, paths);
   call.out.line('accepted the database as it is; start the member and rewrite the affected keys');
 }
 
@@ -47,53 +40,45 @@ function beyondChecksums({ paths }: DirectorySurvey, problem: string): Failure {
   const walFlag = paths.walDir === `${paths.memberDir}/wal` ? '' : ` --wal-dir ${paths.walDir}`;
   return new Failure(
     ExitCode.error,
-    `cannot accept this damage: ${problem}. Without another copy of the data, run "etcdutl salvage --data-dir ${paths.dataDir}${walFlag} OUT.db"`,
+    `cannot accept this damage: ${problem}. If the other members are healthy, start this one with --auto-repair. Without another copy of the data, run "etcdutl salvage --data-dir ${paths.dataDir}${walFlag} OUT.db"`,
   );
 }
 
 /** Runs the guards, and writes only if `isNeeded`, which it returns. */
 function restamp(call: Call, survey: DirectorySurvey, isNeeded: boolean): Promise<boolean> {
-  const { host, paths } = survey;
-  const options = { path: paths.dbPath, logger, hashSeed: host.random.u32(), lockWaitMs: 1000 };
-  return new Promise((resolve, onFatal) =>
-    openDatabase(
-      host,
-      { ...options, onFatal, checksums: 'rebuild' },
-      (text = '', opened, isDamaged) => {
-        if (opened === undefined) {
-          onFatal(
-            isDamaged
-              ? beyondChecksums(survey, text)
-              : new Failure(ExitCode.error, diskWords(text)),
-          );
-          return;
-        }
-        const { backend } = opened;
-        const isGuarded = isNeeded && !call.flags.boolean('force');
-        const refusal =
-          startRefusal(survey, opened) ?? (isGuarded ? risk(survey, opened) : undefined);
-        if (refusal === undefined && isNeeded) {
-          backend.commitStamp(() => backend.close(() => resolve(true)));
-          return;
-        }
-        backend.abandon();
-        if (refusal === undefined) resolve(false);
-        else onFatal(refusal);
-      },
-    ),
-  );
-}
-
-function startRefusal(survey: DirectorySurvey, opened: Opened): Failure | undefined {
-  const { host, paths } = survey;
-  if (host.disk.stat(paths.walDir) === undefined)
-    return beyondChecksums(survey, `there is no WAL in ${paths.walDir}`);
-  const replay = replayWal(host.disk, { directory: paths.walDir, logger });
-  if (replay.kind === 'wal-error') return beyondChecksums(survey, replay.message);
   // The server's flags decide about v2 keys.
   const member = { servesV2: false, discardsV2Keys: true };
-  const result = checkRestart({ host, paths, member }, opened, replay);
-  return typeof result === 'string' ? beyondChecksums(survey, result) : undefined;
+  return new Promise((resolve, reject) => {
+    const write = (examination: Examination): void => {
+      const { opened } = examination;
+      const isGuarded = isNeeded && !call.flags.boolean('force');
+      const refusal =
+        startRefusal(survey, examination) ??
+        (isGuarded && opened ? risk(survey, opened) : undefined);
+      if (refusal === undefined && isNeeded && opened !== undefined) {
+        opened.backend.commitStamp(() => opened.backend.close(() => resolve(true)));
+        return;
+      }
+      examination.close();
+      if (refusal === undefined) resolve(false);
+      else reject(refusal);
+    };
+    examineOffline(call, 'full', member, reject).then(write).catch(reject);
+  });
+}
+
+/** Whatever would refuse a start afterwards. --force does not override it. */
+function startRefusal(
+  survey: DirectorySurvey,
+  { findings, reach }: Examination,
+): Failure | undefined {
+  const remaining = findings.filter(({ kind, part }) => kind !== 'verdict' || part === 'log');
+  const decision = decide({ findings: remaining, reach }, { autoRepair: false });
+  if (decision.kind !== 'refuse')
+    return reach ? undefined : beyondChecksums(survey, `there is no WAL in ${survey.paths.walDir}`);
+  return remaining.some(({ kind }) => kind === 'stopped' || kind === 'unusable')
+    ? new Failure(ExitCode.error, diskWords(decision.reason))
+    : beyondChecksums(survey, decision.reason);
 }
 
 /** What --force overrides. */

@@ -1,31 +1,31 @@
 // `check`: runs the guards of a start on a data directory, and lists all its damage. It opens every file
 // read-only.
 
-import { silentLogger as logger } from '../../base/log.js';
 import { hex } from '../../base/units.js';
 import { minorText, SERVER_VERSION } from '../../base/version.js';
 import { Membership } from '../../cluster/membership.js';
 import { isDecided } from '../../cluster/version-rules.js';
-import { DiskError, type Host } from '../../host/host.js';
+import { DiskError } from '../../host/host.js';
 import { findDamage } from '../../restore/salvage/reconciliation.js';
 import { NO_CHECKSUMS } from '../../restore/salvage/salvage-plan.js';
-import {
-  checkPlace,
-  checkRestart,
-  checkWithoutWal,
-  MISSING_SNAPSHOT_DATABASE,
-  type Restartable,
-} from '../../server/boot/directory-checks.js';
-import type { CheckContext } from '../../server/boot/older-release.js';
+import type { Restartable } from '../../server/examination/directory-checks.js';
+import { decide } from '../../server/examination/findings.js';
 import { readPlan } from '../../server/repair/replacement-plan.js';
-import { type Opened, openDatabase } from '../../server/state/open-database.js';
+import type { Opened } from '../../server/state/open-database.js';
 import { membershipDrift } from '../../server/v2-store/membership-repair.js';
-import { inspectDataDir, snapDbName } from '../../storage/datadir.js';
-import { replayWal, type WalReplay } from '../../storage/wal/wal-replay.js';
+import { inspectDataDir } from '../../storage/datadir.js';
+import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import { ConfChangeType, decodeConfChange, EntryType } from '../../wire/gen/raftpb.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import type { Call } from './call.js';
-import { damageLines, isJsonWanted, openUnused, pathsOf, withSurvey } from './damaged-directory.js';
+import {
+  damageLines,
+  examineOffline,
+  isJsonWanted,
+  pathsOf,
+  withLock,
+  withSurvey,
+} from './damaged-directory.js';
 import { newHost } from './database-file.js';
 
 interface Report {
@@ -36,6 +36,8 @@ interface Report {
   readonly memberId?: string;
   readonly clusterVersion?: string;
   readonly corrections?: readonly string[];
+  /** What a start would recover from, with the member's own files. */
+  readonly heals?: readonly string[];
   /** Whether the previous version can run on the directory after etcd-ts was started on it. */
   readonly rollback: keyof typeof ROLLBACKS;
 }
@@ -85,11 +87,12 @@ function linesOf(report: Report): string[] {
       'an unfinished repair continues at the next start; it keeps the old files in member/damaged-*, and they were not checked',
     ];
   }
-  const { memberId, clusterVersion = 'unknown', corrections = [] } = report;
+  const { memberId, clusterVersion = 'unknown', corrections = [], heals = [] } = report;
   return [
     ...(memberId === undefined ? [] : [`member ${memberId}, cluster version ${clusterVersion}`]),
     `etcd-ts would start: ${report.wouldStart ? 'yes' : 'no'}`,
     ...corrections.map((change) => `it would correct ${change}`),
+    ...heals.map((finding) => `it would recover by itself: ${finding}`),
     `the previous version could start afterwards: ${ROLLBACKS[report.rollback]}`,
   ];
 }
@@ -99,73 +102,32 @@ async function inspect(call: Call): Promise<Report | string> {
   const { flags } = call;
   const host = newHost();
   const paths = pathsOf(call);
-  const facts = inspectDataDir(host.disk, paths);
-  const plan = facts.hasMember ? readPlan(host.disk, paths) : undefined;
+  const plan = inspectDataDir(host.disk, paths).hasMember ? readPlan(host.disk, paths) : undefined;
   if (typeof plan === 'string') return plan;
   if (plan?.movesTo !== undefined) return REPAIRING;
-  const refusal = checkPlace(host.disk, paths, facts);
-  if (refusal !== undefined) return refusal;
-  if (facts.kind !== 'member') {
-    const message = `nothing to check: there is no WAL in ${paths.walDir}; correct --data-dir or --wal-dir`;
-    const lost = await withDatabase(
-      call,
-      host,
-      paths.dbPath,
-      (opened) => (opened && checkWithoutWal(opened.backend, paths)) ?? '',
-    );
-    if (lost !== '') return lost;
-    if (plan !== undefined) return REPAIRING;
-    throw new Failure(ExitCode.error, message);
-  }
   const member = {
     servesV2: flags.boolean('enable-v2'),
     discardsV2Keys: flags.boolean('discard-v2-keys'),
   };
-  const context = { host, paths, member };
-  return withDatabase(call, host, paths.dbPath, (opened) => {
-    const replay = replayWal(host.disk, { directory: paths.walDir, logger });
-    if (replay.kind === 'wal-error') return replay.message;
-    if (replay.snapshot.index <= (opened?.backend.consistentIndex() ?? 0))
-      return reportOn(context, opened, replay);
-    // The installation of a received snapshot was interrupted.
-    const path = `${paths.snapDir}/${snapDbName(replay.snapshot.index)}`;
-    return withDatabase(call, host, path, (received) =>
-      received === undefined ? MISSING_SNAPSHOT_DATABASE : reportOn(context, received, replay),
-    );
-  });
-}
-
-/** The database is closed as soon as `use` returns, before the backend could start a commit. */
-async function withDatabase(
-  call: Call,
-  host: Host,
-  path: string,
-  use: (opened: Opened | undefined) => Report | string | Promise<Report | string>,
-): Promise<Report | string> {
-  if (!host.disk.stat(path)?.sizeBytes) return use(undefined);
-  const file = await openUnused(call, host, { path, action: 'check' });
-  const { checksumsPath } = pathsOf(call);
-  const options = { path, file, logger, checksumsPath, hashSeed: host.random.u32() };
-  const opened = await new Promise<Opened | string>((resolve, onFatal) =>
-    openDatabase(host, { ...options, onFatal }, (refusal, result) =>
-      resolve(result ?? `${refusal}`),
-    ),
+  const examination = await withLock(call, 'check', () =>
+    examineOffline(call, 'read-only', member),
   );
-  if (typeof opened === 'string') return opened;
   try {
-    return use(opened);
+    const decision = decide(examination, { autoRepair: false });
+    if (decision.kind === 'refuse') return decision.reason;
+    const heals = examination.findings.map(({ evidence }) => evidence);
+    const { replay, restartable, opened } = examination;
+    if (replay && restartable)
+      return { ...reportOn(restartable, opened, replay), ...(heals.length > 0 && { heals }) };
+    if (plan !== undefined) return REPAIRING;
+    const message = `nothing to check: there is no WAL in ${paths.walDir}; correct --data-dir or --wal-dir`;
+    throw new Failure(ExitCode.error, message);
   } finally {
-    opened.backend.abandon();
+    examination.close();
   }
 }
 
-function reportOn(
-  context: CheckContext,
-  opened: Opened | undefined,
-  replay: WalReplay,
-): Report | string {
-  const result = checkRestart(context, opened, replay);
-  if (typeof result === 'string') return result;
+function reportOn(result: Restartable, opened: Opened | undefined, replay: WalReplay): Report {
   const { nodeId: localId, clusterId } = replay;
   const report = { wouldStart: true, memberId: hex(localId), rollback: 'unknown' } as const;
   if (opened === undefined) return report;

@@ -1,8 +1,10 @@
-// Locks and surveys the data directory for `check`, `salvage` and `accept-damage`.
+// Locks and examines the data directory for `check`, `salvage` and `accept-damage`.
 
+import { silentLogger } from '../../base/log.js';
 import type { DiskFile, Host } from '../../host/host.js';
 import { type Damage, LISTED_MAX, type OnProgress } from '../../restore/salvage/damage.js';
 import { type DirectorySurvey, surveyDirectory } from '../../restore/salvage/directory-survey.js';
+import { type Examination, type ExaminePorts, examine } from '../../server/examination/examine.js';
 import { type DataDirPaths, dataDirPaths } from '../../storage/datadir.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import { Progress } from '../command/progress.js';
@@ -22,43 +24,70 @@ export function isJsonWanted({ flags }: Call, command: string): boolean {
   throw new Failure(ExitCode.badFeature, `${command} supports the output formats simple and json`);
 }
 
-/** No member can start until `use` has ended. */
-export async function withSurvey<Result>(
+/** No member can start until `use` has ended. It receives the database, unless that is missing. */
+export async function withLock<Result>(
   call: Call,
   action: string,
-  use: (survey: DirectorySurvey) => Promise<Result>,
+  use: (database: DiskFile | undefined, host: Host) => Promise<Result>,
 ): Promise<Result> {
   const host = newHost();
-  const paths = pathsOf(call);
-  const path = paths.dbPath;
-  const exists = host.disk.stat(path)?.kind === 'file';
-  const database = exists ? await openUnused(call, host, { path, action }) : undefined;
-  const line = new Progress(action);
-  const show = displayOf(call, line);
-  let state = '';
-  const progress: OnProgress = (step, done = 0, total = 0) => {
-    state = total ? `${step}, ${Math.min(100, Math.floor((100 * done) / total))} %` : step;
-    show(state);
+  const path = pathsOf(call).dbPath;
+  const inUse = (error: unknown): never => {
+    if (!(error instanceof Failure)) throw error;
+    throw new Failure(ExitCode.error, `cannot ${action}: ${path} is in use; stop the member first`);
   };
-  // Indexing and compaction report nothing until they end.
-  const ticker = setInterval(() => show(state), 1000).unref();
+  const exists = host.disk.stat(path)?.kind === 'file';
+  const database = exists ? await openForReading(call, host, path).catch(inUse) : undefined;
   try {
-    return await use(surveyDirectory({ host, paths, database, progress }));
+    return await use(database, host);
   } finally {
-    clearInterval(ticker);
-    line.end();
     database?.close();
   }
 }
 
-export function openUnused(
+/** The examination that a start makes. At the depth `full` it takes the lock, and accepts any checksum. */
+export function examineOffline(
   call: Call,
-  host: Host,
-  { path, action }: { readonly path: string; readonly action: string },
-): Promise<DiskFile> {
-  return openForReading(call, host, path).catch((error: unknown) => {
-    if (!(error instanceof Failure)) throw error;
-    throw new Failure(ExitCode.error, `cannot ${action}: ${path} is in use; stop the member first`);
+  depth: 'read-only' | 'full',
+  member: ExaminePorts['member'],
+  onFatal: (error: Error) => void = () => undefined,
+): Promise<Examination> {
+  const paths = pathsOf(call);
+  const checksums = depth === 'full' ? 'rebuild' : 'verify';
+  const { checksumsPath } = paths;
+  const database = {
+    logger: silentLogger,
+    checksums,
+    checksumsPath,
+    lockWaitMs: 1000,
+    onFatal,
+  } as const;
+  const ports = { host: newHost(), log: silentLogger, paths, member, database };
+  return new Promise((resolve) => examine(ports, depth, resolve));
+}
+
+/** The deepest examination: it continues after each fault, and lists them all. */
+export function withSurvey<Result>(
+  call: Call,
+  action: string,
+  use: (survey: DirectorySurvey) => Promise<Result>,
+): Promise<Result> {
+  return withLock(call, action, async (database, host) => {
+    const line = new Progress(action);
+    const show = displayOf(call, line);
+    let state = '';
+    const progress: OnProgress = (step, done = 0, total = 0) => {
+      state = total ? `${step}, ${Math.min(100, Math.floor((100 * done) / total))} %` : step;
+      show(state);
+    };
+    // Indexing and compaction report nothing until they end.
+    const ticker = setInterval(() => show(state), 1000).unref();
+    try {
+      return await use(surveyDirectory({ host, paths: pathsOf(call), database, progress }));
+    } finally {
+      clearInterval(ticker);
+      line.end();
+    }
   });
 }
 

@@ -17,7 +17,7 @@ import type { ChangeRecord } from '../../storage/archive/records.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import { newEntry } from '../../wire/gen/raftpb.js';
 import { ProtobufError } from '../../wire/protobuf.js';
-import { checkBackend, checkRevisions } from '../boot/boot-checks.js';
+import { checkBackend, checkRevisions } from '../examination/boot-checks.js';
 import { newMemberMetrics } from '../metrics/metrics.js';
 import { ApplyLoop } from '../state/apply.js';
 import { type Opened, openDatabase } from '../state/open-database.js';

@@ -27,37 +27,21 @@ import {
   dataDirPaths,
   inspectDataDir,
   prepareDataDir,
-  snapDbName,
 } from '../../storage/datadir.js';
-import {
-  type Damage,
-  type DamagedPart,
-  DataDamage,
-  unreadablePart,
-} from '../../storage/data-damage.js';
-import { readDamageVerdict } from '../../storage/verdict-file.js';
+import { type Damage, type DamagedPart, DataDamage } from '../../storage/data-damage.js';
 import { walObserver } from '../../storage/metrics.js';
-import {
-  createWal,
-  makeReplayedDurable,
-  openWal,
-  type Wal,
-  type WalOptions,
-} from '../../storage/wal/wal.js';
-import { replayWal, type WalReplay } from '../../storage/wal/wal-replay.js';
+import { createWal, openWal, type Wal, type WalOptions } from '../../storage/wal/wal.js';
+import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import { newConfState, newSnapshot, newSnapshotMetadata } from '../../wire/gen/raftpb.js';
-import {
-  checkPlace,
-  checkRestart,
-  checkWithoutWal,
-  damagedPart,
-  MISSING_SNAPSHOT_DATABASE,
-} from './directory-checks.js';
+import { checkWithoutWal } from '../examination/directory-checks.js';
+import { type Examination, examine } from '../examination/examine.js';
+import { decide } from '../examination/findings.js';
+import { heal } from './healing.js';
 import { bootstrap } from './bootstrap.js';
 import type { MembershipCalls } from './membership-calls.js';
-import { decideForce, recordForceFlag } from './force-guard.js';
+import { decideForce, type ForceDecision, recordForceFlag } from './force-guard.js';
 import { forceNewCluster, membersAfter } from './force-new-cluster.js';
-import { checkRestore, type OpenedMember } from './restored-start.js';
+import { checkRestore, type OpenedMember, type RestoredStartPorts } from './restored-start.js';
 import type { RestoreCheck } from '../origin/restore-check.js';
 import { defragmentIfWorth } from '../maintenance/defragment.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
@@ -66,7 +50,7 @@ import {
   databaseOptions,
   type Opened,
   type Resumed,
-  resumeDatabase,
+  openDatabase,
 } from '../state/open-database.js';
 import { repairMembership } from '../v2-store/membership-repair.js';
 import { V2Store } from '../v2-store/v2-store.js';
@@ -118,7 +102,9 @@ export interface Booted {
 /** One line that says why the member does not start. */
 export interface BootRefusal {
   readonly message: string;
-  readonly damage?: Damage;
+  readonly damage?: Damage | undefined;
+  /** With --auto-repair: what a repair must replace. */
+  readonly repairs?: DamagedPart;
   /** What to do about damage that was not repaired. */
   readonly advice?: string;
 }
@@ -132,14 +118,20 @@ export function boot(options: BootOptions, done: BootDone): { cancel(): void } {
   return machine;
 }
 
+interface Pending {
+  cancel(): void;
+}
+
 class Boot {
   private readonly options: BootOptions;
   private readonly done: BootDone;
   private readonly paths: DataDirPaths;
   private opening: { cancel(): void } | undefined;
   private cancelled = false;
-  /** A database that a received one is about to replace. */
-  private outdated: Backend | undefined;
+  /** These three are released if the member does not start. */
+  private examination: Examination | undefined;
+  private created: Opened | undefined;
+  private readonly questions: (Pending | undefined)[] = [];
   private v2Store: V2Store | undefined;
   private restoreCheck: RestoreCheck | undefined;
   private readonly tokens: Tokens | string;
@@ -158,48 +150,95 @@ class Boot {
       this.refuse(this.tokens);
       return;
     }
+    const { host, log, member, metrics, onFatal } = this.options;
+    const ports = {
+      ...{ host, log, member, paths: this.paths },
+      database: { ...databaseOptions(member, log, metrics.storage), onFatal },
+      // A forced cluster needs every entry that the database lacks.
+      entriesBytesMax: member.forceNewCluster ? undefined : member.raftLogBytes,
+    };
     this.guarded(() => {
-      const { disk } = this.options.host;
-      const facts = inspectDataDir(disk, this.paths);
-      const complaint = checkPlace(disk, this.paths, facts);
-      if (complaint !== undefined) {
-        this.refuse(complaint, readDamageVerdict(disk, this.paths)?.part);
-        return;
-      }
-      for (const filename of facts.foreignNames) {
-        const place = { filename, 'data-dir': this.paths.dataDir };
-        this.options.log.warn('found invalid file under data directory', place);
-      }
-      if (facts.kind === 'member') this.restart();
-      else this.found(facts.kind === 'db-without-wal');
+      this.logPlace();
+      this.opening = examine(ports, 'checkpoint', (found) => this.guarded(() => this.act(found)));
     });
   }
 
   cancel(): void {
     this.cancelled = true;
     this.opening?.cancel();
-    this.restoreCheck?.stop();
-    this.dropOutdated();
+    this.release();
+  }
+
+  private logPlace(): void {
+    const { host, log, member } = this.options;
+    const { dataDir, walDir } = this.paths;
+    const { kind, foreignNames } = inspectDataDir(host.disk, this.paths);
+    for (const filename of foreignNames)
+      log.warn('found invalid file under data directory', { filename, 'data-dir': dataDir });
+    if (kind !== 'member') return;
+    log.info('server has already been initialized', { 'data-dir': dataDir, 'dir-type': 'member' });
+    if (member.discovery?.kind === 'registry') {
+      log.warn(
+        'discovery token is ignored since cluster already initialized; valid logs are found',
+        {
+          'wal-dir': walDir,
+        },
+      );
+    }
+  }
+
+  private act(examination: Examination): void {
+    const decision = decide(examination, this.options.member);
+    const { replay, opened, restartable } = examination;
+    this.examination = examination;
+    this.opening = undefined;
+    if (decision.kind === 'refuse') this.refuse(decision.reason, { damage: decision.damage });
+    else if (decision.kind === 'repair')
+      this.refuse(decision.damage.detail, { damage: decision.damage, repairs: decision.part });
+    else if (replay === undefined) {
+      examination.close();
+      this.found();
+    } else {
+      this.v2Store = restartable?.v2Store;
+      this.whenFounded(replay, opened?.backend, (founding) => {
+        const next = (database: Opened): void => this.startAgain(database, replay, founding);
+        if (opened !== undefined) next(opened);
+        else {
+          // The log alone, from its first entry, rebuilds the database.
+          this.prepare(replay);
+          this.openDatabase(next);
+        }
+      });
+    }
+  }
+
+  /** The first writes of a member that has a log. */
+  private prepare(replay: WalReplay): void {
+    const { host, log } = this.options;
+    const { examination, paths } = this;
+    for (const finding of examination?.findings ?? []) heal({ host, log, paths }, finding, replay);
+    prepareDataDir(host.disk, paths, log);
+    this.examination = undefined;
+    // The lock of a replaced database has kept other processes away until now.
+    examination?.close(examination.opened);
   }
 
   // -------------------------------------------------------------------------- a new member
 
   /** Nothing is written before the member knows who it is. */
-  private found(hasDatabase: boolean): void {
+  private found(): void {
     const { host, log } = this.options;
     const place = { 'data-dir': this.paths.dataDir, 'dir-type': 'empty' };
     log.info('Initialize and start etcd server', place);
-    this.decide((founding) => {
-      if (!hasDatabase) prepareDataDir(host.disk, this.paths, log);
-      this.openDatabase(this.paths.dbPath, (opened) => {
-        const { backend } = opened;
-        const complaint = checkWithoutWal(backend, this.paths);
+    this.identify((founding) => {
+      prepareDataDir(host.disk, this.paths, log);
+      this.openDatabase((opened) => {
+        // Another process may have used the directory while this one asked its peers.
+        const complaint = checkWithoutWal(opened.backend, this.paths);
         if (complaint !== undefined) {
-          backend.abandon();
           this.refuse(complaint);
           return;
         }
-        if (hasDatabase) prepareDataDir(host.disk, this.paths, log);
         // The log is then prepared inside --wal-dir, and nothing next to it is touched.
         if (this.options.member.walDir !== undefined) host.disk.makeDirectory(this.paths.walDir);
         const { localId: nodeId, clusterId } = founding;
@@ -209,21 +248,13 @@ class Boot {
   }
 
   /** `startedAs`: who a log says that we are, of a first start that was broken off. */
-  private decide(
-    then: (founding: Founding) => void,
-    refused: () => void = ignore,
-    startedAs?: MemberId,
-  ): void {
+  private identify(then: (founding: Founding) => void, startedAs?: MemberId): void {
     this.options.log.info('bootstrapping cluster');
     const ports = { ...this.options, ...(startedAs !== undefined && { startedAs }) };
     this.opening = bootstrap(ports, (result) => {
       this.opening = undefined;
-      if (typeof result !== 'string') {
-        this.guarded(() => then(result));
-        return;
-      }
-      refused();
-      this.refuse(result);
+      if (typeof result === 'string') this.refuse(result);
+      else this.guarded(() => then(result));
     });
   }
 
@@ -245,101 +276,6 @@ class Boot {
 
   // ------------------------------------------------------------------ a member that ran before
 
-  private restart(): void {
-    const place = { 'data-dir': this.paths.dataDir, 'dir-type': 'member' };
-    this.options.log.info('server has already been initialized', place);
-    if (this.options.member.discovery?.kind === 'registry') {
-      this.options.log.warn(
-        'discovery token is ignored since cluster already initialized; valid logs are found',
-        { 'wal-dir': this.paths.walDir },
-      );
-    }
-    const { dbPath } = this.paths;
-    if (this.holdsSomething(dbPath)) this.openDatabase(dbPath, (opened) => this.restartOn(opened));
-    else this.restartWithoutDatabase();
-  }
-
-  /** An empty file is one that a broken off start has left: it would be written at once. */
-  private holdsSomething(path: string): boolean {
-    const database = this.options.host.disk.stat(path);
-    return database?.kind === 'file' && database.sizeBytes > 0;
-  }
-
-  /** The log alone, from its first entry, rebuilds the database. */
-  private restartWithoutDatabase(): void {
-    const replay = this.replay();
-    if (replay === undefined) return;
-    if (replay.snapshot.index > 0) {
-      this.finishInstallation(replay, undefined);
-      return;
-    }
-    if (!this.isFit(undefined, replay)) return;
-    this.whenFounded(replay, undefined, (founding) => {
-      prepareDataDir(this.options.host.disk, this.paths, this.options.log);
-      this.openDatabase(this.paths.dbPath, (opened) => this.startAgain(opened, replay, founding));
-    });
-  }
-
-  private restartOn(opened: Opened): void {
-    const replay = this.replay();
-    if (replay === undefined) opened.backend.abandon();
-    else if (replay.snapshot.index > opened.backend.consistentIndex()) {
-      this.finishInstallation(replay, opened.backend);
-    } else if (this.isFit(opened, replay)) {
-      this.whenFounded(replay, opened.backend, (founding) => {
-        this.startAgain(opened, replay, founding);
-      });
-    }
-  }
-
-  /**
-   * The log has a snapshot that the database does not have: a received one, whose installation was
-   * broken off. Its own database lies beside, whole, and takes its place.
-   */
-  private finishInstallation(replay: WalReplay, before: Backend | undefined): void {
-    const { host, log } = this.options;
-    const { snapDir, dbPath } = this.paths;
-    const path = `${snapDir}/${snapDbName(replay.snapshot.index)}`;
-    // Its lock keeps others away until the other one has a lock.
-    this.outdated = before;
-    if (!this.holdsSomething(path)) {
-      // A directory without any snapshot file may be a volume that is not mounted.
-      const names = host.disk.stat(snapDir) ? host.disk.list(snapDir) : [];
-      const isMounted = names.some((name) => /\w\.snap$/.test(name));
-      this.refuse(MISSING_SNAPSHOT_DATABASE, isMounted ? 'database' : undefined);
-      return;
-    }
-    this.openDatabase(path, (opened) => {
-      if (!this.isFit(opened, replay)) return;
-      // The log must still have the snapshot when this database has taken the place of the old one.
-      makeReplayedDurable(host.disk, replay);
-      host.disk.renameNow(path, dbPath);
-      host.disk.syncDirectoryNow(snapDir);
-      this.dropOutdated();
-      log.info('recovered v3 backend from snapshot', { 'snapshot-index': replay.snapshot.index });
-      this.startAgain(opened, replay, undefined);
-    });
-  }
-
-  private dropOutdated(): void {
-    this.outdated?.abandon();
-    this.outdated = undefined;
-  }
-
-  /** false: refused already, and closed. */
-  private isFit(opened: Opened | undefined, replay: WalReplay): boolean {
-    const context = { ...this.options, paths: this.paths };
-    const result = checkRestart(context, opened, replay);
-    if (typeof result !== 'string') {
-      this.v2Store = result.v2Store;
-      return true;
-    }
-    const part = damagedPart(context, opened, replay);
-    opened?.backend.abandon();
-    this.refuse(result, part);
-    return false;
-  }
-
   /** A founding that was broken off is begun again, by the same flags only. */
   private whenFounded(
     replay: WalReplay,
@@ -350,36 +286,16 @@ class Boot {
       then(undefined);
       return;
     }
-    const release = (): void => backend?.abandon();
-    this.decide(
-      (founding) => {
-        if (founding.localId === replay.nodeId && founding.clusterId === replay.clusterId) {
-          then(founding);
-          return;
-        }
-        release();
+    this.identify((founding) => {
+      if (founding.localId === replay.nodeId && founding.clusterId === replay.clusterId)
+        then(founding);
+      else {
         this.refuse(
           'an interrupted bootstrap of this member used different flags; restart with the ' +
             'original flags',
         );
-      },
-      release,
-      replay.nodeId,
-    );
-  }
-
-  /** undefined: refused already. */
-  private replay(): WalReplay | undefined {
-    const { member } = this.options;
-    const replay = replayWal(this.options.host.disk, {
-      directory: this.paths.walDir,
-      logger: this.options.log,
-      // A forced cluster needs every entry that the database lacks.
-      ...(!member.forceNewCluster && { entriesBytesMax: member.raftLogBytes }),
-    });
-    if (replay.kind === 'wal-replay') return replay;
-    this.refuse(replay.message, 'log');
-    return undefined;
+      }
+    }, replay.nodeId);
   }
 
   /** `founding`: its first start was broken off. */
@@ -394,48 +310,42 @@ class Boot {
     else if (!member.forceNewCluster) this.compareWithPeers(stored);
     else {
       const forced = { paths: this.paths, ...ids, members: membersAfter(backend, replay) };
-      this.awaitPeers(backend, (proceed) =>
-        decideForce(this.options, forced, (decision) => {
-          if (decision.kind === 'force') proceed(() => this.resume(stored, undefined, true));
-          else if (decision.kind === 'refuse') proceed(decision.reason);
-          else {
-            log.warn('ignoring --force-new-cluster', { reason: decision.reason });
-            proceed(() => this.compareWithPeers(stored));
-          }
-        }),
-      );
+      this.awaitPeers(decideForce, forced, (decision: ForceDecision) => {
+        if (decision.kind === 'force') this.resume(stored, undefined, true);
+        else if (decision.kind === 'refuse') this.refuse(decision.reason);
+        else {
+          log.warn('ignoring --force-new-cluster', { reason: decision.reason });
+          this.compareWithPeers(stored);
+        }
+      });
     }
   }
 
   private compareWithPeers(stored: OpenedMember): void {
-    this.awaitPeers(stored.opened.backend, (proceed) =>
-      checkRestore({ ...this.options, paths: this.paths }, stored, (result) => {
-        if (typeof result !== 'string') this.restoreCheck = result;
-        proceed(typeof result === 'string' ? result : () => this.resume(stored, undefined, false));
-      }),
-    );
-  }
-
-  /** `ask` calls `proceed`, at once or later, with the next step or the reason for a refusal. */
-  private awaitPeers(
-    backend: Backend,
-    ask: (proceed: (next: string | (() => void)) => void) => { cancel(): void } | undefined,
-  ): void {
-    let question: { cancel(): void } | undefined;
-    this.opening = {
-      cancel: () => {
-        question?.cancel();
-        backend.abandon();
-      },
-    };
-    question = ask((next) => {
-      this.opening = undefined;
-      if (typeof next !== 'string') this.guarded(next);
+    this.awaitPeers(checkRestore, stored, (result: RestoreCheck | string | undefined) => {
+      if (typeof result === 'string') this.refuse(result);
       else {
-        backend.abandon();
-        this.refuse(next);
+        this.restoreCheck = result;
+        this.resume(stored, undefined, false);
       }
     });
+  }
+
+  /** `ask` may call back before it returns. */
+  private awaitPeers<Subject, Result>(
+    ask: (
+      ports: RestoredStartPorts,
+      subject: Subject,
+      done: (result: Result) => void,
+    ) => Pending | undefined,
+    subject: Subject,
+    next: (result: Result) => void,
+  ): void {
+    this.questions.push(
+      ask({ ...this.options, paths: this.paths }, subject, (result) =>
+        this.guarded(() => next(result)),
+      ),
+    );
   }
 
   private resume(
@@ -443,15 +353,14 @@ class Boot {
     founding: Founding | undefined,
     isForced: boolean,
   ): void {
-    const { host, log } = this.options;
+    const { log } = this.options;
     const { backend } = opened;
     const forced = isForced ? forceNewCluster(backend, replay, log) : undefined;
     if (typeof forced === 'string') {
-      backend.abandon();
       this.refuse(forced);
       return;
     }
-    prepareDataDir(host.disk, this.paths, log);
+    this.prepare(replay);
     const wal = openWal(this.walOptions(), replay);
     if (founding !== undefined && !founding.isJoining) {
       this.startNew(opened, wal, founding);
@@ -495,24 +404,22 @@ class Boot {
 
   // ------------------------------------------------------------------------------- the parts
 
-  private openDatabase(path: string, opened: (database: Opened) => void): void {
+  /** Creates it, if it is missing. */
+  private openDatabase(opened: (database: Opened) => void): void {
     const { host, member, log, metrics, onFatal } = this.options;
+    const path = this.paths.dbPath;
     const kept = databaseOptions(member, log, metrics.storage);
     const options = { ...kept, path, onFatal, hashSeed: host.random.u32() };
     const startUs = host.clock.monotonicUs();
-    this.opening = resumeDatabase(
-      host,
-      { ...options, directory: this.paths.indexDir },
-      (refusal, database, isDamaged, cause) => {
-        this.opening = undefined;
-        const took = durationText(host.clock.monotonicUs() - startUs);
-        if (database !== undefined) log.info('opened backend db', { path, took });
-        if (this.cancelled) database?.backend.abandon();
-        else if (database !== undefined) this.guarded(() => opened(database));
-        else if (refusal !== undefined)
-          this.refuse(refusal, isDamaged ? 'database' : unreadablePart(cause, this.paths)?.part);
-      },
-    );
+    this.opening = openDatabase(host, options, (refusal = '', database) => {
+      this.opening = undefined;
+      const took = durationText(host.clock.monotonicUs() - startUs);
+      if (database !== undefined) log.info('opened backend db', { path, took });
+      this.created = database;
+      if (this.cancelled) this.release();
+      else if (database !== undefined) this.guarded(() => opened(database));
+      else this.refuse(refusal);
+    });
   }
 
   private walOptions(): WalOptions {
@@ -580,6 +487,7 @@ class Boot {
     const { host, log, member, metrics } = this.options;
     assert(typeof tokens !== 'string', 'a boot without tokens is refused at once');
     const { backend, wal } = parts;
+    this.created = undefined;
     recordForceFlag(host.disk, log, paths, member.forceNewCluster);
     this.opening = { cancel: () => backend.keepPlace(ignore) };
     defragmentIfWorth({ host, log, metrics: metrics.storage, dbPath: paths.dbPath }, backend, {
@@ -587,16 +495,24 @@ class Boot {
       done: () => {
         this.opening = undefined;
         if (this.cancelled) wal.close(() => backend.abandon());
-        else this.done(undefined, { ...parts, paths, tokens, metrics, v2Store, restoreCheck });
+        else {
+          this.questions.length = 0;
+          this.done(undefined, { ...parts, paths, tokens, metrics, v2Store, restoreCheck });
+        }
       },
     });
   }
 
-  private refuse(message: string, part?: DamagedPart): void {
+  private refuse(message: string, details: Omit<BootRefusal, 'message'> = {}): void {
     if (typeof this.tokens !== 'string') this.tokens.stop();
-    this.restoreCheck?.stop();
-    this.dropOutdated();
-    this.done({ message, ...(part && { damage: { part, detail: message } }) }, undefined);
+    this.release();
+    this.done({ message, ...details }, undefined);
+  }
+
+  private release(): void {
+    for (const question of this.questions.splice(0)) question?.cancel();
+    this.examination?.close();
+    this.created?.backend.abandon();
   }
 
   /** Boot's border: what the disk says ends the boot in one line. */
@@ -605,7 +521,7 @@ class Boot {
       step();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      this.refuse(error.message, unreadablePart(error, this.paths)?.part);
+      this.refuse(error.message);
     }
   }
 }

@@ -133,7 +133,9 @@ class SelfJoin {
 
   private conflictsWith({ name, peerUrls }: MemberRecord): boolean {
     const { member } = this.ports;
-    return name === member.name || peerUrls.some((url) => member.advertisePeerUrls.includes(url));
+    // A repair replaces only this member, whose name need not be unique.
+    const isNamesake = name === member.name && this.ports.membershipCalls === undefined;
+    return isNamesake || peerUrls.some((url) => member.advertisePeerUrls.includes(url));
   }
 
   private adopt(cluster: RunningCluster, own: MemberRecord): void {

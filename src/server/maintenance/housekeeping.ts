@@ -7,7 +7,13 @@ import type { Logger } from '../../base/log.js';
 import type { ClusterId, MemberId, Revision } from '../../base/units.js';
 import type { Host } from '../../host/host.js';
 import type { AskPeer } from '../../peer/ports.js';
-import { encodeCompactionRequest, newCompactionRequest } from '../../wire/gen/etcdserverpb.js';
+import {
+  AlarmAction,
+  encodeAlarmRequest,
+  encodeCompactionRequest,
+  newAlarmRequest,
+  newCompactionRequest,
+} from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { Answer } from '../state/applied.js';
 import { AutoCompaction } from './auto-compaction.js';
@@ -30,9 +36,15 @@ export interface KeptMember {
   readonly clusterId: ClusterId;
   readonly state: State;
   isLeader(): boolean;
-  fail(error: Error): void;
   read(answer: ReadAnswer): void;
   write(request: { readonly kind: number; readonly bytes: Uint8Array }, answer: Answer): void;
+}
+
+interface HousekeepingPorts extends Pick<ScrubPorts, 'walExtent'> {
+  readonly dbPath: string;
+  readonly askPeer: AskPeer;
+  /** Begins a new WAL segment, and takes a snapshot once an entry in it is applied. */
+  readonly renewLog: (onSegment: () => void) => void;
 }
 
 export class Housekeeping {
@@ -43,14 +55,7 @@ export class Housekeeping {
   private readonly autoDefrag: AutoDefrag | undefined;
   private readonly scrub: Scrub;
 
-  constructor(
-    member: KeptMember,
-    {
-      dbPath,
-      askPeer,
-      walExtent,
-    }: { readonly dbPath: string; readonly askPeer: AskPeer } & Pick<ScrubPorts, 'walExtent'>,
-  ) {
+  constructor(member: KeptMember, { dbPath, askPeer, walExtent, renewLog }: HousekeepingPorts) {
     const { host, log, metrics, options, localId, clusterId } = member;
     const { clock, timers } = host;
     this.member = member;
@@ -66,7 +71,7 @@ export class Housekeeping {
       ...{ host, log, backend, walExtent },
       registry: metrics.registry,
       intervalMs: options.pageChecksums ? options.scrubIntervalMs : 0,
-      onFatal: (error) => member.fail(error),
+      replaceWal: () => renewLog(() => this.proposeNothing()),
     });
     if (options.autoDefragRatio > 0) {
       this.autoDefrag = new AutoDefrag(member, this.defragmentations, dbPath);
@@ -103,6 +108,12 @@ export class Housekeeping {
     this.compaction?.stop();
     this.autoDefrag?.stop();
     this.scrub.stop();
+  }
+
+  /** Listing the alarms is an entry without an effect. If it is lost, the next scrub proposes another. */
+  private proposeNothing(): void {
+    const bytes = encodeAlarmRequest(newAlarmRequest({ action: AlarmAction.get }));
+    this.member.write({ kind: RequestKind.alarm, bytes }, () => undefined);
   }
 
   private compact(revision: Revision, done: (refusal: EtcdError | undefined) => void): void {

@@ -1,10 +1,14 @@
 // Reads the database and the WAL in the background, to find damage while other copies still exist.
+//
+// Damage counts only if a second read finds it too. In the database it then stops the member. A damaged WAL
+// is replaced: the database has just been verified, and the member has the rest of its state in memory.
 
 import type { Logger } from '../../base/log.js';
 import type { Registry } from '../../base/metrics.js';
 import { durationText } from '../../base/quantities.js';
 import { DiskError, type Host, type TimerHandle } from '../../host/host.js';
 import type { Backend } from '../../storage/backend/backend.js';
+import { parentOf } from '../../storage/datadir.js';
 import { type WalExtent, WalScrub } from '../../storage/wal/wal-scrub.js';
 
 const PIECE_BYTES = 262_144;
@@ -23,7 +27,7 @@ export interface ScrubPorts {
   readonly intervalMs: number;
   readonly backend: () => Backend;
   readonly walExtent: () => WalExtent;
-  readonly onFatal: (error: Error) => void;
+  readonly replaceWal: () => void;
 }
 
 type Value = { value: number };
@@ -81,16 +85,16 @@ export class Scrub {
     });
   }
 
-  private scrubWal(buffer: Uint8Array, wal: WalScrub): void {
-    const { host, log, onFatal } = this.ports;
+  private scrubWal(buffer: Uint8Array, wal: WalScrub, isRepeated = false): void {
+    const { host, log, walExtent } = this.ports;
     wal.step(buffer, (error, readBytes) => {
       if (this.isStopped) return;
       this.readBytes.value += readBytes;
-      if (error instanceof DiskError && error.call !== 'read') {
-        log.warn('failed to scrub the WAL', { error: error.message });
-        this.schedule(FIRST_PASS_MS);
-      } else if (error !== undefined) onFatal(error);
-      else if (!wal.isDone) this.after(PAUSE_MS, () => this.scrubWal(buffer, wal));
+      if (error !== undefined && isRepeated) this.onWalFailure(error);
+      else if (error !== undefined) {
+        log.warn('failed to scrub the WAL; reading it again', { error: error.message });
+        this.after(PAUSE_MS, () => this.scrubWal(buffer, new WalScrub(host.disk, walExtent), true));
+      } else if (!wal.isDone) this.after(PAUSE_MS, () => this.scrubWal(buffer, wal, isRepeated));
       else {
         const took = durationText(host.clock.monotonicUs() - this.startUs);
         log.info('scrubbed the database and the WAL', { took });
@@ -98,6 +102,17 @@ export class Scrub {
         this.schedule(DELAY_MS_MAX);
       }
     });
+  }
+
+  /** If the whole directory has moved, a new segment could not be created either. */
+  private onWalFailure(error: Error): void {
+    const { host, log, walExtent, replaceWal } = this.ports;
+    const isDamage = !(error instanceof DiskError) || error.call === 'read';
+    if (isDamage && host.disk.stat(parentOf(walExtent().paths[0])) !== undefined) {
+      log.warn('the WAL is damaged; replacing it', { error: error.message });
+      replaceWal();
+    } else log.warn('failed to scrub the WAL', { error: error.message });
+    this.schedule(FIRST_PASS_MS);
   }
 
   private after(delayMs: number, run: () => void): void {

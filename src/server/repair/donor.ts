@@ -14,7 +14,9 @@ import type { Host, TimerHandle } from '../../host/host.js';
 import type { AskPeer, PeerAnswer } from '../../peer/ports.js';
 import type { MemoryStableLog } from '../../raft/raft.js';
 import type { RootPin } from '../../storage/backend/backend.js';
+import { AlarmType } from '../../wire/gen/etcdserverpb.js';
 import { askMember } from '../consensus/ask-member.js';
+import { WHOLE_CLUSTER } from '../maintenance/hash-verdicts.js';
 import type { Administration } from '../membership/administration.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { Answer } from '../state/applied.js';
@@ -127,6 +129,18 @@ export class Donor {
     const learners = state.membership.configuration().learners.filter((id) => hex(id) !== memberId);
     if (replaces === true && learners.length >= options.learnersMax) {
       call.refuse(`--max-learners=${options.learnersMax} is reached on that member`);
+      return;
+    }
+    // Another donor may be free of suspicion, but a replacement gets its data from any leader.
+    const accused = state.alarms
+      .list(AlarmType.corrupt)
+      .map((alarm) => alarm.memberId)
+      .filter((id) => hex(id) !== memberId && !state.membership.isRemoved(id))
+      .find((id) => replaces === true || id === WHOLE_CLUSTER || id === state.membership.localId);
+    if (accused !== undefined) {
+      const subject = accused === WHOLE_CLUSTER ? 'the cluster' : `member ${hex(accused)}`;
+      const status = replaces === true || accused === WHOLE_CLUSTER ? FINAL_STATUS : undefined;
+      call.refuse(`${subject} has a CORRUPT alarm; follow etcdctl doctor first`, status);
       return;
     }
     const result = [

@@ -1,30 +1,22 @@
-// What a damaged data directory still says about its member: who it is, where its peers are, what it
-// knows to be committed, and whether its log is intact. Nothing here writes.
+// What a damaged data directory still says about its member: who it is, where its peers are, and what it
+// knows to be committed. Nothing here writes.
 
 import { EMPTY_BYTES, fromUtf8 } from '../../base/bytes.js';
 import { crc32c } from '../../base/crc32c.js';
 import { silentLogger } from '../../base/log.js';
 import { type MemberRecord, parseMember } from '../../cluster/member-record.js';
 import { type Disk, DiskError, type DiskFile, type Host } from '../../host/host.js';
-import { savedLoggedIndex } from '../../storage/backend/checksum-file.js';
-import { validMetas } from '../../storage/bolt/meta.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
-import {
-  type LogWitness,
-  loggedIndexOf,
-  readChecksumStamp,
-} from '../../storage/bolt/page-checksums.js';
 import { unreadablePart } from '../../storage/data-damage.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
+import { readStamps } from '../../storage/log-reach.js';
 import { readSnapshotFile } from '../../storage/snapshot-file.js';
 import { SegmentReader } from '../../storage/wal/wal-reader.js';
 import { parseEntry, parseMetadata, parseState, RecordType } from '../../storage/wal/wal-record.js';
-import { replayWal } from '../../storage/wal/wal-replay.js';
 import { listSegments } from '../../storage/wal/wal-segments.js';
 import type { Metadata } from '../../wire/gen/etcdserverpb.js';
 import { decodeConfChange, type Entry, EntryType } from '../../wire/gen/raftpb.js';
 import { ProtobufError } from '../../wire/protobuf.js';
-import { lacksEntries } from '../boot/directory-checks.js';
 import { type Opened, openDatabase } from '../state/open-database.js';
 import { v2StoreOf } from '../v2-store/membership-repair.js';
 import type { EntryMark, RecordMark } from './protocol.js';
@@ -39,7 +31,8 @@ export class Evidence {
   readonly members: MemberRecord[] = [];
   readonly records: RecordMark[] = [];
   entries: EntryMark[] = [];
-  isLogIntact = false;
+  /** The low 32 bits of the member's ID, from the stamps of the database. */
+  readonly logOwners: readonly number[];
   private readonly host: Host;
   private readonly paths: DataDirPaths;
 
@@ -54,21 +47,7 @@ export class Evidence {
       );
     for (const name of disk.stat(paths.snapDir) ? disk.list(paths.snapDir) : [])
       if (/\w\.snap$/.test(name)) this.tolerate(() => this.readSnapshot(name));
-    let witnesses: (LogWitness | undefined)[] = [];
-    const readWitness = (file: DiskFile): void => {
-      witnesses = validMetas(file).map((meta) => readChecksumStamp(file, meta));
-    };
-    if (disk.stat(paths.dbPath)) this.tolerate(() => withFile(disk, paths.dbPath, readWitness));
-    this.tolerate(() => {
-      const options = { directory: paths.walDir, logger: silentLogger, entriesBytesMax: 0 };
-      const replay = replayWal(disk, options);
-      if (replay.kind !== 'wal-replay') return;
-      const logged = witnesses.map((witness) => loggedIndexOf(witness, replay.nodeId));
-      logged.push(savedLoggedIndex(disk, paths.checksumsPath, replay.nodeId));
-      // The lost meta may be the only proof that a torn tail had been durable.
-      const isInDoubt = witnesses.length < 2 && (replay.end.torn || replay.end.dirty);
-      this.isLogIntact = !isInDoubt && !lacksEntries(replay, Math.max(0, ...logged));
-    });
+    this.logOwners = readStamps(disk, paths).flatMap((stamp) => stamp?.logOwner || []);
   }
 
   /** Adds what the database says, unless it is damaged too. Throws DiskError. */

@@ -5,6 +5,7 @@ import { hex } from '../../base/units.js';
 import type { RunningCluster } from '../../cluster/joining.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import { logOwnerOf } from '../../storage/bolt/page-checksums.js';
 import type { BootstrapPorts } from '../boot/join.js';
 import { clusterOf } from '../boot/other-members.js';
 import type { Evidence } from './evidence.js';
@@ -70,12 +71,16 @@ function placeIn(
   if (clusterId !== undefined && clusterId !== hex(cluster.clusterId))
     return `it belongs to cluster ${hex(cluster.clusterId)}, and this member to ${clusterId}`;
   // Without the WAL's header, the other files must name the ID that the cluster has for our URL.
+  const ownUrls = plan?.peerUrls ?? advertisePeerUrls;
   const isOwn = ({ id, peerUrls }: MemberRecord): boolean =>
     identity
       ? id === identity.nodeId
-      : peerUrls.some((url) => advertisePeerUrls.includes(url)) &&
+      : peerUrls.some((url) => ownUrls.includes(url)) &&
         (plan !== undefined || evidence.members.some((known) => known.id === id));
-  const own = cluster.members.find(isOwn);
+  // The flags need not have that URL. The donor checks that this process responds at the member's own.
+  const isStamped = ({ id }: MemberRecord): boolean =>
+    identity === undefined && evidence.logOwners.includes(logOwnerOf(id));
+  const own = cluster.members.find(isOwn) ?? cluster.members.find(isStamped);
   if (own === undefined) return 'its cluster does not list this member';
   const donors = cluster.members.filter((one) => one !== own && !one.isLearner);
   return { ...cluster, own, donorUrls: donors.flatMap(({ peerUrls }) => peerUrls) };

@@ -1,10 +1,11 @@
 // One repair of a damaged data directory, between two boots.
 //
 //   lock → read the evidence → find the cluster → a donor confirms the quorum and the history →
+//   the other voters' hashes agree →
 //     log intact:  fetch a database → move the old one aside → put the new one in its place
 //     otherwise:   write the plan to replace this member; repairing-boot.ts carries it out
 //
-// Nothing changes before a donor has confirmed. A fetched database may be ahead of the log, as Go
+// Nothing changes before every precondition is checked. A fetched database may be ahead of the log, as Go
 // etcd's can be: the entries that it has are skipped. After a crash, the next boot finds damage again.
 
 import { sizeText } from '../../base/quantities.js';
@@ -13,8 +14,8 @@ import { requestTimeoutMs } from '../../config/member-options.js';
 import { DiskError, type DiskFile } from '../../host/host.js';
 import type { PeerAnswer } from '../../peer/ports.js';
 import type { DamagedPart } from '../../storage/data-damage.js';
-import type { DataDirPaths } from '../../storage/datadir.js';
-import type { BootstrapPorts } from '../boot/join.js';
+import { type DataDirPaths, probeWritable } from '../../storage/datadir.js';
+import { type BootstrapPorts, replicaIsVoter } from '../boot/join.js';
 import { askWhetherFit } from '../boot/other-members.js';
 import { DatabaseFetch } from './database-fetch.js';
 import { DonorClient, type Failed } from './donor-client.js';
@@ -23,11 +24,12 @@ import { type FoundCluster, findCluster, knownPeerUrls, type Leads } from './fin
 import { SIZE_HEADER, WHOLE_HEADER } from './protocol.js';
 import { freeQuarantine, moveAside, QUARANTINES } from './quarantine.js';
 import { type ReplacementPlan, writePlan } from './replacement-plan.js';
+import { compareVoters } from './voter-hashes.js';
 
 /** How long the other members get to form a quorum, as after a power loss of all of them. */
 export const REPAIR_WAIT_MS = 120_000;
-/** This many transfers do not count towards that time. */
-const UNTIMED_FETCHES = 5;
+/** This many transfers, and as many comparisons of hashes, do not count towards that time. */
+const UNTIMED_STEPS = 5;
 const RETRY_MS = 250;
 const REASONS_MAX = 6;
 
@@ -49,6 +51,8 @@ export class Repair {
   private deadlineUs = 0;
   private attempts = 0;
   private fetches = 0;
+  private comparisons = 0;
+  private hasMismatch = false;
   private lock: DiskFile | undefined;
   private donor: DonorClient | undefined;
   private pending: { cancel(): void } | undefined;
@@ -85,7 +89,6 @@ export class Repair {
       );
     } else {
       const leads = { evidence: new Evidence(host, paths), plan: this.ports.plan };
-      if (!leads.evidence.isLogIntact) this.part = 'log';
       const next = (): void => this.guarded(() => this.begin(leads));
       if (this.part === 'log') this.pending = leads.evidence.readDatabase(next);
       else next();
@@ -119,6 +122,7 @@ export class Repair {
     if (others.length < (own.isLearner ? 1 : 2))
       this.end('the other voters cannot form a quorum without this member');
     else if (this.part === 'database') next();
+    else if (member.readReplica !== undefined && !own.isLearner) this.end(replicaIsVoter(own.id));
     else if (learners >= member.learnersMax) {
       failed(
         `its replacement must join as a learner, but --max-learners=${member.learnersMax} is reached; remove a learner, or raise the limit on all members`,
@@ -131,23 +135,23 @@ export class Repair {
   }
 
   private confirm(cluster: FoundCluster, { entries, records }: Evidence, failed: Failed): void {
-    const { host, paths, member, token } = this.ports;
+    const { host, paths, token } = this.ports;
     const { donorUrls, own } = cluster;
     const ids = { clusterId: hex(cluster.clusterId), memberId: hex(own.id) };
     const url = donorUrls[this.attempts++ % donorUrls.length];
     const donor = new DonorClient(this.ports, [url], { ...ids, token });
     this.donor = donor;
-    const act = (neededBytes: number): void => {
-      if (host.disk.stat(this.fetchedPath) !== undefined) host.disk.removeNow(this.fetchedPath);
-      const freeBytes = host.disk.freeBytes(paths.memberDir);
-      if (freeBytes < neededBytes)
-        this.end(
-          `it needs ${sizeText(neededBytes)} of disk space, and ${sizeText(freeBytes)} are free`,
-        );
-      else if (this.part === 'database') this.fetch(donor, failed);
+    const act = (): void => {
+      const wasVoter = !own.isLearner || this.ports.plan?.wasVoter === true;
+      const plan = {
+        ...ids,
+        donorUrls,
+        wasVoter,
+        peerUrls: own.peerUrls,
+        movesTo: this.quarantine,
+      };
+      if (this.part === 'database') this.fetch(donor, failed);
       else {
-        const wasVoter = !own.isLearner || this.ports.plan?.wasVoter === true;
-        const plan = { ...ids, donorUrls, wasVoter, movesTo: this.quarantine };
         writePlan(host.disk, paths, { ...plan, removal: 'pending' });
         this.end(undefined);
       }
@@ -156,7 +160,11 @@ export class Repair {
       if (this.part === 'database' && response.header(WHOLE_HEADER) !== 'true') {
         this.part = 'log';
         failed('the cluster version is below 3.6, so the whole member must be replaced');
-      } else act(Number(response.header(SIZE_HEADER)) + 2 * member.walSegmentBytes);
+        return;
+      }
+      const problem = this.diskProblem(Number(response.header(SIZE_HEADER)));
+      if (problem === undefined) this.compare(cluster, act, failed);
+      else this.end(problem);
     };
     donor.ask(
       'check',
@@ -164,6 +172,45 @@ export class Repair {
       (response) => this.guarded(() => confirmed(response)),
       failed,
     );
+  }
+
+  /** Throws DiskError for a directory that is not writable. */
+  private diskProblem(databaseBytes: number): string | undefined {
+    const { host, paths, member } = this.ports;
+    const { disk } = host;
+    const walBytes = 2 * member.walSegmentBytes;
+    if (disk.stat(this.fetchedPath) !== undefined) disk.removeNow(this.fetchedPath);
+    const needs = new Map([[paths.memberDir, databaseBytes + walBytes]]);
+    if (this.part === 'log') needs.set(paths.walDir, walBytes);
+    for (const [path, neededBytes] of needs) {
+      const freeBytes = disk.stat(path) ? disk.freeBytes(path) : neededBytes;
+      if (freeBytes < neededBytes)
+        return `it needs ${sizeText(neededBytes)} of disk space in ${path}, and ${sizeText(freeBytes)} are free`;
+    }
+    for (const path of [paths.snapDir, ...needs.keys()])
+      if (disk.stat(path)) probeWritable(disk, path);
+    return undefined;
+  }
+
+  /** A mismatch is final when it repeats: without keys, Go etcd's hash depends on a running compaction. */
+  private compare(
+    { clusterId, members, own }: FoundCluster,
+    next: () => void,
+    failed: Failed,
+  ): void {
+    const { host, member } = this.ports;
+    const voters = members.filter(({ isLearner }) => !isLearner);
+    const others = voters.filter((one) => one !== own);
+    const quorum = Math.floor(voters.length / 2) + 1;
+    const asking = { ...this.ports, timeoutMs: requestTimeoutMs(member) };
+    const startUs = host.clock.monotonicUs();
+    this.pending = compareVoters(asking, { clusterId, others, quorum }, (disagreement) => {
+      const isFinal = this.hasMismatch && disagreement?.isMismatch === true;
+      this.hasMismatch = disagreement?.isMismatch === true;
+      if (++this.comparisons < UNTIMED_STEPS) this.deadlineUs += host.clock.monotonicUs() - startUs;
+      if (disagreement === undefined) this.guarded(next);
+      else failed(disagreement.reason, isFinal);
+    });
   }
 
   private fetch(donor: DonorClient, failed: Failed): void {
@@ -184,7 +231,7 @@ export class Repair {
     const succeeded = (): void => this.guarded(install);
     const startUs = host.clock.monotonicUs();
     const interrupted: Failed = (reason, isFinal) => {
-      if (++this.fetches < UNTIMED_FETCHES) this.deadlineUs += host.clock.monotonicUs() - startUs;
+      if (++this.fetches < UNTIMED_STEPS) this.deadlineUs += host.clock.monotonicUs() - startUs;
       failed(reason, isFinal);
     };
     this.pending = new DatabaseFetch({ host, log, donor, path, succeeded, failed: interrupted });

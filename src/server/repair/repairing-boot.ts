@@ -4,7 +4,7 @@
 
 import type { JoinOptions, MemberOptions } from '../../config/member-options.js';
 import { DiskError } from '../../host/host.js';
-import type { Damage } from '../../storage/data-damage.js';
+import type { Damage, DamagedPart } from '../../storage/data-damage.js';
 import { type DataDirPaths, dataDirPaths } from '../../storage/datadir.js';
 import { type BootDone, type BootOptions, boot } from '../boot/boot.js';
 import { damageAdvice } from './advice.js';
@@ -54,7 +54,7 @@ export class RepairingBoot {
     }
     this.pending = boot(this.bootOptions(), (refusal, booted) => {
       this.pending = undefined;
-      if (refusal?.damage !== undefined) this.repair(refusal.damage);
+      if (refusal?.damage !== undefined) this.repair(refusal.damage, refusal.repairs);
       else if (refusal === undefined || this.plan === undefined) this.done(refusal, booted);
       else if (refusal.message.endsWith(REMOVED)) {
         const message = `${REMOVED}. It stays out; to add it again, move ${this.paths.dataDir} and any --wal-dir aside, and start with --join`;
@@ -112,10 +112,13 @@ export class RepairingBoot {
     const membershipCalls = new ReplacementCalls(donor, plan, (next) =>
       writePlan(options.host.disk, this.paths, { ...next, movesTo: undefined }),
     );
-    return { ...options, member: { ...options.member, join: joinOptions(plan) }, membershipCalls };
+    const advertisePeerUrls = plan.peerUrls ?? options.member.advertisePeerUrls;
+    const member = { ...options.member, advertisePeerUrls, join: joinOptions(plan) };
+    return { ...options, member, membershipCalls };
   }
 
-  private repair(damage: Damage): void {
+  /** `part` is undefined without --auto-repair. */
+  private repair(damage: Damage, part: DamagedPart | undefined): void {
     const { options, paths, plan } = this;
     const { member, log } = options;
     const refuse = (reason?: string): void =>
@@ -123,13 +126,13 @@ export class RepairingBoot {
         { message: damage.detail, advice: damageAdvice(damage, member, reason) },
         undefined,
       );
-    if (!member.autoRepair) refuse();
+    if (part === undefined) refuse();
     else if (member.forceNewCluster) refuse('--force-new-cluster is set');
     else if (this.repairs++ === QUARANTINES.length) refuse('the repaired files are damaged again');
     else {
       log.error('the data directory is damaged; repairing it', { error: damage.detail });
       this.pending = new Repair({
-        ...{ ...options, paths, plan, part: damage.part, token: this.announce() },
+        ...{ ...options, paths, plan, part, token: this.announce() },
         done: (reason) => (reason === undefined ? this.start() : refuse(reason)),
       });
     }

@@ -15,6 +15,8 @@ export interface ReplacementPlan {
   /** Of that ID, by this repair. Release 0.4.0 did not record it. */
   readonly removal?: 'pending' | 'requested' | 'done' | undefined;
   readonly wasVoter: boolean;
+  /** As the cluster has stored them, because the flags need not have them. 0.4.0 did not record them. */
+  readonly peerUrls?: readonly string[] | undefined;
   readonly donorUrls: readonly string[];
   /** Set while the old files have not all moved to this quarantine. */
   readonly movesTo?: string | undefined;

@@ -138,6 +138,11 @@ export class ReplicatedLog {
     return this.ports.booted.wal.extentFrom(this.snapshots.savedIndex);
   }
 
+  /** See `OwnSnapshots.renewLog`. */
+  renewLog(onSegment: () => void): void {
+    this.snapshots.renewLog(onSegment);
+  }
+
   status(): Readonly<Record<string, unknown>> {
     return statusOf(this.raft);
   }

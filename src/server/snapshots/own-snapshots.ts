@@ -56,6 +56,8 @@ export class OwnSnapshots {
   private purgeTimer: TimerHandle | undefined;
   private intervalTimer: TimerHandle | undefined;
   private appliedIndex: Index = 0;
+  /** While the log is being replaced: the first index of the segments that stay. */
+  private renewalIndex: Index | undefined;
 
   constructor(ports: OwnSnapshotsPorts, startIndex: Index) {
     this.ports = ports;
@@ -117,6 +119,36 @@ export class OwnSnapshots {
     wal.release(Math.min(index, raftLog.firstIndex() - 1));
   }
 
+  /**
+   * Makes the WAL that was written so far unnecessary: with a new segment, and a snapshot at an entry in it.
+   * The caller causes that entry when `onSegment` runs.
+   */
+  renewLog(onSegment: () => void): void {
+    if (this.renewalIndex !== undefined) {
+      onSegment();
+      return;
+    }
+    this.renewalIndex = Number.POSITIVE_INFINITY;
+    this.ports.wal.beginSegment((firstIndex) => {
+      this.renewalIndex = firstIndex;
+      onSegment();
+    });
+  }
+
+  /** Go etcd reads every segment at its start, so the old ones go at once, unless all are to be kept. */
+  private finishRenewal(index: Index): void {
+    const { wal, raftLog, options, log, state } = this.ports;
+    if (index < (this.renewalIndex ?? Number.POSITIVE_INFINITY)) return;
+    this.renewalIndex = undefined;
+    raftLog.createSnapshot({ index, confState: confStateOf(state()), data: undefined });
+    raftLog.compact(index);
+    wal.release(index + 1);
+    wal.purge(Math.min(1, options.walsMax));
+    log.warn('replaced the damaged WAL with a snapshot and a new segment; check the disk', {
+      'snapshot-index': index,
+    });
+  }
+
   /** The next snapshot comes with the next applied entries, whatever their number. */
   force(): void {
     this.isForced = true;
@@ -130,7 +162,9 @@ export class OwnSnapshots {
     const hasV2Entries = isReplayed && this.obsoleteIndex() > this.diskIndex;
     const { snapshotCount, snapshotCostBytes } = this.ports.options;
     const costBytes = this.ports.state().backend.revisionsCostBytes() - this.savedCostBytes;
-    const isDue = applied - this.diskIndex > snapshotCount || costBytes > snapshotCostBytes;
+    const renews = isReplayed && applied >= (this.renewalIndex ?? Number.POSITIVE_INFINITY);
+    const isDue =
+      applied - this.diskIndex > snapshotCount || costBytes > snapshotCostBytes || renews;
     if (!this.writing && (isDue || hasV2Entries || this.isForced)) this.write(applied);
   }
 
@@ -145,6 +179,7 @@ export class OwnSnapshots {
     this.memoryIndex = index;
     this.savedCostBytes = 0;
     this.release(index);
+    this.finishRenewal(index);
   }
 
   /**
@@ -229,6 +264,7 @@ export class OwnSnapshots {
     this.cutMemory(Math.max(this.memoryIndex, index));
     // Only now: until the record was durable a start would have used the snapshot before.
     this.release(index);
+    this.finishRenewal(index);
     files.releaseSnapDbs(index, (error) => {
       if (error !== undefined) this.ports.onFatal(error);
     });

@@ -24,7 +24,7 @@ import type { DataDirPaths } from '../../storage/datadir.js';
 import type { SnapshotFiles } from '../../storage/snapshot-file.js';
 import type { Wal } from '../../storage/wal/wal.js';
 import { type Message, MessageType, sizeMessage, type Snapshot } from '../../wire/gen/raftpb.js';
-import { checkBackend, checkRevisions } from '../boot/boot-checks.js';
+import { checkBackend, checkRevisions } from '../examination/boot-checks.js';
 import { type Opened, openDatabase } from '../state/open-database.js';
 import { AbridgedLeaves } from './abridged-leaves.js';
 import { ReceivedDatabase } from './received-database.js';

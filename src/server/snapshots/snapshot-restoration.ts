@@ -36,7 +36,7 @@ import {
   newSnapshot,
   newSnapshotMetadata,
 } from '../../wire/gen/raftpb.js';
-import { checkRevisions } from '../boot/boot-checks.js';
+import { checkRevisions } from '../examination/boot-checks.js';
 import { type Opened, openDatabase } from '../state/open-database.js';
 import { renewDatabase } from './restored-database.js';
 import { copySnapshot, type SnapshotCopy } from './snapshot-copy.js';

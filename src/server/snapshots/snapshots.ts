@@ -114,6 +114,10 @@ export class Snapshots {
     this.own.force();
   }
 
+  renewLog(onSegment: () => void): void {
+    this.own.renewLog(onSegment);
+  }
+
   whenV2EntriesCovered(run: () => void): void {
     this.own.whenV2EntriesCovered(run);
   }

@@ -14,7 +14,7 @@ import { FormerFiles } from './former-files.js';
 
 export interface BackendFilesPorts {
   readonly timers: Pick<Timers, 'endOfTurn'>;
-  readonly onError: (error: DiskError | DamagedFile) => void;
+  readonly onError: (error: DiskError | DamagedFile, isConfirmed?: boolean) => void;
   /** The last reader has finished after `retire`. */
   readonly onUnused: () => void;
 }

@@ -26,7 +26,8 @@ export interface PinOptions {
   readonly database: Database;
   readonly file: DiskFile;
   readonly timers: Pick<Timers, 'endOfTurn'>;
-  readonly onError: (error: DiskError | DamagedFile) => void;
+  /** `isConfirmed`: by a second read, from the device. */
+  readonly onError: (error: DiskError | DamagedFile, isConfirmed?: boolean) => void;
   readonly isClosed: () => boolean;
   readonly onRelease: () => void;
 }
@@ -87,12 +88,17 @@ export class Pin implements RootPin {
     }
     const { file, onError } = this.options;
     const start = positionBytes + fromMetas.length;
+    let isRepeated = false;
     const arrived = (error: DiskError | undefined, bytes: Uint8Array): void => {
       if (this.options.isClosed()) return;
       const failure =
         error ?? (bytes.length < rest.length ? new DamagedFile(SHORT) : this.verify(rest, start));
       if (failure === undefined) finish();
-      else onError(failure);
+      else if (isRepeated || !isUncached) onError(failure, isRepeated);
+      else {
+        isRepeated = true;
+        readUncached(file, rest, start, arrived);
+      }
     };
     if (isUncached) readUncached(file, rest, start, arrived);
     else file.read(rest, start, arrived);

@@ -124,7 +124,7 @@ export class Store implements Backend {
     this.options = parts.options;
     this.files = new BackendFiles(parts.file, parts.database, {
       timers: parts.host.timers,
-      onError: (error) => void this.failed(error),
+      onError: (error, isConfirmed) => void this.failed(error, isConfirmed),
       onUnused: () => this.abandon(),
     });
     this.opsMax = parts.options.batchOpsMax ?? BATCH_OPS_MAX;
@@ -461,18 +461,20 @@ export class Store implements Backend {
   }
 
   /** Reports a failure of the world once; returns what was thrown. */
-  private failed(error: unknown): unknown {
+  private failed(error: unknown, isConfirmed = false): unknown {
     if (!(error instanceof DiskError) && !(error instanceof DamagedFile)) return error;
     if (!this.hasFailed && !this.isClosed) {
       this.hasFailed = true;
       this.timer?.cancel();
       const { path, onFatal } = this.options;
-      if (error instanceof DamagedFile) {
-        this.stamper?.discard();
-        onFatal(
-          new DataDamage('database', damageText(path, this.files.file, error), { cause: error }),
-        );
-      } else onFatal(error);
+      const options = { cause: error, isConfirmed };
+      // The next start must read every page, to confirm or refute it.
+      if (error instanceof DamagedFile || error.call === 'read') this.stamper?.discard();
+      if (error instanceof DamagedFile)
+        onFatal(new DataDamage('database', damageText(path, this.files.file, error), options));
+      else if (isConfirmed && error.code === 'EIO')
+        onFatal(new DataDamage('database', error.message, options));
+      else onFatal(error);
     }
     return error;
   }

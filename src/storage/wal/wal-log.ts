@@ -131,6 +131,8 @@ export class Wal {
   private idleAcks: Item[] = [];
   private idleScheduled = false;
   private releasedTo = 0;
+  /** Set while a new segment is wanted although the last one is not full. */
+  private onCut: ((firstIndex: number) => void) | undefined;
   private roomWaiters: (() => void)[] = [];
 
   constructor(options: WalOptions, start: WalStart) {
@@ -263,6 +265,12 @@ export class Wal {
     this.readback.read(range, done);
   }
 
+  /** Continues in a new segment. `done` receives the index that its name has. */
+  beginSegment(done: (firstIndex: number) => void): void {
+    this.onCut = done;
+    this.pump();
+  }
+
   /** Nothing at or below `index` is needed from the log any more. */
   release(index: number): void {
     const count = releasableCount(this.segments, index);
@@ -276,7 +284,8 @@ export class Wal {
     if (segmentsMax === 0 || this.closing || this.failed) return;
     while (this.segments.length > segmentsMax && this.segments[0].sequence < this.releasedTo) {
       const [oldest] = this.segments.splice(0, 1);
-      this.purger.remove(oldest.name);
+      if (this.options.disk.stat(`${this.options.directory}/${oldest.name}`) !== undefined)
+        this.purger.remove(oldest.name);
       this.index.dropBelow(this.segments[0].sequence);
     }
     if (this.readback.isIdle()) this.purger.resume();
@@ -302,7 +311,7 @@ export class Wal {
   /** Starts whatever comes next, unless something is under way. */
   private pump(): void {
     if (this.busy || this.failed) return;
-    if (this.tail.isFull()) this.cut();
+    if (this.tail.isFull() || this.onCut !== undefined) this.cut();
     else this.writeGroup();
   }
 
@@ -509,6 +518,9 @@ export class Wal {
       const { segments } = this;
       this.tail = this.makeTail({ ...start, crc, segments, lastIndex: lastEncoded }, head);
       logger.info('created a new WAL segment', { path });
+      const { onCut } = this;
+      this.onCut = undefined;
+      onCut?.(segment.index);
       this.busy = false;
       this.pump();
     };

@@ -17,7 +17,7 @@ import { silentLogger } from '../../base/log.js';
 import { type Entry, newEntry } from '../../wire/gen/raftpb.js';
 import { encodeMetadata } from '../../wire/gen/etcdserverpb.js';
 import { createWal } from './wal.js';
-import { checkLogEnd, replayWal } from './wal-replay.js';
+import { replayWal } from './wal-replay.js';
 import { RecordEncoder } from './wal-record.js';
 import type { WalErrorReason } from './wal-segments.js';
 
@@ -415,16 +415,6 @@ test('the snapshot is found across segments, and older segments may be gone', ()
   assert.equal(replay.snapshot.index, 15);
   assert.deepEqual(replay.entries, entries({ from: 16, to: 41, term: 1, size: 600 }));
   assert.notEqual(replay.segments[0].sequence, 0);
-});
-
-test('a log that ends below the database is refused for a sole voter only', () => {
-  const world = new WalWorld();
-  grown(world, { count: 3, size: 10 });
-  const replay = world.replayed();
-  assert.equal(checkLogEnd(replay, { consistentIndex: 3, voters: 1 }), undefined);
-  assert.equal(checkLogEnd(replay, { consistentIndex: 4, voters: 3 }), undefined);
-  const error = checkLogEnd(replay, { consistentIndex: 4, voters: 1 });
-  assert.match(error?.message ?? '', /ends at index 3, below the consistent index 4/);
 });
 
 test('memory is bounded: the oldest entries stay on disk, with their terms', () => {

@@ -125,22 +125,6 @@ export function selectEntries(
   return result.kind === 'wal-error' ? result : selected;
 }
 
-/**
- * A sole voter whose log ends below what its database holds has lost acknowledged entries: refuse.
- * With more voters the leader sends them again; the caller warns.
- */
-export function checkLogEnd(
-  replay: WalReplay,
-  facts: { readonly consistentIndex: number; readonly voters: number },
-): WalError | undefined {
-  if (facts.voters !== 1 || replay.lastIndex >= facts.consistentIndex) return undefined;
-  return walError(
-    'behind',
-    `wal: the log ends at index ${replay.lastIndex}, below the consistent index ` +
-      `${facts.consistentIndex} of the database: segments or records are missing`,
-  );
-}
-
 /** From the newest segment backwards, until the commit is known and a record counts. */
 function newestSnapshot(
   disk: Disk,

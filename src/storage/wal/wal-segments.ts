@@ -29,8 +29,6 @@ export type WalErrorReason =
   | 'corrupt'
   /** Records contradict each other. */
   | 'conflict'
-  /** The log ends below what the database holds. */
-  | 'behind'
   /** Not ours: something else lies where the log should be. */
   | 'foreign';
 

@@ -12,7 +12,7 @@
 
 import { FRAME_HEADER_BYTES, type RecordEncoder } from './wal-record.js';
 import { WAL_FILL_AHEAD_BYTES, WAL_LARGE_WRITE_BYTES } from '../../base/limits.js';
-import type { DiskDone, DiskError, DiskFile, Timers } from '../../host/host.js';
+import { type DiskDone, DiskError, type DiskFile, type Timers } from '../../host/host.js';
 import type { SegmentName } from './wal-segments.js';
 import { fillPieceBytes, fillTarget, writeUnitBytes, ZeroFill } from './wal-spare.js';
 
@@ -54,7 +54,7 @@ export class WalTail {
     this.pieceBytes = fillPieceBytes(options.segmentBytes);
     this.lastBlock = new Uint8Array(writeUnitBytes(options.segmentBytes));
     const prefix = this.prefix();
-    if (options.head === undefined) file.readAt(prefix, this.position - prefix.length);
+    if (options.head === undefined) readAgainOnError(file, prefix, this.position - prefix.length);
     else prefix.set(options.head.subarray(this.position - prefix.length, this.position));
     const from = Math.max(options.filledTo, this.pieceBehind(this.position));
     const { pieceBytes } = this;
@@ -144,5 +144,15 @@ export class WalTail {
   /** The first position that the fill may touch: out of reach of small writes that come next. */
   private pieceBehind(position: number): number {
     return (Math.floor(position / this.pieceBytes) + 1) * this.pieceBytes;
+  }
+}
+
+/** The replay has just read these bytes, so one failure is no reason to refuse the start. */
+function readAgainOnError(file: DiskFile, target: Uint8Array, positionBytes: number): void {
+  try {
+    file.readAt(target, positionBytes);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    file.readAt(target, positionBytes);
   }
 }

@@ -324,3 +324,18 @@ describe('with other programs, or waiting', { concurrency: true }, () => {
     );
   });
 });
+
+test('a relative data directory stays where it was when the program changes its own', async (t) => {
+  const folder = temporaryFolder(t, 'chdir');
+  const program = `
+    const { startEtcd } = require(${JSON.stringify(join(ROOT, 'dist/bin/embed.cjs'))});
+    let onScrub;
+    const log = ({ message }) => /scrubbed|WAL is damaged|scrub the WAL/.test(message) && onScrub?.(message);
+    startEtcd({ dataDir: 'data', scrubIntervalMs: 100, log }).then(async (etcd) => {
+      process.chdir('data');
+      console.log(await Promise.race([new Promise((resolve) => (onScrub = resolve)), etcd.ended]));
+      await etcd.stop();
+    });`;
+  const { stdout } = await promisify(execFile)(process.execPath, ['-e', program], { cwd: folder, timeout: 60_000 });
+  assert.equal(stdout, 'scrubbed the database and the WAL\n');
+});

@@ -35,6 +35,12 @@ const CONFIRMATION: Step = {
   text: 'Continue only if the missing members are lost for good, and will never start with their data again.',
   commands: [],
 };
+/** The missing members' WALs may have acknowledged writes that no survivor has. */
+const LOSSLESS: Observation = {
+  severity: 'info',
+  message: 'A missing member whose database is damaged still has every write in its WAL.',
+  fix: `Try this first, because it loses nothing: stop a survivor, and copy its member/snap/db to each such member. See "Most members are damaged" in ${RECOVERY_PAGE}.`,
+};
 /** Above any number of writes that watchers may have seen after the archive's end. */
 const REVISION_BUMP = 1_000_000_000;
 
@@ -56,16 +62,17 @@ export function recovery(facts: ClusterFacts): Observation[] {
     ...survivors.map((one) => `Member ${namesOf([one])} has ${positionText(one.status)}.`),
     archiveText(archive),
   ].join(' ');
+  const lossless = survivors.length > 0 ? [LOSSLESS] : [];
   const doubt = doubtOf(facts, survivors, archive);
   if (doubt !== undefined) {
     const fix = `It is unknown which copy loses least: ${doubt}. ${RECOVERY_PAGE} describes how to choose.`;
-    return [{ severity: 'info', message, fix }];
+    return [...lossless, { severity: 'info', message, fix }];
   }
   const [best] = survivors;
   const isArchiveAhead =
     typeof archive === 'object' && archive.appliedIndex > best.status.committedIndex;
   const advice = isArchiveAhead ? restore(survivors, archive) : force(survivors, archive);
-  return [{ severity: 'info', message, ...advice }];
+  return [...lossless, { severity: 'info', message, ...advice }];
 }
 
 /** A string says why the state of a configured backup is unknown. */

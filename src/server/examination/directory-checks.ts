@@ -1,14 +1,12 @@
-// Every guard of a start, for boot and for `etcdutl check`. Nothing here writes.
+// The guards that an examination applies to what it has read. Nothing here writes.
 
 import { configurationOf, storedClusterVersion } from '../../cluster/membership.js';
 import { isAtLeast36 } from '../../cluster/version-rules.js';
 import type { Disk } from '../../host/host.js';
 import type { Backend } from '../../storage/backend/backend.js';
-import { savedLoggedIndex } from '../../storage/backend/checksum-file.js';
-import type { DamagedPart } from '../../storage/data-damage.js';
 import type { DataDirFacts, DataDirPaths } from '../../storage/datadir.js';
-import { checkVerdict } from '../../storage/verdict-file.js';
-import { checkLogEnd, selectEntries, type WalReplay } from '../../storage/wal/wal-replay.js';
+import type { LogReach } from '../../storage/log-reach.js';
+import { selectEntries, type WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Entry } from '../../wire/gen/raftpb.js';
 import type { Opened } from '../state/open-database.js';
 import { changesV2Store, type V2Store } from '../v2-store/v2-store.js';
@@ -19,6 +17,7 @@ import {
   checkRecords,
   checkRevisions,
 } from './boot-checks.js';
+import type { Finding } from './findings.js';
 import { type CheckContext, checkEtcd35, checkEtcd36 } from './older-release.js';
 
 export interface Restartable {
@@ -27,9 +26,6 @@ export interface Restartable {
   /** Below cluster version 3.7, they include every membership change in the log. */
   readonly entries: readonly Entry[];
 }
-
-export const MISSING_SNAPSHOT_DATABASE =
-  "failed to recover v3 backend from snapshot: failed to find database snapshot file (snap: snapshot file doesn't exist)";
 
 /** Checks the directory before any file in it is opened. */
 export function checkPlace(
@@ -52,7 +48,7 @@ export function checkPlace(
   }
   if (facts.kind === 'foreign-wal-dir')
     return `${walDir} contains no WAL and is not an empty directory`;
-  return checkVerdict(disk, paths);
+  return undefined;
 }
 
 /** Only an unused database may get a new WAL. etcd 3.4 stores no index until the first v3 write. */
@@ -61,16 +57,32 @@ export function checkWithoutWal(backend: Backend, { walDir }: DataDirPaths): str
   return `the database has applied log entries, but the WAL is missing from ${walDir}; check --wal-dir and its mount or link`;
 }
 
+export function checkDatabase(
+  file: string,
+  { backend, records }: Opened,
+  memberId: bigint,
+): Finding | undefined {
+  const damage = checkRecords(backend) ?? checkRevisions(backend, records.newestMissing);
+  if (damage !== undefined) return { kind: 'damaged', part: 'database', file, evidence: damage };
+  const evidence = checkBackend(backend, memberId);
+  return evidence === undefined ? undefined : { kind: 'incompatible', file, evidence };
+}
+
+/** The first two texts begin as Go etcd's. */
+export function shortLogText(paths: DataDirPaths, lastIndex: number, reach: LogReach): string {
+  if (reach.witness === 'wal')
+    return `wal: commit ${reach.index} is out of range [lastIndex(${lastIndex})]; was the log corrupted, truncated, or lost?`;
+  if (reach.witness === 'database')
+    return `wal: the log ends at index ${lastIndex}, below the consistent index ${reach.index} of the database: segments or records are missing`;
+  return `the WAL ends at index ${lastIndex} although it had reached ${reach.index}, as ${paths.checksumsPath} records; if you have put an older copy of a single member here on purpose, delete that file`;
+}
+
 /** Returns the reason for a refusal, or what the start needs. `opened`: the database, if any. */
-export function checkRestart(
+export function checkLog(
   context: CheckContext,
   opened: Opened | undefined,
   replay: WalReplay,
 ): string | Restartable {
-  const refusal = opened
-    ? checkDatabase(context.paths, opened, replay)
-    : checkLostDatabase(context, replay);
-  if (refusal !== undefined) return refusal;
   const consistentIndex = opened?.backend.consistentIndex() ?? 0;
   const version = opened && storedClusterVersion(opened.backend);
   const isOlder = version === undefined || version.minor < 7;
@@ -92,47 +104,4 @@ export function checkRestart(
   }
   const v2Store = checkEtcd35(context, opened, replay, entries);
   return typeof v2Store === 'string' ? v2Store : { v2Store, entries };
-}
-
-/** The part whose damage explains a refusal by `checkRestart`, if there is one. */
-export function damagedPart(
-  context: CheckContext,
-  opened: Opened | undefined,
-  replay: WalReplay,
-): DamagedPart | undefined {
-  if (lacksEntries(replay, opened?.backend.loggedIndex(replay.nodeId) ?? 0)) return 'log';
-  if (opened === undefined) return checkLostDatabase(context, replay) ? 'log' : undefined;
-  const { backend, records } = opened;
-  if (checkRecords(backend) ?? checkRevisions(backend, records.newestMissing)) return 'database';
-  return undefined;
-}
-
-/** Whether the WAL ends before entries that it once had. */
-export function lacksEntries({ lastIndex, hardState }: WalReplay, loggedIndex: number): boolean {
-  return lastIndex < Math.max(loggedIndex, hardState.commit);
-}
-
-/** A WAL can rebuild a lost database only if it has not lost its end too. */
-function checkLostDatabase({ host, paths }: CheckContext, replay: WalReplay): string | undefined {
-  const index = savedLoggedIndex(host.disk, paths.checksumsPath, replay.nodeId);
-  if (index <= replay.lastIndex) return undefined;
-  return `${paths.dbPath} is missing or empty, and the WAL ends at index ${replay.lastIndex} although it had reached ${index}`;
-}
-
-function checkDatabase(
-  { dbPath }: DataDirPaths,
-  { backend, records }: Opened,
-  replay: WalReplay,
-): string | undefined {
-  const consistentIndex = backend.consistentIndex();
-  const schema =
-    checkBackend(backend, replay.nodeId) ?? checkRevisions(backend, records.newestMissing);
-  if (schema !== undefined) return schema;
-  if (replay.snapshot.index > consistentIndex) {
-    return `database file (${dbPath} index ${consistentIndex}) does not match with snapshot (index ${replay.snapshot.index})`;
-  }
-  // Go etcd's database may be ahead of its WAL, but not one that vouches for it.
-  const isVouchedFor = backend.loggedIndex(replay.nodeId) > replay.lastIndex;
-  const voters = isVouchedFor ? 1 : configurationOf(backend).voters.length;
-  return checkLogEnd(replay, { consistentIndex, voters })?.message;
 }

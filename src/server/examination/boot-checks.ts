@@ -141,10 +141,6 @@ function checkMembers(backend: Backend, localId: MemberId): Complaint {
 
 /** The log behind what the database holds. */
 export function checkEntries(replay: WalReplay, consistentIndex: number): Complaint {
-  const { commit } = replay.hardState;
-  if (commit > replay.lastIndex) {
-    return `wal: commit ${commit} is out of range [lastIndex(${replay.lastIndex})]; was the log corrupted, truncated, or lost?`;
-  }
   for (const entry of replay.entries) {
     if (entry.index <= consistentIndex) continue;
     const complaint = checkEntry(entry);

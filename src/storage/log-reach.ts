@@ -1,0 +1,89 @@
+// How far a member's WAL had reached, according to every file that can know.
+//
+// A WAL that ends before that has lost entries, and perhaps a vote, on which other members rely. Its own
+// records cannot show that: a lost end looks like a write that never happened.
+
+import { type Disk, DiskError } from '../host/host.js';
+import { savedLoggedIndex } from './backend/checksum-file.js';
+import { validMetas } from './bolt/meta.js';
+import { type ChecksumStamp, loggedIndexOf, readChecksumStamp } from './bolt/page-checksums.js';
+import type { DataDirPaths } from './datadir.js';
+import type { WalReplay } from './wal/wal-replay.js';
+
+export interface Witnesses {
+  /** Of the valid meta pages, newest first. Undefined where another program wrote one. */
+  readonly stamps: readonly (ChecksumStamp | undefined)[];
+  /** From member/checksums, or 0. */
+  readonly savedIndex: number;
+}
+
+export interface LogEnd {
+  readonly memberId: bigint;
+  readonly lastIndex: number;
+  /** Of its last HardState. */
+  readonly commit: number;
+  /** Bytes follow the last good record, as after a crash during a write. */
+  readonly isTorn: boolean;
+}
+
+export interface AppliedState {
+  readonly consistentIndex: number;
+  readonly isOnlyVoter: boolean;
+}
+
+export interface LogReach {
+  /** At least the WAL's last index. */
+  readonly index: number;
+  /** `unknown`: a lost meta page may be the only proof that a torn end had been durable. */
+  readonly state: 'complete' | 'short' | 'unknown';
+  /** The file that shows `index`. */
+  readonly witness: 'wal' | 'database' | 'checksum file';
+}
+
+export function logEndOf({ nodeId, lastIndex, hardState, end }: WalReplay): LogEnd {
+  return { memberId: nodeId, lastIndex, commit: hardState.commit, isTorn: end.torn || end.dirty };
+}
+
+/** `applied` is undefined if the database cannot be read. */
+export function logReach(
+  log: LogEnd,
+  { stamps, savedIndex }: Witnesses,
+  applied: AppliedState | undefined,
+): LogReach {
+  const { consistentIndex = 0, isOnlyVoter = false } = applied ?? {};
+  // Another program leaves the checksum file alone, so it may be from an earlier member with this ID.
+  const isSavedCurrent =
+    stamps.length < 2 || stamps[0] !== undefined || savedIndex <= consistentIndex;
+  const claims = [
+    { witness: 'wal', index: Math.max(log.lastIndex, log.commit) },
+    ...stamps.map((stamp) => ({ witness: 'database', index: loggedIndexOf(stamp, log.memberId) })),
+    // With other voters, a database from Go etcd or from a peer may be ahead of the WAL.
+    { witness: 'database', index: isOnlyVoter ? consistentIndex : 0 },
+    { witness: 'checksum file', index: isSavedCurrent ? savedIndex : 0 },
+  ] as Omit<LogReach, 'state'>[];
+  const highest = claims.reduce((best, claim) => (claim.index > best.index ? claim : best));
+  if (highest.index > log.lastIndex) return { ...highest, state: 'short' };
+  return { ...highest, state: log.isTorn && stamps.length < 2 ? 'unknown' : 'complete' };
+}
+
+/** A file that cannot be read is no witness. Throws DiskError if the database cannot be opened. */
+export function readWitnesses(disk: Disk, paths: DataDirPaths, memberId: bigint): Witnesses {
+  return {
+    stamps: readStamps(disk, paths),
+    savedIndex: savedLoggedIndex(disk, paths.checksumsPath, memberId),
+  };
+}
+
+export function readStamps(disk: Disk, { dbPath }: DataDirPaths): Witnesses['stamps'] {
+  if (disk.stat(dbPath)?.kind !== 'file') return [];
+  const file = disk.open(dbPath, { mode: 'read' });
+  try {
+    const metas = validMetas(file).sort((a, b) => b.txid - a.txid);
+    return metas.map((meta) => readChecksumStamp(file, meta));
+  } catch (error) {
+    if (error instanceof DiskError) return [];
+    throw error;
+  } finally {
+    file.close();
+  }
+}
