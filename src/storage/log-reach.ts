@@ -38,6 +38,8 @@ export interface LogReach {
   readonly state: 'complete' | 'short' | 'unknown';
   /** The file that shows `index`. */
   readonly witness: 'wal' | 'database' | 'checksum file';
+  /** Whether any file other than the WAL says how far it had reached. */
+  readonly isWitnessed: boolean;
 }
 
 export function logEndOf({ nodeId, lastIndex, hardState, end }: WalReplay): LogEnd {
@@ -60,10 +62,11 @@ export function logReach(
     // With other voters, a database from Go etcd or from a peer may be ahead of the WAL.
     { witness: 'database', index: isOnlyVoter ? consistentIndex : 0 },
     { witness: 'checksum file', index: isSavedCurrent ? savedIndex : 0 },
-  ] as Omit<LogReach, 'state'>[];
+  ] as Pick<LogReach, 'witness' | 'index'>[];
   const highest = claims.reduce((best, claim) => (claim.index > best.index ? claim : best));
-  if (highest.index > log.lastIndex) return { ...highest, state: 'short' };
-  return { ...highest, state: log.isTorn && stamps.length < 2 ? 'unknown' : 'complete' };
+  const reach = { ...highest, isWitnessed: claims.slice(1).some(({ index }) => index > 0) };
+  if (highest.index > log.lastIndex) return { ...reach, state: 'short' };
+  return { ...reach, state: log.isTorn && stamps.length < 2 ? 'unknown' : 'complete' };
 }
 
 /** A file that cannot be read is no witness. Throws DiskError if the database cannot be opened. */

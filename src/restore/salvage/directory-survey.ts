@@ -4,8 +4,9 @@ import { DiskError, type DiskFile, type Host } from '../../host/host.js';
 import { MemoryDisk } from '../../host/memory/memory-disk.js';
 import { readChecksumFile, savedLoggedIndex } from '../../storage/backend/checksum-file.js';
 import type { Meta } from '../../storage/bolt/page.js';
-import { loggedIndexOf, readChecksumStamp } from '../../storage/bolt/page-checksums.js';
+import { readChecksumStamp } from '../../storage/bolt/page-checksums.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
+import { logReach } from '../../storage/log-reach.js';
 import { readSnapshotFile } from '../../storage/snapshot-file.js';
 import { type Damage, keyText, type OnProgress } from './damage.js';
 import { PageSource } from './page-source.js';
@@ -53,22 +54,20 @@ export function surveyDirectory(directory: Directory): DirectorySurvey {
   return { ...directory, hasLogWitness, log, newest, older, lastIndex, damage };
 }
 
-/** How far the WAL had reached, by its own records, the stamps and the checksum file. */
+/** Without the WAL's header, the stamps name the member. */
 function logReachOf(
   { host, paths }: Directory,
   log: SurvivingLog,
   { root: { source }, index }: RootSurvey,
 ): Pick<DirectorySurvey, 'lastIndex' | 'hasLogWitness'> {
-  const loggedIndexes = metasOf(source).map((meta) => {
-    const stamp = readChecksumStamp(source.file, meta);
-    return loggedIndexOf(stamp, log.memberId ?? BigInt(stamp?.logOwner ?? 0));
-  });
-  if (loggedIndexes.length < 2)
-    loggedIndexes.push(savedLoggedIndex(host.disk, paths.checksumsPath, log.memberId ?? 0n));
-  return {
-    lastIndex: Math.max(log.lastIndex, log.commit, ...loggedIndexes),
-    hasLogWitness: index !== undefined || Math.max(...loggedIndexes) > 0,
-  };
+  const stamps = metasOf(source).map((meta) => readChecksumStamp(source.file, meta));
+  const memberId = log.memberId ?? BigInt(stamps.find(Boolean)?.logOwner ?? 0);
+  const savedIndex = savedLoggedIndex(host.disk, paths.checksumsPath, memberId);
+  const end = { memberId, lastIndex: log.lastIndex, commit: log.commit, isTorn: false };
+  // A snapshot takes what the database has beyond the WAL, so that is no loss.
+  const applied = { consistentIndex: index ?? 0, isOnlyVoter: false };
+  const reach = logReach(end, { stamps, savedIndex }, applied);
+  return { lastIndex: reach.index, hasLogWitness: index !== undefined || reach.isWitnessed };
 }
 
 /** Newest first. */

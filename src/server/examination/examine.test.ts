@@ -53,7 +53,7 @@ const recordsEnd = (wal) => (wal.findLastIndex(Boolean) + 8) & ~7;
 const WALS = {
   whole: LATE.wal,
   short: EARLY.wal,
-  torn: edited(LATE.wal, (wal) => wal.writeUInt8(64, recordsEnd(wal))),
+  torn: edited(LATE.wal, (wal) => wal.writeUInt8(64, (recordsEnd(wal) + 1023) & ~511)),
   damaged: flipped(LATE.wal, LATE.wal.indexOf('early')),
 };
 const DATABASES = {

@@ -336,6 +336,9 @@ test('a relative data directory stays where it was when the program changes its 
       console.log(await Promise.race([new Promise((resolve) => (onScrub = resolve)), etcd.ended]));
       await etcd.stop();
     });`;
-  const { stdout } = await promisify(execFile)(process.execPath, ['-e', program], { cwd: folder, timeout: 60_000 });
+  const { stdout } = await promisify(execFile)(process.execPath, ['-e', program], {
+    cwd: folder,
+    timeout: 60_000,
+  });
   assert.equal(stdout, 'scrubbed the database and the WAL\n');
 });
