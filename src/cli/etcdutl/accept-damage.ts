@@ -8,6 +8,7 @@ import type { DirectorySurvey } from '../../restore/salvage/directory-survey.js'
 import { findDamage } from '../../restore/salvage/reconciliation.js';
 import type { Examination } from '../../server/examination/examine.js';
 import { decide } from '../../server/examination/findings.js';
+import { saveOfflineSnapshot } from '../../server/snapshots/offline-snapshot.js';
 import type { Opened } from '../../server/state/open-database.js';
 import { readDamageVerdict, removeVerdict } from '../../storage/verdict-file.js';
 import { EntryType } from '../../wire/gen/raftpb.js';
@@ -50,13 +51,17 @@ function restamp(call: Call, survey: DirectorySurvey, isNeeded: boolean): Promis
   const member = { servesV2: false, discardsV2Keys: true };
   return new Promise((resolve, reject) => {
     const write = (examination: Examination): void => {
-      const { opened } = examination;
+      const { opened, replay, restartable } = examination;
       const isGuarded = isNeeded && !call.flags.boolean('force');
       const refusal =
         startRefusal(survey, examination) ??
         (isGuarded && opened ? risk(survey, opened) : undefined);
-      if (refusal === undefined && isNeeded && opened !== undefined) {
-        opened.backend.commitStamp(() => opened.backend.close(() => resolve(true)));
+      if (refusal === undefined && isNeeded && opened && replay) {
+        const { backend } = opened;
+        const stopped = { paths: survey.paths, backend, replay, v2Store: restartable?.v2Store };
+        saveOfflineSnapshot(survey.host, stopped, (error) =>
+          error ? reject(error) : backend.commitStamp(() => backend.close(() => resolve(true))),
+        );
         return;
       }
       examination.close();

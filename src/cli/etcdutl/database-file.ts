@@ -72,7 +72,10 @@ export function openForWriting(call: Call, host: Host, path: string): Promise<Ba
 }
 
 function lockTimeout(path: string): Failure {
-  return new Failure(ExitCode.error, `failed to open database ${path}: timeout`);
+  return new Failure(
+    ExitCode.error,
+    `failed to open database ${path}: timeout; another process has locked it, so stop the member first`,
+  );
 }
 
 /** Undefined: as long as it takes. */

@@ -105,7 +105,9 @@ class Completion {
     for (const key of plan.disputedKeys) keys.add({ key }, 'disputed');
     await this.replay();
     if (this.hasLoss && database.revision === 1)
-      throw new BackupError(`no key can be salvaged from ${paths.dataDir}`);
+      throw new BackupError(
+        `no key can be salvaged from ${paths.dataDir} and the WAL in ${paths.walDir}; check --data-dir and --wal-dir`,
+      );
     const lacksEntries = this.missingEntries.some(({ to }) => to > plan.appliedIndex);
     const mayLackEntries = lacksEntries || !hasLogWitness || this.openEnd() !== undefined;
     const evidence = { plan, log, mayLackEntries };

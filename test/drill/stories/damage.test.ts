@@ -192,3 +192,16 @@ for (const flags of ['', '--snapshot-count=4'])
       await a.run('etcdctl doctor');
     },
   );
+
+story('a member that is added after accept-damage gets the accepted values', async (stage) => {
+  const [a, b] = stage.hosts('ab');
+  await stage.bootstrap([a]);
+  await putKeys(stage, a, 0, 1);
+  assert.match((await a.attempt('etcdutl defrag --data-dir=data')).output, /stop the member first/);
+  await a.stop();
+  flip(a, DB, 'value0');
+  await a.run('etcdutl accept-damage --data-dir=data');
+  await stage.start([a]);
+  await stage.join(b, a);
+  assert.deepEqual([await a.get('key0'), await b.get('key0')], ['walue0', 'walue0']);
+});

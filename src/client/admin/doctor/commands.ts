@@ -53,8 +53,9 @@ export function rejoinCommands(
       const role = isReadReplica ? ' --read-replica' : '';
       return [moveAsideCommand(member), start(`--join ${urls}${role}`)];
     }
-    const identity = `${shellWord(member.name || member.id)} --peer-urls ${shellWord(peerUrlsOf(member).join())}`;
-    const cluster = initialClusterOf([...remaining, ...members.slice(0, at + 1)]);
+    const name = member.name || 'NAME';
+    const identity = `${shellWord(name)} --peer-urls ${shellWord(peerUrlsOf(member).join())}`;
+    const cluster = initialClusterOf([...remaining, ...members.slice(0, at), { ...member, name }]);
     return [
       moveAsideCommand(member),
       // etcd adds a member only after its voters have been connected for 5 s.
