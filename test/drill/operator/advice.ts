@@ -2,7 +2,16 @@
 // shares has its advice in TROUBLESHOOTING.md. A refusal that matches no row violates rule 3.
 
 import { observe } from '../checks/traffic.js';
-import { type Action, type Command, moveAside, sleep, type Start, start, stop } from './actions.js';
+import {
+  type Action,
+  type Command,
+  etcdctl,
+  moveAside,
+  sleep,
+  type Start,
+  start,
+  stop,
+} from './actions.js';
 import { type Host, without } from './host.js';
 import { add, join, matchPeerUrls, replace, salvage } from './recipes.js';
 import type { World } from './world.js';
@@ -37,6 +46,8 @@ const STARTS: readonly Row<Start>[] = [
       return restore && [restore, again];
     },
   ],
+  [/restored from other data than its peers|was not restored with its peers/, afterUnequalRestore],
+  [/would split the cluster|removed from the cluster during its repair/, joinAgain],
   [/--auto-repair cannot proceed.*move this directory aside/, afterRefusedRepair],
   [/start this one with --auto-repair/, afterDamage],
   [/has already been bootstrapped.*--join-replace/, replaceIfQuorum],
@@ -64,6 +75,10 @@ const STARTS: readonly Row<Start>[] = [
 ];
 
 const COMMANDS: readonly Row<Command>[] = [
+  [
+    /cannot add a voter: .*first run: etcdctl (member update \S+ --peer-urls[ =]\S+)/,
+    ({ host, again, match }) => [etcdctl(host, match[1].split(' ')), again],
+  ],
   [
     /unhealthy cluster|not enough started members|in sync with leader|too many learner/,
     ({ host, again }) => [sleep(host, 3), again],
@@ -110,7 +125,8 @@ function adviceOf<A extends Action>(
 ): Advice | undefined {
   const { host } = again;
   const { correction } = world;
-  if (correction[0]?.host === host && WRONG_FILE.test(message)) {
+  const isAboutPeers = /its peers/.test(message);
+  if (correction[0]?.host === host && !isAboutPeers && WRONG_FILE.test(message)) {
     return async () => {
       world.correction = [];
       return [...correction, again];
@@ -159,6 +175,25 @@ async function afterRemoval({ world, host }: Refusal<Start>): Promise<Remedy> {
   if (!(await hasQuorum(world, host)) && host.aside?.directory.origin === world.origin)
     return putBack(host);
   return world.serving.length > 0 && world.memberOf(host) ? replace(world, host) : [stop(host)];
+}
+
+/** BACKUP.md, "Members compare their restored data". */
+async function afterUnequalRestore(refusal: Refusal<Start>): Promise<Remedy> {
+  const { world, host } = refusal;
+  if (await hasQuorum(world, host)) return replaceIfQuorum(refusal);
+  const steps = [...(world.recipes.get(world.origin)?.values() ?? [])].flat();
+  if (steps.length === 0) return undefined;
+  const isStart = ({ kind }: Action): boolean => kind === 'start';
+  return [
+    ...world.roster.map(stop),
+    ...steps.filter((step) => !isStart(step)),
+    ...steps.filter(isStart),
+  ];
+}
+
+async function joinAgain({ world, host }: Refusal<Start>): Promise<Remedy> {
+  if (!(await hasQuorum(world, host))) return undefined;
+  return [moveAside(host), join(world, host, { extra: without('force-new-cluster') })];
 }
 
 function withItsData({ host }: Refusal<Start>): Remedy {

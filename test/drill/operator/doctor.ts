@@ -61,6 +61,8 @@ function parseCommand(world: World, line: string): Action[] {
   if (command === 'systemctl stop etcd') return [stop(host)];
   if (program === 'mv') return [moveAside(host)];
   if (command.startsWith('cp -a DATA_DIR')) return [{ kind: 'copy-aside', host }];
+  if (program === 'rm')
+    return [{ kind: 'delete', host, path: args[1].replace('DATA_DIR', host.dataDir) }];
   if (program === 'sleep') return [sleep(host, Number(args[0]))];
   if (program === 'etcdctl') return [etcdctl(host, args)];
   if (program === 'etcdutl' && args[1] === 'restore') {
@@ -75,7 +77,6 @@ function parseCommand(world: World, line: string): Action[] {
 
 /** Without a member list, doctor knows the members only by their IDs. */
 function fillPlaceholders(world: World, host: Host, command: string): string {
-  if (command.includes('PEER_URL')) world.facts.add('doctor had no member list');
   return command
     .replace(/\b(\w+)(=| --peer-urls )PEER_URL/g, (_, id, separator) => {
       const named = world.members.find((member) => member.id === id)?.host ?? host;

@@ -15,7 +15,8 @@ const START_TIMEOUT_MS = 15_000;
 const STOP_TIMEOUT_MS = 15_000;
 const FAULT_WINDOW_MS = 1500;
 /** The first words of the fatal line of a member that has not begun to run. */
-const REFUSAL = /^(discovery failed|failed to verify flags|the data directory is damaged)/;
+const REFUSAL =
+  /^(failed to start|discovery failed|failed to verify flags|the data directory is damaged)/;
 
 export function isReady({ stderr }: Process): boolean {
   return stderr.includes('ready to serve client requests');
