@@ -4,6 +4,7 @@
 // every difference between the two is proven to be damage to the database. Other differences are reported.
 
 import type { DiskFile } from '../../host/host.js';
+import { BackupError } from '../../host/object-store.js';
 import { type Damage, LISTED_MAX } from './damage.js';
 import type { DirectorySurvey } from './directory-survey.js';
 import { KeyHistory } from './key-history.js';
@@ -59,7 +60,7 @@ export async function planSalvage(
   if (survey.index === undefined && history.lastRevision === 1 && log.startsEmpty)
     return planFromLog(directory, choice, undefined);
   const trial = alignment.isLogComplete
-    ? await tryReplay(directory, history, openScratch)
+    ? await tryReplay(directory, history, openScratch).catch(withoutTrial)
     : undefined;
   if (trial && isReplayBetter(directory, history, trial, alignment.unlogged))
     return planFromLog(directory, choice, trial);
@@ -68,6 +69,12 @@ export async function planSalvage(
   if (result.gaps.some((gap) => widened.hasOrphansIn(gap)))
     result = await reconcile(directory, widened, align(widened, log));
   return planFromDatabase(directory, choice, result, trial);
+}
+
+/** The database may have applied an entry that this version cannot apply. */
+function withoutTrial(error: unknown): undefined {
+  if (!(error instanceof BackupError) || error.kind !== 'unsound') throw error;
+  return undefined;
 }
 
 function isReplayBetter(

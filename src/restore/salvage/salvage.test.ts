@@ -458,6 +458,174 @@ const changed = (changes, options = {}) =>
   const old = { firstIndex: 18, version: '3.6.0' };
   testSalvages('a lost page is rebuilt with', [
     [
+      'a key that an earlier lost page has',
+      lazySpecimen(
+        [...numberedPuts(2, 26), putOf('k14', 'again'), ...numberedPuts(28, 34)],
+        PURGED,
+      ),
+      all(lost, damaged('again')),
+      {
+        result: 'complete at 34 from the database + 0',
+        damage: [
+          'page N: identifies itself as 0 (bucket "key", revisions 14 to 16)',
+          'page N: identifies itself as 0 (bucket "key", revisions 26 to 29)',
+        ],
+        repairs: [
+          'rebuilt revisions 13 to 16 from the WAL',
+          'rebuilt revisions 25 to 29 from the WAL',
+        ],
+      },
+    ],
+    [
+      'nothing, if the record after it differs',
+      changed({ 16: putOf('k3', 'v'.repeat(1200)) }),
+      all(
+        lost,
+        ofGo,
+        damaged('k3\x10\x03\x18\x10', (bytes, at) => flipBit(bytes, at + 3)),
+      ),
+      {
+        result: 'incomplete at 19 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 14 to 16)'],
+        doubts: [NO_CHECKSUMS],
+        missingRevisions: '14-15',
+        staleRevision: 15,
+        differing: 'k14,k15',
+        missing: 'k14,k15',
+        older: 'k10,k11,k12,k13,k2,k4,k5,k6,k7,k8,k9',
+      },
+    ],
+    [
+      'wrong values that share an anchor',
+      purged,
+      all(ofGo, damaged('<10>', garble), damaged('<12>', garble), damaged('<16>')),
+      {
+        result: 'unverified at 19 from the database + 0',
+        damage: [
+          'page N: identifies itself as 0 (bucket "key", revisions 16 to 18)',
+          'revision 10 of key "k10" differs from the WAL',
+          'revision 12 of key "k12" differs from the WAL',
+        ],
+        repairs: [
+          'rebuilt revisions 9 to 13 from the WAL',
+          'rebuilt revisions 15 to 18 from the WAL',
+        ],
+        doubts: [NO_CHECKSUMS],
+      },
+    ],
+    [
+      'no anchor at the compact revision',
+      lazySpecimen([...PUTS, compactionOf(13)], PURGED),
+      lost,
+      {
+        result: 'incomplete at 19 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 14 to 16)'],
+        missingRevisions: '14-15',
+        staleRevision: 15,
+        differing: 'k14,k15',
+        missing: 'k14,k15',
+        older: 'k10,k11,k12,k13,k2,k3,k4,k5,k6,k7,k8,k9',
+      },
+    ],
+    [
+      'no anchor in its own revision',
+      lazySpecimen(
+        [
+          ...numberedPuts(2, 14),
+          txnOf(...[15, 16, 17].map((i) => ({ requestPut: numbered(i).put }))),
+          ...tail,
+        ],
+        PURGED,
+      ),
+      lost,
+      {
+        result: 'complete at 22 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 14 to 15)'],
+        repairs: ['rebuilt revisions 13 to 16 from the WAL'],
+      },
+    ],
+    [
+      'a range whose ends are untouched',
+      lazySpecimen(
+        [...numberedPuts(2, 14), deleteOf('k3', 'k5'), deleteOf('k6', 'k7'), ...tail],
+        PURGED,
+      ),
+      lost,
+      {
+        result: 'complete at 23 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 14 to 18)'],
+        repairs: ['rebuilt revisions 13 to 18 from the WAL'],
+      },
+    ],
+    [
+      'an open range up to the last key',
+      lazySpecimen([...numberedPuts(2, 14), deleteOf('k9', '\0')], PURGED),
+      lost,
+      {
+        result: 'unverified at 15 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 12 to the last)'],
+        repairs: ['rebuilt revisions 11 to 15 from the WAL'],
+        doubts: ['no later record confirms the revisions rebuilt from 11 on'],
+      },
+    ],
+    [
+      'a Txn that an older etcd has allowed',
+      lazySpecimen(authenticated([...numberedPuts(2, 14), denied, ...tail]), {
+        ...old,
+        applied: authenticated([...numberedPuts(2, 14), putOf('k', 'v'), ...tail]),
+      }),
+      lost,
+      {
+        result: 'complete at 22 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 14 to 17)'],
+        repairs: ['rebuilt revisions 13 to 17 from the WAL'],
+        authentication: 'enabled',
+      },
+    ],
+    [
+      'a denied put at the end',
+      lazySpecimen(authenticated([...numberedPuts(2, 14), putOf('x')]), old),
+      lost,
+      {
+        result: 'unverified at 14 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 12 to the last)'],
+        repairs: ['rebuilt revisions 11 to 14 from the WAL'],
+        doubts: ['no later record confirms the revisions rebuilt from 11 on'],
+        authentication: 'enabled',
+      },
+    ],
+    [
+      'a put before its lease',
+      lazySpecimen(
+        [
+          ...numberedPuts(2, 14),
+          grantOf(2n),
+          { leaseRevoke: { id: 2n } },
+          putOf('x', '', { lease: 2n }),
+          grantOf(2n),
+          ...tail,
+        ],
+        PURGED,
+      ),
+      lost,
+      {
+        result: 'complete at 21 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 14 to 16)'],
+        repairs: ['rebuilt revisions 13 to 16 from the WAL'],
+      },
+    ],
+    [
+      'a revocation at the end',
+      withLease({ leaseRevoke: { id: 1n } }),
+      lost,
+      {
+        result: 'unverified at 15 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 12 to the last)'],
+        repairs: ['rebuilt revisions 11 to 15 from the WAL'],
+        doubts: ['no later record confirms the revisions rebuilt from 11 on'],
+      },
+    ],
+    [
       'an overwritten key',
       then(putOf('k3', 'new')),
       lost,

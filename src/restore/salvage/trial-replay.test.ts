@@ -12,6 +12,7 @@ import {
   lazySpecimen,
   numbered,
   numberedPuts,
+  PAGE,
   PATHS,
   putOf,
   testSalvages,
@@ -21,9 +22,11 @@ import {
 } from '../../../test/doubles/salvage-world.js';
 import { fromLatin1 } from '../../base/bytes.js';
 import { recordKey } from '../../lease/lessor.js';
+import { writeChecksumStamp } from '../../storage/bolt/page-checksums.js';
 import { encodeRevision } from '../../storage/revision-key.js';
 import { newAuthUserAddRequest } from '../../wire/gen/etcdserverpb.js';
 import { encodeLease } from '../../wire/gen/leasepb.js';
+import { NO_CHECKSUMS } from './salvage-plan.js';
 
 const intact = () => undefined;
 const ofGo = (world) => world.removeStamps();
@@ -56,6 +59,106 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
   const churn = [...PUTS, deleteOf('k3'), putOf('k4', 'new'), putOf('k5', 'new'), compactionOf(15)];
   const compacted = lazySpecimen(churn, OLD);
   testSalvages('a complete WAL and a damaged database', [
+    [
+      'an entry that cannot be replayed leaves the database',
+      lazySpecimen([{ id: 1n }, ...two], { applied: [{ authStatus: {} }, ...two] }),
+      ofGo,
+      { result: 'unverified at 4 from the database + 0', doubts: [NO_CHECKSUMS] },
+    ],
+    [
+      'a lost page, and a record that the database has dropped after it',
+      old,
+      async (world) => {
+        await inGo(dropLast)(world);
+        lostPage('<5>')(world);
+      },
+      {
+        result: 'unverified at 12 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 4 to 6)'],
+        repairs: ['rebuilt revisions 3 to 6 from the WAL'],
+        doubts: ['the database and the WAL disagree; the snapshot follows the database'],
+        differing: 'k13',
+        disputed: 'k13',
+      },
+    ],
+    [
+      'a lost compacted page, and a key that is missing after it',
+      compacted,
+      async (world) => {
+        await inGo((backend) => backend.deleteRevision(16, 0, false))(world);
+        lostPage('<8>')(world);
+      },
+      {
+        result: 'incomplete at 15 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 8 to 10)'],
+        doubts: ['the database and the WAL disagree; the snapshot follows the database'],
+        missingRevisions: '8-9',
+        differing: 'k5,k8,k9',
+        disputed: 'k5',
+        missing: 'k8,k9',
+      },
+    ],
+    [
+      'a wrong value beside puts in another order',
+      lazySpecimen([...two, putOf('d')], { applied: [two[1], two[0], two[2], putOf('d')] }),
+      beforeFirstStart('six', flipBit),
+      {
+        result: 'unverified at 5 from the database + 0',
+        doubts: ['the database and the WAL disagree; the snapshot follows the database'],
+        differing: 'c',
+        disputed: 'b,a,c',
+      },
+    ],
+    [
+      'a wrong digest',
+      old,
+      (world) =>
+        world.edit(PATHS.dbPath, (bytes) => {
+          for (const page of [bytes, bytes.subarray(PAGE)])
+            writeChecksumStamp(page, { digest: 1, loggedIndex: 0, logOwner: 0 });
+        }),
+      {
+        result: 'complete at 13 from an empty database + 14',
+        damage: ['the pages fail their total checksum, and the checksum file cannot tell which'],
+      },
+    ],
+    [
+      'a v2 request shows an older etcd',
+      current,
+      async (world) => {
+        await inGo(dropLast)(world);
+        world.writeLog([
+          ...entriesOf(PUTS),
+          { term: 1, index: 15, data: fromLatin1('\x08\x01\x12\x04SYNC') },
+        ]);
+      },
+      {
+        result: 'unverified at 12 from the database + 1',
+        doubts: ['the database and the WAL disagree; the snapshot follows the database'],
+        differing: 'k13',
+        disputed: 'k13',
+      },
+    ],
+    [
+      'a wrong lease on a key of etcd 3.7',
+      lazySpecimen([grantOf(1n), putOf('a', '', { lease: 1n })], {
+        stored: [grantOf(1n), putOf('a')],
+      }),
+      ofGo,
+      {
+        result: 'complete at 2 from an empty database + 4',
+        damage: ['revision 2 of key "a" differs from the WAL'],
+      },
+    ],
+    [
+      'a compaction after the last record of etcd 3.7',
+      current,
+      inGo((backend) => backend.put('meta', 'scheduledCompactRev', encodeRevision(20))),
+      {
+        result: 'unverified at 13 from an empty database + 14',
+        doubts: ['the database and the WAL disagree; the snapshot follows the WAL'],
+      },
+    ],
     [
       'an intact database is used',
       current,
