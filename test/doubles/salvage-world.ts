@@ -55,8 +55,8 @@ export function entriesOf(requests, ver = '3.7.0') {
 }
 
 /** A record is an entry, `{ commit }`, `{ snapshot }` or a function that writes it. */
-export function segmentOf(records, spareBytes = 1024) {
-  const encoder = new RecordEncoder({ crc: 0, capacityBytes: 1024 });
+export function segmentOf(records, spareBytes = 1024, crc = 0) {
+  const encoder = new RecordEncoder({ crc, capacityBytes: 1024 });
   encoder.crcHead();
   encoder.metadata(messages.encodeMetadata({ nodeId: MEMBER_ID, clusterId: 1n }));
   for (const record of records) {

@@ -10,12 +10,13 @@ import { align } from './log-alignment.js';
 import { patched } from './log-patches.js';
 
 /** Each letter of `stored` is a put from revision 2 on; `-` is a deletion, and `_` a raised revision. */
-function alignmentOf(stored, logged, { index, lost = [] } = {}) {
+function alignmentOf(stored, logged, { index, lost = [], isRestored } = {}) {
   const requests = [...logged].map((key) =>
     key < 'a' ? txnOf(put(key.toLowerCase())) : putOf(key),
   );
   const world = new SalvageWorld();
-  world.writeLog(entriesOf(requests).filter((entry) => !lost.includes(entry.index)));
+  const entries = entriesOf(requests).filter((entry) => !lost.includes(entry.index));
+  world.writeLog(isRestored ? entries.toSpliced(1, 0, { snapshot: 1 }) : entries);
   const records = [...stored].map((key, i) => ({
     main: i + 2,
     sub: 0,
@@ -27,6 +28,13 @@ function alignmentOf(stored, logged, { index, lost = [] } = {}) {
 
 // The first request is entry 3. A capital is a put in a Txn.
 for (const [title, stored, logged, options, expected] of [
+  [
+    'the keys of a restored snapshot',
+    'xab',
+    'ab',
+    { isRestored: true },
+    '3@3,4@4; unlogged x; contradicted ; false',
+  ],
   ['all puts are logged', 'ab-_c', 'aBc', {}, '2@3,3@4,6@5; unlogged ; contradicted ; true'],
   ['a put that is logged twice', 'ab', 'aab', {}, '3@5; unlogged ; contradicted ; true'],
   ['a put that is stored three times', 'aaab', 'ab', {}, '5@4; unlogged ; contradicted ; true'],

@@ -51,7 +51,7 @@ export function align(history: KeyHistory, log: SurvivingLog): Alignment {
     const keyCrc = crc32c(0, bytes, keyAt, keyAt + keyLength);
     const hash = keyFilter[keyCrc >>> 12]
       ? hashOf(keyCrc, bytes.subarray(valueAt, valueAt + valueLength))
-      : -1;
+      : Number.NaN;
     const index = indexes.get(hash);
     balance += index === undefined ? -1 : 1;
     if (index === undefined) {

@@ -329,6 +329,18 @@ for (const [title, pages, damages, expected] of [
     [flipped],
     'located at undefined, compacted Infinity, differing 2, incomplete 10; page 2: wrong checksum (the list of buckets, and the small ones) k2',
   ],
+  [
+    'keys outside the range of their leaf',
+    { ...SOUND, 4: [recordAt(1), recordAt(2), recordAt(4)] },
+    [],
+    'intact at 7, compacted 3, differing , incomplete 1; 3 in meta; page 4: key 0 is out of order (bucket "key", revisions 2 to 4) k2',
+  ],
+  [
+    'an invalid user, whose name is no key',
+    { 2: [bucketOf('authUsers', [['u', '\x0a\x01u\x12']])] },
+    [],
+    'intact at 0, compacted 0, differing , incomplete 1; page 2: 1 of its records cannot be decoded (bucket "authUsers")',
+  ],
   ['a new file', { 2: [] }, [], 'intact at 0, compacted 0, differing , incomplete 0'],
   [
     'a foreign bucket beside all others',

@@ -100,7 +100,6 @@ export class PageSource {
     for (let page = 2; page < this.pagesCount; page++) {
       if (!isWanted(page)) continue;
       this.progress('searching unreferenced pages', page, this.pagesCount);
-      if (!this.hasOwnNumber(page)) continue;
       const node = this.node(page);
       if (node.problem === undefined && !node.isBranch) yield node;
     }
@@ -118,7 +117,7 @@ export class PageSource {
     if (!bytes.some(Boolean)) return false;
     const view = viewOf(bytes);
     const solutions: Uint8Array[] = [];
-    for (let bit = 0; bit < bytes.length * 8 && solutions.length < 2; bit++) {
+    for (let bit = 0; bit < bytes.length * 8; bit++) {
       bytes[bit >>> 3] ^= 1 << (bit & 7);
       if (pageChecksum(view, 0, bytes.length, page) === checksum) solutions.push(bytes.slice());
       bytes[bit >>> 3] ^= 1 << (bit & 7);

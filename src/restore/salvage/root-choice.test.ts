@@ -157,6 +157,69 @@ for (const [title, options, expected] of [
   test(title, () => assert.equal(choiceOf(options), expected));
 }
 
+/** Returns the pages that were searched, and those that stay corrected. Only `flipped` can be corrected. */
+function searchOf({ flipped = [], garbled = [], stale = [], unknown = [], pageSizeBytes = PAGE }) {
+  const chain = {
+    2: rootOf(9, 3),
+    3: [['a', 4]],
+    4: [['a', 5]],
+    5: [['a', 6]],
+    6: [['a', 7]],
+    7: [
+      ['a', 8],
+      ['b', 9],
+    ],
+    8: [],
+    9: [],
+  };
+  const good = fileOf(chain);
+  const checksums = checksumsOf(good);
+  const digest = checksums.subarray(2, 10).reduce((sum, each) => sum + each) >>> 0;
+  const bytes = Buffer.from(good);
+  for (const page of [...flipped, ...garbled, ...unknown]) bytes[page * PAGE] ^= 16;
+  for (const page of stale) checksums[page]++;
+  for (const page of unknown) checksums[page] = 0;
+  const source = sourceOf(bytes);
+  const searched = [];
+  source.correctBit = (page) => {
+    searched.push(page);
+    if (flipped.includes(page))
+      source.corrected.set(page, good.subarray(page * PAGE, (page + 1) * PAGE));
+  };
+  const newest = new RootSurvey({ source, page: 2, digest, checksums });
+  Object.assign(source, { pageSizeBytes });
+  const { survey } = chooseRoot({ newest, log: { missing: () => [] }, lastIndex: 9 }, []);
+  return `searched ${searched}; corrected ${[...source.corrected.keys()]}; ${survey.verification}`;
+}
+
+for (const [title, options, expected] of [
+  ['an intact tree is not searched', { stale: [8] }, 'searched ; corrected ; intact'],
+  [
+    'a corrected branch leads to further damage',
+    { flipped: [6, 8], garbled: [9] },
+    'searched 6,8,9; corrected 6,8; located',
+  ],
+  ['a page is searched once', { flipped: [8], garbled: [9] }, 'searched 8,9; corrected 8; located'],
+  [
+    'four levels are corrected',
+    { flipped: [3, 4, 5, 6, 7] },
+    'searched 3,4,5,6; corrected 3,4,5,6; located',
+  ],
+  ['a page without a checksum is not searched', { unknown: [8] }, 'searched ; corrected ; located'],
+  [
+    'a stale checksum file corrects nothing',
+    { flipped: [8], garbled: [9], stale: [3] },
+    'searched 3,8,9; corrected ; unlocated',
+  ],
+  [
+    'the search is limited by the bytes to hash',
+    { garbled: [8, 9], pageSizeBytes: 65_536 },
+    'searched 8; corrected ; located',
+  ],
+]) {
+  test(title, () => assert.equal(searchOf(options), expected));
+}
+
 const specimen = lazySpecimen([putOf('a')]);
 
 async function withSavedIndex(loggedIndex, prepare) {

@@ -30,7 +30,7 @@ export function chooseRoot(directory: DirectorySurvey, received: readonly DiskFi
     Number(index === undefined),
     log
       .missing({ from: (index ?? 0) + 1, to: lastIndex })
-      .reduce((n, s) => n + s.to - s.from + 1, 0),
+      .reduce((count, { from, to }) => count + to - from + 1, 0),
     Number(verification === 'unlocated'),
     damage.length,
     Number(verification !== 'intact'),
@@ -61,8 +61,8 @@ export function chooseRoot(directory: DirectorySurvey, received: readonly DiskFi
 
 /** Corrections stay only if the checksum file is believed afterwards. */
 function withCorrectedBits(original: RootSurvey): RootSurvey {
-  const { source, checksums, digest } = original.root;
-  if (checksums === undefined || digest === undefined) return original;
+  const { source, checksums } = original.root;
+  if (checksums === undefined) return original;
   const pagesMax = SEARCH_BYTES_MAX / (8 * source.pageSizeBytes ** 2);
   const tried = new Set<number>();
   let survey = original;

@@ -8,14 +8,13 @@ import { BackupError } from '../../host/object-store.js';
 import { type Damage, LISTED_MAX } from './damage.js';
 import type { DirectorySurvey } from './directory-survey.js';
 import { KeyHistory } from './key-history.js';
-import { align, type KeyAt } from './log-alignment.js';
+import { align } from './log-alignment.js';
 import { patched } from './log-patches.js';
 import { type Content, SALVAGED_BUCKETS } from './new-database.js';
 import { type Reconciliation, reconcile, wrongRecords } from './reconciliation.js';
 import type { RootChoice } from './root-choice.js';
-import { comparePositions } from './stored-records.js';
 import type { Span } from './surviving-log.js';
-import { type Trial, tryReplay } from './trial-replay.js';
+import { type Disagreement, type Trial, tryReplay } from './trial-replay.js';
 import { hasOlderMembers } from './version-differences.js';
 
 export interface Gap extends Span {
@@ -60,9 +59,9 @@ export async function planSalvage(
   if (survey.index === undefined && history.lastRevision === 1 && log.startsEmpty)
     return planFromLog(directory, choice, undefined);
   const trial = alignment.isLogComplete
-    ? await tryReplay(directory, history, openScratch).catch(withoutTrial)
+    ? await tryReplay(directory, history, alignment.unlogged, openScratch).catch(withoutTrial)
     : undefined;
-  if (trial && isReplayBetter(directory, history, trial, alignment.unlogged))
+  if (trial && isReplayBetter(directory, history, trial))
     return planFromLog(directory, choice, trial);
   let result = await reconcile(directory, history, alignment);
   const widened = new KeyHistory(survey, { usesOrphans: result.gaps.length > 0 });
@@ -81,33 +80,31 @@ function isReplayBetter(
   { log }: DirectorySurvey,
   { survey, gaps }: KeyHistory,
   trial: Trial,
-  unlogged: readonly KeyAt[],
 ): boolean {
-  const { hasSameRevision, changed, unmatched, settings } = trial;
-  const { verification, damage } = survey;
+  const { verification, damage, index } = survey;
   if (verification === 'unlocated' && !trial.hasRejections) return true;
-  // No version of etcd stores a key and value that no entry has.
-  const isProvenWrong = (record: KeyAt): boolean =>
-    unlogged.some((each) => comparePositions(each, record) === 0);
-  if (hasSameRevision && unmatched.length + settings.length === 0 && changed.every(isProvenWrong))
-    return (
-      changed.length + gaps.length + damage.length > 0 ||
-      trial.index !== survey.index ||
-      verification === 'unlocated'
-    );
-  return verification === 'no-checksums' && !hasOlderMembers(log);
+  if (disputesOf(trial, '').length > 0)
+    return verification === 'no-checksums' && !hasOlderMembers(log);
+  const isDamaged = trial.wrong.length > 0 || gaps.length > 0 || damage.length > 0;
+  return isDamaged || trial.index !== index || verification === 'unlocated';
+}
+
+function disputesOf(
+  { hasSameRevision, disputed, settings }: Disagreement,
+  source: string,
+): string[] {
+  const subjects = settings.slice(0, LISTED_MAX).map((name) => ` on ${name}`);
+  if (disputed.length > 0 || !hasSameRevision) subjects.unshift('');
+  return subjects.map(
+    (subject) => `the database and the WAL disagree${subject}; the snapshot follows ${source}`,
+  );
 }
 
 function planFromLog(
   directory: DirectorySurvey,
-  { survey, lastIndex }: RootChoice,
+  { lastIndex }: RootChoice,
   trial: Trial | undefined,
 ): SalvagePlan {
-  // A database that fails its total checksum is no witness against the replay.
-  const witness = survey.verification === 'unlocated' ? undefined : trial;
-  const disputedKeys = witness?.unmatched.map(({ key }) => key) ?? [];
-  const isDisputed = disputedKeys.length > 0 || witness?.hasSameRevision === false;
-  const settings = witness?.settings ?? [];
   return {
     source: 'an empty database',
     content: { buckets: new Map(), records: [] },
@@ -119,16 +116,10 @@ function planFromLog(
     staleRevision: 0,
     legibleKeys: [],
     hasUnlocatedDamage: false,
-    wrong: [
-      ...wrongRecords(directory, trial?.changed.slice(0, LISTED_MAX) ?? []),
-      ...settings.map((name) => ({
-        file: directory.paths.dbPath,
-        problem: `${name} differs from the WAL`,
-      })),
-    ],
-    disputedKeys,
+    wrong: wrongRecords(directory, trial?.wrong ?? []),
+    disputedKeys: trial?.disputed.map(({ key }) => key) ?? [],
     repairs: [],
-    doubts: isDisputed ? [`${DISAGREEMENT}; the snapshot follows the WAL`] : [],
+    doubts: trial ? disputesOf(trial, 'the WAL') : [],
   };
 }
 
@@ -139,7 +130,8 @@ function planFromDatabase(
   trial: Trial | undefined,
 ): SalvagePlan {
   const { history, patches, anchors, corrected, disputed } = result;
-  const differing = trial ? [...trial.changed, ...trial.unmatched] : disputed;
+  const { hasSameRevision = true, settings = [] } = trial ?? {};
+  const differing = [...(trial?.disputed ?? []), ...disputed];
   const appliedIndex = survey.index ?? 0;
   const gaps = result.gaps.map(({ from, to }) => {
     const first = anchors.findLast(({ revision }) => revision < from)?.index ?? 0;
@@ -175,7 +167,10 @@ function planFromDatabase(
     wrong: wrongRecords(directory, corrected),
     disputedKeys: differing.map(({ key }) => key),
     repairs: repairsOf(result),
-    doubts: doubtsOf(result, trial, differing),
+    doubts: [
+      ...disputesOf({ hasSameRevision, disputed: differing, settings }, 'the database'),
+      ...doubtsOf(result, trial),
+    ],
   };
 }
 
@@ -192,19 +187,9 @@ function repairsOf({ history, patches }: Reconciliation): string[] {
 export const NO_CHECKSUMS =
   'the database has no checksums, so its values cannot be verified except against the WAL';
 
-const DISAGREEMENT = 'the database and the WAL disagree';
-
-function doubtsOf(
-  { history, patches }: Reconciliation,
-  trial: Trial | undefined,
-  differing: readonly KeyAt[],
-): string[] {
+function doubtsOf({ history, patches }: Reconciliation, trial: Trial | undefined): string[] {
   const open = patches.find(({ to }) => !Number.isFinite(to));
-  const isDisputed = differing.length > 0 || trial?.hasSameRevision === false;
-  const settings = trial?.settings.slice(0, LISTED_MAX) ?? [];
   return [
-    isDisputed && `${DISAGREEMENT}; the snapshot follows the database`,
-    ...settings.map((name) => `${DISAGREEMENT} on ${name}; the snapshot follows the database`),
     history.survey.verification === 'no-checksums' && !trial && NO_CHECKSUMS,
     history.orphanRevision > 0 &&
       `some records up to revision ${history.orphanRevision} come from unreferenced pages`,

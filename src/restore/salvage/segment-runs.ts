@@ -96,6 +96,6 @@ function usedBytesOf(bytes: Uint8Array): number {
   const words = new Int32Array(bytes.buffer, 0, Math.floor(bytes.length / 4));
   if (bytes.subarray(words.length * 4).some((byte) => byte !== 0)) return bytes.length;
   let count = words.length;
-  while (count > 0 && words[count - 1] === 0) count--;
+  while (words[count - 1] === 0) count--;
   return count * 4;
 }

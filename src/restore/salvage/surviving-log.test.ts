@@ -67,6 +67,95 @@ const one = (bytes) => [[0, 0, bytes]];
 const long = (index) => entry(index, 1, Buffer.alloc(2000, 'x'));
 
 for (const [title, segments, expected] of [
+  ['a head that continues a checksum', one(segmentOf(run(5, 6), 1024, 77)), '5,6 up to 6'],
+  [
+    'a damaged head checksum',
+    one(segmentOf(run(5, 6), 1024, 77).fill(78, 11, 12)),
+    '5,6 up to 6; no valid record in bytes 16 to 39, after entry 0',
+  ],
+  [
+    'a damaged length and value',
+    one(inFrame(lost(segmentOf(run(1, 4)), '2.1>'), '<###', 0, () => 1)),
+    '1,3,4 up to 4; from empty; no valid record in bytes 72 to 103, after entry 1',
+  ],
+  [
+    'a tag in damaged bytes',
+    one(segmentOf(run(1, 5)).fill(8, 72, 104)),
+    '1,4,5 up to 5; from empty; no valid record in bytes 72 to 135, after entry 1',
+  ],
+  [
+    'a record that ends with the file',
+    one(segmentOf([entry(1, 1, Buffer.alloc(6, 1))], 0)),
+    '1 up to 1; from empty; the WAL does not end in preallocated space',
+  ],
+  ['zeros after the last word', one(segmentOf(run(1, 2), 1026)), '1,2 up to 2; from empty'],
+  [
+    'states around the entries after damage',
+    one(
+      lost(
+        segmentOf([
+          ...run(1, 2),
+          { commit: 1 },
+          entry(3),
+          { commit: 2 },
+          ...run(4, 5),
+          { commit: 3 },
+        ]),
+        '<2.1>',
+        '<4.1>',
+      ),
+    ),
+    '1,3,5 up to 5; from empty; commit 3; no valid record in bytes 72 to 103, after entry 1; no valid record in bytes 184 to 215, after entry 3',
+  ],
+  [
+    'only states after the second damage',
+    one(lost(segmentOf([...run(1, 4), { commit: 1 }, { commit: 2 }]), '<2.1>', '<4.1>')),
+    '1,3 up to 3; from empty; commit 2; the end of the WAL is torn or damaged; no valid record in bytes 72 to 103, after entry 1; no valid record in bytes 136 to 167, after entry 3',
+  ],
+  [
+    'a misplaced write that passes the last entry',
+    one(spliced(run(1, 4), run(3, 6), run(5, 6))),
+    '1,2,3,4,6 up to 6; from empty; no valid record in bytes 168 to 327, after entry 4',
+  ],
+  [
+    'a misplaced write that reaches the next run',
+    one(spliced(run(1, 2), run(3, 5), run(4, 8))),
+    '1,2,5,6,7,8 up to 8; from empty; no valid record in bytes 104 to 231, after entry 2',
+  ],
+  [
+    'a run before a longer one',
+    one(lost(segmentOf(run(1, 8)), '<2.1>', '<4.1>')),
+    '1,3,5,6,7,8 up to 8; from empty; no valid record in bytes 72 to 103, after entry 1; no valid record in bytes 136 to 167, after entry 3',
+  ],
+  [
+    'a skipped entry after the bootstrap',
+    one(segmentOf([addition(1), entry(2), entry(4)])),
+    '1,2,4 up to 4; from empty',
+  ],
+  [
+    'a snapshot beyond the largest index',
+    one(segmentOf([entry(1), { snapshot: 2 ** 53 + 2 }, entry(2)])),
+    '1,2 up to 2; from empty; the record at byte 90 has the wrong type',
+  ],
+  [
+    'a torn first sector',
+    one(segmentOf([long(1)]).fill(0, 0, 512)),
+    ' up to 0; the end of the WAL is torn or damaged; no valid record in bytes 0 to 2067, after entry 0',
+  ],
+  [
+    'zeros before later entries',
+    one(
+      segmentOf([
+        entry(1),
+        { commit: 1 },
+        long(2),
+        { commit: 2 },
+        ...run(3, 4),
+        { commit: 4 },
+      ]).fill(0, 512, 1024),
+    ),
+    '1,3,4 up to 4; from empty; commit 4; no valid record in bytes 96 to 2127, after entry 1',
+  ],
   ['no segment', [], ' up to 0; the WAL is missing'],
   [
     'a bootstrap',

@@ -203,7 +203,7 @@ export class SurvivingLog {
   private add(place: Place): void {
     const last = this.places.at(-1);
     if (this.isAfterDamage && place.term !== last?.term) this.dropFrom(this.commit + 1);
-    if (last !== undefined && place.index <= last.index) this.dropFrom(place.index);
+    this.dropFrom(place.index);
     this.places.push(place);
     this.isAfterDamage = false;
   }

@@ -22,6 +22,7 @@ import {
 } from '../../../test/doubles/salvage-world.js';
 import { fromLatin1 } from '../../base/bytes.js';
 import { recordKey } from '../../lease/lessor.js';
+import { FLAG_BRANCH } from '../../storage/bolt/page.js';
 import { writeChecksumStamp } from '../../storage/bolt/page-checksums.js';
 import { encodeRevision } from '../../storage/revision-key.js';
 import { newAuthUserAddRequest } from '../../wire/gen/etcdserverpb.js';
@@ -59,6 +60,77 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
   const churn = [...PUTS, deleteOf('k3'), putOf('k4', 'new'), putOf('k5', 'new'), compactionOf(15)];
   const compacted = lazySpecimen(churn, OLD);
   testSalvages('a complete WAL and a damaged database', [
+    [
+      'a database without keys is used',
+      lazySpecimen([grantOf(1n)]),
+      intact,
+      { result: 'complete at 1 from the database + 0' },
+    ],
+    [
+      'a lost index does not discard the records',
+      lazySpecimen(two, { ...OLD, applied: two.toReversed() }),
+      (world) => {
+        world.damage('consistent_index', (bytes, at) => bytes.writeUInt8(0xff, at + 16));
+        ofGo(world);
+      },
+      {
+        result: 'incomplete at 6 from the database + 2',
+        damage: ['page N: 1 of its records cannot be decoded (bucket "meta")'],
+        doubts: [
+          'the database and the WAL disagree; the snapshot follows the database',
+          'nothing proves that the WAL has kept its end',
+        ],
+        incompleteBuckets: 'meta',
+        disputed: 'c,a',
+      },
+    ],
+    [
+      'a database with unlocated damage is still a witness',
+      lazySpecimen(PUTS, { ...OLD, stored: PUTS.toReversed() }),
+      unlocated,
+      {
+        result: 'unverified at 13 from an empty database + 14',
+        damage: [
+          'the pages fail their total checksum, and the checksum file cannot tell which',
+          'revision 10 of key "k5" differs from the WAL',
+        ],
+        doubts: ['the database and the WAL disagree; the snapshot follows the WAL'],
+        disputed: 'k13,k12,k11,k10,k9,k8,k7,k6,k4,k3,k2',
+      },
+    ],
+    [
+      'a lost branch',
+      old,
+      (world) =>
+        world.edit(PATHS.dbPath, (bytes) => {
+          for (let at = 0; at < bytes.length; at += PAGE)
+            if (bytes[at + 8] === FLAG_BRANCH) zeroPage(bytes, at);
+        }),
+      {
+        result: 'complete at 13 from an empty database + 14',
+        damage: ['page N: identifies itself as 0 (bucket "key")'],
+      },
+    ],
+    [
+      'a compacted key and a lease are missing beside a wrong value',
+      lazySpecimen([grantOf(1n), ...churn], OLD),
+      async (world) => {
+        await inGo((backend) => {
+          backend.deleteRevision(6, 0, false);
+          backend.delete('lease', recordKey(1n));
+        })(world);
+        world.damage('<9>', garble);
+      },
+      {
+        result: 'unverified at 16 from the database + 0',
+        doubts: [
+          'the database and the WAL disagree; the snapshot follows the database',
+          'the database and the WAL disagree on "\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x01" in bucket lease; the snapshot follows the database',
+        ],
+        differing: 'k6,k9',
+        disputed: 'k6,k9',
+      },
+    ],
     [
       'an entry that cannot be replayed leaves the database',
       lazySpecimen([{ id: 1n }, ...two], { applied: [{ authStatus: {} }, ...two] }),
@@ -146,8 +218,9 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
       }),
       ofGo,
       {
-        result: 'complete at 2 from an empty database + 4',
-        damage: ['revision 2 of key "a" differs from the WAL'],
+        result: 'unverified at 2 from an empty database + 4',
+        doubts: ['the database and the WAL disagree; the snapshot follows the WAL'],
+        disputed: 'a',
       },
     ],
     [
@@ -404,12 +477,14 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
       { result: 'complete at 2 from the database + 0' },
     ],
     [
-      'etcd 3.7 cannot have stored another TTL',
+      'another TTL of etcd 3.7',
       leased,
       inGo(lease({ ttl: 101 })),
       {
-        result: 'complete at 2 from an empty database + 4',
-        damage: ['"\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x01" in bucket lease differs from the WAL'],
+        result: 'unverified at 2 from an empty database + 4',
+        doubts: [
+          'the database and the WAL disagree on "\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x01" in bucket lease; the snapshot follows the WAL',
+        ],
       },
     ],
     [
@@ -567,7 +642,7 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
         doubts: ['the database and the WAL disagree; the snapshot follows the database'],
         hasUnlocatedDamage: true,
         authentication: 'enabled',
-        disputed: 'k3,k4,k5,k6,k7,k8,k9,k10,k11,k12,k13',
+        disputed: 'k3,k4,k6,k7,k8,k9,k10,k11,k12,k13',
       },
     ],
     [

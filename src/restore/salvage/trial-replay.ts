@@ -17,25 +17,30 @@ import { applyEntries, createDatabase, recordsFrom } from './new-database.js';
 import type { RootSurvey } from './root-survey.js';
 import { comparePositions, keyOf, type StoredRecord } from './stored-records.js';
 
-export interface Trial {
+/** Differences in which neither side is proven right. */
+export interface Disagreement {
+  /** Whether the replay had the database's revision, as far as that is known. */
+  readonly hasSameRevision: boolean;
+  /** Records that differ, or that one side lacks although it has not lost that revision. */
+  readonly disputed: readonly KeyAt[];
+  /** Names leases, users, roles, alarms and settings. */
+  readonly settings: readonly string[];
+}
+
+export interface Trial extends Disagreement {
   /** The keys were compared after this entry. */
   readonly index: number;
-  /** Whether the replay had the database's revision there, as far as that is known. */
-  readonly hasSameRevision: boolean;
   /** Whether the replay rejected an entry that an older etcd may have applied. */
   readonly hasRejections: boolean;
-  /** Stored records for which the replay has other bytes. */
-  readonly changed: readonly KeyAt[];
-  /** Records that only one side has, although the other has not lost that revision. */
-  readonly unmatched: readonly KeyAt[];
-  /** Names the leases, users, roles, alarms and settings that differ. */
-  readonly settings: readonly string[];
+  /** Stored records with a key and value that no entry has, so that no version has written them. */
+  readonly wrong: readonly KeyAt[];
 }
 
 /** `history` has made a pass. `open` opens a scratch file. */
 export async function tryReplay(
   { host, log, progress }: DirectorySurvey,
   history: KeyHistory,
+  unlogged: readonly KeyAt[],
   open: () => DiskFile,
 ): Promise<Trial> {
   const { survey, gaps, lastRevision } = history;
@@ -60,14 +65,24 @@ export async function tryReplay(
       await applyUpTo(applied + revision - database.revision);
     const [index, hasSameRevision] = [applied, database.revision === revision];
     const compacted = Math.max(survey.compactRevision, store.compactRevision);
-    const records = compareRecords(history, recordsFrom(backend, 0), compacted);
+    const { changed, unmatched } = compareRecords(history, recordsFrom(backend, 0), compacted);
+    const positions = new Set(unlogged.map(positionText));
+    const isWrong = (record: KeyAt): boolean => positions.has(positionText(record));
+    const disputed = [...changed.filter((record) => !isWrong(record)), ...unmatched];
     await applyUpTo(survey.index ?? 0);
     const before = await differingSettings(survey, backend, passwords);
     // etcd 3.4 does not store the index of an entry that changes only leases or alarms.
     await applyUpTo(log.lastIndex);
     const after = await differingSettings(survey, backend, passwords);
     const settings = before.filter((name) => after.includes(name));
-    return { index, hasSameRevision, hasRejections, ...records, settings };
+    return {
+      index,
+      hasSameRevision,
+      hasRejections,
+      wrong: changed.filter(isWrong),
+      disputed,
+      settings,
+    };
   } finally {
     database.abandon();
   }
@@ -81,7 +96,7 @@ function compareRecords(
   history: KeyHistory,
   replayedRecords: Iterable<StoredRecord>,
   compacted: number,
-): Pick<Trial, 'changed' | 'unmatched'> {
+): Record<'changed' | 'unmatched', KeyAt[]> {
   const stored = readableVersions(history.records('comparing with the replay'), compacted);
   const replayed = readableVersions(replayedRecords, compacted);
   const changed: KeyAt[] = [];
