@@ -67,9 +67,13 @@ async function runBlock(settings: Settings): Promise<void> {
   const startMs = performance.now();
   const report = new Report();
   let [seeds, failures] = [0, 0];
-  const onResult = (seed: number, { counts, failure, reproduction = [] }: SeedResult): void => {
+  const onResult = (
+    seed: number,
+    { counts, excuse, failure, reproduction = [] }: SeedResult,
+  ): void => {
     seeds++;
     report.add(counts);
+    if (excuse !== undefined) console.log(`seed ${seed}: ${excuse}`);
     if (failure === undefined) return;
     failures++;
     const flags = [settings.site && `--site ${settings.site}`, settings.isStrict && '--strict'];

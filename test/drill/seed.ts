@@ -24,6 +24,8 @@ export interface SeedOptions {
 
 export interface SeedResult {
   readonly counts: ReadonlyMap<string, number>;
+  /** The exception or known fault at which the run ended. */
+  readonly excuse?: string;
   readonly failure?: string;
   /** The shortest plan that fails in the same way, and its commands. */
   readonly reproduction?: readonly string[];
@@ -38,7 +40,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
   const counts = new Map(result.counts);
   if (violation === undefined) return { counts };
   const excuse = excuseOf(result, options);
-  if (excuse !== undefined) return { counts: counts.set(excuse, 1) };
+  if (excuse !== undefined) return { counts: counts.set(excuse, 1), excuse };
   const reproduction = await reproduce(plan, result, options);
   return { counts, failure: describeViolation(violation), reproduction };
 }

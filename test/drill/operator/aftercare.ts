@@ -10,7 +10,7 @@ import { type Action, restart, shuffled, start, stop } from './actions.js';
 import { actionsOf, type Diagnosis, marginOf, runDoctor } from './doctor.js';
 import type { Host } from './host.js';
 import { perform, revive } from './operator.js';
-import { matchPeerUrls, promote, replace } from './recipes.js';
+import { continueFrom, matchPeerUrls, promote, replace } from './recipes.js';
 import { isReady } from './supervisor.js';
 import type { World } from './world.js';
 
@@ -90,12 +90,14 @@ async function reviveAll(world: World): Promise<boolean> {
   let hasActed = false;
   for (const host of world.hosts) {
     if (!hasExited(host)) continue;
-    // The supervisor's restart comes first, and shows whether the refusal changes the directory.
-    world.note(`the supervisor restarts ${host.name}`);
     const { run } = host;
-    if (run?.process.exitCode === 0 || run?.wasFull || run?.process.hasFaulted)
-      await revive(world, start(host));
-    else await perform(world, [start(host)]);
+    // A restart must not turn a refusal into a start, so it precedes the advice where it can.
+    const isSpecial = run?.wasFull || run?.process.hasFaulted || run?.flags['auto-repair'];
+    if (isSpecial || run?.process.exitCode === 0) await revive(world, start(host));
+    else {
+      world.note(`the supervisor restarts ${host.name}`);
+      await perform(world, [start(host)]);
+    }
     hasActed ||= !hasExited(host);
   }
   return hasActed;
@@ -119,6 +121,11 @@ async function nextActions(world: World, diagnosis: Diagnosis): Promise<Action[]
   // Doctor has no command if it reaches no member. DISASTER_RECOVERY.md says to start them first.
   const stopped = world.roster.filter(({ isEnabled, isOff }) => !isEnabled && !isOff);
   if (stopped.length > 0) return stopped.map((host) => start(host, { isBackground: true }));
+  // If doctor cannot choose a copy, the manual says to continue from the most recent survivor.
+  const [survivor] = world.voters
+    .filter(({ isOff }) => !isOff)
+    .sort((a, b) => b.directory.data.size - a.directory.data.size);
+  if (isLost && !hasQuorum && survivor) return continueFrom(world, survivor);
   return world.isCareless ? [...matchPeerUrls(world), ...(hasQuorum ? [] : undoJoins(world))] : [];
 }
 

@@ -11,7 +11,14 @@ import {
   type Start,
   stop,
 } from './actions.js';
-import { argumentsOf, type Data, type Flags, type Host, USUAL_FLAGS } from './host.js';
+import {
+  argumentsOf,
+  type Data,
+  type Flags,
+  type Host,
+  NO_JOIN_FLAGS,
+  USUAL_FLAGS,
+} from './host.js';
 import { ROOT_ACCOUNT, type World } from './world.js';
 
 export const BUMP = ['--bump-revision', '1000000000', '--mark-compacted'];
@@ -97,6 +104,17 @@ export function regrow(world: World, hosts: readonly Host[]): Action[] {
     moveAside(host),
     ...(host.release === 'go' ? add(world, host, false) : [join(world, host)]),
   ]);
+}
+
+/** DISASTER_RECOVERY.md, "Continue from one member". */
+export function continueFrom(world: World, host: Host): Action[] {
+  const others = world.roster.filter((one) => one !== host);
+  return [
+    ...world.roster.map(stop),
+    { kind: 'copy-aside', host },
+    start(host, { edit: NO_JOIN_FLAGS, once: { 'force-new-cluster': true } }),
+    ...regrow(world, others),
+  ];
 }
 
 /** Undoes half a change of address or scheme: each member listens where the others expect it. */

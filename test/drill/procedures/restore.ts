@@ -14,11 +14,12 @@ import {
   stop,
 } from '../operator/actions.js';
 import { actionsOf, runDoctor } from '../operator/doctor.js';
-import { type Data, type Flags, type Host, NO_JOIN_FLAGS, USUAL_FLAGS } from '../operator/host.js';
+import { type Data, type Flags, type Host, USUAL_FLAGS } from '../operator/host.js';
 import { perform } from '../operator/operator.js';
 import {
   backupFlag,
   BUMP,
+  continueFrom,
   identityFlags,
   regrow,
   renewBackupUrl,
@@ -125,11 +126,5 @@ export async function forceNewCluster(world: World, random: Prng): Promise<Comma
     const finding = (await runDoctor(world)).findings.find(({ check }) => check === 'recovery');
     if (finding?.commands) return actionsOf(world, finding);
   }
-  const others = world.roster.filter((one) => one !== host);
-  return [
-    ...world.roster.map(stop),
-    { kind: 'copy-aside', host },
-    start(host, { edit: NO_JOIN_FLAGS, once: { 'force-new-cluster': true } }),
-    ...regrow(world, others),
-  ];
+  return continueFrom(world, host);
 }
