@@ -458,6 +458,32 @@ const changed = (changes, options = {}) =>
   const old = { firstIndex: 18, version: '3.6.0' };
   testSalvages('a lost page is rebuilt with', [
     [
+      'a change of access that a later record confirms',
+      then({ authRoleAdd: { name: 'r' } }),
+      lost,
+      {
+        result: 'complete at 21 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 14 to 16)'],
+        repairs: ['rebuilt revisions 13 to 16 from the WAL'],
+      },
+    ],
+    [
+      'a lease that it grants twice',
+      then(
+        putOf('x'),
+        grantOf(2n),
+        { leaseRevoke: { id: 2n } },
+        grantOf(2n),
+        putOf('y', '', { lease: 2n }),
+      ),
+      lost,
+      {
+        result: 'complete at 23 from the database + 0',
+        damage: ['page N: identifies itself as 0 (bucket "key", revisions 14 to 18)'],
+        repairs: ['rebuilt revisions 13 to 18 from the WAL'],
+      },
+    ],
+    [
       'a key that an earlier lost page has',
       lazySpecimen(
         [...numberedPuts(2, 26), putOf('k14', 'again'), ...numberedPuts(28, 34)],
@@ -1015,6 +1041,12 @@ const changed = (changes, options = {}) =>
   const named = [putOf('a'), by('client', putOf('b')), putOf('c'), putOf('lost'), putOf('d')];
   const withName = lazySpecimen(named, { firstIndex: 3, stored: named.slice(0, 3) });
   testSalvages('authentication', [
+    [
+      'may have been enabled where nothing shows the end of the WAL',
+      lazySpecimen(rootOnly),
+      removed(PATHS.dbPath),
+      'there is a root user, and lost data may have enabled authentication; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
+    ],
     [
       'stays enabled',
       enabled,

@@ -61,6 +61,12 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
   const compacted = lazySpecimen(churn, OLD);
   testSalvages('a complete WAL and a damaged database', [
     [
+      'a revision of many changes is compared in full',
+      lazySpecimen([txnOf(...Array.from({ length: 70 }, (_, i) => put(`k${i}`)))], OLD),
+      ofGo,
+      { result: 'complete at 2 from the database + 0' },
+    ],
+    [
       'a database without keys is used',
       lazySpecimen([grantOf(1n)]),
       intact,
@@ -604,6 +610,17 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
     authUserChangePassword: { name: 'nobody', password: 'p'.repeat(length), hashedPassword: '' },
   });
   testSalvages('requests that an older etcd has applied, and etcd 3.7 rejects', [
+    [
+      'the first of two denials is named',
+      lazySpecimen([...setup, denied, denied], { ...OLD, stored: setup }),
+      intact,
+      {
+        result: 'unverified at 2 from the database + 2',
+        doubts: ['the replay rejects entry 12, which etcd 3.6 or older may have applied'],
+        authentication: 'enabled',
+        rejected: 'k3',
+      },
+    ],
     [
       'an undamaged database keeps them',
       accepted,
