@@ -238,10 +238,10 @@ async function withSavedIndex(loggedIndex, prepare) {
   return [lastIndex, hasLogWitness];
 }
 
-test('the checksum file shows how far the WAL had reached, if a meta page is lost', async () => {
+test('the checksum file shows how far the WAL had reached, with or without meta pages', async () => {
   const withoutPages = (count) => (world) =>
     world.edit(PATHS.dbPath, (bytes) => bytes.fill(0, 0, count * PAGE));
-  assert.deepEqual(await withSavedIndex(9, withoutPages(0)), [3, true]);
+  assert.deepEqual(await withSavedIndex(9, withoutPages(0)), [9, true]);
   assert.deepEqual(await withSavedIndex(9, withoutPages(1)), [9, true]);
   assert.deepEqual(await withSavedIndex(1, withoutPages(2)), [3, true]);
   assert.deepEqual(await withSavedIndex(0, withoutPages(2)), [3, false]);
