@@ -171,7 +171,9 @@ function walDirForgotten(situation: Situation): Commands {
     }
     const args = now(action.args).filter((word) => word !== '--wal-dir' && word !== host.walDir);
     if (args[1] === 'restore') world.correction = [moveAside(host), action];
-    return [mark({ ...action, args })];
+    // A refusal that names the flag makes the operator add it.
+    const attempts = [args];
+    return [mark({ ...action, args: () => attempts.pop() ?? now(action.args) })];
   });
 }
 

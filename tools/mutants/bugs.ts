@@ -123,8 +123,9 @@ const MEMBER_BUGS: readonly Bug[] = [
       },
       {
         file: 'src/server/server.ts',
-        find: "this.versions.start(() => {\n      if (this.phase === 'running') this.completeStart(ready);\n    });",
-        replace: 'this.versions.start(() => undefined);\n    ready();',
+        find: "this.versions.start(() => {\n      if (this.phase !== 'running') return;",
+        replace:
+          'ready();\n    this.versions.start(() => {\n      if (this.phase !== undefined) return;',
       },
     ],
     says: /^(a read|an answer)/,

@@ -19,7 +19,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /failed to find database snapshot file/,
-    'the WAL is there, but the database is not; check --data-dir and its mount',
+    'the WAL is there, but the database is not; check --data-dir and its mount. If the database is lost and the other members have a quorum, move the data and WAL directories aside, and start with --join and --join-replace',
   ],
   [
     /has been registered with discovery service/,

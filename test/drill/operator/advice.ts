@@ -7,6 +7,7 @@ import {
   type Command,
   etcdctl,
   moveAside,
+  now,
   sleep,
   type Start,
   start,
@@ -67,7 +68,8 @@ const STARTS: readonly Row<Start>[] = [
       { ...again, edit: { join: String(host.flags.join).replaceAll('http:', 'https:') } },
     ],
   ],
-  [/the WAL is there, but the database is not|the WAL is missing from/, withItsData],
+  [/the WAL is there, but the database is not/, replaceIfQuorum],
+  [/the WAL is missing from/, withItsData],
   [
     /\b(?:remove|drop) (?:the flag )?--([a-z-]+)/i,
     ({ host, match }) => [start(host, { edit: without(match[1]) })],
@@ -92,6 +94,11 @@ const COMMANDS: readonly Row<Command>[] = [
   [/(user|role) name already exists/, () => []],
   [/root user does not exist|user name not found/, () => undefined],
   [/no such file or directory|does not exist|ENOENT/, () => undefined],
+  [
+    /Error: (\S+) was rejected.*accept the damage with --base-snapshot/,
+    ({ again, match }) => [{ ...again, args: [...now(again.args), '--base-snapshot', match[1]] }],
+  ],
+  [/(check|correct) (--data-dir (and|or) )?--wal-dir/, ({ again }) => [again]],
   [/stop the member first/, ({ host, again }) => [stop(host), again]],
   [/not empty|wal-dir ".*" exists/, ({ host, again }) => [stop(host), moveAside(host), again]],
   [
@@ -103,7 +110,7 @@ const COMMANDS: readonly Row<Command>[] = [
 ];
 
 /** What a message must name for the operator to see that the file was the wrong one. */
-const WRONG_FILE = /certificate|sha256|hash|truncated|--wal-dir and|check --data-dir/;
+const WRONG_FILE = /certificate|sha256|hash|truncated|--wal-dir and|check --(data|wal)-dir/;
 
 export function startAdvice(world: World, again: Start, message: string): Advice | undefined {
   const advice = adviceOf([...ANY_PROGRAM, ...STARTS], world, again, message);

@@ -91,5 +91,9 @@ export function causeOf({ stderr }: Process): string {
   const plain = lines.find((line) => !line.startsWith('{'));
   const removal = entries.find(({ error }) => error?.includes('permanently removed'));
   const entry = fatal ?? removal ?? (plain === undefined ? entries.at(-1) : { msg: plain });
-  return [entry?.msg, entry?.error, entry?.hint].filter(Boolean).join(': ') || 'no message';
+  // The message of a failed start repeats the beginning of its error.
+  const headline = entry?.error
+    ? entry.msg?.replace(/^(failed to start|stopping the member): .*/, '$1')
+    : entry?.msg;
+  return [headline, entry?.error, entry?.hint].filter(Boolean).join(': ') || 'no message';
 }

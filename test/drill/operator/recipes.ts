@@ -112,6 +112,7 @@ export function continueFrom(world: World, host: Host): Action[] {
   return [
     ...world.roster.map(stop),
     { kind: 'copy-aside', host },
+    { kind: 'delete', host, path: `${host.dataDir}/member/forced` },
     start(host, { edit: NO_JOIN_FLAGS, once: { 'force-new-cluster': true } }),
     ...regrow(world, others),
   ];
@@ -119,7 +120,7 @@ export function continueFrom(world: World, host: Host): Action[] {
 
 /** Undoes half a change of address or scheme: each member listens where the others expect it. */
 export function matchPeerUrls(world: World): Action[] {
-  // That change follows doctor's advice, and is not the operator's mistake.
+  // That change follows doctor's advice, and must work as it is.
   if (world.facts.has('--certs-dir changed the peer scheme')) return [];
   return world.members.flatMap(({ host, peerUrl }) => {
     const urls = String(host.flags['listen-peer-urls']).split(',');

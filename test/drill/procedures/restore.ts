@@ -123,7 +123,9 @@ export async function forceNewCluster(world: World, random: Prng): Promise<Comma
       lost.map((one) => ({ kind: 'power-off', host: one, steps: Infinity })),
     );
     await world.site.sleep(4000);
-    const finding = (await runDoctor(world)).findings.find(({ check }) => check === 'recovery');
+    const finding = (await runDoctor(world)).findings.find(
+      ({ check, commands }) => check === 'recovery' && commands?.length,
+    );
     if (finding?.commands) return actionsOf(world, finding);
   }
   return continueFrom(world, host);
