@@ -29,7 +29,7 @@ import { compareVoters } from './voter-hashes.js';
 /** How long the other members get to form a quorum, as after a power loss of all of them. */
 export const REPAIR_WAIT_MS = 120_000;
 /** This many transfers, and as many comparisons of hashes, do not count towards that time. */
-const UNTIMED_STEPS = 5;
+const UNTIMED_STEPS = 4;
 const RETRY_MS = 250;
 const REASONS_MAX = 6;
 
@@ -207,7 +207,8 @@ export class Repair {
     this.pending = compareVoters(asking, { clusterId, others, quorum }, (disagreement) => {
       const isFinal = this.hasMismatch && disagreement?.isMismatch === true;
       this.hasMismatch = disagreement?.isMismatch === true;
-      if (++this.comparisons < UNTIMED_STEPS) this.deadlineUs += host.clock.monotonicUs() - startUs;
+      if (++this.comparisons <= UNTIMED_STEPS)
+        this.deadlineUs += host.clock.monotonicUs() - startUs;
       if (disagreement === undefined) this.guarded(next);
       else failed(disagreement.reason, isFinal);
     });
@@ -231,7 +232,7 @@ export class Repair {
     const succeeded = (): void => this.guarded(install);
     const startUs = host.clock.monotonicUs();
     const interrupted: Failed = (reason, isFinal) => {
-      if (++this.fetches < UNTIMED_STEPS) this.deadlineUs += host.clock.monotonicUs() - startUs;
+      if (++this.fetches <= UNTIMED_STEPS) this.deadlineUs += host.clock.monotonicUs() - startUs;
       failed(reason, isFinal);
     };
     this.pending = new DatabaseFetch({ host, log, donor, path, succeeded, failed: interrupted });

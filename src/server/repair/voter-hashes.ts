@@ -58,10 +58,7 @@ export function compareVoters(
 }
 
 /** The hashes are of one revision. Those of different compactions cannot be compared. */
-export function disagreementOf(
-  all: readonly VoterHash[],
-  quorum: number,
-): Disagreement | undefined {
+function disagreementOf(all: readonly VoterHash[], quorum: number): Disagreement | undefined {
   const nameOf = ({ member }: Pick<VoterHash, 'member'>): string => member.name || hex(member.id);
   const known = all.flatMap(({ member, hash }) =>
     typeof hash === 'string' ? [] : { member, ...hash },
