@@ -48,11 +48,12 @@ export function decide(
   { findings, reach }: Findings,
   flags: { readonly autoRepair: boolean },
 ): Decision {
-  const refusal = findings.find(({ kind }) => EFFECTS[kind] === 'refuse');
   const damage = damageOf(findings);
   // Damage can make intact data look incompatible, but a repair needs a usable directory.
-  if (refusal !== undefined && (damage === undefined || refusal.kind !== 'incompatible'))
-    return { kind: 'refuse', reason: refusal.evidence };
+  const refusal = findings.find(
+    ({ kind }) => EFFECTS[kind] === 'refuse' && (damage === undefined || kind !== 'incompatible'),
+  );
+  if (refusal !== undefined) return { kind: 'refuse', reason: refusal.evidence };
   if (damage === undefined)
     return findings.length > 0 ? { kind: 'heal', findings } : { kind: 'start' };
   if (!flags.autoRepair) return { kind: 'refuse', reason: damage.detail, damage };
