@@ -1,0 +1,105 @@
+// When --force-new-cluster takes effect, is ignored or is refused.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  assertOutcome,
+  CLUSTER_ID,
+  diskError,
+  memberList,
+  membersOf,
+  PATHS,
+  ScriptedPeers,
+  urlOf,
+} from '../../../test/doubles/scripted-peers.js';
+import { decideForce, recordForceFlag } from './force-guard.js';
+
+const MARKER = '/data/member/forced';
+const MOVED = { advertisePeerUrls: [urlOf(9)] };
+
+const quorum = (members = '1 2 3', { delayMs = 1, clusterId = CLUSTER_ID } = {}) => ({
+  '/downgrade/enabled': { body: 'false', delayMs },
+  '/members': memberList(members, clusterId),
+});
+const NO_QUORUM = { ...quorum(), '/downgrade/enabled': { status: 500 } };
+
+function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false }) {
+  const world = new ScriptedPeers(peers, options);
+  if (isMarked) world.write(MARKER, '');
+  const forced = { paths: PATHS, clusterId: CLUSTER_ID, localId: 1n, members: membersOf(members) };
+  return { world, pending: decideForce(world.ports, forced, world.done) };
+}
+
+function assertDecisions(rows) {
+  for (const [name, situation, expected] of rows) {
+    const { kind, reason = '' } = start(situation).world.result();
+    assertOutcome(`${kind} ${reason}`.trim(), expected, name);
+  }
+}
+
+test('the marker and the address decide before any peer does', () => {
+  const peers = { 2: quorum() };
+  assertDecisions([
+    ['single member', { members: '1' }, 'force'],
+    ['single member, marked', { members: '1', isMarked: true }, 'force'],
+    ['single member, marked and moved', { members: '1', isMarked: true, options: MOVED }, 'force'],
+    ['marked', { isMarked: true }, /^ignore .*earlier start.*delete \/data\/member\/forced/],
+    ['marked, one other member', { members: '1 2', isMarked: true }, /^ignore .*earlier start/],
+    ['marked, one learner', { members: '1 2l', isMarked: true }, /^ignore .*earlier start/],
+    ['marked copy', { isMarked: true, options: MOVED }, /^refuse .*earlier start/],
+    ['marked, not a member', { members: '2 3', isMarked: true }, /^refuse .*earlier start/],
+    ['copy of a running cluster', { options: MOVED, peers }, 'force'],
+  ]);
+});
+
+test('only a peer of this cluster that serves a linearizable read prevents the force', () => {
+  const IGNORED = /^ignore .*have a quorum/;
+  assertDecisions(
+    [
+      ['all are down', {}, 'force'],
+      ['no quorum', { 2: NO_QUORUM, 3: NO_QUORUM }, 'force'],
+      ['the first has a quorum', { 2: quorum() }, IGNORED],
+      ['the last has a quorum', { 2: NO_QUORUM, 3: quorum() }, IGNORED],
+      ['both have a quorum', { 2: quorum(), 3: quorum() }, IGNORED],
+      ['the other one hangs', { 2: quorum('1 2 3', { delayMs: 9000 }), 3: quorum() }, IGNORED],
+      ['after three elections', { 3: quorum('1 2 3', { delayMs: 3000 }) }, IGNORED],
+      ['too late', { 3: quorum('1 2 3', { delayMs: 3001 }) }, 'force'],
+      ['only its own address responds', { 1: quorum() }, 'force'],
+      ['another cluster', { 2: quorum('1 2 3', { clusterId: 7n }) }, 'force'],
+      ['no member list', { 2: { ...quorum(), '/members': undefined } }, 'force'],
+      ['continued without it', { 2: quorum('2 10u') }, /^refuse .*split.* on n2, a\. /],
+    ].map(([name, peers, expected]) => [name, { peers }, expected]),
+  );
+});
+
+test('a cancelled decision leaves no request behind', () => {
+  for (const delayMs of [0, 1]) {
+    const { world, pending } = start({ peers: { 2: quorum(), 3: quorum() } });
+    world.assertCancels(pending, delayMs);
+  }
+});
+
+test('the marker exists exactly if the last start had the flag', () => {
+  for (const [before, isSet, after] of [
+    [undefined, false, undefined],
+    [undefined, true, /delete this file/],
+    ['kept', true, 'kept'],
+    ['kept', false, undefined],
+  ]) {
+    const world = new ScriptedPeers();
+    world.disk.makeDirectory(PATHS.memberDir);
+    if (before) world.write(MARKER, before);
+    recordForceFlag(world.disk, world.ports.log, PATHS, isSet);
+    assertOutcome(world.read(MARKER), after, [before, isSet]);
+    assert.deepEqual(world.lines, []);
+  }
+});
+
+test('a disk error while recording is logged, and a bug is thrown', () => {
+  const { ports, lines } = new ScriptedPeers();
+  const record = (error) =>
+    recordForceFlag({ stat: () => assert.fail(error) }, ports.log, PATHS, true);
+  record(diskError());
+  assert.match(lines.join(), /failed to record/);
+  assert.throws(() => record(new TypeError('bug')), TypeError);
+});

@@ -1,0 +1,158 @@
+// Member 1 of a cluster for the tests of boot and origin, on virtual time with a disk and a network in
+// memory. A test scripts what each peer responds on its peer port, and reads the decisions.
+
+import assert from 'node:assert/strict';
+import { fromLatin1, utf8 } from '../../src/base/bytes.js';
+import { loggerTo } from '../../src/base/log.js';
+import { memberJson } from '../../src/cluster/member-record.js';
+import { Membership } from '../../src/cluster/membership.js';
+import { MEMBER_DEFAULTS } from '../../src/config/member-options.js';
+import { DiskError } from '../../src/host/host.js';
+import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { dataDirPaths } from '../../src/storage/datadir.js';
+import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+
+export const CLUSTER_ID = 0xc1n;
+export const PATHS = dataDirPaths({ dataDir: '/data', walDir: '' });
+export const urlOf = (id) => `http://10.0.0.${id}:2380`;
+
+/** As in `1 2u 3l`. Flags: `l` learner, `u` unstarted, `r` restored (a name, but no client URLs). */
+export function membersOf(text) {
+  return [...text.matchAll(/(\d+)([a-z]*)/g)].map(([, id, flags]) => ({
+    id: BigInt(id),
+    peerUrls: [urlOf(id)],
+    isLearner: flags.includes('l'),
+    name: flags.includes('u') ? '' : `n${id}`,
+    clientUrls: /[ur]/.test(flags) ? [] : [`http://10.0.0.${id}:2379`],
+  }));
+}
+
+export function membershipOf(text, removedIds = []) {
+  const rows = new Map();
+  const store = {
+    get: (bucket, key) => rows.get(`${bucket}/${key}`),
+    put: (bucket, key, value) => rows.set(`${bucket}/${key}`, value),
+    delete: (bucket, key) => rows.delete(`${bucket}/${key}`),
+    scan: () => undefined,
+  };
+  const membership = new Membership({ store, clusterId: CLUSTER_ID, localId: 1n, learnersMax: 1 });
+  membership.replaceMembers(membersOf(text), removedIds);
+  return membership;
+}
+
+/** The response to GET /members. */
+export function memberList(members, clusterId = CLUSTER_ID) {
+  const list = typeof members === 'string' ? membersOf(members) : members;
+  return { body: `[${list.map(memberJson)}]`, clusterId: clusterId.toString(16) };
+}
+
+export const versions = (etcdcluster = '3.7.0', etcdserver = '3.7.0') => ({
+  body: JSON.stringify({ etcdserver, etcdcluster }),
+});
+
+export const diskError = () => new DiskError('EIO', 'write', '/data');
+
+/** Records the writing calls that make a change durable, as `method path`. */
+export function recordDiskCalls(disk) {
+  const calls = [];
+  for (const method of ['renameNow', 'removeNow', 'syncDirectoryNow']) {
+    const original = disk[method].bind(disk);
+    disk[method] = (...paths) => {
+      calls.push([method, ...paths].join(' '));
+      original(...paths);
+    };
+  }
+  return calls;
+}
+
+/** An expectation is a pattern for a message, or the exact value. */
+export function assertOutcome(actual, expected, row) {
+  if (expected instanceof RegExp) assert.match(String(actual), expected, `${row}: ${actual}`);
+  else assert.deepEqual(actual, expected, `${row}: ${String(actual?.reason ?? actual)}`);
+}
+
+export class ScriptedPeers {
+  /** `id path` of each request. */
+  asked = [];
+  lines = [];
+  /** Each call of `done`. */
+  results = [];
+  done = (result) => void this.results.push(result);
+
+  /**
+   * `peers[id][path]` is `{ status, body, clusterId, delayMs }` or a function that returns it. Without
+   * one, the connection is refused. A response takes 1 ms, unless `delayMs` is set.
+   */
+  constructor(peers = {}, options = {}) {
+    const machine = new MemberOnVirtualTime();
+    const { time, disk } = machine;
+    const host = { ...machine.host(), network: new MemoryNetwork(time) };
+    const log = loggerTo((level, message) => {
+      if (level === 'warn' || level === 'error') this.lines.push(message);
+    });
+    const member = {
+      ...MEMBER_DEFAULTS,
+      ...{ name: 'n1', dataDir: PATHS.dataDir, advertisePeerUrls: [urlOf(1)] },
+      ...options,
+    };
+    const askPeer = (question, done) => this.respond(question, done);
+    const ports = { host, log, member, askPeer, paths: PATHS };
+    Object.assign(this, { peers, time, disk, host, ports });
+  }
+
+  get nowMs() {
+    return this.time.monotonicUs() / 1000;
+  }
+
+  /** Runs until `done` is called. Afterwards nothing may be pending. */
+  result() {
+    this.time.runUntil(() => this.results.length > 0 || this.nowMs > 60_000);
+    this.assertIdle();
+    assert.equal(this.results.length, 1, 'done is called once');
+    return this.results.pop();
+  }
+
+  assertIdle() {
+    const { nowMs } = this;
+    this.time.runUntil(() => this.nowMs > nowMs);
+    assert.equal(this.nowMs, nowMs, 'a timer or a request is still pending');
+  }
+
+  /** Cancels `pending` after `delayMs`. Nothing may happen from then on. */
+  assertCancels(pending, delayMs) {
+    if (delayMs !== undefined) this.time.advance(delayMs);
+    pending.cancel();
+    this.assertIdle();
+    assert.deepEqual(this.results, []);
+  }
+
+  write(path, text) {
+    this.disk.makeDirectory(path.slice(0, path.lastIndexOf('/')));
+    const file = this.disk.open(path, { mode: 'create' });
+    file.truncateNow(0);
+    file.writeNow(fromLatin1(text), 0);
+    file.close();
+  }
+
+  read(path) {
+    if (this.disk.stat(path) === undefined) return undefined;
+    const file = this.disk.open(path, { mode: 'read' });
+    const bytes = Buffer.alloc(file.sizeBytes());
+    file.readAt(bytes, 0);
+    file.close();
+    return bytes.toString('latin1');
+  }
+
+  private respond(question, done) {
+    const { url, path, timeoutMs } = question;
+    const id = /(\d+):\d+$/.exec(url)[1];
+    this.asked.push(`${id} ${path}`);
+    const route = this.peers[id]?.[path];
+    const response = typeof route === 'function' ? route(question) : route;
+    if (response === undefined) return this.time.after(1, () => done(undefined, 'refused'));
+    const { status = 200, body = '', clusterId, delayMs = 1 } = response;
+    if (delayMs > timeoutMs) return this.time.after(timeoutMs, () => done(undefined, 'timeout'));
+    const header = (name) => (name === 'x-etcd-cluster-id' ? clusterId : undefined);
+    return this.time.after(delayMs, () => done({ status, header, body: utf8(body) }));
+  }
+}
