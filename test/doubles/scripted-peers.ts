@@ -9,6 +9,7 @@ import { Membership } from '../../src/cluster/membership.js';
 import { MEMBER_DEFAULTS } from '../../src/config/member-options.js';
 import { DiskError } from '../../src/host/host.js';
 import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { reportText } from '../../src/server/origin/peer-report.js';
 import { dataDirPaths } from '../../src/storage/datadir.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
@@ -134,10 +135,11 @@ export class ScriptedPeers {
     file.close();
   }
 
+  /** At most 64 KiB: after its few pages, a database has 16 MiB of zeros. */
   read(path) {
     if (this.disk.stat(path) === undefined) return undefined;
     const file = this.disk.open(path, { mode: 'read' });
-    const bytes = Buffer.alloc(file.sizeBytes());
+    const bytes = Buffer.alloc(Math.min(file.sizeBytes(), 65_536));
     file.readAt(bytes, 0);
     file.close();
     return bytes.toString('latin1');
@@ -155,4 +157,33 @@ export class ScriptedPeers {
     const header = (name) => (name === 'x-etcd-cluster-id' ? clusterId : undefined);
     return this.time.after(delayMs, () => done({ status, header, body: utf8(body) }));
   }
+}
+
+/** The origin of a member that was restored at revision 10. */
+export function originOf(peers = {}, fields = {}) {
+  return {
+    revision: 10,
+    compactRevision: 4,
+    digest: 'd',
+    hash: 77,
+    nonce: 'own',
+    peers,
+    ...fields,
+  };
+}
+
+/** A peer that reports `origin`. Without one, it was never restored. */
+export function restoredPeer(members, origin, { clusterId = CLUSTER_ID, delayMs = 1 } = {}) {
+  const body = reportText(clusterId, { members: membersOf(members), origin, hasLog: true });
+  return { '/members/origin': { body, delayMs } };
+}
+
+/** Go etcd, which reports only its members and its hash. */
+export function goPeer(members, { revision = 10, hash = 77, compactRevision = 4 } = {}) {
+  const body = JSON.stringify({ header: { revision }, hash, compact_revision: compactRevision });
+  return {
+    '/members/origin': { status: 404 },
+    '/members': memberList(members),
+    '/members/hashkv': { body },
+  };
 }

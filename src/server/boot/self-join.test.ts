@@ -13,6 +13,7 @@ import {
 import { Errors } from '../../base/errors.js';
 import { selfJoin } from './self-join.js';
 
+const START_MS = 5000;
 const UP = { '/version': versions() };
 const REPLACE = { replaces: true };
 const REPLICA = { readReplica: {} };
@@ -63,6 +64,7 @@ function start(members, settings = {}) {
   };
   // Only a repair keeps its calls in the ports. --join has them from the client API.
   const ports = { ...world.ports, startedAs, membershipCalls };
+  world.time.advance(START_MS);
   const pending = selfJoin(ports, { endpoints: ['e'], replaces, timeoutMs }, world.done);
   if (!settings.isRepair) ports.membershipCalls = undefined;
   return { world, cluster, pending };
@@ -209,7 +211,8 @@ test('--join-timeout bounds the calls and the retries, and a reason is logged on
     const { world, cluster } = start('2 3', { fails: { list: 'timeout' }, timeoutMs });
     world.result();
     assert.equal(cluster.timeouts[0], callMs);
-    assert.ok(world.nowMs >= timeoutMs && world.nowMs < timeoutMs + 503, `${world.nowMs}`);
+    const tookMs = world.nowMs - START_MS;
+    assert.ok(tookMs >= timeoutMs && tookMs < timeoutMs + 503, `${tookMs}`);
     assert.ok(cluster.timeouts.length <= 2 * (timeoutMs / 250 + 2));
     assert.equal(world.lines.length, timeoutMs > 2 ? 1 : 0);
   }

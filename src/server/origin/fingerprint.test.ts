@@ -1,0 +1,117 @@
+// Which differences between two databases change their fingerprints.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  MemberOnVirtualTime,
+  startedMember,
+} from '../../../test/harness/virtual/member-on-virtual-time.js';
+import { utf8 } from '../../base/bytes.js';
+import {
+  encodeDeleteRangeRequest,
+  encodeTxnRequest,
+  newDeleteRangeRequest,
+} from '../../wire/gen/etcdserverpb.js';
+import { encodeLease } from '../../wire/gen/leasepb.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
+import { put, txn } from '../../../test/doubles/mvcc-requests.js';
+import { PATHS } from '../../../test/doubles/scripted-peers.js';
+import { silentLogger } from '../../base/log.js';
+import { examine } from '../examination/examine.js';
+import { takeFingerprint } from './fingerprint.js';
+
+const OPTIONS = { walSegmentBytes: 32_768, pageCacheBytes: 65_536, valueCacheBytes: 65_536 };
+
+/** Steps: `k=v` puts, `-k` deletes, `#N` compacts, and `*N` puts N keys in one revision. */
+function databaseAfter(steps) {
+  const member = startedMember(OPTIONS);
+  for (const step of steps.split(' ').filter(Boolean)) {
+    const rest = step.slice(1);
+    if (step[0] === '#') member.compact(Number(rest));
+    else if (step[0] === '-')
+      member.write(
+        RequestKind.deleteRange,
+        encodeDeleteRangeRequest(newDeleteRangeRequest({ key: rest })),
+      );
+    else if (step[0] === '*') {
+      const puts = Array.from({ length: Number(rest) }, (_, i) => put(`k${i}`));
+      member.write(RequestKind.txn, encodeTxnRequest(txn(puts)));
+    } else member.put(...step.split('='));
+  }
+  member.time.advance(100);
+  const hash = member.hash();
+  member.stop();
+  const restarted = new MemberOnVirtualTime(OPTIONS, member);
+  const ports = { host: restarted.host(), log: silentLogger, paths: PATHS, member: OPTIONS };
+  const database = { logger: silentLogger, cacheBytes: 65_536, onFatal: assert.fail };
+  const results = [];
+  examine({ ...ports, database }, 'checkpoint', ({ opened }) => results.push(opened));
+  restarted.runUntil(() => results.length > 0);
+  return { opened: results[0], hash };
+}
+
+function fingerprintOf(opened, isBudgetSpent = false) {
+  const results = [];
+  let slices = 1;
+  const start = (_priority, step) => {
+    while (step(() => isBudgetSpent) === 'again') assert.ok(slices++ < 100);
+  };
+  takeFingerprint({ start }, opened, (fingerprint) => results.push(fingerprint));
+  assert.equal(results.length, 1);
+  return { fingerprint: results[0], slices };
+}
+
+test('the digest depends on the current keys only, and the hash is that of HashKV', () => {
+  const digests = new Map();
+  for (const [steps, data, revision, compactRevision, hasKeys] of [
+    ['', 'none', 1, -1, false],
+    ['a=1 -a', 'none', 3, -1, false],
+    ['a=1 -a #3', 'none', 3, 3, false],
+    ['a=1 a=2 b=1 -b', 'a=2', 5, -1, true],
+    ['a=0 a=2 b=2 -b #4', 'a=2', 5, 4, true],
+    ['a=1 a=3 b=1 -b', 'a=3', 5, -1, true],
+  ]) {
+    const { opened, hash } = databaseAfter(steps);
+    const { digest, ...rest } = fingerprintOf(opened).fingerprint;
+    assert.deepEqual(rest, { revision, compactRevision, hash: hasKeys ? hash : undefined }, steps);
+    assert.equal(digests.get(digest) ?? data, data, steps);
+    digests.set(digest, data);
+  }
+  assert.equal(digests.size, 3);
+});
+
+test('a pass in slices of 64 records has the same result', () => {
+  const { opened, hash } = databaseAfter('*100 *28 a=1');
+  const whole = fingerprintOf(opened);
+  assert.deepEqual([whole.slices, whole.fingerprint.hash], [1, hash]);
+  assert.deepEqual(fingerprintOf(opened, true), { ...whole, slices: 3 });
+  const finishes = [false, true];
+  opened.records.finishSome = () => finishes.shift();
+  assert.deepEqual(fingerprintOf(opened), { ...whole, slices: 2 });
+});
+
+test('leases, alarms, users and roles count, but not the time that a lease has left', () => {
+  const lease = (ttl, remainingTtl) => encodeLease({ id: 1n, ttl, remainingTtl });
+  const digestOf = (...rows) => {
+    const backend = {
+      get: () => undefined,
+      scanRevisions: () => undefined,
+      scan: (name, _from, _to, visit) =>
+        rows.filter(([bucket]) => bucket === name).every(([, key, value]) => visit(key, value)),
+    };
+    return fingerprintOf({ backend, records: { newestMain: 1, finishSome: () => true } })
+      .fingerprint.digest;
+  };
+  const row = (bucket, key = 'k', value = 'v') => [bucket, key, utf8(value)];
+  const digests = [
+    ...[digestOf(), digestOf(['lease', 'k', lease(5, 0)]), digestOf(['lease', 'k', lease(6, 0)])],
+    ...['alarm', 'authUsers', 'authRoles', 'auth'].map((bucket) => digestOf(row(bucket))),
+    ...[
+      digestOf(row('auth', 'l')),
+      digestOf(row('auth', 'k', 'w')),
+      digestOf(row('auth'), row('auth', 'l')),
+    ],
+  ];
+  assert.equal(new Set(digests).size, digests.length);
+  assert.equal(digestOf(['lease', 'k', lease(5, 3)]), digests[1]);
+});
