@@ -8,6 +8,7 @@ import {
   memberList,
   membersOf,
   PATHS,
+  recordDiskCalls,
   ScriptedPeers,
   urlOf,
   versions,
@@ -53,7 +54,7 @@ class Machine extends ScriptedPeers {
 
   begin(options = {}) {
     const member = { ...this.ports.member, ...options };
-    const ports = { ...this.ports, member, metrics: newMemberMetrics(), onFatal: assert.fail };
+    const ports = { ...this.ports, member, metrics: newMemberMetrics(), onFatal: this.done };
     return boot(ports, (refusal, booted) => this.done(refusal ?? booted));
   }
 
@@ -114,7 +115,20 @@ test('an empty directory gets a log only once the member knows its cluster', () 
   assert.equal(summaryOf(booted), 'new, 3 of 3 committed, 3 expected');
   assert.equal(booted.snapshotIndex, 0);
   assert.ok(booted.v2Store);
-  assert.equal(new Machine().boot({ walDir: '/wal/a' }).paths.walDir, '/wal/a');
+  const unused = new Machine(undefined, without(machine.files(), '/wal/'));
+  assert.equal(summaryOf(unused.boot()), summaryOf(booted));
+});
+
+test('a new log is renamed into place, but nothing next to --wal-dir is touched', () => {
+  for (const walDir of [undefined, '/wal/a']) {
+    const machine = new Machine();
+    const calls = recordDiskCalls(machine.disk);
+    const { paths } = machine.boot({ walDir });
+    const isRenamed = calls.some(
+      (call) => /^rename/.test(call) && call.endsWith(` ${paths.walDir}`),
+    );
+    assert.equal(isRenamed, walDir === undefined);
+  }
 });
 
 test('an interrupted first start continues only with the same identity', () => {
@@ -226,6 +240,14 @@ test('a restored member is compared with its peers, also if the force flag is ig
     return machine;
   };
   assert.equal(machineAmong('a').boot().restoreCheck.origin.nonce, 'n');
+  const running = machineAmong('b');
+  running.peers[3] = undefined;
+  const pending = running.begin();
+  running.time.advance(1000);
+  pending.cancel();
+  running.asked.length = 0;
+  running.time.advance(1000);
+  assert.ok(running.asked.length > 0, 'the check belongs to the booted member');
   for (const options of [{}, FORCE])
     assert.match(machineAmong('b').refusal(options).message, /restored from other data/);
 });
@@ -362,4 +384,31 @@ test('after a snapshot, the log continues there and reads older entries from the
   );
   machine.time.advance(10);
   assert.equal(loaded[0].index, raft.firstIndex);
+
+  for (const path of Object.keys(machine.files(PATHS.walDir)))
+    machine.write(path, '\0'.repeat(16_384));
+  raftLog.options.readOlder(raft.firstIndex, raft.lastIndex + 1, assert.fail);
+  machine.time.advance(10);
+  assert.equal(machine.results[1].constructor.name, 'DataDamage');
+});
+
+test('a log without a commit is a first start only if the database has applied nothing', () => {
+  const machine = new Machine().serve();
+  machine.begin();
+  machine.time.advance(10);
+  const { wal, backend, raft } = machine.results.pop();
+  const hardState = { ...raft.hardState(), term: 2, commit: 0 };
+  wal.append({ entries: [], hardState }, () => wal.close(() => backend.abandon()));
+  machine.time.advance(10);
+  const files = machine.files();
+  assert.match(summaryOf(new Machine([1], files).boot()), /^restart/);
+  assert.match(new Machine([1], without(files, '/snap/')).refusal().message, /different flags/);
+});
+
+test('cancelling a finished boot leaves the database to the member', () => {
+  const machine = new Machine([1]);
+  const pending = machine.begin();
+  machine.time.advance(10);
+  pending.cancel();
+  assert.throws(() => machine.assertUnlocked(), /still locked/);
 });

@@ -10,6 +10,7 @@ import {
   versions,
 } from '../../../test/doubles/scripted-peers.js';
 import { DiscoveryService } from '../../../test/doubles/discovery-service.js';
+import { ClientAndMember } from '../../../test/harness/virtual/client-and-member.js';
 import { hex } from '../../base/units.js';
 import { foundingMembers } from '../../cluster/founding.js';
 import { clusterIdOf } from '../../cluster/identity.js';
@@ -166,5 +167,24 @@ test('a cancelled bootstrap leaves no request behind', () => {
       const { world, pending } = start({ 2: { '/members': memberList('2') } }, options);
       world.assertCancels(pending, delayMs);
     }
+  }
+});
+
+test('a v3 discovery service may already list the member, and each peer is asked once', () => {
+  const service = new ClientAndMember();
+  const discovery = {
+    ...DiscoveryService.OPTIONS,
+    isUrl: false,
+    token: 't',
+    endpoints: ['127.0.0.1:2379'],
+  };
+  const world = new ScriptedPeers({}, { discovery });
+  service.put('/_etcd/registry/t/_config/size', '2');
+  service.put('/_etcd/registry/t/members/2', `n2=${urlOf(2)}`);
+  for (const starts of [1, 2]) {
+    bootstrap({ ...world.ports, host: service.host }, world.done);
+    service.time.advance(100);
+    assert.equal(summaryOf(world.result()), 'new n1 n2');
+    assert.equal(world.asked.length, starts);
   }
 });

@@ -6,6 +6,10 @@ import { versionText } from '../../base/version.js';
 import {
   encodeInternalRaftRequest,
   type InternalRaftRequest,
+  AlarmType,
+  CompareTarget,
+  newAlarmRequest,
+  newCompare,
   newDowngradeVersionTestRequest,
   newInternalRaftRequest,
   newLeaseCheckpointRequest,
@@ -39,6 +43,22 @@ test('the newest thing in a log decides', () => {
     ['a checkpoint among puts', [put, checkpoint(), put], '3.4.0'],
     ['a member', [newEntry({ type: EntryType.confChange })], '3.0.0'],
     ['a trial', [request({ downgradeVersionTest: trial('3.6.0') }), put], '3.6.0'],
+    ['a trial of a later version', [request({ downgradeVersionTest: trial('3.9.0') })], '3.9.0'],
+    ['a put with an explicit type', [{ ...put, type: EntryType.normal }], '3.0.0'],
+    ['empty data', [newEntry({ data: new Uint8Array(0) })], undefined],
+    ['a v2 request', [newEntry({ data: Buffer.from('\x08\x01\x12\x03PUT') })], undefined],
+    ['a joint change', [newEntry({ type: EntryType.confChangeV2 })], '3.4.0'],
+    ['a space alarm', [request({ alarm: newAlarmRequest({ alarm: AlarmType.nospace }) })], '3.0.0'],
+    [
+      'a corruption alarm',
+      [request({ alarm: newAlarmRequest({ alarm: AlarmType.corrupt }) })],
+      '3.3.0',
+    ],
+    [
+      'a comparison of a lease',
+      [request({ txn: newTxnRequest({ compare: [newCompare({ target: CompareTarget.lease })] }) })],
+      '3.3.0',
+    ],
   ];
   for (const [name, entries, expected] of rows) {
     const version = logVersion(entries);

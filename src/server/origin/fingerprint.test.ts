@@ -115,3 +115,22 @@ test('leases, alarms, users and roles count, but not the time that a lease has l
   assert.equal(new Set(digests).size, digests.length);
   assert.equal(digestOf(['lease', 'k', lease(5, 3)]), digests[1]);
 });
+
+test('a compaction counts as soon as it is scheduled', () => {
+  const revisionBytes = (main) =>
+    Buffer.from(`${'\0'.repeat(7)}${String.fromCharCode(main)}_${'\0'.repeat(8)}`);
+  for (const meta of [
+    { scheduledCompactRev: 7 },
+    { finishedCompactRev: 7 },
+    { scheduledCompactRev: 7, finishedCompactRev: 3 },
+  ]) {
+    const nothing = () => undefined;
+    const get = (_bucket, key) => meta[key] && revisionBytes(meta[key]);
+    const backend = { get, scan: nothing, scanRevisions: nothing };
+    const { fingerprint } = fingerprintOf({
+      backend,
+      records: { newestMain: 5, finishSome: () => true },
+    });
+    assert.deepEqual([fingerprint.compactRevision, fingerprint.revision], [7, 7]);
+  }
+});

@@ -205,7 +205,7 @@ test('the pauses double up to a limit, and a slow peer that differs gets more re
   for (const [response, expected] of [
     [undefined, [0, 26, 77, 178, 379, 780, 1181]],
     [{ status: 500, delayMs: 200 }, [0, 225, 475, 775, 1175]],
-    [other(200)['/members/origin'], [0, 1000]],
+    [other(200)['/members/origin'], [0, 1000, 2000]],
   ]) {
     const times = [];
     const respond = () => {
@@ -213,7 +213,7 @@ test('the pauses double up to a limit, and a slow peer that differs gets more re
       return response;
     };
     const world = new Restored('1 2 3', { 2: { '/members/origin': respond } });
-    world.after(1200);
+    world.after(expected.at(-1));
     assert.deepEqual(times, expected);
   }
   for (const [delayMs, blocked] of [
@@ -251,4 +251,11 @@ test('a stopped check leaves no timer or request behind', () => {
   }
   const decided = new Restored('1 2', { 2: equal() });
   assert.equal(decided.result(), 'start at 1');
+});
+
+test('a sender that the log does not know stays blocked, also without an equal majority', () => {
+  const world = new Restored('1 2 3').attach();
+  world.check.blocks(9n);
+  world.after(30).check.onLeader();
+  assert.deepEqual([world.check.blocks(9n), world.stored()[9]], [true, 'blocked']);
 });
