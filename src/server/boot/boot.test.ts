@@ -128,6 +128,7 @@ test('a new log is renamed into place, but nothing next to --wal-dir is touched'
       (call) => /^rename/.test(call) && call.endsWith(` ${paths.walDir}`),
     );
     assert.equal(isRenamed, walDir === undefined);
+    assert.equal(paths.walDir, walDir ?? PATHS.walDir);
   }
 });
 
@@ -195,6 +196,9 @@ test('verdicts refuse the start, ask for a repair or are removed', () => {
   const healed = machineWith('damaged database: page 4: checksum mismatch');
   assert.match(summaryOf(healed.boot()), /^restart/);
   assert.equal(healed.read(VERDICT), undefined);
+  const rebuilt = machineWith('damaged database: page 4: checksum mismatch');
+  rebuilt.disk.removeNow(PATHS.dbPath);
+  assert.match(summaryOf(rebuilt.boot()), /^restart/);
 });
 
 test('--force-new-cluster acts, is ignored or refuses, and a start records the flag', () => {
@@ -411,4 +415,29 @@ test('cancelling a finished boot leaves the database to the member', () => {
   machine.time.advance(10);
   pending.cancel();
   assert.throws(() => machine.assertUnlocked(), /still locked/);
+});
+
+test('entries beyond the memory limit stay in the WAL, and Raft still knows their terms', () => {
+  const machine = new Machine([1], new Machine([1]).serve({}, 9).files());
+  const { raft, raftLog } = machine.boot({ raftLogBytes: 1 });
+  assert.ok(raftLog.residentFirstIndex() > 2);
+  assert.deepEqual([raft.firstIndex, raft.termAt(1), raft.termAt(2)], [1, 1, 2]);
+});
+
+test('a v2 store that is in use corrects the members in the database', () => {
+  const first = new Machine().serve();
+  first.begin();
+  first.time.advance(10);
+  const { wal, backend, raft } = first.results.pop();
+  const data = Buffer.from('\x08\x01\x12\x03PUT\x1a\x04/1/k');
+  const entries = [{ type: 0, term: 1, index: 4, data }];
+  const hardState = { ...raft.hardState(), commit: 4 };
+  wal.append({ entries, hardState }, () => wal.close(() => backend.abandon()));
+  first.time.advance(10);
+  const options = { servesV2: true, pageChecksums: false };
+  const files = first.serve(options).files();
+  const database = files[PATHS.dbPath].replaceAll(urlOf(3), urlOf(9));
+  const machine = new Machine([1], { ...files, [PATHS.dbPath]: database });
+  assert.match(summaryOf(machine.boot(options)), /^restart/);
+  assert.match(machine.lines.join(), /corrected the membership/);
 });
