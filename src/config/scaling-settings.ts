@@ -31,7 +31,7 @@ function joinError(read: OptionReader): string | undefined {
   ).find((name) => read.isGiven(name) && read.text(name) !== '');
   if (conflict !== undefined) return `--join cannot be combined with --${conflict}`;
   if (read.boolean('force-new-cluster'))
-    return '--join cannot be combined with --force-new-cluster';
+    return '--join cannot be combined with --force-new-cluster; to join, remove --force-new-cluster';
   const invalid = read.list('join').find((text) => parseEndpoint(text, undefined) === undefined);
   if (invalid !== undefined) return `--join has an invalid endpoint: ${JSON.stringify(invalid)}`;
   if (!read.isGiven('initial-advertise-peer-urls')) {

@@ -244,7 +244,7 @@ test('an unreadable sector is damage, and any other failure makes the directory 
   ]) {
     const stage = new Stage();
     prepare(stage);
-    assert.deepEqual(stage.run().findings.map(textOf), [expected]);
+    assert.equal(stage.summary(), expected);
   }
   const stage = new Stage();
   stage.failOn('stat', /data/, new TypeError('bug'));

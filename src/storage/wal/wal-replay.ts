@@ -18,7 +18,7 @@
 import { RAFT_ENTRY_OVERHEAD_BYTES, RAFT_LOG_BYTES_MAX } from '../../base/limits.js';
 import { type Logger, silentLogger } from '../../base/log.js';
 import { bytesEqual } from '../../base/bytes.js';
-import type { Disk } from '../../host/host.js';
+import type { Disk, DiskFile } from '../../host/host.js';
 import { type Entry, type HardState, newEntry, newHardState } from '../../wire/gen/raftpb.js';
 import { newSnapshot, type Snapshot as WalSnapshot } from '../../wire/gen/walpb.js';
 import { WalIndex } from './wal-index.js';
@@ -96,7 +96,9 @@ export function replayWal(disk: Disk, options: ReplayOptions): WalReplay | WalEr
   const log = new LogReading(start, options.entriesBytesMax ?? RAFT_LOG_BYTES_MAX, options.onEntry);
   for (let i = 0; i < needed.length; i++) {
     const isLast = i === needed.length - 1;
-    const error = log.readSegment(disk, directory, { segment: needed[i], isLast });
+    const error = withFile(disk, `${directory}/${needed[i].name}`, (file) =>
+      log.readSegment(file, { segment: needed[i], isLast }),
+    );
     if (error !== undefined) return error;
   }
   return log.result({ directory, segments, snapshotFound: chosen !== undefined });
@@ -135,7 +137,9 @@ function newestSnapshot(
   let commit: number | undefined;
   for (let i = segments.length - 1; i >= 0; i--) {
     const isLast = i === segments.length - 1;
-    const scan = scanSegment(disk, directory, { segment: segments[i], isLast });
+    const scan = withFile(disk, `${directory}/${segments[i].name}`, (file) =>
+      scanSegment(file, { segment: segments[i], isLast }),
+    );
     if ('kind' in scan) return scan;
     found = [...scan.snapshots, ...found];
     commit ??= scan.commit;
@@ -157,12 +161,10 @@ interface SegmentScan {
 
 /** A pass for two kinds of record only; entries are not looked into. */
 function scanSegment(
-  disk: Disk,
-  directory: string,
+  file: DiskFile,
   options: { segment: SegmentName; isLast: boolean },
 ): SegmentScan | WalError {
   const { segment, isLast } = options;
-  const file = disk.open(`${directory}/${segment.name}`, { mode: 'read' });
   const reader = new SegmentReader(file, { name: segment.name, crc: 0, isLast, keepsViews: false });
   const snapshots: WalSnapshot[] = [];
   let commit: number | undefined;
@@ -179,8 +181,16 @@ function scanSegment(
       snapshots.push(snapshot);
     }
   }
-  file.close();
   return badEnd(result, { segment, isLast, reader }) ?? { snapshots, commit };
+}
+
+function withFile<T>(disk: Disk, path: string, read: (file: DiskFile) => T): T {
+  const file = disk.open(path, { mode: 'read' });
+  try {
+    return read(file);
+  } finally {
+    file.close();
+  }
 }
 
 /** The refusal that the end of reading a segment means, if any. */
@@ -232,12 +242,10 @@ class LogReading {
   }
 
   readSegment(
-    disk: Disk,
-    directory: string,
+    file: DiskFile,
     options: { segment: SegmentName; isLast: boolean },
   ): WalError | undefined {
     const { segment, isLast } = options;
-    const file = disk.open(`${directory}/${segment.name}`, { mode: 'read' });
     const { name } = segment;
     this.sawMetadata = false;
     const reader = new SegmentReader(file, { name, crc: this.crc, isLast, keepsViews: true });
@@ -250,14 +258,10 @@ class LogReading {
     }
     this.crc = reader.crc;
     const bad = badEnd(result, { segment, isLast, reader }) ?? this.headComplaint(segment);
-    if (bad !== undefined || !isLast) {
-      file.close();
-      return bad;
-    }
+    if (bad !== undefined || !isLast) return bad;
     const end = { positionBytes: reader.position, crc: this.crc, torn: result === 'torn' };
     const { dirty, damage } = judgeTail(file, end);
     this.end = { ...end, dirty };
-    file.close();
     if (damage === undefined) return undefined;
     const complaint = end.torn ? reader.complaint : 'zeros';
     return walError(

@@ -10,7 +10,7 @@ import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync 
 import { test } from 'node:test';
 import { RecordEncoder } from '../../../src/storage/wal/wal-record.js';
 import { encodeMetadata } from '../../../src/wire/gen/etcdserverpb.js';
-import { newConfState, newEntry, newHardState } from '../../../src/wire/gen/raftpb.js';
+import { newConfState, newHardState } from '../../../src/wire/gen/raftpb.js';
 import {
   appendEntries,
   copyOf,
@@ -186,13 +186,10 @@ const LOGS: readonly Refused[] = [
     words: /^unexpected block type 9$/,
   },
   {
-    name: 'a snapshot record that the database is behind of',
+    name: 'a snapshot record that the database is behind of, without the entries between',
     damage: (dataDir) =>
       rewriteLog(dataDir, (encoder, found) => {
         for (const entry of found.entries) encoder.entry(entry);
-        encoder.entry(
-          newEntry({ term: found.hardState.term, index: found.lastIndex + 1, data: undefined }),
-        );
         encoder.state(newHardState({ ...found.hardState, commit: found.lastIndex + 1 }));
         encoder.snapshot({
           index: found.lastIndex + 1,
