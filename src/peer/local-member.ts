@@ -8,7 +8,7 @@ import type { Clock, Timers } from '../host/host.js';
 import type { HttpClient } from '../rpc/http/http-client.js';
 import type { HttpHeader } from '../rpc/http/http-exchange.js';
 import type { PeerMetrics } from './metrics.js';
-import type { PeerHost } from './ports.js';
+import { ORIGIN_HEADER, type PeerHost } from './ports.js';
 
 /** The oldest cluster that this version may be in (etcd: MinClusterVersion). */
 export const MIN_CLUSTER_VERSION = '3.0.0';
@@ -44,5 +44,9 @@ export function identityHeaders(local: LocalMember): HttpHeader[] {
     ['X-Etcd-Cluster-Id', hex(local.host.clusterId)],
   ];
   if (local.peerUrls.length > 0) headers.push(['X-Peerurls', local.peerUrls.join(',')]);
-  return headers;
+  return [...headers, ...originHeaders(local)];
+}
+
+export function originHeaders({ host: { originTag } }: LocalMember): HttpHeader[] {
+  return originTag === undefined ? [] : [[ORIGIN_HEADER, originTag]];
 }

@@ -59,8 +59,13 @@ export interface PeerHost {
   isRemoved(id: MemberId): boolean;
   /** The others say that this member is none of them any more. */
   onRemoved(): void;
+  /** Names the snapshot that this member was restored from, in ORIGIN_HEADER. */
+  readonly originTag?: string | undefined;
+  onOriginTag?(id: MemberId, tag: string | undefined): void;
   /** Nothing may be exchanged with it, because it is not known to have the same restored data. */
   blocks?(id: MemberId): boolean;
+  /** A peer that is blocked has dialed, and says that it is at these URLs. */
+  onBlockedDial?(id: MemberId, peerUrls: readonly string[]): void;
   /** It is known to have other data. */
   differs?(id: MemberId): boolean;
   /** It has responded with OTHER_ORIGIN. */
@@ -92,6 +97,8 @@ export interface PeerQuestion {
 
 /** The body of the 503 from a member that has no data and runs with --initial-cluster-wait. */
 export const BOOTSTRAPPING = 'the member has no data and waits for the other initial members\n';
+
+export const ORIGIN_HEADER = 'X-Etcd-Origin';
 
 /** The body of the 412 from a restored member to a peer that has other data. */
 export const OTHER_ORIGIN = 'the cluster was restored from a snapshot, and the sender was not';

@@ -26,11 +26,11 @@ import { jsonTime } from '../wire/http-text.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { ProtobufError } from '../wire/protobuf.js';
 import { acceptsLinkReports } from './link-report.js';
-import type { LocalMember } from './local-member.js';
+import { type LocalMember, originHeaders } from './local-member.js';
 import { readMessage } from './message-frames.js';
 import { countSnapshot } from './metrics.js';
 import { isPeerUrl } from './peer-url.js';
-import { OTHER_ORIGIN, type SnapshotTarget } from './ports.js';
+import { ORIGIN_HEADER, OTHER_ORIGIN, type SnapshotTarget } from './ports.js';
 import { SNAPSHOTS_HEADER } from './prober.js';
 import { logRejectedRequest } from './rejection-log.js';
 import { type Refusal, SnapshotIntake } from './snapshot-intake.js';
@@ -173,7 +173,7 @@ export class RaftHandler {
       return;
     }
     const { kind, from } = streamOf(exchange.path);
-    exchange.start(200, headers);
+    exchange.start(200, [...headers, ...originHeaders(this.local)]);
     if (kind !== undefined && from !== undefined) this.transport.peer(from)?.attach(kind, exchange);
   }
 
@@ -183,7 +183,11 @@ export class RaftHandler {
     if (from === undefined) return { status: 404, words: 'invalid from' };
     if (this.local.host.isRemoved(from)) return { status: 410, words: 'removed member' };
     if (this.local.host.differs?.(from)) return { status: 412, words: OTHER_ORIGIN };
-    if (this.local.host.blocks?.(from)) return COMPARING;
+    if (this.local.host.blocks?.(from)) {
+      const urls = (exchange.header('x-peerurls') ?? '').split(',').filter(isPeerUrl);
+      this.local.host.onBlockedDial?.(from, urls);
+      return COMPARING;
+    }
     if (this.transport.peer(from) === undefined) {
       return this.meetSender(exchange) ?? { status: 404, words: 'error sender not found' };
     }
@@ -207,8 +211,12 @@ export class RaftHandler {
     const isTooOld = compareVersions(minorOnly(server), MIN_PEER_VERSION) < 0;
     const isTooNew = compareVersions(minorOnly(cluster), minorOnly(SERVER_VERSION)) > 0;
     if (isTooOld || isTooNew) return { status: 412, words: 'incompatible version' };
-    if (exchange.header('x-etcd-cluster-id') === hex(this.local.host.clusterId)) return undefined;
-    return { status: 412, words: 'cluster ID mismatch' };
+    const { host } = this.local;
+    if (exchange.header('x-etcd-cluster-id') !== hex(host.clusterId))
+      return { status: 412, words: 'cluster ID mismatch' };
+    const from = parseId(exchange.header('x-server-from') ?? '');
+    if (from !== undefined) host.onOriginTag?.(from, exchange.header(ORIGIN_HEADER.toLowerCase()));
+    return undefined;
   }
 
   /** A member that we do not know yet can be answered nevertheless. */

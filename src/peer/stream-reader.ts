@@ -17,7 +17,7 @@ import { identityHeaders, type LocalMember } from './local-member.js';
 import type { PeerFigures } from './metrics.js';
 import type { PeerStatus } from './peer-status.js';
 import { placeOf, type UrlPicker } from './peer-url.js';
-import { OTHER_ORIGIN } from './ports.js';
+import { ORIGIN_HEADER, OTHER_ORIGIN } from './ports.js';
 import { logRejection } from './rejection-log.js';
 import type { FrameReader, StreamKind } from './stream-kinds.js';
 
@@ -160,6 +160,12 @@ class Dialled implements HttpStreamEvents {
     const version = parseVersion(headers.get('x-server-version') ?? '2.0.0');
     if (version === undefined || compareVersions(version, MIN_PEER_VERSION) < 0) {
       this.give('the peer version does not support this stream; upgrade it to etcd 3.5 or later');
+      return;
+    }
+    const { host } = this.local;
+    host.onOriginTag?.(this.remote.id, headers.get(ORIGIN_HEADER.toLowerCase()));
+    if (host.blocks?.(this.remote.id)) {
+      this.give('the peer has other data than this restored member');
       return;
     }
     this.remote.status.succeeded();

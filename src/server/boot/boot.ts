@@ -311,7 +311,7 @@ class Boot {
     else {
       const forced = { paths: this.paths, ...ids, members: membersAfter(backend, replay) };
       this.awaitPeers(decideForce, forced, (decision: ForceDecision) => {
-        if (decision.kind === 'force') this.resume(stored, undefined, true);
+        if (decision.kind === 'force') this.compareWithPeers({ ...stored, isForced: true });
         else if (decision.kind === 'refuse') this.refuse(decision.reason);
         else {
           log.warn('ignoring --force-new-cluster', { reason: decision.reason });
@@ -326,7 +326,7 @@ class Boot {
       if (typeof result === 'string') this.refuse(result);
       else {
         this.restoreCheck = result;
-        this.resume(stored, undefined, false);
+        this.resume(stored, undefined, stored.isForced === true);
       }
     });
   }

@@ -23,11 +23,11 @@ const quorum = (members = '1 2 3', { delayMs = 1, clusterId = CLUSTER_ID } = {})
 });
 const NO_QUORUM = { ...quorum(), '/downgrade/enabled': { status: 500 } };
 
-function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false }) {
+function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false, announce }) {
   const world = new ScriptedPeers(peers, options);
   if (isMarked) world.write(MARKER, '');
   const forced = { paths: PATHS, clusterId: CLUSTER_ID, localId: 1n, members: membersOf(members) };
-  return { world, pending: decideForce(world.ports, forced, world.done) };
+  return { world, pending: decideForce({ ...world.ports, announce }, forced, world.done) };
 }
 
 function assertDecisions(rows) {
@@ -70,6 +70,30 @@ test('only a peer of this cluster that serves a linearizable read prevents the f
       ['continued without it', { 2: quorum('2 10u') }, /^refuse .*split.* on n2, a\. /],
     ].map(([name, peers, expected]) => [name, { peers }, expected]),
   );
+});
+
+test('the flag is ignored only by the process that responds at the stored peer URL', () => {
+  for (const [responder, isMarked, expected] of [
+    ['itself', false, /^ignore/],
+    ['itself', true, /^ignore/],
+    ['the original', false, 'force'],
+    ['the original', true, /^refuse .*earlier start/],
+    ['another cluster', false, /^refuse .*not reachable at/],
+    ['a proxy', false, /^refuse .*not reachable at/],
+    ['nobody', true, /^refuse .*not reachable at/],
+  ]) {
+    const own = {
+      'the original': quorum(),
+      'another cluster': quorum('1 2 3', { clusterId: 7n }),
+      'a proxy': { '/members': { status: 503, body: 'no backend' } },
+    }[responder] ?? { '/members': undefined };
+    const announce = (body) => {
+      if (responder === 'itself') own['/members'] = { status: 503, body };
+    };
+    const { world } = start({ peers: { 1: own, 2: quorum() }, isMarked, announce });
+    const { kind, reason = '' } = world.result();
+    assertOutcome(`${kind} ${reason}`.trim(), expected, [responder, isMarked]);
+  }
 });
 
 test('a cancelled decision leaves no request behind', () => {

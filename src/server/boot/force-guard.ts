@@ -5,6 +5,7 @@
 // needs no peer. Peers that serve a linearizable read show that the quorum is not lost, also if Go etcd
 // or an earlier release made that start.
 
+import { latin1 } from '../../base/bytes.js';
 import type { Logger } from '../../base/log.js';
 import { hex, type MemberId } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
@@ -26,6 +27,11 @@ export type ForceDecision =
   | { readonly kind: 'force' }
   | { readonly kind: 'ignore' | 'refuse'; readonly reason: string };
 
+export interface ForcePorts extends BootstrapPorts {
+  /** Sets the body of the 503 that the peer port responds with during boot. */
+  readonly announce?: (text: string) => void;
+}
+
 export interface ForcedMember {
   readonly paths: DataDirPaths;
   readonly clusterId: bigint;
@@ -35,10 +41,10 @@ export interface ForcedMember {
 
 /** `done` may run in this call. Throws DiskError. */
 export function decideForce(
-  ports: BootstrapPorts,
+  ports: ForcePorts,
   forced: ForcedMember,
   done: (decision: ForceDecision) => void,
-): Question | undefined {
+): Question {
   const { paths, localId, members } = forced;
   const marker = markerPath(paths);
   const others = members.filter(({ id }) => id !== localId);
@@ -46,25 +52,67 @@ export function decideForce(
   // A copy on another machine must not join the cluster that it was taken from, and cannot harm it.
   const isInPlace = isAtStoredAddress(ports.member, stored);
   const remedy = `Remove the flag. Only if the other members are lost for good, delete ${marker} and start with the flag again`;
+  const questions: Question[] = [];
+  const ignoreInPlace = (reason: string, ifCopy: ForceDecision): void => {
+    const located = locate(ports, forced.clusterId, stored, (place) => {
+      if (place === 'here') done({ kind: 'ignore', reason });
+      else if (place === 'elsewhere') done(ifCopy);
+      else {
+        const doubt = `This process is not reachable at ${stored.join()}, so it may run on a copy; a copy needs its own --initial-advertise-peer-urls`;
+        done({ kind: 'refuse', reason: `${reason}. ${doubt}` });
+      }
+    });
+    if (located) questions.push(located);
+  };
   if (others.length === 0) done({ kind: 'force' });
   else if (ports.host.disk.stat(marker) !== undefined) {
-    const reason = `--force-new-cluster is still set from an earlier start, and would remove the other members. ${remedy}`;
-    done({ kind: isInPlace ? 'ignore' : 'refuse', reason });
+    const moved = isInPlace
+      ? ''
+      : ` The peer URL is no longer ${stored.join()}, so this may be a copy.`;
+    const reason = `--force-new-cluster is still set from an earlier start, and would remove the other members.${moved} ${remedy}`;
+    if (isInPlace) ignoreInPlace(reason, { kind: 'refuse', reason });
+    else done({ kind: 'refuse', reason });
   } else if (!isInPlace) done({ kind: 'force' });
   else {
-    return findQuorum(ports, forced.clusterId, others, (running) => {
+    const search = findQuorum(ports, forced.clusterId, others, (running) => {
       if (running === undefined) done({ kind: 'force' });
       else if (running.some(({ id }) => id === localId)) {
         const reason = `--force-new-cluster is set, but the other members are running and have a quorum. Remove the flag. To continue without them, stop them, delete ${marker} and start with the flag again`;
-        done({ kind: 'ignore', reason });
+        ignoreInPlace(reason, { kind: 'force' });
       } else {
         const names = running.map(({ id, name }) => name || hex(id)).join(', ');
         const reason = `--force-new-cluster would split the cluster, which continues without this member on ${names}. Remove the flag, move ${paths.dataDir} aside and start with --join. If this member has the right data, stop the others first`;
         done({ kind: 'refuse', reason });
       }
     });
+    questions.push(search);
   }
-  return undefined;
+  return {
+    cancel: () => {
+      for (const question of questions) question.cancel();
+    },
+  };
+}
+
+/** Who responds at the stored peer URLs? Flags cannot show it if they have a wildcard address or a name. */
+function locate(
+  ports: ForcePorts,
+  clusterId: bigint,
+  urls: readonly string[],
+  done: (place: 'here' | 'elsewhere' | undefined) => void,
+): Question | undefined {
+  if (ports.announce === undefined) {
+    done('here');
+    return undefined;
+  }
+  const text = `the member is starting (${ports.host.random.u32()})\n`;
+  ports.announce(text);
+  const placeOf = (answer: PeerAnswer): 'here' | 'elsewhere' | undefined => {
+    if (latin1(answer.body) === text) return 'here';
+    return clusterOf(answer)?.clusterId === clusterId ? 'elsewhere' : undefined;
+  };
+  const asking = { ...ports, timeoutMs: ELECTIONS_AWAITED * ports.member.electionTimeoutMs };
+  return askMember(asking, { urls, path: '/members' }, placeOf, (place) => done(place));
 }
 
 /** Call it once the flag has had its effect. A member that cannot record it still starts. */

@@ -5,6 +5,7 @@
 import { hex } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
+import { withTlsForms } from '../../peer/peer-url.js';
 import type { Question } from '../consensus/ask-member.js';
 import type { BootstrapPorts } from './join.js';
 
@@ -24,7 +25,8 @@ export function checkReplacement(
   const requests = targets.map(({ member, url }) =>
     askPeer({ url, method: 'GET', path: '/version', timeoutMs }, (response) => {
       // A starting member responds with 503. At our own URL, that member is this process.
-      const isElsewhere = member === old && !options.advertisePeerUrls.includes(url);
+      const isOwn = withTlsForms([url]).some((form) => options.advertisePeerUrls.includes(form));
+      const isElsewhere = member === old && !isOwn;
       if (response?.status === 200 || (response?.status === 503 && isElsewhere)) alive.add(member);
       if (--pending === 0) done(replacementError(old, voters, alive));
     }),

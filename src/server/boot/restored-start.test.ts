@@ -40,6 +40,15 @@ function start(state = {}) {
   };
 }
 
+test('a restart before the first leader keeps the origin of the same data', () => {
+  const originAfter = (state) => {
+    const { world } = start(state);
+    world.time.advance(1000);
+    return world.results[0].origin;
+  };
+  assert.equal(originAfter({ stored: { ...originAfter({}), nonce: 'stored' } }).nonce, 'stored');
+});
+
 test('only a restored member with peers is checked, until the flag turns that off', () => {
   for (const [expected, state] of [
     ['new', {}],
@@ -52,7 +61,7 @@ test('only a restored member with peers is checked, until the flag turns that of
     ['none', { lastIndex: 4 }],
     ['none', { appliedIndex: 4 }],
     ['none', { checksRestore: false }],
-    ['stored', { stored: STORED }],
+    ['new', { stored: STORED }],
     ['stored', { stored: STORED, term: 2 }],
     ['none', { stored: STORED, checksRestore: false }],
   ]) {

@@ -4,7 +4,7 @@ import { hex } from '../../base/units.js';
 import type { Membership } from '../../cluster/membership.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import { takeFingerprint } from '../origin/fingerprint.js';
-import { BLOCKED, type Origin, readOrigin } from '../origin/origin-file.js';
+import { BLOCKED, type Origin, readOrigin, tagOf } from '../origin/origin-file.js';
 import { reportText } from '../origin/peer-report.js';
 import { RestoreCheck, type RestoreCheckPorts } from '../origin/restore-check.js';
 import type { Opened } from '../state/open-database.js';
@@ -18,6 +18,8 @@ export interface OpenedMember {
   readonly opened: Opened;
   readonly replay: WalReplay;
   readonly membership: Membership;
+  /** By --force-new-cluster, which removes every peer. */
+  readonly isForced?: boolean;
 }
 
 /**
@@ -36,21 +38,25 @@ export function checkRestore(
   const begin = (origin: Origin): void => {
     const check = new RestoreCheck(ports, origin, membership);
     cancel = () => check.stop();
+    if (member.isForced) check.skip();
     ports.announce?.(
       reportText(clusterId, { members: membership.members(), origin, hasLog: true }),
     );
     check.begin((refusal) => done(refusal ?? check));
   };
   const stored = ports.member.checksRestore ? readOrigin(host.disk, log, paths) : undefined;
-  if (stored !== undefined) begin(stored);
-  else if (!ports.member.checksRestore || !isJustRestored(member)) done(undefined);
-  else {
+  if (!ports.member.checksRestore || !isJustRestored(member)) {
+    if (stored === undefined) done(undefined);
+    else begin(stored);
+  } else {
     log.info('hashing the restored data to compare it with the other members');
     const job = takeFingerprint(host.jobs, opened, (fingerprint) => {
       const others = membership.members().filter(({ id }) => id !== localId);
       const peers = Object.fromEntries(others.map(({ id }) => [hex(id), BLOCKED]));
       const nonce = [host.random.u32(), host.random.u32()].join('-');
-      begin({ ...fingerprint, nonce, peers });
+      // The file is from an earlier restore if only snap/ and wal/ were replaced.
+      const isCurrent = stored !== undefined && tagOf(stored) === tagOf(fingerprint);
+      begin(isCurrent ? stored : { ...fingerprint, nonce, peers });
     });
     cancel = () => job.cancel();
   }

@@ -26,11 +26,14 @@ export interface PeersPorts {
   readonly reportExit: (id: MemberId) => void;
   readonly onRemoved: () => void;
   readonly restoreCheck?: PeerFilter | undefined;
+  readonly originTag?: string | undefined;
   readonly reportOtherOrigin?: (id: MemberId) => void;
 }
 
 interface PeerFilter {
   blocks(id: MemberId): boolean;
+  onDialed(id: MemberId, peerUrls: readonly string[]): void;
+  onTag(id: MemberId, tag: string | undefined): void;
   differenceOf(id: MemberId): string | undefined;
 }
 
@@ -113,6 +116,18 @@ export class Peers implements PeerHost {
 
   blocks(id: MemberId): boolean {
     return this.ports.restoreCheck?.blocks(id) === true;
+  }
+
+  get originTag(): string | undefined {
+    return this.ports.originTag;
+  }
+
+  onOriginTag(id: MemberId, tag: string | undefined): void {
+    this.ports.restoreCheck?.onTag(id, tag);
+  }
+
+  onBlockedDial(id: MemberId, peerUrls: readonly string[]): void {
+    this.ports.restoreCheck?.onDialed(id, peerUrls);
   }
 
   differs(id: MemberId): boolean {

@@ -18,7 +18,7 @@ function compare(origin, members, report, hash) {
 }
 
 test('restored peers need the same revision and digest, and must not continue an earlier restore', () => {
-  const EARLIER = /continues an earlier restore/;
+  const EARLIER = 'earlier-restore';
   for (const [own, members, seen, fields, expected] of [
     [UNUSED, '1r 2r', 'blocked', {}, 'theirs'],
     [UNUSED, '1r 2r', 'blocked', { hash: 5, compactRevision: 5 }, 'theirs'],
@@ -32,6 +32,8 @@ test('restored peers need the same revision and digest, and must not continue an
     [UNUSED, '1 2 3', 'accepted', {}, EARLIER],
     [UNUSED, '1 2 3', 'blocked', {}, EARLIER],
     [USED, '1 2 3', 'earlier', {}, EARLIER],
+    [UNUSED, '2 3', 'earlier', {}, EARLIER],
+    [UNUSED, '2 3', 'accepted', {}, 'theirs'],
     ...['own', 'blocked', 'provisional', 'accepted', undefined].map((state) => [
       USED,
       '1 2 3',
@@ -46,6 +48,21 @@ test('restored peers need the same revision and digest, and must not continue an
       seen,
       own === USED,
     ]);
+  }
+});
+
+test('peers that know different restores of one member are compared through the log', () => {
+  for (const [peers, inherited, members, third, expected] of [
+    [{ 3: 'x' }, undefined, '1r 2 3', 'x', 'theirs'],
+    [{ 3: 'x' }, undefined, '1r 2 3', 'y', 'needs-log'],
+    [{ 3: 'x' }, undefined, '1r 2r 3r', 'y', 'theirs'],
+    [{ 3: 'accepted' }, undefined, '1r 2 3', 'y', 'theirs'],
+    [{ 3: 'x' }, { 2: 'earlier' }, '1r 2r 3r', 'blocked', 'needs-log'],
+    [{ 3: 'x' }, { 2: 'theirs' }, '1r 2r 3r', 'blocked', 'theirs'],
+  ]) {
+    const origin = originOf({ 3: third }, { nonce: 'theirs' });
+    const own = originOf(peers, { inherited });
+    assertOutcome(compare(own, members, { origin, hasLog: true }), expected, [members, third]);
   }
 });
 

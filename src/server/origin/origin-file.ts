@@ -24,12 +24,24 @@ export const BLOCKED = 'blocked';
 export const PROVISIONAL = 'provisional';
 /** An accepted peer that has an origin is recorded with its `nonce` instead. */
 export const ACCEPTED = 'accepted';
+const STATES: readonly string[] = [BLOCKED, PROVISIONAL, ACCEPTED];
 
 export interface Origin extends Fingerprint {
   /** Distinguishes two restores of one snapshot. */
   readonly nonce: string;
   /** By hexadecimal member ID. */
   readonly peers: Record<string, string>;
+  /** The nonces that accepted peers had recorded when they already had a leader, by member ID. */
+  inherited?: Record<string, string>;
+}
+
+/** Which restore of each other member this one has met, directly or through a peer. */
+export function noncesOf({
+  peers,
+  inherited,
+}: Pick<Origin, 'peers' | 'inherited'>): Record<string, string> {
+  const met = Object.entries(peers).filter(([, state]) => !STATES.includes(state));
+  return { ...inherited, ...Object.fromEntries(met) };
 }
 
 /** It has exchanged no Raft message, so no peer can know of it. */
@@ -57,6 +69,21 @@ export function readOrigin(disk: Disk, log: Logger, paths: DataDirPaths): Origin
   return undefined;
 }
 
+/** Names the restored data in the header of Raft requests. */
+export function tagOf({ revision, digest }: Fingerprint): string {
+  return `${revision}-${digest}`;
+}
+
+/** The tag of a member that does not compare its data. Undefined if it may have been restored. */
+export function unrestoredTag(disk: Disk, paths: DataDirPaths): string | undefined {
+  try {
+    return disk.stat(originPath(paths)) === undefined ? 'none' : undefined;
+  } catch (error) {
+    if (error instanceof DiskError) return undefined;
+    throw error;
+  }
+}
+
 /** Throws DiskError. */
 export function writeOrigin(disk: Disk, paths: DataDirPaths, origin: Origin): void {
   replaceSmallFile(disk, originPath(paths), `${JSON.stringify(origin)}\n`);
@@ -73,17 +100,23 @@ export function parseJson(text: string): Record<string, unknown> {
 
 export function asOrigin(value: unknown): Origin | undefined {
   const fields: Record<string, unknown> = Object(value);
-  const { revision, compactRevision, hash = 0, digest, nonce, peers } = fields;
+  const { revision, compactRevision, hash = 0, digest, nonce, peers, inherited = {} } = fields;
   const isValid =
     [revision, compactRevision, hash].every(Number.isSafeInteger) &&
     typeof digest === 'string' &&
     typeof nonce === 'string' &&
-    typeof peers === 'object' &&
-    peers !== null &&
-    Object.entries(peers).every(
-      ([id, state]) => /^[0-9a-f]{1,16}$/.test(id) && typeof state === 'string',
-    );
+    [peers, inherited].every(isTextById);
   return isValid ? (value as Origin) : undefined;
+}
+
+function isTextById(value: unknown): boolean {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    Object.entries(value).every(
+      ([id, text]) => /^[0-9a-f]{1,16}$/.test(id) && typeof text === 'string',
+    )
+  );
 }
 
 function originPath({ memberDir }: DataDirPaths): string {

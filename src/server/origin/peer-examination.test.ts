@@ -42,7 +42,13 @@ function start({
       }),
   };
   const ports = {
-    ...{ ...world.ports, timeoutMs: 100, origin: originOf(states) },
+    ...{
+      ...world.ports,
+      timeoutMs: 100,
+      surveyMs: 50,
+      announcedUrls: () => [],
+      origin: originOf(states),
+    },
     ...{ membership: () => membership, running: () => caughtUp && running },
   };
   const examination = new PeerExamination(ports, 2n, ({ kind, state, reason }) =>

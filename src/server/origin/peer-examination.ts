@@ -8,8 +8,21 @@ import type { Asking, Question } from '../consensus/ask-member.js';
 import { askHash, type PeerHash } from '../maintenance/peer-hashes.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { State } from '../state/state.js';
-import { type Comparison, compareOrigins, hasServed, NOT_RESTORED } from './comparison.js';
-import { ACCEPTED, BLOCKED, hasProvisional, type Origin, PROVISIONAL } from './origin-file.js';
+import {
+  type Comparison,
+  compareOrigins,
+  hasAnyServed,
+  hasServed,
+  NOT_RESTORED,
+} from './comparison.js';
+import {
+  ACCEPTED,
+  BLOCKED,
+  hasProvisional,
+  isUnused,
+  type Origin,
+  PROVISIONAL,
+} from './origin-file.js';
 import { askReport, type PeerReport } from './peer-report.js';
 
 /** A peer hashes its whole database before it responds. */
@@ -23,6 +36,10 @@ export interface RunningMember {
 export interface ExaminationPorts extends Asking {
   readonly origin: Origin;
   readonly membership: () => Membership;
+  /** The peer URLs that a member has sent in a request. They may be newer than the restored ones. */
+  readonly announcedUrls: (id: MemberId) => readonly string[];
+  /** How long a member that may be down can delay the acceptance of another. */
+  readonly surveyMs: number;
   /** Undefined during boot. */
   readonly running: () => RunningMember | undefined;
 }
@@ -32,6 +49,16 @@ export type Result =
   | { readonly kind: 'unknown'; readonly reason: string };
 
 const SAME: Result = { kind: 'same', state: ACCEPTED };
+const OTHER_RESTORE: Result = {
+  kind: 'different',
+  reason: 'it continues another restore of the same snapshot',
+};
+const POSTPONED: Result = { kind: 'unknown', reason: 'a member that has served is compared first' };
+const OLDER: Result = { kind: 'different', reason: NOT_RESTORED };
+const EARLIER_RESTORE: Result = {
+  kind: 'different',
+  reason: `${NOT_RESTORED}, since it continues an earlier restore of the same snapshot`,
+};
 
 export class PeerExamination {
   private readonly ports: ExaminationPorts;
@@ -47,8 +74,9 @@ export class PeerExamination {
 
   /** `done` may run in this call. */
   start(): void {
-    const peer = this.ports.membership().member(this.peerId);
-    if (peer !== undefined && this.ports.origin.peers[hex(peer.id)] === PROVISIONAL)
+    const peer = this.locate(this.peerId);
+    const isRemoved = this.ports.membership().isRemoved(this.peerId);
+    if (peer !== undefined && !isRemoved && this.ports.origin.peers[hex(peer.id)] === PROVISIONAL)
       this.compareCurrent(peer);
     else if (this.isInOwnLog()) this.end(SAME);
     else if (peer === undefined) this.consultCluster();
@@ -58,6 +86,14 @@ export class PeerExamination {
   cancel(): void {
     this.done = undefined;
     this.pending?.cancel();
+  }
+
+  /** A member that was added after the restore is known only by the URLs that it has announced. */
+  private locate(id: MemberId): MemberRecord | undefined {
+    const member = this.ports.membership().member(id);
+    const peerUrls = [...new Set([...this.ports.announcedUrls(id), ...(member?.peerUrls ?? [])])];
+    if (peerUrls.length === 0) return undefined;
+    return { id, name: '', clientUrls: [], isLearner: false, ...member, peerUrls };
   }
 
   /** A log that comes from a provisional peer proves nothing. */
@@ -76,14 +112,59 @@ export class PeerExamination {
     const pair = { origin, localId: membership().localId, peerId: peer.id };
     this.report(peer, (report) => {
       if (typeof report === 'string') {
-        this.findWitness(() => this.end({ kind: 'unknown', reason: report }));
+        if (membership().member(peer.id) === undefined) this.consultCluster();
+        else this.findWitness(() => this.end({ kind: 'unknown', reason: report }));
         return;
       }
       const result = compareOrigins(pair, report, hash);
       if (result.kind === 'needs-hash') this.hash(peer, (found) => this.compareReport(peer, found));
       else if (result.kind === 'has-served') this.consultCluster();
+      else if (result.kind === 'earlier-restore') this.findWitness(() => this.end(EARLIER_RESTORE));
+      else if (result.kind === 'needs-log') this.consultLog(report);
+      else if (result.kind === 'same' && isUnused(origin) && !hasAnyServed(report.members))
+        this.preferHistory(result);
       else this.end(result);
     });
+  }
+
+  /** Once this member has caught up, a peer without a history of its own can only follow it. */
+  private consultLog({ members }: PeerReport): void {
+    const own = this.ports.membership();
+    const hasLed = hasAnyServed(members);
+    if (hasLed && hasServed(own.members(), own.localId) && !hasServed(members, own.localId))
+      this.end(OTHER_RESTORE);
+    else this.catchUp(() => this.end(this.isInOwnLog() || !hasLed ? SAME : OTHER_RESTORE));
+  }
+
+  /**
+   * Two members that have never served would begin anew, and drop what a third has acknowledged since the
+   * restore. So such a member is accepted first.
+   */
+  private preferHistory(result: Result): void {
+    const { origin, membership, surveyMs } = this.ports;
+    const { localId } = membership();
+    const others = membership()
+      .members()
+      .filter(({ id }) => id !== localId && id !== this.peerId);
+    const next = (): void => {
+      const other = others.pop();
+      if (other === undefined) {
+        // Another examination may have accepted a peer meanwhile.
+        this.end(origin.inherited === undefined ? result : POSTPONED);
+        return;
+      }
+      const answered = (report: PeerReport | string): void => {
+        const pair = { origin, localId, peerId: other.id };
+        const hasHistory =
+          typeof report !== 'string' &&
+          hasServed(report.members, this.peerId) &&
+          compareOrigins(pair, report).kind === 'same';
+        if (hasHistory) this.end(POSTPONED);
+        else next();
+      };
+      this.report(other, answered, surveyMs);
+    };
+    next();
   }
 
   /** A peer that has served since the restore is in the log, which a linearizable read completes. */
@@ -93,7 +174,7 @@ export class PeerExamination {
         const isAdded =
           membership.member(this.peerId) !== undefined &&
           this.ports.origin.peers[hex(this.peerId)] === undefined;
-        this.end(isAdded || this.isInOwnLog() ? SAME : { kind: 'different', reason: NOT_RESTORED });
+        this.end(isAdded || this.isInOwnLog() ? SAME : OLDER);
       }),
     );
   }
@@ -146,14 +227,21 @@ export class PeerExamination {
     );
   }
 
-  private report(peer: MemberRecord, done: (report: PeerReport | string) => void): void {
+  private report(
+    peer: MemberRecord,
+    done: (report: PeerReport | string) => void,
+    timeoutMs = this.ports.timeoutMs,
+  ): void {
     const clusterId = hex(this.ports.membership().clusterId);
-    this.pending = askReport(this.ports, peer.peerUrls, (report) =>
-      done(
-        typeof report === 'string' || report.clusterId === clusterId
-          ? report
-          : `it belongs to cluster ${report.clusterId}, so it was not restored with the same --initial-cluster and --initial-cluster-token`,
-      ),
+    this.pending = askReport(
+      { ...this.ports, timeoutMs },
+      (this.locate(peer.id) ?? peer).peerUrls,
+      (report) =>
+        done(
+          typeof report === 'string' || report.clusterId === clusterId
+            ? report
+            : `it belongs to cluster ${report.clusterId}, so it was not restored with the same --initial-cluster and --initial-cluster-token`,
+        ),
     );
   }
 

@@ -31,16 +31,22 @@ export class Rejections {
     this.paths = paths;
   }
 
-  /** Returns the reason to stop, once they are a majority of the voters. */
-  add(id: MemberId, membership: Membership): string | undefined {
+  /** Returns the reason to stop, once they and the voters known to differ are a majority. */
+  add(
+    id: MemberId,
+    membership: Membership,
+    differs?: (id: MemberId) => boolean,
+  ): string | undefined {
     const nowUs = this.clock.monotonicUs();
     this.receivedUs.set(id, nowUs);
     const voters = membership.members().filter(({ isLearner }) => !isLearner);
     const rejecting = voters.filter(
-      (voter) => nowUs - (this.receivedUs.get(voter.id) ?? -Infinity) < REJECTION_MS * 1000,
+      (voter) =>
+        differs?.(voter.id) ||
+        nowUs - (this.receivedUs.get(voter.id) ?? -Infinity) < REJECTION_MS * 1000,
     );
     if (2 * rejecting.length <= voters.length) return undefined;
-    return `this member was not restored with its peers ${rejecting.map(nameOf).join(', ')}. ${remedy(this.paths)}`;
+    return `this member was not restored with its peers ${rejecting.map(nameOf).join(', ')}. ${remedy(this.paths)}. Only if it was, and has lost member/origin, start it with --restore-check=false`;
   }
 }
 

@@ -77,16 +77,16 @@ class Restored extends ScriptedPeers {
 
 test('boot ends when a majority of the voters is equal or cannot be, or after an election timeout', () => {
   for (const [members, peers, states, expected, blocked] of [
-    ['1 2 3', { 2: equal(5) }, {}, 'start at 5', [3]],
-    ['1 2 3', { 2: other(1), 3: equal(5) }, {}, 'start at 5', [2]],
+    ['1 2 3', { 2: equal(5) }, {}, 'start at 6', [3]],
+    ['1 2 3', { 2: other(1), 3: equal(5) }, {}, 'start at 6', [2]],
     ['1 2 3', { 2: other(1) }, {}, 'start at 1000', [2, 3]],
     ['1 2 3', { 2: other(1), 3: other(5) }, {}, /have\. n2: .*; n3: .*move \/data /, [2, 3]],
     ['1 2 3', {}, { 3: 'accepted' }, 'start at 0', [2]],
     ['1 2', { 2: other(1) }, {}, REFUSED, [2]],
     ['1 2', {}, {}, 'start at 1000', [2]],
-    ['1 2 3 4', { 2: equal(1), 3: equal(5) }, {}, 'start at 5', [4]],
+    ['1 2 3 4', { 2: equal(1), 3: equal(5) }, {}, 'start at 7', [4]],
     ['1 2 3 4', { 2: other(1), 3: other(5) }, {}, REFUSED, [2, 3, 4]],
-    ['1 2 3 4 5', { 2: other(1), 3: other(1), 4: equal(1), 5: equal(5) }, {}, 'start at 5', [2, 3]],
+    ['1 2 3 4 5', { 2: other(1), 3: other(1), 4: equal(1), 5: equal(5) }, {}, 'start at 8', [2, 3]],
     ['1 2 3 4l', { 4: equal(1) }, {}, 'start at 1000', [2, 3]],
     ['1 2 3 4l', { 2: other(1), 4: other(1) }, {}, 'start at 1000', [2, 3, 4]],
     ['1 2 3', { 2: ahead(77) }, {}, 'start at 1000', [3]],

@@ -15,12 +15,16 @@ import { DiskError, type Host, type TimerHandle } from '../../host/host.js';
 import type { AskPeer } from '../../peer/ports.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
+import { NOT_RESTORED } from './comparison.js';
 import {
+  ACCEPTED,
   BLOCKED,
   hasProvisional,
   isUnused,
+  noncesOf,
   type Origin,
   PROVISIONAL,
+  tagOf,
   writeOrigin,
 } from './origin-file.js';
 import { PeerExamination, type Result, type RunningMember } from './peer-examination.js';
@@ -28,6 +32,7 @@ import { minorityRefusal } from './refusals.js';
 
 const PAUSE_MS_MIN = 25;
 const PAUSE_MS_MAX = 400;
+const SAVE_RETRY_MS = 1000;
 /** An examination may make the peer hash its database, so it gets this many times as long to rest. */
 const REST_FACTOR = 4;
 
@@ -63,6 +68,10 @@ export class RestoreCheck {
   private readonly examinations = new Map<MemberId, { cancel(): void }>();
   /** The latest one that was logged for each peer. */
   private readonly failures = new Map<MemberId, Failure>();
+  private readonly announcedUrls = new Map<MemberId, readonly string[]>();
+  /** Accepted peers that have come back with another data directory. */
+  private readonly replaced = new Set<MemberId>();
+  private saveTimer: TimerHandle | undefined;
   private running: CheckedMember | undefined;
   private bootTimer: TimerHandle | undefined;
   private onDecided: ((refusal?: string) => void) | undefined;
@@ -89,6 +98,11 @@ export class RestoreCheck {
     for (const { id } of this.booted.members()) if (this.isOpen(id)) this.examineLater(id, 0);
   }
 
+  /** For --force-new-cluster. The origin stays known, so that the removed members accept their removal. */
+  skip(): void {
+    for (const id of Object.keys(this.origin.peers)) this.record(BigInt(`0x${id}`), ACCEPTED);
+  }
+
   /** Call it before the first Raft message. */
   attach(running: CheckedMember): void {
     this.running = running;
@@ -105,11 +119,13 @@ export class RestoreCheck {
     this.isStopped = true;
     this.onDecided = undefined;
     this.bootTimer?.cancel();
+    this.saveTimer?.cancel();
     for (const examination of this.examinations.values()) examination.cancel();
   }
 
   /** Called for each Raft message. */
   blocks(id: MemberId): boolean {
+    if (this.replaced.has(id)) return true;
     if (this.membership().member(id) !== undefined) return this.blocked.has(id);
     if (!this.blocked.has(id) && !this.isSuspect(id)) return false;
     const isIdle = !this.examinations.has(id) && this.differenceOf(id) === undefined;
@@ -117,8 +133,26 @@ export class RestoreCheck {
     return true;
   }
 
+  /** A blocked peer has dialed this member. */
+  onDialed(id: MemberId, peerUrls: readonly string[]): void {
+    if (this.examinations.has(id)) this.announcedUrls.set(id, peerUrls);
+  }
+
+  /** Call it before anything else is read from a connection. Go etcd and earlier releases have no tag. */
+  onTag(id: MemberId, tag: string | undefined): void {
+    const wasRestored = hex(id) in noncesOf({ peers: this.origin.peers });
+    if (!wasRestored || tag === undefined || tag === tagOf(this.origin)) {
+      if (this.replaced.delete(id)) this.running?.onChanged();
+    } else if (!this.replaced.has(id)) {
+      this.replaced.add(id);
+      const fields = { 'remote-peer-id': hex(id), reason: NOT_RESTORED, hint: DIFFERS_HINT };
+      this.ports.log.error(DIFFERS, fields);
+    }
+  }
+
   /** Why the peer is known to differ. */
   differenceOf(id: MemberId): string | undefined {
+    if (this.replaced.has(id)) return NOT_RESTORED;
     const failure = this.failures.get(id);
     return failure?.kind === 'different' ? failure.reason : undefined;
   }
@@ -159,6 +193,8 @@ export class RestoreCheck {
       ...this.ports,
       origin: this.origin,
       timeoutMs: requestTimeoutMs(member) / 2,
+      surveyMs: member.electionTimeoutMs / 2,
+      announcedUrls: (peerId: MemberId) => this.announcedUrls.get(peerId) ?? [],
       membership: () => this.membership(),
       running: () => this.running,
     };
@@ -166,10 +202,14 @@ export class RestoreCheck {
       const tookMs = (host.clock.monotonicUs() - startUs) / 1000;
       const restMs = result.kind === 'different' ? REST_FACTOR * tookMs : 0;
       this.examinations.delete(id);
-      if (result.kind === 'same') this.record(id, result.state);
-      else this.fail(id, result, pauseMs >= PAUSE_MS_MAX);
-      if (this.isOpen(id) && this.membership().member(id) !== undefined)
+      if (result.kind === 'same') {
+        if (result.nonces) this.origin.inherited = { ...this.origin.inherited, ...result.nonces };
+        this.record(id, result.state);
+      } else this.fail(id, result, pauseMs >= PAUSE_MS_MAX);
+      const isMember = this.membership().member(id) !== undefined;
+      if (isMember ? this.isOpen(id) : this.origin.peers[hex(id)] === PROVISIONAL)
         this.examineLater(id, Math.max(PAUSE_MS_MIN, Math.min(2 * pauseMs, PAUSE_MS_MAX), restMs));
+      else this.announcedUrls.delete(id);
       this.evaluate();
     });
     this.examinations.set(id, examination);
@@ -203,15 +243,18 @@ export class RestoreCheck {
     this.running.onChanged();
   }
 
-  /** Without the file, the next start compares again or not at all, as an earlier release would. */
-  private save(): void {
+  /** Without the file, the peers would take this member for one that was not restored after a restart. */
+  private save(isRetry = false): void {
     const { host, log, paths } = this.ports;
+    this.saveTimer?.cancel();
     try {
       if (this.isUnsaved) writeOrigin(host.disk, paths, this.origin);
       this.isUnsaved = false;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      log.warn('failed to record the origin of the restored data', { error: error.message });
+      if (!isRetry)
+        log.warn('failed to record the origin of the restored data', { error: error.message });
+      this.saveTimer = host.timers.after(SAVE_RETRY_MS, () => this.save(true));
     }
   }
 
@@ -219,7 +262,7 @@ export class RestoreCheck {
     const members = this.membership().members();
     const voters = members.filter(({ isLearner }) => !isLearner);
     const differing = voters.flatMap((member) => {
-      const reason = this.differenceOf(member.id);
+      const reason = this.replaced.has(member.id) ? undefined : this.differenceOf(member.id);
       return reason === undefined ? [] : { member, reason };
     });
     if (2 * differing.length >= voters.length)

@@ -28,6 +28,7 @@ import { StorageStall } from '../consensus/storage-stall.js';
 import { Failover } from '../failover/failover.js';
 import type { RaftControl } from '../membership/administration.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
+import { tagOf, unrestoredTag } from '../origin/origin-file.js';
 import { Rejections } from '../origin/refusals.js';
 import { Snapshots } from '../snapshots/snapshots.js';
 import type { ApplyLoop } from '../state/apply.js';
@@ -300,10 +301,18 @@ export class ReplicatedLog {
   private makePeers(): Peers {
     const { host, log, booted, state, connectPeers, onRemoved, onFatal } = this.ports;
     const rejections = new Rejections(host.clock, booted.paths);
+    const { restoreCheck } = booted;
+    const ownTag = (): string | undefined =>
+      restoreCheck ? tagOf(restoreCheck.origin) : unrestoredTag(host.disk, booted.paths);
     return new Peers({
-      restoreCheck: booted.restoreCheck,
+      restoreCheck,
+      originTag: this.ports.options.checksRestore ? ownTag() : undefined,
       reportOtherOrigin: (id) => {
-        const reason = rejections.add(id, state().membership);
+        const reason = rejections.add(
+          id,
+          state().membership,
+          (voter) => restoreCheck?.differenceOf(voter) !== undefined,
+        );
         if (reason !== undefined) onFatal(new Refusal(reason));
       },
       log,

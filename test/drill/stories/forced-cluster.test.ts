@@ -95,6 +95,16 @@ story('a second member is not forced beside the first', async (stage) => {
   await assertWhole([a, b]);
 });
 
+story('a copy with the advertised URL of its running source is forced', async (stage) => {
+  const [a, b, c, copy] = stage.hosts('abcd');
+  await stage.bootstrap([a, b, c]);
+  await a.run('etcdctl put key acknowledged');
+  a.machine.copy('data', 'data', copy.machine);
+  await stage.start([copy], `${FORCE} --initial-advertise-peer-urls=${a.peerUrl}`);
+  assert.equal((await copy.members()).length, 1);
+  await assertWhole([a, b, c]);
+});
+
 story('a copy on another machine is forced, and never joins its source', async (stage) => {
   const [a, b, c] = await regrown(stage);
   const [copy] = stage.hosts('d');

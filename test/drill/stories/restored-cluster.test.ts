@@ -70,10 +70,18 @@ for (const [what, command] of Object.entries({
 story('without a majority no member serves', async (stage) => {
   const hosts = await restored(stage, ['old.db', 'new.db', `new.db ${BUMP}`]);
   for (const host of hosts) host.start();
-  await stage.site.sleep(20_000);
-  for (const host of hosts) {
-    assert.doesNotMatch(host.log, /ready to serve|elected leader/);
-    assert.match(host.log, /it began at revision/);
+  const logs = hosts.map(() => '');
+  // A supervisor restarts those that refuse, which may have exited before the last one saw them.
+  for (let round = 0; round < 5; round++) {
+    await stage.site.sleep(3000);
+    for (const [at, host] of hosts.entries()) {
+      logs[at] += host.log;
+      if (host.process.exitCode !== undefined) host.start();
+    }
+  }
+  for (const log of logs) {
+    assert.doesNotMatch(log, /ready to serve|elected leader/);
+    assert.match(log, /it began at revision/);
   }
 });
 
@@ -122,6 +130,93 @@ story('a member of an earlier restore of the same file stops', async (stage) => 
   c.start();
   await c.refuses(NOT_RESTORED);
   await assertServe(stage, [a, b], 'old');
+});
+
+for (const order of ['bc', 'cb'])
+  story(`one member is restored again, and the others start as ${order}`, async (stage) => {
+    const hosts = await restored(stage, ['old.db', 'old.db', 'old.db']);
+    const [a, b, c] = hosts;
+    await stage.start([a, b]);
+    await a.run('etcdctl put key between');
+    await stage.site.sleep(1000);
+    await stage.stop([a, b]);
+    await restore(a, 'old.db', hosts);
+    for (const host of [a, ...(order === 'bc' ? [b, c] : [c, b])]) {
+      host.start();
+      await stage.site.sleep(5000);
+    }
+    if (order === 'bc') await assertServe(stage, hosts, 'between');
+    else {
+      await b.refuses(NOT_RESTORED);
+      await assertServe(stage, [a, c], 'old');
+    }
+  });
+
+story(
+  'a member that returns to its old directory stops, and one that lost its origin has a way out',
+  async (stage) => {
+    const [a, b, c] = stage.hosts('abc');
+    const hosts = await stoppedCluster(stage, [a, b, c]);
+    c.machine.copy('data', 'old');
+    for (const host of hosts) await restore(host, 'old.db', hosts);
+    await stage.start(hosts);
+    await c.stop();
+    c.machine.move('data', 'restored');
+    c.machine.move('old', 'data');
+    c.start();
+    await c.refuses(NOT_RESTORED);
+    await assertServe(stage, [a, b], 'old');
+    c.moveAside();
+    c.machine.move('restored', 'data');
+    c.machine.remove('data/member/origin');
+    c.start();
+    const { error } = await c.refuses(NOT_RESTORED);
+    c.start(/start it with (\S+)$/.exec(error)[1]);
+    await assertServe(stage, hosts, 'old');
+  },
+);
+
+story('a member that its peers cannot dial at the restored URL serves', async (stage) => {
+  const hosts = await restored(stage, ['old.db', 'old.db', 'old.db']);
+  hosts[0].address = 1;
+  hosts[0].flags = '';
+  for (const host of hosts) host.start();
+  await assertServe(stage, hosts, 'old');
+});
+
+story('restored members that a forced one has removed do not serve', async (stage) => {
+  const [a, b, c] = await restored(stage, ['old.db', 'old.db', 'old.db']);
+  await stage.start([a], '--force-new-cluster');
+  for (const host of [b, c]) host.start();
+  await stage.site.sleep(15_000);
+  assert.deepEqual([b.isServing, c.isServing], [false, false]);
+  assert.match(b.log + c.log, /permanently removed/);
+  await assertServe(stage, [a], 'old');
+});
+
+story('a late member is compared with one that has moved', async (stage) => {
+  const [a, b, c] = await restored(stage, ['old.db', 'old.db', 'old.db']);
+  await stage.start([a, b]);
+  a.address = 1;
+  await b.run(`etcdctl member update ${await b.idOf(a)} --peer-urls ${a.peerUrl}`);
+  await a.stop();
+  await stage.start([a]);
+  await b.stop();
+  c.start();
+  await assertServe(stage, [a, c], 'old');
+});
+
+story('a late member forms a quorum with members that were added without it', async (stage) => {
+  const [a, b, c] = await restored(stage, ['old.db', 'old.db', 'old.db']);
+  const [d, e] = stage.hosts('de');
+  await stage.start([a, b]);
+  for (const host of [d, e]) await stage.join(host, a);
+  await a.run('etcdctl put key later');
+  await stage.site.sleep(6000);
+  await a.run(`etcdctl member remove ${await a.idOf(b)}`);
+  await a.stop();
+  c.start();
+  await assertServe(stage, [c, d, e], 'later');
 });
 
 story('a member that the old cluster had added does not take over', async (stage) => {
