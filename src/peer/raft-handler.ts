@@ -173,7 +173,8 @@ export class RaftHandler {
       return;
     }
     const { kind, from } = streamOf(exchange.path);
-    exchange.start(200, [...headers, ...originHeaders(this.local)]);
+    const wantsOrigin = exchange.header(ORIGIN_HEADER.toLowerCase()) !== undefined;
+    exchange.start(200, wantsOrigin ? [...headers, ...originHeaders(this.local)] : headers);
     if (kind !== undefined && from !== undefined) this.transport.peer(from)?.attach(kind, exchange);
   }
 

@@ -26,6 +26,13 @@ export const EXCEPTIONS: readonly Signature[] = [
       'Go etcd and 0.4.0 force a new cluster at every start with the flag, and cannot be changed.',
   },
   {
+    name: 'the directory of a running member is moved',
+    violation: /^rule (1, (split|diverged|hashes)|2, lost)/,
+    facts: [/^moved the directory of a running member$/],
+    reason:
+      'The member keeps writing to the files that it has open, and no command at the old path can see it. The writes are in the moved directory.',
+  },
+  {
     name: 'a start of another release is refused badly',
     violation: /^rule 3, (changed|no advice|cause not named): (?!.*\betcd(ctl|utl) [a-z-]+: )/,
     facts: [/^a member of release (go|0\.4\.0)$/],

@@ -1,5 +1,6 @@
 // The check of `diagnose` that concerns the continuous backup.
 
+import { servingVoters, urlsOf } from './commands.js';
 import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
 import { restoreAdvice } from './recovery-checks.js';
 import { labelOf, NO_METRICS, notChecked, secondsText, shellWord } from './wording.js';
@@ -62,7 +63,8 @@ function baseProblems(uploader: MemberFacts): Observation[] {
 }
 
 function upload(members: readonly MemberFacts[]): Observation[] {
-  const commands = ['etcdctl snapshot save backup.db'];
+  const source = urlsOf(servingVoters(members).slice(0, 1));
+  const commands = [`etcdctl snapshot save backup.db --endpoints ${source}`];
   const uploader = uploaderOf(members);
   if (uploader !== undefined) {
     const lagSeconds = read(uploader, 'lag_seconds') ?? 0;
