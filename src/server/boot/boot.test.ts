@@ -389,11 +389,14 @@ test('after a snapshot, the log continues there and reads older entries from the
   machine.time.advance(10);
   assert.equal(loaded[0].index, raft.firstIndex);
 
-  for (const path of Object.keys(machine.files(PATHS.walDir)))
-    machine.write(path, '\0'.repeat(16_384));
-  raftLog.options.readOlder(raft.firstIndex, raft.lastIndex + 1, assert.fail);
-  machine.time.advance(10);
-  assert.equal(machine.results[1].constructor.name, 'DataDamage');
+  // As a frame length, 'x' bytes are far beyond the end of the segment.
+  for (const filler of ['\0', 'x']) {
+    for (const path of Object.keys(machine.files(PATHS.walDir)))
+      machine.write(path, filler.repeat(16_384));
+    raftLog.options.readOlder(raft.firstIndex, raft.lastIndex + 1, assert.fail);
+    machine.time.advance(10);
+    assert.equal(machine.results.pop().constructor.name, 'DataDamage');
+  }
 });
 
 test('a log without a commit is a first start only if the database has applied nothing', () => {

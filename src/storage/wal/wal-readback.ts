@@ -161,7 +161,9 @@ class Run {
       if (this.at + frameBytes > bytes.length) {
         // A piece that was asked large enough and is not: the file ends inside the frame.
         if (this.at === 0 && this.askedBytes >= frameBytes) break;
-        this.readPiece(Math.max(WAL_READBACK_BYTES, frameBytes));
+        // A damaged length must not size the buffer.
+        if (this.position + frameBytes > (this.file?.sizeBytes() ?? 0)) this.finish(this.damaged());
+        else this.readPiece(Math.max(WAL_READBACK_BYTES, frameBytes));
         return;
       }
       const start = this.at + FRAME_HEADER_BYTES;
