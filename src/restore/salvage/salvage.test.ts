@@ -37,6 +37,7 @@ import { storeDamageVerdict, storeVerdict } from '../../storage/verdict-file.js'
 import { newCompare } from '../../wire/gen/etcdserverpb.js';
 import { newConfState } from '../../wire/gen/raftpb.js';
 import { findDamage } from './reconciliation.js';
+import { salvage } from './salvage.js';
 import { NO_CHECKSUMS } from './salvage-plan.js';
 
 const intact = () => undefined;
@@ -1337,6 +1338,54 @@ test('the snapshot has its hash and schema, and no history after a loss', async 
     );
     backend.abandon();
   }
+});
+
+/** Salvages to /out, and records the progress, the files left open and the size at the last sync. */
+async function observe(world) {
+  const seen = { steps: [], open: new Set(), syncedBytes: 0, error: undefined };
+  const directory = world.survey((...step) => seen.steps.push(step.join(' ')));
+  world.write('/out', new Uint8Array(0));
+  const open = world.disk.open.bind(world.disk);
+  world.disk.open = (path, options) => {
+    const file = open(path, options);
+    const [close, syncNow] = [file.close.bind(file), file.syncNow.bind(file)];
+    file.close = () => {
+      seen.open.delete(file);
+      close();
+    };
+    file.syncNow = () => {
+      seen.syncedBytes = file.sizeBytes();
+      syncNow();
+    };
+    seen.open.add(file);
+    return file;
+  };
+  await salvage(directory, { path: '/out', allowsAuthOff: false }).catch((error) => {
+    seen.error = error.message;
+  });
+  return { ...seen, open: [...seen.open].map(({ path }) => path) };
+}
+
+test('salvage reports its progress, syncs the snapshot and closes its files', async () => {
+  const world = new SalvageWorld((await lagging()).files);
+  world.write(`${PATHS.snapDir}/${snapDbName(3)}`, Buffer.alloc(9));
+  const { steps, ...rest } = await observe(world);
+  const sizeBytes = world.read('/out').length;
+  assert.deepEqual(rest, { open: [], syncedBytes: sizeBytes, error: undefined });
+  assert.deepEqual(steps.slice(steps.lastIndexOf('indexing') + 1), [
+    ...[0, 1, 2, 3, 4, 5].map((done) => `replaying the WAL ${done} 6`),
+    'listing affected keys',
+    'compacting',
+    `hashing the snapshot 0 ${sizeBytes - 32}`,
+  ]);
+});
+
+test('a salvage that fails closes its files', async () => {
+  const world = new SalvageWorld();
+  world.writeLog(entriesOf(WITH_AUTH.slice(0, 3)));
+  const { open, error } = await observe(world);
+  assert.match(error, /there is a root user/);
+  assert.deepEqual(open, []);
 });
 
 for (const [title, specimen, prepare, expected] of [
