@@ -6,7 +6,12 @@
 import { type Disk, DiskError } from '../host/host.js';
 import { savedLoggedIndex } from './backend/checksum-file.js';
 import { validMetas } from './bolt/meta.js';
-import { type ChecksumStamp, loggedIndexOf, readChecksumStamp } from './bolt/page-checksums.js';
+import {
+  type ChecksumStamp,
+  loggedIndexOf,
+  logOwnerOf,
+  readChecksumStamp,
+} from './bolt/page-checksums.js';
 import type { DataDirPaths } from './datadir.js';
 import type { WalReplay } from './wal/wal-replay.js';
 
@@ -24,6 +29,8 @@ export interface LogEnd {
   readonly commit: number;
   /** Bytes follow the last good record, as after a crash during a write. */
   readonly isTorn: boolean;
+  /** It ends at a snapshot in term 1, as a restore writes it. Every election has a higher term. */
+  readonly isAsRestored?: boolean;
 }
 
 export interface AppliedState {
@@ -42,8 +49,14 @@ export interface LogReach {
   readonly isWitnessed: boolean;
 }
 
-export function logEndOf({ nodeId, lastIndex, hardState, end }: WalReplay): LogEnd {
-  return { memberId: nodeId, lastIndex, commit: hardState.commit, isTorn: end.torn || end.dirty };
+export function logEndOf({ nodeId, lastIndex, hardState, snapshot, end }: WalReplay): LogEnd {
+  return {
+    memberId: nodeId,
+    lastIndex,
+    commit: hardState.commit,
+    isTorn: end.torn || end.dirty,
+    isAsRestored: hardState.term === 1 && lastIndex > 0 && lastIndex === snapshot.index,
+  };
 }
 
 /** `applied` is undefined if the database cannot be read. */
@@ -53,12 +66,20 @@ export function logReach(
   applied: AppliedState | undefined,
 ): LogReach {
   const { consistentIndex = 0, isOnlyVoter = false } = applied ?? {};
-  // Another program leaves the checksum file alone, so it may be from an earlier member with this ID.
+  const [newest] = stamps;
+  const isForeign = stamps.length === 2 && newest?.logOwner !== logOwnerOf(log.memberId);
+  const isRestored = isForeign && log.isAsRestored && consistentIndex === log.lastIndex;
+  // A restore commits once, so the older meta page may be from an earlier member with this ID.
+  const currentStamps = isRestored || (isForeign && newest !== undefined) ? [] : stamps;
+  // So may the checksum file, which a restore and other programs leave alone.
   const isSavedCurrent =
-    stamps.length < 2 || stamps[0] !== undefined || savedIndex <= consistentIndex;
+    !isRestored && (stamps.length < 2 || newest !== undefined || savedIndex <= consistentIndex);
   const claims = [
     { witness: 'wal', index: Math.max(log.lastIndex, log.commit) },
-    ...stamps.map((stamp) => ({ witness: 'database', index: loggedIndexOf(stamp, log.memberId) })),
+    ...currentStamps.map((stamp) => ({
+      witness: 'database',
+      index: loggedIndexOf(stamp, log.memberId),
+    })),
     // With other voters, a database from Go etcd or from a peer may be ahead of the WAL.
     { witness: 'database', index: isOnlyVoter ? consistentIndex : 0 },
     { witness: 'checksum file', index: isSavedCurrent ? savedIndex : 0 },

@@ -1,6 +1,7 @@
 // Recovery from damaged files weighs all the evidence, and stops no healthy member.
 
 import assert from 'node:assert/strict';
+import { assertServe, restore } from './restores.js';
 import { story } from './stage.js';
 
 const DB = 'data/member/snap/db';
@@ -205,3 +206,26 @@ story('a member that is added after accept-damage gets the accepted values', asy
   await stage.join(b, a);
   assert.deepEqual([await a.get('key0'), await b.get('key0')], ['walue0', 'walue0']);
 });
+
+story(
+  'a member starts on a restore of its own database, beside its old checksum file',
+  async (stage) => {
+    const [a] = stage.hosts('a');
+    await stage.bootstrap([a]);
+    for (const keepsChecksums of [false, true]) {
+      for (const value of ['old', 'new']) {
+        await a.run(`etcdctl put key ${value}`);
+        await stage.site.sleep(500);
+      }
+      await a.stop();
+      const checksums = Buffer.from(a.machine.read('data/member/checksums'));
+      a.machine.write('own.db', Buffer.from(a.machine.read(DB)));
+      await restore(a, 'own.db --skip-hash-check', [a]);
+      if (keepsChecksums) a.machine.write('data/member/checksums', checksums);
+      await stage.start([a]);
+      await a.stop('SIGKILL');
+      a.start();
+      await assertServe(stage, [a], 'new');
+    }
+  },
+);
