@@ -4,11 +4,15 @@
 // stopped if the command is interrupted.
 
 import { configurationOf } from '../../cluster/membership.js';
+import { DiskError } from '../../host/host.js';
 import type { DirectorySurvey } from '../../restore/salvage/directory-survey.js';
 import { findDamage } from '../../restore/salvage/reconciliation.js';
 import type { Examination } from '../../server/examination/examine.js';
 import { decide } from '../../server/examination/findings.js';
-import { saveOfflineSnapshot } from '../../server/snapshots/offline-snapshot.js';
+import {
+  type StoppedMember,
+  saveOfflineSnapshot,
+} from '../../server/snapshots/offline-snapshot.js';
 import type { Opened } from '../../server/state/open-database.js';
 import { readDamageVerdict, removeVerdict } from '../../storage/verdict-file.js';
 import { EntryType } from '../../wire/gen/raftpb.js';
@@ -59,9 +63,9 @@ function restamp(call: Call, survey: DirectorySurvey, isNeeded: boolean): Promis
       if (refusal === undefined && isNeeded && opened && replay) {
         const { backend } = opened;
         const stopped = { paths: survey.paths, backend, replay, v2Store: restartable?.v2Store };
-        saveOfflineSnapshot(survey.host, stopped, (error) =>
-          error ? reject(error) : backend.commitStamp(() => backend.close(() => resolve(true))),
-        );
+        snapshotIfOnlyVoter(call, survey, stopped)
+          .then(() => backend.commitStamp(() => backend.close(() => resolve(true))))
+          .catch(reject);
         return;
       }
       examination.close();
@@ -70,6 +74,26 @@ function restamp(call: Call, survey: DirectorySurvey, isNeeded: boolean): Promis
     };
     examineOffline(call, 'full', member, reject).then(write).catch(reject);
   });
+}
+
+/** Another voter that lags would receive the snapshot in place of its own intact values. */
+async function snapshotIfOnlyVoter(
+  call: Call,
+  { host }: DirectorySurvey,
+  stopped: StoppedMember,
+): Promise<void> {
+  const { voters } = configurationOf(stopped.backend);
+  if (voters.some((id) => id !== stopped.replay.nodeId)) return;
+  try {
+    await new Promise<void>((resolve, reject) =>
+      saveOfflineSnapshot(host, stopped, (error) => (error ? reject(error) : resolve())),
+    );
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    call.out.line(
+      `warning: cannot save a Raft snapshot (${diskWords(error.message)}); members that you add later may receive the original values, until you rewrite the affected keys`,
+    );
+  }
 }
 
 /** Whatever would refuse a start afterwards. --force does not override it. */

@@ -4,7 +4,7 @@
 import { WAL_SEGMENT_BYTES } from '../../base/limits.js';
 import { silentLogger as logger } from '../../base/log.js';
 import { Membership } from '../../cluster/membership.js';
-import type { Host } from '../../host/host.js';
+import { DiskError, type Host } from '../../host/host.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import { SnapshotFiles } from '../../storage/snapshot-file.js';
@@ -35,20 +35,31 @@ export function saveOfflineSnapshot(
   const membership = v2Store?.membership ?? new Membership({ store: backend, ...ids });
   const state = { membership, v2: { store: v2Store } };
   const ignore = (): void => undefined;
+  let isClosing = false;
+  let failure: Error | undefined;
+  const close = (error?: Error): void => {
+    failure ??= error;
+    if (isClosing) return;
+    isClosing = true;
+    wal.close(() => done(failure));
+  };
   const wal = openWal(
     {
-      ...{ disk, timers, clock, logger, directory: paths.walDir, onFailure: done },
+      ...{ disk, timers, clock, logger, directory: paths.walDir, onFailure: close },
       ...{ segmentBytes: WAL_SEGMENT_BYTES, durableWrites: true },
       observer: { synced: ignore, encoded: ignore, wrote: ignore },
     },
     replay,
   );
-  const close = (error?: Error): void => wal.close(() => done(error));
-  new SnapshotFiles(disk, paths.snapDir, logger).save(
-    snapshotCut(state, { index, term }),
-    (error) => {
-      if (error !== undefined) close(error);
-      else wal.saveSnapshot({ index, term, confState: confStateOf(state) }, close);
-    },
-  );
+  const record = (error: Error | undefined): void => {
+    if (error !== undefined || isClosing) close(error);
+    else wal.saveSnapshot({ index, term, confState: confStateOf(state) }, close);
+  };
+  const files = new SnapshotFiles(disk, paths.snapDir, logger);
+  try {
+    files.save(snapshotCut(state, { index, term }), record);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    close(error);
+  }
 }

@@ -229,3 +229,36 @@ story(
     }
   },
 );
+
+story('accept-damage --force does not spread a value to a member that lags', async (stage) => {
+  const [a, b, c] = stage.hosts('abc');
+  await stage.bootstrap([a, b, c]);
+  await putKeys(stage, a, 0, 1);
+  await c.stop();
+  await putKeys(stage, a, 1, 2);
+  await Promise.all([a.stop(), b.stop()]);
+  flip(a, DB, 'value0');
+  await a.run('etcdutl accept-damage --data-dir=data --force');
+  await stage.start([a, c]);
+  assert.deepEqual([await c.get('key0'), await c.get('key1')], ['value0', 'value1']);
+});
+
+for (const [file, nth, effect] of [
+  ['.snap', 1, 'ENOSPC'],
+  ['.wal', 2, 'EIO'],
+])
+  story(
+    `accept-damage warns if it cannot write the ${file} file of its snapshot`,
+    async (stage) => {
+      const [a] = stage.hosts('a');
+      await stage.bootstrap([a]);
+      await putKeys(stage, a, 0, 1);
+      await a.stop();
+      flip(a, DB, 'value0');
+      const fault = { call: 'write', nth, effect };
+      const output = await a.run('etcdutl accept-damage --data-dir=data', { fault });
+      assert.match(output, new RegExp(`${file}: .*may receive the original values`));
+      await stage.start([a]);
+      assert.equal(await a.get('key0'), 'walue0');
+    },
+  );
