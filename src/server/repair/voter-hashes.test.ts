@@ -47,7 +47,7 @@ test('a quorum must respond, and every response must agree', () => {
     [2, { b: hash(1), c: failure }, false, /too few voters .*\(c: busy\)/],
     [2, { b: undefined, c: failure }, false, /\(b: no response, c: busy\)/],
     [2, { b: hash(1), c: hash(2, { compacted: 3 }) }, false, /different compactions/],
-    [2, { b: hash(1), c: hash(1, { compacted: 3 }) }, false, /different compactions/],
+    [2, { b: hash(1), c: hash(1, { compacted: 3 }) }, false, /"etcdctl compact 3"/],
   ]) {
     const outcome = outcomeOf(quorum, voters);
     assert.equal(outcome.isMismatch, isMismatch, JSON.stringify(voters));

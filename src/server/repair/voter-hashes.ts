@@ -72,10 +72,11 @@ function disagreementOf(all: readonly VoterHash[], quorum: number): Disagreement
       reason: `too few voters returned a hash of their data (${reasons})`,
     };
   }
-  if (known.some(({ compactRevision }) => compactRevision !== first.compactRevision))
+  const compacted = Math.max(...known.map(({ compactRevision }) => compactRevision));
+  if (known.some(({ compactRevision }) => compactRevision !== compacted))
     return {
       isMismatch: false,
-      reason: 'the hashes of the other voters are of different compactions',
+      reason: `the hashes of the other voters are of different compactions; if that persists, run "etcdctl compact ${compacted}", which takes effect even if it reports that the revision has been compacted`,
     };
   const other = known.find(({ hash }) => hash !== first.hash);
   return (

@@ -1,7 +1,7 @@
 // Recovery from damaged files weighs all the evidence, and stops no healthy member.
 
 import assert from 'node:assert/strict';
-import { assertServe, restore } from './restores.js';
+import { assertServe, restore, save } from './restores.js';
 import { story } from './stage.js';
 
 const DB = 'data/member/snap/db';
@@ -262,3 +262,27 @@ for (const [file, nth, effect] of [
       assert.equal(await a.get('key0'), 'walue0');
     },
   );
+
+story(
+  'the advised compaction lets a member repair from voters of separate snapshots',
+  async (stage) => {
+    const hosts = stage.hosts('abc');
+    const [a, b, c] = hosts;
+    await stage.bootstrap(hosts);
+    for (const value of ['old', 'value0']) await a.run(`etcdctl put key ${value}`);
+    await save(a, 'before.db', hosts);
+    await a.run('etcdctl compact 3 --physical');
+    await save(a, 'after.db', hosts);
+    await stage.stop(hosts);
+    for (const host of hosts) await restore(host, host === a ? 'after.db' : 'before.db', hosts);
+    await stage.start(hosts);
+    await stage.site.sleep(1000);
+    await c.stop();
+    flip(c, DB, 'value0');
+    c.start('--auto-repair');
+    await c.logged(/different compactions/);
+    await a.attempt(/etcdctl compact \d+/.exec(c.log)[0]);
+    await assertServe(stage, hosts, 'value0');
+    assert.equal((await b.members()).length, 3);
+  },
+);
