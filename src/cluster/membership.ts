@@ -41,7 +41,7 @@ export class Membership {
   private isLearner = false;
   /** For ever: see the head. */
   private readonly removed = new Set<MemberId>();
-  private readonly removedForRepair = new Set<MemberId>();
+  private readonly removedForRepair = new Map<MemberId, boolean | undefined>();
   private agreedVersion: SemanticVersion | undefined;
   private downgradeInfo: DowngradeInfo = { enabled: false, targetVersion: '' };
 
@@ -76,9 +76,9 @@ export class Membership {
     return this.removed.has(id);
   }
 
-  /** Whether it removed itself to be replaced. Known only of removals that this state has applied. */
-  isRemovedForRepair(id: MemberId): boolean {
-    return this.removedForRepair.has(id);
+  /** Whether it removed itself to be replaced. Undefined unless this state has applied the removal. */
+  isRemovedForRepair(id: MemberId): boolean | undefined {
+    return this.removedForRepair.get(id);
   }
 
   /** Ids that may never come back. */
@@ -145,7 +145,7 @@ export class Membership {
         this.byId.delete(change.id);
         if (change.id === this.localId) this.isLearner = false;
         this.removed.add(change.id);
-        if (change.isRepair) this.removedForRepair.add(change.id);
+        this.removedForRepair.set(change.id, change.isRepair);
         this.store.delete('members', hex(change.id));
         this.store.put('members_removed', hex(change.id), utf8('removed'));
         return;

@@ -4,16 +4,23 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { World } from '../../../test/doubles/backend-world.js';
 import { memberOf, membersOf, RepairWorld, urlOf } from '../../../test/doubles/repair-world.js';
+import { utf8 } from '../../base/bytes.js';
 import { Errors } from '../../base/errors.js';
 import { REPAIR_CONTEXT } from '../../cluster/conf-change.js';
 import { Membership } from '../../cluster/membership.js';
 import { MemoryStableLog } from '../../raft/raft.js';
 import { AlarmType } from '../../wire/gen/etcdserverpb.js';
+import {
+  ConfChangeType,
+  EntryType,
+  encodeConfChange,
+  newConfChange,
+} from '../../wire/gen/raftpb.js';
 import { Donor } from './donor.js';
 import { announcementOf, PIECE_BYTES, REMOVED } from './protocol.js';
 
 const IDENTITY = { token: 't', clusterId: '1', memberId: 'a' };
-const ADDITION = { peerUrls: [urlOf('a')] };
+const ADDITION = { peerUrls: [urlOf('a')], isUnconfirmed: false };
 
 class Stage extends RepairWorld {
   accused = [];
@@ -39,7 +46,7 @@ class Stage extends RepairWorld {
       return time.after(1, () => answer(this.outcome));
     };
     const newMember = (peerUrls, isLearner) =>
-      peerUrls.includes(urlOf('invalid')) ? undefined : { peerUrls, isLearner };
+      peerUrls.includes(urlOf('invalid')) ? undefined : { id: 0xfn, peerUrls, isLearner };
     const list = (type) =>
       type === AlarmType.corrupt ? this.accused.map((memberId) => ({ memberId })) : [];
     const backend = { getRevision: () => undefined, pinRoot: (done) => done(this.pin()) };
@@ -191,6 +198,42 @@ test("an operator's removal of the member or of its successor is final", () => {
   assert.notEqual(id, other.id);
   stage.membership.apply({ kind: 'remove', id });
   assert.equal(stage.serve('add', ADDITION), `409 ${REMOVED}`);
+});
+
+test('a restarted donor finds the cause of a removal in its log', () => {
+  const change = (type, nodeId, context = '') => ({
+    type: EntryType.confChange,
+    data: encodeConfChange(newConfChange({ type, nodeId, context: utf8(context) })),
+  });
+  const marked = change(ConfChangeType.removeNode, 0xan, REPAIR_CONTEXT);
+  const plain = change(ConfChangeType.removeNode, 0xan);
+  const others = [change(ConfChangeType.addNode, 0xan), change(ConfChangeType.removeNode, 0xdn)];
+  for (const [changes, expected] of [
+    [[...others, marked, plain], /^ok$/],
+    [[plain, marked], new RegExp(`^409 ${REMOVED}$`)],
+    [[...others, { data: marked.data }], /^503 .*no longer shows/],
+  ]) {
+    const stage = new Stage('bc', 'a');
+    const entries = [...changes, {}].map((entry, at) => ({ ...entry, term: 1, index: at + 1 }));
+    const raftLog = new MemoryStableLog({
+      entriesBytesMax: 0,
+      readOlder: (from, _end, done) => stage.time.after(1, () => done([entries[from - 1]])),
+    });
+    raftLog.append(entries);
+    stage.donor = new Donor({ ...stage.server, appliedIndex: entries.length }, raftLog);
+    stage.begin('add', { ...ADDITION, isUnconfirmed: true });
+    stage.drain();
+    assert.match(stage.results.join(), expected);
+    assert.equal(stage.proposals.length, stage.results[0] === 'ok' ? 1 : 0);
+  }
+});
+
+test('a member of release 0.4.0 gets another successor after it has removed the first', () => {
+  const stage = new Stage('bc', 'a');
+  stage.serve('add', ADDITION);
+  stage.membership.apply({ kind: 'remove', id: stage.proposals[0].id });
+  assert.equal(stage.serve('add', { peerUrls: ADDITION.peerUrls }), 'ok');
+  assert.equal(stage.proposals[1].id, 0xfn);
 });
 
 test('a closed call cancels its current step', () => {

@@ -26,9 +26,11 @@ import {
   announcementOf,
   FINAL_STATUS,
   PIECE_BYTES,
+  REMOVAL_UNKNOWN,
   REMOVED,
   type RepairRequest,
 } from './protocol.js';
+import { searchRemoval } from './removal-search.js';
 
 /** A transfer that makes no progress for this long releases its pages. */
 const IDLE_MS = 60_000;
@@ -119,7 +121,7 @@ export class Donor {
     if (operation === 'check') this.check(call);
     else if (operation === 'open') this.open(call);
     else if (operation === 'remove') this.remove(call);
-    else if (operation === 'add') this.add(call);
+    else if (operation === 'add') this.addAfterOwnRemoval(call);
     else call.refuse('unknown operation', 404);
   }
 
@@ -162,17 +164,42 @@ export class Donor {
     call.onClose(() => change.cancel());
   }
 
-  /** A member has only one successor ID, so an operator's removal of the successor is final too. */
+  private addAfterOwnRemoval(call: RepairCall): void {
+    const { host, state, appliedIndex } = this.member;
+    const id = BigInt(`0x${call.request.memberId}`);
+    const decide = (isOwnRemoval: boolean | undefined): void => {
+      // Another donor may still have the entry.
+      if (isOwnRemoval === undefined || !this.member.isRunning()) call.refuse(REMOVAL_UNKNOWN);
+      else if (isOwnRemoval) this.add(call);
+      else call.refuse(REMOVED, FINAL_STATUS);
+    };
+    const known = !call.request.isUnconfirmed || state.membership.isRemovedForRepair(id);
+    if (known !== undefined) decide(known);
+    else {
+      const ports = { timers: host.timers, log: this.raftLog };
+      const search = searchRemoval(ports, { id, appliedIndex }, decide);
+      call.onClose(() => search.cancel());
+    }
+  }
+
+  /**
+   * A member has only one successor ID, so an operator's removal of the successor is final too. Release
+   * 0.4.0 names its original ID even after it has removed a successor, so it gets a new ID each time.
+   */
   private add(call: RepairCall): void {
     const { host, state, administration } = this.member;
     const { memberId, peerUrls = [], isUnconfirmed } = call.request;
     const learner = administration.members.newMember(peerUrls, true);
+    if (learner === undefined) {
+      call.refuse('invalid peer URLs', 400);
+      return;
+    }
     const token = `successor of ${memberId}`;
-    const id = foundingMemberId((bytes) => host.crypto.sha1(bytes), { peerUrls: [], token });
-    const isOwnRemoval =
-      !isUnconfirmed || state.membership.isRemovedForRepair(BigInt(`0x${memberId}`));
-    if (learner === undefined) call.refuse('invalid peer URLs', 400);
-    else if (!isOwnRemoval || state.membership.isRemoved(id)) call.refuse(REMOVED, FINAL_STATUS);
+    const id =
+      isUnconfirmed === undefined
+        ? learner.id
+        : foundingMemberId((bytes) => host.crypto.sha1(bytes), { peerUrls: [], token });
+    if (state.membership.isRemoved(id)) call.refuse(REMOVED, FINAL_STATUS);
     else {
       const change = administration.members.add({ ...learner, id }, this.answer(call));
       call.onClose(() => change.cancel());

@@ -33,12 +33,14 @@ export interface RepairRequest {
   /** For `check`: the member will need a place as a learner. */
   readonly replaces?: boolean;
   readonly peerUrls?: readonly string[];
-  /** For `add`: the member has requested its removal, but has not received the result. */
+  /** For `add`: the member has requested its removal, but has not received the result. 0.4.0 omits it. */
   readonly isUnconfirmed?: boolean;
   readonly position?: number;
 }
 
 export const REMOVED = 'this member was removed from the cluster during its repair';
+export const REMOVAL_UNKNOWN =
+  'the log no longer shows whether this member was removed by its own repair';
 export const REPAIRING = 'the member is repairing its data';
 
 /** The body of the 503 from a damaged member's peer port. */

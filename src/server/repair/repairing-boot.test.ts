@@ -12,7 +12,7 @@ import {
 } from '../../../test/doubles/repair-world.js';
 import { PATHS, segmentOf, segmentPath } from '../../../test/doubles/salvage-world.js';
 import { newMemberMetrics } from '../metrics/metrics.js';
-import { announcementOf } from './protocol.js';
+import { announcementOf, REMOVAL_UNKNOWN } from './protocol.js';
 import { RepairingBoot } from './repairing-boot.js';
 import { planPath, readPlan, writePlan } from './replacement-plan.js';
 
@@ -155,6 +155,13 @@ test('a replacement that fails says how it continues, and keeps its plan', () =>
     assert.match(`${message} ${advice}`, expected);
     assert.deepEqual(readPlan(stage.disk, PATHS), { ...PLAN, removal: 'pending' });
   }
+});
+
+test('a member stays out if no donor knows who removed it', () => {
+  const stage = new Stage().withPlan({ removal: 'requested' });
+  stage.members = membersOf('bc');
+  stage.responders.add = () => ({ status: 503, body: REMOVAL_UNKNOWN });
+  assert.match(stage.run().message, /^the log no longer shows .* It stays out.*--join$/);
 });
 
 test('a plan that cannot be read or carried out refuses the start', () => {

@@ -9,7 +9,7 @@ import { type DataDirPaths, dataDirPaths } from '../../storage/datadir.js';
 import { type BootDone, type BootOptions, boot } from '../boot/boot.js';
 import { damageAdvice } from './advice.js';
 import { DonorClient } from './donor-client.js';
-import { announcementOf, newToken, REMOVED } from './protocol.js';
+import { announcementOf, newToken, REMOVAL_UNKNOWN, REMOVED } from './protocol.js';
 import { countQuarantines, moveAside, QUARANTINES } from './quarantine.js';
 import { REPAIR_WAIT_MS, Repair } from './repair.js';
 import { ReplacementCalls } from './replacement-calls.js';
@@ -54,10 +54,11 @@ export class RepairingBoot {
     }
     this.pending = boot(this.bootOptions(), (refusal, booted) => {
       this.pending = undefined;
+      const removal = [REMOVED, REMOVAL_UNKNOWN].find((text) => refusal?.message.includes(text));
       if (refusal?.damage !== undefined) this.repair(refusal.damage, refusal.repairs);
       else if (refusal === undefined || this.plan === undefined) this.done(refusal, booted);
-      else if (refusal.message.endsWith(REMOVED)) {
-        const message = `${REMOVED}. It stays out; to add it again, move ${this.paths.dataDir} and any --wal-dir aside, and start with --join`;
+      else if (removal !== undefined) {
+        const message = `${removal}. It stays out; to add it again, move ${this.paths.dataDir} and any --wal-dir aside, and start with --join`;
         this.done({ message }, undefined);
       } else {
         const advice = `This member is replacing itself after damage, as ${planPath(this.paths)} records, and continues at its next start. Its old files are in ${this.paths.memberDir}/damaged-*, which etcdutl salvage can read`;

@@ -111,6 +111,21 @@ for (let nth = 1; nth <= 9; nth++)
     await stage.join(c, a);
   });
 
+story(
+  'a repair continues after its unconfirmed removal and a restart of the donors',
+  async (stage) => {
+    const [a, b, c] = await damagedWal(stage);
+    c.start('', { fault: { call: 'rename', nth: 7, effect: 'kill' } });
+    await c.process.exited;
+    assert.match(Buffer.from(c.machine.read('data/member/repair')).toString(), /"requested"/);
+    await stage.site.sleep(1000);
+    assert.equal((await a.members()).length, 2);
+    for (const host of [a, b]) await host.stop();
+    await stage.start([a, b, c]);
+    assert.equal(await c.get('key'), 'later');
+  },
+);
+
 story('the message of a refused start names its cause', async (stage) => {
   const [a, b] = stage.hosts('ab');
   a.start(`--initial-cluster=b=${b.peerUrl}`);
