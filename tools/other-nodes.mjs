@@ -23,13 +23,13 @@ const PROGRAM_TESTS = [
 ];
 
 /**
- * The scenarios, the simulator and the storage tests compute on virtual time and use no API of Node.
+ * The scenarios, the simulator, storage, server and restore tests compute on virtual time and use no API of Node.
  * Their slow parts run on the Node of releases, so only CI_FULL=true repeats the quick ones here.
  */
 function testsToRun() {
   const ofHost = slowUnitTests().filter(isOfHost);
   if (process.env.CI_FULL === 'true') return [...unitTests(), ...scenarioTests(), ...ofHost];
-  return [...unitTests().filter((file) => !/src.(sim|mvcc|storage)/.test(file)), ...ofHost];
+  return [...unitTests().filter((file) => !/src.(sim|mvcc|storage|server|restore)/.test(file)), ...ofHost];
 }
 
 /** One file after the other: all versions run at the same time. */

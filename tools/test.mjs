@@ -191,7 +191,7 @@ function slowSuites() {
       tests('compatibility', testFiles('test/compatibility'), { env: IN_MEMORY }),
       tests('end to end, slow', testFiles('test/e2e').filter(isSlow), { env: IN_MEMORY }),
       tests('clusters', testFiles('test/clusters'), { env: IN_MEMORY }),
-      tests('drill', testFiles('test/drill'), { env: IN_MEMORY }),
+      onReleaseNode(tests('drill', testFiles('test/drill'), { env: IN_MEMORY })),
       tests('proof', [...testFiles('test/proof'), FUZZ_OF_SERVER], { figures: true }),
       tests('big things', testFiles('test/big'), { figures: true }),
       tests(
