@@ -18,9 +18,9 @@ const OPEN = Number.POSITIVE_INFINITY;
 /** What one entry or record may have: 64 MiB, less the overhead of an item. */
 const ITEM_BYTES_MAX = 64 * 1_048_576 - 256;
 
-const stored = (main, key = `k${main}`) => {
+const stored = (main, key = `k${main}`, more = {}) => {
   const fields = { createRevision: main, modRevision: main, version: 1, lease: 0n };
-  const bytes = encodeKeyValue({ key, value: fromLatin1(''), ...fields });
+  const bytes = encodeKeyValue({ key, value: fromLatin1(''), ...fields, ...more });
   return { main, sub: 0, isTombstone: false, bytes };
 };
 const tombstone = (main, key) => ({ ...stored(main, key), isTombstone: true });
@@ -65,6 +65,7 @@ async function patchesOf({ lost = [], suspects = [], inserted = [], replaced = [
 const inserting = (...requests) => ({ inserted: entriesOf(requests).slice(2) });
 const SIXTH = { lost: [[6, 6]] };
 const END = { lost: [[6, OPEN]] };
+const LAST_FOUR = { lost: [[6, 9]], anchored: [5] };
 const ACCESS = inserting({ authRoleAdd: { name: 'reader' } });
 /** It deletes nothing unless a key from b to d exists. */
 const RANGE = { ...SIXTH, ...inserting(deleteOf('b', 'd')) };
@@ -114,13 +115,51 @@ for (const [title, input, expected] of [
     () => ({ ...RANGE, suspects: [2], replaced: [stored(2, 'b')] }),
     '',
   ],
+  [
+    'a surviving change that the WAL lacks',
+    () => ({ ...SIXTH, replaced: [{ ...stored(7), sub: 1 }] }),
+    '',
+  ],
+  [
+    'a put of an existing key',
+    () => ({
+      ...SIXTH,
+      replaced: [stored(2, 'k7'), stored(7, 'k7', { createRevision: 2, version: 2 })],
+    }),
+    '6-7',
+  ],
+  [
+    'a put with a lease whose grant failed',
+    () => ({
+      ...SIXTH,
+      ...inserting({ leaseGrant: { id: 1n, ttl: 1e10 } }, putOf('x', '', { lease: 1n })),
+    }),
+    '6-7',
+  ],
+  ['a replay that ends at the last revision', () => LAST_FOUR, '5-9'],
+  [
+    'a replay that ends after the last revision',
+    () => ({ ...LAST_FOUR, ...inserting(putOf('x')) }),
+    '',
+  ],
+  [
+    'a replay that ends before the lost end',
+    () => ({
+      lost: [
+        [2, 2],
+        [10, OPEN],
+      ],
+    }),
+    '2-3',
+  ],
+  ['a lost end above the size limit', () => ({ ...padded(1024), ...END }), ''],
   ['entries at the size limit', () => padded(0), '6-7'],
   ['entries above the size limit', () => padded(1), ''],
   [
     'touched records at the size limit',
     () => ({
       ...RANGE,
-      replaced: [large(2, 'b', ITEM_BYTES_MAX), stored(3, 'b'), tombstone(4, 'b')],
+      replaced: [stored(2, 'b'), large(3, 'b', ITEM_BYTES_MAX), tombstone(4, 'b')],
     }),
     '6-7',
   ],
@@ -140,3 +179,18 @@ for (const [title, input, expected] of [
 ]) {
   test(`findPatches: ${title}`, async () => assert.equal(await patchesOf(input()), expected));
 }
+
+test('findPatches reads nothing for a window with fewer entries than revisions', async () => {
+  const records = () => ({ next: assert.fail });
+  const survey = { compactRevision: 0, index: 12 };
+  const patches = await findPatches({
+    history: { gaps: [{ from: 6, to: 7 }], lastRevision: 8, survey, records },
+    log: { missing: () => [], entries: assert.fail },
+    anchors: [
+      { revision: 5, index: 10 },
+      { revision: 8, index: 12 },
+    ],
+    suspects: [],
+  });
+  assert.deepEqual(patches, []);
+});

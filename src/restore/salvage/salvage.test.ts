@@ -37,8 +37,9 @@ import { storeDamageVerdict, storeVerdict } from '../../storage/verdict-file.js'
 import { newCompare } from '../../wire/gen/etcdserverpb.js';
 import { newConfState } from '../../wire/gen/raftpb.js';
 import { findDamage } from './reconciliation.js';
+import { chooseRoot } from './root-choice.js';
 import { salvage } from './salvage.js';
-import { NO_CHECKSUMS } from './salvage-plan.js';
+import { NO_CHECKSUMS, planSalvage } from './salvage-plan.js';
 
 const intact = () => undefined;
 const all =
@@ -1405,5 +1406,51 @@ for (const [title, specimen, prepare, expected] of [
     await prepare(world);
     const { hasChecksums, damage, wrong } = await findDamage(world.survey());
     assert.deepEqual([hasChecksums, damage.length, wrong.length], expected);
+  });
+}
+
+for (const [title, specimen, prepare, expected] of [
+  ['an intact database', lagging, intact, 'apply 15-20, applied 14, confirmed 0, gaps '],
+  [
+    'a gap before the WAL',
+    purged,
+    damaged('<5>'),
+    'apply 21-20, applied 20, confirmed 0, gaps 1-9',
+  ],
+  [
+    'a gap between anchors',
+    purged,
+    all(damaged('<14>'), lostEntry('<15>')),
+    'apply 21-20, applied 20, confirmed 0, gaps 15-16',
+  ],
+  [
+    'a lost end',
+    purged,
+    all(damaged('<19>'), lostEntry('<18>')),
+    'apply 19-20, applied 20, confirmed 0, gaps 19-20',
+  ],
+  [
+    'a lost end without anchors',
+    purged,
+    all(damaged('<19>'), removed(PATHS.walDir)),
+    'apply 1-20, applied 20, confirmed 0, gaps 1-20',
+  ],
+  [
+    'no database',
+    lazySpecimen([putOf('a')]),
+    removed(PATHS.dbPath),
+    'apply 1-3, applied 0, confirmed 0, gaps ',
+  ],
+]) {
+  test(`planSalvage finds the entries for ${title}`, async () => {
+    const world = new SalvageWorld((await specimen()).files);
+    await prepare(world);
+    const directory = world.survey();
+    const plan = await planSalvage(directory, chooseRoot(directory, []), assert.fail);
+    const span = ({ indexes }) => `${indexes.from}-${indexes.to}`;
+    assert.equal(
+      `apply ${span(plan)}, applied ${plan.appliedIndex}, confirmed ${plan.confirmedIndex}, gaps ${plan.gaps.map(span)}`,
+      expected,
+    );
   });
 }
