@@ -21,7 +21,7 @@ function alignmentOf(stored, logged, { index, lost = [], isRestored } = {}) {
     main: i + 2,
     sub: 0,
     isTombstone: key === '-',
-    bytes: encodeKeyValue(newKeyValue(key === '_' ? {} : { key })),
+    bytes: key === '_' ? new Uint8Array(0) : encodeKeyValue(newKeyValue({ key })),
   }));
   return align({ survey: { index }, records: () => records }, world.survey().log);
 }
@@ -35,6 +35,7 @@ for (const [title, stored, logged, options, expected] of [
     { isRestored: true },
     '3@3,4@4; unlogged x; contradicted ; false',
   ],
+  ['a raised revision', 'a_', 'a', {}, '2@3; unlogged ; contradicted ; true'],
   ['all puts are logged', 'ab-_c', 'aBc', {}, '2@3,3@4,6@5; unlogged ; contradicted ; true'],
   ['a put that is logged twice', 'ab', 'aab', {}, '3@5; unlogged ; contradicted ; true'],
   ['a put that is stored three times', 'aaab', 'ab', {}, '5@4; unlogged ; contradicted ; true'],

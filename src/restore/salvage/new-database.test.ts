@@ -57,6 +57,11 @@ test('createDatabase replaces the file, and commits whenever it has 4 MiB of rec
   assert.deepEqual(isWritten, [false, true]);
 });
 
+test('createDatabase refuses an invalid record', async () => {
+  const records = [{ ...stored(2), bytes: Uint8Array.of(0x0a, 9) }];
+  await assert.rejects(create({ records }), { kind: 'unsound' });
+});
+
 /** With its overhead, the entry counts as `sizeBytes`. Its data is not applied. */
 const sized = (sizeBytes) => ({
   type: EntryType.confChange,

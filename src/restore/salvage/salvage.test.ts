@@ -65,6 +65,7 @@ const withoutBranches = edited((bytes) => {
 const PUTS = numberedPuts(2, 19);
 const PURGED = { firstIndex: 10 };
 const purged = lazySpecimen(PUTS, PURGED);
+const complete = lazySpecimen(PUTS);
 const lagging = lazySpecimen(PUTS, { ...PURGED, stored: PUTS.slice(0, 12) });
 const changed = (changes, options = {}) =>
   lazySpecimen(
@@ -905,6 +906,18 @@ const changed = (changes, options = {}) =>
       },
     ],
     [
+      'has a new role after a lost entry',
+      lazySpecimen([putOf('lost'), putOf('a'), { authRoleAdd: { name: 'r' } }], { stored: [] }),
+      lostEntry('lost'),
+      {
+        result: 'incomplete at 2 from the database + 2',
+        damage: ['no valid record in bytes N, after entry 2'],
+        missingEntries: '3-3',
+        staleRevision: 1,
+        differing: 'lost',
+      },
+    ],
+    [
       'has a damaged last entry',
       lagging,
       lostEntry('<19>'),
@@ -1381,6 +1394,21 @@ test('salvage reports its progress, syncs the snapshot and closes its files', as
   ]);
 });
 
+test('the survey and the trial replay report their progress', async () => {
+  const world = new SalvageWorld((await complete()).files);
+  world.writeLog(entriesOf([...PUTS, putOf('a')]));
+  world.removeStamps();
+  const { steps } = await observe(world);
+  const step = 'comparing with a replay of the WAL';
+  assert.deepEqual(
+    steps.filter((each) => each.startsWith(step)),
+    [0, 20, 20].map((done) => `${step} ${done} 21`),
+  );
+  // The branch follows the list of buckets.
+  const pagesCount = world.read(PATHS.dbPath).length / PAGE;
+  assert.ok(steps.includes(`copying 2 ${pagesCount}`), steps.join());
+});
+
 test('a salvage that fails closes its files', async () => {
   const world = new SalvageWorld();
   world.writeLog(entriesOf(WITH_AUTH.slice(0, 3)));
@@ -1392,13 +1420,9 @@ test('a salvage that fails closes its files', async () => {
 for (const [title, specimen, prepare, expected] of [
   ['an intact database', purged, intact, [true, 0, 0]],
   ['a wrong page', purged, damaged('<14>', garble), [true, 1, 0]],
+  ['a wrong page beside a complete WAL', complete, damaged('<14>', garble), [true, 1, 0]],
   ['a wrong value of Go etcd', purged, all(damaged('<14>', garble), ofGo), [false, 1, 1]],
-  [
-    'a wrong first value of Go etcd',
-    lazySpecimen(PUTS),
-    all(damaged('<2>', garble), ofGo),
-    [false, 1, 1],
-  ],
+  ['a wrong first value of Go etcd', complete, all(damaged('<2>', garble), ofGo), [false, 1, 1]],
   ['a missing database', purged, removed(PATHS.dbPath), [undefined, 1, 0]],
 ]) {
   test(`findDamage: ${title}`, async () => {

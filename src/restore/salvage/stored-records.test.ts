@@ -25,6 +25,7 @@ test('records of bucket key', () => {
     [at(6), PUT],
     [at(5), PUT, undefined, true],
     [at(5), PUT.subarray(0, -1)],
+    [at(5), Uint8Array.of(...PUT, 0x38, 1)],
     [`${at(5)}t`, EMPTY],
     [`${at(5)}t`, PUT],
     [`${at(5)}tt`, DELETION],

@@ -466,4 +466,8 @@ test('a tolerant read has zeros for a bad sector and after the end, and hides no
   assert.equal(readTolerantly(failingAt(file, 1100), target, 0), false);
   assert.deepEqual(target, Buffer.alloc(2200, 1).fill(0, 1024, 1536).fill(0, 2100));
   assert.throws(() => readTolerantly(failingAt(file, 0, 'EACCES'), target, 0), { code: 'EACCES' });
+  const readAt = () => {
+    throw Object.assign(new TypeError('a bug'), { code: 'EIO' });
+  };
+  assert.throws(() => readTolerantly({ readAt }, target, 0), TypeError);
 });
