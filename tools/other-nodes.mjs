@@ -23,13 +23,16 @@ const PROGRAM_TESTS = [
 ];
 
 /**
- * The scenarios, the simulator, storage, server and restore tests compute on virtual time and use no API of Node.
- * Their slow parts run on the Node of releases, so only CI_FULL=true repeats the quick ones here.
+ * The scenarios and the tests of simulator, storage, server and restore run on virtual time and use no
+ * API of Node. Their slow parts run on the Node of releases, so only CI_FULL=true repeats the quick ones here.
  */
 function testsToRun() {
   const ofHost = slowUnitTests().filter(isOfHost);
   if (process.env.CI_FULL === 'true') return [...unitTests(), ...scenarioTests(), ...ofHost];
-  return [...unitTests().filter((file) => !/src.(sim|mvcc|storage|server|restore)/.test(file)), ...ofHost];
+  return [
+    ...unitTests().filter((file) => !/src.(sim|mvcc|storage|server|restore)/.test(file)),
+    ...ofHost,
+  ];
 }
 
 /** One file after the other: all versions run at the same time. */
