@@ -118,7 +118,7 @@ for (const [reason, parts, prepare] of [
     BOTH,
     all(members('abcD'), flags({ learnersMax: 2 }), hashes({ a: 1, b: 1, d: 1 })),
   ],
-  ['(d: no response)', BOTH, all(members('abcd'), hashes({ b: 1, c: 1 }))],
+  ['(d: no response, e: no response)', BOTH, all(members('abcde'), hashes({ b: 1, c: 1 }))],
   ['refused', ['database'], respond({ read: () => undefined })],
 ])
   test(`a repair is refused after two minutes: ${reason}`, () => {
@@ -136,6 +136,7 @@ test('a repair proceeds at the boundary of each precondition', () => {
     [BOTH, quarantines('12')],
     [BOTH, all(members('Ab'), flags({ readReplica: {} }))],
     [BOTH, all(members('abcde'), hashes({ b: 1, c: 1, e: 1 }))],
+    [BOTH, all(members('abcd'), hashes({ b: 1, c: 1 }))],
     [BOTH, all(members('abcD'), flags({ learnersMax: 2 }), hashes({ b: 1, c: 1, d: 2 }))],
     [BOTH, free(PATHS.memberDir, NEEDED_BYTES)],
     [BOTH, (stage) => stage.write(`${PATHS.snapDir}/tmp-repair`, 'left over')],

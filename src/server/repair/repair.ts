@@ -199,9 +199,8 @@ export class Repair {
     failed: Failed,
   ): void {
     const { host, member } = this.ports;
-    const voters = members.filter(({ isLearner }) => !isLearner);
-    const others = voters.filter((one) => one !== own);
-    const quorum = Math.floor(voters.length / 2) + 1;
+    const others = members.filter((one) => !one.isLearner && one !== own);
+    const quorum = Math.floor(others.length / 2) + 1;
     const asking = { ...this.ports, timeoutMs: requestTimeoutMs(member) };
     const startUs = host.clock.monotonicUs();
     this.pending = compareVoters(asking, { clusterId, others, quorum }, (disagreement) => {

@@ -1,7 +1,7 @@
 // Requires that the other voters have the same data, before a damaged member copies it.
 //
 // Otherwise the copy could turn a wrong value into the majority's. A replacement receives its data from
-// whichever member leads, so every voter that responds must agree, and they must be a quorum.
+// whichever member leads, so every voter that responds must agree, and they must be a majority of the others.
 
 import { type ClusterId, hex } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
@@ -51,7 +51,7 @@ export function compareVoters(
     const responding = first.flatMap(({ member, hash }) =>
       typeof hash === 'string' ? [] : member,
     );
-    if (new Set(revisions).size <= 1) judge(first);
+    if (new Set(revisions).size <= 1 || responding.length < voters.quorum) judge(first);
     else pending = askAll(ports, { ...voters, others: responding }, Math.min(...revisions), judge);
   });
   return { cancel: () => pending.cancel() };
