@@ -51,6 +51,12 @@ export const DELIBERATE_OUTAGES: readonly {
     release: 'go',
     reason: 'Go etcd has no page checksums, and serves a damaged database until it reads the page.',
   },
+  {
+    outage: /db is corrupt: page \d+: checksum mismatch.*start this one with --auto-repair/,
+    release: '0.4.0',
+    reason:
+      'The drill has damaged that page. 0.4.0 refuses it too, unless its other advice led the operator to salvage or accept it before a start.',
+  },
 ];
 
 export function findSignature(

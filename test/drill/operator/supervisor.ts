@@ -5,7 +5,14 @@ import { read } from '../checks/traffic.js';
 import type { Process } from '../sites/site.js';
 import { enforce } from '../violation.js';
 import { now, type Start } from './actions.js';
-import { argumentsOf, type Flags, type Host, NO_INITIAL_FLAGS, type Run } from './host.js';
+import {
+  argumentsOf,
+  type Flags,
+  type Host,
+  NO_INITIAL_FLAGS,
+  type Origin,
+  type Run,
+} from './host.js';
 import { causeOf, launch } from './programs.js';
 import { upload, withVolume } from './shell.js';
 import { ROOT_CERTS, type World } from './world.js';
@@ -97,11 +104,20 @@ function trackOrigin(world: World, { host, once }: Start, flags: Flags): void {
   if (once?.['force-new-cluster'] && origin !== undefined && origin.kind !== 'empty')
     host.directory = { origin: { ...world.newOrigin('force'), keeps: data }, data };
   else if (origin === undefined)
-    host.directory = { origin: joins ? world.origin : world.newOrigin('empty'), data };
+    host.directory = { origin: joins ? joinedOrigin(world) : world.newOrigin('empty'), data };
   if (flags['force-new-cluster'] && !once?.['force-new-cluster'])
     world.facts.add(`release ${host.release} restarted with --force-new-cluster`);
   if (host.directory.origin?.kind === 'empty') world.facts.add('started without data');
   if (host.directory.origin) world.adopt(host.directory.origin);
+}
+
+/** If only a member that has started without its data runs, that is the cluster which others join. */
+function joinedOrigin(world: World): Origin {
+  const origins = world.hosts.flatMap(({ isRunning, directory }) =>
+    isRunning ? (directory.origin ?? []) : [],
+  );
+  const empty = origins.find(({ kind }) => kind === 'empty');
+  return empty === undefined || origins.includes(world.origin) ? world.origin : empty;
 }
 
 export async function stopMember(world: World, host: Host, signal?: 'SIGKILL'): Promise<void> {

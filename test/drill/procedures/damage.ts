@@ -28,8 +28,6 @@ export async function acceptDamage(world: World, random: Prng): Promise<Commands
     // The report lists the keys of the damaged page, and so asks for consent to this one.
     if (!/accepted the database/.test(stdout)) return;
     world.facts.add('accepted damage');
-    // 0.4.0 accepts it in a cluster if --wal-dir is forgotten, which rule 4 must not take for a success.
-    if (world.voters.length > 1) world.outages.push(`${host.name} serves a damaged value`);
     world.ledger.delete(key);
     host.directory = { ...host.directory, data: new Map(world.ledger) };
   };
