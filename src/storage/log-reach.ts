@@ -90,22 +90,34 @@ export function logReach(
   return { ...reach, state: log.isTorn && stamps.length < 2 ? 'unknown' : 'complete' };
 }
 
-/** A file that cannot be read is no witness. Throws DiskError if the database cannot be opened. */
-export function readWitnesses(disk: Disk, paths: DataDirPaths, memberId: bigint): Witnesses {
+/**
+ * A database that cannot be read is no witness, unless it `isNeeded`. Throws DiskError then, and if it cannot
+ * be opened.
+ */
+export function readWitnesses(
+  disk: Disk,
+  paths: DataDirPaths,
+  memberId: bigint,
+  isNeeded = false,
+): Witnesses {
   return {
-    stamps: readStamps(disk, paths),
+    stamps: readStamps(disk, paths, isNeeded),
     savedIndex: savedLoggedIndex(disk, paths.checksumsPath, memberId),
   };
 }
 
-export function readStamps(disk: Disk, { dbPath }: DataDirPaths): Witnesses['stamps'] {
+export function readStamps(
+  disk: Disk,
+  { dbPath }: DataDirPaths,
+  isNeeded = false,
+): Witnesses['stamps'] {
   if (disk.stat(dbPath)?.kind !== 'file') return [];
   const file = disk.open(dbPath, { mode: 'read' });
   try {
     const metas = validMetas(file).sort((a, b) => b.txid - a.txid);
     return metas.map((meta) => readChecksumStamp(file, meta));
   } catch (error) {
-    if (error instanceof DiskError) return [];
+    if (error instanceof DiskError && !isNeeded) return [];
     throw error;
   } finally {
     file.close();

@@ -72,6 +72,8 @@ class FaultyRun {
   private readonly operation: DiskOperation;
   private readonly script: Script;
   private hasHeard = false;
+  private isReadAgain = false;
+  private isHeardInStop = false;
 
   constructor(seed: number, fault: DiskFault, operation: DiskOperation) {
     this.seed = seed;
@@ -82,8 +84,11 @@ class FaultyRun {
       faults: {
         judge: (present) => (this.fails(present) ? VERDICTS[fault] : undefined),
         see: (present, moment) => {
-          if (!this.fails(present) || moment !== 'after') return;
-          this.hasHeard = !this.isFirstOfTwo(present);
+          if (moment !== 'after') return;
+          if (this.fails(present)) {
+            this.hasHeard = !this.isFirstOfTwo(present);
+            this.isHeardInStop = this.script.isStopping;
+          } else if (this.hasHeard) this.isReadAgain ||= this.repeatsRead(present);
         },
       },
       answered: ({ code }) => {
@@ -110,6 +115,12 @@ class FaultyRun {
     return this.isTriedAgain() && present.kind === kind && isAgain;
   }
 
+  private repeatsRead(present: DiskOperation): boolean {
+    const { kind, path, positionBytes } = this.operation;
+    const isSamePlace = present.path === path && present.positionBytes === positionBytes;
+    return kind === 'read' && present.kind === kind && isSamePlace;
+  }
+
   /** The log takes the room of its next segment, and finds that there is none either. */
   private isTriedAgain(): boolean {
     const { kind, path } = this.operation;
@@ -125,6 +136,9 @@ class FaultyRun {
     // The index checkpoint and the checksum file are caches.
     if (this.operation.path === PATHS.checksumsPath) return true;
     if (this.operation.path.startsWith(PATHS.indexDir)) return true;
+    if (this.isReadAgain) return true;
+    // The WAL has no record of a snapshot file that a stop has interrupted.
+    if (this.isHeardInStop && /snap$/.test(this.operation.path)) return true;
     return !this.hasHeard || (this.fault === 'ENOSPC' && this.isAhead());
   }
 

@@ -256,7 +256,7 @@ class Reading implements Examination {
       const evidence = `database file (${paths.dbPath} index ${applied.consistentIndex}) does not match with snapshot (index ${replay.snapshot.index})`;
       findings.push({ kind: 'damaged', part: 'database', file, evidence });
     }
-    const witnesses = readWitnesses(host.disk, paths, replay.nodeId);
+    const witnesses = readWitnesses(host.disk, paths, replay.nodeId, !this.isDamaged());
     this.reach = logReach(logEndOf(replay), witnesses, applied);
     if (this.reach.state === 'short') {
       const evidence = shortLogText(paths, replay.lastIndex, this.reach);

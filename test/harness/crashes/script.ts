@@ -104,6 +104,7 @@ export class Script {
     snapshots: 0,
     resumedCompactions: 0,
   };
+  isStopping = false;
   private readonly options: ScriptOptions;
   private readonly prng;
   private readonly rules = new OrderRules(this.drive, PATHS);
@@ -191,6 +192,7 @@ export class Script {
     this.compact();
     let requests = 10;
     this.write(300, () => requests-- <= 0);
+    this.isStopping = true;
     this.session.member.stop();
     this.session.advance(() => this.session.gone !== undefined, 'the stop');
     if (this.session.gone?.kind !== 'stopped') throw new LifeEnded();
