@@ -175,10 +175,9 @@ export function backupFlag(world: World, { release }: Host): Flags {
 /** DISASTER_RECOVERY.md, "Salvage a snapshot". `command` ends with the name of the snapshot. */
 export function salvage(world: World, host: Host, command: readonly string[]): Action[] {
   const file = `salvaged${world.next()}.db`;
-  const { data } = host.directory;
   // Only a report of a loss is consent to one.
   const onSuccess = (_: string, exitCode: number): void => {
-    host.snapshotData = exitCode === 0 ? data : new Map();
+    host.snapshotData = exitCode === 0 ? host.directory.data : new Map();
   };
   const identity = identityFlags(world, host, { hosts: [host], token: `salvaged-${world.next()}` });
   const restore = ['snapshot', 'restore', file, ...host.place, ...identity, ...BUMP];
