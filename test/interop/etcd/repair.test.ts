@@ -53,13 +53,29 @@ test('a running member repairs itself over TLS under a Go etcd leader', { skip }
   await fill(openClient(t, { endpoints: victim.clientUrl }), victim.dataDir);
   const idOf = async () => (await eventually(() => statusOf(victim))).header.memberId;
   const id = await idOf();
-  for (const path of [databasePath(victim.dataDir), segmentPaths(victim.dataDir)[0]]) {
+  for (const [path, line] of [
+    [databasePath(victim.dataDir), /repaired the data directory/],
+    [segmentPaths(victim.dataDir)[0], /replaced the damaged WAL/],
+  ]) {
     const { logBytes } = victim;
     damage(path);
-    await victim.untilLogged(/repaired the data directory/, 120_000, logBytes);
-    assert.equal((await idOf()) === id, path.endsWith('/db'));
+    await victim.untilLogged(line, 120_000, logBytes);
+    assert.equal(await idOf(), id);
     await cluster.assertEqualHashes();
   }
+  // Go etcd starts on the replaced WAL. A stopped member cannot replace it, and gets a new ID.
+  await victim.stop();
+  victim.binary = GO_ETCD;
+  await victim.start();
+  await fill(openClient(t, { endpoints: victim.clientUrl }), victim.dataDir);
+  await victim.stop();
+  damage(segmentPaths(victim.dataDir)[0]);
+  const { logBytes } = victim;
+  victim.binary = OUR_ETCD;
+  await victim.start(['--auto-repair']);
+  await victim.untilLogged(/repaired the data directory/, 120_000, logBytes);
+  assert.notEqual(await idOf(), id);
+  await cluster.assertEqualHashes();
   assert.equal((await statusOf(victim)).isLearner, false);
   assert.equal((await victim.stop()).signal, 'SIGTERM');
   for (const binary of [GO_ETCD, OUR_ETCD]) {
