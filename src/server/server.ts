@@ -588,7 +588,10 @@ export class Server {
   /** The cluster has removed it. Source: etcd server/embed/etcd.go. */
   private leave(): void {
     const { log, onRemoved } = this.ports;
-    log.warn('server error', { error: 'the member has been permanently removed from the cluster' });
+    log.warn('server error', {
+      error: 'the member has been permanently removed from the cluster',
+      hint: 'move its data directory and any --wal-dir aside before it runs as a new member',
+    });
     log.warn('data-dir used by this member must be removed');
     // Nobody tells it any more what became of requests, that for its removal among them.
     this.requests.stop();

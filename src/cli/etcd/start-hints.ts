@@ -27,7 +27,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /has been permanently removed/,
-    'this data directory cannot be used again; to add the member again, move the directory aside and start with --join',
+    'this data directory cannot be used again; to add the member again, move the directory and any --wal-dir aside, and start with --join',
   ],
   [
     /discovery: cluster is full/,
