@@ -123,9 +123,7 @@ export async function forceNewCluster(world: World, random: Prng): Promise<Comma
       lost.map((one) => ({ kind: 'power-off', host: one, steps: Infinity })),
     );
     await world.site.sleep(4000);
-    const finding = (await runDoctor(world)).findings.find(
-      ({ check, commands }) => check === 'recovery' && commands?.length,
-    );
+    const finding = (await runDoctor(world)).findings.find(({ check }) => check === 'recovery');
     if (finding?.commands) return actionsOf(world, finding);
   }
   return continueFrom(world, host);

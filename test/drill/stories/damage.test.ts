@@ -179,7 +179,7 @@ for (const flags of ['', '--snapshot-count=4'])
       await stage.site.sleep(5000);
       assert.match(
         (await c.attempt('etcdctl doctor')).output,
-        /Try this first, because it loses nothing/,
+        /first copy a survivor's, which loses nothing/,
       );
       await c.stop();
       for (const host of [a, b]) {

@@ -36,11 +36,7 @@ const CONFIRMATION: Step = {
   commands: [],
 };
 /** The missing members' WALs may have acknowledged writes that no survivor has. */
-const LOSSLESS: Observation = {
-  severity: 'info',
-  message: 'A missing member whose database is damaged still has every write in its WAL.',
-  fix: `Try this first, because it loses nothing: stop a survivor, and copy its member/snap/db to each such member. See "Most members are damaged" in ${RECOVERY_PAGE}.`,
-};
+const LOSSLESS = `If a missing member has only a damaged database, first copy a survivor's, which loses nothing: see "Most members are damaged" in ${RECOVERY_PAGE}.`;
 /** Above any number of writes that watchers may have seen after the archive's end. */
 const REVISION_BUMP = 1_000_000_000;
 
@@ -61,18 +57,18 @@ export function recovery(facts: ClusterFacts): Observation[] {
   const message = [
     ...survivors.map((one) => `Member ${namesOf([one])} has ${positionText(one.status)}.`),
     archiveText(archive),
+    ...(survivors.length > 0 ? [LOSSLESS] : []),
   ].join(' ');
-  const lossless = survivors.length > 0 ? [LOSSLESS] : [];
   const doubt = doubtOf(facts, survivors, archive);
   if (doubt !== undefined) {
     const fix = `It is unknown which copy loses least: ${doubt}. ${RECOVERY_PAGE} describes how to choose.`;
-    return [...lossless, { severity: 'info', message, fix }];
+    return [{ severity: 'info', message, fix }];
   }
   const [best] = survivors;
   const isArchiveAhead =
     typeof archive === 'object' && archive.appliedIndex > best.status.committedIndex;
   const advice = isArchiveAhead ? restore(survivors, archive) : force(survivors, archive);
-  return [...lossless, { severity: 'info', message, ...advice }];
+  return [{ severity: 'info', message, ...advice }];
 }
 
 /** A string says why the state of a configured backup is unknown. */
@@ -165,11 +161,12 @@ function force(
       commands: [onHostOf(best, `cp -a DATA_DIR DATA_DIR.${best.id}.copy`)],
     },
     {
+      text: 'Delete the record of an earlier forced start, if there is one.',
+      commands: [onHostOf(best, 'rm -f DATA_DIR/member/forced')],
+    },
+    {
       text: `Start member ${name} as a new cluster. Drop --force-new-cluster after this start.`,
-      commands: [
-        onHostOf(best, 'rm -f DATA_DIR/member/forced'),
-        onHostOf(best, 'etcd FLAGS --force-new-cluster'),
-      ],
+      commands: [onHostOf(best, 'etcd FLAGS --force-new-cluster')],
     },
     ...rejoinSteps(rejoinCommands(others, [best], urlsOf([best]))),
   ];
