@@ -40,6 +40,11 @@ export const EXCEPTIONS: readonly Exception[] = [
     why: 'it reads what the HTTP/2 library of Go prints when it is debugged',
   },
   {
+    name: 'TestCtlV3MemberAddAsLearnerWithOneMemberDown',
+    program: 'server',
+    why: 'it expects a learner to be rejected while one of three voters is down; see DIFFERENCES.md',
+  },
+  {
     name: 'TestEtcdHealthyWithTinySnapshotCatchupEntries',
     program: 'ctl',
     why: 'it starts etcdctl a thousand times in 30 seconds, and Node takes longer to start',
