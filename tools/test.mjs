@@ -163,8 +163,11 @@ const BUDGETED_SIZES = {
 /** Interop tests that build and install, and that no timer disturbs. They fill the computing lane. */
 const isPackaging = (file) => /(package-sources|package-types|standalone)\.test\.js$/.test(file);
 
+const hasProcesses = (file) => /(drill|real-site|restored-with-go)\.test\.js$/.test(file);
+
 function slowSuites() {
   const interop = testFiles('test/interop');
+  const drill = testFiles('test/drill');
   const mutants = join('dist', 'tools', 'mutants', 'main.js');
   const share = `--one-in=${IS_BUDGETED ? 4 : 1}`;
   const fuzz = testFiles('test/fuzz').filter((file) => file !== FUZZ_OF_SERVER);
@@ -183,6 +186,12 @@ function slowSuites() {
         ),
       ),
       onReleaseNode(tests('fuzz', fuzz)),
+      onReleaseNode(
+        tests(
+          'drill, virtual time',
+          drill.filter((file) => !hasProcesses(file)),
+        ),
+      ),
       onReleaseNode(tests('simulation tests, slow', testFiles('test/simulation').filter(isSlow))),
       ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
       onReleaseNode(program('mutants', '--single-threaded-gc', mutants, '--known', share)),
@@ -191,7 +200,7 @@ function slowSuites() {
       tests('compatibility', testFiles('test/compatibility'), { env: IN_MEMORY }),
       tests('end to end, slow', testFiles('test/e2e').filter(isSlow), { env: IN_MEMORY }),
       tests('clusters', testFiles('test/clusters'), { env: IN_MEMORY }),
-      onReleaseNode(tests('drill', testFiles('test/drill'), { env: IN_MEMORY })),
+      onReleaseNode(tests('drill', drill.filter(hasProcesses), { env: IN_MEMORY })),
       tests('proof', [...testFiles('test/proof'), FUZZ_OF_SERVER], { figures: true }),
       tests('big things', testFiles('test/big'), { figures: true }),
       tests(
