@@ -33,7 +33,7 @@ const END = /a\/last\nend\n/;
 const SCENES: readonly Scene[] = [
   { watch: 'watch a/ --prefix --rev=2', until: END },
   { watch: 'watch a/ b --rev=3 --prev-kv', until: END },
-  { watch: 'watch a/1 --rev=2 -w json', until: /"mod_revision":4/ },
+  { watch: 'watch a/1 --rev=2 -w json', until: /"mod_revision":4.*\n/ },
   { watch: 'watch a/ --prefix --rev=2 -w fields', until: /"Key" : "a\/last"[^]*"Lease" : 0+\n/ },
   { watch: 'watch a/1 --rev=2 -- echo event', until: /(event\n[^]*){2}/ },
   { watch: 'watch a/3 --rev=$next', writes: WRITES.slice(0, 3), until: /DELETE\na\/3\n\n/ },
@@ -43,7 +43,7 @@ const SCENES: readonly Scene[] = [
     writes: WRITES,
     until: /(a\/last\nend\n){2}/,
   },
-  { watch: "watch '' --prefix --rev=$next", writes: ['put c/last end'], until: /c\/last\nend/ },
+  { watch: "watch '' --prefix --rev=$next", writes: ['put c/last end'], until: /c\/last\nend\n/ },
   { watch: 'watch a/ --prefix --progress-notify', until: /progress notify: \d+\n/ },
   {
     watch: 'watch -i',
@@ -54,9 +54,9 @@ const SCENES: readonly Scene[] = [
     asksProgress: true,
   },
   { watch: 'watch b a', until: /canceled by the server/ },
-  { watch: 'watch a/3 --rev=$next', writes: ['compaction 5', 'put a/3 z'], until: /a\/3\nz/ },
+  { watch: 'watch a/3 --rev=$next', writes: ['compaction 5', 'put a/3 z'], until: /a\/3\nz\n/ },
   { watch: 'watch a/1 --rev=2', until: /canceled by the server/ },
-  { watch: 'watch a/ --prefix --rev=5 --prev-kv', until: END },
+  { watch: 'watch a/ --prefix --rev=5 --prev-kv', until: /a\/3\nz\n/ },
 ];
 
 /** Short, so that a scene can see one. */
