@@ -18,8 +18,8 @@ import type { WalReplay } from './wal/wal-replay.js';
 export interface Witnesses {
   /** Of the valid meta pages, newest first. Undefined where another program wrote one. */
   readonly stamps: readonly (ChecksumStamp | undefined)[];
-  /** From member/checksums, or 0. */
-  readonly savedIndex: number;
+  /** From member/checksums, or 0. Undefined if that file cannot be read. */
+  readonly savedIndex: number | undefined;
 }
 
 export interface LogEnd {
@@ -41,7 +41,7 @@ export interface AppliedState {
 export interface LogReach {
   /** At least the WAL's last index. */
   readonly index: number;
-  /** `unknown`: a lost meta page may be the only proof that a torn end had been durable. */
+  /** `unknown`: a lost meta page may be the only readable proof that the WAL had more. */
   readonly state: 'complete' | 'short' | 'unknown';
   /** The file that shows `index`. */
   readonly witness: 'wal' | 'database' | 'checksum file';
@@ -62,10 +62,11 @@ export function logEndOf({ nodeId, lastIndex, hardState, snapshot, end }: WalRep
 /** `applied` is undefined if the database cannot be read. */
 export function logReach(
   log: LogEnd,
-  { stamps, savedIndex }: Witnesses,
+  witnesses: Witnesses,
   applied: AppliedState | undefined,
 ): LogReach {
   const { consistentIndex = 0, isOnlyVoter = false } = applied ?? {};
+  const { stamps, savedIndex = 0 } = witnesses;
   const [newest] = stamps;
   const isForeign = stamps.length === 2 && newest?.logOwner !== logOwnerOf(log.memberId);
   const isRestored = isForeign && log.isAsRestored && consistentIndex === log.lastIndex;
@@ -87,7 +88,8 @@ export function logReach(
   const highest = claims.reduce((best, claim) => (claim.index > best.index ? claim : best));
   const reach = { ...highest, isWitnessed: claims.slice(1).some(({ index }) => index > 0) };
   if (highest.index > log.lastIndex) return { ...reach, state: 'short' };
-  return { ...reach, state: log.isTorn && stamps.length < 2 ? 'unknown' : 'complete' };
+  const isDoubtful = log.isTorn || witnesses.savedIndex === undefined;
+  return { ...reach, state: isDoubtful && stamps.length < 2 ? 'unknown' : 'complete' };
 }
 
 /**

@@ -251,6 +251,20 @@ test('an unreadable sector is damage, and any other failure makes the directory 
   assert.throws(() => stage.run(), TypeError);
 });
 
+test('an unreadable checksum file matters only if a meta page is lost too', () => {
+  for (const [files, expected, state] of [
+    [{}, 'restartable', 'complete'],
+    [{ [DB]: undefined }, 'unusable', 'unknown'],
+    [{ [DB]: GARBAGE }, 'damaged database', 'unknown'],
+    // The way out that the refusal names.
+    [{ [DB]: undefined, [PATHS.checksumsPath]: undefined }, 'restartable', 'complete'],
+  ]) {
+    const stage = new Stage({ [PATHS.checksumsPath]: GARBAGE, ...files });
+    stage.failReads(/checksums$/);
+    assert.deepEqual([stage.summary(), stage.results[0].reach.state], [expected, state]);
+  }
+});
+
 test('a page that fails on the device confirms a verdict, although the cache has a good copy', () => {
   const stage = new Stage(DATABASE_VERDICT);
   stage.onOpen = (file) => {

@@ -262,6 +262,10 @@ class Reading implements Examination {
       const evidence = shortLogText(paths, replay.lastIndex, this.reach);
       findings.push({ kind: 'short-log', part: 'log', file: paths.walDir, evidence });
     }
+    if (witnesses.savedIndex === undefined && this.reach.state === 'unknown' && !this.isDamaged()) {
+      const evidence = `cannot read ${paths.checksumsPath}, which shows whether the WAL is complete when the database has lost a meta page or is missing. Make it readable, or delete it to start without that check`;
+      findings.push({ kind: 'unusable', file: paths.checksumsPath, evidence });
+    }
     if (
       this.isDamaged() ||
       findings.some(({ kind }) => kind === 'incompatible' || kind === 'unusable')

@@ -39,10 +39,21 @@ export function readChecksumFile(
   }
 }
 
-/** An index that this member's WAL once had, or 0. */
-export function savedLoggedIndex(disk: Disk, path: string, memberId: bigint): number {
-  const [loggedIndex, crc] = readChecksumFile(disk, path, 2) ?? [0, 0];
+/** An index that this member's WAL once had, or 0. Undefined if the file exists and two reads fail. */
+export function savedLoggedIndex(disk: Disk, path: string, memberId: bigint): number | undefined {
+  const words = readChecksumFile(disk, path, 2) ?? readChecksumFile(disk, path, 2);
+  if (words === undefined) return isMissing(disk, path) ? 0 : undefined;
+  const [loggedIndex, crc] = words;
   return crc === crcOf({ loggedIndex, logOwner: logOwnerOf(memberId) }) ? loggedIndex : 0;
+}
+
+function isMissing(disk: Disk, path: string): boolean {
+  try {
+    return disk.stat(path) === undefined;
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return false;
+  }
 }
 
 function crcOf({ loggedIndex, logOwner }: LogWitness): number {
