@@ -127,3 +127,11 @@ test('a disk error while recording is logged, and a bug is thrown', () => {
   assert.match(lines.join(), /failed to record/);
   assert.throws(() => record(new TypeError('bug')), TypeError);
 });
+
+test('an empty marker is left if its text cannot be written', () => {
+  const world = new ScriptedPeers();
+  world.disk.makeDirectory(PATHS.memberDir);
+  world.disk.renameNow = () => assert.fail(diskError());
+  recordForceFlag(world.disk, world.ports.log, PATHS, true);
+  assert.deepEqual([world.read(MARKER), world.lines], ['', []]);
+});

@@ -125,11 +125,25 @@ export function recordForceFlag(
   const path = markerPath(paths);
   try {
     if (isSet === (disk.stat(path) !== undefined)) return;
-    if (isSet) replaceSmallFile(disk, path, MARKER_TEXT);
+    if (isSet) writeMarker(disk, paths);
     else disk.removeNow(path);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
-    log.warn('failed to record whether --force-new-cluster is set', { error: error.message });
+    log.error('failed to record whether --force-new-cluster is set', {
+      error: error.message,
+      hint: isSet ? 'Remove the flag now: the next start may act on it again' : `Delete ${path}`,
+    });
+  }
+}
+
+function writeMarker(disk: Disk, paths: DataDirPaths): void {
+  try {
+    replaceSmallFile(disk, markerPath(paths), MARKER_TEXT);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    // Only its existence counts, and an empty file needs no block of a full volume.
+    disk.open(markerPath(paths), { mode: 'create' }).close();
+    disk.syncDirectoryNow(paths.memberDir);
   }
 }
 

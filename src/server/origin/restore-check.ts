@@ -140,8 +140,8 @@ export class RestoreCheck {
 
   /** Call it before anything else is read from a connection. Go etcd and earlier releases have no tag. */
   onTag(id: MemberId, tag: string | undefined): void {
-    const wasRestored = hex(id) in noncesOf({ peers: this.origin.peers });
-    if (!wasRestored || tag === undefined || tag === tagOf(this.origin)) {
+    const isExpected = tag === undefined || tag === tagOf(this.origin);
+    if (isExpected || !(hex(id) in noncesOf({ peers: this.origin.peers }))) {
       if (this.replaced.delete(id)) this.running?.onChanged();
     } else if (!this.replaced.has(id)) {
       this.replaced.add(id);

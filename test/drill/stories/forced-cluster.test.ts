@@ -117,3 +117,17 @@ story('a copy on another machine is forced, and never joins its source', async (
   assert.equal((await copy.members()).length, 1);
   await assertWhole([a, b, c]);
 });
+
+story('a member that cannot reach itself refuses, and starts without the flag', async (stage) => {
+  const [a, b, c] = await regrown(stage);
+  const advertised = `--initial-advertise-peer-urls=${a.peerUrl}`;
+  a.address = 1;
+  const before = a.machine.fingerprint('data');
+  a.start(advertised);
+  const { error } = await a.refuses(/is still set from an earlier start/);
+  assert.match(error, /Remove the flag.*not reachable at/);
+  assert.equal(a.machine.fingerprint('data'), before);
+  a.flags = a.flags.replace(FORCE, '');
+  await stage.start([a], advertised);
+  await assertWhole([a, b, c]);
+});
