@@ -13,7 +13,7 @@ import type { Administration } from '../server/membership/administration.js';
 import type { MemberMetrics } from '../server/metrics/metrics.js';
 import type { Donor } from '../server/repair/donor.js';
 import type { Counters } from '../server/requests/counters.js';
-import type { Proposal } from '../server/requests/propose.js';
+import type { Proposal, ProposalCaller } from '../server/requests/propose.js';
 import type { ReadAnswer } from '../server/requests/read.js';
 import type { ReadReplica } from '../server/requests/read-replica.js';
 import type { Requests } from '../server/requests/requests.js';
@@ -52,7 +52,7 @@ export interface StatusView extends MemberView {
 }
 
 export interface WriteServer extends MemberView {
-  write(request: Proposal, answer: Answer): void;
+  write(request: Proposal, answer: Answer, caller?: ProposalCaller): void;
   /** Whether a request of this cost fits the space quota. */
   hasRoomFor(costBytes: number): boolean;
   raiseNoSpace(then: () => void): void;

@@ -82,6 +82,8 @@ export interface ServerCall {
   noteThrottled?(): void;
   /** Answered, cancelled, or lost. */
   isOver(): boolean;
+  /** No client awaits its result, although a local caller may still need it to clean up. */
+  isAbandoned?(): boolean;
   /**
    * One listener, the last one counts. Called once, if the call ends otherwise than by our answer.
    * On 'deadline' the listener may still `finish` in its own words; if it does not, the answer is

@@ -35,7 +35,7 @@ import { electionTicks, type MemberOptions, requestTimeoutMs } from '../config/m
 import { FailoverActions } from './metrics/failover-actions.js';
 import type { MemberMetrics } from './metrics/metrics.js';
 import { Counters } from './requests/counters.js';
-import type { Proposal } from './requests/propose.js';
+import type { Proposal, ProposalCaller } from './requests/propose.js';
 import { effectiveQuotaBytes, hasRoom, tellOfQuota } from './state/quota.js';
 import type { ReadAnswer } from './requests/read.js';
 import { ReadReplica } from './requests/read-replica.js';
@@ -248,8 +248,8 @@ export class Server {
   // ------------------------------------------------------------------------------ requests
 
   /** Proposes a checked request; `answer` comes once, with what its apply says or a refusal. */
-  write(request: Proposal, answer: Answer): void {
-    if (this.phase === 'running') this.requests.proposals.submit(request, answer);
+  write(request: Proposal, answer: Answer, caller?: ProposalCaller): void {
+    if (this.phase === 'running') this.requests.proposals.submit(request, answer, caller);
     else answer(Errors.stopped);
   }
 

@@ -273,3 +273,14 @@ simulate('without a quorum, a restarted member responds to probes only', 3, asyn
   second.running.start();
   assert.match(fromUtf8((await read).body), /"value":"1"/);
 });
+
+simulate('a lost write is not repeated after its client has left', 3, async ({ cluster, ask }) => {
+  const [leader, entry] = [cluster.leader(), cluster.follower()];
+  await ask(entry.name, 'PUT', '/k?value=first');
+  // The request's reads succeed, and its larger proposal never arrives.
+  cluster.network.shape(entry.name, leader.name, { writeBytesMax: 1400 });
+  assert.equal(await ask(entry.name, 'PUT', `/k?value=${'x'.repeat(2000)}`), undefined);
+  cluster.inject(leader, 'frozen', 20_000);
+  await cluster.sleep(8000);
+  assert.equal((await ask(entry.name, 'GET', '/k?quorum=true')).node.value.slice(0, 9), 'first');
+});

@@ -50,18 +50,19 @@ export function writeTraced(
 function propose(server: WriteServer, call: ServerCall, proposal: Proposal, answer: Answer): void {
   const { trace } = call;
   if (trace === undefined) {
-    server.write(proposal, answer);
+    server.write(proposal, answer, call);
     return;
   }
   let isRefused = false;
   let isSent = false;
-  server.write(proposal, (outcome) => {
+  const traced: Answer = (outcome) => {
     isRefused = !isSent;
     const isLost = isEtcdError(outcome) && (isRefused || LOST.has(outcome.code));
     if (isLost) trace.event('exception', exceptionAttributes(outcome));
     else trace.event('Receive raft result');
     answer(outcome);
-  });
+  };
+  server.write(proposal, traced, call);
   isSent = true;
   if (!isRefused) trace.event('Send raft proposal');
 }

@@ -189,6 +189,10 @@ export class TranslatedCall implements ServerCall {
     return this.call.isOver();
   }
 
+  isAbandoned(): boolean {
+    return this.call.isAbandoned?.() === true;
+  }
+
   onDrain(run: () => void): void {
     this.call.onDrain(run);
   }

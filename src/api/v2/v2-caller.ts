@@ -25,7 +25,7 @@ import type { StatusView } from '../server-views.js';
 
 const V2_LOGINS_MAX = 1000;
 
-type Outcome<Response> = (status: GrpcStatus, response: Response | undefined) => void;
+export type Outcome<Response> = (status: GrpcStatus, response: Response | undefined) => void;
 type Verdict = (refusal?: GrpcStatus) => void;
 
 export interface CallerPorts {
@@ -120,14 +120,16 @@ export class V2Caller {
     method: Codecs<Request, Response>,
     fields: Partial<Request>,
     done: Outcome<Response>,
+    isAbandoned?: () => boolean,
   ): void {
-    this.send(method, fields, (status, response) => {
+    const onOutcome: Outcome<Response> = (status, response) => {
       this.isAdmitted ||= response !== undefined;
       if (response !== undefined) return done(status, response);
       this.recover(status, (refusal) =>
-        refusal ? done(refusal, undefined) : this.unary(method, fields, done),
+        refusal ? done(refusal, undefined) : this.unary(method, fields, done, isAbandoned),
       );
-    });
+    };
+    this.send(method, fields, onOutcome, isAbandoned);
   }
 
   /** Its messages are charged to the gate, and the receiver releases them. */
@@ -150,9 +152,11 @@ export class V2Caller {
     method: Codecs<Request, Response>,
     fields: Partial<Request>,
     done: Outcome<Response>,
+    isAbandoned?: () => boolean,
   ): void {
     let response: Response | undefined;
-    const call = callLocally(this.ports.grpc, method.path, this.options(), {
+    const options = { ...this.options(), isAbandoned };
+    const call = callLocally(this.ports.grpc, method.path, options, {
       onMessage: (bytes) => {
         response = method.decode(bytes);
       },

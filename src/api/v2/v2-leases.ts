@@ -25,6 +25,7 @@ import { decodeNode, encodeNode, type Stored, type V2Node } from '../../wire/v2-
 import { isRejection } from '../grpc/audit-log.js';
 import { translateLease } from '../tenants/leases.js';
 import type { V2Call } from './v2-call.js';
+import type { Outcome } from './v2-caller.js';
 import { NO_ACTION, subtreeOf, V2_PREFIX } from './v2-nodes.js';
 import { chainOf, chainReads, FIRST_PAGE_KEYS, nextPageKeys } from './v2-read.js';
 import type { Chain } from './v2-rules.js';
@@ -90,12 +91,13 @@ export class V2Leases {
   }
 
   commit(txn: Partial<TxnRequest>, failed: Failed, done: (response: TxnResponse) => void): void {
-    this.call.caller.unary(kvMethods.txn, txn, (status, response) => {
+    const onOutcome: Outcome<TxnResponse> = (status, response) => {
       if (response !== undefined) return done(response);
       // After a timeout the transaction may still attach nodes, so its leases are left to expire.
       if (!isRejection(status) && status.code !== Code.resourceExhausted) this.granted.clear();
       failed(status);
-    });
+    };
+    this.call.caller.unary(kvMethods.txn, txn, onOutcome, () => this.call.isOver);
   }
 
   /** The node was replaced or deleted. The lease of a node without a TTL is not its own. */

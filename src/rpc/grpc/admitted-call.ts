@@ -242,6 +242,10 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     return this.over;
   }
 
+  isAbandoned(): boolean {
+    return this.over;
+  }
+
   onCancel(run: (reason: CancelReason) => void): void {
     this.cancelListener = run;
   }

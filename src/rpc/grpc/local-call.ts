@@ -36,6 +36,8 @@ export interface LocalCallOptions {
   readonly callerGate?: AnswerGate;
   /** See `ServerCall.isContinuation`. */
   readonly isContinuation?: boolean;
+  /** See `ServerCall.isAbandoned`. */
+  readonly isAbandoned?: (() => boolean) | undefined;
   /** The call was rejected before the server's observer, and so the audit log, could see it. */
   readonly onRejected?: (status: GrpcStatus) => void;
 }
@@ -272,6 +274,10 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
 
   respond(message: Uint8Array): void {
     this.respondChunks([message]);
+  }
+
+  override isAbandoned(): boolean {
+    return this.over || this.options.isAbandoned?.() === true;
   }
 
   get isContinuation(): boolean {

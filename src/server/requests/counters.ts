@@ -28,7 +28,7 @@ import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import type { Answer, Outcome } from '../state/applied.js';
 import type { State } from '../state/state.js';
-import type { Proposal } from './propose.js';
+import { ABANDONED, type Proposal, type ProposalCaller } from './propose.js';
 import type { ReadAnswer } from './read.js';
 
 /** A counter remembers the members that contend for it for this long after its last use. */
@@ -51,7 +51,7 @@ interface CounterServer {
   readonly state: State;
   isRunning(): boolean;
   read(answer: ReadAnswer): void;
-  write(request: Proposal, answer: Answer): void;
+  write(request: Proposal, answer: Answer, caller: ProposalCaller): void;
 }
 
 interface Queued {
@@ -65,6 +65,8 @@ const NOT_APPLIED = etcdError(
   Code.aborted,
   'etcdserver: the increment timed out behind other writes to the key and was not applied',
 );
+/** After these, the increments that are still awaited join the next swap. */
+const WITHOUT_EFFECT: readonly Outcome[] = [Errors.authOldRevision, Errors.userEmpty, ABANDONED];
 /** A slot lasts this many of the member's own round trips, and at least one heartbeat. */
 const SLOT_ROUND_TRIPS = 3;
 const SLOT_HEARTBEATS_MAX = 5;
@@ -233,10 +235,10 @@ class CounterQueue {
     const startUs = host.clock.monotonicUs();
     const deadlineUs = batch.reduce((us, { increment }) => Math.max(us, increment.deadlineUs), 0);
     const bytes = encodeTxnRequest(swap);
-    this.server.write({ kind: RequestKind.txn, bytes, author, deadlineUs }, (outcome) => {
+    const onOutcome: Answer = (outcome) => {
       this.usedUs = host.clock.monotonicUs();
       this.roundTripMs = Math.ceil((this.usedUs - startUs) / 1000);
-      if (outcome === Errors.authOldRevision || outcome === Errors.userEmpty) this.resume(batch);
+      if (WITHOUT_EFFECT.includes(outcome)) this.resume(batch);
       else if (isEtcdError(outcome)) {
         metrics.counterSwaps.of('error').value += 1;
         this.reject(batch, outcome);
@@ -246,7 +248,10 @@ class CounterQueue {
         if (outcome.succeeded) respond(outcome.revision);
         else this.resume(batch);
       }
-    });
+    };
+    const isAbandoned = (): boolean => batch.some(({ increment }) => increment.isCancelled());
+    const proposal = { kind: RequestKind.txn, bytes, author, deadlineUs };
+    this.server.write(proposal, onOutcome, { isAbandoned });
   }
 
   private reject(batch: readonly Queued[], error: EtcdError): void {

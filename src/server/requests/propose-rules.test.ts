@@ -12,7 +12,7 @@ import {
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { DONE } from '../state/applied.js';
 import { RequestIds } from '../state/request-ids.js';
-import { Proposals } from './propose.js';
+import { ABANDONED, Proposals } from './propose.js';
 
 function start(overrides = {}) {
   const state = { nowUs: 0, term: 2, hasLeader: true, turns: 0 };
@@ -36,7 +36,7 @@ function start(overrides = {}) {
   });
   const put = (key, more = {}, onResponse = (outcome) => responses.push([key, outcome])) => {
     const bytes = encodePutRequest(newPutRequest({ key }));
-    proposals.submit({ kind: RequestKind.put, bytes, ...more }, onResponse);
+    proposals.submit({ kind: RequestKind.put, bytes, ...more }, onResponse, more.caller);
     return ++counter;
   };
   /** Returns the keys that the flush proposes. */
@@ -263,3 +263,35 @@ test('a dropped batch fails only its own live requests', () => {
   );
   assert.equal(ended.length, 2);
 });
+
+for (const [steps, expected] of [
+  ['leave', 'ab'],
+  ['leave tick', 'ab'],
+  ['wait', 'ab'],
+  ['wait leave', 'b'],
+  ['wait leave tick', 'b'],
+  ['flush open', 'ab'],
+  ['flush leave open', 'b'],
+  ['flush open leave', 'b'],
+]) {
+  test(`after "${steps}", the requests ${expected} are proposed`, () => {
+    const { state, proposals, responses, ended, recorded, put, flush, elect } = start();
+    let hasLeft = false;
+    put('a', { caller: { isAbandoned: () => hasLeft } });
+    put('b');
+    for (const step of steps.split(' ')) {
+      state.hasLeader = step !== 'wait';
+      if (step === 'leave') hasLeft = true;
+      else if (step === 'tick') proposals.expire(0);
+      else if (step === 'open') {
+        elect();
+        proposals.onTermOpened(state.term);
+        assert.equal(recorded[0][1].requests, hasLeft ? 1 : 2);
+      } else flush();
+    }
+    state.hasLeader = true;
+    assert.equal(flush(), expected);
+    assert.deepEqual(responses, expected === 'b' ? [['a', ABANDONED]] : []);
+    assert.equal(ended.length, responses.length);
+  });
+}

@@ -12,6 +12,9 @@
 // only rise along the log. So if this member applies an entry of a later term and has not seen the
 // request, the request cannot commit any more, and is proposed again. A received snapshot may contain
 // it, and ends that proof.
+//
+// A request that had to wait, for a leader or for that proof, is dropped if its caller has left: others
+// may have written since, in the belief that it had failed.
 
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
@@ -35,6 +38,12 @@ import type { RequestIds } from '../state/request-ids.js';
 /** A proposal that no leader took within its time: gRPC's words, not etcd's. */
 const DEADLINE_EXCEEDED = etcdError(Code.deadlineExceeded, 'context deadline exceeded');
 const PROPOSAL_DROPPED = etcdError(Code.unknown, 'raft proposal dropped');
+/** The request is in no log, and never will be. */
+export const ABANDONED = etcdError(Code.canceled, 'context canceled');
+
+export interface ProposalCaller {
+  isAbandoned?(): boolean;
+}
 
 export interface Proposal {
   readonly kind: number;
@@ -56,6 +65,7 @@ interface Waiter {
   readonly sinceUs: number;
   deadlineUs: number;
   readonly answer: Answer;
+  readonly caller: ProposalCaller | undefined;
   readonly response: ResponseOptions | undefined;
   /** Whether raft has taken it. */
   proposed: boolean;
@@ -98,6 +108,8 @@ export class Proposals {
   private queuedWaiters: Waiter[] = [];
   private queuedBytes = 0;
   private flushedTerm: Term = 0;
+  /** The queue has requests of earlier event-loop iterations. */
+  private hasWaited = false;
   /** Entries are cut from blocks: an array of its own costs more than wrapping the request. */
   private readonly arena = new Arena();
   private readonly admission = new Admission();
@@ -117,7 +129,7 @@ export class Proposals {
    * pass every member's decoder. `deadlineUs` is the caller's own, if it is sooner than the
    * server's.
    */
-  submit(request: Proposal, answer: Answer): void {
+  submit(request: Proposal, answer: Answer, caller?: ProposalCaller): void {
     const ports = this.ports;
     if (
       this.isFull(request.kind, request.callsOpen ?? 0) ||
@@ -149,6 +161,7 @@ export class Proposals {
       sinceUs,
       deadlineUs,
       answer,
+      caller,
       response: request.response,
       proposed: false,
       isDoubtful: false,
@@ -178,10 +191,15 @@ export class Proposals {
 
   /** End of turn: everything that came in this turn goes to raft in one batch. */
   flush(): void {
-    if (this.queuedEntries.length === 0 || !this.ports.takesProposals()) return;
+    if (this.queuedEntries.length === 0) return;
     const term = this.ports.repetition?.term() ?? 0;
     // Requests keep their order, so new ones wait for those that may have to be repeated.
-    if (term !== this.flushedTerm && this.undecidedBefore(term).length > 0) return;
+    const mustWait =
+      !this.ports.takesProposals() ||
+      (term !== this.flushedTerm && this.undecidedBefore(term).length > 0);
+    if (this.hasWaited && !mustWait) this.pruneQueue();
+    this.hasWaited = mustWait;
+    if (mustWait || this.queuedEntries.length === 0) return;
     this.flushedTerm = term;
     const entries = this.queuedEntries;
     const waiters = this.queuedWaiters;
@@ -237,8 +255,11 @@ export class Proposals {
       if (waiter.isDoubtful && waiter.entry === undefined)
         waiter.deadlineUs = Math.min(waiter.deadlineUs, latestUs);
     }
+    this.dropAbandoned(this.undecidedBefore(term));
+    this.ports.scheduleTurn();
     const lost = this.undecidedBefore(term);
     if (lost.length === 0) return;
+    this.hasWaited = true;
     for (const waiter of lost) {
       waiter.term = 0;
       waiter.isDoubtful = false;
@@ -249,7 +270,6 @@ export class Proposals {
     for (const { length } of entries) this.queuedBytes += length;
     const evidence = { requests: lost.length, 'new-term': term };
     this.ports.repetition?.actions.record('proposals-repeated', evidence);
-    this.ports.scheduleTurn();
   }
 
   /** The repeatable proposals of earlier terms that have not been seen in the log, oldest first. */
@@ -267,7 +287,18 @@ export class Proposals {
       const { proposed, sinceUs } = waiter;
       this.lose(waiter, proposed ? this.ports.timeoutError(sinceUs) : DEADLINE_EXCEEDED);
     }
-    if (this.queuedWaiters.length === 0) return;
+    this.pruneQueue();
+  }
+
+  private dropAbandoned(waiters: readonly Waiter[]): void {
+    for (const waiter of waiters)
+      if (waiter.caller?.isAbandoned?.() && this.waiters.get(waiter.id) !== undefined)
+        this.lose(waiter, ABANDONED);
+  }
+
+  private pruneQueue(): void {
+    // A copy, because a callback may submit the cleanup for its request.
+    if (this.hasWaited) this.dropAbandoned([...this.queuedWaiters]);
     // Those that ran out while no leader took them must not be proposed later.
     const alive = this.queuedWaiters.map((waiter) => this.waiters.get(waiter.id) !== undefined);
     this.queuedEntries = this.queuedEntries.filter((_, i) => alive[i]);
