@@ -5,6 +5,8 @@ import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 
 export const TERM = 5;
 export const LAST_INDEX = 100;
+/** A round trip of about 1 ms that differs from one tick to the next, as real ones do. */
+export const MEASURED = 'measured';
 
 export function failoverContext({ voters = 3, lead = 2n, ...settings } = {}) {
   const time = new VirtualTime();
@@ -41,6 +43,7 @@ export function failoverContext({ voters = 3, lead = 2n, ...settings } = {}) {
     scheduleTurn: () => calls.push('turn'),
     ...settings,
   };
+  const measure = (us) => (us === MEASURED ? 1000 + (time.monotonicUs() % 7) : us);
   /** A healthy voter's report that shows a round trip of `tripUs`. `reaches` maps IDs to its own. */
   const report = ({ tripUs = 1000, reaches = {}, ...fields } = {}) => ({
     sentUs: 77,
@@ -51,7 +54,7 @@ export function failoverContext({ voters = 3, lead = 2n, ...settings } = {}) {
     lostTerm: 0,
     chosenTerm: 0,
     impaired: 0,
-    roundTripsUs: new Map(Object.entries(reaches).map(([id, us]) => [BigInt(id), us])),
+    roundTripsUs: new Map(Object.entries(reaches).map(([id, us]) => [BigInt(id), measure(us)])),
     ...fields,
   });
   return { time, raft, context, calls, recorded, sent, report };

@@ -84,6 +84,45 @@ scenario('a follower that fails and returns moves no leader', 3, async (cluster)
   assert.deepEqual(actions, []);
 });
 
+scenario('a voter with longer timeouts is no successor when another dies', 2, async (cluster) => {
+  const dying = cluster.follower();
+  const slow = cluster.join('slow', {}, { heartbeatIntervalMs: 500, electionTimeoutMs: 5000 });
+  await cluster.until(() => slow.running.isServing);
+  await cluster.sleep(3000);
+  const actions = actionsOf(cluster);
+  killProcess(cluster, dying);
+  await cluster.sleep(15_000);
+  assert.deepEqual(actions, []);
+});
+
+for (const [when, delayMs] of [
+  ['was lost', 0],
+  ['waits for a leader', 2500],
+])
+  scenario(`a write that ${when} ends with its cancelled call`, 3, async (cluster) => {
+    const [isolated, other] = cluster.members.filter((member) => member !== cluster.leader());
+    const client = clientOf(cluster, isolated);
+    await client.kv.put('k', 'first');
+    const peers = [other, cluster.leader()];
+    for (const peer of peers) cut(cluster, isolated, peer);
+    await cluster.sleep(delayMs);
+    const controller = new AbortController();
+    const { signal } = controller;
+    const abandoned = Promise.allSettled([
+      client.kv.put('k', 'abandoned', { signal }),
+      client.kv.increment('n', 100, { signal }),
+    ]);
+    const awaited = client.kv.increment('n', 1);
+    await cluster.sleep(100);
+    controller.abort();
+    await abandoned;
+    await moveLeader(cluster, other);
+    await clientOf(cluster, other).kv.put('k', 'newer');
+    cluster.network.heal();
+    assert.equal(Number(await awaited), 1);
+    assert.equal((await client.kv.get('k')).text, 'newer');
+  });
+
 scenario('a large put on a slow link moves no leader', 3, async (cluster) => {
   const actions = actionsOf(cluster);
   shapeLinks(cluster, cluster.follower(), { bytesPerSecond: 125_000 });

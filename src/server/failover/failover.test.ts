@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failoverContext, TERM } from '../../../test/doubles/failover-context.js';
+import { failoverContext, MEASURED, TERM } from '../../../test/doubles/failover-context.js';
 import { decodeLinkReport, encodeLinkReport, LINK_REPORT } from '../../peer/link-report.js';
 import { MessageType, newMessage } from '../../wire/gen/raftpb.js';
 import { Failover } from './failover.js';
@@ -37,7 +37,7 @@ function start(settings = {}) {
   return { ...member, storage, failover, observe, receive, tick, untilAction, reported };
 }
 
-const HEALTHY = { 2: { reaches: { 1: 1000, 3: 1000 } }, 3: { reaches: { 1: 1000, 2: 1000 } } };
+const HEALTHY = { 2: { reaches: { 1: 1000, 3: MEASURED } }, 3: { reaches: { 1: 1000, 2: 1000 } } };
 const CUT_OFF = { 2: HEALTHY[2] };
 const BLOCKED = { 2: { ...HEALTHY[2], lastIndex: 99, appendSilenceUs: 3e6 } };
 const SLOW = { 2: { tripUs: 60_000, reaches: { 1: 60_000, 3: 1000 } }, 3: { tripUs: 60_000 } };

@@ -67,3 +67,25 @@ test('each other voter gets the echo of its own report, and removed members are 
     [20, 30],
   );
 });
+
+for (const [name, tripsUs, waitMs] of [
+  ['is new', [undefined, undefined, 900_000], 0],
+  ['has jitter', [1000, 181_000, 1000], 0],
+  ['had a retransmission', [1000, 181_001, 1000], 10_000],
+  ['had an outage', [1000, undefined, undefined, 1000], 20_000],
+  ['had both', [1000, 300_000, undefined, 1000], 30_000],
+  ['had many', Array(20).fill([1000, 300_000]).flat(), 60_000],
+  ['is no longer measured', [1000, 1000], Infinity],
+  ['is not reported', [], Infinity],
+]) {
+  test(`another voter's link that ${name} is steady after ${waitMs} ms`, () => {
+    const { links, report, time } = started();
+    links.receive(2n, report());
+    time.advance(1000);
+    for (const us of tripsUs) links.receive(2n, report({ reaches: us && { 3: us } }));
+    for (let ms = 0; ms < 70_000; ms += 500) {
+      assert.deepEqual([links.isSteady(2n, 3n), links.isSteady(3n, 2n)], [ms >= waitMs, false]);
+      time.advance(500);
+    }
+  });
+}

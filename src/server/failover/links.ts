@@ -8,11 +8,24 @@ import { electionTimeoutUs, type FailoverContext, otherVoters } from './context.
 
 /** In election timeouts. A healthy link's echo is at most one, plus a round trip, old. */
 export const ECHO_AGE_MAX = 1.4;
+/** A round trip that rises by this much includes a TCP retransmission, which takes 200 ms or more. */
+const RETRANSMISSION_US = 180_000;
+/** In election timeouts: how long each retransmission, failure or recovery counts against a link, and all together. */
+const PENALTY = 10;
+const PENALTY_MAX = 60;
+
+/** A link between two other voters, as the reports of one of them have shown it. */
+interface ReportedLink {
+  readonly steadyFromUs: number;
+  /** A voter repeats its last measurement for as long as its own election timeout allows. */
+  readonly isMeasuredAgain: boolean;
+}
 
 export interface Link {
   readonly report: LinkReport;
   readonly receivedUs: number;
   readonly roundTripUs: number;
+  readonly onward: ReadonlyMap<MemberId, ReportedLink>;
 }
 
 type OwnFields = Pick<LinkReport, 'lostTerm' | 'chosenTerm' | 'impaired'>;
@@ -32,8 +45,16 @@ export class Links {
     const receivedUs = this.context.host.clock.monotonicUs();
     const before = this.links.get(from)?.report.echoUs ?? 0;
     const roundTripUs = Math.max(0, receivedUs - report.echoUs - report.heldUs);
-    this.links.set(from, { report, receivedUs, roundTripUs });
+    const onward = this.onwardLinks(this.links.get(from), report, receivedUs);
+    this.links.set(from, { report, receivedUs, roundTripUs, onward });
     return report.echoUs !== before;
+  }
+
+  /** Whether `from` has just received a report of `to`, on a link that has not lost packets lately. */
+  isSteady(from: MemberId, to: MemberId): boolean {
+    const link = this.links.get(from)?.onward.get(to);
+    const nowUs = this.context.host.clock.monotonicUs();
+    return link?.isMeasuredAgain === true && link.steadyFromUs <= nowUs;
   }
 
   lastReport(id: MemberId): LinkReport | undefined {
@@ -79,5 +100,22 @@ export class Links {
       return newMessage({ type: LINK_REPORT, from: raft.id, to, context });
     });
     transport.send(messages);
+  }
+
+  private onwardLinks(last: Link | undefined, report: LinkReport, nowUs: number): Link['onward'] {
+    const timeoutUs = electionTimeoutUs(this.context);
+    const onward = new Map<MemberId, ReportedLink>();
+    for (const id of otherVoters(this.context.raft)) {
+      const beforeUs = last?.report.roundTripsUs.get(id) ?? Infinity;
+      const tripUs = report.roundTripsUs.get(id) ?? Infinity;
+      const known = last?.onward.get(id);
+      if (known === undefined && tripUs === Infinity) continue;
+      const hasReturned = known !== undefined && beforeUs === Infinity && tripUs !== Infinity;
+      let penaltyUs = Math.max(0, (known?.steadyFromUs ?? nowUs) - nowUs);
+      if (hasReturned || tripUs > beforeUs + RETRANSMISSION_US) penaltyUs += PENALTY * timeoutUs;
+      const steadyFromUs = nowUs + Math.min(penaltyUs, PENALTY_MAX * timeoutUs);
+      onward.set(id, { steadyFromUs, isMeasuredAgain: tripUs !== beforeUs });
+    }
+    return onward;
   }
 }

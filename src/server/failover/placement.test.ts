@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failoverContext } from '../../../test/doubles/failover-context.js';
+import { failoverContext, MEASURED } from '../../../test/doubles/failover-context.js';
 import { Links } from './links.js';
 import { Placement } from './placement.js';
 
@@ -29,7 +29,7 @@ function leader({ voters = 3, isSuccessor = false, isChosen = false } = {}) {
   return { ...member, placement, run };
 }
 
-const reaching = (...ids) => ({ reaches: Object.fromEntries(ids.map((id) => [id, 1000])) });
+const reaching = (...ids) => ({ reaches: Object.fromEntries(ids.map((id) => [id, MEASURED])) });
 const HEALTHY = { 2: reaching(1, 3), 3: reaching(1, 2) };
 const CUT_OFF = { 2: reaching(1, 3) };
 const DOWN = { 2: reaching(1) };
@@ -127,6 +127,15 @@ test('the candidate must have what was committed at its previous report', () => 
 /** The phases are runs of ticks. The patience is that after the last one. */
 for (const [name, options, phases, patience] of [
   ['a returning voter', {}, [20, DOWN, 1, CUT_OFF], 10],
+  ['a voter that the candidate has lost lately', {}, [1, HEALTHY, 1, DOWN, 20, CUT_OFF], 60],
+  ['one that it lost long ago', {}, [1, HEALTHY, 1, DOWN, 200, CUT_OFF], 0.3],
+  ['one whose old round trip it repeats', {}, [20, { 2: { reaches: { 1: 900, 3: 900 } } }], 60],
+  [
+    'a steady voter and an unsteady one',
+    { voters: 5 },
+    [20, { 2: { reaches: { 3: 900, 4: 900, 5: MEASURED } }, 3: {} }],
+    0.3,
+  ],
   ['a voter that has responded since', {}, [20, DOWN, 1, HEALTHY, 15, CUT_OFF], 0.3],
   ['a voter that was unreported but never silent', {}, [5, DOWN, 15, CUT_OFF], 0.3],
   ['a voter that a successor loses too', { isSuccessor: true }, [134, HEALTHY, 15, CUT_OFF], 10],

@@ -11,14 +11,17 @@ import type { LinkReport } from '../../peer/link-report.js';
 import { electionTimeoutUs, type FailoverContext, otherVoters, peersForQuorum } from './context.js';
 import { ECHO_AGE_MAX, type Links } from './links.js';
 
-/** In election timeouts. By then no candidate still reports a link to a member that has died. */
+/** In election timeouts. By then no candidate with these settings still reports a link to a dead member. */
 const SILENCE_MIN = ECHO_AGE_MAX + 0.1;
 /** An append stream has a keepalive every 1.7 s, and is dialed again after 5 s of silence. */
 const APPEND_SILENCE_US_MIN = 2_500_000;
 /** Slow links: this many times the candidate's round trip, and half a heartbeat interval more. */
 const SLOW_FACTOR = 5;
-/** How long a reason must hold, in election timeouts. A returning member's links recover one by one. */
-const PATIENCE = { broken: 0.3, returning: 10, slow: 8 };
+/**
+ * How long a reason must hold, in election timeouts. A returning member's links recover one by one, and
+ * those of a member that loses packets stall one by one.
+ */
+const PATIENCE = { broken: 0.3, returning: 10, unsteady: 60, slow: 8 };
 /** The evidence for blocked appends ends with each redial, whatever the election timeout is. */
 const BLOCKED_PATIENCE_US = 300_000;
 /** A member that the successor loses as well within this many election timeouts is itself at fault. */
@@ -101,10 +104,10 @@ export class Placement {
     const reaches = (peer: MemberId): boolean => peer === id || report.roundTripsUs.has(peer);
     if (!served.every(reaches)) return undefined;
     const gained = peers.filter((peer) => !served.includes(peer) && reaches(peer));
-    return this.brokenLink(gained) ?? this.slowLinks(report, lagUs);
+    return this.brokenLink(id, gained) ?? this.slowLinks(report, lagUs);
   }
 
-  private brokenLink(gained: readonly MemberId[]): Reason | undefined {
+  private brokenLink(candidate: MemberId, gained: readonly MemberId[]): Reason | undefined {
     const cutOff = gained.filter((id) => {
       const isAccepted = this.isChosen && this.voter(id).respondedTick === 0;
       return !isAccepted && !this.links.lastReport(id)?.impaired;
@@ -113,7 +116,9 @@ export class Placement {
     const isRelapse = !this.isChosen && this.ticks < this.probationUntilTick;
     if (isRelapse) this.probationUntilTick = this.ticks + PROBATION * this.context.electionTicks;
     const isReturning = isRelapse || cutOff.every((id) => this.voter(id).wasDown);
-    const patience = isReturning ? PATIENCE.returning : PATIENCE.broken;
+    const isSteady = cutOff.some((id) => this.links.isSteady(candidate, id));
+    const usual = isReturning ? PATIENCE.returning : PATIENCE.broken;
+    const patience = isSteady ? usual : PATIENCE.unsteady;
     return { action: 'link-broken', patience, evidence: { unreachable: cutOff.map(hex) } };
   }
 

@@ -108,6 +108,13 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     inject: ({ cluster, leader }) => shapeLinks(cluster, leader, { writeBytesMax: 1400 }),
     ...{ valueBytes: 2000, durationMs: 20_000, waitMsMax: 4500, termsMax: 1 },
   },
+  'another follower loses packets': {
+    inject: ({ cluster, leader, entry, prng }) => {
+      const [other] = cluster.members.filter((member) => member !== leader && member !== entry);
+      shapeLinks(cluster, other, { lossPercent: prng.between(25, 30) });
+    },
+    ...{ durationMs: 60_000, waitMsMax: 300, termsMax: 0 },
+  },
   'all disks are slow': {
     inject: ({ cluster }) => cluster.members.forEach(slowDisk),
     ...{ durationMs: 12_000, waitMsMax: 3000, latencyMsMax: 1500, termsMax: 0 },

@@ -25,6 +25,8 @@ const SILENCE_US_MAX = 15_000_000;
 
 /** A link with limited bandwidth delivers pieces of this size. */
 const PACKET_BYTES = 8192;
+/** Linux's minimum retransmission timeout, which doubles with each further loss. */
+const RETRANSMISSION_US = 200_000;
 
 export interface LinkShape {
   readonly delayUs?: number;
@@ -32,6 +34,8 @@ export interface LinkShape {
   readonly bytesPerSecond?: number;
   /** A larger write never arrives, and blocks its connection. */
   readonly writeBytesMax?: number;
+  /** Below 100. A lost piece blocks its connection until TCP has sent it again. */
+  readonly lossPercent?: number;
 }
 
 /** The way from one half to the other. */
@@ -236,7 +240,10 @@ export class Half implements Connection {
   }
 
   private send(cargo: Cargo): void {
-    const soonestUs = this.world.nowUs + this.link.drawLatencyUs();
+    let soonestUs = this.world.nowUs + this.link.drawLatencyUs();
+    const lossPercent = this.link.shape()?.lossPercent;
+    for (let us = RETRANSMISSION_US; lossPercent && this.prng.chance(lossPercent, 100); us *= 2)
+      soonestUs += us;
     this.lastArrivalUs = Math.max(this.lastArrivalUs, soonestUs);
     this.sent.push(Object.assign(cargo, { arrivesUs: this.lastArrivalUs }));
   }
