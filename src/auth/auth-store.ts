@@ -135,6 +135,11 @@ export class AuthStore {
     return user.rights[right].coversEach(keys) ? undefined : Errors.permissionDenied;
   }
 
+  /** The same object until the revision changes; undefined for an unknown user. */
+  grantedKeys(who: Identity, right: KeyRight): KeyRanges | undefined {
+    return this.user(who.username)?.rights[right];
+  }
+
   /** A test for the keys that a user may read now. Later changes of permissions do not affect it. */
   readableBy(who: Identity): ((key: string) => boolean) | EtcdError {
     const refusal = this.keyRefusal(who, 'read', '\0', '\0');

@@ -11,6 +11,19 @@ import type { LeaseId } from '../../base/units.js';
 /** For fewer keys it is cheap enough to compute the bounds each time. */
 const CACHED_BOUNDS_KEYS_MIN = 64;
 
+/** Each set costs a lookup for every key that is attached or detached. */
+const COUNTED_SETS_MAX = 64;
+
+/** Immutable. */
+interface KeySet {
+  covers(key: string, rangeEnd: ''): boolean;
+}
+
+interface OutsideCounts {
+  readonly version: number;
+  readonly bySet: Map<KeySet, number>;
+}
+
 interface Bounds {
   lowest: string;
   highest: string;
@@ -24,6 +37,8 @@ export class LeasedKeys {
   private readonly counts = new Column();
   /** Computed on demand. Detaching a key does not narrow them. */
   private readonly bounds = new Map<number, Bounds>();
+  /** Computed on demand, and then kept exact. */
+  private readonly outside = new Map<number, OutsideCounts>();
   // By record number of the key.
   private readonly rows = new Column();
   private readonly next = new Column();
@@ -86,6 +101,22 @@ export class LeasedKeys {
     return { key: bounds.lowest, rangeEnd: `${bounds.highest}\0` };
   }
 
+  /** How many keys of a lease `set` lacks. A new `version` discards the counts for earlier sets. */
+  countOutside(lease: LeaseId, set: KeySet, version: number): number {
+    const row = this.leases.find(lease);
+    const known = this.outside.get(row);
+    const bySet = known?.version === version ? known.bySet : new Map<KeySet, number>();
+    let count = bySet.get(set);
+    if (count !== undefined) return count;
+    count = 0;
+    for (const name of this.names(lease)) if (!set.covers(name, '')) count++;
+    if (this.counts.get(row) < CACHED_BOUNDS_KEYS_MIN) return count;
+    const [oldest] = bySet.keys();
+    if (bySet.size === COUNTED_SETS_MAX) bySet.delete(oldest);
+    this.outside.set(row, { version, bySet: bySet.set(set, count) });
+    return count;
+  }
+
   /** The leases that have keys. Keys may be detached during the iteration. */
   *leaseIds(): IterableIterator<LeaseId> {
     for (let row = 1; row < this.leases.end; row++) {
@@ -102,6 +133,7 @@ export class LeasedKeys {
     this.rows.set(key, row);
     const bounds = this.bounds.get(row);
     if (bounds !== undefined) widen(bounds, this.nameOf(key));
+    this.adjustOutside(key, row, 1);
   }
 
   private detach(key: number, row: number): void {
@@ -111,9 +143,18 @@ export class LeasedKeys {
     if (this.first.get(row) === key) this.first.set(row, following);
     this.counts.set(row, count);
     this.rows.set(key, 0);
+    this.adjustOutside(key, row, -1);
     if (count > 0) return;
+    this.outside.delete(row);
     this.bounds.delete(row);
     this.leases.remove(row);
+  }
+
+  private adjustOutside(key: number, row: number, change: 1 | -1): void {
+    const bySet = this.outside.get(row)?.bySet;
+    if (bySet === undefined) return;
+    const name = this.nameOf(key);
+    for (const [set, count] of bySet) if (!set.covers(name, '')) bySet.set(set, count + change);
   }
 
   private join(before: number, after: number): void {

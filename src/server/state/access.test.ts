@@ -11,7 +11,9 @@ import { createNodeCrypto } from '../../host/node/node-crypto.js';
 import { VirtualTime } from '../../host/memory/virtual-time.js';
 import { memoryBackends } from '../../../test/harness/memory-backend.js';
 import { newPutRequest, newRequestOp, newTxnRequest } from '../../wire/gen/etcdserverpb.js';
-import { txnRefusal } from './access.js';
+import { SEED } from '../../../test/harness/run-settings.js';
+import { createPrng } from '../../host/prng.js';
+import { leaseRefusal, txnRefusal } from './access.js';
 import type { State } from './state.js';
 import { LeasedKeys } from '../../mvcc/index/leased-keys.js';
 
@@ -34,13 +36,16 @@ function world(keys: readonly string[]) {
   auth.grantRole('ann', 'ann');
   auth.grantRole('root', 'root');
   assert.equal(auth.enable(), undefined);
-  const leased = new LeasedKeys(1, (key) => keys[key - 1]);
+  const leased = new LeasedKeys(1, (key) => {
+    looks.names++;
+    return keys[key - 1];
+  });
   for (let key = 1; key <= keys.length; key++) leased.set(key, 7n);
-  const looks = { count: 0 };
-  const eachKeyRefusal = auth.eachKeyRefusal.bind(auth);
-  auth.eachKeyRefusal = (...args) => {
+  const looks = { count: 0, names: 0 };
+  const countOutside = leased.countOutside.bind(leased);
+  leased.countOutside = (...args) => {
     looks.count++;
-    return eachKeyRefusal(...args);
+    return countOutside(...args);
   };
   const state = { auth, store: { leased } } as unknown as State;
   return { state, looks, ann: { username: 'ann', authRevision: auth.revision } };
@@ -73,4 +78,42 @@ test('a key attached to a large lease after a permission check is checked too', 
   assert.equal(refusal(), Errors.permissionDenied);
   state.store.leased.set(keys.length, 0n);
   assert.equal(refusal(), undefined);
+});
+
+test('a lease under two granted prefixes is not read again, whether the put is denied or not', () => {
+  const keys = Array.from({ length: 1000 }, (_, i) => `${'ac'[i % 2]}${i}`);
+  const { state, looks, ann } = world(keys);
+  const { leased } = state.store;
+  const refusal = () => txnRefusal(state, ann, newTxnRequest({ success: [put('a1')] }));
+  assert.equal(refusal(), undefined);
+  looks.names = 0;
+  leased.set(keys.push('c'), 7n);
+  assert.equal(refusal(), undefined);
+  leased.set(keys.push('b'), 7n);
+  assert.equal(refusal(), Errors.permissionDenied);
+  leased.set(keys.length, 8n);
+  assert.equal(refusal(), undefined);
+  assert.ok(looks.names < 10, `${looks.names} keys were read`);
+});
+
+test(`the check of a lease equals a check of each key (seed ${SEED})`, () => {
+  const random = createPrng(SEED);
+  const keys = ['b', 'd', ...Array.from({ length: 100 }, (_, i) => `${'ac'[i % 2]}${i}`)];
+  const { state } = world(keys);
+  const { auth, store } = state;
+  for (let step = 0; step < 3000; step++) {
+    const lease = BigInt(7 + random.below(2));
+    store.leased.set(1 + random.below(random.chance(1, 2) ? 2 : keys.length), lease);
+    if (random.chance(1, 50)) for (const at of keys.keys()) store.leased.set(at + 1, lease);
+    if (random.chance(1, 50))
+      auth.grantPermission('ann', { permType: random.below(3), key: 'b', rangeEnd: '' });
+    const username = random.chance(1, 10) ? 'unknown' : 'ann';
+    const who = { username, authRevision: auth.revision - Number(random.chance(1, 10)) };
+    for (const right of ['read', 'write']) {
+      const each = [...store.leased.names(lease)].map((key) =>
+        auth.keyRefusal(who, right, key, ''),
+      );
+      assert.equal(leaseRefusal(state, who, lease, right), each.find(Boolean));
+    }
+  }
 });

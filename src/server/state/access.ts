@@ -4,7 +4,7 @@
 // whichever branch of a transaction is taken.
 // Source: etcd server/etcdserver/apply/auth.go, v3_server.go, api/v3rpc/{auth,maintenance}.go.
 
-import type { EtcdError } from '../../base/errors.js';
+import { Errors, type EtcdError } from '../../base/errors.js';
 import type { LeaseId } from '../../base/units.js';
 import type { KeyRight } from '../../auth/auth-store.js';
 import { type Identity, NOBODY } from '../../auth/identity.js';
@@ -98,7 +98,11 @@ export function leaseRefusal(state: State, author: Author, id: LeaseId, right: K
   // Nearly always one right covers them all: a put must not take longer with each key of its lease.
   const { key, rangeEnd } = leased.range(id);
   const refusal = state.auth.keyRefusal(author ?? NOBODY, right, key, rangeEnd);
-  return refusal && keysRefusal(state, author, leased.names(id), right);
+  if (refusal !== Errors.permissionDenied) return refusal;
+  const granted = state.auth.grantedKeys(author ?? NOBODY, right);
+  return granted && leased.countOutside(id, granted, state.auth.revision) === 0
+    ? undefined
+    : refusal;
 }
 
 export function keysRefusal(
