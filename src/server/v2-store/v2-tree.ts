@@ -5,6 +5,7 @@
 // Source: etcd 3.5 server/etcdserver/apply_v2.go, api/v2store/store.go.
 
 import { cleanPath } from '../../wire/http-target.js';
+import { ExpiryQueue } from './expiry-queue.js';
 import type { V2Request } from './v2-requests.js';
 
 export interface TreeNode {
@@ -32,9 +33,7 @@ export class V2Tree {
   /** etcd 3.4 can change the TTL of a directory; 3.5 cannot. */
   updatesDirectories = false;
   readonly root: TreeNode = newDirectory('', 0);
-  private readonly expiring = new Set<TreeNode>();
-  /** No node expires before this time. */
-  private nextExpirationNs = 0n;
+  private readonly expiring = new ExpiryQueue<TreeNode>();
 
   constructor() {
     this.insert(newDirectory(KEYS_PATH, 0));
@@ -118,11 +117,7 @@ export class V2Tree {
   }
 
   private expire(nowNs: bigint): void {
-    if (nowNs < this.nextExpirationNs) return;
-    const nodes = [...this.expiring].sort((a, b) => Number(a.expirationNs - b.expirationNs));
-    for (const node of nodes) {
-      this.nextExpirationNs = node.expirationNs;
-      if (node.expirationNs > nowNs) return;
+    for (const node of this.expiring.due(nowNs)) {
       // A node that went with its directory is no change of its own.
       if (!this.expiring.has(node)) continue;
       this.remove(node);
@@ -133,10 +128,7 @@ export class V2Tree {
   private setExpiration(node: TreeNode, expirationNs: bigint): void {
     node.expirationNs = expirationNs;
     if (expirationNs === 0n) this.expiring.delete(node);
-    else {
-      this.expiring.add(node);
-      if (expirationNs < this.nextExpirationNs) this.nextExpirationNs = expirationNs;
-    }
+    else this.expiring.set(node);
   }
 
   private remove(node: TreeNode): void {
