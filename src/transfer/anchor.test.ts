@@ -137,7 +137,7 @@ for (const [name, leases, renewal, saved, options] of [
 
 for (const [method, reason, outcome, warningCount] of [
   ['leaseGrant', 'noSpace', ['same@10', 'same@10'], 1],
-  ['leaseTimeToLive', 'permissionDenied', ['none', 'same@10 new@20'], 1],
+  ['leaseTimeToLive', 'permissionDenied', ['none', 'same@10'], 1],
   ['leaseRevoke', 'permissionDenied', ['same@20', 'same@10 same@20'], 1],
   ['leaseRevoke', 'leaseNotFound', ['same@20', 'same@10 same@20'], 0],
 ]) {
@@ -148,12 +148,18 @@ for (const [method, reason, outcome, warningCount] of [
   });
 }
 
-test('the old anchor is revoked only after the new one is saved', async () => {
-  const { renew, leaseNames } = start([[5, 10]]);
-  const error = new Error('not saved');
-  await assert.rejects(renew({ save: () => Promise.reject(error) }), error);
-  assert.equal(leaseNames(), 'same@10 same@20');
-});
+for (const [outcome, readSaved, remaining] of [
+  ['was not applied', async () => STORED, 'same@10'],
+  ['was applied', async () => idOf(5, 20).toString(16), 'same@20'],
+  ['has an unknown outcome', () => Promise.reject(errorOf('noLeader')), 'same@10 same@20'],
+]) {
+  test(`a failed save that ${outcome} leaves ${remaining}`, async () => {
+    const { renew, leaseNames } = start([[5, 10]]);
+    const error = new Error('not saved');
+    await assert.rejects(renew({ save: () => Promise.reject(error), readSaved }), error);
+    assert.equal(leaseNames(), remaining);
+  });
+}
 
 test('the ID of a new series is a positive int64', async () => {
   const { cluster, renew } = start([]);

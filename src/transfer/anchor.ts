@@ -33,6 +33,8 @@ interface Renewal {
   /** Whether the source is still the one that `revision` was read from. */
   isSameSource(): Promise<boolean>;
   save(id: string | undefined): Promise<void>;
+  /** The ID in the destination's position now. */
+  readSaved(): Promise<string | undefined>;
 }
 
 /** About 30 days, and unusual, so that another client's lease is not mistaken for an anchor. */
@@ -86,8 +88,20 @@ export class Anchors {
     const wanted = series * REVISIONS + BigInt(revision);
     const isGranted = leasesAtSource && revision < REVISIONS && (await this.grant(wanted, renewal));
     const id = isGranted ? wanted : kept?.id;
-    await save(id === undefined ? undefined : hex(id));
+    try {
+      await save(id === undefined ? undefined : hex(id));
+    } catch (error) {
+      // If a cluster is unreachable, both leases stay, and the first error is the one to report.
+      if (isGranted) await this.revokeUnsaved(wanted, old, renewal).catch(() => undefined);
+      throw error;
+    }
     if (old.kind === 'found' && old.id !== id) await this.revoke(old.id);
+  }
+
+  /** A failed save may have been applied: etcd applies the write that exceeds its quota. */
+  private async revokeUnsaved(granted: bigint, old: Anchor, { readSaved }: Renewal): Promise<void> {
+    if ((await readSaved()) !== hex(granted)) await this.revoke(granted);
+    else if (old.kind === 'found') await this.revoke(old.id);
   }
 
   private async read(id: bigint): Promise<Anchor> {
@@ -102,18 +116,19 @@ export class Anchors {
   /** A grant that has reached a restored source would vouch for it, so it is checked on both sides. */
   private async grant(id: bigint, { isSameSource }: Renewal): Promise<boolean> {
     const { source } = this.options;
+    let isNew = false;
     try {
       await source.retry(async (limit) => {
-        if (await isSameSource())
-          await source.client.rpc.lease.leaseGrant({ id, ttl: TTL_SECONDS }, limit);
+        if (!(await isSameSource())) return;
+        await source.client.rpc.lease.leaseGrant({ id, ttl: TTL_SECONDS }, limit);
+        isNew = true;
       });
     } catch (error) {
       if (!hasReason(error, 'leaseExist')) this.tolerate(error);
     }
     const anchor = await this.read(id).catch((error: unknown) => this.tolerate(error));
-    if (anchor?.kind !== 'found') return false;
-    if (await isSameSource()) return true;
-    await this.revoke(id);
+    if (anchor?.kind === 'found' && (await isSameSource())) return true;
+    if (isNew || anchor?.kind === 'found') await this.revoke(id);
     return false;
   }
 

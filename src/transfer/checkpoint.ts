@@ -28,6 +28,7 @@ export type Run = readonly [first: number, last: number];
 
 export const STATE_PREFIX = '__etcd-ts/migrate/';
 const VERSION = 1;
+const PEEK_TIMEOUT_MS = 5000;
 const NO_EVIDENCE = {
   target: undefined,
   keys: undefined,
@@ -93,6 +94,13 @@ export class Checkpoint {
     this.run = stored?.run ?? [0, 0];
     await this.storedRuns();
     return stored;
+  }
+
+  /** Reads the position after a failure, without retries and without loading it. */
+  async peek(): Promise<Position | undefined> {
+    const { kv } = this.destination.client.rpc;
+    const { kvs } = await kv.range({ key: this.key }, { timeoutMs: PEEK_TIMEOUT_MS });
+    return kvs[0] && this.parse(kvs[0].value);
   }
 
   /** Detects a takeover or a restored destination. Returns the destination's revision. */

@@ -476,3 +476,19 @@ test('a source that was another one for a moment of the claim is inspected again
   await migration.once();
   assert.deepEqual(phases.slice(0, 3), ['comparing', 'claiming', 'comparing']);
 });
+
+for (const reason of ['noSpace', 'permissionDenied']) {
+  for (const hasCopy of [false, true]) {
+    test(`restarts that fail with ${reason} add no lease to ${Number(hasCopy)}`, async () => {
+      const it = start();
+      if (hasCopy) await it.once();
+      const before = [...it.source.leases.keys()];
+      it.destination.fail('txn', errorOf(reason));
+      for (const flags of [{}, {}, RESYNC]) {
+        it.original('a=2');
+        assert.notEqual(await it.once(flags), 'done');
+        assert.deepEqual([...it.source.leases.keys()], before);
+      }
+    });
+  }
+}

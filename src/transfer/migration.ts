@@ -237,6 +237,7 @@ export class Migration {
         isSame &&= continuesMark(sample?.mark, await sampleRaft(source, prefix));
         return isSame;
       },
+      readSaved: () => store.reloadAnchor(),
       save: (anchor) =>
         isSame ? store.claim({ ...position, anchor }) : Promise.reject(new Outdated()),
     });

@@ -76,6 +76,15 @@ export class PositionStore {
     await writer.flush();
   }
 
+  /** After a failed save: returns the stored anchor, and makes later transactions keep it. */
+  reloadAnchor(): Promise<string | undefined> {
+    return this.enqueue(async () => {
+      const anchor = (await this.checkpoint.peek())?.anchor;
+      this.current &&= { ...this.current, anchor };
+      return anchor;
+    });
+  }
+
   readonly commit: Commit = async (set, pack) => {
     assert(this.hasClaimed, 'keys are written only under a claimed position');
     if (this.checkpoint.storedRunCount >= this.pruneAtRuns) await this.pruneRuns();

@@ -66,6 +66,7 @@ export class Supervisor {
       stored,
       revision,
       isSameSource: () => this.checkSource(),
+      readSaved: () => store.reloadAnchor(),
       save: async (anchor) => {
         // An anchor that a suspect source lacks is evidence for the next pass.
         if (anchor === stored || (anchor === undefined && this.hasEnded)) return;
