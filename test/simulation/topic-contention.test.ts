@@ -148,3 +148,52 @@ scenario(
     );
   },
 );
+
+for (const backlog of [0, 40]) {
+  scenario(`a backlog of ${backlog} survives a compaction and a burst`, 1, async (_, client) => {
+    const topic = client.topic('t');
+    await topic.retain(50);
+    const subscribers = [await topic.subscribe(), await topic.subscribe({ name: 'named' })];
+    await times(1 + backlog, () => topic.publish('x'));
+    for (const subscriber of subscribers) await subscriber.next();
+    await client.rpc.kv.compact({ revision: (await client.kv.put('k', 'v')).revision });
+    await times(120, () => topic.publish('x'));
+    for (const subscriber of subscribers)
+      for (const count of upTo(backlog + 120))
+        assert.equal((await subscriber.next()).value.sequence, count + 1);
+  });
+}
+
+for (const isNamed of [false, true]) {
+  const kind = isNamed ? 'a named' : 'an unnamed';
+  scenario(`a burst does not overtake ${kind} subscriber of 0.3.0`, 1, async (cluster, client) => {
+    const { kv } = cluster.newClient('subscriber');
+    const key = (sequence) => `t/messages/${String(sequence).padStart(16, '0')}`;
+    const acknowledge = (sequence) => isNamed && kv.put('t/subscribers/a', `${sequence}`);
+    await client.topic('t').retain(100);
+    await acknowledge(0);
+    const burst = times(300, () => client.topic('t').publish('x'));
+    // That release reads pages at the current revision only.
+    for (let next = 1; next <= 300; ) {
+      for (const message of (await kv.list({ from: key(next), to: key(301) }, { limit: 32 })).kvs) {
+        assert.equal(message.key, key(next));
+        await acknowledge(next++);
+      }
+    }
+    await burst;
+  });
+}
+
+scenario(
+  'a burst that has no time for small batches uses full ones',
+  1,
+  async (cluster, client) => {
+    const topic = client.topic('t');
+    await topic.retain(100);
+    await topic.subscribe({ name: 'a' });
+    slowDown(cluster);
+    const before = await raftIndex(client);
+    await times(500, () => topic.publish('x', { timeoutMs: 2000 }));
+    assert.ok((await raftIndex(client)) - before <= 8 + 5);
+  },
+);

@@ -50,6 +50,16 @@ export class TopicHead {
     this.keys = keys;
   }
 
+  /** As last seen. */
+  get retention(): number | undefined {
+    return this.seen?.retention;
+  }
+
+  /** False also if the positions cannot be read, because a publisher needs no permission on them. */
+  async hasNamedSubscriber(limits: RequestOptions): Promise<boolean> {
+    return (await this.kv.count({ prefix: this.keys.subscribers }, limits).catch(() => 0)) > 0;
+  }
+
   /**
    * One attempt. Resolves with the previous head, or with undefined if `change` was not applied and
    * it is time to try again. A failure of unknown outcome is reported, not repeated.

@@ -1,6 +1,6 @@
-// Reads messages that the retention has deleted, for a subscriber that was waiting for them.
+// Reads messages that the retention has deleted, for a subscriber that is running.
 //
-// Batched publishers can write more than the retention before a subscriber has read its first
+// Batched publishers can write more than the retention before a subscriber has read its next
 // page. Until a compaction, those messages are still there at earlier revisions.
 
 import type { RequestOptions } from '../calls/calls.js';
@@ -18,7 +18,7 @@ interface HeadAt {
 export class TopicHistory {
   private readonly kv: Kv;
   private readonly keys: TopicKeys;
-  /** Where the subscriber had read everything, or the transaction that it reads now. */
+  /** Where the subscriber last read without the history, or the transaction that it reads now. */
   private known: HeadAt;
 
   constructor(kv: Kv, keys: TopicKeys, known: HeadAt) {
@@ -32,25 +32,47 @@ export class TopicHistory {
     { next, count, current }: { next: number; count: number; current: HeadAt },
     limits: RequestOptions,
   ): Promise<readonly KeyValue[]> {
-    const headAt = async (revision: number): Promise<HeadAt> => ({
-      revision,
-      head: await this.kv.get(this.keys.head, { ...limits, revision }),
-    });
     try {
-      let before = await headAt(this.known.revision);
+      const before =
+        (await this.headAt(this.known.revision, limits)) ??
+        (await this.firstAfter(this.known, { sequence: 0, current }, limits));
       // A restored cluster has another history.
       if (before.head?.modRevision !== this.known.head?.modRevision) return [];
-      let after = numberIn(before.head, 0) >= next ? before : current;
-      while (after.revision - before.revision > 1) {
-        const middle = await headAt(Math.floor((before.revision + after.revision) / 2));
-        if (numberIn(middle.head, 0) >= next) after = middle;
-        else before = middle;
-      }
+      const after =
+        numberIn(before.head, 0) >= next
+          ? before
+          : await this.firstAfter(before, { sequence: next, current }, limits);
       this.known = after;
       const range = this.keys.range(next - 1, next - 1 + count);
       return (await this.kv.list(range, { ...limits, revision: after.revision })).kvs;
     } catch (error) {
       if (hasReason(error, 'compacted', 'futureRev')) return [];
+      throw error;
+    }
+  }
+
+  /** The first later revision that is not compacted, and whose head has reached `sequence`. */
+  private async firstAfter(
+    start: HeadAt,
+    { sequence, current }: { sequence: number; current: HeadAt },
+    limits: RequestOptions,
+  ): Promise<HeadAt> {
+    let after = current;
+    for (let before = start.revision; after.revision - before > 1; ) {
+      const revision = Math.floor((before + after.revision) / 2);
+      const middle = await this.headAt(revision, limits);
+      if (middle !== undefined && numberIn(middle.head, 0) >= sequence) after = middle;
+      else before = revision;
+    }
+    return after;
+  }
+
+  /** Undefined if the revision is compacted. */
+  private async headAt(revision: number, limits: RequestOptions): Promise<HeadAt | undefined> {
+    try {
+      return { revision, head: await this.kv.get(this.keys.head, { ...limits, revision }) };
+    } catch (error) {
+      if (hasReason(error, 'compacted')) return undefined;
       throw error;
     }
   }

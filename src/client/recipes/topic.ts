@@ -246,7 +246,9 @@ export class Topic extends Recipe {
         });
         continue;
       }
-      if (history !== undefined && found[0]?.key !== this.keys.message(next)) {
+      if (found[0]?.key === this.keys.message(next))
+        history = new TopicHistory(kv, this.keys, { revision, head });
+      else if (history !== undefined) {
         const wanted = { next, count: PAGE_MESSAGES, current: { revision, head } };
         found = await persistently(caller, limits, history.read.bind(history, wanted, limits));
       }
