@@ -25,5 +25,7 @@ export function endBy(signal: NodeJS.Signals, exitCode = 0): void {
   // Windows has no exit by signal, and would report a clean stop as exit code 1.
   if (process.pid === 1 || process.platform === 'win32') process.exit(exitCode);
   process.removeAllListeners(signal);
+  // Node does not run these listeners for a signal. They write the log lines that are still queued.
+  process.emit('exit', exitCode);
   process.kill(process.pid, signal);
 }

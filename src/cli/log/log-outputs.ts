@@ -11,6 +11,7 @@ import { LogFile, type LogOutput } from './log-file.js';
 import { LogRotation } from './log-rotation.js';
 import { JOURNAL, type LogSettings } from './log-settings.js';
 import { isPipe, LOG_QUEUE_BYTES_MAX, PipeOutput } from './pipe-output.js';
+import { unblockTerminal } from './terminal-output.js';
 
 const JOURNAL_SOCKET = '/run/systemd/journal/socket';
 const STDERR = 2;
@@ -26,6 +27,8 @@ const PRIORITIES: Readonly<Record<LogLevel, number>> = {
 
 /** A text says which one cannot be opened. */
 export function openOutputs(settings: LogSettings): readonly LogOutput[] | string {
+  // Other outputs report their errors there.
+  unblockTerminal(process.stderr);
   const outputs: LogOutput[] = [];
   for (const name of settings.outputs) {
     const output = openOutput(name, settings);
@@ -52,7 +55,8 @@ function openOutput(name: string, { rotation }: LogSettings): LogOutput | string
 }
 
 /** Node queues without a limit what the reader of a pipe has not taken. */
-function streamOutput(stream: NodeJS.WriteStream): LogOutput {
+export function streamOutput(stream: NodeJS.WriteStream & { fd: number }): LogOutput {
+  unblockTerminal(stream);
   let lostLines = 0;
   const reportLoss = (): void => {
     stream.write(`${lostLines} log lines were lost, because their reader was too slow\n`);

@@ -1,7 +1,8 @@
 // A log on a pipe, a socket or a terminal, whose reader must not be able to block the member.
 //
 // Lines wait in a bounded queue. Once it is full, new lines are dropped until it is empty, and then
-// the number of lost lines is reported.
+// the number of lost lines is reported. A warning goes to stderr, which may be this output, so the
+// state changes before each warning.
 
 import { closeSync, constants, fstatSync, openSync, statSync, writeSync } from 'node:fs';
 
@@ -40,9 +41,10 @@ export class PipeOutput {
   write(lines: string | Uint8Array): void {
     const bytes = Buffer.from(lines);
     if (this.lostLines > 0 || this.queuedBytes >= LOG_QUEUE_BYTES_MAX) {
-      if (this.lostLines === 0)
+      const isFirst = this.lostLines === 0;
+      this.lostLines += Math.max(1, countLines(bytes));
+      if (isFirst)
         this.warn('the reader is too slow or gone; dropping lines (a file would keep them)');
-      this.lostLines += countLines(bytes);
       return;
     }
     this.enqueue(bytes);
@@ -70,6 +72,7 @@ export class PipeOutput {
       else {
         for (const bytes of this.queue.splice(0)) this.lostLines += countLines(bytes);
         this.warn(`${this.lostLines} lines were lost`);
+        return;
       }
     }
   }
@@ -96,8 +99,9 @@ export class PipeOutput {
         sentBytes = writeSync(this.descriptor, bytes, 0, lineEnd || bytes.length);
       } catch (error) {
         const { code, message } = error as NodeJS.ErrnoException;
-        if (code !== 'EAGAIN' && !this.hasFailed) this.warn(message);
+        const { hasFailed } = this;
         this.hasFailed = code !== 'EAGAIN';
+        if (this.hasFailed && !hasFailed) this.warn(message);
         return false;
       }
       this.retryMs = 1;
@@ -110,9 +114,10 @@ export class PipeOutput {
   }
 
   private reportLoss(): void {
-    this.warn(`${this.lostLines} lines were lost`);
-    if (this.lossLine !== undefined) this.enqueue(Buffer.from(this.lossLine(this.lostLines)));
+    const { lostLines } = this;
     this.lostLines = 0;
+    if (this.lossLine !== undefined) this.enqueue(Buffer.from(this.lossLine(lostLines)));
+    this.warn(`${lostLines} lines were lost`);
   }
 
   private warn(text: string): void {
