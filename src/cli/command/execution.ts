@@ -4,6 +4,7 @@
 // `Error: …`, and an exit code that scripts know; a misused command line also gets the usage.
 // Source: spf13/cobra command.go.
 
+import { resolverProcess } from '../../host/node/dns/resolver-process.js';
 import { commandOf, findCommand, flagsOf } from './command-line.js';
 import type { AnyRow, CommandRow } from './command-row.js';
 import { ExitCode, type Failure } from './failure.js';
@@ -57,6 +58,7 @@ function exitAfterWriteError({ code, message }: NodeJS.ErrnoException): void {
 
 /** Runs the program on this process' arguments, and ends the process. */
 export function runToExit<Call>(program: Program<Call>): void {
+  resolverProcess.isAllowed = true;
   const { out, errors } = program.outputs;
   // A reader that has seen enough (`etcdctl get … | head`) ends the program, as it ends others.
   process.stdout.on('error', exitAfterWriteError);

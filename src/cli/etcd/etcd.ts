@@ -7,6 +7,7 @@
 
 import { Refusal } from '../../base/refusal.js';
 import { Member } from '../../embed/member.js';
+import { resolverProcess } from '../../host/node/dns/resolver-process.js';
 import { consoleFiles } from '../../host/node/inlined-files.js';
 import { createNodeHost } from '../../host/node/node-host.js';
 import { sampleServerProcess } from '../../host/node/node-process.js';
@@ -30,6 +31,7 @@ import { AuditFile, type AuditSettings } from '../log/audit-file.js';
 type Start = Extract<Configuration, { kind: 'start' }>;
 
 async function main(): Promise<void> {
+  resolverProcess.isAllowed = true;
   // Whoever read them is gone; the member is not there for its log.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const configuration = await configure({

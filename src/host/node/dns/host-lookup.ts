@@ -1,15 +1,12 @@
-// Forward and reverse lookups with the system's resolver: through getent where there is one, so
-// that an unanswered lookup holds no thread and delays no exit, and otherwise in this process.
+// Forward and reverse lookups with the system's resolver. The programs try getent first, so that an
+// unanswered lookup holds no thread and delays no exit. The libraries, and the fallback, use node:dns.
 
 import { lookup, lookupService, Resolver } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { isIP, type LookupFunction, SocketAddress } from 'node:net';
 import { clearImmediate, clearTimeout, setImmediate, setTimeout } from '../real-timers.js';
-import { Getent } from './getent.js';
+import { Getent, QUERY_TIMEOUT_MS } from './getent.js';
 import { type LookupDone, PATIENCE_MS, SharedLookups } from './shared-lookups.js';
-
-/** The shortest timeout that resolv.conf can set. */
-const QUERY_TIMEOUT_MS = 1000;
 
 // Shared by all hosts of the process.
 const getent = new Getent();
@@ -91,13 +88,7 @@ function resolveAddresses(name: string, done: LookupDone): void {
   };
   // The default URLs need no name server, and so no child process.
   if (name === 'localhost') finish(undefined);
-  else
-    getent.query('ahosts', name, (rows) => {
-      // ahosts leaves out a family in which this machine has only a loopback address.
-      const isUnknown = rows?.length === 0 && nowMs() - startMs < QUERY_TIMEOUT_MS;
-      if (isUnknown) getent.query('hosts', name, finish);
-      else finish(rows);
-    });
+  else getent.query('ahosts', name, finish);
 }
 
 /** The system returns only the first hosts line or PTR record, so its source is read for the rest. */
