@@ -24,6 +24,11 @@ export function canonicalUrls(urls: readonly string[]): string[] | undefined {
   return canonical.sort();
 }
 
+/** Go etcd cannot parse an IPv6 zone whose `%` is not written as `%25`. */
+export function hasUnescapedZone(url: string): boolean {
+  return /^\s*https?:\/\/\[[^\]%]*%(?!25)/i.test(url);
+}
+
 function urlComplaint(url: string): string | undefined {
   const match = /^([a-zA-Z][a-zA-Z0-9+.-]*):\/\/([^/?#]*)(\/[^?#]*)?/.exec(url);
   const scheme = match?.[1] ?? '';

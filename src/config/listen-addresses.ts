@@ -4,7 +4,7 @@
 
 import type { ListenAddress } from './listen-options.js';
 import type { Address } from '../host/host.js';
-import { ipAddressText, parseIpAddress } from '../wire/ip-address.js';
+import { ipAddressText, parseIpAddress, unescapeZone } from '../wire/ip-address.js';
 
 const PORT_MAX = 65_535;
 
@@ -20,7 +20,7 @@ function partsOf(url: string): UrlParts {
   if (scheme === 'unix' || scheme === 'unixs') return { scheme, host: rest, port: 0 };
   const colon = rest.lastIndexOf(':');
   const host = rest.slice(0, colon).replace(/^\[|\]$/g, '');
-  return { scheme, host, port: Number(rest.slice(colon + 1)) };
+  return { scheme, host: unescapeZone(host), port: Number(rest.slice(colon + 1)) };
 }
 
 function isSocket({ scheme }: UrlParts): boolean {

@@ -5,6 +5,7 @@
 
 import type { Address } from '../host/host.js';
 import type { HttpRequest } from '../rpc/http/http-client.js';
+import { unescapeZone } from '../wire/ip-address.js';
 
 /** What an HTTP request needs of a peer URL. */
 export type Place = Pick<HttpRequest, 'address' | 'serverName'>;
@@ -33,10 +34,12 @@ function unixAddress(path: string): Address {
 }
 
 function tcpAddress(place: string): Address | undefined {
-  const match = /^(?:\[([0-9a-fA-F:.%]+)\]|([^:/\s[\]]+)):(\d{1,5})$/.exec(place);
+  const match = /^(?:\[([0-9a-fA-F:.]+(?:%[\w.~-]+)?)\]|([^:/\s[\]]+)):(\d{1,5})$/.exec(place);
   const host = match?.[1] ?? match?.[2];
   const port = Number(match?.[3]);
-  return host === undefined || port > 65_535 ? undefined : { kind: 'tcp', host, port };
+  return host === undefined || port > 65_535
+    ? undefined
+    : { kind: 'tcp', host: unescapeZone(host), port };
 }
 
 /**

@@ -64,6 +64,11 @@ export function ipAddressText(bytes: Uint8Array): string {
   return `${words.slice(0, run.start).join(':')}::${words.slice(end).join(':')}`;
 }
 
+/** A URL has `%25` before the zone of an IPv6 address (RFC 6874). A bare `%` stays as it is. */
+export function unescapeZone(host: string): string {
+  return host.replace(/%25(?=.)/, '%');
+}
+
 /** `host:port`, with an IPv6 address in brackets. */
 export function hostAndPort(address: { readonly host: string; readonly port: number }): string {
   const host = address.host.includes(':') ? `[${address.host}]` : address.host;

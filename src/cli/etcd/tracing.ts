@@ -3,6 +3,7 @@
 // the collector that the flags name.
 // Source: etcd server/embed/config_tracing.go.
 
+import { unescapeZone } from '../../wire/ip-address.js';
 import type { Logger } from '../../base/log.js';
 import type { Address, Host } from '../../host/host.js';
 import type { Tracing } from '../../rpc/call-trace.js';
@@ -44,7 +45,7 @@ function addressOf(text: string): Address {
   const [, inBrackets, name, digits] = /^(?:\[(.*)\]|(.*?))(?::(\d+))?$/.exec(text) ?? [];
   const port = Number(digits ?? DEFAULT_PORT);
   if (port > PORT_MAX) return { kind: 'tcp', host: text, port: DEFAULT_PORT };
-  return { kind: 'tcp', host: (inBrackets ?? name) || 'localhost', port };
+  return { kind: 'tcp', host: unescapeZone((inBrackets ?? name) || 'localhost'), port };
 }
 
 export function openTracing(

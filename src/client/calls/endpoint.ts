@@ -5,7 +5,7 @@
 
 import type { Address, TlsClientOptions } from '../../host/host.js';
 import { serverComplaint } from '../../rpc/tls/server-name.js';
-import { parseIpAddress } from '../../wire/ip-address.js';
+import { parseIpAddress, unescapeZone } from '../../wire/ip-address.js';
 
 export interface Endpoint {
   /** As it was written. */
@@ -64,10 +64,10 @@ export function parseEndpoint(text: string, tls: TlsOptions | undefined): Endpoi
 }
 
 function parseTcp(place: string): { host: string; port: number } | undefined {
-  const match = /^(?:\[([0-9a-fA-F:.%]+)\]|([^:/\s[\]]+))(?::(\d{1,5}))?$/.exec(place);
+  const match = /^(?:\[([0-9a-fA-F:.]+(?:%[\w.~-]+)?)\]|([^:/\s[\]]+))(?::(\d{1,5}))?$/.exec(place);
   const host = match?.[1] ?? match?.[2];
   const port = match?.[3] === undefined ? DEFAULT_PORT : Number(match[3]);
-  return host === undefined || port > 65_535 ? undefined : { host, port };
+  return host === undefined || port > 65_535 ? undefined : { host: unescapeZone(host), port };
 }
 
 function tlsOf(host: string, tls: TlsOptions | undefined): TlsClientOptions {

@@ -4,6 +4,7 @@ import { connect, isIP, type NetConnectOpts, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
 import type { Address, ConnectOptions, TlsClientOptions } from '../host.js';
+import { withZoneName } from './address-zone.js';
 import { socketLookup } from './dns/host-lookup.js';
 import { reusedReads } from './reused-reads.js';
 import type { TlsContext } from './tls/tls-contexts.js';
@@ -56,7 +57,7 @@ function openSocket(
   const { host, port } = address;
   let cancelLookup: (() => void) | undefined;
   const socket = open({
-    host,
+    host: withZoneName(host),
     port,
     lookup: socketLookup((cancel) => {
       cancelLookup = cancel;
@@ -74,7 +75,7 @@ function openSocket(
 function tlsOptions({ address, tls, context }: SecureCall): ConnectionOptions {
   return {
     servername: tls.serverName,
-    ...(address.kind === 'tcp' && { host: address.host }),
+    ...(address.kind === 'tcp' && { host: withZoneName(address.host) }),
     secureContext: context.secureContext,
     ALPNProtocols: [...tls.alpn],
     // The network checks the chain and the name before its caller gets the connection.

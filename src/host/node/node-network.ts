@@ -6,7 +6,7 @@
 // - A name with both kinds of address is listened on at the IPv4 one, as by Go: clients expect
 //   `localhost` to be 127.0.0.1.
 // - 0.0.0.0 and :: both accept IPv4 and IPv6, as in Go, or only IPv4 on a host without IPv6.
-// - A lookup needs no thread of the pool, and does not delay the exit (dns/host-lookup.ts).
+// - In the programs, a lookup needs no thread of the pool, and does not delay the exit (dns/host-lookup.ts).
 // - Every callback of the rooms above runs inside the border.
 // - Each listener takes turns of its own with its sockets, and so do those that we have opened: the
 //   other members are heard however much clients send.
@@ -14,6 +14,7 @@
 import { lstatSync, unlink } from 'node:fs';
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
+import { withZoneName } from './address-zone.js';
 import type { Border } from './border.js';
 import {
   type Address,
@@ -191,7 +192,7 @@ export class NodeNetwork implements Network {
       if (canFallBack && this.servers.has(server)) this.bind(server, { hosts: others, port }, fail);
       else fail(error);
     });
-    server.listen({ host, port, backlog: BACKLOG, ...this.shared });
+    server.listen({ host: withZoneName(host), port, backlog: BACKLOG, ...this.shared });
   }
 
   connect(address: Address, options: ConnectOptions, done: ConnectDone): void {

@@ -22,7 +22,7 @@ import { hex, type MemberId } from '../../base/units.js';
 import { addedMemberId, type Sha1 } from '../../cluster/identity.js';
 import { type MemberRecord, memberJson, promotionJson } from '../../cluster/member-record.js';
 import type { Membership } from '../../cluster/membership.js';
-import { canonicalUrls } from '../../cluster/peer-urls.js';
+import { canonicalUrls, hasUnescapedZone } from '../../cluster/peer-urls.js';
 import type { Raft } from '../../raft/raft.js';
 import { ConfChangeType, newConfChange } from '../../wire/gen/raftpb.js';
 import type { Answer, Outcome } from '../state/applied.js';
@@ -94,7 +94,7 @@ export class Reconfiguration {
   /** A member to be, named by its URLs and the time. undefined: the URLs are no good. */
   newMember(urls: readonly string[], isLearner: boolean): MemberRecord | undefined {
     const peerUrls = canonicalUrls(urls);
-    if (peerUrls === undefined) return undefined;
+    if (peerUrls === undefined || peerUrls.some(hasUnescapedZone)) return undefined;
     const { sha1, wallUs } = this.ports;
     const id = addedMemberId(sha1, { peerUrls, wallUs: wallUs() });
     return { id, peerUrls, isLearner, name: '', clientUrls: [] };
@@ -127,7 +127,7 @@ export class Reconfiguration {
 
   /** etcd lets any text into the log here, and dies of it. */
   update(id: MemberId, peerUrls: readonly string[], answer: Answer): { cancel(): void } {
-    const areGood = canonicalUrls(peerUrls) !== undefined;
+    const areGood = canonicalUrls(peerUrls) !== undefined && !peerUrls.some(hasUnescapedZone);
     const context = memberJson({ id, peerUrls, isLearner: false, name: '', clientUrls: [] });
     const refusal = (): EtcdError | undefined => (areGood ? undefined : Errors.memberBadURLs);
     const isDone = (): boolean => false;
