@@ -25,8 +25,12 @@ export function moveAsideCommand(member: MemberFacts): string {
 }
 
 /** The client URLs of these members, as one word. */
+/** A client uses TLS for all of its endpoints or for none. */
 export function urlsOf(members: readonly MemberFacts[]): string {
-  return shellWord(members.flatMap(({ endpoint }) => endpoint ?? []).join() || 'ENDPOINTS');
+  const all = members.flatMap(({ endpoint }) => endpoint ?? []);
+  const hasTls = all.some((url) => url.startsWith('https:'));
+  const usable = all.filter((url) => !hasTls || !url.startsWith('http:'));
+  return shellWord(usable.join() || 'ENDPOINTS');
 }
 
 export function peerUrlsOf({ peerUrls }: MemberFacts): readonly string[] {
