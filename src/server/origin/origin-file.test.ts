@@ -47,3 +47,15 @@ test('a disk error is logged, and a bug is thrown', () => {
   assert.deepEqual(errors, [diskError().message]);
   assert.throws(() => read(new TypeError('bug')), TypeError);
 });
+
+test('one failed read does not lose the origin', () => {
+  const { disk, ports } = new ScriptedPeers();
+  disk.makeDirectory(PATHS.memberDir);
+  writeOrigin(disk, PATHS, originOf());
+  const { open } = disk;
+  disk.open = () => {
+    disk.open = open;
+    throw diskError();
+  };
+  assert.deepEqual(readOrigin(disk, ports.log, PATHS), originOf());
+});

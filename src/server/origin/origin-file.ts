@@ -53,17 +53,19 @@ export function hasProvisional({ peers }: Origin): boolean {
   return Object.values(peers).includes(PROVISIONAL);
 }
 
-/** An unreadable file counts as none, and does not prevent the start. */
+/** After two failed reads the file counts as none, and does not prevent the start. */
 export function readOrigin(disk: Disk, log: Logger, paths: DataDirPaths): Origin | undefined {
   const path = originPath(paths);
   let error = 'it cannot be parsed';
-  try {
-    if (disk.stat(path) === undefined) return undefined;
-    const origin = asOrigin(parseJson(readSmallFile(disk, path)));
-    if (origin !== undefined) return origin;
-  } catch (thrown) {
-    if (!(thrown instanceof DiskError)) throw thrown;
-    error = thrown.message;
+  for (let attempt = 0; attempt < 2; attempt++) {
+    try {
+      if (disk.stat(path) === undefined) return undefined;
+      const origin = asOrigin(parseJson(readSmallFile(disk, path)));
+      if (origin !== undefined) return origin;
+    } catch (thrown) {
+      if (!(thrown instanceof DiskError)) throw thrown;
+      error = thrown.message;
+    }
   }
   log.warn('ignored the record of the last restore', { path, error });
   return undefined;
