@@ -36,7 +36,9 @@ async function heal(world: World): Promise<Diagnosis> {
     if (round === 1 && !world.hosts.some(hasExited))
       world.outages.push(...unwell.map(({ name }) => `${name} does not serve`));
     const diagnosis = await runDoctor(world);
-    if (diagnosis.exitCode === 0) await proveService(world, []);
+    // Otherwise doctor has examined another cluster, such as one that started without data.
+    const isExamined = world.hosts.some((host) => host.isRunning && world.isCurrent(host));
+    if (diagnosis.exitCode === 0 && isExamined) await proveService(world, []);
     checkHashes(world, diagnosis);
     const strays = world.hosts.filter((host) => host.isEnabled && !isWanted(world, host));
     if (unhealthy(world).length === 0 && strays.length === 0 && !world.hosts.some(hasExited))

@@ -57,6 +57,8 @@ function parseCommand(world: World, line: string): Action[] {
       return [word];
     });
   if (/^etcdctl (doctor|member list|endpoint status)/.test(command)) return [];
+  // The drill slows no disk, but a busy host does. I/O priority changes nothing that the rules check.
+  if (program === 'ionice') return [];
   if (command === 'systemctl start etcd') return [start(host, { isBackground: true })];
   if (command === 'systemctl stop etcd') return [stop(host)];
   if (program === 'mv') return [moveAside(host)];
