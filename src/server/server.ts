@@ -397,7 +397,7 @@ export class Server {
       readIndex: (context) => this.replication.readIndex(context),
       admitRound: (reads) => this.replica?.admitRound(reads) ?? true,
       committedIndex: () => this.replication.committedIndex,
-      takesProposals: () => this.replication.takesProposals(),
+      takesProposals: () => this.replication.takesProposals() && !this.ownRemoval.isReportedByPeer,
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),
       appliedIndex: () => this.apply.appliedIndex,
       scheduleTurn: () => this.replication.scheduleTurn(),

@@ -22,6 +22,10 @@ const quorum = (members = '1 2 3', { delayMs = 1, clusterId = CLUSTER_ID } = {})
   '/members': memberList(members, clusterId),
 });
 const NO_QUORUM = { ...quorum(), '/downgrade/enabled': { status: 500 } };
+const startingFor = (requests) => ({
+  ...quorum(),
+  '/downgrade/enabled': () => (requests-- > 0 ? { status: 503 } : { body: 'false' }),
+});
 
 function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false, announce }) {
   const world = new ScriptedPeers(peers, options);
@@ -63,6 +67,8 @@ test('only a peer of this cluster that serves a linearizable read prevents the f
       ['both have a quorum', { 2: quorum(), 3: quorum() }, IGNORED],
       ['the other one hangs', { 2: quorum('1 2 3', { delayMs: 9000 }), 3: quorum() }, IGNORED],
       ['after three elections', { 3: quorum('1 2 3', { delayMs: 3000 }) }, IGNORED],
+      ['one is starting', { 3: startingFor(30) }, IGNORED],
+      ['it starts for too long', { 3: startingFor(31) }, 'force'],
       ['too late', { 3: quorum('1 2 3', { delayMs: 3001 }) }, 'force'],
       ['only its own address responds', { 1: quorum() }, 'force'],
       ['another cluster', { 2: quorum('1 2 3', { clusterId: 7n }) }, 'force'],

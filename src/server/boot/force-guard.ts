@@ -20,8 +20,12 @@ import { clusterOf } from './other-members.js';
 
 /** Enough for the others to replace this member as their leader. */
 const ELECTIONS_AWAITED = 3;
+const RETRY_MS = 100;
+const PEER_STATES: Readonly<Record<number, PeerState>> = { 200: 'has quorum', 503: 'starting' };
 const MARKER_TEXT =
   'The last start had --force-new-cluster, so the next one ignores that flag. To force a new cluster again, delete this file.\n';
+
+type PeerState = 'has quorum' | 'starting';
 
 export type ForceDecision =
   | { readonly kind: 'force' }
@@ -169,7 +173,7 @@ function findQuorum(
     cancel();
     done(members);
   };
-  const isRead = ({ status }: PeerAnswer): true | undefined => status === 200 || undefined;
+  const stateOf = ({ status }: PeerAnswer): PeerState | undefined => PEER_STATES[status];
   for (const { peerUrls: urls } of others) {
     const list = (): number =>
       questions.push(
@@ -177,12 +181,17 @@ function findQuorum(
           answered(cluster?.clusterId === clusterId ? cluster.members : undefined),
         ),
       );
-    // The only linearizable read on the peer port of Go etcd.
-    questions.push(
-      askMember(asking, { urls, path: '/downgrade/enabled' }, isRead, (hasQuorum) =>
-        hasQuorum ? list() : answered(undefined),
-      ),
-    );
+    const read = (waitedMs: number): number =>
+      questions.push(
+        // The only linearizable read on the peer port of Go etcd.
+        askMember(asking, { urls, path: '/downgrade/enabled' }, stateOf, (state) => {
+          if (state === 'has quorum') list();
+          else if (state === 'starting' && waitedMs < asking.timeoutMs)
+            questions.push(ports.host.timers.after(RETRY_MS, () => read(waitedMs + RETRY_MS)));
+          else answered(undefined);
+        }),
+      );
+    read(0);
   }
   return { cancel };
 }

@@ -26,6 +26,8 @@ export interface OwnRemovalPorts {
 }
 
 export class OwnRemoval {
+  /** Members that a forced one has removed may still be a quorum, but their writes would be lost. */
+  isReportedByPeer = false;
   private readonly ports: OwnRemovalPorts;
   private hasLeft = false;
 
@@ -42,6 +44,7 @@ export class OwnRemoval {
 
   /** Another member says so. */
   onTold(): void {
+    this.isReportedByPeer = true;
     if (this.ports.isApplied()) this.leave();
     else this.leaveAfter(GRACE_MS);
   }

@@ -189,9 +189,17 @@ story('restored members that a forced one has removed do not serve', async (stag
   await stage.start([a], '--force-new-cluster');
   for (const host of [b, c]) host.start();
   await stage.site.sleep(15_000);
-  assert.deepEqual([b.isServing, c.isServing], [false, false]);
+  assert.doesNotMatch(b.log + c.log, /ready to serve client/);
   assert.match(b.log + c.log, /permanently removed/);
   await assertServe(stage, [a], 'old');
+});
+
+story('a force flag from before the restore removes no member that is starting', async (stage) => {
+  const hosts = await restored(stage, ['old.db', 'old.db', 'old.db']);
+  hosts[0].flags += ' --force-new-cluster';
+  for (const host of hosts) host.start();
+  await stage.site.sleep(10_000);
+  await assertServe(stage, hosts, 'old');
 });
 
 story('a late member is compared with one that has moved', async (stage) => {
