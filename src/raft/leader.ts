@@ -21,6 +21,9 @@ import {
 } from './replication.js';
 import { becomeFollower } from './roles.js';
 
+/** Go etcd's whole window (etcdserver/raft.go, maxInflightMsgs). */
+const SILENT_INFLIGHT_MESSAGES = 512;
+
 /** What a member that we replicate to sent, or what the driver reports of it. */
 type MemberHandler = (core: Core, received: Message, progress: Progress) => void;
 
@@ -55,6 +58,9 @@ export function checkQuorum(core: Core): undefined {
     becomeFollower(core, core.term, NOBODY);
   }
   for (const progress of core.tracker.members) {
+    // Any response resumes the appends, so a larger window is only for a member that is alive.
+    if (!progress.recentActive && progress.inflights.count() >= SILENT_INFLIGHT_MESSAGES)
+      progress.appendsPaused = true;
     // The next period starts: whoever is not heard of in it will count as gone.
     if (progress.id !== core.id) progress.recentActive = false;
   }

@@ -17,7 +17,7 @@ import {
   text,
   turn,
 } from '../../test/harness/raft/raft-member.js';
-import { decodeMessage, type Message, newConfChange } from '../wire/gen/raftpb.js';
+import { decodeMessage, type Message, newConfChange, newMessage } from '../wire/gen/raftpb.js';
 import { entry, Kind, kindName, message } from './messages.js';
 import {
   MemoryStableLog,
@@ -315,4 +315,24 @@ test('a hard state that does not fit the log stops the program', () => {
   const log = new MemoryStableLog({});
   log.restore({ hardState: { term: 1, vote: 0n, commit: 5 } });
   assert.throws(() => openMember(1n, [], { log }), /1 state\.commit 5 is out of range \[0, 0\]/);
+});
+
+test('only a follower that responds gets more than 512 unacknowledged appends', () => {
+  const members = openCluster(3, { checkQuorum: true, inflightMessagesMax: 4096 });
+  const { raft } = at(members, 0);
+  const respond = (from: bigint) =>
+    raft.step(newMessage({ type: Kind.heartbeatResp, from, to: 1n, term: raft.term }));
+  const inflightAfter = (proposals: number) => {
+    for (let i = 0; i < 30; i++) {
+      respond(2n);
+      raft.tick();
+    }
+    for (let i = 0; i < proposals; i++) raft.proposeBatch([bytes('a')]);
+    return raft.members.slice(1).map(({ inflights }) => inflights.count());
+  };
+  assert.deepEqual(inflightAfter(511), [511, 511]);
+  assert.deepEqual(inflightAfter(1), [512, 512]);
+  assert.deepEqual(inflightAfter(10), [522, 512]);
+  respond(3n);
+  assert.equal(raft.members[2].next, raft.lastIndex + 1);
 });

@@ -20,8 +20,8 @@ const USAGE = `npm run robustness -- [options]
                    KubernetesLowTraffic (default), then /ClusterOfSize3 (default) or /ClusterOfSize1
   --busy-machine   require no minimum request rate, and time requests out after 5 s instead of 200 ms
 The members run on the first node in PATH. Seven faults wait until a follower behind a black hole needs
-a snapshot, and time out if it keeps up: the black hole spares the connections that the follower dials.
-The -afterDowntime variants reach the same failpoints.`;
+a snapshot. It still receives, so it falls behind only after 512 unacknowledged appends.
+The -afterDowntime variants reach the same failpoints with a stopped follower.`;
 
 const { values } = parseArgs({
   options: {
