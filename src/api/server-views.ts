@@ -34,6 +34,8 @@ export interface MemberView {
   readonly appliedIndex: Index;
   readonly replica: Pick<ReadReplica, 'isServing' | 'lagMs' | 'onStale'> | undefined;
   isRunning(): boolean;
+  /** No leader is known, and no short election is about to give one. */
+  isLeaderless(): boolean;
   /** Calls back once `state` includes everything that was committed before this call. */
   read(answer: ReadAnswer): void;
   /** Encodes a ResponseHeader. */

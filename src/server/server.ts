@@ -329,6 +329,10 @@ export class Server {
     return this.leader.lead;
   }
 
+  isLeaderless(): boolean {
+    return this.leader.isLeaderless();
+  }
+
   /** Started, and neither stopping nor dead. */
   isRunning(): boolean {
     return this.phase === 'running';
@@ -424,6 +428,8 @@ export class Server {
       nowUs: () => host.clock.monotonicUs(),
       heartbeatMs: options.heartbeatIntervalMs,
       electionTimeoutMs: electionTicks(options) * options.heartbeatIntervalMs,
+      preVote: options.preVote,
+      hasLeaderExited: () => (this.replication.failover?.earlyUs ?? 0) > 0,
       read: (answer) => this.read(answer),
       memberIds: () => this.state.membership.members().map((member) => member.id),
       activeSinceUs: (id) => this.replication.transport.activeSinceUs(id),

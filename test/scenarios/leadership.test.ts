@@ -149,3 +149,60 @@ test('streams that ask for a leader end when there is none for long', () => {
   cluster.time.advance(1);
   assert.equal(late.status()?.message, Errors.noLeader.message);
 });
+
+/** Starts a put and a watch with `require-leader`, once the member has lost its leader. */
+function callsWithoutLeader(cluster: ClusterOnVirtualTime, member: MemberOnVirtualTime) {
+  for (let ms = 0; member.running().lead !== 0n; ms++) {
+    assert.ok(ms < 3000, 'the member keeps its leader');
+    cluster.time.advance(1);
+  }
+  const grpc = new GrpcOfMember(member);
+  const calls = ['KV/Put', 'Watch/Watch'].map((method) =>
+    grpc.open(`etcdserverpb.${method}`, { hasleader: 'true' }),
+  );
+  calls[0].send(encodePutRequest(newPutRequest({ key: 'k' })));
+  return (waitMs: number) => {
+    cluster.time.advance(waitMs);
+    return calls.map((call) => (call.status() ? call.status().message || 'ok' : 'open'));
+  };
+}
+
+const REJECTED = [Errors.noLeader.message, Errors.noLeader.message];
+
+test('require-leader calls wait through the election after an exit of the leader', () => {
+  const cluster = startedCluster();
+  cluster.reportExit(cluster.leader());
+  assert.deepEqual(callsWithoutLeader(cluster, cluster.follower())(8000), ['ok', 'open']);
+});
+
+test('require-leader calls wait through a leadership transfer, on every member', () => {
+  for (const name of ['a', 'b', 'c']) {
+    const cluster = startedCluster();
+    const { leadership } = cluster.leader().running().administration;
+    leadership.moveTo(cluster.follower().running().localId, () => undefined);
+    assert.deepEqual(callsWithoutLeader(cluster, cluster.member(name))(8000), ['ok', 'open']);
+  }
+});
+
+test('require-leader calls fail once an immediate election has taken an election timeout', () => {
+  const cluster = startedCluster();
+  const follower = cluster.follower();
+  cluster.reportExit(cluster.leader());
+  const early = callsWithoutLeader(cluster, follower);
+  cluster.cut(follower);
+  cluster.time.advance(990);
+  assert.deepEqual(callsWithoutLeader(cluster, follower)(10), ['open', 'open']);
+  assert.deepEqual(callsWithoutLeader(cluster, follower)(1), REJECTED);
+  assert.deepEqual(early(2100), ['open', Errors.noLeader.message]);
+});
+
+test('a member that is cut off rejects require-leader calls as soon as it has no leader', () => {
+  for (const preVote of [true, false]) {
+    for (const role of ['leader', 'follower']) {
+      const cluster = startedCluster(undefined, { preVote });
+      const member = cluster[role]();
+      cluster.cut(member);
+      assert.deepEqual(callsWithoutLeader(cluster, member)(1), REJECTED);
+    }
+  }
+});

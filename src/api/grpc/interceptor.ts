@@ -60,7 +60,7 @@ export class Interceptor {
     if (version !== undefined && !isUtf8(version)) return Errors.invalidClientAPIVersion;
     const wantsLeader = call.metadata('hasleader') === 'true';
     this.count(version ?? UNKNOWN_VERSION, kind);
-    if (wantsLeader && server.lead === 0n) return Errors.noLeader;
+    if (wantsLeader && server.isLeaderless()) return Errors.noLeader;
     if (kind === 'stream') {
       if (wantsLeader) this.watchOver(call);
       this.endless.add(call);

@@ -159,7 +159,7 @@ export class Probes {
       finish(refusal === undefined ? undefined : `RANGE ERROR:${refusal.message}`);
     if (alarm !== undefined) finish(alarm);
     else if (isLocal) readLocally(server, onRead);
-    else if (server.lead === 0n) finish('RAFT NO LEADER');
+    else if (server.isLeaderless()) finish('RAFT NO LEADER');
     else readWithOthers(ports, onRead);
   }
 

@@ -27,6 +27,8 @@ class Fixture {
     nowUs: () => this.nowUs,
     heartbeatMs: 100,
     electionTimeoutMs: 1000,
+    preVote: true,
+    hasLeaderExited: () => false,
     read: (answer) => {
       this.readsCount++;
       answer(this.refusal);

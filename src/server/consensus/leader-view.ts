@@ -23,6 +23,9 @@ export interface LeaderViewPorts {
   readonly nowUs: () => number;
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: number;
+  readonly preVote: boolean;
+  /** Whether a quorum has just seen the leader's process exit. */
+  readonly hasLeaderExited: () => boolean;
   /** A linearizable read: behind it this member knows who leads. */
   readonly read: (answer: ReadAnswer) => void;
   /** Learners too, and this member. */
@@ -39,6 +42,8 @@ export class LeaderView {
   private electedAtUs = Number.NEGATIVE_INFINITY;
   /** After a pause, the time by which Raft's quorum check has noticed a new leader. */
   private doubtfulUntilUs = Number.NEGATIVE_INFINITY;
+  private leadTerm: Term = 0;
+  private electingUntilUs = Number.NEGATIVE_INFINITY;
 
   constructor(ports: LeaderViewPorts) {
     this.ports = ports;
@@ -48,12 +53,29 @@ export class LeaderView {
     return this.lead === this.ports.localId;
   }
 
+  /**
+   * Whether to tell clients that there is no leader. An election that is expected to succeed gets one
+   * election timeout, for which Go etcd still believes in a leader that has exited.
+   */
+  isLeaderless(): boolean {
+    return this.lead === NOBODY && this.ports.nowUs() >= this.electingUntilUs;
+  }
+
   onLead(lead: MemberId, term: Term): void {
     const { log, localId } = this.ports;
     log.info(leaderWords({ localId, before: this.lead, lead, term }), { logger: 'raft' });
     this.lead = lead;
     if (lead !== NOBODY) this.ports.metrics.leaderChanges.value += 1;
+    else this.onLeaderLost(term);
     if (this.isLocal()) this.electedAtUs = this.ports.nowUs();
+    this.leadTerm = term;
+  }
+
+  private onLeaderLost(term: Term): void {
+    const { preVote, hasLeaderExited, nowUs, electionTimeoutMs } = this.ports;
+    // With pre-votes, only a quorum or a leadership transfer starts a new term.
+    if (hasLeaderExited() || (preVote && term > this.leadTerm))
+      this.electingUntilUs = nowUs() + electionTimeoutMs * 1000;
   }
 
   /** Raft's clock has gone on: a leader sends its heartbeats. */

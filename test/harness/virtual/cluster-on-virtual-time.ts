@@ -94,6 +94,13 @@ export class ClusterOnVirtualTime {
     this.cutOff.add(member.running().localId);
   }
 
+  /** The others see the member's connections close, as after `kill -9`. */
+  reportExit(member: MemberOnVirtualTime): void {
+    const { localId } = member.running();
+    this.cut(member);
+    for (const [id, host] of this.hosts) if (id !== localId) host.reportExit?.(localId);
+  }
+
   /** Everybody hears everybody again. */
   mend(): void {
     for (const id of this.cutOff) this.heardSinceUs.set(id, this.time.monotonicUs());
