@@ -20,7 +20,7 @@ const USAGE = `npm run robustness -- [options]
                    KubernetesLowTraffic (default), then /ClusterOfSize3 (default) or /ClusterOfSize1
   --busy-machine   require no minimum request rate, and time requests out after 5 s instead of 200 ms
 The members run on the first node in PATH. Seven faults wait until a follower behind a black hole needs
-a snapshot. It still receives, so it falls behind only after 512 unacknowledged appends.
+a snapshot. It falls behind after 512 unacknowledged appends; a long --raft-read-timeout gives it the time.
 The -afterDowntime variants reach the same failpoints with a stopped follower.`;
 
 const { values } = parseArgs({
@@ -36,25 +36,41 @@ const { values } = parseArgs({
 });
 
 const REACHED_LOG = 'reached';
+/** The file with the members' flags for the current fault. */
+const FAULT_FLAGS = 'flags';
+const NEEDS_SNAPSHOT = /(Snap|Snapshot|WALRelease)(=panic)?$/;
+/**
+ * The suite's black hole spares the connections that its member dials. Once the silent streams time
+ * out, the member responds through those and catches up. This timeout outlasts the fault.
+ */
+const LASTING_BLACK_HOLE = '--raft-read-timeout=2m';
 
 /** A script that starts the server with the extra flags. The suite filters the members' environment. */
 function serverIn(folder: string): string {
   const words = [
     join(folder, REACHED_LOG),
+    join(folder, FAULT_FLAGS),
     buildWithFailpoints(folder),
     resolve(values.member),
     ...values.flags.split(' ').filter(Boolean),
   ];
-  const [log, server, member, ...flags] = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`);
+  const [log, faultFlags, server, member, ...flags] = words.map(
+    (word) => `'${word.replaceAll("'", "'\\''")}'`,
+  );
   const path = join(folder, 'etcd');
   const command = `FAILPOINTS_LOG=${log} exec ${server} "$@" ${flags.join(' ')}`;
   const other = values.member && `case "$*" in *--name=*-test-2\\ *) exec ${member} "$@";; esac\n`;
-  writeFileSync(path, `#!/bin/sh\n${other}${command}\n`, { mode: 0o755 });
+  writeFileSync(path, `#!/bin/sh\nset -- "$@" $(cat ${faultFlags})\n${other}${command}\n`, {
+    mode: 0o755,
+  });
+  writeFileSync(join(folder, FAULT_FLAGS), '');
   return path;
 }
 
 /** Prints the outcome, and returns whether the fault was injected and every check passed. */
-async function runFault(bed: TestBed, fault: string, log: string): Promise<boolean> {
+async function runFault(bed: TestBed, fault: string, folder: string): Promise<boolean> {
+  writeFileSync(join(folder, FAULT_FLAGS), NEEDS_SNAPSHOT.test(fault) ? LASTING_BLACK_HOLE : '');
+  const log = join(folder, REACHED_LOG);
   rmSync(log, { force: true });
   const env = {
     // The log of a failed run then includes the members' output.
@@ -77,7 +93,7 @@ async function runFault(bed: TestBed, fault: string, log: string): Promise<boole
 async function runFaults(bed: TestBed, faults: readonly string[], folder: string): Promise<void> {
   if (faults.length === 0) throw new Error(`no fault matches "${values.only}"; see --list`);
   let passed = 0;
-  for (const fault of faults) if (await runFault(bed, fault, join(folder, REACHED_LOG))) passed++;
+  for (const fault of faults) if (await runFault(bed, fault, folder)) passed++;
   console.log(`${passed} of ${faults.length} faults passed`);
   if (passed === faults.length) return;
   console.log(`the logs of failed runs are in ${bed.logs}`);
