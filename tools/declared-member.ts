@@ -14,6 +14,7 @@ import { CallMetrics } from '../src/rpc/grpc/call-metrics.js';
 import type { GrpcServer } from '../src/rpc/grpc/grpc-server.js';
 import { GrpcMethods } from '../src/rpc/server-call.js';
 import { GATES_STANDARD } from '../src/config/feature-gates.js';
+import { scrubMetrics } from '../src/server/maintenance/scrub.js';
 import { backupMetrics } from '../src/server/metrics/backup-metrics.js';
 import { newMemberMetrics } from '../src/server/metrics/metrics.js';
 import type { Server } from '../src/server/server.js';
@@ -53,6 +54,7 @@ export function declaredMember(): DeclaredMember {
   sampleState(registry, server);
   sampleServerProcess(registry);
   backupMetrics(registry);
+  scrubMetrics(registry);
   host.close();
   return {
     families: registry.families(),

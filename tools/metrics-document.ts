@@ -83,7 +83,13 @@ export const GROUPS: readonly (readonly [title: string, prefix: RegExp, words?: 
   ['Keys and database', /^etcd_mvcc_/],
   ['Tenants and counters', /^etcd_(tenant|counter)_/, 'Go etcd does not have these.'],
   ['Continuous backup', /^etcd_backup_/, 'Present only with `--backup-url`.'],
-  ['Disk', /^etcd_(disk|snap)_/],
+  [
+    'Disk',
+    /^etcd_(disk|snap)_/,
+    'Commit and fsync times omit the wait for a busy event loop, which `nodejs_eventloop_delay_seconds` shows.\n' +
+      'Node.js does not report when a disk call ends, so each call can appear up to two event-loop iterations\n' +
+      'shorter than it was. As in Go etcd, the times include the wait of a woken thread for a CPU.',
+  ],
   ['Peer network', /^etcd_network_/],
   ['Process', /^(process|os|nodejs|promhttp)_/],
   [

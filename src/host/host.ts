@@ -174,6 +174,8 @@ export type DiskDone = (error: DiskError | undefined) => void;
 export interface DiskFile {
   /** The path it was opened by (a later rename does not change it). */
   readonly path: string;
+  /** An estimate of how long its finished writes and syncs have waited for the event loop, in total. */
+  readonly loopWaitUs?: number | undefined;
   sizeBytes(): number;
   /**
    * Reads at once. Returns the count of bytes read: less than `target.length` only at the end of

@@ -62,6 +62,10 @@ export class SyncAfterWrite implements DiskFile {
     this.file.syncNow();
   }
 
+  get loopWaitUs(): number | undefined {
+    return this.file.loopWaitUs;
+  }
+
   sizeBytes(): number {
     return this.file.sizeBytes();
   }

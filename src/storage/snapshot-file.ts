@@ -11,6 +11,7 @@ import { assert } from '../base/assert.js';
 import { crc32c } from '../base/crc32c.js';
 import type { Logger } from '../base/log.js';
 import type { Clock, Disk, DiskDone, DiskError } from '../host/host.js';
+import { startDiskTime } from './disk-time.js';
 import { decodeSnapshot, encodeSnapshot, newConfState, type Snapshot } from '../wire/gen/raftpb.js';
 import { decodeSnapshot as decodeFile, encodeSnapshot as encodeFile } from '../wire/gen/snappb.js';
 import { ProtobufError } from '../wire/protobuf.js';
@@ -90,13 +91,14 @@ export class SnapshotFiles {
     const path = `${this.directory}/${snapFileName({ term, index })}`;
     const { disk, directory } = this;
     const file = disk.open(path, { mode: 'create', permissions: SNAP_FILE_PERMISSIONS });
+    const diskTimeUs = startDiskTime({ monotonicUs: () => this.nowUs() }, file);
     const saved: DiskDone = (error) => {
       metrics?.snapFileSave.observeUs(this.nowUs() - startUs);
       done(error);
     };
     const close: DiskDone = (error) => {
       file.close();
-      metrics?.snapFileSync.observeUs(this.nowUs() - encodedUs);
+      metrics?.snapFileSync.observeUs(diskTimeUs());
       if (error !== undefined) done(error);
       else disk.syncDirectory(directory, saved);
     };

@@ -70,3 +70,34 @@ test('writes: what waits, is committed and applied, the disk, and how full the d
   leader.running().write({ kind: RequestKind.put, bytes: EMPTY_BYTES }, () => undefined);
   assert.equal(read('server_proposals_pending'), 1);
 });
+
+test('disk times omit the wait for the event loop, and commits the wait for the WAL', () => {
+  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
+  const member = cluster.member('c');
+  const open = member.disk.open.bind(member.disk);
+  let isBusy = false;
+  member.disk.open = (path, options) => {
+    const file = Object.assign(open(path, options), { loopWaitUs: 0 });
+    const method = path.includes('wal') ? 'writeAt' : 'sync';
+    const call = file[method].bind(file);
+    file[method] = (...args) => {
+      if (!isBusy) return call(...args);
+      cluster.time.after(410, () => {
+        file.loopWaitUs += 400_000;
+        call(...args);
+      });
+    };
+    return file;
+  };
+  cluster.start();
+  cluster.time.advance(5000);
+  const page = pageOf(member);
+  const sums = () =>
+    ['wal_fsync', 'backend_commit'].map((name) => page(`disk_${name}_duration_seconds_sum`));
+  const before = sums();
+  isBusy = true;
+  member.put('k', 'v');
+  cluster.time.advance(3000);
+  const tookMs = sums().map((sum, at) => Math.round((sum - before[at]) * 1000));
+  assert.deepEqual(tookMs, [10, 20]);
+});

@@ -37,8 +37,8 @@ export const STATE_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/storage/bolt/database.ts',
-        find: 'barrier(() => commit.start());',
-        replace: 'commit.start();',
+        find: 'barrier(() => {',
+        replace: '((write) => write())(() => {',
       },
     ],
     says: /^rule 3/,

@@ -102,3 +102,22 @@ test(
     file.close();
   }),
 );
+
+test(
+  'a file counts the work of the event loop before each completion as waiting',
+  withDisk(async (disk, root) => {
+    await new Promise(setImmediate);
+    const file = disk.open(join(root, 'file'), { mode: 'create', permissions: 0o600 });
+    const calls = [
+      (done) => file.writeAt(new Uint8Array(1), 0, done),
+      (done) => file.sync(done),
+      (done) => file.truncate(0, done),
+    ];
+    for (const call of calls) {
+      const beforeUs = file.loopWaitUs;
+      await new Promise(call);
+      assert.ok(file.loopWaitUs > beforeUs, String(call));
+    }
+    file.close();
+  }),
+);

@@ -31,6 +31,7 @@ import { AlignedBuffers, isBlockAligned, openDirect } from './direct-writes.js';
 import type { DiskCalls } from './disk-calls.js';
 import { atOnce, toDiskError } from './disk-error.js';
 import { type DiskDone, DiskError, type DiskFile } from '../host.js';
+import { LoopWait, nodeEventLoop } from './loop-wait.js';
 
 /** A regular file that says "try again" this often in a row is broken. */
 const RETRIES_MAX = 100;
@@ -85,6 +86,7 @@ export class NodeFile implements DiskFile {
   private readonly border: Border;
   private readonly calls: DiskCalls;
   private readonly direct: NodeFileOptions['direct'];
+  private readonly loopWait = new LoopWait(nodeEventLoop);
   private isDirect = true;
   private readonly writes: WriteInFlight[] = [];
   /** Calls that need the descriptor; a close waits for them. */
@@ -103,6 +105,10 @@ export class NodeFile implements DiskFile {
     this.calls.opened(this.fd);
     this.direct = options.direct;
     if (this.direct !== undefined) this.calls.opened(this.direct.fd);
+  }
+
+  get loopWaitUs(): number {
+    return this.loopWait.totalUs;
   }
 
   sizeBytes(): number {
@@ -201,6 +207,7 @@ export class NodeFile implements DiskFile {
       retries: 0,
       waiting: undefined,
     };
+    this.loopWait.begin();
     this.writes.push(call);
     // failpoint: raftBeforeSave if /\/wal\b/.test(this.path) defers this.continueWrite(call)
     this.continueWrite(call);
@@ -208,6 +215,7 @@ export class NodeFile implements DiskFile {
 
   sync(done: DiskDone): void {
     this.beginCall();
+    this.loopWait.begin();
     fdatasync(this.fd, (error) => this.endWith(error, 'fdatasync', done));
   }
 
@@ -215,6 +223,7 @@ export class NodeFile implements DiskFile {
     this.beginCall();
     assert(this.writes.length === 0, 'a truncation waits for the writes before it');
     this.isTruncating = true;
+    this.loopWait.begin();
     ftruncate(this.fd, sizeBytes, (error) => {
       this.isTruncating = false;
       this.endWith(error, 'ftruncate', done);
@@ -270,6 +279,7 @@ export class NodeFile implements DiskFile {
   }
 
   private endWith(error: NodeJS.ErrnoException | null, call: string, done: DiskDone): void {
+    this.loopWait.end();
     this.endCall();
     this.border.run1(done, error === null ? undefined : toDiskError(error, call, this.path));
   }
@@ -393,6 +403,7 @@ export class NodeFile implements DiskFile {
       waiting.writesLeft--;
       if (waiting.writesLeft === 0) waiting.start();
     }
+    this.loopWait.end();
     this.endCall();
     this.border.run1(call.done, error);
   }

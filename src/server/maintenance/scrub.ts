@@ -32,6 +32,22 @@ export interface ScrubPorts {
 
 type Value = { value: number };
 
+export function scrubMetrics(
+  registry: Registry,
+): Record<'lastPass' | 'readBytes' | 'interval', Value> {
+  return {
+    lastPass: registry.gauge(
+      'etcd_disk_scrub_last_success_timestamp_seconds',
+      'When the last scrub of the database and the WAL ended without damage; 0 before the first.',
+    ),
+    readBytes: registry.counter('etcd_disk_scrub_bytes_total', 'Bytes that scrubs have read.'),
+    interval: registry.gauge(
+      'etcd_disk_scrub_interval_seconds',
+      'The pause between two scrubs; 0 if they are off.',
+    ),
+  };
+}
+
 export class Scrub {
   private readonly ports: ScrubPorts;
   private readonly lastPass: Value;
@@ -43,18 +59,10 @@ export class Scrub {
   constructor(ports: ScrubPorts) {
     const { registry, intervalMs } = ports;
     this.ports = ports;
-    this.lastPass = registry.gauge(
-      'etcd_disk_scrub_last_success_timestamp_seconds',
-      'When the last scrub of the database and the WAL ended without damage; 0 before the first.',
-    );
-    this.readBytes = registry.counter(
-      'etcd_disk_scrub_bytes_total',
-      'Bytes that scrubs have read.',
-    );
-    registry.gauge(
-      'etcd_disk_scrub_interval_seconds',
-      'The pause between two scrubs; 0 if they are off.',
-    ).value = intervalMs / 1000;
+    const { lastPass, readBytes, interval } = scrubMetrics(registry);
+    this.lastPass = lastPass;
+    this.readBytes = readBytes;
+    interval.value = intervalMs / 1000;
   }
 
   start(): void {

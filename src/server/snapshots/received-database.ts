@@ -11,6 +11,7 @@ import type { Logger } from '../../base/log.js';
 import { PEER_SNAPSHOT_SYNC_BYTES } from '../../base/limits.js';
 import type { Index } from '../../base/units.js';
 import type { Clock, Disk, DiskDone, DiskError, DiskFile, Host } from '../../host/host.js';
+import { startDiskTime } from '../../storage/disk-time.js';
 import { snapDbName } from '../../storage/datadir.js';
 import type { StorageMetrics } from '../../storage/metrics.js';
 
@@ -120,9 +121,9 @@ export class ReceivedDatabase {
   }
 
   private syncRest(file: DiskFile, done: DiskDone): void {
-    const startUs = this.clock.monotonicUs();
+    const diskTimeUs = startDiskTime(this.clock, file);
     file.sync((error) => {
-      this.metrics.snapDbSync.observeUs(this.clock.monotonicUs() - startUs);
+      this.metrics.snapDbSync.observeUs(diskTimeUs());
       done(error);
     });
   }

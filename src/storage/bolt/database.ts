@@ -11,6 +11,7 @@
 import { fromLatin1 } from '../../base/bytes.js';
 import { assert } from '../../base/assert.js';
 import type { Clock, DiskError, DiskFile, Timers } from '../../host/host.js';
+import { startDiskTime } from '../disk-time.js';
 import type { SortedBatch } from './batch.js';
 import { Builder, type Built, type Root } from './build.js';
 import { ChecksumPass, type ChecksumSources, type OpenedChecksums } from './checksum-pass.js';
@@ -62,7 +63,7 @@ export interface CommitTimings {
   readonly writeUs: number;
   /** Writing and syncing the meta page. */
   readonly metaUs: number;
-  /** From the seal to durable. */
+  /** Their sum, which omits the waits for the WAL and for the event loop. */
   readonly totalUs: number;
   readonly pages: number;
 }
@@ -231,27 +232,31 @@ export class Database {
     const task = this.taskOf(built);
     this.stampChecksums(built, task.metaPage);
     stamper?.stamp(task.metaPage, built.root.txid, this.reached.below(built.root.pagesEnd));
-    const builtUs = this.options.clock.monotonicUs();
-    let pagesUs = builtUs;
+    const buildUs = this.options.clock.monotonicUs() - startUs;
+    let diskTimeUs: () => number;
+    let writeUs = 0;
     const commit = new Commit(task, {
       onPages: () => {
-        pagesUs = this.options.clock.monotonicUs();
+        writeUs = diskTimeUs();
       },
       onDurable: () => {
+        const diskUs = diskTimeUs();
         this.settle(built);
-        const endUs = this.options.clock.monotonicUs();
         done(undefined, {
-          buildUs: builtUs - startUs,
-          writeUs: pagesUs - builtUs,
-          metaUs: endUs - pagesUs,
-          totalUs: endUs - startUs,
+          buildUs,
+          writeUs,
+          metaUs: diskUs - writeUs,
+          totalUs: buildUs + diskUs,
           pages: built.placed.length,
         });
       },
       onError: (error) => done(error, undefined),
     });
     this.newestCommit = commit;
-    barrier(() => commit.start());
+    barrier(() => {
+      diskTimeUs = startDiskTime(this.options.clock, task.file);
+      commit.start();
+    });
     return built.placed;
   }
 

@@ -24,6 +24,7 @@ import {
 import type { Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import type { Clock, Disk, DiskError, DiskFile, Timers } from '../../host/host.js';
+import { startDiskTime } from '../disk-time.js';
 import { type Entry, type HardState, newConfState, newHardState } from '../../wire/gen/raftpb.js';
 import type { Snapshot as WalSnapshot } from '../../wire/gen/walpb.js';
 import type { WalIndex } from './wal-index.js';
@@ -333,10 +334,11 @@ export class Wal {
     options.observer.encoded((encodedUs - startedUs) / 1e6);
     options.observer.wrote(encoder.end);
     if (encoder.end >= WAL_LARGE_WRITE_BYTES) this.spare.rest();
+    const diskTimeUs = startDiskTime(options.clock, this.tail.file);
     this.tail.write(encoder, (error) => {
       if (error !== undefined) this.fail(error);
       if (this.failed) this.rest();
-      else this.groupDurable(options.clock.monotonicUs() - encodedUs);
+      else this.groupDurable(diskTimeUs());
     });
   }
 

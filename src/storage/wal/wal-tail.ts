@@ -35,7 +35,7 @@ export interface TailOptions {
 export class WalTail {
   readonly segment: SegmentName;
   position: number;
-  private readonly file: DiskFile;
+  readonly file: DiskFile;
   private readonly segmentBytes: number;
   private readonly fill: ZeroFill;
   private readonly pieceBytes: number;

@@ -1,0 +1,43 @@
+// Which part of a disk call counts as waiting, on a scripted event loop.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { LoopWait } from './loop-wait.js';
+
+/** `work` and `idle` take 1 ms each, and `|` ends an iteration. */
+function run(script: string) {
+  const times = { idle: 50, active: 70 };
+  const callbacks = [];
+  const wait = new LoopWait({
+    times: () => ({ ...times }),
+    afterPoll: (run) => callbacks.push(run),
+  });
+  for (const word of script.split(' ')) {
+    if (word === 'work') times.active++;
+    else if (word === 'idle') times.idle++;
+    else if (word === '|') for (const callback of callbacks.splice(0)) callback();
+    else wait[word]();
+  }
+  return { waitedUs: wait.totalUs, callbacks: callbacks.length };
+}
+
+const CASES = [
+  ['an idle loop', 'begin | idle idle end', 0],
+  ['a fast disk and a busy loop', 'work begin work | work end', 2],
+  ['a slow disk and a busy loop', `begin ${'work | '.repeat(100)}work end`, 2],
+  ['work before a poll that blocked', 'begin work work | idle work end', 1],
+  ['concurrent calls', 'begin work begin | work end end', 2],
+  ['a call that outlasts another', 'begin begin | work end work | work end', 3],
+  ['work between two calls', 'begin | end work | work | begin work | work | work end', 2],
+];
+
+for (const [name, script, waitedMs] of CASES) {
+  test(`the wait for the event loop: ${name}`, () => {
+    assert.equal(run(script).waitedUs, waitedMs * 1000);
+  });
+}
+
+test('the event loop is watched once, and only while a call is in flight', () => {
+  assert.equal(run('begin end begin | end begin').callbacks, 1);
+  assert.equal(run('begin | end |').callbacks, 0);
+});
