@@ -74,12 +74,27 @@ spec:
           annotations:
             summary: A read replica of {{ .Release.Namespace }}/{{ .Release.Name }} is down or lagging.
         {{- end }}
+        {{- /* The packaged rules, with a job selector on each metric. Only voters back up. */}}
+        {{- $selectors := dict "disk" $job }}
         {{- if .Values.backup.url }}
+        {{- $_ := set $selectors "backup" (printf "{job=%q}" $name) }}
+        {{- end }}
+        {{- range $file, $selector := $selectors }}
+        {{- range (printf "alerts/%s-alerts.yml" $file | $.Files.Get | fromYaml).groups }}
+        {{- range .rules }}
+        {{- $_ := set . "expr" (regexReplaceAll "etcd_\\w+" .expr (print "${0}" $selector) | replace "}{" ",") }}
+        {{- if eq .alert "EtcdBackupLagging" }}
+        {{- /* Users of the chart route this alert by another name. */}}
         - alert: EtcdBackupBehind
-          expr: max(etcd_backup_lag_seconds{{ $job }}) > 60 or max(etcd_backup_active{{ $job }}) == 0
-          for: 5m
-          labels: {severity: critical}
+          expr: {{ .expr }} or max by (job) (etcd_backup_active{{ $selector }}) == 0
+          for: {{ .for }}
+          labels: {{ toJson .labels }}
           annotations:
-            summary: The backup of {{ .Release.Namespace }}/{{ .Release.Name }} lacks recent writes. Check the log of the leader.
+            summary: The backup of {{ $.Release.Namespace }}/{{ $.Release.Name }} lacks recent writes. Check the log of the leader.
+        {{- else }}
+        {{- list . | toYaml | nindent 8 }}
+        {{- end }}
+        {{- end }}
+        {{- end }}
         {{- end }}
 {{- end }}

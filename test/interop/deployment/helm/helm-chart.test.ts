@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
@@ -235,7 +235,33 @@ test('the alert rules are valid and use documented metrics', withPromtool, async
   }
   const path = join(temporaryFolder(t, 'rules'), 'rules.yaml');
   writeFileSync(path, rules);
-  assert.match(execFileSync(PROMTOOL, ['check', 'rules', path]).toString(), /7 rules found/);
+  assert.match(execFileSync(PROMTOOL, ['check', 'rules', path]).toString(), /15 rules found/);
+});
+
+test('the chart has every packaged alert, limited to its own members', { skip }, async () => {
+  const rulesOf = async (values: readonly string[]) =>
+    specsOf(await render(values), 'PrometheusRule')[0].groups[0].rules;
+  const rendered = await rulesOf([...EVERYTHING, 'monitoring.job=etcd']);
+  const selectors = { backup: 'job="etcd"', disk: 'job=~"etcd(/replicas)?"' };
+  const files = readdirSync(join(ROOT, 'packaging')).filter((file) => file.endsWith('-alerts.yml'));
+  assert.equal(files.length, 2);
+  for (const file of files) {
+    const selector = selectors[file.split('-')[0]];
+    const { groups } = parse(readFileSync(join(ROOT, 'packaging', file), 'utf8'));
+    for (const rule of groups.flatMap(({ rules }) => rules)) {
+      rule.expr = rule.expr.replace(/etcd_\w+/g, `$&{${selector}}`).replaceAll('}{', ',');
+      if (rule.alert === 'EtcdBackupLagging') {
+        const { expr } = rendered.find(({ alert }) => alert === 'EtcdBackupBehind');
+        assert.ok(expr.startsWith(`${rule.expr} or `), expr);
+      } else {
+        const found = rendered.find(({ alert }) => alert === rule.alert);
+        assert.deepEqual(found, rule, `${rule.alert} differs in the chart; run npm run gen`);
+      }
+    }
+  }
+  const withoutBackup = JSON.stringify(await rulesOf(['monitoring.enabled=true']));
+  assert.match(withoutBackup, /EtcdScrubOverdue/);
+  assert.doesNotMatch(withoutBackup, /EtcdBackup/);
 });
 
 test(

@@ -1,0 +1,21 @@
+# Generated from packaging/disk-alerts.yml by `npm run gen`. Do not edit.
+# Prometheus alert rules for the scrub and for --auto-repair.
+groups:
+  - name: etcd-disk
+    rules:
+      # The timestamp is 0 until the first pass ends. A pass over the largest database may take 3h.
+      - alert: EtcdScrubOverdue
+        expr: time() - etcd_disk_scrub_last_success_timestamp_seconds > (etcd_disk_scrub_interval_seconds > 0)
+        for: 3h
+        labels:
+          severity: warning
+        annotations:
+          summary: The files of etcd member {{ $labels.instance }} have not been checked recently.
+          description: Search its log for "failed to scrub", and check whether it keeps restarting.
+      - alert: EtcdDiskRepaired
+        expr: etcd_disk_repairs > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The etcd member {{ $labels.instance }} has replaced damaged files.
+          description: Check its disk, then move member/damaged-* out of its data directory.
