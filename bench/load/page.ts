@@ -47,7 +47,11 @@ function publish(section: string): void {
 }
 
 /** The first row has the titles. */
-function replaceFigures(file: string, name: string, rows: readonly (readonly string[])[]): void {
+export function replaceFigures(
+  file: string,
+  name: string,
+  rows: readonly (readonly string[])[],
+): void {
   const begin = `<!-- figures: ${name} -->\n`;
   const page = readFileSync(join(ROOT, file), 'utf8');
   const from = page.indexOf(begin);

@@ -15,6 +15,9 @@ export interface TlsCluster {
   readonly clients: readonly Client[];
   /** For etcd's benchmark tool and etcdctl. The first has the endpoints. */
   readonly toolFlags: readonly string[];
+  readonly urls: readonly string[];
+  /** The paths of a client's TLS files. */
+  readonly files: Readonly<Record<'ca' | 'cert' | 'key', string>>;
   stop(): Promise<void>;
 }
 
@@ -53,7 +56,8 @@ export async function startTlsCluster(
   );
   const urls = members.map(({ clientPort }) => `https://127.0.0.1:${clientPort}`);
   const clients = urls.map((url, at) => {
-    members[at].spawn([`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]);
+    members[at].lastingFlags.push(`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`);
+    members[at].spawn();
     const tls = { caPem, certificatePem, keyPem };
     return new Client({ endpoints: url, tls, timeoutMs: 60_000 });
   });
@@ -65,6 +69,8 @@ export async function startTlsCluster(
   return {
     members,
     clients,
+    urls,
+    files: { ca: authority.cert, cert, key },
     toolFlags: [
       `--endpoints=${urls}`,
       `--cacert=${authority.cert}`,

@@ -10,7 +10,7 @@ import { Client } from '../../../src/client/client.js';
 import { MemberProcess } from '../../harness/member-process.js';
 import { Authority } from '../../harness/authority.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { ApiServer, CONFIG_MAPS, findApiServer, WAIT_MS } from './kube-apiserver.js';
+import { ApiServer, CONFIG_MAPS, findApiServer, WAIT_MS } from '../../harness/kube-apiserver.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
 import { EtcdctlProcess } from '../../harness/etcdctl-process.js';
 

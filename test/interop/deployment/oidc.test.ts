@@ -13,7 +13,7 @@ import { freePort } from '../../harness/member-process.js';
 import { Authority } from '../../harness/authority.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { newMember } from '../../harness/installed-package.js';
-import { ApiServer, findApiServer } from './kube-apiserver.js';
+import { ApiServer, findApiServer } from '../../harness/kube-apiserver.js';
 import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
 import { until } from '../../harness/eventually.js';
 import { openClient } from '../../harness/open-client.js';

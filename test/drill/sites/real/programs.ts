@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { findOracles, ROOT } from '../../../harness/oracles.js';
-import { previousRelease } from '../previous-release.js';
+import { previousRelease } from '../../../harness/previous-release.js';
 import type { Address, Capability, Release } from '../site.js';
 
 export type Program = 'etcd' | 'etcdctl' | 'etcdutl';

@@ -10,7 +10,7 @@ import { SimBucket } from '../../../../src/sim/world/sim-bucket.js';
 import { SimDrive } from '../../../../src/sim/world/sim-drive.js';
 import { SimHost } from '../../../../src/sim/world/sim-host.js';
 import { ROOT } from '../../../harness/oracles.js';
-import { previousRelease } from '../previous-release.js';
+import { previousRelease } from '../../../harness/previous-release.js';
 import type { Address, Capability, Launch, Machine, Release, Site } from '../site.js';
 import { PortTable, Sockets, type Stack } from './port-table.js';
 import { loadPrograms, type ProgramName, type Programs } from './program-bundle.js';

@@ -15,7 +15,7 @@ import { enterOwnNamespaces } from '../../../harness/own-namespaces.js';
 import { requireTool } from '../../../harness/required-tools.js';
 import { Authority } from '../../../harness/authority.js';
 import { eventually, until } from '../../../harness/eventually.js';
-import { findApiServer } from '../kube-apiserver.js';
+import { findApiServer } from '../../../harness/kube-apiserver.js';
 
 const DNS_CACHE_SECONDS = Number(process.env.DNS_CACHE_SECONDS ?? 6);
 const MIN_READY =

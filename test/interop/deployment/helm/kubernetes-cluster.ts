@@ -3,13 +3,12 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { MemberProcess } from '../../../harness/member-process.js';
 import { temporaryFolder } from '../../../harness/folders.js';
-import { ApiServer, findApiServer, TOKEN } from '../kube-apiserver.js';
+import { ApiServer, findApiServer } from '../../../harness/kube-apiserver.js';
 import { OUR_ETCD } from '../../../harness/oracles.js';
 import type { Image } from '../../../harness/image.js';
 import { NODE_ADDRESS, PodNetwork } from './pod-network.js';
@@ -62,14 +61,7 @@ export class KubernetesCluster implements PodHost {
       'advertise-address': NODE_ADDRESS,
       'etcd-compaction-interval': '0',
     });
-    const server = `https://127.0.0.1:${this.api.port}`;
-    const config = {
-      clusters: [{ name: 'test', cluster: { server, 'insecure-skip-tls-verify': true } }],
-      users: [{ name: 'test', user: { token: TOKEN } }],
-      contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
-      'current-context': 'test',
-    };
-    writeFileSync(this.kubeconfig, JSON.stringify(config), { mode: 0o600 });
+    this.api.writeKubeconfig(this.kubeconfig);
     const flags = [`--kubeconfig=${this.kubeconfig}`, `--controllers=${CONTROLLERS}`];
     const manager = spawn(
       join(dirname(findApiServer()), 'kube-controller-manager'),

@@ -8,12 +8,11 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import https from 'node:https';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { freePort } from '../../harness/member-process.js';
-import { findCondaProgram } from '../../harness/conda-programs.js';
+import { freePort } from './member-process.js';
+import { findCondaProgram } from './conda-programs.js';
 
-export const TOKEN = 'token-of-the-test';
+const TOKEN = 'token-of-the-test';
 export const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const PAGE = 70;
 export const WAIT_MS = 120_000;
@@ -35,11 +34,11 @@ interface Reply {
 export class ApiServer {
   private readonly agent = new https.Agent({ keepAlive: true, rejectUnauthorized: false });
   readonly port: number;
-  private readonly logPath: string;
+  readonly logPath: string;
   private readonly child: ChildProcess;
 
   static async start(
-    t: TestContext,
+    t: { after(cleanUp: () => Promise<void>): void },
     folder: string,
     etcd: string,
     moreFlags = {},
@@ -96,6 +95,17 @@ export class ApiServer {
     const ended = new Promise((resolve) => this.child.once('exit', resolve));
     this.child.kill('SIGKILL');
     await ended;
+  }
+
+  writeKubeconfig(path: string): void {
+    const server = `https://127.0.0.1:${this.port}`;
+    const config = {
+      clusters: [{ name: 'test', cluster: { server, 'insecure-skip-tls-verify': true } }],
+      users: [{ name: 'test', user: { token: TOKEN } }],
+      contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
+      'current-context': 'test',
+    };
+    writeFileSync(path, JSON.stringify(config), { mode: 0o600 });
   }
 
   /** Status 0: nobody answered. */

@@ -3,8 +3,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildAlone, ROOT } from '../../harness/oracles.js';
-import { outputOf } from '../../harness/program-output.js';
+import { buildAlone, ROOT } from './oracles.js';
+import { outputOf } from './program-output.js';
 
 const COMMIT = '1e2244e';
 
