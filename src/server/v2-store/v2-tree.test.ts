@@ -49,3 +49,15 @@ test('nodes expire in order, to the nanosecond, and at their latest expiration',
   assert.deepEqual(sync(4n), [1, 'permanent', 'extended']);
   assert.deepEqual(sync(SECOND_NS), [1, 'permanent']);
 });
+
+test('a directory expires before its files with the same expiration', () => {
+  const tree = new V2Tree();
+  const request = { method: 'PUT', prevIndex: 0, prevValue: '' };
+  tree.apply({ ...request, path: '/1/first', expirationNs: START_NS - SECOND_NS });
+  for (const path of ['/1/dir', '/1/dir/file'])
+    tree.apply({ ...request, path, dir: path === '/1/dir', expirationNs: START_NS });
+  tree.apply({ method: 'SYNC', timeNs: START_NS - 2n * SECOND_NS });
+  assert.equal(tree.index, 3);
+  tree.apply({ method: 'SYNC', timeNs: START_NS });
+  assert.equal(tree.index, 5);
+});
