@@ -74,6 +74,18 @@ test('evicted entries keep their terms and are read back', () => {
   assert.equal(places(log.entries(3, 5, Infinity)), '2/3 2/4');
 });
 
+test('entries that were read back stay until all of them are evicted', () => {
+  const { log, reads } = boundedLog(2);
+  log.append(entriesAt(1, 9));
+  log.entries(1, 9, Infinity);
+  reads[0].answer(entriesAt(1, 4));
+  log.append(entriesAt(9, 12));
+  log.evict(2, 0);
+  assert.equal(places(log.entries(3, 4, Infinity)), '1/3');
+  log.evict(3, 0);
+  assert.equal(log.entries(3, 4, Infinity), 'not-now');
+});
+
 test('a log without readOlder evicts nothing', () => {
   const log = new MemoryStableLog({});
   log.append(entriesAt(1, 4));

@@ -224,7 +224,7 @@ export class MemoryStableLog implements StableLog {
     if (index + 1 >= this.residentFirst) this.clearRuns();
     this.baseIndex = index;
     this.baseTerm = term;
-    this.windows = this.windows.filter((one) => one.from + one.entries.length > index + 1);
+    this.dropWindows(index);
     this.cutHead();
     return undefined;
   }
@@ -246,7 +246,7 @@ export class MemoryStableLog implements StableLog {
       this.residents.push(entry);
       this.residentBytes += heldBytes(entry);
     }
-    if (this.residentBytes > this.bytesMax) this.evict(end, this.bytesMax);
+    if (this.residentBytes > this.bytesMax) this.dropResidents(end, this.bytesMax);
   }
 
   /**
@@ -254,6 +254,11 @@ export class MemoryStableLog implements StableLog {
    * in the log and come back through `readOlder`. The newest entry always stays.
    */
   evict(index: number, bytesMax: number): void {
+    if (this.windows.length > 0) this.dropWindows(index);
+    this.dropResidents(index, bytesMax);
+  }
+
+  private dropResidents(index: number, bytesMax: number): void {
     if (this.options.readOlder === undefined) return;
     const last = Math.min(index, this.lastIndex() - 1);
     while (this.residentBytes > bytesMax && this.residentFirst <= last) {
@@ -261,6 +266,11 @@ export class MemoryStableLog implements StableLog {
       this.shiftResident();
     }
     this.cutHead();
+  }
+
+  /** Drops the windows that have no entry after `index`. */
+  private dropWindows(index: number): void {
+    this.windows = this.windows.filter((one) => one.from + one.entries.length > index + 1);
   }
 
   /** The log begins anew behind a snapshot; reads in flight are of a history that is gone. */

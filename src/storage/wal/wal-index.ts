@@ -71,8 +71,11 @@ export class WalIndex {
     return this.last;
   }
 
-  /** The mark whose run holds entry `index`, and where that run ends (exclusive). */
-  find(index: number): { mark: Mark; runEnd: number } | undefined {
+  /**
+   * The mark whose run holds entry `index`, and where that run ends (exclusive). `runBytes` is the
+   * distance to the next mark, and Infinity for the last mark of a segment.
+   */
+  find(index: number): { mark: Mark; runEnd: number; runBytes: number } | undefined {
     if (index < this.firstIndex() || index > this.last) return undefined;
     let low = this.first;
     let high = this.count;
@@ -87,7 +90,13 @@ export class WalIndex {
       offsetBytes: this.offsets[low],
       crc: this.crcs[low],
     };
-    return { mark, runEnd: low + 1 < this.count ? this.indexes[low + 1] : this.last + 1 };
+    const hasNext = high < this.count;
+    const isAdjacent = hasNext && this.sequences[high] === mark.sequence;
+    return {
+      mark,
+      runEnd: hasNext ? this.indexes[high] : this.last + 1,
+      runBytes: isAdjacent ? this.offsets[high] - mark.offsetBytes : Number.POSITIVE_INFINITY,
+    };
   }
 
   private push(index: number, sequence: number, offsetBytes: number, crc: number): void {

@@ -93,3 +93,16 @@ test('reading back works on after a start, and notices damage', () => {
   world.time.settle();
   assert.match(String((found as unknown as { message: string }).message), /cannot be read back/);
 });
+
+test('entries that are read back keep little more than their own bytes in memory', () => {
+  const world = new WalWorld({ segmentBytes: 4 * 1024 * 1024 });
+  const wal = world.create();
+  fill(world, wal, { from: 1, to: 101, size: 10_000 });
+  let buffers = [];
+  wal.readEntries({ from: 1, to: 101, bytesMax: 1e9 }, (_, found) => {
+    buffers = [...new Set(found.map(({ data }) => data.buffer))];
+  });
+  world.time.settle();
+  const heldBytes = buffers.reduce((sum, { byteLength }) => sum + byteLength, 0);
+  assert.ok(heldBytes > 1_000_000 && heldBytes < 1_300_000, `${heldBytes} bytes`);
+});

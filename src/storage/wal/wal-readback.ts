@@ -124,7 +124,7 @@ class Run {
       return;
     }
     // Reading begins at a mark at or before the entry: the chain's checksum is known only there.
-    const { mark, runEnd } = found;
+    const { mark, runEnd, runBytes } = found;
     if (mark.sequence !== this.sequence) {
       this.file?.close();
       this.file = this.options.disk.open(this.options.pathOf(mark.sequence), { mode: 'read' });
@@ -133,7 +133,8 @@ class Run {
     this.runEnd = Math.min(runEnd, this.range.to);
     this.position = mark.offsetBytes;
     this.crc = mark.crc;
-    this.readPiece(WAL_READBACK_BYTES);
+    // Entries are views of the piece, so they would keep any bytes after the run in memory too.
+    this.readPiece(Math.min(runBytes, WAL_READBACK_BYTES));
   }
 
   private readPiece(sizeBytes: number): void {

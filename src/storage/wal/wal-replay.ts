@@ -45,6 +45,7 @@ export interface ReplayOptions {
   readonly logger: Logger;
   /** Where to begin; not given: the newest record that counts. */
   readonly snapshot?: { readonly index: number; readonly term: number };
+  /** With 0, an entry's data is valid only during `onEntry`. */
   readonly entriesBytesMax?: number;
   /** Receives each entry after the snapshot, including those that later ones override. */
   readonly onEntry?: (entry: Entry) => void;
@@ -118,7 +119,6 @@ export function selectEntries(
   const selected: Entry[] = [];
   const onEntry = (entry: Entry): void => {
     while ((selected.at(-1)?.index ?? 0) >= entry.index) selected.pop();
-    // A view would keep the whole piece of the segment in memory.
     if (isSelected(entry))
       selected.push({ ...entry, data: entry.data && new Uint8Array(entry.data) });
   };
@@ -248,7 +248,8 @@ class LogReading {
     const { segment, isLast } = options;
     const { name } = segment;
     this.sawMetadata = false;
-    const reader = new SegmentReader(file, { name, crc: this.crc, isLast, keepsViews: true });
+    const keepsViews = this.list.bytesMax > 0;
+    const reader = new SegmentReader(file, { name, crc: this.crc, isLast, keepsViews });
     let crcBefore = this.crc;
     let result = reader.next();
     for (; result === 'record'; result = reader.next()) {
@@ -384,7 +385,7 @@ class EntryList {
   lastIndex: number;
   lastTerm: number;
   private readonly start: { readonly index: number; readonly term: number };
-  private readonly bytesMax: number;
+  readonly bytesMax: number;
   private entries: Entry[] = [];
   /** entries[head] is the oldest in memory. */
   private head = 0;
