@@ -1,8 +1,10 @@
 // Memory limits in the layouts of cgroup v1 and v2, on a host and in a container.
 
 import assert from 'node:assert/strict';
+import { totalmem } from 'node:os';
 import { test } from 'node:test';
 import { cgroupMemoryLimitBytes } from './cgroup-memory.js';
+import { memoryLimitBytes } from './node-limits.js';
 
 const V2 = '35 24 0:30 / /cg rw,nosuid shared:9 - cgroup2 cgroup2 rw,nsdelegate\n';
 const v1 = (root: string): string =>
@@ -35,4 +37,17 @@ test('v1: the hierarchical limit, also where the mount starts at the cgroup', ()
 
 test('no cgroups, no limit', () => {
   assert.equal(limit('', '', {}), Number.POSITIVE_INFINITY);
+});
+
+test("Node's value, which may be a soft limit, counts only if the cgroups cannot be read", (t) => {
+  t.mock.method(process, 'constrainedMemory', () => 128);
+  const limits = ['9223372036854771712', '800', ''].map((hard) => {
+    const files = {
+      '/proc/self/cgroup': '4:memory:/\n',
+      '/proc/self/mountinfo': v1('/'),
+      '/cg/memory/memory.stat': `hierarchical_memory_limit ${hard}\n`,
+    };
+    return memoryLimitBytes((path) => files[path]);
+  });
+  assert.deepEqual(limits, [totalmem(), 800, 128]);
 });

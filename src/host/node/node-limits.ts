@@ -45,9 +45,12 @@ function askShell(): number {
 }
 
 /** The memory of the machine, or of the process's cgroups if that is less. */
-export function memoryLimitBytes(): number {
-  const own = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
-  return Math.min(totalmem(), own, cgroupMemoryLimitBytes(readText));
+export function memoryLimitBytes(read: (path: string) => string = readText): number {
+  // Node's value is only a fallback, because it includes the soft limit of cgroup v1, which a process
+  // may exceed. Without a hard limit, cgroup v1 reports a huge but finite one.
+  const cgroupBytes = cgroupMemoryLimitBytes(read);
+  const limitBytes = Number.isFinite(cgroupBytes) ? cgroupBytes : process.constrainedMemory?.();
+  return Math.min(totalmem(), limitBytes || Number.POSITIVE_INFINITY);
 }
 
 export function openFilesFrom(text: string): number {
