@@ -121,6 +121,8 @@ export interface ServerCall {
    * in the making. Held until the call is over, or has sent a message. Again: no effect.
    */
   reserve(kind: 'read' | 'write'): boolean;
+  /** Returns that place early. */
+  release?(): void;
   /** Ends a reservation early, because the stream has nothing to send for now. */
   release?(): void;
   /**
@@ -137,6 +139,8 @@ export interface ServerCall {
 export interface RunningCall extends ServerCall {
   /** Ends the call with this error; its handler is told as if the client had gone. */
   abort(error: EtcdError): void;
+  /** Adds the call until it ends. After that, a reference would keep messages that no budget counts. */
+  listIn(calls: Set<RunningCall>): void;
 }
 
 export type CallKind = 'unary' | 'stream';

@@ -302,5 +302,7 @@ export class V2Call implements BodyHolder {
     this.watch?.cancel();
     if (this.waiter !== undefined) this.gate.forget('now', this.waiter);
     this.leaveQueue?.();
+    // It refers to the request's values, which are no longer charged.
+    this.leaveQueue = undefined;
   }
 }

@@ -52,3 +52,8 @@ test('each byte is escaped in a long value as in a short one', () => {
     assert.deepEqual(long, short);
   }
 });
+
+test('a piece that waits in a socket does not keep its whole value in memory', () => {
+  const pieces = piecesOf({ value: jsonText('x'.repeat(100_000)) });
+  assert.ok(pieces.every(({ buffer }) => buffer.byteLength < 100_000));
+});

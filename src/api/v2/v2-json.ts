@@ -27,8 +27,9 @@ export class RecentSlices {
   escape(slice: Uint8Array): Uint8Array {
     const known = this.entries.find((entry) => isSame(entry.slice, slice));
     if (known !== undefined) return known.escaped;
+    // A socket is charged for the bytes that it buffers, but a view would keep the whole value alive.
     const escaped = PLAIN.test(latin1(slice))
-      ? slice
+      ? new Uint8Array(slice)
       : utf8(escapedForPages(JSON.stringify(fromUtf8(slice)))).subarray(1, -1);
     if (this.entries.unshift({ slice, escaped }) > RECENT_SLICES_MAX) this.entries.pop();
     return escaped;

@@ -88,6 +88,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   /** The lane that refused it last. It waits there while `roomListener` is set. */
   private refusedIn: LaneName = 'now';
   private roomListener: (() => void) | undefined = undefined;
+  private lists: Set<unknown>[] | undefined = undefined;
 
   constructor(server: CallServer, gate: Gate, deadlineUs: number) {
     this.server = server;
@@ -250,6 +251,10 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     this.cancelListener = run;
   }
 
+  listIn(this: this & RunningCall, calls: Set<RunningCall>): void {
+    if (!this.over) this.lists = [...(this.lists ?? []), calls.add(this)];
+  }
+
   finish(code: StatusCode, message: string, retryAfterMs?: number): void {
     this.fail({ code, message, retryAfterMs });
   }
@@ -290,6 +295,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     if (this.connection !== undefined) this.connection.requestsBytes -= requestBytes;
     this.share?.requests.add(-requestBytes);
     server.requests.bytes -= requestBytes;
+    if (this.lists !== undefined) for (const calls of this.lists) calls.delete(this);
     this.onEnded();
     this.release();
     if (this.roomListener !== undefined) this.gate?.forget(this.refusedIn, this);

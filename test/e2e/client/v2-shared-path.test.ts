@@ -7,7 +7,11 @@ import http from 'node:http';
 import https from 'node:https';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { V2Call } from '../../../src/api/v2/v2-call.js';
 import { V2Leases } from '../../../src/api/v2/v2-leases.js';
+import { V2Write } from '../../../src/api/v2/v2-write.js';
 import { PasswordQueue } from '../../../src/auth/password-queue.js';
 import { Errors } from '../../../src/base/errors.js';
 import { startEtcd } from '../../../src/embed/etcd.js';
@@ -227,6 +231,41 @@ test('unread output counts towards the budget, and a read waits while that is us
   grpc.httpBudget.count(-grpc.outputTotal.bytesMax / 2);
   assert.equal((await read).node.value.length, 1_000_000);
   await until(() => grpc.answerBudget.unsentBytes === 0);
+});
+
+test('what the budget no longer counts is freed', async (t) => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc');
+  // A mock would keep its arguments.
+  const track = (prototype, name, select) => {
+    const original = prototype[name];
+    let reference: WeakRef<object>;
+    prototype[name] = function (...args) {
+      reference = new WeakRef(select(this, ...args));
+      return original.apply(this, args);
+    };
+    t.after(() => Object.assign(prototype, { [name]: original }));
+    return () => until(() => collect() ?? reference.deref() === undefined);
+  };
+  await using etcd = await startEtcd({ enableV2: true });
+  const ask = asker(etcd.endpoints[0]);
+  await etcd.client.kv.put('/_etcd/v2/a', 'value');
+  await t.test('a watch that has ended', async () => {
+    const freed = track(V2Call.prototype, 'stream', (_call, _path, events) => events);
+    await ask('GET', '/keys/a?wait=true&waitIndex=2');
+    await freed();
+  });
+  await t.test('the request of a call that only has to send its error', async () => {
+    const unread = [];
+    const freed = track(
+      V2Write.prototype,
+      'start',
+      ({ call, request }) => unread.push(call) && request,
+    );
+    assert.equal((await ask('PUT', '/keys/a?prevValue=other')).status, 412);
+    await freed();
+    assert.equal(unread.length, 1);
+  });
 });
 
 test('an HTTP client that the budget disconnects is logged', async (t) => {
