@@ -41,6 +41,7 @@ export function memoryBudgets(memoryLimitBytes: number): MemoryBudgets {
     Math.max(bytesMin, Math.floor(fullBytes * share));
   const part = (divisor: number, bytesMax: number): number =>
     Math.min(bytesMax, Math.floor(memoryLimitBytes / divisor));
+  const spareBytes = Math.max(memoryLimitBytes - MEMORY_LIMIT_BYTES_MIN, memoryLimitBytes / 4);
   return {
     memoryLimitBytes,
     pageCacheBytes: scaled(PAGE_CACHE_BYTES, 4 * MIB),
@@ -49,6 +50,27 @@ export function memoryBudgets(memoryLimitBytes: number): MemoryBudgets {
     openBatchBytes: scaled(OPEN_BATCH_BYTES_MAX, BATCH_BYTES_MAX),
     snapshotLeavesBytes: scaled(part(8, ABRIDGED_BYTES_MAX), 0),
     heldRequestsBytes: part(4, REQUESTS_HELD_BYTES_MAX),
-    unreadResponsesBytes: part(2, HTTP2_OUTPUT_BYTES_MAX),
+    unreadResponsesBytes: Math.min(part(2, HTTP2_OUTPUT_BYTES_MAX), spareBytes),
   };
+}
+
+/** V8 collects unused buffers once about this much more has been allocated. */
+const GARBAGE_BYTES_MAX = 64 * MIB;
+/** The checksums of two states take up to a quarter of an index. */
+const COPY_FACTOR = 1.25;
+/** A copy up to this part of the limit takes no more than a few requests. */
+const NEGLIGIBLE_SHARE = 1 / 32;
+
+/** By how much the limit is too low to verify a base snapshot, which builds a second key index. */
+export function verificationShortfallBytes(
+  { memoryLimitBytes, pageCacheBytes, valueCacheBytes }: MemoryBudgets,
+  sizes: Record<'indexBytes' | 'databaseBytes' | 'baseBytes', number>,
+): number {
+  const { indexBytes, databaseBytes, baseBytes } = sizes;
+  // The base may be from before a defragmentation, and have many more keys. Its index is smaller than it.
+  const copyBytes = Math.min(indexBytes * Math.max(1, baseBytes / databaseBytes), baseBytes);
+  if (copyBytes <= memoryLimitBytes * NEGLIGIBLE_SHARE) return 0;
+  const cacheBytes = Math.min(pageCacheBytes + valueCacheBytes, databaseBytes);
+  const addedBytes = COPY_FACTOR * copyBytes + Math.min(copyBytes, GARBAGE_BYTES_MAX);
+  return Math.max(0, PROCESS_BYTES + cacheBytes + indexBytes + addedBytes - memoryLimitBytes);
 }

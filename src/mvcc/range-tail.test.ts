@@ -7,7 +7,6 @@ import { MvccWorld } from '../../test/doubles/mvcc-world.js';
 import { concatBytes } from '../base/bytes.js';
 import { createPrng } from '../host/prng.js';
 import { newRangeRequest } from '../wire/gen/etcdserverpb.js';
-import { RANGE_TAILS_MAX } from './store.js';
 
 const KEYS = 1500;
 const HEAD_BYTES = 200_000;
@@ -127,30 +126,23 @@ test('a retired store is in use until its tails are read', () => {
   assert.ok(bytes.equals(whole.bytes));
 });
 
-test('tails are limited, and a cancelled one frees its place and its revision', () => {
+test('any number of ranges get a tail, and a cancelled one frees its revision', () => {
   const world = filledWorld();
-  const open = Array.from({ length: RANGE_TAILS_MAX }, () => rangeWithTail(world));
-  assert.equal(rangeWithTail(world).result.tail, undefined);
+  const open = Array.from({ length: 17 }, () => rangeWithTail(world));
   for (const { result } of open) {
     result.tail.resume();
     result.tail.cancel();
   }
-  rangeWithTail(world).result.tail.cancel();
   overwriteAll(world);
   world.compact(world.store.currentRevision);
   for (const { result, received } of open) assert.equal(received().length, result.kvsBytes);
 });
 
-test("a tenant's tails leave places for others, and a list needs only a few buffers", () => {
+test("a tenant's list needs only a few buffers", () => {
   const world = new MvccWorld(boltBackends(), { lookUs: 500 });
   for (let i = 0; i < 4000; i++) world.put(`k${i}`, 'v'.repeat(1000));
   const space = { prefix: '', lease: (id) => id };
-  const open = Array.from({ length: RANGE_TAILS_MAX }, () =>
-    rangeWithTail(world, {}, undefined, space),
-  );
-  assert.equal(rangeWithTail(world, {}, undefined, space).result.tail, undefined);
-  assert.notEqual(rangeWithTail(world).result.tail, undefined);
-  const { tail } = open[0].result;
+  const { tail } = rangeWithTail(world, {}, undefined, space).result;
   const buffers = new Set();
   tail.attach((page) => {
     tail.reclaim(0);

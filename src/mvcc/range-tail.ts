@@ -40,6 +40,8 @@ export class RangeTail implements Pending {
     this.work = work;
     this.ports = ports;
     this.buffers = work.isBrief ? new PageBuffers() : undefined;
+    // Otherwise the work would keep the head, including the part that has been sent.
+    this.openPage();
   }
 
   /** The tail starts paused. */
@@ -51,8 +53,7 @@ export class RangeTail implements Pending {
   resume(): void {
     if (this.isOver || this.isReading) return;
     this.isReading = true;
-    const pageBytes = this.work.isBrief ? TENANT_RANGE_PAGE_BYTES : RANGE_TAIL_PAGE_BYTES;
-    this.work.openPage(Number.POSITIVE_INFINITY, pageBytes, this.buffers);
+    this.openPage();
     // A page that is read at once may already have started the next one.
     this.reading = this.ports.read(this.work, () => this.onPage()) ?? this.reading;
   }
@@ -66,6 +67,11 @@ export class RangeTail implements Pending {
     this.isOver = true;
     this.reading?.cancel();
     this.ports.release();
+  }
+
+  private openPage(): void {
+    const pageBytes = this.work.isBrief ? TENANT_RANGE_PAGE_BYTES : RANGE_TAIL_PAGE_BYTES;
+    this.work.openPage(Number.POSITIVE_INFINITY, pageBytes, this.buffers);
   }
 
   private onPage(): void {

@@ -411,6 +411,7 @@ export class RangeWork implements Work {
       this.values = values;
     }
     this.sort = undefined;
+    this.sortKeys = new Float64Array(0);
     this.phase = 'write';
     return 'done';
   }

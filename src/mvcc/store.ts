@@ -63,9 +63,6 @@ import { Writer } from './writer.js';
 import type { LeasedKeys } from './index/leased-keys.js';
 import { SizeScan, type SizeVisitor } from './size-scan.js';
 
-/** For each tenant, and for all other users. A tail holds 4 bytes per key. Later responses are buffered whole. */
-export const RANGE_TAILS_MAX = 16;
-
 export interface StoreOptions extends CompactionHost {
   readonly backend: Backend;
   readonly leases: LeasePort;
@@ -94,7 +91,7 @@ export class Store {
   private writer: Writer | undefined;
   /** Works that go on in later turns. */
   private readonly pending = new Set<Pending>();
-  private readonly tails = new Map<RangeTail, KeySpace | undefined>();
+  private readonly tails = new Set<RangeTail>();
   private isClosed = false;
   private successor: Store | undefined;
   private whenUnused: (() => void) | undefined;
@@ -171,6 +168,10 @@ export class Store {
     return this.source.index.liveCount;
   }
 
+  get indexBytes(): number {
+    return this.source.index.sizeBytes();
+  }
+
   /** The live keys of a range. It takes a few steps, however many there are. */
   countKeys(key: string, rangeEnd: string): number {
     const walk = new KeyWalk(this.source.index, key, keyEndOf(rangeEnd), this.currentRevision);
@@ -203,13 +204,7 @@ export class Store {
     headBytes?: number,
     response?: ResponseOptions,
   ): Pending | undefined {
-    let tailCount = 0;
-    if (request.rangeEnd !== '') {
-      for (const space of this.tails.values())
-        if (space?.prefix === response?.space?.prefix) tailCount++;
-    }
-    const mayHaveTail = tailCount < RANGE_TAILS_MAX;
-    return this.rangeCounted(request, true, done, mayHaveTail ? headBytes : undefined, response);
+    return this.rangeCounted(request, true, done, headBytes, response);
   }
 
   /** Messages of one streamed range, the next one whenever it is asked for. */
@@ -393,12 +388,12 @@ export class Store {
     return this.read(work, revision, () => {
       if (work.isDiscarded) done({ ...work.result(), isDiscarded: true }, '');
       else if (work.tailBytes > 0)
-        done({ ...work.result(), tail: this.openTail(work, revision, view.space) }, '');
+        done({ ...work.result(), tail: this.openTail(work, revision) }, '');
       else done(work.result(), counts ? '' : work.lastKey());
     });
   }
 
-  private openTail(work: RangeWork, revision: Revision, space?: KeySpace): RangeTail {
+  private openTail(work: RangeWork, revision: Revision): RangeTail {
     const pin = this.pins.hold(revision);
     const tail = new RangeTail(work, {
       read: (page, done) => this.read(page, revision, done),
@@ -409,7 +404,7 @@ export class Store {
         this.endIfUnused();
       },
     });
-    this.tails.set(tail, space);
+    this.tails.add(tail);
     return tail;
   }
 
@@ -573,7 +568,7 @@ export class Store {
       // failpoint: compactAfterCommitScheduledCompact
     });
     this.compactions.add({ revision, previous, isPreviousFinished }, whenFinished);
-    for (const tail of this.tails.keys()) tail.resume();
+    for (const tail of this.tails) tail.resume();
   }
 
   /**
@@ -585,7 +580,7 @@ export class Store {
     this.successor = successor;
     this.whenUnused = unused;
     this.compactions.moveTo(successor.compactions);
-    for (const tail of this.tails.keys()) tail.resume();
+    for (const tail of this.tails) tail.resume();
     this.endIfUnused();
   }
 
@@ -606,7 +601,7 @@ export class Store {
   close(): void {
     this.isClosed = true;
     this.compactions.close();
-    for (const pending of [...this.pending, ...this.tails.keys()]) pending.cancel();
+    for (const pending of [...this.pending, ...this.tails]) pending.cancel();
   }
 }
 

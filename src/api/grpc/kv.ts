@@ -9,7 +9,6 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
 import { fail } from '../../base/assert.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
-import { RANGE_HEAD_BYTES } from '../../base/limits.js';
 import type { ResponseOptions, TxnResult } from '../../mvcc/answers.js';
 import { translateRecord } from '../../mvcc/record-translation.js';
 import type { RangeStreamMessage } from '../../mvcc/range-stream.js';
@@ -56,9 +55,6 @@ import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
 import { withRequest } from './slow-requests.js';
-
-/** RANGE_HEAD_BYTES for a tenant, whose lists must not delay other tenants with full collections. */
-const TENANT_RANGE_HEAD_BYTES = 262_144;
 
 const PUT_AFTER_OPEN_DELETE = etcdError(
   Code.invalidArgument,
@@ -136,11 +132,17 @@ class KvService {
     }
     const beganUs = times.nowUs();
     const isSingle = request.rangeEnd === '' && call.space === undefined;
-    const attempt = isSingle ? undefined : largeReads.begin(call);
+    const attempt = isSingle
+      ? undefined
+      : largeReads.begin(call, () => this.readRange(request, call, sinceUs));
+    if (!isSingle && attempt === undefined) return;
     const respond = (result: RangeAnswer | EtcdError): void => {
+      const mustWait =
+        !isEtcdError(result) && (result.tail ? !largeReads.allowsTail(call) : result.isDiscarded);
       largeReads.release(call);
-      if (!isEtcdError(result) && result.isDiscarded) {
-        attempt?.retryOrFail(() => this.readRange(request, call, sinceUs));
+      if (mustWait) {
+        result.tail?.cancel();
+        attempt?.retryOrFail();
         return;
       }
       times.rangeRead(!isEtcdError(result), beganUs);
@@ -155,9 +157,7 @@ class KvService {
         call.respondChunks(head, result.tail);
       }
     };
-    const headMax = call.space === undefined ? RANGE_HEAD_BYTES : TENANT_RANGE_HEAD_BYTES;
-    const headBytes = call.acceptsTail ? headMax : undefined;
-    const work = store.range(request, respond, headBytes, attempt);
+    const work = store.range(request, respond, largeReads.headBytes(call), attempt);
     if (work !== undefined) {
       largeReads.goOnIfRoom(call, work, () => this.readRange(request, call, times.nowUs()));
     }
@@ -338,13 +338,14 @@ class KvService {
     }
     const { times } = this.server.requests;
     const sinceUs = times.nowUs();
-    const attempt = largeReads.begin(call);
+    const attempt = largeReads.begin(call, again);
+    if (attempt === undefined) return;
     const respond = (result: TxnResult | EtcdError): void => {
       times.ended(READONLY_TXN, !isEtcdError(result), sinceUs, call.origin);
       largeReads.release(call);
       if (hasAged(this.server, who)) call.fail(Errors.authOldRevision);
       else if (isEtcdError(result)) call.fail(result);
-      else if (result.isDiscarded) attempt.retryOrFail(again);
+      else if (result.isDiscarded) attempt.retryOrFail();
       else answer(call, encodeTxnResponse(result, this.server.header(result.revision), this.arena));
     };
     const work = state.store.readOnlyTxn(request, respond, attempt);

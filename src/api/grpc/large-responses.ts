@@ -1,16 +1,17 @@
-// Bounds the responses that are built whole. Above all, the operations of a transaction can read the
+// Bounds the responses that are being built. Above all, the operations of a transaction can read the
 // same records thousands of times.
 //
 // - No Txn response exceeds TXN_RESPONSE_BYTES_MAX plus its largest operation.
-// - Reads run side by side, so only one at a time may hold more than RANGE_HEAD_BYTES. That includes
-//   ranges that cannot be streamed, such as those of the gateway. The others discard their work at
-//   that size, and start again one after the other.
+// - Reads run side by side, and a response counts as unread only once it is complete. So those in
+//   progress share an eighth of that budget, and only one at a time may exceed it or RANGE_HEAD_BYTES.
+//   The others discard their work, once, and start again one after the other as the budget allows.
 // - A committed transaction must be applied in full, as on every other member. If its response is
 //   too large, also counting those that its client has not read, only the response is discarded.
 
 import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
 import { RANGE_HEAD_BYTES } from '../../base/limits.js';
 import type { ResponseOptions, TxnResult } from '../../mvcc/answers.js';
+import type { Pending } from '../../mvcc/work.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { MemberView } from '../server-views.js';
 import { goOnIfRoom } from './answers.js';
@@ -19,6 +20,13 @@ import { goOnIfRoom } from './answers.js';
 const TXN_RESPONSE_BYTES_MAX = 256 * 1_048_576;
 /** A writing Txn may return this much even if its client has not read earlier responses. */
 const TXN_RESPONSE_GRANTED_BYTES = 4 * 1_048_576;
+
+/** Any read may hold this much. It is also a tenant's head: full collections delay other tenants. */
+const SMALL_READ_BYTES = 262_144;
+/** The part of the budget for unread responses that the reads in progress may hold in addition. */
+const IN_PROGRESS_SHARE = 1 / 8;
+/** That part is divided among the heads of this many ranges. Further ones get small heads. */
+const FULL_HEADS_MAX = 8;
 
 const LIMIT = `${TXN_RESPONSE_BYTES_MAX / 1_048_576} MiB`;
 const ADVICE = 'read the keys with separate Range requests';
@@ -46,49 +54,87 @@ export function discardedError({ revision, succeeded }: TxnResult): EtcdError {
 
 /** One attempt at a read. */
 export interface ReadAttempt extends ResponseOptions {
-  /** After the response was discarded: fails the call, or runs `again` when it may be large. */
-  retryOrFail(again: () => void): void;
+  /** After the response was discarded: fails the call, or repeats it when it may be large. */
+  retryOrFail(): void;
 }
 
 export class LargeReads {
   private readonly server: MemberView;
   private holder: ServerCall | undefined;
-  /** Each holds a place in its connection's read lane, which bounds their number. */
   private readonly waiting = new Map<ServerCall, () => void>();
+  /** Calls that have discarded their work. They read again only as the holder. */
+  private readonly deferred = new WeakSet<ServerCall>();
+  /** The reads in progress. Only this refers to their work, which has all records read so far. */
+  private readonly running = new Map<ServerCall, { readonly work: Pending; sizeBytes: number }>();
+  private readonly bytesMax: number;
 
   constructor(server: MemberView) {
     this.server = server;
+    this.bytesMax = server.options.unreadResponsesBytes * IN_PROGRESS_SHARE;
   }
 
-  begin(call: ServerCall): ReadAttempt {
+  /** How much of a range is read before its response starts; undefined for all of it. */
+  headBytes(call: ServerCall): number | undefined {
+    if (!call.acceptsTail) return undefined;
+    if (call.space !== undefined || this.running.size >= FULL_HEADS_MAX) return SMALL_READ_BYTES;
+    return Math.min(RANGE_HEAD_BYTES, this.bytesMax / FULL_HEADS_MAX);
+  }
+
+  /** A compaction makes the member buffer every tail, so tails must fit in the budget too. */
+  allowsTail(call: ServerCall): boolean {
+    return this.holder === call || !isBudgetSpent(call);
+  }
+
+  /** Returns undefined if the call has to wait for its turn, at which `again` runs. */
+  begin(call: ServerCall, again: () => void): ReadAttempt | undefined {
+    if (this.deferred.has(call) && !this.takeTurn(call)) {
+      this.waiting.set(call, again);
+      return undefined;
+    }
     let isTooLarge = false;
     return {
       space: call.space,
       allows: (totalBytes, largestBytes) => {
-        if (totalBytes <= RANGE_HEAD_BYTES) return true;
         isTooLarge = totalBytes - largestBytes > TXN_RESPONSE_BYTES_MAX;
-        this.holder ??= call;
-        return this.holder === call && !isTooLarge;
+        return !isTooLarge && this.mayHold(call, totalBytes);
       },
-      retryOrFail: (again) => {
-        if (isTooLarge) call.fail(TOO_LARGE);
-        else if (this.holder === undefined)
-          this.server.host.timers.after(0, () => this.restart(call, again));
-        else this.waiting.set(call, again);
+      retryOrFail: () => {
+        if (isTooLarge) return call.fail(TOO_LARGE);
+        this.deferred.add(call);
+        // Other reads need its place, because it may wait for as long as its client does not read.
+        call.release?.();
+        this.server.host.timers.after(0, () => this.restart(call, again));
       },
     };
   }
 
-  goOnIfRoom(call: ServerCall, work: { cancel(): void }, again: () => void): void {
+  private mayHold(call: ServerCall, sizeBytes: number): boolean {
+    const read = this.running.get(call);
+    // A read's first step runs before it is listed, and is short.
+    if (read === undefined || sizeBytes <= SMALL_READ_BYTES || this.holder === call) return true;
+    read.sizeBytes = sizeBytes;
+    const totalBytes = [...this.running.values()].reduce((sum, each) => sum + each.sizeBytes, 0);
+    if (sizeBytes <= RANGE_HEAD_BYTES && totalBytes <= this.bytesMax) return true;
+    return !isBudgetSpent(call) && this.takeTurn(call);
+  }
+
+  private takeTurn(call: ServerCall): boolean {
+    this.holder ??= call;
+    return this.holder === call;
+  }
+
+  goOnIfRoom(call: ServerCall, work: Pending, again: () => void): void {
     const cancel = (): void => {
-      work.cancel();
+      this.running.get(call)?.work.cancel();
       this.release(call);
     };
+    this.running.set(call, { work, sizeBytes: 0 });
     goOnIfRoom(call, { cancel }, again);
   }
 
-  /** Passes the permission to exceed RANGE_HEAD_BYTES on, if this call has it. */
+  /** Ends an attempt, and passes the turn on if this call has it. */
   release(call: ServerCall): void {
+    if (this.running.size > 0) this.running.delete(call);
     if (this.holder !== call) return;
     this.holder = undefined;
     for (const [next, again] of this.waiting) {
@@ -105,4 +151,8 @@ export class LargeReads {
     if (call.isOver()) this.release(call);
     else again();
   }
+}
+
+function isBudgetSpent(call: ServerCall): boolean {
+  return call.backlogBytes?.() === Number.POSITIVE_INFINITY;
 }

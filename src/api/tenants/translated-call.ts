@@ -201,6 +201,10 @@ export class TranslatedCall implements ServerCall {
     return this.call.hasRoom(answerBytes);
   }
 
+  release(): void {
+    this.call.release?.();
+  }
+
   reserve(kind: 'read' | 'write'): boolean {
     return this.call.reserve(kind);
   }

@@ -1,0 +1,92 @@
+// How the reads in progress share memory, and take turns beyond it.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { LargeReads } from './large-responses.js';
+
+const MIB = 1_048_576;
+
+function start(unreadResponsesBytes = 64 * MIB) {
+  const due = [];
+  const events = [];
+  const host = { timers: { after: (_, run) => due.push(run) } };
+  const reads = new LargeReads({ host, options: { unreadResponsesBytes }, isRunning: () => true });
+  const open = (name = '') => {
+    const call = {
+      acceptsTail: true,
+      isOver: () => false,
+      reserve: () => true,
+      release: () => events.push(`${name} leaves its place`),
+      fail: ({ message }) => events.push(message),
+      onCancel: (cancel) => Object.assign(call, { cancel }),
+      holds: (mib) => call.attempt.allows(mib * MIB, mib * MIB),
+    };
+    const begin = () => {
+      call.attempt = reads.begin(call, begin);
+      const work = { cancel: () => events.push(`${name} is canceled`) };
+      if (call.attempt) reads.goOnIfRoom(call, work, assert.fail);
+    };
+    begin();
+    return call;
+  };
+  const settle = () => {
+    while (due.length > 0) due.shift()();
+  };
+  return { reads, open, settle, events };
+}
+
+test('reads share an eighth of the budget, and one may exceed it', () => {
+  const { reads, open } = start();
+  const [a, b, c, d] = [...'abcd'].map(open);
+  assert.ok(a.holds(4) && b.holds(4) && c.holds(1) && c.holds(500) && d.holds(0.25));
+  assert.equal(d.holds(1), false);
+  reads.release(a);
+  assert.ok(d.holds(3));
+});
+
+test('only one read holds more than 16 MiB, and no transaction more than 256 MiB', () => {
+  const { open, events } = start(1024 * MIB);
+  const [a, b] = [...'ab'].map(open);
+  assert.deepEqual([a.holds(17), b.holds(16), b.holds(17)], [true, true, false]);
+  assert.deepEqual(
+    [257, 258].map((mib) => a.attempt.allows(mib * MIB, MIB)),
+    [true, false],
+  );
+  a.attempt.retryOrFail();
+  assert.match(events.join(), /exceeds 256 MiB/);
+});
+
+test('once the budget is spent, only the holder completes a large response', () => {
+  const { reads, open } = start();
+  const [a, b] = [...'ab'].map(open);
+  assert.ok(reads.allowsTail(a));
+  a.backlogBytes = () => Infinity;
+  assert.deepEqual([a.holds(9), reads.allowsTail(a), b.holds(9)], [false, false, true]);
+  b.backlogBytes = a.backlogBytes;
+  assert.ok(b.holds(10) && reads.allowsTail(b));
+});
+
+test('discarded reads wait in order, without their places and their work', () => {
+  const { reads, open, settle, events } = start();
+  const [a, b, c] = [...'abc'].map(open);
+  a.holds(9);
+  for (const call of [b, c]) {
+    reads.release(call);
+    call.attempt.retryOrFail();
+  }
+  settle();
+  assert.ok(!b.attempt && !c.attempt);
+  a.cancel();
+  settle();
+  assert.ok(b.attempt && !c.attempt);
+  c.cancel();
+  assert.deepEqual(events, ['b leaves its place', 'c leaves its place', 'a is canceled']);
+});
+
+test('heads are small for tenants, and beside eight other reads', () => {
+  const { reads, open } = start();
+  assert.equal(reads.headBytes({}), undefined);
+  assert.equal(reads.headBytes({ acceptsTail: true, space: {} }), MIB / 4);
+  const heads = Array.from({ length: 8 }, () => reads.headBytes(open()) / MIB);
+  assert.deepEqual(heads, [1, 1, 1, 1, 1, 1, 1, 0.25]);
+});
