@@ -6,8 +6,9 @@ export class BackupError extends Error {
    * `denied`: the caller lacks a permission. `missing`: the object to read does not exist.
    * `damaged`: it fails its checksum. `key`: its header names none of the caller's keys.
    * `unsound`: it is stored as it was uploaded, but the database in it is damaged.
+   * `offline`: the target cannot return this object, as from an archive storage class or a bad sector.
    */
-  readonly kind: 'denied' | 'missing' | 'damaged' | 'key' | 'unsound' | 'other';
+  readonly kind: 'denied' | 'missing' | 'damaged' | 'key' | 'unsound' | 'offline' | 'other';
 
   constructor(message: string | undefined, kind: BackupError['kind'] = 'other') {
     super(message);

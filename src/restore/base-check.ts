@@ -2,10 +2,9 @@
 
 import type { Host } from '../host/host.js';
 import type { BackupError } from '../host/object-store.js';
-import { type Comparison, compareBase } from '../server/backup/base-comparison.js';
+import { type Comparison, compareBase, type References } from '../server/backup/base-comparison.js';
 import { ScratchDatabase } from '../server/backup/scratch-database.js';
 import type { Base, TimelineSettings } from '../storage/archive/names.js';
-import type { Anchor } from '../storage/archive/retention.js';
 import type { Archive } from './archive-reader.js';
 
 /** Where a temporary database is built. */
@@ -18,7 +17,7 @@ export function checkBase(
   archive: Archive,
   workspace: Workspace & { readonly settings: TimelineSettings },
   base: Base,
-  references: readonly Anchor[],
+  references: References,
 ): Promise<Comparison | BackupError> {
   const source = { store: archive.store, keyring: archive };
   const scratch = new ScratchDatabase({ ...workspace, ...source, reservedBytes: 0 });

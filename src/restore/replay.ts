@@ -4,6 +4,7 @@ import { assert } from '../base/assert.js';
 import { MEMBER_DEFAULTS } from '../config/member-options.js';
 import type { Host } from '../host/host.js';
 import { BackupError } from '../host/object-store.js';
+import type { References } from '../server/backup/base-comparison.js';
 import { DatabaseCopy } from '../server/backup/database-copy.js';
 import { markOf } from '../storage/archive/envelope.js';
 import {
@@ -14,6 +15,7 @@ import {
   type Timeline,
   type TimelineSettings,
 } from '../storage/archive/names.js';
+import type { Anchor } from '../storage/archive/retention.js';
 import {
   type Archive,
   asProblem,
@@ -27,6 +29,9 @@ import { type Moment, momentText, type Range } from './history.js';
 import { OfflineState } from './offline-state.js';
 import type { Goal } from './selection.js';
 import { checkRecordTimes } from './time-order.js';
+
+/** The check of an unverified base replays the changes of at most this many snapshot intervals. */
+const REPLAYED_BASES_MAX = 3;
 
 export interface Replay {
   readonly host: Host;
@@ -98,7 +103,8 @@ function candidatesOf({ range, goal, baseName }: Replay): Base[] {
 
 /**
  * A base without a verdict is compared with the newest verified one, or else with the oldest. Damage
- * to a database stays in all later bases, so the oldest is the least likely to have it.
+ * to a database stays in all later bases, so the oldest is the least likely to have it. Unless one was
+ * rejected since, only recent changes are replayed, and what cannot be read is skipped.
  */
 async function distrust(attempt: Attempt, base: Base): Promise<Setback | undefined> {
   const { archive, range, baseName, host, path, settings } = attempt;
@@ -116,11 +122,26 @@ async function distrust(attempt: Attempt, base: Base): Promise<Setback | undefin
         `${base.name} is not verified, and follows a rejected base snapshot`,
       ),
     };
-  const result = await checkBase(archive, { host, path, settings }, base, references);
+  const isSuspect = earlier.findLast(({ verdict }) => verdict)?.verdict === 'rejected';
+  const chosen = isSuspect ? { replayed: references } : bounded(archive, references, earlier);
+  const result = await checkBase(archive, { host, path, settings }, base, chosen);
   if (result instanceof BackupError) return { problem: result };
   if (result.kind !== 'different') return undefined;
   const trusted = earlier.slice(0, earlier.indexOf(result.reference) + 1);
   return { problem: new BackupError(result.problem), mayHelp: (other) => trusted.includes(other) };
+}
+
+function bounded(archive: Archive, references: Anchor[], earlier: readonly Base[]): References {
+  const recent = earlier.slice(-REPLAYED_BASES_MAX);
+  const best = references.slice(-REPLAYED_BASES_MAX);
+  return {
+    replayed: references.filter(({ base }) => recent.includes(base)),
+    distant: best.slice(best.findLastIndex(({ base }) => recent.includes(base)) + 1),
+    maySkip: ({ message }) => {
+      archive.warn(`${message}; checking the base snapshot without that object`);
+      return true;
+    },
+  };
 }
 
 /** Leaves no file after a failure. */

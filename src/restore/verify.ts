@@ -87,7 +87,7 @@ export async function verifyHistory(
   const problemOf = readProblems(archive, timeline);
   const verifyBase = async (base: Base): Promise<string | undefined> => {
     if (base.verdict === 'rejected') return rejectionText(base);
-    const result = await checkBase(archive, { ...workspace, settings }, base, sound);
+    const result = await checkBase(archive, { ...workspace, settings }, base, { replayed: sound });
     if (result instanceof BackupError) return problemOf(base, result);
     // If the members have confirmed a base that differs, the earlier one is the damaged one.
     if (result.kind !== 'different' || base.verdict === 'verified') sound.push({ timeline, base });

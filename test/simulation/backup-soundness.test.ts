@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { fromUtf8 } from '../../src/base/bytes.js';
+import { BackupError } from '../../src/host/object-store.js';
 import { readHistories } from '../../src/restore/archive-reader.js';
 import { verifyArchive } from '../../src/restore/verify.js';
 import { damageDatabase } from '../../src/sim/faults/database-damage.js';
@@ -217,6 +218,88 @@ scenario('without disk space for the check, nothing expires', async (cluster) =>
   await cluster.sleep(20_000);
   assert.equal((await firstBase(cluster)).revision, 3);
 });
+
+scenario('without memory for the check, it is skipped and reported', async (cluster) => {
+  cluster.memberOptions = { ...cluster.memberOptions, memoryLimitBytes: 1000 };
+  await cluster.begin(1, SHORT);
+  await assertVerdicts(cluster, /^-$/);
+  assert.equal(metric(cluster.leader(), 'retention_blocked'), 1);
+});
+
+function withhold({ bucket }, object, kind = 'denied') {
+  bucket.onRead = (name) => (name === object?.name ? new BackupError('HTTP 403', kind) : undefined);
+}
+
+/** One character for each base: verified, rejected or none. */
+async function assertVerdicts(cluster, pattern: RegExp) {
+  const [{ bases }] = await cluster.ranges();
+  assert.match(bases.map(({ verdict = '-' }) => verdict[0]).join(''), pattern);
+}
+
+scenario('a restore reads little of an old archive, and skips what it cannot', async (cluster) => {
+  await cluster.begin(1, { snapshotIntervalMs: 2000 });
+  const revision = await cluster.write('v', 16);
+  cluster.removeOnlyMember();
+  removeVerdicts(cluster);
+  const [{ bases, segments }] = await cluster.ranges();
+  const read = new Set();
+  cluster.bucket.onRead = (name) => void read.add(name);
+  await cluster.restore({});
+  const isRead = ({ name }) => read.has(name);
+  assert.deepEqual(bases.filter(isRead), [bases[0], bases.at(-4), bases.at(-1)]);
+  assert.ok(segments.find(isRead).index > bases.at(-4).index);
+  for (const object of [bases[0], bases.at(-4), segments.find(isRead)]) {
+    const lines = [];
+    cluster.trace = (line) => lines.push(line);
+    withhold(cluster, object, 'other');
+    assert.equal((await cluster.restore({})).revision, revision);
+    assert.deepEqual(lines, ['HTTP 403; checking the base snapshot without that object']);
+  }
+});
+
+for (const [kind, isDamaged] of [
+  ['offline', false],
+  ['denied', true],
+]) {
+  scenario(`a first base that is ${kind} delays only retention`, async (cluster) => {
+    cluster.bucket.faultOf = () => 'unreachable';
+    await cluster.begin(1, SHORT);
+    await fill(cluster);
+    cluster.bucket.isReadable = false;
+    cluster.bucket.faultOf = () => undefined;
+    await cluster.sleep(3000);
+    const first = await firstBase(cluster);
+    withhold(cluster, first, kind);
+    cluster.bucket.isReadable = true;
+    if (isDamaged) damageDatabase(cluster.leader().drive, 'cold value', 'flipped bit');
+    const revision = await cluster.write('v', 1, 22_000);
+    await assertVerdicts(cluster, /^-vv+-*$/);
+    assert.equal(metric(cluster.leader(), 'retention_blocked'), 1);
+    withhold(cluster, undefined);
+    await cluster.sleep(40_000);
+    await assertVerdicts(cluster, isDamaged ? /^vr+-?$/ : /^v+-?$/);
+    assert.equal((await firstBase(cluster)).name === first.name, isDamaged);
+    await assertRestores(cluster, revision);
+  });
+}
+
+for (const [voters, position, kind, verdicts] of [
+  [1, 1, 'denied', /^vvv/],
+  [1, 1, 'other', /^vv-+$/],
+  [1, 0, 'denied', /^v-+$/],
+  [3, 0, 'denied', /^vv/],
+]) {
+  scenario(
+    `a cluster of ${voters} cannot read verified base ${position}: ${kind}`,
+    async (cluster) => {
+      await cluster.begin(voters, { ...SHORT, retentionMs: 0 });
+      await cluster.write('v', 1, 2000 + 5000 * position);
+      withhold(cluster, (await cluster.ranges())[0].bases[position], kind);
+      await cluster.write('v', 1, 6000);
+      await assertVerdicts(cluster, verdicts);
+    },
+  );
+}
 
 for (const [disk, keyFile] of [
   ['an old image', 'key'],

@@ -3,17 +3,19 @@
 //   idle → verifying → expiring → idle
 //
 // A verdict is an object in the archive, so that other members and restores know it. A base that could
-// not be checked gets none, and so lets nothing expire.
+// not be checked gets none, and so lets nothing expire. One that the target withholds does not delay the
+// verdicts of later ones. But if it precedes all verified bases it may be the only sound one, so
+// retention waits until they have been compared with it.
 
 import { assert } from '../../base/assert.js';
 import { utf8 } from '../../base/bytes.js';
 import { BACKUP_RETRY_MS, BACKUP_RETRY_MS_MAX } from '../../base/limits.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
 import { type Base, type Timeline, verdictName } from '../../storage/archive/names.js';
-import { isDamage } from '../../storage/archive/object-reading.js';
+import { isDamage, isWithheld } from '../../storage/archive/object-reading.js';
 import { type Anchor, basesOf, ownHistory } from '../../storage/archive/retention.js';
 import type { Ancestry } from './ancestry.js';
-import type { BaseVerifier, Verification } from './base-verifier.js';
+import { type BaseVerifier, type Verification, withAdvice } from './base-verifier.js';
 import type { Expiry, Listing } from './expiry.js';
 import type { BackedUpMember, BackupTarget } from './target.js';
 
@@ -66,10 +68,19 @@ export class BaseAudit {
     if (this.target.clock.monotonicMs() < this.retry.dueMs) return;
     this.isRequested = false;
     this.move('idle', 'verifying');
-    this.verifyAll(ownId, (error) => {
+    const expire = (error: BackupError | undefined, all: readonly Anchor[] = []): void => {
       this.move('verifying', 'expiring');
+      const first = all.find(({ base }) => base.verdict === 'verified' || this.isOpen(base));
+      if (first?.base.verdict === undefined) this.finish(error);
       // Also after a failure, which may be a full target.
-      this.ports.expiry.run(ownId, (failure) => this.finish(error ?? failure));
+      else this.ports.expiry.run(ownId, (failure) => this.finish(error ?? failure));
+    };
+    this.ports.expiry.list(ownId, expire, (listing) => {
+      const all = this.ownBases(listing);
+      const names = all.map(({ base }) => base.name);
+      this.unreadable = new Set(names.filter((name) => this.unreadable.has(name)));
+      const open = all.filter(({ base }) => this.isOpen(base));
+      this.verifyEach(open, all, (error) => expire(error, all));
     });
   }
 
@@ -95,15 +106,6 @@ export class BaseAudit {
     return verdict === undefined && !this.unreadable.has(name);
   }
 
-  private verifyAll(ownId: string, done: StoreDone): void {
-    this.ports.expiry.list(ownId, done, (listing) => {
-      const all = this.ownBases(listing);
-      const names = all.map(({ base }) => base.name);
-      this.unreadable = new Set(names.filter((name) => this.unreadable.has(name)));
-      this.verifyNext(all, done);
-    });
-  }
-
   /** Includes the timelines whose `superseded` marker is not stored yet. */
   private ownBases({ extents, own }: Listing): Anchor[] {
     const history = ownHistory(extents, own);
@@ -115,20 +117,49 @@ export class BaseAudit {
     );
   }
 
-  private verifyNext(all: readonly Anchor[], done: StoreDone): void {
-    const subject = all.find(({ base }) => this.isOpen(base));
+  private verifyEach(
+    open: Anchor[],
+    all: readonly Anchor[],
+    done: StoreDone,
+    skipped?: BackupError,
+  ): void {
+    const subject = open.shift();
     if (subject === undefined) {
-      done(undefined);
+      done(skipped);
       return;
     }
-    const next: StoreDone = (error) => (error ? done(error) : this.verifyNext(all, done));
+    const next: StoreDone = (error) =>
+      error ? done(error) : this.verifyEach(open, all, done, skipped);
     const checked = all.filter(({ base }) => base.verdict !== undefined);
     this.ports.verifier.verify(subject.base, checked, (result) => {
-      if (!(result instanceof BackupError)) return this.record(subject, result, next);
-      if (!isDamage(result)) return done(result);
-      this.unreadable.add(subject.base.name);
-      next(undefined);
+      if (!(result instanceof BackupError)) {
+        const verified = checked.filter(({ base }) => base.verdict === 'verified');
+        const isFirst =
+          result.kind === 'verified' && all.indexOf(subject) < all.indexOf(verified[0]);
+        this.review(isFirst ? verified : [], subject, (error) =>
+          error ? done(error) : this.record(subject, result, next),
+        );
+      } else if (isDamage(result)) {
+        this.unreadable.add(subject.base.name);
+        next(undefined);
+      } else if (isWithheld(result))
+        this.verifyEach(open, all, done, skipped ?? withAdvice(result));
+      else done(result);
     });
+  }
+
+  /** Rejects the bases that were verified without `first`, up to one that agrees with it. */
+  private review(later: Anchor[], first: Anchor, done: StoreDone): void {
+    const subject = later.shift();
+    const next: StoreDone = (error) => (error ? done(error) : this.review(later, first, done));
+    if (subject === undefined) done(undefined);
+    else {
+      this.ports.verifier.verify(subject.base, [first], (result) => {
+        if (result instanceof BackupError) next(isDamage(result) ? undefined : result);
+        else if (result.kind === 'rejected') this.record(subject, result, next);
+        else done(undefined);
+      });
+    }
   }
 
   private record({ timeline, base }: Anchor, result: Verification, done: StoreDone): void {

@@ -31,25 +31,43 @@ interface Subject {
   readonly hash: HashKvResult;
 }
 
+/** Of each list, the last base that can be read is used. */
+export interface References {
+  readonly replayed: readonly Anchor[];
+  /** Compared first, and as across a gap, so that their age costs no time. */
+  readonly distant?: readonly Anchor[];
+  /** Whether to do without a reference or a segment after an error that proves no damage to it. */
+  maySkip?(error: BackupError): boolean;
+}
+
 /**
- * Uses the last of `references` that can be read. An error of kind `unsound`, or one that `isDamage`,
- * concerns `base`. After any other error the result is unknown.
+ * An error of kind `unsound`, or one that `isDamage`, concerns `base`. After any other error the
+ * result is unknown.
  */
 export function compareBase(
   scratch: ScratchDatabase,
   base: Base,
-  references: readonly Anchor[],
+  references: References,
   done: StoreDone<Comparison>,
 ): void {
   const finish: StoreDone<Comparison> = (result) => scratch.clear(() => done(result));
-  const earlier = references.filter(
-    (each) => each.base.name !== base.name && each.base.index <= base.index,
-  );
-  describe(scratch, base, (subject) =>
-    subject instanceof BackupError
-      ? finish(subject)
-      : compareAny(scratch, subject, earlier, finish),
-  );
+  const earlier = (all: readonly Anchor[] = []): Anchor[] =>
+    all.filter((each) => each.base.name !== base.name && each.base.index <= base.index);
+  describe(scratch, base, (subject) => {
+    if (subject instanceof BackupError) return finish(subject);
+    const pass = { scratch, subject, maySkip: references.maySkip };
+    compareAny({ ...pass, replays: false }, earlier(references.distant), (result) => {
+      if (result instanceof BackupError || result.kind === 'different') finish(result);
+      else compareAny({ ...pass, replays: true }, earlier(references.replayed), finish);
+    });
+  });
+}
+
+interface Pass {
+  readonly scratch: ScratchDatabase;
+  readonly subject: Subject;
+  readonly maySkip: References['maySkip'];
+  readonly replays: boolean;
 }
 
 function describe(scratch: ScratchDatabase, base: Base, done: StoreDone<Subject>): void {
@@ -65,28 +83,21 @@ function describe(scratch: ScratchDatabase, base: Base, done: StoreDone<Subject>
   });
 }
 
-function compareAny(
-  scratch: ScratchDatabase,
-  subject: Subject,
-  references: Anchor[],
-  done: StoreDone<Comparison>,
-): void {
+function compareAny(pass: Pass, references: Anchor[], done: StoreDone<Comparison>): void {
   const reference = references.pop();
-  if (reference === undefined) done({ kind: 'plausible', hash: subject.hash });
-  else {
-    compareOne(scratch, subject, reference, (result) => {
-      const isUnusable =
-        result instanceof BackupError && (isDamage(result) || result.kind === 'unsound');
-      if (isUnusable) compareAny(scratch, subject, references, done);
-      else done(result);
-    });
-  }
+  const onUnusable = (error: BackupError): void => {
+    if (isDamage(error) || error.kind === 'unsound' || pass.maySkip?.(error))
+      compareAny(pass, references, done);
+    else done(error);
+  };
+  if (reference === undefined) done({ kind: 'plausible', hash: pass.subject.hash });
+  else compareOne(pass, reference, onUnusable, done);
 }
 
 function compareOne(
-  scratch: ScratchDatabase,
-  { base, summary, hash }: Subject,
+  { scratch, subject: { base, summary, hash }, maySkip, replays }: Pass,
   { timeline, base: reference }: Anchor,
+  onUnusable: (error: BackupError) => void,
   done: StoreDone<Comparison>,
 ): void {
   const resultOf = (expected: StateSummary, hasGap: boolean): Comparison => {
@@ -99,14 +110,17 @@ function compareOne(
     return { kind: 'different', hash, reference, problem, isOnlyInKeys };
   };
   scratch.load(reference, (copy) => {
-    if (copy instanceof BackupError) return done(copy);
-    scratch.replay(timeline.id, reference, base.index, (index) => {
-      // A failed replay does not make the reference unusable, so it must not be passed over.
-      if (index instanceof BackupError) return done(new BackupError(index.message));
-      const hasGap = index < base.index;
+    if (copy instanceof BackupError) return onUnusable(copy);
+    const compare = (hasGap: boolean): void =>
       copy.summarize(hasGap ? summary.compactRevision : -1, (expected) =>
-        done(expected instanceof BackupError ? expected : resultOf(expected, hasGap)),
+        expected instanceof BackupError ? onUnusable(expected) : done(resultOf(expected, hasGap)),
       );
+    if (!replays) return compare(true);
+    scratch.replay(timeline.id, reference, base.index, (index) => {
+      if (!(index instanceof BackupError)) compare(index < base.index);
+      else if (index.kind !== 'unsound' && maySkip?.(index)) compare(true);
+      // A failed replay does not make the reference unusable, so it must not be passed over.
+      else done(new BackupError(index.message));
     });
   });
 }

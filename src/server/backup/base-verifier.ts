@@ -5,11 +5,14 @@
 // reference may be the damaged one, the members' HashKV at the base's revision decides.
 
 import { isEtcdError } from '../../base/errors.js';
+import { sizeText } from '../../base/quantities.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
+import { verificationShortfallBytes } from '../../config/memory-budgets.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
 import type { HashKvResult } from '../../mvcc/hash.js';
 import type { AskPeer } from '../../peer/ports.js';
 import type { Base } from '../../storage/archive/names.js';
+import { isWithheld } from '../../storage/archive/object-reading.js';
 import type { Anchor } from '../../storage/archive/retention.js';
 import { askHashes } from '../maintenance/peer-hashes.js';
 import { type Comparison, compareBase } from './base-comparison.js';
@@ -25,6 +28,11 @@ interface Votes {
   readonly members: number;
   readonly same: number;
   readonly different: number;
+}
+
+/** For an object that the target withholds. */
+export function withAdvice({ message }: BackupError): BackupError {
+  return new BackupError(`${message}; make that object readable, or delete it`);
 }
 
 export class BaseVerifier {
@@ -48,24 +56,60 @@ export class BaseVerifier {
 
   /** `history` has the bases to compare with, in log order. After `close`, `done` is not called. */
   verify(base: Base, history: readonly Anchor[], done: StoreDone<Verification>): void {
+    const shortage = this.lackOfMemory(base);
+    if (shortage !== undefined) {
+      done(shortage);
+      return;
+    }
     const earlier = history.filter((each) => each.base.index <= base.index);
     const references = earlier.filter((each) => each.base.verdict !== 'rejected');
     // A single member whose bases were all rejected has no other way to get a usable one.
     const hasEvidence = references.length > 0 || this.member.state.membership.members().length > 1;
     const followsRejection = hasEvidence && references.at(-1) !== earlier.at(-1);
-    compareBase(this.scratch, base, references, (result) => {
+    let withheld: BackupError | undefined;
+    const maySkip = (error: BackupError): boolean => {
+      if (!isWithheld(error)) return false;
+      withheld ??= error;
+      return true;
+    };
+    compareBase(this.scratch, base, { replayed: references, maySkip }, (result) => {
       if (this.isClosed) return;
+      if (withheld !== undefined)
+        this.member.log.warn('skipped an unreadable object of the backup', {
+          error: withheld.message,
+        });
       if (result instanceof BackupError)
         done(result.kind === 'unsound' ? { kind: 'rejected', problem: result.message } : result);
       else if (result.kind === 'equal') done({ kind: 'verified' });
       else
-        this.poll(result.hash, (votes) => done(this.decide(base, result, votes, followsRejection)));
+        this.poll(result.hash, (votes) => {
+          // A verdict would let the withheld evidence expire, so only a majority can replace it.
+          const isOpen = result.kind === 'plausible' && votes.same <= votes.members / 2;
+          if (withheld !== undefined && isOpen) done(withAdvice(withheld));
+          else done(this.decide(base, result, votes, followsRejection));
+        });
     });
   }
 
   close(): void {
     this.isClosed = true;
     this.scratch.close();
+  }
+
+  private lackOfMemory({ sizeBytes: baseBytes }: Base): BackupError | undefined {
+    const { options, state } = this.member;
+    const sizes = {
+      indexBytes: state.store.indexBytes,
+      databaseBytes: state.backend.sizeBytes(),
+      baseBytes,
+    };
+    const shortfallBytes = verificationShortfallBytes(options, sizes);
+    if (shortfallBytes === 0) return undefined;
+    // The caches take part of a higher limit.
+    const wanted = sizeText(options.memoryLimitBytes + 2 * shortfallBytes);
+    return new BackupError(
+      `a second key index may not fit in the memory limit of ${sizeText(options.memoryLimitBytes)}; raise the limit to at least ${wanted}`,
+    );
   }
 
   private decide(

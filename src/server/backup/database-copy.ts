@@ -14,6 +14,7 @@ import { BackupError, type StoreDone } from '../../host/object-store.js';
 import { DamagedRecord } from '../../mvcc/damaged-record.js';
 import type { ArchiveObject, TimelineSettings } from '../../storage/archive/names.js';
 import type { ChangeRecord } from '../../storage/archive/records.js';
+import type { BackendOptions } from '../../storage/backend/backend.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import { newEntry } from '../../wire/gen/raftpb.js';
 import { ProtobufError } from '../../wire/protobuf.js';
@@ -62,13 +63,14 @@ export class DatabaseCopy {
   }
 
   /** Runs the checks of a boot. A database that fails them gives an error of kind `unsound`. */
-  open(done: StoreDone): void {
+  open(done: StoreDone, memory?: Pick<BackendOptions, 'cacheBytes' | 'openBytesMax'>): void {
     const options = {
       path: 'the database',
       file: this.file,
       logger: log,
       hashSeed: this.host.random.u32(),
       cacheBytes: Math.min(Math.max(this.base.sizeBytes, CACHE_BYTES_MIN), CACHE_BYTES_MAX),
+      ...memory,
       unsafeNoSync: true,
       onFatal: (error: Error) => this.stopWith(error),
     };

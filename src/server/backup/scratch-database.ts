@@ -3,6 +3,7 @@
 
 import { assert } from '../../base/assert.js';
 import { concatBytes } from '../../base/bytes.js';
+import { BATCH_BYTES_MAX } from '../../base/limits.js';
 import { sizeText } from '../../base/quantities.js';
 import { type DiskDone, DiskError, type DiskFile, type Host } from '../../host/host.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
@@ -17,6 +18,9 @@ import { DatabaseCopy } from './database-copy.js';
 const BATCH_RECORDS = 500;
 /** A large backlog of dirty pages would delay the syncs of the WAL. */
 const SYNC_BYTES = 16 * 1_048_576;
+
+/** A check scans past the page cache, and a replay mostly appends. */
+const COPY_MEMORY = { cacheBytes: 1_048_576, openBytesMax: BATCH_BYTES_MAX };
 
 export interface ScratchOptions extends ObjectSource {
   readonly host: Host;
@@ -60,7 +64,7 @@ export class ScratchDatabase {
         if (failure !== undefined) return done(failure);
         const copy = new DatabaseCopy(host, file, base, settings);
         this.content = { kind: 'open', copy };
-        copy.open((problem) => done(problem ?? copy));
+        copy.open((problem) => done(problem ?? copy), COPY_MEMORY);
       });
     });
   }

@@ -19,6 +19,8 @@ export class SimBucket {
   faultOf: (hostName: string) => BucketFault | undefined = () => undefined;
   /** Whether members may read objects, as opposed to listing them. */
   isReadable = true;
+  /** May fail the reads of single objects. */
+  onRead: (name: string) => BackupError | undefined = () => undefined;
   /** Called when an upload begins, and when objects have been removed. */
   onCreate: (name: string, hostName: string) => void = () => undefined;
   onRemoved: (names: readonly string[], hostName: string) => void = () => undefined;
@@ -64,7 +66,7 @@ export class SimBucket {
           if (!this.isReadable && hostName !== 'restorer')
             return new BackupError('denied', 'denied');
           const bytes = objects.get(name)?.slice(offset, offset + length);
-          return bytes ?? new BackupError(`${name} does not exist`, 'missing');
+          return this.onRead(name) ?? bytes ?? new BackupError(`${name} does not exist`, 'missing');
         }),
       remove: (names, done) =>
         request(false, done, (): undefined => {

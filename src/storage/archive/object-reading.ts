@@ -20,6 +20,11 @@ export function isDamage({ kind }: BackupError): boolean {
   return kind === 'missing' || kind === 'damaged' || kind === 'key';
 }
 
+/** Whether the target withholds the object. It may be intact, and other objects may be readable. */
+export function isWithheld({ kind }: BackupError): boolean {
+  return kind === 'denied' || kind === 'offline';
+}
+
 export function checkObject(source: ObjectSource, object: StoredObject, done: StoreDone): void {
   readObject(
     source,

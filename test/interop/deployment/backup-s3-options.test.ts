@@ -101,6 +101,7 @@ test('uploads carry Content-MD5, and Object Lock keeps deleted versions', { skip
 test('a refused request names its object, and is classified', { skip }, async (t) => {
   const errors = {
     denied: s3Error(403, 'AccessDenied'),
+    archived: s3Error(403, 'InvalidObjectState'),
     skewed: s3Error(403, 'RequestTimeTooSkewed'),
     absent: s3Error(404, 'NoSuchKey'),
   };
@@ -112,6 +113,7 @@ test('a refused request names its object, and is classified', { skip }, async (t
   await store.remove('o/absent');
   await assert.rejects(store.remove('o/other', 'o/denied'), /o\/denied: AccessDenied \(HTTP 403\)/);
   await assert.rejects(store.read('o/denied', 1), { kind: 'denied' });
+  await assert.rejects(store.read('o/archived', 1), { kind: 'offline' });
   await assert.rejects(store.read('o/skewed', 1), { kind: 'other' });
   await assert.rejects(open(t, 's3://no-bucket').read('o/small', 1), { kind: 'other' });
 });

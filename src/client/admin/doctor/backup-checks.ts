@@ -57,7 +57,7 @@ function baseProblems(uploader: MemberFacts): Observation[] {
       severity: 'warning',
       member,
       message: 'The base snapshots of the backup cannot be verified or expired.',
-      fix: `${labelOf(uploader)} logs the cause as "backup failed". It needs permission to read and delete objects, and disk space for one more copy of its database.`,
+      fix: `${labelOf(uploader)} logs the cause as "backup failed". It needs permission to read and delete objects, disk space for one more copy of its database, and memory for a second key index.`,
     },
   ];
 }

@@ -35,16 +35,12 @@ function causeOf({ message, code, $metadata }: DriverError): string {
 }
 
 /** S3 also returns these with status 403, but no permission would cure them. */
-const NOT_PERMISSIONS = [
-  'InvalidAccessKeyId',
-  'InvalidObjectState',
-  'RequestTimeTooSkewed',
-  'SignatureDoesNotMatch',
-];
+const NOT_PERMISSIONS = ['InvalidAccessKeyId', 'RequestTimeTooSkewed', 'SignatureDoesNotMatch'];
 
 function kindOf({ name, code, $metadata }: DriverError): BackupError['kind'] {
   if (code === 'ENOENT' || name === 'NoSuchKey') return 'missing';
   if (code === 'EACCES' || code === 'EPERM') return 'denied';
+  if (code === 'EIO' || name === 'InvalidObjectState') return 'offline';
   return $metadata?.httpStatusCode === 403 && !NOT_PERMISSIONS.includes(name) ? 'denied' : 'other';
 }
 
