@@ -18,6 +18,9 @@ export const LOST_LEASE = 'lost leader leases';
 /** No server can avoid it: the request was at the member when it was killed. */
 const CUT_BY_KILL = 'connection to the killed member lost';
 
+/** The steps meet these conditions on purpose, and their timing decides whether the alerts fire. */
+const PROVOKED_ALERTS = ['etcdHighNumberOfLeaderChanges', 'etcdMembersDown'];
+
 /** A smaller difference between two runs can be chance. */
 const REPEATED_STEPS = 3;
 const CONNECTION_ERROR =
@@ -62,6 +65,7 @@ export function regressions(build: Observed, others: Record<'release' | 'go', Ob
 
 function newAlerts(build: Observed, other: Observed, otherName: string): string[] {
   return [...build.alerts].flatMap(([name, own]) => {
+    if (PROVOKED_ALERTS.includes(name)) return [];
     const { hasFired = false, heldSeconds = 0 } = other.alerts.get(name) ?? {};
     // An alert that nearly fired on the other server is no difference.
     const isNew = own.hasFired && !hasFired && 2 * heldSeconds < own.heldSeconds;
