@@ -24,6 +24,7 @@ function run(script: string) {
 const CASES = [
   ['an idle loop', 'begin | idle idle end', 0],
   ['a fast disk and a busy loop', 'work begin work | work end', 2],
+  ['a call that ends in its own iteration', 'work begin work end', 1],
   ['a slow disk and a busy loop', `begin ${'work | '.repeat(100)}work end`, 2],
   ['work before a poll that blocked', 'begin work work | idle work end', 1],
   ['concurrent calls', 'begin work begin | work end end', 2],
