@@ -17,6 +17,7 @@ const NOTES: Readonly<Record<string, string>> = {
   etcd_mvcc_delete_total: 'Counts requests, not keys.',
   etcd_mvcc_txn_total: 'Counts transactions with more than one operation.',
   etcd_network_peer_received_bytes_total: 'Measured on the wire.',
+  etcd_network_peer_round_trip_time_seconds: 'The smoothed time, or the last one if that is lower.',
   etcd_network_peer_sent_bytes_total: 'Measured on the wire.',
   etcd_network_peer_sent_failures_total: 'Rises while a member cannot be reached.',
   etcd_server_client_requests_total:
