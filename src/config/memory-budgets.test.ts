@@ -17,9 +17,10 @@ test('unread responses leave memory for the process', () => {
 for (const [name, mibs, shortfall] of [
   ['few keys under a tiny limit', [128, 4, 100, 100], 0],
   ['100,000 keys', [256, 10, 200, 200], 0],
-  ['300,000 keys', [256, 31, 60, 60], 26],
+  ['300,000 keys', [256, 31, 60, 60], 27],
   ['300,000 keys after the advised raise', [308, 31, 600, 600], 0],
   ['a database that is smaller than the caches', [256, 32, 40, 40], 16],
+  ['a base that is smaller than the database', [256, 31, 600, 60], 27],
   ['a base from before a mass deletion', [256, 10, 20, 200], 91],
   ['a small base of a database that is now empty', [256, 1, 0.02, 20], 0],
   ['the recommended limit for a huge index', [3072, 1024, 8000, 8000], 0],
@@ -29,7 +30,7 @@ for (const [name, mibs, shortfall] of [
     const [limit, indexBytes, databaseBytes, baseBytes] = mibs.map((mib) => mib * MIB);
     const sizes = { indexBytes, databaseBytes, baseBytes };
     assert.equal(
-      Math.round(verificationShortfallBytes(memoryBudgets(limit), sizes) / MIB),
+      Math.ceil(verificationShortfallBytes(memoryBudgets(limit), sizes) / MIB),
       shortfall,
     );
   });

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LargeReads } from './large-responses.js';
+import { LargeReads, responseOfWrite } from './large-responses.js';
 
 const MIB = 1_048_576;
 
@@ -89,4 +89,30 @@ test('heads are small for tenants, and beside eight other reads', () => {
   assert.equal(reads.headBytes({ acceptsTail: true, space: {} }), MIB / 4);
   const heads = Array.from({ length: 8 }, () => reads.headBytes(open()) / MIB);
   assert.deepEqual(heads, [1, 1, 1, 1, 1, 1, 1, 0.25]);
+});
+
+test('the turn passes over calls that have ended, and is free after the last one', () => {
+  const { reads, open, settle } = start();
+  const [a, b, c, d, late] = [...'abcde'].map(open);
+  a.holds(9);
+  for (const call of [b, c, d]) call.attempt.retryOrFail();
+  settle();
+  b.isOver = () => true;
+  reads.release(a);
+  assert.equal(late.holds(9), false);
+  c.isOver = () => true;
+  settle();
+  assert.ok(!b.attempt && !c.attempt && d.attempt);
+  reads.release(d);
+  assert.ok(late.holds(9));
+});
+
+test("a write's response shares its limit with the unread ones, but gets 4 MiB", () => {
+  const allows = (mib, backlogMib, isOver = false) =>
+    responseOfWrite({ isOver: () => isOver, backlogBytes: () => backlogMib * MIB }).allows(
+      mib * MIB,
+      MIB,
+    );
+  assert.ok(allows(4, Infinity) && allows(57, 200));
+  assert.ok(!allows(58, 200) && !allows(5, 0, true));
 });

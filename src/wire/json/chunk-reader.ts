@@ -10,14 +10,15 @@ const VARINT_BYTES_MAX = 10;
 
 export class ChunkReader {
   readonly sizeBytes: number;
-  private readonly chunks: readonly Uint8Array[];
+  /** Those before `next` are dropped, because the response budget no longer counts them. */
+  private readonly chunks: Uint8Array[];
   private next = 0;
   private reader = new Reader(EMPTY_BYTES);
   /** Bytes in front of the reader's. */
   private passedBytes = 0;
 
   constructor(chunks: readonly Uint8Array[]) {
-    this.chunks = chunks;
+    this.chunks = chunks.slice();
     this.sizeBytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
   }
 
@@ -72,7 +73,8 @@ export class ChunkReader {
     if (foundBytes >= wantedBytes || this.next === chunks.length) return;
     const pieces = foundBytes === 0 ? [] : [reader.bytes.subarray(reader.at)];
     while (foundBytes < wantedBytes && this.next < chunks.length) {
-      const chunk = chunks[this.next++] as Uint8Array;
+      const chunk = chunks[this.next] as Uint8Array;
+      chunks[this.next++] = EMPTY_BYTES;
       foundBytes += chunk.length;
       pieces.push(chunk);
     }
