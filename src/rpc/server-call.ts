@@ -121,9 +121,7 @@ export interface ServerCall {
    * in the making. Held until the call is over, or has sent a message. Again: no effect.
    */
   reserve(kind: 'read' | 'write'): boolean;
-  /** Returns that place early. */
-  release?(): void;
-  /** Ends a reservation early, because the stream has nothing to send for now. */
+  /** Ends a reservation early, because the call has nothing to send for now. */
   release?(): void;
   /**
    * Runs `run` in a later event, once what was refused last can be had. Not at all if the call is
