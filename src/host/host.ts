@@ -218,7 +218,7 @@ export interface Disk {
   open(path: string, options: OpenOptions): DiskFile;
   /** undefined if nothing is there. */
   stat(path: string): FileStat | undefined;
-  /** What may still be written to the file system of this file or directory. */
+  /** What may still be written to the file system of this path. Infinity if unknown, as on ramfs or FUSE. */
   freeBytes(path: string): number;
   /** Names in a directory, sorted by code unit; throws ENOENT, ENOTDIR. */
   list(path: string): string[];

@@ -121,3 +121,12 @@ test(
     file.close();
   }),
 );
+
+test(
+  'free space is unlimited where statfs fails or reports no blocks',
+  withDisk((disk, root) => {
+    // procfs has no blocks, like ramfs.
+    for (const path of ['/proc', join(root, 'missing')])
+      assert.equal(disk.freeBytes(path), Infinity);
+  }),
+);

@@ -106,8 +106,13 @@ export class NodeDisk implements Disk {
   }
 
   freeBytes(path: string): number {
-    const { bavail, bsize } = atOnce('statfs', path, () => statfsSync(path));
-    return bavail * bsize;
+    try {
+      const { blocks, bavail, bsize } = statfsSync(path);
+      if (blocks * bsize > 0) return bavail * bsize;
+    } catch {
+      // The write that follows reports a path that is wrong, or a volume that is full.
+    }
+    return Number.POSITIVE_INFINITY;
   }
 
   list(path: string): string[] {
