@@ -45,7 +45,13 @@ async function chosenPassword(call: Invocation): Promise<string | undefined> {
   const pem = tlsOf(flags, '')?.certificatePem;
   const name = pem && new X509Certificate(normalizePem(pem)).toLegacyObject().subject?.CN;
   const wantsPassword = ['interactive', 'user', 'auth-jwt-token'].some((one) => flags.isGiven(one));
-  return name === 'root' && !wantsPassword ? undefined : newPassword(call, 'root');
+  if (name === 'root' && !wantsPassword) return undefined;
+  if (flags.boolean('interactive')) return newPassword(call, 'root');
+  // `user add` reads only the first word, as in Go's etcdctl.
+  const line = await call.surroundings.input.password();
+  if (line.includes('\0') || line.includes('\ufffd'))
+    throw badArguments('the password is not UTF-8; if it comes from a UTF-16 file, convert that');
+  return line.trim();
 }
 
 /** Each member may deny one request, which it received before it had applied AuthEnable. */
