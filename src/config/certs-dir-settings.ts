@@ -3,11 +3,11 @@
 //
 // An empty value does not win: an empty CA file would mean the system's CAs, and empty URLs http.
 
-import { bytesEqual } from '../base/bytes.js';
 import { CERTS_DIR_FILES } from '../base/certs-dir.js';
 import { decodePem } from '../base/pem.js';
 import { quote } from '../base/quote.js';
 import { readCertsDirFile } from '../host/node/tls/certs-dir-file.js';
+import { trustsOthers } from '../host/node/x509/ca-overlap.js';
 import { nameComplaint, parseCertificate } from '../wire/x509/x509.js';
 import { type MemberAddress, parseMemberAddress, urlsAt } from './member-address.js';
 import type { OptionReader } from './option-reader.js';
@@ -117,10 +117,13 @@ function sharedCaError(
 ): string | undefined {
   if (isSet(read, 'peer-cert-allowed-cn') || isSet(read, 'peer-cert-allowed-hostname'))
     return undefined;
-  const forPeers = certificates.get('peer-trusted-ca-file') ?? [];
-  const isShared = (ca: Uint8Array): boolean => forPeers.some((one) => bytesEqual(one, ca));
-  return certificates.get('trusted-ca-file')?.some(isShared)
-    ? `${server.ca} and ${peer.ca} in --certs-dir share a CA, so any client could act as a peer; use a separate CA for peers, or set --peer-cert-allowed-cn`
+  const isShared = trustsOthers({
+    trusted: certificates.get('peer-trusted-ca-file') ?? [],
+    others: certificates.get('trusted-ca-file') ?? [],
+    intermediates: [...certificates.values()].flat(),
+  });
+  return isShared
+    ? `${server.ca} and ${peer.ca} in --certs-dir share a CA, or the second has issued the first, so any client could act as a peer; use a separate CA for peers, or set --peer-cert-allowed-cn`
     : undefined;
 }
 

@@ -118,7 +118,41 @@ test('--certs-dir expands to flags, or names the mistake', async (t) => {
   fs.copyFileSync(pki.path('ca/ca.crt'), pki.path('members/m1/peer-ca.crt'));
   assert.match((await tell([dir])).words, /any client could act as a peer/);
   fs.rmSync(pki.path('members/m1/peer.key'));
-  assert.match((await tell([dir])).words, /peer.key: no such file/);
+  assert.match(
+    (await tell([dir])).words,
+    /peer.key: no such file.*needs .*peer-ca.crt.*--cert-file/,
+  );
+});
+
+test('--certs-dir refuses a client CA that the peer CA vouches for', async (t) => {
+  const pki = new Pki(t, 'm1=127.0.0.1');
+  const cwd = pki.path('ca');
+  const newCa = (name, flags) => {
+    const line = `req -x509 -nodes -subj /CN=${name} -out ${name}.crt ${flags}`;
+    assert.equal(spawnSync('openssl', line.split(' '), { cwd }).status, 0);
+  };
+  for (const [name, issuer] of [
+    ['child', 'peer-ca'],
+    ['grandchild', 'child'],
+    ['sibling', 'peer-ca'],
+  ])
+    newCa(name, `-newkey ed25519 -keyout ${name}.key -CA ${issuer}.crt -CAkey ${issuer}.key`);
+  newCa('reissued', '-key peer-ca.key');
+  const pem = (name) => fs.readFileSync(`${cwd}/${name}.crt`);
+  fs.appendFileSync(pki.path('members/m1/server.crt'), pem('child'));
+  const dir = `--certs-dir=${pki.path('members/m1')}`;
+  for (const [clientCa, peerCa, isRefused] of [
+    ['child', 'peer-ca', true],
+    ['grandchild', 'peer-ca', true],
+    ['reissued', 'peer-ca', true],
+    ['child', 'sibling', false],
+    ['peer-ca', 'child', false],
+  ]) {
+    fs.writeFileSync(pki.path('members/m1/ca.crt'), pem(clientCa));
+    fs.writeFileSync(pki.path('members/m1/peer-ca.crt'), pem(peerCa));
+    assert.equal(/could act as a peer/.test((await tell([dir])).words), isRefused, clientCa);
+    assert.ok((await tell([dir, '--peer-cert-allowed-cn=m1'])).settings);
+  }
 });
 
 test('a member and a client on secret mounts recover from an expired CA without a restart', async (t) => {
@@ -150,7 +184,15 @@ test('a member and a client on secret mounts recover from an expired CA without 
   // Without --client-cert-auth, root's certificate would be locked out.
   const ctl = (line, input?) => new EtcdctlProcess(url, `--certs-dir=${certsDir} ${line}`, input);
   await ctl('auth setup').fails(/authentication stays disabled/);
-  await ctl('auth setup --interactive=false', 'secret\n').output();
+  await ctl('auth setup --interactive=false', Buffer.from('\ufeffa\r\n', 'utf16le')).fails(
+    /UTF-16/,
+  );
+  await ctl('auth setup --interactive=false', '\ufeffmy secret\r\n').output();
+  const account = { user: 'root', password: 'my secret' };
+  await openClient(t, { endpoints: url, certsDir, account }).rpc.auth.userChangePassword({
+    name: 'root',
+    password: 'secret',
+  });
   await assert.rejects(client.kv.get('a'), /user name is empty/);
   assert.match(await ctl('auth setup --user=root:secret').output(), /already enabled/);
 

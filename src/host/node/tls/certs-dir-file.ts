@@ -30,7 +30,7 @@ export function readCertsDirFile(directory: string, name: string): CertsDirFile 
 }
 
 function hintFor(directory: string, missing: string): string {
-  const { client, server } = CERTS_DIR_FILES;
+  const { client, server, peer } = CERTS_DIR_FILES;
   const has = (name: string): boolean => existsSync(join(directory, name));
   if (has('ca') && has('clients'))
     return `; use a directory in ${join(directory, 'members')} or ${join(directory, 'clients')}`;
@@ -38,5 +38,7 @@ function hintFor(directory: string, missing: string): string {
     return '; this is the directory of a member, and "etcdutl certs add-client" creates one for a client';
   if (missing === server.cert && has(client.cert))
     return '; this is the directory of a client, and "etcdutl certs add-member" creates one for a member';
-  return '';
+  if (!has('.')) return '';
+  const names = (...roles: object[]): string => roles.flatMap(Object.values).join(', ');
+  return `; a member's directory needs ${names(server, peer)}, and a client's ${names(client)}; files with other names need their own options, such as --cert-file or --cert`;
 }
