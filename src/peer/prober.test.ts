@@ -23,8 +23,8 @@ function reportedMs(probesMs: number[]): number[] {
   return reported;
 }
 
-test('one slow probe is smoothed and does not linger, and a slow link is reported', () => {
-  assert.deepEqual(reportedMs([2, 402, 2]), [2, 52, 2]);
-  assert.deepEqual(reportedMs([400, 2]), [400, 2]);
-  assert.deepEqual(reportedMs([2, 402, 402, 402, 402]), [2, 52, 96, 134, 168]);
+test('one slow probe is smoothed as in Go etcd, and a slow link is reported', () => {
+  assert.deepEqual(reportedMs([2, 402, 2]), [0, 50, 44]);
+  assert.deepEqual(reportedMs([400, 2]), [50, 44]);
+  assert.deepEqual(reportedMs([2, 402, 402, 402, 402]), [0, 50, 94, 133, 166]);
 });

@@ -29,6 +29,8 @@ export class Prober {
   private timer: TimerHandle;
   private probe: { cancel(): void } | undefined = undefined;
   private roundTripMs = 0;
+  /** As in Go etcd, this average starts at zero, so the first probe's handshake weighs an eighth. */
+  private reportedMs = 0;
   /** What was said last, and when. */
   private told = '';
   private toldAtUs = 0;
@@ -87,8 +89,8 @@ export class Prober {
       this.onSnapshots(response?.headers.get(SNAPSHOTS_HEADER) !== '0');
       const tookMs = (clock.monotonicUs() - askedAtUs) / 1000;
       this.roundTripMs += (tookMs - this.roundTripMs) / (this.roundTripMs === 0 ? 1 : 8);
-      // etcd's alert expects the smoothed time. The minimum keeps a slow handshake from lingering in it.
-      this.remote.figures.roundTrip.observe(Math.min(tookMs, this.roundTripMs) / 1000);
+      this.reportedMs += (tookMs - this.reportedMs) / 8;
+      this.remote.figures.roundTrip.observe(this.reportedMs / 1000);
       this.compare(clock.wallUs() / 1000 - theirsMs - this.roundTripMs / 2);
     });
   }
