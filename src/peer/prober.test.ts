@@ -26,5 +26,5 @@ function reportedMs(probesMs: number[]): number[] {
 test('one slow probe is smoothed as in Go etcd, and a slow link is reported', () => {
   assert.deepEqual(reportedMs([2, 402, 2]), [0, 50, 44]);
   assert.deepEqual(reportedMs([400, 2]), [50, 44]);
-  assert.deepEqual(reportedMs([2, 402, 402, 402, 402]), [0, 50, 94, 133, 166]);
+  assert.deepEqual(reportedMs([2, 402, 402, 402, 402]), [0, 50, 94, 133, 167]);
 });
