@@ -226,6 +226,29 @@ scenario('without memory for the check, it is skipped and reported', async (clus
   assert.equal(metric(cluster.leader(), 'retention_blocked'), 1);
 });
 
+scenario('a base that is too large to verify does not hold up later ones', async (cluster) => {
+  cluster.memberOptions = { ...cluster.memberOptions, memoryLimitBytes: 32 * 100_000 };
+  cluster.bucket.faultOf = () => 'unreachable';
+  await cluster.begin(1, { ...SHORT, bufferBytes: 1_048_576 });
+  const client = cluster.newClient('operator');
+  await client.kv.put('large'.repeat(50_000), '');
+  await cluster.sleep(1000);
+  cluster.bucket.faultOf = () => undefined;
+  await cluster.sleep(6000);
+  const { revision } = await client.kv
+    .delete('large'.repeat(50_000))
+    .then(() => client.kv.put('k', 'v'));
+  await client.rpc.kv.compact({ revision, physical: true });
+  await client.rpc.maintenance.defragment({});
+  await cluster.write('v', 20);
+  await assertVerdicts(cluster, /^-+v/);
+  // The way out that the log names.
+  for (const { name, sizeBytes } of (await cluster.ranges())[0].bases)
+    if (sizeBytes > 100_000) cluster.bucket.objects.delete(name);
+  await cluster.write('v', 1, 40_000);
+  await assertVerdicts(cluster, /^v{1,4}-?$/);
+});
+
 function withhold({ bucket }, object, kind = 'denied') {
   bucket.onRead = (name) => (name === object?.name ? new BackupError('HTTP 403', kind) : undefined);
 }

@@ -80,7 +80,9 @@ export class BaseAudit {
       const names = all.map(({ base }) => base.name);
       this.unreadable = new Set(names.filter((name) => this.unreadable.has(name)));
       const open = all.filter(({ base }) => this.isOpen(base));
-      this.verifyEach(open, all, (error) => expire(error, all));
+      const shortages = open.map(({ base }) => this.ports.verifier.lackOfMemory(base));
+      const fitting = open.filter((_, i) => shortages[i] === undefined);
+      this.verifyEach(fitting, all, (error) => expire(error, all), shortages.find(Boolean));
     });
   }
 

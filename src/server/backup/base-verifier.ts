@@ -96,7 +96,7 @@ export class BaseVerifier {
     this.scratch.close();
   }
 
-  private lackOfMemory({ sizeBytes: baseBytes }: Base): BackupError | undefined {
+  lackOfMemory({ name, sizeBytes: baseBytes }: Base): BackupError | undefined {
     const { options, state } = this.member;
     const sizes = {
       indexBytes: state.store.indexBytes,
@@ -108,7 +108,7 @@ export class BaseVerifier {
     // The caches take part of a higher limit.
     const wanted = sizeText(options.memoryLimitBytes + 2 * shortfallBytes);
     return new BackupError(
-      `a second key index may not fit in the memory limit of ${sizeText(options.memoryLimitBytes)}; raise the limit to at least ${wanted}`,
+      `a second key index may not fit in the memory limit of ${sizeText(options.memoryLimitBytes)}; raise the limit to at least ${wanted}, or delete ${name} once a later base snapshot is verified`,
     );
   }
 
