@@ -194,6 +194,10 @@ scenario(
     slowDown(cluster);
     const before = await raftIndex(client);
     await times(500, () => topic.publish('x', { timeoutMs: 2000 }));
-    assert.ok((await raftIndex(client)) - before <= 8 + 5);
+    const between = await raftIndex(client);
+    assert.ok(between - before <= 8 + 5);
+    // A signal may be a deadline of unknown length.
+    await times(200, () => topic.publish('x', { signal: new AbortController().signal }));
+    assert.ok((await raftIndex(client)) - between <= 3);
   },
 );

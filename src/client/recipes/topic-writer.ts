@@ -74,7 +74,8 @@ class TopicWriter {
       queue.add(write);
     });
     const limits = this.caller.withTimeout(options);
-    this.pace.addWrite(limits.timeoutMs);
+    // A signal may be a deadline of unknown length.
+    this.pace.addWrite(options.signal ? 0 : limits.timeoutMs);
     if (!this.isRunning) void this.run();
     return bounded(this.caller, written, limits).finally(() => {
       if (queue.delete(write) && !this.attempt?.batch.some((other) => queue.has(other)))
