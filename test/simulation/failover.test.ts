@@ -103,6 +103,8 @@ for (const [when, delayMs] of [
     const [isolated, other] = cluster.members.filter((member) => member !== cluster.leader());
     const client = clientOf(cluster, isolated);
     await client.kv.put('k', 'first');
+    const lock = { name: 'l', lease: (await client.grantLease(60)).id };
+    const { key } = await client.rpc.lock.lock(lock);
     const peers = [other, cluster.leader()];
     for (const peer of peers) cut(cluster, isolated, peer);
     await cluster.sleep(delayMs);
@@ -110,6 +112,8 @@ for (const [when, delayMs] of [
     const { signal } = controller;
     const abandoned = Promise.allSettled([
       client.kv.put('k', 'abandoned', { signal }),
+      client.rpc.lock.unlock({ key }, { signal }),
+      client.rpc.lock.lock(lock, { signal }),
       client.kv.increment('n', 100, { signal }),
     ]);
     const awaited = client.kv.increment('n', 1);
@@ -121,6 +125,8 @@ for (const [when, delayMs] of [
     cluster.network.heal();
     assert.equal(Number(await awaited), 1);
     assert.equal((await client.kv.get('k')).text, 'newer');
+    await cluster.sleep(500);
+    assert.notEqual(await client.kv.get(key), undefined);
   });
 
 scenario('a large put on a slow link moves no leader', 3, async (cluster) => {

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { fromUtf8 } from '../../src/base/bytes.js';
 import { HttpClient } from '../../src/rpc/http/http-client.js';
 import { ClientCluster, MEMBER_FAULTS } from '../../src/sim/client-cluster.js';
+import { killProcess } from '../../src/sim/suites/failover-simulation.js';
 import { times } from './client-scenario.js';
 import { SEED } from '../harness/run-settings.js';
 
@@ -282,5 +283,22 @@ simulate('a lost write is not repeated after its client has left', 3, async ({ c
   assert.equal(await ask(entry.name, 'PUT', `/k?value=${'x'.repeat(2000)}`), undefined);
   cluster.inject(leader, 'frozen', 20_000);
   await cluster.sleep(8000);
+  assert.equal((await ask(entry.name, 'GET', '/k?quorum=true')).node.value.slice(0, 9), 'first');
+});
+
+simulate('nor after its client has closed its side, as curl does', 3, async ({ cluster, ask }) => {
+  const [leader, entry] = [cluster.leader(), cluster.follower()];
+  await ask(entry.name, 'PUT', '/k?value=first');
+  cluster.network.shape(entry.name, leader.name, { writeBytesMax: 1400 });
+  const head = `PUT /v2/keys/k?value=${'x'.repeat(2000)} HTTP/1.1\r\nHost: localhost\r\n\r\n`;
+  const address = { kind: 'tcp', host: entry.name, port: 2379 };
+  cluster.newHost('raw').network.connect(address, { timeoutMs: 1000 }, (_, connection) => {
+    connection.start({ onData() {}, onEnd() {}, onDrain() {}, onClose() {} });
+    connection.write([Buffer.from(head)]);
+    connection.end();
+  });
+  await cluster.sleep(200);
+  killProcess(cluster, leader);
+  await cluster.sleep(4000);
   assert.equal((await ask(entry.name, 'GET', '/k?quorum=true')).node.value.slice(0, 9), 'first');
 });

@@ -123,7 +123,9 @@ class Gateway {
     }
     const { peer, host: authority } = exchange;
     const onRejected = (status: GrpcStatus): void => this.audit(exchange, status);
-    new GatewayCall(this.ports, method, client, { peer, authority, ...head, onRejected });
+    const isAbandoned = (): boolean => exchange.isHalfClosed === true;
+    const options = { peer, authority, ...head, onRejected, isAbandoned };
+    new GatewayCall(this.ports, method, client, options);
   }
 
   private refuse(

@@ -35,6 +35,8 @@ export class InProcess {
   /** Outer calls that wait for something, with what they wait for. */
   private readonly waiting = new Map<ServerCall, { cancel(): void }>();
   private readonly innerPeers = new WeakSet<Peer>();
+  /** A cancel listener may run before its call is over. */
+  private readonly cancelled = new WeakSet<ServerCall>();
 
   constructor(methods: GrpcMethods, host: Host) {
     this.host = host;
@@ -55,7 +57,9 @@ export class InProcess {
     const { authority, trace } = outer;
     const peer = { ...outer.peer };
     this.innerPeers.add(peer);
-    return new InProcessPort(this.host, this.methods, { peer, authority, metadata, trace });
+    const isAbandoned = (): boolean => outer.isAbandoned?.() || this.cancelled.has(outer);
+    const options = { peer, authority, metadata, trace, isAbandoned };
+    return new InProcessPort(this.host, this.methods, options);
   }
 
   /** Whether a call was made through `portOf`. */
@@ -67,6 +71,7 @@ export class InProcess {
   begin(outer: ServerCall, work: { cancel(): void }): void {
     this.waiting.set(outer, work);
     outer.onCancel(() => {
+      this.cancelled.add(outer);
       this.waiting.delete(outer);
       work.cancel();
     });
@@ -131,14 +136,16 @@ class InProcessPort implements CallPort {
   }
 
   private open(path: string, events: LocalCallEvents) {
-    const { trace } = this.options;
-    if (trace === undefined) return callLocally(this.methods, path, this.options, events);
+    const { trace, isAbandoned } = this.options;
+    // A call that starts after the client has left cleans up, and must survive a leader change.
+    const own = isAbandoned?.() ? { ...this.options, isAbandoned: undefined } : this.options;
+    if (trace === undefined) return callLocally(this.methods, path, own, events);
     const inner = new InnerTrace(trace);
     const onStatus = (status: GrpcStatus): void => {
       inner.end();
       events.onStatus(status);
     };
-    const options = { ...this.options, trace: inner };
+    const options = { ...own, trace: inner };
     return callLocally(this.methods, path, options, { ...events, onStatus });
   }
 }

@@ -97,7 +97,8 @@ export class V2Leases {
       if (!isRejection(status) && status.code !== Code.resourceExhausted) this.granted.clear();
       failed(status);
     };
-    this.call.caller.unary(kvMethods.txn, txn, onOutcome, () => this.call.isOver);
+    const isAbandoned = (): boolean => this.call.isOver || this.call.exchange.isHalfClosed === true;
+    this.call.caller.unary(kvMethods.txn, txn, onOutcome, isAbandoned);
   }
 
   /** The node was replaced or deleted. The lease of a node without a TTL is not its own. */

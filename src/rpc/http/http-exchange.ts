@@ -37,6 +37,8 @@ export interface HttpExchange {
   readonly version: 'HTTP/1.0' | 'HTTP/1.1' | 'HTTP/2.0';
   readonly host: string;
   readonly peer: Peer;
+  /** HTTP/1: the client has closed its side. It may still read, but one that has left looks the same. */
+  readonly isHalfClosed?: boolean;
   /** First value of a header (lower-case name), as latin1. */
   header(name: string): string | undefined;
   headerAll(name: string): readonly string[];

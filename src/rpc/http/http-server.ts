@@ -212,6 +212,7 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
 
   onEnd(): void {
     this.keeps = false;
+    if (this.current !== undefined) this.current.isHalfClosed = true;
     if (this.successor !== undefined) this.successor.onEnd();
     else if (this.current === undefined) this.close();
     else if (!this.hasAllOfRequest) this.connection.reset();

@@ -49,6 +49,7 @@ export class Http1Exchange implements HttpExchange {
   readonly query: string;
   readonly version: 'HTTP/1.0' | 'HTTP/1.1';
   readonly peer: Peer;
+  isHalfClosed = false;
   private readonly owner: ExchangeOwner;
   private readonly head: Http1Head;
 
