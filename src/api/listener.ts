@@ -65,7 +65,11 @@ export interface ListenerOptions extends ListenOptions {
   /** Calls that take longer are told of. */
   readonly slowCallMs: number;
   readonly accountsTraffic: boolean;
-  readonly budgets?: { readonly requestsBytesMax: number; readonly outputBytesMax: number };
+  readonly budgets?: {
+    readonly requestsBytesMax: number;
+    readonly outputBytesMax: number;
+    readonly largestReaderBytes?: number;
+  };
 }
 
 /** A port to be opened, and who answers there. */

@@ -12,6 +12,10 @@ test('unread responses leave memory for the process', () => {
     limits.map((mib) => memoryBudgets(mib * MIB).unreadResponsesBytes / MIB),
     [32, 64, 128, 256, 512, 1024],
   );
+  assert.deepEqual(
+    limits.map((mib) => memoryBudgets(mib * MIB).largestReaderBytes / MIB),
+    [32, 64, 64, 0, 0, 0],
+  );
 });
 
 for (const [name, mibs, shortfall] of [

@@ -33,6 +33,8 @@ export interface MemoryBudgets {
   /** Of all clients: requests without a response, and unread responses. */
   readonly heldRequestsBytes: number;
   readonly unreadResponsesBytes: number;
+  /** What the largest reader may have unread in addition. Most of a large range is not in memory. */
+  readonly largestReaderBytes: number;
 }
 
 export function memoryBudgets(memoryLimitBytes: number): MemoryBudgets {
@@ -51,6 +53,7 @@ export function memoryBudgets(memoryLimitBytes: number): MemoryBudgets {
     snapshotLeavesBytes: scaled(part(8, ABRIDGED_BYTES_MAX), 0),
     heldRequestsBytes: part(4, REQUESTS_HELD_BYTES_MAX),
     unreadResponsesBytes: Math.min(part(2, HTTP2_OUTPUT_BYTES_MAX), spareBytes),
+    largestReaderBytes: Math.max(0, part(2, HTTP2_OUTPUT_BYTES_MAX) - spareBytes),
   };
 }
 

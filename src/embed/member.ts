@@ -123,6 +123,7 @@ export class Member {
       budgets: {
         requestsBytesMax: options.heldRequestsBytes,
         outputBytesMax: options.unreadResponsesBytes,
+        largestReaderBytes: options.largestReaderBytes,
       },
       slowCallMs: options.warningCallMs,
       accountsTraffic: options.accountsTraffic,

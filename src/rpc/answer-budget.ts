@@ -31,6 +31,8 @@ export interface BudgetUser {
 export interface BudgetOptions {
   readonly timers: Timers;
   readonly bytesMax: number;
+  /** Added while one connection holds more than half of the budget, so that it does not block the others. */
+  readonly largestReaderBytes?: number | undefined;
   readonly users: () => Iterable<BudgetUser>;
   /** The budget of one tenant is also bound by its shares, and by the server's budget. */
   readonly bytes?: Share;
@@ -43,6 +45,7 @@ const SHARE = 100;
 export class AnswerBudget {
   private readonly options: BudgetOptions;
   private unsentBytes = 0;
+  private largest: BudgetUser | undefined;
   private makingCount = 0;
   /** First come, first served. */
   private readonly waiting = new Set<BudgetUser>();
@@ -54,7 +57,9 @@ export class AnswerBudget {
   }
 
   /** HOT: bench/micro/grpc. So many bytes more (or less) are unsent. */
-  count(bytes: number): void {
+  count(bytes: number, user?: BudgetUser): void {
+    if (user !== undefined && 2 * user.unsentBytes > this.options.bytesMax) this.largest ??= user;
+    else if (user === this.largest) this.largest = undefined;
     this.unsentBytes += bytes;
     const chargedBytes = this.options.bytes?.add(bytes) ?? bytes;
     this.options.parent?.count(chargedBytes);
@@ -63,7 +68,8 @@ export class AnswerBudget {
 
   /** HOT: bench/micro/grpc. */
   hasRoom(): boolean {
-    const { bytesMax, bytes, parent } = this.options;
+    const { largestReaderBytes = 0, bytes, parent } = this.options;
+    const bytesMax = this.options.bytesMax + (this.largest === undefined ? 0 : largestReaderBytes);
     return this.unsentBytes < bytesMax && bytes?.fits(0) !== false && parent?.hasRoom() !== false;
   }
 

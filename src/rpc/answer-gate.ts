@@ -87,7 +87,7 @@ export class AnswerGate implements OutputAccount, BudgetUser {
   count(bytes: number): void {
     this.unsentBytes += bytes;
     if (bytes < 0) this.sentBytes -= bytes;
-    this.budget?.count(bytes);
+    this.budget?.count(bytes, this);
     if (this.unsentBytes < this.wakeBelowBytes) this.arrange();
   }
 

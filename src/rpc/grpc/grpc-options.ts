@@ -22,6 +22,8 @@ export interface GrpcServerOptions {
   readonly receiveBytesMax: number;
   /** What may wait to be sent on all connections; HTTP2_OUTPUT_BYTES_MAX otherwise. */
   readonly outputBytesMax?: number;
+  /** See `BudgetOptions`. */
+  readonly largestReaderBytes?: number;
   /** What requests without an answer may take on all of them; REQUESTS_HELD_BYTES_MAX otherwise. */
   readonly requestsBytesMax?: number;
   /** Announced as SETTINGS_MAX_CONCURRENT_STREAMS (etcd: 4294967295). */

@@ -89,7 +89,12 @@ export class GrpcServer {
     const bytesMax = options.outputBytesMax ?? HTTP2_OUTPUT_BYTES_MAX;
     this.outputTotal = { bytes: 0, bytesMax };
     this.requests = { bytes: 0, bytesMax: options.requestsBytesMax ?? REQUESTS_HELD_BYTES_MAX };
-    this.answerBudget = new AnswerBudget({ timers, bytesMax, users: () => this.answerGates() });
+    this.answerBudget = new AnswerBudget({
+      timers,
+      bytesMax,
+      largestReaderBytes: options.largestReaderBytes,
+      users: () => this.answerGates(),
+    });
     this.httpBudget = new AnswerBudget({
       timers,
       bytesMax: bytesMax / 2,
