@@ -22,9 +22,9 @@ const quorum = (members = '1 2 3', { delayMs = 1, clusterId = CLUSTER_ID } = {})
   '/members': memberList(members, clusterId),
 });
 const NO_QUORUM = { ...quorum(), '/downgrade/enabled': { status: 500 } };
-const startingFor = (requests) => ({
+const startingFor = (requests, delayMs = 0) => ({
   ...quorum(),
-  '/downgrade/enabled': () => (requests-- > 0 ? { status: 503 } : { body: 'false' }),
+  '/downgrade/enabled': () => (requests-- > 0 ? { status: 503, delayMs } : { body: 'false' }),
 });
 
 function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false, announce }) {
@@ -52,6 +52,7 @@ test('the marker and the address decide before any peer does', () => {
     ['marked, one learner', { members: '1 2l', isMarked: true }, /^ignore .*earlier start/],
     ['marked copy', { isMarked: true, options: MOVED }, /^refuse .*earlier start/],
     ['marked, not a member', { members: '2 3', isMarked: true }, /^refuse .*earlier start/],
+    ['copy of a removed member', { options: MOVED, peers: { 2: quorum('2 3') } }, 'force'],
     ['copy of a running cluster', { options: MOVED, peers }, 'force'],
   ]);
 });
@@ -69,6 +70,7 @@ test('only a peer of this cluster that serves a linearizable read prevents the f
       ['after three elections', { 3: quorum('1 2 3', { delayMs: 3000 }) }, IGNORED],
       ['one is starting', { 3: startingFor(30) }, IGNORED],
       ['it starts for too long', { 3: startingFor(31) }, 'force'],
+      ['a proxy responds slowly', { 3: startingFor(3, 1000) }, 'force'],
       ['too late', { 3: quorum('1 2 3', { delayMs: 3001 }) }, 'force'],
       ['only its own address responds', { 1: quorum() }, 'force'],
       ['another cluster', { 2: quorum('1 2 3', { clusterId: 7n }) }, 'force'],

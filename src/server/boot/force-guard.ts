@@ -57,12 +57,12 @@ export function decideForce(
   const isInPlace = isAtStoredAddress(ports.member, stored);
   const remedy = `Remove the flag. Only if the other members are lost for good, delete ${marker} and start with the flag again`;
   const questions: Question[] = [];
-  const ignoreInPlace = (reason: string, ifCopy: ForceDecision): void => {
-    const located = locate(ports, forced.clusterId, stored, (place) => {
+  const ignoreInPlace = (reason: string, ifCopy: ForceDecision, urls = stored): void => {
+    const located = locate(ports, forced.clusterId, urls, (place) => {
       if (place === 'here') done({ kind: 'ignore', reason });
-      else if (place === 'elsewhere') done(ifCopy);
+      else if (place === 'elsewhere' || !isInPlace) done(ifCopy);
       else {
-        const doubt = `This process is not reachable at ${stored.join()}, so it may run on a copy; a copy needs its own --initial-advertise-peer-urls`;
+        const doubt = `This process is not reachable at ${urls.join()}, so it may run on a copy; a copy needs its own --initial-advertise-peer-urls`;
         done({ kind: 'refuse', reason: `${reason}. ${doubt}` });
       }
     });
@@ -76,13 +76,13 @@ export function decideForce(
     const reason = `--force-new-cluster is still set from an earlier start, and would remove the other members.${moved} ${remedy}`;
     if (isInPlace) ignoreInPlace(reason, { kind: 'refuse', reason });
     else done({ kind: 'refuse', reason });
-  } else if (!isInPlace) done({ kind: 'force' });
-  else {
+  } else {
     const search = findQuorum(ports, forced.clusterId, others, (running) => {
-      if (running === undefined) done({ kind: 'force' });
-      else if (running.some(({ id }) => id === localId)) {
+      const listed = running?.find(({ id }) => id === localId);
+      if (running === undefined || (listed === undefined && !isInPlace)) done({ kind: 'force' });
+      else if (listed !== undefined) {
         const reason = `--force-new-cluster is set, but the other members are running and have a quorum. Remove the flag. To continue without them, stop them, delete ${marker} and start with the flag again`;
-        ignoreInPlace(reason, { kind: 'force' });
+        ignoreInPlace(reason, { kind: 'force' }, listed.peerUrls);
       } else {
         const names = running.map(({ id, name }) => name || hex(id)).join(', ');
         const reason = `--force-new-cluster would split the cluster, which continues without this member on ${names}. Remove the flag, move ${paths.dataDir} aside and start with --join. If this member has the right data, stop the others first`;
@@ -106,7 +106,7 @@ function locate(
   done: (place: 'here' | 'elsewhere' | undefined) => void,
 ): Question | undefined {
   if (ports.announce === undefined) {
-    done('here');
+    done(isAtStoredAddress(ports.member, urls) ? 'here' : undefined);
     return undefined;
   }
   const text = `the member is starting (${ports.host.random.u32()})\n`;
@@ -167,6 +167,8 @@ function findQuorum(
   const cancel = (): void => {
     for (const question of questions) question.cancel();
   };
+  const { clock, timers } = ports.host;
+  const endUs = clock.monotonicUs() + asking.timeoutMs * 1000;
   let open = others.length;
   const answered = (members: readonly MemberRecord[] | undefined): void => {
     if (members === undefined && --open > 0) return;
@@ -181,17 +183,17 @@ function findQuorum(
           answered(cluster?.clusterId === clusterId ? cluster.members : undefined),
         ),
       );
-    const read = (waitedMs: number): number =>
+    const read = (): number =>
       questions.push(
         // The only linearizable read on the peer port of Go etcd.
         askMember(asking, { urls, path: '/downgrade/enabled' }, stateOf, (state) => {
           if (state === 'has quorum') list();
-          else if (state === 'starting' && waitedMs < asking.timeoutMs)
-            questions.push(ports.host.timers.after(RETRY_MS, () => read(waitedMs + RETRY_MS)));
+          else if (state === 'starting' && clock.monotonicUs() < endUs)
+            questions.push(timers.after(RETRY_MS, read));
           else answered(undefined);
         }),
       );
-    read(0);
+    read();
   }
   return { cancel };
 }

@@ -69,6 +69,8 @@ export function forceNewCluster(
     }),
   );
   const state = { ...hardState, commit: lastIndex + added.length };
+  if (added.length > 0)
+    log.warn('--force-new-cluster makes this the only member; remove the flag after this start');
   log.info('forcing restart member', {
     'cluster-id': hex(replay.clusterId),
     'local-member-id': hex(nodeId),

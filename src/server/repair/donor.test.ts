@@ -104,7 +104,10 @@ test('every operation needs the cluster ID, a quorum and the announcement of its
     const stage = operation === 'add' ? new Stage('bc', 'a') : new Stage();
     const serve = (fields) => stage.serve(operation, { ...ADDITION, ...fields });
     assert.equal(serve({ clusterId: '2' }), '503 cluster ID mismatch');
-    assert.match(serve({ token: 'other' }), /^503 .*does not announce this repair$/);
+    assert.match(
+      serve({ token: 'other' }),
+      /^503 .*does not announce this repair; .*member update \w+ /,
+    );
     stage.readError = Errors.timeout;
     assert.match(serve(), /^503 the other voters are not a working quorum/);
     stage.readError = undefined;

@@ -111,7 +111,10 @@ export class Donor {
     const asking = { log, askPeer, timeoutMs: requestTimeoutMs(options) / 2 };
     const question = askMember(asking, { urls, path: '/version' }, announces, (isAnnounced) => {
       if (isAnnounced && this.member.isRunning()) next();
-      else call.refuse(`the member at ${urls.join()} does not announce this repair`);
+      else
+        call.refuse(
+          `the member at ${urls.join()} does not announce this repair; if its peer URL has changed, run "etcdctl member update ${memberId} --peer-urls URL"`,
+        );
     });
     call.onClose(() => question.cancel());
   }

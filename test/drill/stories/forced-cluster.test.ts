@@ -131,3 +131,15 @@ story('a member that cannot reach itself refuses, and starts without the flag', 
   await stage.start([a], advertised);
   await assertWhole([a, b, c]);
 });
+
+for (const change of ['moved', 'mistyped'])
+  story(`a member with a ${change} peer URL is no copy if its quorum reaches it`, async (stage) => {
+    const [a, b, c] = await regrown(stage);
+    a.machine.remove('data/member/forced');
+    if (change === 'moved') {
+      a.address = 1;
+      await b.run(`etcdctl member update ${await b.idOf(a)} --peer-urls ${a.peerUrl}`);
+    } else a.flags += ' --initial-advertise-peer-urls=http://typo:2380';
+    await stage.start([a]);
+    await assertWhole([a, b, c]);
+  });
