@@ -54,8 +54,8 @@ export const BACKUP_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/server/backup/base-audit.ts',
-        find: 'this.record(subject, result, next)',
-        replace: "this.record(subject, { kind: 'verified' }, next)",
+        find: ': this.record(subject, result, next)',
+        replace: ": this.record(subject, { kind: 'verified' }, next)",
       },
     ],
     says: /^(retention removed a needed point|the restore of|the uploader does not report)/,
