@@ -26,6 +26,12 @@ export const EXCEPTIONS: readonly Signature[] = [
       'Go etcd and 0.4.0 force a new cluster at every start with the flag, and cannot be changed.',
   },
   {
+    name: 'other releases mix restored and unrestored members',
+    violation: /^rule 1, (diverged|hashes)/,
+    facts: [/^only other releases/, /^members of different histories/, /origin is restore$/],
+    reason: 'Go etcd and 0.4.0 do not compare their data after a restore, and cannot be changed.',
+  },
+  {
     name: 'the directory of a running member is moved',
     violation: /^rule (1, (split|diverged|hashes)|2, lost)/,
     facts: [/^moved the directory of a running member$/],
