@@ -133,3 +133,15 @@ story('the message of a refused start names its cause', async (stage) => {
   a.start('--listen-client-urls=https://127.0.0.1:2379');
   await a.refuses(/^failed to start: TLS key\/cert/);
 });
+
+story('doctor prints how to start a voter that was added and never started', async (stage) => {
+  const [a, b] = stage.hosts('ab');
+  await stage.bootstrap([a]);
+  await a.run(`etcdctl member add b --peer-urls ${b.peerUrl}`);
+  await stage.site.sleep(5000);
+  const { output } = await a.attempt('etcdctl doctor -w json');
+  const [command] = JSON.parse(output.split('\n')[0]).findings[0].commands;
+  assert.match(command, /^etcd FLAGS /);
+  await stage.start([b], /FLAGS (.*) {2}#/.exec(command)[1].replace('NAME', 'b'));
+  await a.run('etcdctl put key value');
+});

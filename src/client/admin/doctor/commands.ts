@@ -16,6 +16,21 @@ export function startCommand(member: MemberFacts): string {
   return onHostOf(member, 'systemctl start etcd');
 }
 
+/** For a member that was added but has no name yet. Without these flags it would form its own cluster. */
+export function firstStartCommand(
+  member: MemberFacts,
+  all: readonly MemberFacts[],
+): string | undefined {
+  if (member.name !== '' || !member.peerUrls?.length) return undefined;
+  const cluster = initialClusterOf(
+    all.map((one) => (one === member ? { ...one, name: 'NAME' } : one)),
+  );
+  return onHostOf(
+    member,
+    `etcd FLAGS --initial-cluster ${cluster} --initial-cluster-state existing`,
+  );
+}
+
 export function stopCommand(member: MemberFacts): string {
   return onHostOf(member, 'systemctl stop etcd');
 }
@@ -24,8 +39,7 @@ export function moveAsideCommand(member: MemberFacts): string {
   return onHostOf(member, `mv DATA_DIR DATA_DIR.${member.id}`);
 }
 
-/** The client URLs of these members, as one word. */
-/** A client uses TLS for all of its endpoints or for none. */
+/** The client URLs of these members, as one word. A client uses TLS for all of its endpoints or for none. */
 export function urlsOf(members: readonly MemberFacts[]): string {
   const all = members.flatMap(({ endpoint }) => endpoint ?? []);
   const hasTls = all.some((url) => url.startsWith('https:'));

@@ -1,6 +1,12 @@
 // The checks of `diagnose` that concern the members: quorum, lag, versions and certificates.
 
-import { JOIN_CREDENTIALS, servingVoters, startCommand, urlsOf } from './commands.js';
+import {
+  firstStartCommand,
+  JOIN_CREDENTIALS,
+  servingVoters,
+  startCommand,
+  urlsOf,
+} from './commands.js';
 import {
   type ClusterFacts,
   hasLeader as isLed,
@@ -20,19 +26,24 @@ const EXPIRY_CRITICAL_DAYS = 7;
 const STATUS = 'etcdctl endpoint status --cluster -w table';
 
 export function quorum({ members }: ClusterFacts): Observation[] {
-  const voters = members.filter(({ isLearner }) => !isLearner);
   const hasLeader = isLed(members);
-  return [margin(voters, hasLeader), ...members.flatMap((one) => contact(one, hasLeader))];
+  return [
+    margin(members, hasLeader),
+    ...members.flatMap((one) => contact(one, members, hasLeader)),
+  ];
 }
 
-function margin(voters: readonly MemberFacts[], hasLeader: boolean): Observation {
+function margin(members: readonly MemberFacts[], hasLeader: boolean): Observation {
+  const voters = members.filter(({ isLearner }) => !isLearner);
   const up = voters.filter(
     ({ isUp, status }) => isUp && !(hasLeader && status?.hasLeader === false),
   );
   const needed = Math.floor(voters.length / 2) + 1;
   const spare = up.length - needed;
   const count = `${up.length} of ${voters.length} voters up, ${needed} needed`;
-  const starts = voters.filter(({ isUp }) => !isUp).map(startCommand);
+  const starts = voters
+    .filter(({ isUp }) => !isUp)
+    .map((one) => firstStartCommand(one, members) ?? startCommand(one));
   if (!hasLeader && spare < 0) {
     return {
       severity: 'critical',
@@ -69,7 +80,11 @@ function margin(voters: readonly MemberFacts[], hasLeader: boolean): Observation
   };
 }
 
-function contact(facts: MemberFacts, hasLeader: boolean): Observation[] {
+function contact(
+  facts: MemberFacts,
+  all: readonly MemberFacts[],
+  hasLeader: boolean,
+): Observation[] {
   const { id: member, isUp, error, status } = facts;
   const warn = (text: string, fix: string, command: string): Observation[] => [
     {
@@ -82,6 +97,12 @@ function contact(facts: MemberFacts, hasLeader: boolean): Observation[] {
   ];
   if (!isUp) {
     const text = `is unreachable${error ? `: ${error}` : ''}`;
+    const firstStart = firstStartCommand(facts, all);
+    if (firstStart !== undefined) {
+      const fix =
+        'It was added, but has never joined. Start it; FLAGS set its NAME, URLs and data directory, and include no --join:';
+      return warn(text, fix, firstStart);
+    }
     // Silence does not show that its data is lost. A replacement needs a quorum.
     const replace = hasLeader
       ? ' If its log says that its data is damaged or of another history, or the data is lost, start it on an empty directory with --join and --join-replace instead.'
