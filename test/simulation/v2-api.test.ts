@@ -286,19 +286,29 @@ simulate('a lost write is not repeated after its client has left', 3, async ({ c
   assert.equal((await ask(entry.name, 'GET', '/k?quorum=true')).node.value.slice(0, 9), 'first');
 });
 
-simulate('nor after its client has closed its side, as curl does', 3, async ({ cluster, ask }) => {
-  const [leader, entry] = [cluster.leader(), cluster.follower()];
-  await ask(entry.name, 'PUT', '/k?value=first');
-  cluster.network.shape(entry.name, leader.name, { writeBytesMax: 1400 });
-  const head = `PUT /v2/keys/k?value=${'x'.repeat(2000)} HTTP/1.1\r\nHost: localhost\r\n\r\n`;
-  const address = { kind: 'tcp', host: entry.name, port: 2379 };
-  cluster.newHost('raw').network.connect(address, { timeoutMs: 1000 }, (_, connection) => {
-    connection.start({ onData() {}, onEnd() {}, onDrain() {}, onClose() {} });
-    connection.write([Buffer.from(head)]);
-    connection.end();
-  });
-  await cluster.sleep(200);
-  killProcess(cluster, leader);
-  await cluster.sleep(4000);
-  assert.equal((await ask(entry.name, 'GET', '/k?quorum=true')).node.value.slice(0, 9), 'first');
-});
+const LONG = 'x'.repeat(2000);
+for (const [line, body] of [
+  [`PUT /v2/keys/k?value=${LONG}`, ''],
+  ['POST /v3/kv/put', `{"key":"aw==","value":"${LONG}"}`],
+])
+  simulate(
+    `${line.slice(0, 11)} is not repeated after curl has closed its side`,
+    3,
+    async ({ cluster, ask }) => {
+      const [leader, entry] = [cluster.leader(), cluster.follower()];
+      const { node } = await ask(entry.name, 'PUT', '/k?value=first');
+      cluster.network.shape(entry.name, leader.name, { writeBytesMax: 1400 });
+      const head = `${line} HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${body.length}\r\n\r\n`;
+      const address = { kind: 'tcp', host: entry.name, port: 2379 };
+      cluster.newHost('raw').network.connect(address, { timeoutMs: 1000 }, (_, connection) => {
+        connection.start({ onData() {}, onEnd() {}, onDrain() {}, onClose() {} });
+        connection.write([Buffer.from(head + body)]);
+        connection.end();
+      });
+      await cluster.sleep(200);
+      killProcess(cluster, leader);
+      await cluster.sleep(4000);
+      const next = await ask(entry.name, 'PUT', '/k?value=second');
+      assert.equal(next.node.modifiedIndex, node.modifiedIndex + 1);
+    },
+  );

@@ -143,3 +143,20 @@ test('an empty marker is left if its text cannot be written', () => {
   recordForceFlag(world.disk, world.ports.log, PATHS, true);
   assert.deepEqual([world.read(MARKER), world.lines], ['', []]);
 });
+
+test('with other peer URLs in its flags, a member that its quorum reaches is never forced', () => {
+  for (const [isMarked, expected] of [
+    [false, 'ignore'],
+    [true, 'refuse'],
+  ]) {
+    const own = {};
+    const announce = (body) => Object.assign(own, { '/members': { status: 503, body } });
+    const { world } = start({ peers: { 1: own, 2: quorum() }, options: MOVED, isMarked, announce });
+    assert.equal(world.result().kind, expected);
+  }
+});
+
+test('a peer that is down is not awaited', () => {
+  const { world } = start({});
+  assert.deepEqual([world.result().kind, world.asked.length], ['force', 2]);
+});
