@@ -199,7 +199,8 @@ function memberDown({ world, random, actions, mark }: Situation): Commands {
 function oldDirectory({ world, random, actions, mark }: Situation): Commands {
   const moved = actions.filter(({ kind }) => kind === 'move-aside').map(({ host }) => host);
   // The others must remain a quorum, or the mistake itself would lose writes.
-  if (moved.length > 0 && world.voters.length < 3) return undefined;
+  const remaining = world.voters.filter(({ isOff }) => !isOff);
+  if (moved.length > 0 && remaining.length < 3) return undefined;
   const host = moved.length > 0 ? pick(random, moved) : actions[0].host;
   const putBack: Action[] = moved.length > 0 ? [{ kind: 'put-back', host, isSwap: true }] : [];
   return [...actions, sleep(host, 1), stop(host), ...putBack, mark(start(host))];
