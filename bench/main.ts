@@ -18,6 +18,7 @@ const SUITES: Readonly<Record<string, string>> = {
   upkeep: 'latency during compaction, defragmentation and snapshots',
   scale: 'large databases',
   churn: 'database size under constant rewriting',
+  reclaim: '--auto-reclaim under many times the quota in writes',
   replicas: 'read replicas',
   tenants: 'latency beside a noisy tenant',
   counters: 'increments of one key',

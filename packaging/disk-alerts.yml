@@ -1,4 +1,4 @@
-# Prometheus alert rules for the scrub and for --auto-repair.
+# Prometheus alert rules for the scrub, --auto-repair and --auto-reclaim.
 groups:
   - name: etcd-disk
     rules:
@@ -18,3 +18,11 @@ groups:
         annotations:
           summary: The etcd member {{ $labels.instance }} has replaced damaged files.
           description: Check its disk, then move member/damaged-* out of its data directory.
+      - alert: EtcdReclaimHindered
+        expr: etcd_server_reclaim_obstacle > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The etcd member {{ $labels.instance }} cannot free enough space ({{ $labels.reason }}).
+          description: Run etcdctl doctor for the remedy, before writes fail.

@@ -133,6 +133,7 @@ export interface MemberOptions extends MemoryBudgets {
   /** Defragment online when this share of the file, and this many bytes, are free; 0: never. */
   readonly autoDefragRatio: number;
   readonly autoDefragMinBytes: number;
+  readonly autoReclaim: boolean;
   readonly compactionBatchEntries: number;
   readonly compactionSleepMs: number;
   readonly watchProgressIntervalMs: number;
@@ -207,6 +208,7 @@ export const MEMBER_DEFAULTS = {
   corruptCheckMs: 0,
   compactHashCheckMs: 60_000,
   bootstrapDefragMebibytes: 0,
+  autoReclaim: false,
   autoDefragRatio: 0,
   autoDefragMinBytes: 67_108_864,
   compactionBatchEntries: 1000,

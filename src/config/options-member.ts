@@ -99,6 +99,13 @@ export const MEMBER_OPTIONS = optionRows([
     help: 'Raise alarms when backend size exceeds the given quota (0 means 2 GiB).',
   },
   {
+    name: 'auto-reclaim',
+    isExtension: true,
+    type: 'bool',
+    standard: String(MEMBER_DEFAULTS.autoReclaim),
+    help: 'Discard the oldest history and defragment as the database nears its quota, so that writes fail only if the current keys fill it.',
+  },
+  {
     name: 'auto-defrag-ratio',
     isExtension: true,
     type: 'ratio',

@@ -103,6 +103,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     bootstrapDefragMebibytes: read.integer('bootstrap-defrag-threshold-megabytes'),
     pageChecksums: read.boolean('page-checksums'),
     scrubIntervalMs: read.durationMs('scrub-interval'),
+    autoReclaim: read.boolean('auto-reclaim'),
     autoRepair: read.boolean('auto-repair'),
     autoDefragRatio: Number(read.text('auto-defrag-ratio')),
     autoDefragMinBytes: read.integer('auto-defrag-min-bytes'),

@@ -168,6 +168,8 @@ function warnOfExtremes(read: OptionReader, log: Logger): undefined {
     });
   }
   const quotaBytes = read.integer('quota-backend-bytes');
+  if (quotaBytes < 0 && read.boolean('auto-reclaim'))
+    log.warn('--auto-reclaim has no effect, because --quota-backend-bytes disables the quota');
   if (quotaBytes > QUOTA_BYTES_USUAL_MAX) {
     log.warn('quota exceeds the maximum value', {
       'quota-name': 'v3-applier',

@@ -30,6 +30,11 @@ export interface FlagOptions {
   /** Raise alarms when backend size exceeds the given quota (0 means 2 GiB). Default: `0`. */
   readonly quotaBackendBytes?: number;
   /**
+   * Discard the oldest history and defragment as the database nears its quota, so that writes fail
+   * only if the current keys fill it. Default: `false`.
+   */
+  readonly autoReclaim?: boolean;
+  /**
    * Defragment online when this share of the database file is free, such as 0.5 (0 disables it).
    * Default: `0`.
    */

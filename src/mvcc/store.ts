@@ -37,6 +37,7 @@ import { type CompactionHost, Compactions } from './compaction.js';
 import { DamagedRecord } from './damaged-record.js';
 import { DeleteKeysWork, DeleteWork } from './delete.js';
 import { type CompactionHash, type HashKvResult, HashWork } from './hash.js';
+import { HistoryScan, HistorySizes } from './history-sizes.js';
 import type { KeyIndex } from './index/key-index.js';
 import { KeyValueFields } from './key-value.js';
 import { type Pin, Pins } from './pins.js';
@@ -92,6 +93,9 @@ export class Store {
   /** Works that go on in later turns. */
   private readonly pending = new Set<Pending>();
   private readonly tails = new Set<RangeTail>();
+  private sizes: HistorySizes | undefined;
+  /** The history up to this revision is neither in `sizes` nor being scanned. */
+  private unsizedRevision: Revision | undefined;
   private isClosed = false;
   private successor: Store | undefined;
   private whenUnused: (() => void) | undefined;
@@ -187,6 +191,33 @@ export class Store {
   /** A compaction has yet to free its pages. */
   get isCompacting(): boolean {
     return this.compactions.isBusy;
+  }
+
+  /** A compaction waits for a reader of an older revision. */
+  get isCompactionPinned(): boolean {
+    return this.isCompacting && this.pins.isBlocked(this.compactRevision);
+  }
+
+  /** The first call starts the bookkeeping, and must not come during a write. */
+  historySizes(stepBytes: number): HistorySizes {
+    if (this.sizes === undefined) {
+      assert(this.writer === undefined, 'a write is counted whole');
+      this.sizes = new HistorySizes(stepBytes);
+      this.sizes.addLiveKeys(this.source.index);
+      this.unsizedRevision = this.currentRevision;
+    }
+    return this.sizes;
+  }
+
+  /** Starts to read the history that is older than `historySizes`, unless that has been done. */
+  completeHistorySizes(): void {
+    const { sizes, unsizedRevision: upTo } = this;
+    if (sizes === undefined || upTo === undefined) return;
+    this.unsizedRevision = undefined;
+    const after = Math.min(upTo, Math.max(0, this.compactRevision));
+    const older = new HistorySizes(sizes.stepBytes);
+    const scan = new HistoryScan(this.source, older, { after, upTo });
+    this.read(scan, after, () => sizes.completeWith(older));
   }
 
   /** Keeps what is readable at `revision` (not compacted yet) from the passes of compactions. */
@@ -506,7 +537,7 @@ export class Store {
 
   private beginWrite(): Writer {
     assert(this.writer === undefined && !this.isClosed, 'writes come one after the other');
-    const writer = new Writer(this.source, this.currentRevision);
+    const writer = new Writer(this.source, this.currentRevision, this.sizes);
     this.writer = writer;
     return writer;
   }

@@ -9,6 +9,7 @@
 import { assert } from '../base/assert.js';
 import type { LeaseId, Revision } from '../base/units.js';
 import type { Change } from './answers.js';
+import type { HistorySizes } from './history-sizes.js';
 import type { KeyId } from './index/key-index.js';
 import { encodeKeyValue, encodeTombstone } from './key-value.js';
 import type { StoreCalls } from './metrics.js';
@@ -27,8 +28,10 @@ export class Writer implements StoreCalls {
   putBytes = 0;
 
   private readonly source: RecordSource;
+  private readonly sizes: HistorySizes | undefined;
 
-  constructor(source: RecordSource, current: Revision) {
+  constructor(source: RecordSource, current: Revision, sizes?: HistorySizes) {
+    this.sizes = sizes;
     this.source = source;
     this.main = current + 1;
   }
@@ -59,6 +62,7 @@ export class Writer implements StoreCalls {
     const numbers = { created, main, version };
     const bytes = encodeKeyValue(key, numbers, value, lease, this.source.records);
     this.source.backend.putRevision(main, sub, false, bytes);
+    this.sizes?.add(main, bytes.length, version > 1 ? index.storedBytes(id, main) : 0, false);
     index.setStoredBytes(id, bytes.length);
     if (sub < CHANGES_ON_HEAP_MAX)
       this.changes.push({ key, tombstone: false, createRevision: created, version, bytes });
@@ -76,6 +80,7 @@ export class Writer implements StoreCalls {
     index.tombstone(id, this.main, sub);
     const bytes = encodeTombstone(key, this.source.records);
     this.source.backend.putRevision(this.main, sub, true, bytes);
+    this.sizes?.add(this.main, bytes.length, index.storedBytes(id, this.main), true);
     if (sub < CHANGES_ON_HEAP_MAX)
       this.changes.push({ key, tombstone: true, createRevision, version: 0, bytes });
     index.leased.set(id, 0n);

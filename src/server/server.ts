@@ -127,13 +127,15 @@ export class Server {
       log,
       localId: this.localId,
       quotaBytes: this.quotaBytes,
-      alarms: () => this.state.alarms,
-      isRemoved: (id) => this.state.membership.isRemoved(id),
+      options,
+      clock: host.clock,
+      state: () => this.state,
+      fitsQuota: (costBytes) => this.hasRoomFor(costBytes),
       write: (request, answer) => this.write(request, answer),
     });
-    const { dbPath } = booted.paths;
     this.housekeeping = new Housekeeping(this, {
-      dbPath,
+      paths: booted.paths,
+      propose: (request, answer, caller) => this.requests.proposals.submit(request, answer, caller),
       askPeer: ports.askPeer,
       walExtent: () => this.replication.walExtent(),
       renewLog: (onSegment) => this.replication.renewLog(onSegment),
@@ -196,6 +198,7 @@ export class Server {
     this.administration.completeJoin(() => {
       this.administration.peerUrls.refresh();
       this.isReady = true;
+      this.spaceAlarm.onReady();
       this.replica?.start();
       ready();
     });
@@ -216,6 +219,7 @@ export class Server {
   private stopNow(done: () => void): void {
     this.endWork('stopping');
     this.requests.stop();
+    this.housekeeping.reclaim?.pacer.stop();
     this.leases.stop();
     this.administration.stop();
     const close = (): void => {
@@ -249,7 +253,8 @@ export class Server {
 
   /** Proposes a checked request; `answer` comes once, with what its apply says or a refusal. */
   write(request: Proposal, answer: Answer, caller?: ProposalCaller): void {
-    if (this.phase === 'running') this.requests.proposals.submit(request, answer, caller);
+    const queue = this.housekeeping.reclaim?.pacer ?? this.requests.proposals;
+    if (this.phase === 'running') queue.submit(request, answer, caller);
     else answer(Errors.stopped);
   }
 
@@ -277,7 +282,13 @@ export class Server {
   /** Whether a request of this cost fits the space quota now. */
   hasRoomFor(costBytes: number): boolean {
     const sizeBytes = this.state.backend.sizeBytes();
-    return hasRoom({ costBytes, sizeBytes, quotaBytes: this.quotaBytes });
+    if (hasRoom({ costBytes, sizeBytes, quotaBytes: this.quotaBytes })) return true;
+    return this.housekeeping.reclaim?.willFit(costBytes) ?? false;
+  }
+
+  /** The size of the database file at which writes fail; undefined without a quota. */
+  fileBytesMax(): number | undefined {
+    return this.housekeeping.reclaim?.fileBytesMax() ?? this.quotaBytes;
   }
 
   /** Raises NOSPACE for this member through raft; `then` runs when that is applied or refused. */
@@ -464,7 +475,7 @@ export class Server {
       applyConfChange: (change) => this.replication.applyConfChange(change),
       ids: this.requests.ids,
       state: () => this.currentState,
-      quotaBytes: this.quotaBytes,
+      fitsQuota: (costBytes) => this.hasRoomFor(costBytes),
       bcryptCost: this.options.bcryptCost,
       isWaiting: (counter) => this.requests.proposals.onCommitted(counter),
       responseOf: (counter) => this.requests.proposals.responseOf(counter),
@@ -546,6 +557,7 @@ export class Server {
     this.currentState = state;
     this.adopt(state);
     this.requests.proposals.onSnapshot();
+    this.housekeeping.reclaim?.onSnapshot();
     this.watch.moveTo(state.store);
     state.auth.follow(before.auth);
     retireState(before, state);
@@ -609,6 +621,7 @@ export class Server {
     this.requests.reads.onApplied(index);
     this.leaseTime.onApplied(index);
     this.replication.onApplied(index);
+    this.housekeeping.checkPressure();
   }
 
   private tickLater(): void {
@@ -623,7 +636,8 @@ export class Server {
       this.counters.expire(nowUs);
       this.administration.peerUrls.tick(nowUs);
       this.leaseTime.expire(nowUs);
-      if (this.isLeader()) this.spaceAlarm.disarmRemoved();
+      this.housekeeping.checkPressure();
+      this.spaceAlarm.tick(this.isLeader());
     });
   }
 

@@ -11,6 +11,7 @@ import { simulateDisasters } from './suites/disaster-simulation.js';
 import { simulateFailover } from './suites/failover-simulation.js';
 import { simulateLeases } from './suites/lease-simulation.js';
 import { simulateMigration } from './suites/migration-simulation.js';
+import { simulateReclaim } from './suites/reclaim-simulation.js';
 import { simulateScaling } from './suites/scaling-simulation.js';
 import { simulateSessions } from './suites/session-simulation.js';
 import { simulateTenants } from './suites/tenant-simulation.js';
@@ -66,6 +67,7 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     run: simulateFailover,
   },
   '--damage': { about: 'damaged files and --auto-repair', run: simulateDamage },
+  '--reclaim': { about: '--auto-reclaim under bursts and restarts', run: simulateReclaim },
   '--tenants': { about: 'tenants and counters', run: simulateTenants },
   '--scaling': { about: 'joins, replacements and read replicas', run: simulateScaling },
   '--backup': { about: 'continuous backup and restore', run: simulateBackup },

@@ -53,6 +53,7 @@ export interface SimulationResult {
     | 'bytes'
     | 'sessions'
     | 'failover'
+    | 'reclaim'
     | 'damage'
     | 'tenants'
     | 'scaling'

@@ -5,6 +5,7 @@
 //   <data-dir>/member/wal/<seq>-<index>.wal      the log; or directly in --wal-dir
 //   <data-dir>/member/index/<id>.*               the index checkpoint; Go etcd never lists member/
 //   <data-dir>/member/checksums                  the checksums of the database's pages
+//   <data-dir>/member/retention                  the ages of revisions, for periodic compaction
 //
 // Looking (`inspectDataDir`) changes nothing; only when the start is known to go on is anything
 // made or cleaned (`prepareDataDir`). Directories are 0700. Each is proved writable by `.touch`.

@@ -219,6 +219,10 @@ class MemoryBackend implements Backend {
     return 0;
   }
 
+  pendingBytes(): number {
+    return 0;
+  }
+
   pendingPages(): number {
     return 0;
   }

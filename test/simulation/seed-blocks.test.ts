@@ -1,9 +1,10 @@
-// Blocks of seeds of the backup, disaster, scaling and tenant simulations. SEED sets the first one.
+// Blocks of seeds of the backup, disaster, reclaim, scaling and tenant simulations. SEED sets the first one.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulateBackup } from '../../src/sim/suites/backup-simulation.js';
 import { simulateDisasters } from '../../src/sim/suites/disaster-simulation.js';
+import { simulateReclaim } from '../../src/sim/suites/reclaim-simulation.js';
 import { simulateScaling } from '../../src/sim/suites/scaling-simulation.js';
 import { simulateTenants } from '../../src/sim/suites/tenant-simulation.js';
 import { SEED } from '../harness/run-settings.js';
@@ -35,4 +36,9 @@ test('seeds of the tenant simulation pass and repeat', async () => {
   for (const seed of [first + 2, first, first + 2]) results.push(await simulateTenants({ seed }));
   for (const { seed, failure } of results) assert.equal(failure, undefined, `seed ${seed}`);
   assert.equal(results.at(-1)?.traceHash, results[0].traceHash);
+});
+
+test('--auto-reclaim fails no write, keeps its floor and comes to rest', async () => {
+  for (let seed = first; seed < first + 3; seed++)
+    assert.equal((await simulateReclaim({ seed })).failure, undefined, `seed ${seed}`);
 });

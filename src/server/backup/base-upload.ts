@@ -7,7 +7,6 @@ import { BackupError, type StoreDone, type Upload } from '../../host/object-stor
 import { Envelope, FRAME_BYTES } from '../../storage/archive/envelope.js';
 import { type Base, baseName, type Point, type Predecessor } from '../../storage/archive/names.js';
 import type { RootPin } from '../../storage/backend/backend.js';
-import { effectiveQuotaBytes } from '../state/quota.js';
 import type { Ancestry } from './ancestry.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 
@@ -96,9 +95,9 @@ export class BaseUpload {
   /** Pinned pages cannot be reused, so a slow target could otherwise cause a NOSPACE alarm. */
   protectQuota(): void {
     const { backend } = this.member.state;
-    const quotaBytes = effectiveQuotaBytes(this.member.options.quotaBackendBytes);
-    if (this.pin === undefined || quotaBytes === undefined) return;
-    const pinnedBytes = backend.pendingPages() * this.pin.pageSizeBytes;
+    const quotaBytes = this.pin && this.member.fileBytesMax();
+    if (quotaBytes === undefined) return;
+    const pinnedBytes = backend.pendingBytes();
     // The quota counts the file, which grows early if its last free pages are scattered.
     const hasFewFree = backend.sizeBytes() - backend.sizeInUseBytes() < pinnedBytes;
     const usedBytes = hasFewFree ? backend.sizeBytes() : backend.sizeInUseBytes();

@@ -194,7 +194,7 @@ export class DatabaseCopy {
       slowMs: Number.POSITIVE_INFINITY,
       ids: new RequestIds(0n, 0),
       state: () => state,
-      quotaBytes: undefined,
+      fitsQuota: () => true,
       bcryptCost: this.member.bcryptCost,
       applyConfChange: () => fail('an archive has no configuration changes'),
       responseOf: () => undefined,

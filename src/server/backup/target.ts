@@ -26,6 +26,7 @@ export interface BackedUpMember {
   readonly lead: MemberId;
   readonly appliedIndex: number;
   isLeader(): boolean;
+  fileBytesMax(): number | undefined;
   whenLogged(run: () => void): void;
   read(answer: ReadAnswer): void;
   write(request: Proposal, answer: Answer): void;

@@ -26,6 +26,7 @@ class Fixture {
       {
         ...{ clock: time, timers: time, log: silentLogger },
         currentRevision: () => this.revision,
+        file: { load: () => [], save: () => undefined, close: () => undefined },
         isLeader: () => this.isLeader,
         compact: (revision, done) => {
           this.compactions.push([time.monotonicUs() / 1000 / MINUTE_MS, revision]);

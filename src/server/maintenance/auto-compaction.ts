@@ -5,6 +5,9 @@
 // noted. When the oldest one is as old as the period, it becomes the compact revision; then again
 // each period, or each hour. By count: every five minutes. Every member keeps notes, so that a new
 // leader goes on where the old one was. Source: etcd server/etcdserver/api/v3compactor.
+//
+// Unlike Go etcd, it keeps the notes across a restart, and does not wait for its timer when the
+// database nears the quota.
 
 import { type EtcdError, Errors } from '../../base/errors.js';
 import { AUTO_COMPACTION_REVISIONS_MS } from '../../base/limits.js';
@@ -12,34 +15,40 @@ import type { Logger } from '../../base/log.js';
 import type { Revision } from '../../base/units.js';
 import type { Clock, TimerHandle, Timers } from '../../host/host.js';
 import type { Retention } from '../../config/member-options.js';
+import { RevisionAges } from '../reclaim/revision-ages.js';
+import type { RetentionFile } from './retention-file.js';
 
 export interface AutoCompactionPorts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Logger;
   readonly currentRevision: () => Revision;
+  readonly file: Pick<RetentionFile, 'load' | 'save' | 'close'>;
   readonly isLeader: () => boolean;
   readonly compact: (revision: Revision, done: (refusal: EtcdError | undefined) => void) => void;
 }
 
 const HOUR_MS = 3_600_000;
 const TICKS = 10;
+const SAVED_NOTES = 100;
+/** The notes are saved whenever the uptime has grown by this share, which a restart then loses. */
+const SAVE_SHARE = 0.2;
+const SAVE_MS_MIN = 200;
+const SAVE_MS_MAX = 60_000;
 
 export class AutoCompaction {
   private readonly ports: AutoCompactionPorts;
   private readonly retention: Retention;
   private readonly tickMs: number;
   private timer: TimerHandle | undefined;
-  private isStopped = false;
+  private isProposing = false;
   /** Of the last compaction that was made, or was made before. */
   private lastRevision: Revision = 0;
 
   // By time.
-  /** Revisions of the past ticks; the first is as old as the period, when there are enough. */
-  private readonly notes: Revision[] = [];
-  private lastSuccessUs: number;
-  /** How long after the last success the next one comes; the first waits for a whole period. */
-  private intervalMs: number;
+  private readonly ages: RevisionAges;
+  private saveTimer: TimerHandle | undefined;
+  private lastSuccessUs = Number.NEGATIVE_INFINITY;
 
   constructor(ports: AutoCompactionPorts, retention: Retention) {
     this.ports = ports;
@@ -49,60 +58,77 @@ export class AutoCompaction {
       retention.kind === 'periodic'
         ? Math.min(periodMs, HOUR_MS) / TICKS
         : AUTO_COMPACTION_REVISIONS_MS;
-    this.intervalMs = periodMs;
-    this.lastSuccessUs = ports.clock.monotonicUs();
+    this.ages = new RevisionAges(ports.clock, periodMs + this.tickMs);
   }
 
   start(): void {
-    if (this.isStopped) return;
-    this.note();
-    this.timer = this.ports.timers.after(this.tickMs, () => this.tick());
+    const { retention, ports } = this;
+    if (retention.kind === 'periodic') {
+      const saved = ports.file.load().filter(({ revision }) => revision <= ports.currentRevision());
+      for (const age of saved) this.ages.note(age);
+      this.saveLater(retention.periodMs, 0);
+    }
+    this.tickLater();
   }
 
   stop(): void {
-    this.isStopped = true;
     this.timer?.cancel();
+    this.saveTimer?.cancel();
+    this.ports.file.close();
   }
 
-  private note(): void {
-    const { retention, notes } = this;
-    if (retention.kind !== 'periodic') return;
-    notes.push(this.ports.currentRevision());
-    if (notes.length > Math.floor(retention.periodMs / this.tickMs) + 1) notes.shift();
+  /** Discards what is older than the retention, whether or not the timer is due. */
+  compactNow(): void {
+    const { retention, ports } = this;
+    if (retention.kind === 'revision') this.compact(ports.currentRevision() - retention.revisions);
+    else this.compact(this.ages.revisionAt(retention.periodMs));
+  }
+
+  private tickLater(): void {
+    this.ages.note({ revision: this.ports.currentRevision(), ageMs: 0 });
+    this.timer = this.ports.timers.after(this.tickMs, () => {
+      this.tick();
+      this.tickLater();
+    });
+  }
+
+  private saveLater(periodMs: number, uptimeMs: number): void {
+    const delayMs = Math.min(SAVE_MS_MAX, Math.max(SAVE_MS_MIN, Math.ceil(SAVE_SHARE * uptimeMs)));
+    this.saveTimer = this.ports.timers.after(delayMs, () => {
+      this.ports.file.save(this.ages.list(periodMs / SAVED_NOTES));
+      // The next restart may come before the first tick.
+      if (uptimeMs < this.tickMs) this.tick();
+      this.saveLater(periodMs, uptimeMs + delayMs);
+    });
   }
 
   private tick(): void {
-    const revision = this.ports.isLeader() ? this.dueRevision() : undefined;
-    if (revision === undefined) this.start();
-    else this.compact(revision);
-  }
-
-  /** undefined: nothing is due. */
-  private dueRevision(): Revision | undefined {
-    const { retention, ports } = this;
+    const { retention, ports, ages } = this;
     if (retention.kind === 'revision') {
-      const revision = ports.currentRevision() - retention.revisions;
-      return revision > 0 && revision !== this.lastRevision ? revision : undefined;
+      this.compactNow();
+      return;
     }
-    const revision = this.notes[0] ?? 0;
+    const { periodMs } = retention;
     const sinceMs = (ports.clock.monotonicUs() - this.lastSuccessUs) / 1000;
-    if (sinceMs < this.intervalMs || revision === this.lastRevision) return undefined;
-    this.intervalMs = Math.min(retention.periodMs, HOUR_MS);
-    return revision;
+    if (sinceMs < Math.min(periodMs, HOUR_MS)) return;
+    this.compact(ages.revisionAt(periodMs + this.tickMs) ?? ages.revisionAt(periodMs));
   }
 
-  private compact(revision: Revision): void {
-    const { log, compact, clock } = this.ports;
+  private compact(revision: Revision = 0): void {
+    const { log, compact, clock, isLeader } = this.ports;
+    if (revision <= this.lastRevision || this.isProposing || !isLeader()) return;
+    this.isProposing = true;
+    const startUs = clock.monotonicUs();
     const name = `auto ${this.retention.kind} compaction`;
     const fields = { revision, ...this.retention };
     log.info(`starting ${name}`, fields);
     compact(revision, (refusal) => {
       if (refusal === undefined || refusal === Errors.compacted) {
         this.lastRevision = revision;
-        this.lastSuccessUs = clock.monotonicUs();
+        this.lastSuccessUs = startUs;
         log.info(`completed ${name}`, fields);
       } else log.warn(`failed ${name}`, { ...fields, error: refusal.message });
-      this.start();
+      this.isProposing = false;
     });
   }
 }

@@ -1,15 +1,11 @@
-// `--auto-defrag-ratio`: defragments this member's database when enough of it is free, and disarms
-// this member's NOSPACE alarm once the file is safely under the quota. It never compacts.
+// Defragments this member's database when enough of it is free (--auto-defrag-ratio), when
+// --auto-reclaim needs that, or when it would end a NOSPACE alarm. It never compacts.
 
-import { isEtcdError } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
-import { databaseSizes } from '../../base/quantities.js';
-import type { MemberId } from '../../base/units.js';
 import type { MemberOptions } from '../../config/member-options.js';
-import { DiskError, type Host, type TimerHandle } from '../../host/host.js';
-import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../wire/gen/etcdserverpb.js';
-import { RequestKind } from '../../wire/internal-raft-request.js';
-import type { Answer } from '../state/applied.js';
+import type { Host, TimerHandle } from '../../host/host.js';
+import { AlarmType } from '../../wire/gen/etcdserverpb.js';
+import type { AutoReclaim } from '../reclaim/auto-reclaim.js';
 import { effectiveQuotaBytes } from '../state/quota.js';
 import type { State } from '../state/state.js';
 import type { Defragmentations } from './defragment.js';
@@ -31,9 +27,7 @@ interface DefragmentedMember {
   readonly host: Host;
   readonly log: Logger;
   readonly options: MemberOptions;
-  readonly localId: MemberId;
   readonly state: State;
-  write(request: { readonly kind: number; readonly bytes: Uint8Array }, answer: Answer): void;
 }
 
 export class AutoDefrag {
@@ -45,9 +39,16 @@ export class AutoDefrag {
   private restUntilMs = 0;
   private retryAtMs = 0;
   private postponedChecks = 0;
-  private isDisarming = false;
+  private readonly reclaim: AutoReclaim | undefined;
+  private disk = { hasSpace: true, untilMs: 0 };
 
-  constructor(member: DefragmentedMember, defragmentations: Defragmentations, dbPath: string) {
+  constructor(
+    member: DefragmentedMember,
+    defragmentations: Defragmentations,
+    dbPath: string,
+    reclaim?: AutoReclaim,
+  ) {
+    this.reclaim = reclaim;
     this.member = member;
     this.defragmentations = defragmentations;
     this.dbPath = dbPath;
@@ -58,10 +59,10 @@ export class AutoDefrag {
   start(): void {
     this.timer = this.member.host.timers.after(CHECK_MS, () => {
       this.start();
-      this.disarmIfSafe();
       if (this.defragmentations.isRunning || !this.isDue()) this.postponedChecks = 0;
       else if (
         !this.member.state.store.isCompacting ||
+        (this.reclaim?.defragmentationNeed() ?? 'none') !== 'none' ||
         ++this.postponedChecks > COMPACTION_WAIT_CHECKS
       ) {
         this.run();
@@ -74,18 +75,30 @@ export class AutoDefrag {
     this.timer = undefined;
   }
 
+  /** Whether the disk could take a defragmentation, at most a second ago. */
+  hasDiskSpace(): boolean {
+    const nowMs = this.nowMs();
+    if (nowMs >= this.disk.untilMs)
+      this.disk = { hasSpace: this.diskSpaceError() === undefined, untilMs: nowMs + CHECK_MS };
+    return this.disk.hasSpace;
+  }
+
   private nowMs(): number {
     return this.member.host.clock.monotonicUs() / 1000;
   }
 
   private isDue(): boolean {
-    if (this.nowMs() < this.retryAtMs) return false;
-    return this.wouldEndAlarm() || (this.nowMs() >= this.restUntilMs && this.isFragmented());
+    const nowMs = this.nowMs();
+    if (nowMs < this.retryAtMs) return false;
+    const need = this.reclaim?.defragmentationNeed();
+    if (need === 'urgent' || this.wouldEndAlarm()) return true;
+    return nowMs >= this.restUntilMs && (need === 'useful' || this.isFragmented());
   }
 
   private isFragmented(): boolean {
     const { backend } = this.member.state;
     const { autoDefragRatio, autoDefragMinBytes } = this.member.options;
+    if (autoDefragRatio === 0) return false;
     const freeBytes = backend.sizeBytes() - backend.sizeInUseBytes();
     return freeBytes >= Math.max(autoDefragMinBytes, autoDefragRatio * backend.sizeBytes());
   }
@@ -104,7 +117,7 @@ export class AutoDefrag {
       const nowMs = this.nowMs();
       this.restUntilMs = nowMs + Math.max(REST_MS_MIN, REST_FACTOR * (nowMs - startMs));
       if (error !== undefined || this.wouldEndAlarm()) this.retryAtMs = nowMs + RETRY_MS;
-      if (error === undefined) this.disarmIfSafe();
+      if (error === undefined) this.reclaim?.onDefragmented();
       else
         this.member.log.warn('automatic defragmentation failed; retrying in a minute', { error });
     };
@@ -118,32 +131,12 @@ export class AutoDefrag {
 
   private diskSpaceError(): string | undefined {
     const { host, options, state } = this.member;
-    const copyBytes = Math.ceil(DISK_FACTOR * state.backend.sizeInUseBytes());
+    const usedBytes = state.backend.sizeInUseBytes() - state.backend.pendingBytes();
+    // A copy in progress has taken its space already.
+    const copyBytes = this.defragmentations.isRunning ? 0 : Math.ceil(DISK_FACTOR * usedBytes);
     const neededBytes = copyBytes + DISK_WAL_SEGMENTS * options.walSegmentBytes;
-    try {
-      const freeBytes = host.disk.freeBytes(this.dbPath);
-      if (freeBytes >= neededBytes) return undefined;
-      return `not enough disk space: ${neededBytes} bytes are needed, ${freeBytes} are free`;
-    } catch (error) {
-      if (error instanceof DiskError) return error.message;
-      throw error;
-    }
-  }
-
-  private disarmIfSafe(): void {
-    const { state, log, localId: memberId } = this.member;
-    const { alarms, backend } = state;
-    if (this.isDisarming || !alarms.has(memberId, AlarmType.nospace)) return;
-    if (backend.sizeBytes() > this.safeBytes) return;
-    this.isDisarming = true;
-    const sizes = databaseSizes(backend.sizeBytes(), backend.sizeInUseBytes());
-    const request = { action: AlarmAction.deactivate, memberId, alarm: AlarmType.nospace };
-    this.member.write(
-      { kind: RequestKind.alarm, bytes: encodeAlarmRequest(request) },
-      (outcome) => {
-        this.isDisarming = false;
-        if (!isEtcdError(outcome)) log.info("disarmed this member's NOSPACE alarm", sizes);
-      },
-    );
+    const freeBytes = host.disk.freeBytes(this.dbPath);
+    if (freeBytes >= neededBytes) return undefined;
+    return `not enough disk space: ${neededBytes} bytes are needed, ${freeBytes} are free`;
   }
 }

@@ -24,6 +24,11 @@ import type { MemberMetrics } from '../metrics/metrics.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { State } from '../state/state.js';
 import { AutoDefrag } from './auto-defrag.js';
+import type { DataDirPaths } from '../../storage/datadir.js';
+import { AutoReclaim, type AutoReclaimPorts } from '../reclaim/auto-reclaim.js';
+import { effectiveQuotaBytes } from '../state/quota.js';
+import { QuotaPressure } from './quota-pressure.js';
+import { RetentionFile } from './retention-file.js';
 import { Scrub, type ScrubPorts } from './scrub.js';
 
 /** The server, as far as this needs it. */
@@ -41,7 +46,8 @@ export interface KeptMember {
 }
 
 interface HousekeepingPorts extends Pick<ScrubPorts, 'walExtent'> {
-  readonly dbPath: string;
+  readonly paths: DataDirPaths;
+  readonly propose: AutoReclaimPorts['propose'];
   readonly askPeer: AskPeer;
   /** Begins a new WAL segment, and takes a snapshot once an entry in it is applied. */
   readonly renewLog: (onSegment: () => void) => void;
@@ -50,12 +56,18 @@ interface HousekeepingPorts extends Pick<ScrubPorts, 'walExtent'> {
 export class Housekeeping {
   readonly defragmentations: Defragmentations;
   readonly corruption: CorruptionChecks;
+  readonly reclaim: AutoReclaim | undefined;
+  private readonly pressure: QuotaPressure | undefined;
   private readonly member: KeptMember;
   private readonly compaction: AutoCompaction | undefined;
   private readonly autoDefrag: AutoDefrag | undefined;
   private readonly scrub: Scrub;
 
-  constructor(member: KeptMember, { dbPath, askPeer, walExtent, renewLog }: HousekeepingPorts) {
+  constructor(
+    member: KeptMember,
+    { paths, propose, askPeer, walExtent, renewLog }: HousekeepingPorts,
+  ) {
+    const { dbPath, memberDir } = paths;
     const { host, log, metrics, options, localId, clusterId } = member;
     const { clock, timers } = host;
     this.member = member;
@@ -73,8 +85,11 @@ export class Housekeeping {
       intervalMs: options.pageChecksums ? options.scrubIntervalMs : 0,
       replaceWal: () => renewLog(() => this.proposeNothing()),
     });
-    if (options.autoDefragRatio > 0) {
-      this.autoDefrag = new AutoDefrag(member, this.defragmentations, dbPath);
+    const quotaBytes = effectiveQuotaBytes(options.quotaBackendBytes);
+    if (options.autoReclaim && quotaBytes !== undefined)
+      this.reclaim = this.makeReclaim(quotaBytes, propose);
+    if (options.autoDefragRatio > 0 || this.reclaim !== undefined) {
+      this.autoDefrag = new AutoDefrag(member, this.defragmentations, dbPath, this.reclaim);
     }
     const isLeader = (): boolean => member.isLeader();
     const gates = options.featureGates;
@@ -92,13 +107,16 @@ export class Housekeeping {
     const currentRevision = (): Revision => member.state.store.currentRevision;
     const compact = (revision: Revision, done: (refusal: EtcdError | undefined) => void): void =>
       this.compact(revision, done);
-    const ports = { clock, timers, log, currentRevision, isLeader, compact };
+    const file = new RetentionFile({ disk: host.disk, log, memberDir, localId });
+    const ports = { clock, timers, log, file, currentRevision, isLeader, compact };
+    if (quotaBytes !== undefined) this.pressure = new QuotaPressure(clock, quotaBytes);
     this.compaction = new AutoCompaction(ports, retention);
   }
 
   start(): void {
     this.corruption.start();
     this.compaction?.start();
+    this.reclaim?.start();
     this.autoDefrag?.start();
     this.scrub.start();
   }
@@ -106,8 +124,30 @@ export class Housekeeping {
   stop(): void {
     this.corruption.stop();
     this.compaction?.stop();
+    this.reclaim?.stop();
     this.autoDefrag?.stop();
     this.scrub.stop();
+  }
+
+  /** Applies the configured retention early. Call it after applied entries, and with each tick. */
+  checkPressure(): void {
+    if (this.pressure?.isCompactionDue(this.member.state)) this.compaction?.compactNow();
+  }
+
+  private makeReclaim(quotaBytes: number, propose: AutoReclaimPorts['propose']): AutoReclaim {
+    const { member } = this;
+    return new AutoReclaim({
+      host: member.host,
+      log: member.log,
+      metrics: member.metrics.server,
+      quotaBytes,
+      propose,
+      state: () => member.state,
+      isLeader: () => member.isLeader(),
+      compact: (revision, done) => this.compact(revision, done),
+      isDefragmenting: () => this.defragmentations.isRunning,
+      hasDiskSpace: () => this.autoDefrag?.hasDiskSpace() === true,
+    });
   }
 
   /** Listing the alarms is an entry without an effect. If it is lost, the next scrub proposes another. */

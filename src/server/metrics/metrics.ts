@@ -138,6 +138,16 @@ function memberMetrics(registry: Registry) {
       'etcd_server_snapshot_apply_in_progress_total',
       '1 if the server is applying the incoming snapshot. 0 if none.',
     ),
+    reclaimActions: registry.counters(
+      'etcd_server_reclaim_actions_total',
+      'Actions of --auto-reclaim: compaction, defragmentation or write-delay.',
+      ['action'],
+    ),
+    reclaimObstacle: registry.gauges(
+      'etcd_server_reclaim_obstacle',
+      '1 if live-data, pinned, disk-full or write-rate has hindered --auto-reclaim in the last 30 s.',
+      ['reason'],
+    ),
     promotions: registry.counter(
       'etcd_server_learner_promote_successes',
       'The total number of successful learner promotions while this member is leader.',

@@ -19,12 +19,12 @@ import type {
 } from '../../wire/gen/etcdserverpb.js';
 import { deleteRefusal, putRefusal, txnRefusal } from './access.js';
 import type { Outcome } from './applied.js';
-import { hasRoom, putCostBytes, txnCostBytes } from './quota.js';
+import { putCostBytes, txnCostBytes } from './quota.js';
 import type { State } from './state.js';
 
 export interface KvApplier {
   readonly state: State;
-  readonly quotaBytes: number | undefined;
+  readonly fitsQuota: (costBytes: number) => boolean;
   /** Who has asked for what is applied now; for the checks of access.ts. */
   author: Identity | undefined;
 }
@@ -124,8 +124,7 @@ export function closedBy(
 
 /** Judged by the file as it is before the write. */
 export function roomFor(applier: KvApplier, costBytes: number): boolean {
-  const sizeBytes = applier.state.backend.sizeBytes();
-  return hasRoom({ costBytes, sizeBytes, quotaBytes: applier.quotaBytes });
+  return applier.fitsQuota(costBytes);
 }
 
 /** A write that had no room was done all the same; only its answer says so. */

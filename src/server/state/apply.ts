@@ -70,7 +70,7 @@ export interface ApplyLoopPorts {
   readonly ids: RequestIds;
   /** The state of now: a received snapshot replaces it. */
   readonly state: () => State;
-  readonly quotaBytes: number | undefined;
+  readonly fitsQuota: KvApplier['fitsQuota'];
   readonly bcryptCost: number;
   /** Called before each request of this member is applied. */
   readonly isWaiting: (counter: number) => boolean;
@@ -131,7 +131,7 @@ export class ApplyLoop {
       get state() {
         return ports.state();
       },
-      quotaBytes: ports.quotaBytes,
+      fitsQuota: ports.fitsQuota,
       author: undefined,
     };
     this.lastIndex = 0;

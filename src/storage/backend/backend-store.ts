@@ -640,6 +640,10 @@ export class Store implements Backend {
     return this.files.pinCount();
   }
 
+  pendingBytes(): number {
+    return this.pendingPages() * this.files.database.pageSizeBytes;
+  }
+
   pendingPages(): number {
     return this.files.database.freelist.pendingPages();
   }

@@ -240,6 +240,7 @@ export interface Backend {
   /** Pins open now (etcd: open read transactions), and pages that wait for them or for a commit. */
   pinCount(): number;
   pendingPages(): number;
+  pendingBytes(): number;
 
   /**
    * Seals, waits until all is durable, releases the lock. No other call after it. While something

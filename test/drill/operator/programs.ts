@@ -30,7 +30,10 @@ export function launch(world: World, invocation: Invocation): Process {
     asServiceUser && 'as the service user',
     fault && `${fault.effect} at ${fault.call} number ${fault.nth}`,
   ].filter(Boolean);
-  const line = [program, ...args.map(shellWord)].join(' ');
+  const line = [
+    program,
+    ...args.map((word) => (word.length > 1000 ? 'LARGE_VALUE' : shellWord(word))),
+  ].join(' ');
   world.record(machine, remarks.length > 0 ? `${line}  # ${remarks.join(', ')}` : line);
   return machine.start(program, args, { release, asServiceUser, ...(fault && { fault }) });
 }
@@ -38,6 +41,8 @@ export function launch(world: World, invocation: Invocation): Process {
 function releaseOf({ options }: World, { program, args, release }: Invocation): Release {
   if (release !== undefined && release !== 'current') return release;
   if (program === 'etcdctl') return 'current';
+  if (options.reference !== undefined && args.includes('--auto-reclaim'))
+    throw new NotPortable('--auto-reclaim');
   if (options.reference === 'go') {
     const missing =
       program === 'etcd'

@@ -28,6 +28,7 @@ const TABLE = {
   'backup-restore': { commands: restore.restoreBackup },
   'force-new-cluster': { commands: restore.forceNewCluster },
   defragment: { commands: configuration.defragment },
+  'auto-reclaim': { commands: configuration.enableReclaim },
   repair: { commands: damage.repair },
   'accept-damage': { commands: damage.acceptDamage },
   salvage: { commands: damage.salvageMember },

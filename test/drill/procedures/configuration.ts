@@ -20,11 +20,14 @@ const FLAG_CHANGES: readonly Flags[] = [
   { 'quota-backend-bytes': '100000000' },
   { 'snapshot-count': '5', 'snapshot-catchup-entries': '2' },
   { 'auto-compaction-mode': 'revision', 'auto-compaction-retention': '10' },
+  { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '20s' },
   { 'max-learners': '4' },
   { 'feature-gates': 'InitialCorruptCheck=true' },
   { 'corrupt-check-time': '5s' },
   { 'initial-cluster-token': 'renamed' },
 ];
+
+const NO_RECLAIM = without('auto-reclaim', 'quota-backend-bytes');
 
 export function restartMembers(world: World, random: Prng): Commands {
   const hosts = shuffled(random, world.roster);
@@ -37,6 +40,18 @@ export function restartMembers(world: World, random: Prng): Commands {
 export function changeFlag(world: World, random: Prng): Commands {
   const edit = pick(random, FLAG_CHANGES);
   return shuffled(random, world.roster).flatMap((host) => restart(host, { edit, isRollout: true }));
+}
+
+/** Clients then write twice the quota. */
+export function enableReclaim(world: World, random: Prng): Commands {
+  const { roster, voters } = world;
+  if (roster.some(({ release }) => release !== 'current')) return undefined;
+  const edit = { 'auto-reclaim': true, 'quota-backend-bytes': '1000000' } as const;
+  const put = ['put', 'large', 'x'.repeat(100_000)];
+  return [
+    ...shuffled(random, roster).flatMap((host) => restart(host, { edit, isRollout: true })),
+    ...Array.from({ length: 20 }, () => etcdctl(pick(random, voters), put)),
+  ];
 }
 
 export function defragment(world: World, random: Prng): Commands {
@@ -68,11 +83,13 @@ export function upgrade(world: World, random: Prng): Commands {
 export function rollBack(world: World, random: Prng): Commands {
   const newer = shuffled(random, world.roster).filter(({ release }) => release === 'current');
   if (newer.length === 0) return undefined;
-  return newer.flatMap((host) => restart(host, { release: '0.4.0', isRollout: true }));
+  return newer.flatMap((host) =>
+    restart(host, { release: '0.4.0', edit: NO_RECLAIM, isRollout: true }),
+  );
 }
 
 export function switchToGo(world: World, random: Prng): Commands {
-  const edit = { ...NO_JOIN_FLAGS, ...without('backup-url', 'auto-repair') };
+  const edit = { ...NO_JOIN_FLAGS, ...NO_RECLAIM, ...without('backup-url', 'auto-repair') };
   return shuffled(random, world.voters).flatMap((host) => [
     stop(host),
     { kind: 'delete', host, path: `${host.dataDir}/member/index` },

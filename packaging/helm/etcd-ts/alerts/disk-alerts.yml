@@ -1,5 +1,5 @@
 # Generated from packaging/disk-alerts.yml by `npm run gen`. Do not edit.
-# Prometheus alert rules for the scrub and for --auto-repair.
+# Prometheus alert rules for the scrub, --auto-repair and --auto-reclaim.
 groups:
   - name: etcd-disk
     rules:
@@ -19,3 +19,11 @@ groups:
         annotations:
           summary: The etcd member {{ $labels.instance }} has replaced damaged files.
           description: Check its disk, then move member/damaged-* out of its data directory.
+      - alert: EtcdReclaimHindered
+        expr: etcd_server_reclaim_obstacle > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The etcd member {{ $labels.instance }} cannot free enough space ({{ $labels.reason }}).
+          description: Run etcdctl doctor for the remedy, before writes fail.

@@ -98,6 +98,9 @@ spec:
         {{- with $values.autoCompactionRetention }}
         - {{ printf "--auto-compaction-retention=%s" . | quote }}
         {{- end }}
+        {{- if $values.autoReclaim }}
+        - --auto-reclaim
+        {{- end }}
         {{- if $values.autoRepair }}
         - --auto-repair
         {{- end }}

@@ -215,3 +215,24 @@ test('a name cannot add a command to a line', async () => {
   assert.match(commands, /^systemctl stop etcd {2}# on member c$/m);
   assert.doesNotMatch(commands.replace(/'[^']*'/g, ''), /reboot/);
 });
+
+test('a nearly full member is advised --auto-reclaim, and one that has it reports only obstacles', async () => {
+  const status = { dbBytes: 9e8, dbInUseBytes: 9e8 };
+  assert.match((await findingsOf([{ status }])).space.fix, /--auto-reclaim/);
+  assert.doesNotMatch((await findingsOf([{ status, isEtcdTs: false }])).space.fix, /reclaim/);
+  const alarms = [{ memberId: 'a', type: 'NOSPACE' }];
+  assert.match(
+    (await findingsOf([{ status: { ...status, alarms } }])).alarms.fix,
+    /--auto-reclaim/,
+  );
+  const text = (value) =>
+    'etcd_server_reclaim_actions_total{action="compaction"} 0\n' +
+    `etcd_server_reclaim_obstacle{reason="disk-full"} ${value}\n` +
+    'etcd_debugging_mvcc_current_revision 900000\n';
+  const calm = await findingsOf([{ status, text: text(0) }]);
+  assert.deepEqual([calm.space.severity, calm.compaction.severity], ['ok', 'ok']);
+  assert.match(
+    (await findingsOf([{ status, text: text(1) }])).space.message,
+    /the disk has no space/,
+  );
+});

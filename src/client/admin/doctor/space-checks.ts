@@ -4,6 +4,7 @@
 // that another member already has, then compaction, and otherwise a higher quota.
 
 import { sizeText } from '../../../base/quantities.js';
+import { RECLAIM_OBSTACLES } from '../../../base/reclaim-obstacles.js';
 import {
   defragCommands,
   disarmCommand,
@@ -59,7 +60,13 @@ export function noSpaceAlarm(facts: ClusterFacts): Observation[] {
     unknown.length > 0
       ? `The size of ${namesOf(unknown)} is unknown; if the alarm returns, run doctor again. `
       : '';
-  return [{ ...alarm, fix: `${caveat}${fix}`, commands: [...commands, disarmCommand(members)] }];
+  return [
+    {
+      ...alarm,
+      fix: `${caveat}${prevention(members)}${fix}`,
+      commands: [...commands, disarmCommand(members)],
+    },
+  ];
 }
 
 export function space(facts: ClusterFacts): Observation[] {
@@ -67,6 +74,7 @@ export function space(facts: ClusterFacts): Observation[] {
   const hasAlarm = alarmedIds(members, 'NOSPACE').length > 0;
   const problems = members.flatMap((one): Observation[] => {
     if (one.status === undefined) return [];
+    if (reclaims(one)) return reclaimObstacles(one);
     const { dbBytes, dbInUseBytes, quotaBytes } = one.status;
     const share = quotaBytes > 0 ? dbBytes / quotaBytes : 0;
     const freeBytes = dbBytes - dbInUseBytes;
@@ -75,6 +83,8 @@ export function space(facts: ClusterFacts): Observation[] {
     let advice: Advice = { fix: shrinkText([one]), commands: defragCommands(one) };
     if (hasAlarm) advice = { fix: 'Follow the alarms finding.' };
     else if (isFull(one)) advice = raiseQuota(members);
+    if (!hasAlarm && share >= QUOTA_WARNING)
+      advice = { ...advice, fix: prevention([one]) + advice.fix };
     return [
       {
         severity: share >= QUOTA_CRITICAL ? 'critical' : 'warning',
@@ -86,6 +96,28 @@ export function space(facts: ClusterFacts): Observation[] {
   });
   const largest = Math.max(...members.map(({ status }) => status?.dbBytes ?? 0));
   return orPassed(problems, `The largest database file is ${sizeText(largest)}.`);
+}
+
+/** Such a member keeps its file near the quota on purpose. */
+export function reclaims({ metrics }: MemberFacts): boolean {
+  return metrics?.value('etcd_server_reclaim_actions_total') !== undefined;
+}
+
+function reclaimObstacles(one: MemberFacts): Observation[] {
+  const present = one.metrics?.active('etcd_server_reclaim_obstacle') ?? [];
+  return Object.entries(RECLAIM_OBSTACLES)
+    .filter(([name]) => present.some(({ reason }) => reason === name))
+    .map(([, { cause, remedy }]) => ({
+      severity: 'warning',
+      member: one.id,
+      message: `--auto-reclaim cannot free enough space on ${labelOf(one)}: ${cause}.`,
+      fix: remedy,
+    }));
+}
+
+function prevention(members: readonly MemberFacts[]): string {
+  const lacksFlag = members.some((one) => one.isEtcdTs && one.metrics && !reclaims(one));
+  return lacksFlag ? 'With --auto-reclaim, history and free pages cannot fill the quota. ' : '';
 }
 
 export function compactCommand(members: readonly MemberFacts[]): string {

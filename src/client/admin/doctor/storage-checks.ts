@@ -4,7 +4,7 @@ import { corruptAlarm } from './consistency-checks.js';
 import { consistencyOf } from './consistency.js';
 import { onHostOf } from './commands.js';
 import { type ClusterFacts, hasLeader, type MemberFacts, type Observation } from './facts.js';
-import { compactCommand, noSpaceAlarm } from './space-checks.js';
+import { compactCommand, noSpaceAlarm, reclaims } from './space-checks.js';
 import { labelOf, NO_METRICS, notChecked, orPassed, secondsText } from './wording.js';
 
 const HISTORY_REVISIONS = 10_000;
@@ -35,7 +35,8 @@ export function compaction(facts: ClusterFacts): Observation[] {
   const isOverdue = sinceSeconds > 0 && nowMs / 1000 - sinceSeconds > COMPACTION_AGE_SECONDS;
   const isLong = revisions > HISTORY_REVISIONS + highest('keys_total');
   const message = `Revisions of history: ${revisions}.`;
-  if (!isLong || (compacted > 0 && !isOverdue)) return [{ severity: 'ok', message }];
+  if (!isLong || members.some(reclaims) || (compacted > 0 && !isOverdue))
+    return [{ severity: 'ok', message }];
   // The history may be needed to repair an incident, and the NOSPACE advice has its own compaction.
   const isCalm =
     hasLeader(members) &&

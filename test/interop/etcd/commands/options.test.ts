@@ -141,7 +141,13 @@ test('mistakes are told as the real etcd tells them', options, async () => {
   const shared = OPTIONS.filter(
     (option) =>
       !['certs-dir', 'advertise-address'].includes(option.name) &&
-      !['auto-repair', 'page-checksums', 'restore-check', 'scrub-interval'].includes(option.name) &&
+      ![
+        'auto-reclaim',
+        'auto-repair',
+        'page-checksums',
+        'restore-check',
+        'scrub-interval',
+      ].includes(option.name) &&
       option.name !== 'traffic-accounting' &&
       ![...LOGIN_OPTIONS, ...SCALING_OPTIONS, ...BACKUP_OPTIONS].includes(option) &&
       !['discard-v2-keys', 'discovery', 'enable-v2', 'fast-failover', 'snapshot-interval'].includes(

@@ -1,0 +1,22 @@
+// Why --auto-reclaim cannot free enough space, for the member's log and for doctor.
+
+export const RECLAIM_OBSTACLES = {
+  'live-data': {
+    cause: 'the current keys take over 80% of the quota',
+    remedy: 'Delete keys that etcdctl du shows, or raise --quota-backend-bytes.',
+  },
+  pinned: {
+    cause: 'a snapshot, a backup upload or a long read keeps old revisions',
+    remedy: 'Look for a stalled etcdctl snapshot save, backup target or joining member.',
+  },
+  'disk-full': {
+    cause: 'the disk has no space for a defragmentation',
+    remedy: 'Free disk space, or enlarge the volume.',
+  },
+  'write-rate': {
+    cause: 'writes arrive faster than history can be discarded, and are delayed',
+    remedy: 'Find the client with etcdctl top, or raise --quota-backend-bytes.',
+  },
+} as const;
+
+export type ReclaimObstacle = keyof typeof RECLAIM_OBSTACLES;

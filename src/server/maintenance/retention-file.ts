@@ -1,0 +1,98 @@
+// member/retention: the ages of some revisions, so that periodic compaction continues after a restart.
+//
+// An age counts only the time that the member has run, so no wall clock is involved. The file is an
+// unsynced cache: if it is stale, damaged or missing, history is kept longer.
+//
+//   CRC-32C of the rest as uint32 | count as uint32 | member ID as uint64 | per revision: age in ms and
+//   revision as float64    (big-endian, padded with zeros)
+
+import { crc32c } from '../../base/crc32c.js';
+import type { Logger } from '../../base/log.js';
+import type { MemberId } from '../../base/units.js';
+import { type Disk, DiskError, type DiskFile } from '../../host/host.js';
+import type { RevisionAge } from '../reclaim/revision-ages.js';
+
+const FILE_BYTES = 2048;
+const ROW_BYTES = 16;
+const ROWS_MAX = FILE_BYTES / ROW_BYTES - 1;
+
+export interface RetentionFilePorts {
+  readonly disk: Disk;
+  readonly log: Logger;
+  readonly memberDir: string;
+  readonly localId: MemberId;
+}
+
+export class RetentionFile {
+  private readonly ports: RetentionFilePorts;
+  private readonly path: string;
+  private file: DiskFile | undefined;
+  private isWriting = false;
+  private hasWarned = false;
+
+  constructor(ports: RetentionFilePorts) {
+    this.ports = ports;
+    this.path = `${ports.memberDir}/retention`;
+  }
+
+  load(): RevisionAge[] {
+    const bytes = new Uint8Array(FILE_BYTES);
+    try {
+      if (this.ports.disk.stat(this.path) !== undefined) this.open().readAt(bytes, 0);
+    } catch (error) {
+      this.warn(error);
+    }
+    const view = new DataView(bytes.buffer);
+    const isOwn = view.getBigUint64(8) === this.ports.localId;
+    if (!isOwn || view.getUint32(0) !== crc32c(0, bytes, 4)) return [];
+    return Array.from({ length: Math.min(view.getUint32(4), ROWS_MAX) }, (_, i) => ({
+      ageMs: view.getFloat64((i + 1) * ROW_BYTES),
+      revision: view.getFloat64((i + 1) * ROW_BYTES + 8),
+    }));
+  }
+
+  save(ages: readonly RevisionAge[]): void {
+    if (this.isWriting) return;
+    const rows = ages.slice(0, ROWS_MAX);
+    const bytes = new Uint8Array(FILE_BYTES);
+    const view = new DataView(bytes.buffer);
+    view.setUint32(4, rows.length);
+    view.setBigUint64(8, this.ports.localId);
+    for (const [i, { ageMs, revision }] of rows.entries()) {
+      view.setFloat64((i + 1) * ROW_BYTES, ageMs);
+      view.setFloat64((i + 1) * ROW_BYTES + 8, revision);
+    }
+    view.setUint32(0, crc32c(0, bytes, 4));
+    try {
+      this.open().writeAt(bytes, 0, (error) => {
+        this.isWriting = false;
+        if (error !== undefined) this.warn(error);
+      });
+      this.isWriting = true;
+    } catch (error) {
+      this.warn(error);
+    }
+  }
+
+  close(): void {
+    this.file?.close();
+    this.file = undefined;
+  }
+
+  private open(): DiskFile {
+    this.file ??= this.ports.disk.open(this.path, { mode: 'create' });
+    return this.file;
+  }
+
+  private warn(error: unknown): void {
+    if (!(error instanceof DiskError)) throw error;
+    if (this.hasWarned) return;
+    this.hasWarned = true;
+    this.ports.log.warn(
+      'failed to use the retention file; a restart postpones the next compaction',
+      {
+        error: error.message,
+      },
+    );
+  }
+}

@@ -1,0 +1,226 @@
+// The quota on virtual time: --auto-reclaim, the end of a NOSPACE alarm, and the retention.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Errors } from '../../src/base/errors.js';
+import * as pb from '../../src/wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../src/wire/internal-raft-request.js';
+import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
+import { startedMember } from '../harness/virtual/member-on-virtual-time.js';
+
+const QUOTA = { quotaBackendBytes: 1e6 };
+const ON = { ...QUOTA, autoReclaim: true };
+const VALUE = 'x'.repeat(20_000);
+const stateOf = (member) => member.running().state;
+const sizeOf = (member) => stateOf(member).backend.sizeBytes();
+const compactedOf = (member) => stateOf(member).store.compactRevision;
+const keptOf = (member) => stateOf(member).store.currentRevision - compactedOf(member);
+const hasAlarm = (member) => stateOf(member).alarms.isRaised(pb.AlarmType.nospace);
+const logged = (member, text) => member.lines.filter((line) => line.includes(text)).length;
+
+function rewrite(member, count, keys = 25, pauseMs = 300) {
+  for (let i = 0; i < count; i++) {
+    assert.equal(member.put(`k${i % keys}`, VALUE).kind, 'put', `put ${i}`);
+    member.time.advance(pauseMs);
+  }
+}
+
+function fill(member, keys = Infinity) {
+  for (let i = 0; member.put(`k${i % keys}`, VALUE) !== Errors.noSpace; i++) {
+    assert.ok(i < 100);
+    member.time.advance(200);
+  }
+  return member;
+}
+
+function restarted(member, options, waitMs = 5000) {
+  member.stop();
+  const next = startedMember(options, member);
+  next.time.advance(waitMs);
+  return next;
+}
+
+function alarm(member, action, memberId = member.running().localId) {
+  const request = { action: pb.AlarmAction[action], memberId, alarm: pb.AlarmType.nospace };
+  return member.write(RequestKind.alarm, pb.encodeAlarmRequest(request));
+}
+
+function deleteRange(member, key, rangeEnd) {
+  const bytes = pb.encodeDeleteRangeRequest(pb.newDeleteRangeRequest({ key, rangeEnd }));
+  member.write(RequestKind.deleteRange, bytes);
+}
+
+test('--auto-reclaim keeps all history that fits, and then most of what fits', () => {
+  const member = startedMember(ON);
+  rewrite(member, 33, 1);
+  assert.equal(compactedOf(member), -1);
+  for (let i = 0; i < 60; i++) {
+    rewrite(member, 1, 1);
+    assert.ok(keptOf(member) >= 21 && sizeOf(member) < 1e6, `${keptOf(member)} revisions`);
+  }
+  assert.equal(logged(member, 'cannot free'), 0);
+});
+
+test('--auto-reclaim recovers a full member, and keeps what fits of its history', () => {
+  const full = fill(startedMember(QUOTA), 5);
+  assert.match(full.lines.join(), /raising alarm.*--auto-reclaim keeps/);
+  const member = restarted(full, ON);
+  assert.ok(!hasAlarm(member) && sizeOf(member) < 8e5 && keptOf(member) > 18);
+  rewrite(member, 50, 5);
+});
+
+test('history has the same size, whether it is counted or read after a restart', () => {
+  const first = startedMember(ON);
+  rewrite(first, 32, 12);
+  deleteRange(first, 'k2', 'k5');
+  rewrite(first, 3);
+  first.compact(16);
+  const sizesOf = (member) => {
+    const sizes = stateOf(member).store.historySizes(0);
+    return [sizes.liveBytes, sizes.stepsAfter(16)];
+  };
+  const counted = sizesOf(first);
+  assert.equal(Math.round(counted[0] / 20_050), 10);
+  assert.equal(counted[1].length, 22);
+  assert.deepEqual(sizesOf(restarted(first, ON)), counted);
+});
+
+test('live data is reported early, raises one alarm, and a delete ends that', () => {
+  const member = fill(startedMember(ON));
+  assert.match(member.lines.join(), /live-data.*raising alarm/);
+  assert.ok(sizeOf(member) < 1.2e6);
+  member.time.advance(200_000);
+  assert.ok(hasAlarm(member) && logged(member, 'starting automatic defrag') <= 2);
+  deleteRange(member, 'k1', 'k3');
+  member.time.advance(5000);
+  rewrite(member, 40, 5);
+  assert.equal(logged(member, 'raising alarm'), 1);
+});
+
+test('a quota below the live data discards no history', () => {
+  const first = startedMember(ON);
+  rewrite(first, 30, 10);
+  const member = restarted(first, { ...ON, quotaBackendBytes: 1e5 });
+  assert.equal(member.put('k', 'v'), Errors.noSpace);
+  member.time.advance(20_000);
+  assert.equal(compactedOf(member), -1);
+});
+
+test('a stalled snapshot is reported, fails no write, and the file shrinks after it', () => {
+  const member = startedMember(ON);
+  rewrite(member, 35);
+  const pin = member.awaited(({ state }, answer) => state.backend.pinRoot(answer));
+  rewrite(member, 100);
+  assert.equal(logged(member, '"pinned"'), 1);
+  pin.release();
+  member.time.advance(15_000);
+  assert.ok(sizeOf(member) < 1e6);
+});
+
+test('without disk space for a defragmentation, the quota bounds the file', () => {
+  const member = startedMember(ON);
+  member.disk.freeBytes = () => 1e6;
+  const pin = stateOf(member).store.pin(1);
+  fill(member, 5);
+  assert.match(member.lines.join(), /disk-full.*"pinned".*raising alarm/);
+  member.disk.freeBytes = () => 1e9;
+  pin.release();
+  member.time.advance(5000);
+  rewrite(member, 5);
+});
+
+test('a follower reclaims for a leader that lacks the flag', () => {
+  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], { quotaBackendBytes: 2e6 });
+  cluster.start();
+  const old = cluster.follower();
+  const { options } = old.running();
+  old.stop();
+  const member = cluster.add(options.name, { ...options, ...ON }, old.disk);
+  member.start();
+  rewrite(cluster.leader(), 150);
+  assert.ok(!member.running().isLeader() && compactedOf(cluster.leader()) > 100);
+});
+
+test('an alarm ends with a higher quota or none, and can still be disarmed', () => {
+  for (const quotaBackendBytes of [1e7, -1]) {
+    const same = restarted(fill(startedMember(QUOTA)), QUOTA);
+    assert.ok(hasAlarm(same));
+    const member = restarted(same, { quotaBackendBytes }, 200);
+    rewrite(member, 1);
+    assert.equal(alarm(member, 'deactivate').code, undefined);
+  }
+});
+
+test('an alarm ends after a defragmentation that frees enough', () => {
+  const member = fill(startedMember(QUOTA), 1);
+  for (const revision of [2, 30]) {
+    assert.ok(hasAlarm(member));
+    member.compact(revision);
+    member.time.advance(2000);
+    member.running().housekeeping.defragmentations.run(() => undefined);
+    member.time.advance(2000);
+    if (revision === 2 && !hasAlarm(member)) fill(member, 1);
+  }
+  assert.ok(!hasAlarm(member));
+  alarm(member, 'activate');
+  member.time.advance(5000);
+  assert.ok(hasAlarm(member), "an operator's alarm stays");
+});
+
+test('the stored alarm of an unknown member ends at the next start', () => {
+  const member = startedMember();
+  alarm(member, 'activate', 7n);
+  member.time.advance(5000);
+  assert.ok(hasAlarm(member));
+  assert.ok(!hasAlarm(restarted(member, {}, 200)));
+});
+
+test('the retention is applied under pressure, exactly, and not before', () => {
+  const member = startedMember({ ...QUOTA, retention: { kind: 'revision', revisions: 10 } });
+  rewrite(member, 15, 1);
+  assert.equal(compactedOf(member), -1);
+  for (let i = 0; i < 150; i++) {
+    rewrite(member, 1, 1, 0);
+    assert.ok(keptOf(member) >= 10);
+  }
+  assert.ok(logged(member, 'completed auto revision') < 30);
+  rewrite(startedMember({ ...QUOTA, retention: { kind: 'periodic', periodMs: 7500 } }), 150, 1);
+});
+
+test('a retention with automatic defragmentation recovers a full member', () => {
+  const options = { ...QUOTA, autoDefragRatio: 0.5, retention: { kind: 'revision', revisions: 5 } };
+  rewrite(restarted(fill(startedMember(QUOTA), 1), options, 15_000), 1);
+});
+
+const PERIODIC = { retention: { kind: 'periodic', periodMs: 60_000 } };
+
+test('a period continues across restarts, whatever the clock says', () => {
+  let member = startedMember(PERIODIC);
+  for (let run = 1; run <= 25; run++) {
+    member.wallUs = (run % 3) * 1e15;
+    rewrite(member, 1, 1, 4000);
+    assert.ok(compactedOf(member) < 0 || keptOf(member) >= 15, `run ${run}`);
+    member = restarted(member, PERIODIC, 0);
+  }
+  assert.ok(keptOf(member) <= 20, `${keptOf(member)}`);
+});
+
+test('a damaged or unusable retention file only postpones the compaction', () => {
+  const path = '/data/member/retention';
+  for (const isDirectory of [false, true]) {
+    const first = startedMember(PERIODIC);
+    rewrite(first, 10, 1, 5000);
+    first.stop();
+    const { disk } = first;
+    if (isDirectory) {
+      disk.removeNow(path);
+      disk.makeDirectory(path);
+    } else disk.open(path, { mode: 'read-write' }).writeNow(Uint8Array.of(0x50), 16);
+    const member = startedMember(PERIODIC, first);
+    member.time.advance(55_000);
+    assert.equal(compactedOf(member), -1);
+    member.time.advance(10_000);
+    assert.equal(compactedOf(member), 11);
+    assert.equal(logged(member, 'retention file'), Number(isDirectory));
+  }
+});
