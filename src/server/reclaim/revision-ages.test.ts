@@ -1,3 +1,5 @@
+// The ages of revisions, on virtual time.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualTime } from '../../host/memory/virtual-time.js';

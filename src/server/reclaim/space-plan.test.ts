@@ -1,3 +1,5 @@
+// The thresholds of --auto-reclaim, with a quota of 1,000 bytes.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { planSpace, revisionToCompact } from './space-plan.js';

@@ -1,3 +1,5 @@
+// Which writes wait, and for how long.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../base/errors.js';

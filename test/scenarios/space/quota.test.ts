@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Errors } from '../../src/base/errors.js';
-import * as pb from '../../src/wire/gen/etcdserverpb.js';
-import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime } from '../harness/virtual/cluster-on-virtual-time.js';
-import { startedMember } from '../harness/virtual/member-on-virtual-time.js';
+import { Errors } from '../../../src/base/errors.js';
+import * as pb from '../../../src/wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../../src/wire/internal-raft-request.js';
+import { ClusterOnVirtualTime } from '../../harness/virtual/cluster-on-virtual-time.js';
+import { startedMember } from '../../harness/virtual/member-on-virtual-time.js';
 
 const QUOTA = { quotaBackendBytes: 1e6 };
 const ON = { ...QUOTA, autoReclaim: true };

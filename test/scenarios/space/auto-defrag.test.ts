@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Errors } from '../../src/base/errors.js';
-import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../src/wire/gen/etcdserverpb.js';
-import { RequestKind } from '../../src/wire/internal-raft-request.js';
-import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
-import { startedMember } from '../harness/virtual/member-on-virtual-time.js';
+import { Errors } from '../../../src/base/errors.js';
+import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../../src/wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../../src/wire/internal-raft-request.js';
+import { startedCluster } from '../../harness/virtual/cluster-on-virtual-time.js';
+import { startedMember } from '../../harness/virtual/member-on-virtual-time.js';
 
 const ON = { autoDefragRatio: 0.5, autoDefragMinBytes: 100_000 };
 const VALUE = 'x'.repeat(50_000);
