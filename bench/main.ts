@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 const SUITES: Readonly<Record<string, string>> = {
   main: 'reads and writes of one member (the default)',
   cluster: 'three members',
-  faults: 'one failed process, disk or link',
+  faults: 'one failed process, machine, disk or link',
   'false-alarms': 'conditions that must not move the leadership',
   kubernetes: 'the requests of kube-apiserver',
   'control-plane': 'real Kubernetes through faults, against the last release and Go etcd',

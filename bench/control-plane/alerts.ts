@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { eventually, until } from '../../test/harness/eventually.js';
 import { freePort } from '../../test/harness/free-port.js';
 import type { TlsCluster } from '../load/tls-cluster.js';
-import type { Programs } from './programs.js';
+import type { Programs } from '../load/programs.js';
 import type { Alert } from './verdict.js';
 
 const SECONDS_PER_MINUTE = 2;

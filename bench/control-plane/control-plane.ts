@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ApiServer, findApiServer } from '../../test/harness/kube-apiserver.js';
 import type { TlsCluster } from '../load/tls-cluster.js';
-import { hasExited, type Programs } from './programs.js';
+import { hasExited, type Programs } from '../load/programs.js';
 import { errorKind, LOST_LEASE, loggedErrors, RELIST } from './verdict.js';
 
 /** Nodes without a kubelet would be tainted and drained. */

@@ -7,7 +7,7 @@ import type { ServerKind } from '../load/server-process.js';
 import { startTlsCluster, type TlsCluster } from '../load/tls-cluster.js';
 import { Prometheus } from './alerts.js';
 import { ControlPlane } from './control-plane.js';
-import { Programs } from './programs.js';
+import { Programs } from '../load/programs.js';
 import { errorKind, type Observed } from './verdict.js';
 import { Workload } from './workload.js';
 

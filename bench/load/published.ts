@@ -6,7 +6,9 @@ const [RATE, OPS, P99] = ['requests/s', 'ops/s', 'p99, ms'];
 const [CPU, SERIAL] = ['CPU per request, µs', 'serial CPU per request, µs'];
 const PEAK = 'peak RSS, MiB';
 const RESTARTS = ['restart, s', 'restart after kill -9, s'];
+const FAILURES = ['requests', 'failed requests', 'failed after 5 s'];
 
+const faults = (row: string, ...metrics: string[]): Row => ['faults', row, row, ...metrics];
 const sizes = (row: string, ...metrics: string[]): Row => ['sizes', row, row, ...metrics];
 const serial = (row: string, ...metrics: string[]): Row => ['serial', row, row, ...metrics];
 
@@ -43,6 +45,13 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
     'put p50, ms',
     'read p50, ms',
   ]),
+  'real-clients': [
+    faults('hung WAL, clientv3', ...FAILURES, 'watch silent until, ms'),
+    faults('hung WAL, Kubernetes', ...FAILURES, 'watch silent until, ms', 'relists'),
+    faults('dead machine, survivor', 'longest gap, ms', 'failed requests'),
+    faults('dead machine, all', ...FAILURES),
+    faults('slow leader, 5 MB/s', ...FAILURES, 'leader changes after, ms'),
+  ],
   sustained: [
     ['main', 'put-100x10', 'put, 1,000 in flight', OPS, P99, CPU],
     ['main', 'put-1', 'put, one client', OPS, P99],

@@ -53,6 +53,8 @@ export interface SceneBench {
   readonly rounds?: number;
   /** Scenarios that are too long for more than one round. */
   readonly once?: readonly string[];
+  /** Scenarios in which both servers run at the same time. */
+  readonly sideBySide?: readonly string[];
   /** Runs etcd-ts without the event-loop probe, which costs CPU that Go etcd does not pay. */
   readonly isUnprobed?: boolean;
 }
@@ -89,8 +91,7 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
       const measured: Results = {};
       const runs = new Map<string, Figures[]>();
       const rounds = bench.once?.includes(name) ? 1 : (bench.rounds ?? 1);
-      for (const kind of Array.from({ length: rounds }, () => kinds).flat()) {
-        running = `${name} on ${kind.name === 'ours' ? 'etcd-ts' : 'Go etcd'}`;
+      const measure = async (kind: ServerKind): Promise<void> => {
         const place = join(folder, `${name}-${kind.name}`);
         for (const [row, figures] of Object.entries(await scene(kind, place))) {
           const all = [...(runs.get(`${kind.name} ${row}`) ?? []), figures];
@@ -98,6 +99,12 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
           measured[row] = { ...measured[row], [kind.name]: mediansOf(all) };
         }
         rmSync(place, { recursive: true, force: true });
+      };
+      const groups = bench.sideBySide?.includes(name) ? [kinds] : kinds.map((kind) => [kind]);
+      for (const group of Array.from({ length: rounds }, () => groups).flat()) {
+        const servers = group.map((kind) => (kind.name === 'ours' ? 'etcd-ts' : 'Go etcd'));
+        running = `${name} on ${servers.join(' or ')}`;
+        await Promise.all(group.map(measure));
       }
       printTable(tableOf(Object.keys(measured), measured, marks).slice(1));
       Object.assign(results, measured);

@@ -171,7 +171,7 @@ export class ApiServer {
    * Names that are told as added behind a revision, until the returned function is called.
    * The server ends a watch that falls behind, so it resumes after the last event, like client-go.
    */
-  watch(revision: string, added: Set<string>): () => void {
+  watch(revision: string, added: { add(name: string): unknown }): () => void {
     const stopped = new AbortController();
     const { signal } = stopped;
     let last = revision;

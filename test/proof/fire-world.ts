@@ -12,7 +12,7 @@ import type { MemberProcess } from '../harness/member-process.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { FireClients } from '../harness/fire-clients.js';
 import { FIRST_KEY, Follower, historyOf, LAST_KEY } from './follower.js';
-import { SeveredNetwork } from './severed-network.js';
+import { SeveredNetwork } from '../harness/protocols/severed-network.js';
 
 const MEMBERS = 3;
 /** How long the roaming watcher stays at a member. */
