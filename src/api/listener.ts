@@ -8,7 +8,7 @@
 // succeeds or fails as a whole.
 // Source: etcd server/embed/{etcd,serve}.go.
 
-import { Errors, STALE_REPLICA } from '../base/errors.js';
+import { Errors } from '../base/errors.js';
 import {
   CONNECTIONS_RESERVED,
   GRPC_OVERHEAD_BYTES,
@@ -34,6 +34,7 @@ import { auditRequest, callerOf } from './grpc/user-request.js';
 import { FrontDoor, type HttpOptions } from './http/front-door.js';
 import { memberRoutes } from './http/http.js';
 import { StartupHold } from './http/startup-hold.js';
+import { hangsUp } from './grpc/turn-away.js';
 import { Interceptor } from './grpc/interceptor.js';
 import { recordOf } from './methods/records.js';
 import { securePort } from './secure-port.js';
@@ -275,13 +276,16 @@ export class Listener {
     const { grpc, audit } = this;
     this.server = server;
     this.interceptor = new Interceptor(server);
-    if (server.replica !== undefined) {
-      server.replica.onStale = () => {
+    server.availability.observer = {
+      onChanged: (error) => {
+        if (!this.isStopping) this.services?.onAvailability(error);
+      },
+      disconnect: (error) => {
         // Behind a load balancer, only a new connection reaches another member.
         grpc.drainConnections();
-        this.interceptor?.endStreams(STALE_REPLICA);
-      };
-    }
+        this.interceptor?.endStreams(error);
+      },
+    };
     this.services = registerMethods(this.methods, server, this.meter);
     const isStopping = (): boolean => this.isStopping;
     const isStarting = (): boolean => this.hold !== undefined;
@@ -359,6 +363,7 @@ export class Listener {
 
   private answerClient(exchange: HttpExchange): void {
     if (this.routes === undefined || !this.isServing()) exchange.abort();
+    else if (hangsUp(exchange.path, this.server?.availability.error)) exchange.abort();
     else if (this.frontDoor.letsIn(exchange)) this.routes.client.answer(exchange);
   }
 

@@ -15,6 +15,7 @@ import type { Donor } from '../server/repair/donor.js';
 import type { Counters } from '../server/requests/counters.js';
 import type { Proposal, ProposalCaller } from '../server/requests/propose.js';
 import type { ReadAnswer } from '../server/requests/read.js';
+import type { Availability } from '../server/requests/availability.js';
 import type { ReadReplica } from '../server/requests/read-replica.js';
 import type { Requests } from '../server/requests/requests.js';
 import type { Answer } from '../server/state/applied.js';
@@ -32,7 +33,8 @@ export interface MemberView {
   /** 0n while no leader is known. */
   readonly lead: MemberId;
   readonly appliedIndex: Index;
-  readonly replica: Pick<ReadReplica, 'isServing' | 'lagMs' | 'onStale'> | undefined;
+  readonly replica: Pick<ReadReplica, 'isServing' | 'lagMs'> | undefined;
+  readonly availability: Pick<Availability, 'error' | 'observer'>;
   isRunning(): boolean;
   /** No leader is known, and no short election is about to give one. */
   isLeaderless(): boolean;

@@ -2,6 +2,7 @@
 //
 //   request budget → observers → interceptor → access → tenant → backpressure → decoding → handler
 
+import { type EtcdError, STALLED_MEMBER } from '../base/errors.js';
 import type { StartSpan } from '../rpc/call-trace.js';
 import type { GrpcMethods, GrpcObserver } from '../rpc/server-call.js';
 import type { AuditLog } from './grpc/audit-log.js';
@@ -30,6 +31,8 @@ import { trafficHandlers } from './traffic/service.js';
 export interface Services {
   /** Reports the member as healthy. */
   begin(): void;
+  /** `error` is why the member turns its clients away from now on. */
+  onAvailability(error: EtcdError | undefined): void;
   /** Ends the calls that could wait indefinitely. */
   stop(): void;
 }
@@ -70,6 +73,10 @@ export function registerMethods(
   guardMethods(methods, server);
   return {
     begin: () => health.setServing(true, ''),
+    onAvailability: (error) => {
+      health.setServing(error === undefined, error?.message ?? '');
+      if (error === STALLED_MEMBER) inProcess.handOver();
+    },
     stop: () => {
       health.setServing(false, 'the member is stopping');
       watch.stop();

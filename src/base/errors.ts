@@ -69,6 +69,12 @@ export const STALE_REPLICA: EtcdError = etcdError(
   'etcdserver: read replica is cut off or too far behind',
 );
 
+/** The request had no effect, so any request may be repeated. */
+export const STALLED_MEMBER: EtcdError = etcdError(
+  Code.unavailable,
+  "etcdserver: this member's disk is stalled; use another endpoint",
+);
+
 export const Errors = {
   emptyKey: etcdError(Code.invalidArgument, 'etcdserver: key is not provided'),
   keyNotFound: etcdError(Code.invalidArgument, 'etcdserver: key not found'),

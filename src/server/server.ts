@@ -34,6 +34,7 @@ import { OwnRemoval } from './membership/own-removal.js';
 import { electionTicks, type MemberOptions, requestTimeoutMs } from '../config/member-options.js';
 import { FailoverActions } from './metrics/failover-actions.js';
 import type { MemberMetrics } from './metrics/metrics.js';
+import { Availability } from './requests/availability.js';
 import { Counters } from './requests/counters.js';
 import type { Proposal, ProposalCaller } from './requests/propose.js';
 import { effectiveQuotaBytes, hasRoom, tellOfQuota } from './state/quota.js';
@@ -79,6 +80,7 @@ export class Server {
   readonly counters: Counters = new Counters(this);
   /** Undefined without --read-replica. */
   readonly replica: ReadReplica | undefined;
+  readonly availability: Availability;
   /** Members, leader, version: changes of the running cluster. */
   readonly administration: Administration;
   /** What it does for its data. */
@@ -121,6 +123,12 @@ export class Server {
     this.replica = this.makeReadReplica();
     this.apply = this.makeApply();
     this.replication = this.makeReplicatedLog();
+    this.availability = new Availability({
+      electionTicks: electionTicks(options),
+      replica: this.replica,
+      storage: this.replication.storageHealth,
+      reads: this.requests.reads,
+    });
     this.adopt(this.state);
     this.administration = this.makeAdministration();
     this.spaceAlarm = new SpaceAlarm({
@@ -571,6 +579,7 @@ export class Server {
       actions: this.actions,
       apply: this.apply,
       state: () => this.currentState,
+      read: (answer) => this.read(answer),
       build: (opened) => this.buildState(opened),
       takeOver: (state) => this.takeOver(state),
       flushRequests: () => {
@@ -633,6 +642,7 @@ export class Server {
       this.leader.onTick(nowUs);
       this.requests.expire(nowUs);
       this.replica?.tick(nowUs);
+      if (this.isReady) this.availability.tick();
       this.counters.expire(nowUs);
       this.administration.peerUrls.tick(nowUs);
       this.leaseTime.expire(nowUs);

@@ -14,6 +14,7 @@ import { simulateMigration } from './suites/migration-simulation.js';
 import { simulateReclaim } from './suites/reclaim-simulation.js';
 import { simulateScaling } from './suites/scaling-simulation.js';
 import { simulateSessions } from './suites/session-simulation.js';
+import { simulateStall } from './suites/stall-simulation.js';
 import { simulateTenants } from './suites/tenant-simulation.js';
 
 /** What a summary adds up. Each simulation reports some of these. */
@@ -66,6 +67,7 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     about: 'one failed process, disk or link, which clients must not notice',
     run: simulateFailover,
   },
+  '--stalls': { about: 'hung disks, whose clients must move to other members', run: simulateStall },
   '--damage': { about: 'damaged files and --auto-repair', run: simulateDamage },
   '--reclaim': { about: '--auto-reclaim under bursts and restarts', run: simulateReclaim },
   '--tenants': { about: 'tenants and counters', run: simulateTenants },

@@ -36,7 +36,9 @@ export const ROOT_ACCOUNT = { user: 'root', password: 'secret' };
 /** Longer than the library's chains of promises. A longer one would continue at the next event. */
 const MICROTASK_ROUNDS = 24;
 const WAIT_MS_MAX = 120_000;
-const APPLY_AHEAD_MS = 3200;
+/** Three of these exceed what a member applies ahead of its WAL. */
+const BLOCKING_VALUE_BYTES = 1_450_000;
+const BLOCKING_MS = 1000;
 const FIRST_CLIENT_NUMBER = 100;
 
 export interface ClusterMember {
@@ -262,9 +264,10 @@ export class ClientCluster {
 
   /** Hangs the WAL until the member has stopped applying ahead of it, and for `durationMs` more. */
   async blockApply(member: ClusterMember, writer: Client, durationMs: number): Promise<void> {
-    this.inject(member, 'hung WAL', APPLY_AHEAD_MS + durationMs);
-    await writer.rpc.maintenance.alarm();
-    await this.sleep(APPLY_AHEAD_MS);
+    this.inject(member, 'hung WAL', BLOCKING_MS + durationMs);
+    const failure = [{ requestPut: { key: 'never', value: new Uint8Array(BLOCKING_VALUE_BYTES) } }];
+    for (let i = 0; i < 3; i++) writer.rpc.kv.txn({ failure }).catch(() => undefined);
+    await this.sleep(BLOCKING_MS);
   }
 
   /** Cuts the links between a machine and all other members. */

@@ -13,7 +13,7 @@ export class EndlessStreams {
     if (!recordOf(call.path)?.isFinite) call.listIn(this.calls);
   }
 
-  abort(error: EtcdError = Errors.stopped): void {
-    for (const call of this.calls) call.abort(error);
+  abort(error: EtcdError = Errors.stopped, isMeant = (_call: RunningCall): boolean => true): void {
+    for (const call of this.calls) if (isMeant(call)) call.abort(error);
   }
 }

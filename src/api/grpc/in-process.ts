@@ -29,11 +29,17 @@ import { IDENTITY_FIELDS } from './callers.js';
 const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
 const NO_KEEPALIVE = { minTimeMs: 0, intervalMs: 0, timeoutMs: 0 };
 
+interface WaitingWork {
+  cancel(): void;
+  /** Like `cancel`, but without any cleanup. */
+  detach?(): void;
+}
+
 export class InProcess {
   private readonly host: Host;
   private readonly methods: GrpcServer;
   /** Outer calls that wait for something, with what they wait for. */
-  private readonly waiting = new Map<ServerCall, { cancel(): void }>();
+  private readonly waiting = new Map<ServerCall, WaitingWork>();
   private readonly innerPeers = new WeakSet<Peer>();
   /** A cancel listener may run before its call is over. */
   private readonly cancelled = new WeakSet<ServerCall>();
@@ -68,7 +74,7 @@ export class InProcess {
   }
 
   /** `work` goes on until `end`, or until the outer call is gone. */
-  begin(outer: ServerCall, work: { cancel(): void }): void {
+  begin(outer: ServerCall, work: WaitingWork): void {
     this.waiting.set(outer, work);
     outer.onCancel(() => {
       this.cancelled.add(outer);
@@ -82,6 +88,15 @@ export class InProcess {
     this.waiting.delete(outer);
     if (answer instanceof Uint8Array) outer.respond(answer);
     else outer.fail({ ...answer, kind: 'etcd-error' });
+  }
+
+  /** A cleanup from here could arrive late, and delete the key of the client's retry at another member. */
+  handOver(): void {
+    for (const [outer, work] of [...this.waiting]) {
+      if (work.detach === undefined) continue;
+      work.detach();
+      this.end(outer, Errors.timeout);
+    }
   }
 
   stop(): void {

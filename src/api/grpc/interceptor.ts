@@ -10,7 +10,7 @@
 // election ends none. Source: etcd server/etcdserver/api/v3rpc/{interceptor,util}.go.
 
 import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
-import { type EtcdError, Errors, STALE_REPLICA } from '../../base/errors.js';
+import { type EtcdError, Errors } from '../../base/errors.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { CallKind, RunningCall } from '../../rpc/server-call.js';
@@ -18,6 +18,7 @@ import { electionTicks } from '../../config/member-options.js';
 import { isUtf8 as isUtf8Bytes, ProtobufError } from '../../wire/protobuf.js';
 import { recordOf } from '../methods/records.js';
 import { EndlessStreams } from './endless-streams.js';
+import { turnAway } from './turn-away.js';
 import type { MemberView } from '../server-views.js';
 
 /** What a client that does not tell its version is counted as. */
@@ -50,10 +51,15 @@ export class Interceptor {
   check(call: RunningCall, kind: CallKind, request: Uint8Array | undefined): EtcdError | undefined {
     const { server } = this;
     if (kind === 'stream' && this.isStopped) return Errors.stopped;
-    if (server.replica !== undefined) {
-      const error = server.replica.isServing ? undefined : staleReplicaError(call, kind);
+    const cause = server.availability.error;
+    if (cause !== undefined) {
+      const error = turnAway(call, kind, cause);
       if (error !== undefined) return error;
-    } else if (server.state.membership.isLocalLearner() && !isForLearners(call.path, request)) {
+    } else if (
+      server.replica === undefined &&
+      server.state.membership.isLocalLearner() &&
+      !isForLearners(call.path, request)
+    ) {
       return Errors.notSupportedForLearner;
     }
     const version = call.metadata('client-api-version');
@@ -80,7 +86,7 @@ export class Interceptor {
   }
 
   endStreams(error: EtcdError): void {
-    this.endless.abort(error);
+    this.endless.abort(error, (call) => recordOf(call.path)?.whenUnavailable !== 'serves');
   }
 
   stop(): void {
@@ -112,20 +118,6 @@ export class Interceptor {
     if (this.streams.size > 0) this.lookLater();
     else this.leaderlessLooks = 0;
   }
-}
-
-/**
- * Chooses the error that makes clientv3 try another endpoint. It retries reads and streams after
- * Unavailable, but writes only after a learner's rejection, which in turn would cancel a watch.
- * It logs in each time it reopens a stream, and gives the stream the login's error.
- */
-function staleReplicaError(call: RunningCall, kind: CallKind): EtcdError | undefined {
-  const rule = recordOf(call.path)?.staleReplica;
-  if (rule === 'serves') return undefined;
-  if (kind !== 'stream' && rule !== 'unavailable') {
-    return Errors.notSupportedForLearner;
-  }
-  return call.metadata('hasleader') === 'true' ? Errors.noLeader : STALE_REPLICA;
 }
 
 /** Whether a member without a vote, which may be far behind, serves this call. */

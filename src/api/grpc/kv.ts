@@ -182,7 +182,9 @@ class KvService {
     const { server } = this;
     if (!server.isFullFor(call.callsOpen) || server.lead === 0n) return undefined;
     const isServing = server.replica?.isServing ?? !server.state.membership.isLocalLearner();
-    return isServing ? Errors.tooManyRequests : undefined;
+    return isServing && server.availability.error === undefined
+      ? Errors.tooManyRequests
+      : undefined;
   }
 
   /** HOT: bench/load put. */

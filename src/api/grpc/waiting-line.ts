@@ -78,6 +78,11 @@ class Waiting {
     this.place.leave();
   }
 
+  detach(): void {
+    this.renewal?.stop();
+    this.place.detach();
+  }
+
   private keepAlive(): void {
     const { lease: id, port } = this;
     this.renewal ??= new Renewal(

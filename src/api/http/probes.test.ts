@@ -13,6 +13,7 @@ test('a member that becomes a learner while it catches up is not ready', () => {
   const reads = [];
   const server = {
     log: silentLogger,
+    availability: {},
     metrics: { registry: new Registry() },
     read: (done) => reads.push(done),
     state: {

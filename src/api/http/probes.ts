@@ -7,14 +7,7 @@
 // finishes. Bodies are Go's, byte for byte. Source: etcd server/etcdserver/api/etcdhttp/health.go.
 
 import { utf8 } from '../../base/bytes.js';
-import {
-  Code,
-  type EtcdError,
-  Errors,
-  etcdError,
-  isEtcdError,
-  STALE_REPLICA,
-} from '../../base/errors.js';
+import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import type { Registry } from '../../base/metrics.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
@@ -212,8 +205,8 @@ function readWithOthers(
     done(server.lead === 0n ? Errors.noLeader : STARTING);
     return;
   }
-  if (server.replica?.isServing === false) {
-    done(STALE_REPLICA);
+  if (server.availability.error !== undefined) {
+    done(server.availability.error);
     return;
   }
   server.read((refusal) => {

@@ -29,7 +29,7 @@ const RULES = {
     keys: RANGE_KEYS,
     tenant: 'translated',
     learner: { serves: ({ serializable }) => serializable },
-    staleReplica: 'unavailable',
+    whenUnavailable: 'unavailable',
     logText: rangeText,
   },
   'KV.RangeStream': {
@@ -100,7 +100,7 @@ const RULES = {
     audit: ['ID'],
     keys: LEASE_KEYS,
     tenant: 'custom',
-    staleReplica: 'unavailable',
+    whenUnavailable: 'unavailable',
   },
   'Lease.LeaseLeases': { access: 'keys', backpressure: 'handler', audit: [], tenant: 'custom' },
 
@@ -113,7 +113,7 @@ const RULES = {
     backpressure: 'none',
     audit: [],
     skipsRateLimit: true,
-    staleReplica: 'serves',
+    whenUnavailable: 'serves',
   },
   'Cluster.MemberPromote': { access: 'root', backpressure: 'none', audit: ['ID'] },
 
@@ -128,7 +128,7 @@ const RULES = {
     backpressure: 'none',
     audit: [],
     learner: 'serves',
-    staleReplica: 'serves',
+    whenUnavailable: 'serves',
   },
   'Maintenance.Defragment': { access: 'root', backpressure: 'none', audit: [] },
   'Maintenance.Hash': { access: 'root', backpressure: 'none', audit: [] },
@@ -139,7 +139,7 @@ const RULES = {
     audit: [],
     isFinite: true,
     learner: 'serves',
-    staleReplica: 'serves',
+    whenUnavailable: 'serves',
   },
   'Maintenance.MoveLeader': { access: 'root', backpressure: 'none', audit: ['targetID'] },
   'Maintenance.Downgrade': { access: 'root', backpressure: 'none', audit: ['action'] },
@@ -151,7 +151,7 @@ const RULES = {
     access: 'nothing',
     backpressure: 'none',
     audit: ['name'],
-    staleReplica: 'unavailable',
+    whenUnavailable: 'unavailable',
   },
   'Auth.UserAdd': { access: 'entry', backpressure: 'none', audit: ['name'] },
   'Auth.UserGet': { access: 'entry', backpressure: 'wait', audit: ['name'] },
@@ -208,9 +208,24 @@ const RULES = {
     ...VERBATIM,
   },
 
-  'Health.Check': { access: 'nothing', backpressure: 'none', audit: 'no line' },
-  'Health.List': { access: 'nothing', backpressure: 'none', audit: 'no line' },
-  'Health.Watch': { access: 'nothing', backpressure: 'handler', audit: 'no line' },
+  'Health.Check': {
+    access: 'nothing',
+    backpressure: 'none',
+    audit: 'no line',
+    whenUnavailable: 'serves',
+  },
+  'Health.List': {
+    access: 'nothing',
+    backpressure: 'none',
+    audit: 'no line',
+    whenUnavailable: 'serves',
+  },
+  'Health.Watch': {
+    access: 'nothing',
+    backpressure: 'handler',
+    audit: 'no line',
+    whenUnavailable: 'serves',
+  },
 
   'Counter.Increment': {
     access: 'user',
@@ -236,7 +251,7 @@ const RULES = {
     keys: TRAFFIC_KEYS,
     tenant: 'unchanged',
     learner: 'serves',
-    staleReplica: 'serves',
+    whenUnavailable: 'serves',
   },
 
   'Tenant.TenantAdd': { access: 'root', backpressure: 'wait', audit: ['name'] },

@@ -53,8 +53,8 @@ export interface Rules<Request = object, Response = object> {
   readonly isFinite?: true;
   /** A learner rejects all other calls. */
   readonly learner?: 'serves' | { serves(request: Request): boolean };
-  /** `unavailable` is for the unary methods that clientv3 retries after that code. */
-  readonly staleReplica?: 'serves' | 'unavailable';
+  /** While the member turns clients away. `unavailable` is for the unary methods that clientv3 retries after that code. */
+  readonly whenUnavailable?: 'serves' | 'unavailable';
   /** The request in the warning about a slow call. It must omit values and secrets. */
   logText?(request: Request): string;
 }

@@ -138,6 +138,7 @@ export class PlaceInLine {
   private pending: { cancel(): void } | undefined = undefined;
   private ownKeyWatch: ClientCall | undefined = undefined;
   private isRemoved = false;
+  private keepsKey = false;
   private onRemoved: (() => void) | undefined = undefined;
 
   constructor(port: CallPort, options: LineOptions, events: LineEvents) {
@@ -158,6 +159,12 @@ export class PlaceInLine {
     if (this.revision !== 0) this.remove();
   }
 
+  /** Ends without further events, and keeps the key. */
+  detach(): void {
+    this.keepsKey = true;
+    this.stop();
+  }
+
   private stop(): void {
     this.isOver = true;
     this.pending?.cancel();
@@ -170,7 +177,7 @@ export class PlaceInLine {
       this.isRemoved = true;
       this.onRemoved?.();
     };
-    if (revision === 0) done();
+    if (revision === 0 || this.keepsKey) done();
     else removeKey(this.port, { key, revision }, done);
   }
 

@@ -22,7 +22,7 @@ import type {
 import type { Access } from './access.js';
 import { CANCELED, UNHEALTHY } from '../calls/statuses.js';
 import type { Target, UnaryDone } from '../calls/call-port.js';
-import { isFromLearner } from '../calls/transient.js';
+import { hadNoEffect, isFromLearner } from '../calls/transient.js';
 
 export class RetriedCall implements ClientCall {
   private readonly access: Access;
@@ -117,7 +117,7 @@ export class RetriedCall implements ClientCall {
 
   private mayRepeat(status: GrpcStatus): boolean {
     if (this.access.credentials.wasOvertaken(status)) return true;
-    if (status.code === Code.unavailable) return this.target.isRepeatable || !!status.isUnseen;
+    if (status.code === Code.unavailable) return this.target.isRepeatable || hadNoEffect(status);
     return isFromLearner(status) && this.access.balance.endpointCount > 1;
   }
 

@@ -10,8 +10,8 @@ import type { Raft, StorageAppend } from '../../raft/raft.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
 
 const BACKLOG_BYTES_MAX = 4 * 1_048_576;
-/** Election timeouts without a completed WAL write. */
-const STALL_TIMEOUTS_MAX = 3;
+/** Election timeouts without a completed WAL write. By then, `StorageHealth` has moved the clients. */
+const STALL_TIMEOUTS_MAX = 4;
 /** A write that spans this many ticks is reported, at most once in REPORT_TIMEOUTS election timeouts. */
 const SLOW_TICKS = 3;
 const REPORT_TIMEOUTS = 60;

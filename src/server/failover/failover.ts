@@ -55,6 +55,12 @@ export class Failover {
     return this.exit.earlyUs;
   }
 
+  /** For a voter that sends no reports, such as Go etcd, the connection is all that is known. */
+  canServe(id: MemberId): boolean {
+    if (this.context.transport.activeSinceUs(id) === undefined) return false;
+    return this.links.lastReport(id) === undefined || this.links.working(id)?.report.impaired === 0;
+  }
+
   tick(): void {
     const { host, electionTicks, heartbeatMs } = this.context;
     const nowUs = host.clock.monotonicUs();

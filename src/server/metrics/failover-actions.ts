@@ -17,6 +17,8 @@ const MESSAGES = {
     'giving up leadership because heartbeats reach the followers but entries do not; check the MTU',
   'wal-stalled': 'transferring leadership because a WAL write is stalled; check the disk',
   'database-stalled': 'transferring leadership because a database write is stalled; check the disk',
+  'clients-turned-away':
+    'sending clients to the other members because the storage is stalled; check the disk',
   'wal-slow':
     'applying entries that a quorum has stored without waiting for the slow local WAL; check the disk',
   'proposals-repeated': 'proposing requests again because their term ended without them',

@@ -75,6 +75,11 @@ function consensusMetrics(registry: Registry) {
       'Unix time of the last such action.',
       ['action'],
     ),
+    storageStalled: registry.gauges(
+      'etcd_server_storage_stalled',
+      '1 while the wal or the database of this member hangs, or cannot keep up with the log.',
+      ['part'],
+    ),
     walLag: registry.gauge(
       'etcd_server_wal_lag_entries',
       'Committed entries that this member has received, but not yet synced to its own WAL.',

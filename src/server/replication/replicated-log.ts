@@ -24,6 +24,7 @@ import { FirstElection } from '../consensus/first-election.js';
 import { admitMessage } from '../consensus/foreign-history.js';
 import { ForeignPeer } from '../consensus/foreign-peer.js';
 import { Peers } from '../consensus/peers.js';
+import { StorageHealth, type StorageHealthPorts } from '../consensus/storage-health.js';
 import { StorageStall } from '../consensus/storage-stall.js';
 import { Failover } from '../failover/failover.js';
 import type { RaftControl } from '../membership/administration.js';
@@ -53,6 +54,7 @@ export interface ReplicatedLogPorts {
     'startAt' | 'push' | 'skipTo' | 'whenIdle' | 'appliedTerm' | 'lastV2Index'
   >;
   readonly state: () => State;
+  readonly read: StorageHealthPorts['read'];
   /** Starts building a state from the database of a received snapshot. */
   readonly build: (opened: Opened) => StateBuilding;
   /** Replaces the current state with one from `build`. */
@@ -69,6 +71,7 @@ export interface ReplicatedLogPorts {
 
 export class ReplicatedLog {
   readonly ahead: ApplyAhead;
+  readonly storageHealth: StorageHealth;
   /** Undefined with --fast-failover=false. */
   readonly failover: Failover | undefined;
   private readonly ports: ReplicatedLogPorts;
@@ -109,6 +112,14 @@ export class ReplicatedLog {
     this.storageStall = new StorageStall({
       ...shared,
       isBackendFull: () => ports.state().backend.isOverfull(),
+    });
+    this.storageHealth = new StorageHealth({
+      ...shared,
+      log: ports.log,
+      gauge: ports.booted.metrics.server.storageStalled,
+      isBackendFull: () => ports.state().backend.isOverfull(),
+      canServe: (id) => this.failover?.canServe(id) ?? false,
+      read: ports.read,
     });
     this.firstElection = new FirstElection({
       host: ports.host,
@@ -182,6 +193,7 @@ export class ReplicatedLog {
   tick(): void {
     this.storageStall.tick();
     this.ahead.tick();
+    this.storageHealth.tick();
     const { committedIndex, stableIndex } = this.raft;
     this.ports.booted.metrics.server.walLag.value = Math.max(0, committedIndex - stableIndex);
     this.driver.tick();
@@ -280,6 +292,7 @@ export class ReplicatedLog {
     };
     const isStorageBehind = (): boolean =>
       ahead.isStalled ||
+      this.storageHealth.isDelayed ||
       state().backend.isOverfull() ||
       raft.committedIndex - raft.appliedIndex > APPLY_BACKLOG_ENTRIES_MAX;
     return new Failover(context, isStorageBehind);

@@ -30,8 +30,6 @@ export interface ReadReplicaPorts {
 }
 
 export class ReadReplica {
-  /** Called when the replica becomes stale, and then with every probe until it has caught up. */
-  onStale: () => void = () => undefined;
   private readonly ports: ReadReplicaPorts;
   private phase: 'starting' | 'current' | 'stale' | 'promoted' = 'starting';
   private currentAtUs: number;
@@ -72,7 +70,6 @@ export class ReadReplica {
         'read-replica-max-lag': durationText(options.lagMsMax * 1000),
       });
     } else if (nowUs < this.nextProbeUs) return;
-    if (this.phase === 'stale') this.onStale();
     this.probe(nowUs);
   }
 

@@ -1,5 +1,5 @@
 # Generated from packaging/disk-alerts.yml by `npm run gen`. Do not edit.
-# Prometheus alert rules for the scrub, --auto-repair and --auto-reclaim.
+# Prometheus alert rules for stalled disks, the scrub, --auto-repair and --auto-reclaim.
 groups:
   - name: etcd-disk
     rules:
@@ -27,3 +27,11 @@ groups:
         annotations:
           summary: The etcd member {{ $labels.instance }} cannot free enough space ({{ $labels.reason }}).
           description: Run etcdctl doctor for the remedy, before writes fail.
+      - alert: EtcdStorageStalled
+        expr: etcd_server_storage_stalled > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The {{ $labels.part }} of etcd member {{ $labels.instance }} hangs or cannot keep up.
+          description: Check its disk. The cluster may not survive the failure of another member.

@@ -1,7 +1,7 @@
 // The command lines of findings. A line that must run on a member's host ends in a comment that
 // names the member. test/harness/operator.ts runs them as printed.
 
-import type { MemberFacts } from './facts.js';
+import { type MemberFacts, stalledParts } from './facts.js';
 import { shellWord } from './wording.js';
 
 export const PLACEHOLDERS =
@@ -99,7 +99,11 @@ function servesClients({ isUp, endpoint, isLearner, isReadReplica }: MemberFacts
 /** The voters that can take an administrative request. */
 export function servingVoters(members: readonly MemberFacts[]): MemberFacts[] {
   return members.filter(
-    (one) => servesClients(one) && !one.isLearner && one.status?.hasLeader !== false,
+    (one) =>
+      servesClients(one) &&
+      !one.isLearner &&
+      one.status?.hasLeader !== false &&
+      stalledParts(one).length === 0,
   );
 }
 

@@ -236,3 +236,12 @@ test('a nearly full member is advised --auto-reclaim, and one that has it report
     /the disk has no space/,
   );
 });
+
+test('a stalled disk is named, and its voter is not counted', async () => {
+  const stalled = { text: 'etcd_server_storage_stalled{part="wal"} 1\n' };
+  const { disk, quorum, commands } = await findingsOf([{}, stalled, {}]);
+  assert.deepEqual([disk.severity, disk.member, quorum.severity], ['critical', 'b', 'critical']);
+  assert.match(quorum.message, /^2 of 3 voters up.*next failure/);
+  assert.doesNotMatch(commands, DESTRUCTIVE);
+  assert.match((await findingsOf([{}, stalled, {}, {}, {}])).quorum.message, /1 more may fail/);
+});

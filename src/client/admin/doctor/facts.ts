@@ -169,3 +169,9 @@ export function statusFromMetrics(metrics: Metrics): MemberStatus {
       .map((labels) => ({ memberId: labels.server_id, type: labels.alarm_type })),
   };
 }
+
+/** The parts of a member's storage that keep it from serving. */
+export function stalledParts({ metrics }: MemberFacts): string[] {
+  const active = metrics?.active('etcd_server_storage_stalled') ?? [];
+  return active.map(({ part }) => (part === 'wal' ? 'WAL' : 'database'));
+}

@@ -13,6 +13,7 @@ import {
   type MemberFacts,
   type Observation,
   releaseOf,
+  stalledParts,
 } from './facts.js';
 import { labelOf, notChecked, orPassed } from './wording.js';
 import { jsonTime } from '../../../wire/http-text.js';
@@ -35,7 +36,8 @@ export function quorum({ members }: ClusterFacts): Observation[] {
 
 function margin(members: readonly MemberFacts[], hasLeader: boolean): Observation {
   const voters = members.filter(({ isLearner }) => !isLearner);
-  const up = voters.filter(
+  const working = voters.filter((one) => stalledParts(one).length === 0);
+  const up = working.filter(
     ({ isUp, status }) => isUp && !(hasLeader && status?.hasLeader === false),
   );
   const needed = Math.floor(voters.length / 2) + 1;
@@ -44,6 +46,13 @@ function margin(members: readonly MemberFacts[], hasLeader: boolean): Observatio
   const starts = voters
     .filter(({ isUp }) => !isUp)
     .map((one) => firstStartCommand(one, members) ?? startCommand(one));
+  if (working.length < voters.length && spare <= 0) {
+    return {
+      severity: 'critical',
+      message: `${count}, not counting those with a stalled disk; ${spare < 0 ? 'writes fail' : 'the next failure stops the cluster'}.`,
+      fix: 'Follow the disk finding.',
+    };
+  }
   if (!hasLeader && spare < 0) {
     return {
       severity: 'critical',
@@ -109,6 +118,7 @@ function contact(
       : '';
     return warn(text, `Start it, but only with its data.${replace}`, startCommand(facts));
   }
+  if (stalledParts(facts).length > 0) return [];
   if (error !== undefined) {
     const fix = 'Check its --advertise-client-urls, or add a reachable URL to --endpoints:';
     return warn(

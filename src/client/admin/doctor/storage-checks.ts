@@ -3,7 +3,13 @@
 import { corruptAlarm } from './consistency-checks.js';
 import { consistencyOf } from './consistency.js';
 import { onHostOf } from './commands.js';
-import { type ClusterFacts, hasLeader, type MemberFacts, type Observation } from './facts.js';
+import {
+  type ClusterFacts,
+  hasLeader,
+  type MemberFacts,
+  type Observation,
+  stalledParts,
+} from './facts.js';
 import { compactCommand, noSpaceAlarm, reclaims } from './space-checks.js';
 import { labelOf, NO_METRICS, notChecked, orPassed, secondsText } from './wording.js';
 
@@ -82,6 +88,21 @@ function slowDiskTimes({
 export function disk({ members }: ClusterFacts): Observation[] {
   if (!members.some(({ metrics }) => metrics)) return notChecked(NO_METRICS);
   const problems = members.flatMap((one): Observation[] => {
+    const stalled = stalledParts(one).join(' and ');
+    if (stalled !== '') {
+      const message = `${labelOf(one)} has a stalled disk: writes to its ${stalled} hang or cannot keep up.`;
+      const fix =
+        'It catches up by itself when the disk recovers. If the disk is lost, replace the member. Check its volume and the kernel log:';
+      return [
+        {
+          severity: 'critical',
+          member: one.id,
+          message,
+          fix,
+          commands: [onHostOf(one, 'dmesg | tail')],
+        },
+      ];
+    }
     const { now, past } = slowDiskTimes(one);
     if (now.length === 0) {
       const message = `${labelOf(one)} completed no slow write during this check, but ${past.join(', and ')}.`;

@@ -1,0 +1,36 @@
+// How a member that cannot serve rejects a request, so that its client tries another endpoint.
+//
+// clientv3 retries reads and streams after any Unavailable, but writes only after a few exact messages.
+// It logs in each time it reopens a stream, and gives the stream the login's error.
+// Source: etcd client/v3/{retry,retry_interceptor}.go; Patroni dcs/etcd.py.
+
+import { Code, type EtcdError, Errors, etcdError, STALLED_MEMBER } from '../../base/errors.js';
+import type { CallKind, RunningCall } from '../../rpc/server-call.js';
+import { recordOf } from '../methods/records.js';
+
+/** clientv3 repeats a write after this, also with a single endpoint such as a load balancer. */
+const NO_CONNECTION = etcdError(Code.unavailable, 'there is no connection available');
+const DATA_PATH = /^\/v2\/keys|^\/v3(beta)?\/(kv|lease|watch|lock|election|auth\/authenticate)/;
+
+/** Returns undefined for a call that is still served. */
+export function turnAway(
+  call: RunningCall,
+  kind: CallKind,
+  cause: EtcdError,
+): EtcdError | undefined {
+  const { name, whenUnavailable: rule } = recordOf(call.path) ?? {};
+  // A snapshot would wait for a database commit.
+  if (cause === STALLED_MEMBER && name === 'Maintenance.Snapshot') return cause;
+  if (rule === 'serves') return undefined;
+  const isRetried = kind === 'stream' || rule === 'unavailable';
+  if (cause === STALLED_MEMBER)
+    return !isRetried && call.metadata('user-agent')?.includes('grpc-go/') ? NO_CONNECTION : cause;
+  if (!isRetried) return Errors.notSupportedForLearner;
+  // A stale replica may be cut off from the leader. This error cancels a watch.
+  return call.metadata('hasleader') === 'true' ? Errors.noLeader : cause;
+}
+
+/** Some HTTP clients, such as Patroni's for the v2 API, change endpoints only when a connection fails. */
+export function hangsUp(path: string, cause: EtcdError | undefined): boolean {
+  return cause === STALLED_MEMBER && DATA_PATH.test(path);
+}

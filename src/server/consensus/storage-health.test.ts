@@ -1,0 +1,113 @@
+// When a member turns its clients away, tick by tick. An election timeout is ten ticks.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Errors } from '../../base/errors.js';
+import { silentLogger } from '../../base/log.js';
+import { Registry } from '../../base/metrics.js';
+import { StorageHealth } from './storage-health.js';
+
+function fixture(voters = [1n, 2n, 3n]) {
+  const raft = {
+    id: 1n,
+    lead: 2n,
+    configuration: { incoming: voters },
+    isVoter: (id) => voters.includes(id),
+  };
+  const gauge = new Registry().gauges('stalled', '', ['part']);
+  const f = { raft, isFull: false, down: [], reads: [], actions: 0 };
+  f.health = new StorageHealth({
+    ...{ raft, gauge, log: silentLogger, electionTicks: 10 },
+    actions: { record: () => f.actions++ },
+    isBackendFull: () => f.isFull,
+    canServe: (id) => !f.down.includes(id),
+    read: (answer) => f.reads.push(answer),
+  });
+  f.stalled = () =>
+    gauge
+      .series()
+      .map(({ values, value }) => `${values}=${value.value}`)
+      .join();
+  /** Returns the tick at which `turnsClientsAway` changed. */
+  f.run = (ticks, indexesAt) => {
+    const before = f.health.turnsClientsAway;
+    for (let tick = 1; tick <= ticks; tick++) {
+      [raft.lastIndex, raft.committedIndex, raft.stableIndex, raft.appliedIndex] = indexesAt(tick);
+      f.health.tick();
+      if (f.health.turnsClientsAway !== before) return tick;
+    }
+    return undefined;
+  };
+  f.run(1, () => [5, 5, 5, 5]);
+  return f;
+}
+
+const hung = () => [6, 6, 5, 6];
+const idle = () => [6, 6, 6, 6];
+
+for (const [name, [indexesAt, tick, stalled]] of Object.entries({
+  'an idle member': [idle, undefined, ''],
+  'a hung WAL': [hung, 35, 'wal=1'],
+  'a hung WAL, and no news of later commits': [() => [9, 6, 5, 6], 35, 'wal=1'],
+  'a hung WAL without a commit': [() => [6, 5, 5, 5], undefined, 'wal=1'],
+  'a slow WAL that is hidden': [(t) => [t + 40, t + 40, t + 5, t + 40], undefined, ''],
+  'entries that wait a timeout': [(t) => [t + 16, t + 16, t + 5, t + 5], 36, 'wal=1'],
+  'entries that wait less': [(t) => [t + 15, t + 15, t + 5, t + 5], undefined, ''],
+  'entries that wait for the CPU': [(t) => [t + 5, t + 5, t + 5, 5], undefined, ''],
+  'a quorum that is slow too': [(t) => [t + 90, Math.max(5, t + 49), 5, 5], undefined, 'wal=1'],
+  'one slow commit': [(t) => [6, t > 21 ? 6 : 5, 5, 5], 59, 'wal=1'],
+})) {
+  test(`${name}: ${tick ?? 'no'} ticks`, () => {
+    const f = fixture();
+    if (name.includes('slow too')) f.run(45, (t) => [t + 45, t + 4, t + 45, t + 4]);
+    assert.deepEqual(
+      [f.run(100, indexesAt), f.stalled(), f.actions],
+      [tick, stalled, tick ? 1 : 0],
+    );
+    assert.equal(f.health.isDelayed, stalled !== '');
+  });
+}
+
+test('a database counts while it has blocked applying within the last timeout', () => {
+  for (const [everyTicks, expected] of [
+    [10, [36, 'database=1']],
+    [11, [undefined, '']],
+  ]) {
+    const f = fixture();
+    const tick = f.run(100, (t) => {
+      f.isFull = t % everyTicks === 1;
+      return [6, 6, 6, 5];
+    });
+    assert.deepEqual([tick, f.stalled()], expected);
+  }
+});
+
+test('it takes a quorum of other voters, and a leader', () => {
+  assert.equal(fixture([1n, 2n]).run(100, hung), undefined);
+  assert.equal(fixture([2n, 3n, 4n]).run(100, hung), undefined);
+  const f = fixture([1n, 2n, 3n, 4n, 5n]);
+  for (const [down, lead, tick] of [
+    [[5n], 2n, 35],
+    [[4n, 5n], 2n, 1],
+    [[], 2n, 1],
+    [[], 0n, 11],
+  ]) {
+    f.down = down;
+    f.raft.lead = lead;
+    assert.equal(f.run(100, hung), tick);
+  }
+});
+
+test('it serves again after a quick linearizable read', () => {
+  const f = fixture();
+  f.run(100, hung);
+  f.run(100, hung);
+  assert.deepEqual([f.reads.length, f.actions], [0, 1]);
+  for (const [ticks, error] of [[7], [1, Errors.timeout], [6]]) {
+    f.run(ticks, idle);
+    assert.deepEqual([f.health.turnsClientsAway, f.stalled(), f.reads.length], [true, 'wal=1', 1]);
+    f.reads.pop()(error);
+  }
+  f.run(1, idle);
+  assert.deepEqual([f.health.turnsClientsAway, f.stalled()], [false, '']);
+});
