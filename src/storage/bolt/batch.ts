@@ -18,6 +18,8 @@ export interface SortedBatch {
   readonly values: { at(index: number): Uint8Array | undefined };
   /** Share of a page that is filled when it splits: 0.9 for ascending puts, else 0.5. */
   readonly fill: number;
+  /** In a copy of another file: whether each element shared a leaf there with the one before. */
+  readonly sharesLeaf?: readonly boolean[];
 }
 
 export function keyBytesOf(batch: SortedBatch, index: number): number {

@@ -9,6 +9,7 @@
 import { assert } from '../../base/assert.js';
 import { keyBytesOf, type SortedBatch, valueBytesOf } from './batch.js';
 import { branchUse, type Children, measureLeaf, type PageRef, pageUse } from './gather.js';
+import { isWasteful } from './leaf-split.js';
 import {
   compareKeys,
   DamagedFile,
@@ -247,7 +248,7 @@ class FamilyPlan {
     const range = { batch: this.batch, from: node.opFrom, to: node.opTo };
     const after = measureLeaf(pageRef(this.cache, node.page, 0), range);
     if (!after.isChanged) return undefined;
-    return this.lackingOf(after, 1);
+    return this.lackingOf(after, isWasteful(after.sizeBytes, this.cache.pageSizeBytes) ? 2 : 1);
   }
 
   /** `countMin`: a branch of one child looks for company even when it is large enough. */

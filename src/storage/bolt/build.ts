@@ -9,8 +9,8 @@
 // 3. The root: no page (an inline bucket), one page, or new branches above until one is left.
 //
 // Splits follow bbolt (node.go): while more than a page is left, a part takes elements up to
-// fill × page; but a part may be one leaf element (bbolt takes two, which copies a 1 MB neighbour
-// with every change). Like bbolt, only nodes that lost a key look for a neighbour, when under a
+// fill × page; leaf-split.ts has the exceptions for large elements.
+// Like bbolt, only nodes that lost a key look for a neighbour, when under a
 // quarter of a page; they join the right one, at the end the left one. Other shapes would be as
 // valid: bbolt reads any. No page of an older root is overwritten.
 
@@ -20,6 +20,7 @@ import { isChanged, pageRef, planFamily, type Touched, touchLeaves } from './bui
 import type { Freelist } from './freelist.js';
 import { Children, Gathering, type PageRef } from './gather.js';
 import { ImageWriter, type OpSource, type PlacedPages } from './image.js';
+import { LeafSplit } from './leaf-split.js';
 import {
   BUCKET_HEADER_BYTES,
   DamagedFile,
@@ -36,9 +37,6 @@ import {
 } from './page.js';
 import type { PageCache } from './page-cache.js';
 import { branchChild, Cursor, DEPTH_MAX, type TreePlace } from './tree.js';
-
-/** Beyond this, one saved page is not worth reading and rewriting a neighbour. */
-const PAIR_PAGES_MAX = 5;
 
 /** The root of the whole file that a build starts from. */
 export interface Root {
@@ -72,6 +70,7 @@ export class Builder {
   private readonly pageSizeBytes: number;
   private readonly cursor: Cursor;
   private readonly gathering = new Gathering();
+  private readonly split: LeafSplit;
   /** New children of the level below and of the level being written. */
   private lower = new Children();
   private upper = new Children();
@@ -82,6 +81,7 @@ export class Builder {
     this.freelist = freelist;
     this.pageSizeBytes = cache.pageSizeBytes;
     this.cursor = new Cursor(cache);
+    this.split = new LeafSplit(this.gathering, cache.pageSizeBytes);
   }
 
   /**
@@ -355,30 +355,13 @@ export class Builder {
 
   /** The gathered elements as leaves; none if there are no elements. */
   private writeLeaves(task: TreeTask): void {
-    const { gathering, pageSizeBytes } = this;
+    const { gathering } = this;
     const writer = this.writer as ImageWriter;
-    const fillBytes = Math.floor(pageSizeBytes * task.ops.batch.fill);
-    let from = 0;
-    let left = gathering.sizeBytes;
-    while (left > pageSizeBytes && gathering.count - from > 1) {
-      const end = this.isPair(from) ? from + 2 : this.partEnd({ from, least: 1, fillBytes });
-      if (end === gathering.count) break;
-      left -= this.elementsBytes(from, end);
+    for (let from = 0; from < gathering.count; ) {
+      const end = this.split.leafEnd(from, task.ops.batch);
       writer.writeLeaf(gathering, from, end, task.ops, this.upper);
       from = end;
     }
-    if (gathering.count > 0) {
-      writer.writeLeaf(gathering, from, gathering.count, task.ops, this.upper);
-    }
-  }
-
-  /** Whether two large elements take fewer pages in one leaf: five instead of six at 8 KiB each. */
-  private isPair(first: number): boolean {
-    const pages = (from: number, end: number): number =>
-      Math.ceil((PAGE_HEADER_BYTES + this.elementsBytes(from, end)) / this.pageSizeBytes);
-    const together = pages(first, first + 2);
-    if (together === 1 || together > PAIR_PAGES_MAX) return false;
-    return together < pages(first, first + 1) + pages(first + 1, first + 2);
   }
 
   /** The gathered children as branches; none if there are no children. */
@@ -391,7 +374,7 @@ export class Builder {
     // A branch has two children or more, or the tree would gain levels for nothing.
     while (left > pageSizeBytes && gathering.count - from >= 4) {
       const end = this.partEnd({ from, least: 2, fillBytes });
-      left -= this.elementsBytes(from, end);
+      left -= gathering.elementsBytes(from, end);
       writer.writeBranch(gathering, from, end, this.lower, this.upper);
       from = end;
     }
@@ -419,13 +402,6 @@ export class Builder {
       end++;
     }
     return end;
-  }
-
-  private elementsBytes(from: number, end: number): number {
-    let sizeBytes = 0;
-    for (let i = from; i < end; i++)
-      sizeBytes += ELEMENT_BYTES + (this.gathering.size[i] as number);
-    return sizeBytes;
   }
 }
 

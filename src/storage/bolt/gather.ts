@@ -90,6 +90,13 @@ export class Gathering {
     this.sources = [];
   }
 
+  /** The bytes that elements [from, end) take in a page. */
+  elementsBytes(from: number, end: number): number {
+    let sizeBytes = 0;
+    for (let i = from; i < end; i++) sizeBytes += ELEMENT_BYTES + this.size[i];
+    return sizeBytes;
+  }
+
   /** An element at the end; its size counts as it would in one page. */
   private add(source: number, at: number, size: number): void {
     if (this.count === this.source.length) this.grow();

@@ -11,8 +11,8 @@ import type { SortedBatch } from './batch.js';
 import type { BucketObserver } from './walk.js';
 
 const KEYS_BYTES_MIN = 65_536;
-/** As full as etcd's defragmentation fills its pages. */
-const FILL = 0.9;
+/** The copied pages may be full, so with Go etcd's 0.9 the copy could be larger. */
+const FILL = 1;
 
 export class Transfer implements BucketObserver {
   /** Keys and values that were shown and not taken yet. */
@@ -29,6 +29,9 @@ export class Transfer implements BucketObserver {
   private keysBytes = 0;
   private keyEnds: number[] = [];
   private values: (Uint8Array | undefined)[] = [];
+  private sharesLeaf: boolean[] = [];
+  /** The end of the previous value in its page. The next key of the same leaf starts there. */
+  private valueEnd = 0;
 
   /** 'delete': the elements go; 'put': they come. */
   constructor(kind: 'put' | 'delete') {
@@ -62,6 +65,8 @@ export class Transfer implements BucketObserver {
       this.sizeBytes += valueBytes;
     }
     this.values.push(value);
+    this.sharesLeaf.push(keyAt === this.valueEnd);
+    this.valueEnd = valueAt + valueBytes;
     this.opsCount++;
     this.sizeBytes += keyBytes;
   };
@@ -105,10 +110,12 @@ export class Transfer implements BucketObserver {
       keyAt,
       values: this.values,
       fill: FILL,
+      sharesLeaf: this.sharesLeaf,
     });
     this.keysBytes = 0;
     this.keyEnds = [];
     this.values = [];
+    this.sharesLeaf = [];
   }
 
   private growKeys(sizeBytes: number): void {
