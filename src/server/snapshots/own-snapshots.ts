@@ -33,6 +33,8 @@ export interface OwnSnapshotsPorts {
   readonly termOf: (index: Index) => Term;
   /** A member is being sent a snapshot, and needs the log behind it. */
   readonly isLogNeeded: () => boolean;
+  /** Followers have no claim to the log up to this index, however few entries follow it. */
+  readonly catchUpBound: () => Index;
   readonly lastV2Index: () => Index;
   /** Runs its argument between two groups of applied entries. */
   readonly whenApplied: (run: () => void) => void;
@@ -74,7 +76,6 @@ export class OwnSnapshots {
    * have left: a member that never lives until the second must not collect segments for ever.
    */
   start(): void {
-    this.release(this.diskIndex);
     this.purge();
     this.awaitInterval();
   }
@@ -101,6 +102,7 @@ export class OwnSnapshots {
   private purge(): void {
     if (this.stopped) return;
     const { wal, files, options, timers } = this.ports;
+    this.trimCatchUpLog();
     wal.purge(options.walsMax);
     files.purge(
       options.snapshotsMax,
@@ -111,6 +113,16 @@ export class OwnSnapshots {
       },
       this.diskIndex,
     );
+  }
+
+  private trimCatchUpLog(): void {
+    const { raftLog, state, isLogNeeded, catchUpBound } = this.ports;
+    const index = Math.min(this.diskIndex, catchUpBound());
+    if (index >= raftLog.firstIndex() && !isLogNeeded()) {
+      raftLog.createSnapshot({ index, confState: confStateOf(state()), data: undefined });
+      raftLog.compact(index);
+    }
+    this.release(this.diskIndex);
   }
 
   /** The log up to the snapshot at `index` may go, but for what slow followers may ask for. */

@@ -11,6 +11,7 @@ import type { Message } from '../../wire/gen/raftpb.js';
 import type { Booted } from '../boot/boot.js';
 import type { MemberOptions } from '../../config/member-options.js';
 import { databaseOptions, type Opened } from '../state/open-database.js';
+import { type CatchUpFacts, catchUpBound } from './catch-up-bound.js';
 import { OwnSnapshots } from './own-snapshots.js';
 import { SnapshotReceiver } from './snapshot-receiver.js';
 import { SnapshotSender } from './snapshot-sender.js';
@@ -61,6 +62,7 @@ export class Snapshots {
         raftLog,
         termOf,
         isLogNeeded,
+        catchUpBound: () => catchUpBound(catchUpFacts(ports)),
         lastV2Index,
         whenApplied: ports.whenApplied,
         onFatal,
@@ -140,4 +142,19 @@ export class Snapshots {
   onInstalled(index: Index): void {
     this.own.onInstalled(index);
   }
+}
+
+function catchUpFacts({ booted, options, state, transport }: SnapshotsPorts): CatchUpFacts {
+  const { raft, wal, localId } = booted;
+  const peers = raft.members.filter(({ id }) => id !== localId);
+  const followers = raft.lead === localId ? peers : [];
+  return {
+    segments: wal.keptSegments(),
+    options,
+    databaseBytes: state().backend.sizeBytes(),
+    hasPeers: peers.length > 0,
+    connectedMatches: followers
+      .filter(({ id }) => transport().activeSinceUs(id) !== undefined)
+      .map(({ match }) => match),
+  };
 }

@@ -272,6 +272,11 @@ export class Wal {
     this.pump();
   }
 
+  /** Oldest first. */
+  keptSegments(): readonly SegmentName[] {
+    return this.segments;
+  }
+
   /** Nothing at or below `index` is needed from the log any more. */
   release(index: number): void {
     const count = releasableCount(this.segments, index);

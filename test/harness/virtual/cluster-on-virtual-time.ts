@@ -44,6 +44,8 @@ export class ClusterOnVirtualTime {
   private readonly options = new Map<string, Partial<MemberOptions>>();
   /** Sees what leaves a member, whether it arrives or not. */
   onSent: (message: Message) => void = () => undefined;
+  /** Selects messages that are lost although their members are connected. */
+  loses: (message: Message) => boolean = () => false;
   snapshotsSent = 0;
   /** Sees what leaves of a snapshot, and may spoil it. */
   onSnapshotPiece: (bytes: Uint8Array) => void = () => undefined;
@@ -144,6 +146,7 @@ export class ClusterOnVirtualTime {
   }
 
   private carry(message: Message): void {
+    if (this.loses(message)) return;
     this.time.after(DELAY_MS, () => {
       if (this.areApart(message.from, message.to)) return;
       const host = this.hosts.get(message.to);
