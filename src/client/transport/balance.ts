@@ -3,7 +3,7 @@
 // The first call connects to all of them; from then on each that is lost is connected again, with
 // growing pauses while it refuses. Whoever wants a channel gets the next ready one; if there is
 // none it waits until one is ready or its time is up: a dead endpoint alone never fails a call.
-// Endpoints that failed a health check are used only when no other is left.
+// Endpoints that failed a health check or are silent are used only when no other is left.
 // Source: how etcd's client behaves (round robin, wait for ready).
 
 import { Code } from '../../base/errors.js';
@@ -20,6 +20,7 @@ import { DEADLINE_EXCEEDED } from '../../wire/grpc-request.js';
 import type { ConnectionFailure } from '../calls/connection-hint.js';
 import type { Tried } from '../calls/call-port.js';
 import { EndpointHealth } from './endpoint-health.js';
+import { EndpointSilence } from './endpoint-silence.js';
 import type { Endpoint } from '../calls/endpoint.js';
 import { CLOSED } from '../calls/statuses.js';
 
@@ -52,6 +53,7 @@ export class Balance {
   readonly options: BalanceOptions;
   readonly shared: ChannelShared;
   readonly health: EndpointHealth;
+  private readonly silence: EndpointSilence;
   private links: Link[];
   /** Out of use, with calls that still run. */
   private retired: Link[] = [];
@@ -68,9 +70,13 @@ export class Balance {
   constructor(options: BalanceOptions) {
     this.options = options;
     this.shared = new ChannelShared(options.host);
-    this.health = new EndpointHealth(options.host.timers, () =>
-      this.links.flatMap((link) => link.ready() ?? []),
-    );
+    const channels = (): GrpcChannel[] => this.links.flatMap((link) => link.ready() ?? []);
+    this.health = new EndpointHealth(options.host.timers, channels);
+    this.silence = new EndpointSilence({
+      host: options.host,
+      channels,
+      moveCalls: (address) => this.health.moveCalls(new Set([address])),
+    });
     this.links = options.endpoints.map((endpoint) => new Link(this, endpoint));
   }
 
@@ -87,6 +93,7 @@ export class Balance {
   /** The next ready channel in turn; undefined: none is ready. */
   pick(tried?: Tried): GrpcChannel | undefined {
     if (!this.hasBegun) this.begin();
+    this.silence.onCall();
     const channel = this.find(tried, true) ?? this.find(tried, false);
     if (channel !== undefined) tried?.add(channel.address);
     if (channel !== undefined || tried === undefined || tried.size === 0) return channel;
@@ -102,6 +109,7 @@ export class Balance {
       const channel = links[at]?.ready();
       if (channel === undefined || tried?.has(channel.address) === true) continue;
       if (mustBeHealthy && !this.health.isHealthy(channel.address)) continue;
+      if (mustBeHealthy && this.silence.isSilent(channel)) continue;
       this.next = at + 1;
       return channel;
     }
@@ -147,6 +155,7 @@ export class Balance {
   close(): void {
     this.isClosed = true;
     this.health.setEnabled(false);
+    this.silence.setEnabled(false);
     for (const link of [...this.links, ...this.retired]) link.close();
     for (const waiting of [...this.waiting]) waiting.end(undefined, CLOSED);
     this.shared.callWheel.close();
@@ -157,6 +166,7 @@ export class Balance {
     this.hasBegun = true;
     if (this.isClosed || this.links.length === 0) return;
     this.health.setEnabled(this.links.length > 1);
+    this.silence.setEnabled(this.links.length > 1 && 'keepalive' in keepaliveOf(this.options));
     // The first to be ready gets the first call, and of a thousand etcdctl each makes but one.
     const first = this.links.length > 1 ? this.options.host.random.below(this.links.length) : 0;
     for (const link of [...this.links.slice(first), ...this.links.slice(0, first)]) link.connect();

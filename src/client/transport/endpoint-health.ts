@@ -117,6 +117,10 @@ export class EndpointHealth {
 
   private evict(failed: Set<Address>): void {
     this.unhealthy = failed;
+    this.moveCalls(failed);
+  }
+
+  moveCalls(failed: ReadonlySet<Address>): void {
     for (const call of this.calls.filter(({ address }) => failed.has(address))) {
       if (this.calls[call.index] === call) call.onUnhealthy();
     }

@@ -119,6 +119,36 @@ export class GrpcChannel implements SocketOwner, CallOwner {
     return this.options.address;
   }
 
+  /** The address with its host name resolved. */
+  get remote(): Address {
+    return this.socket?.connection.remote ?? this.address;
+  }
+
+  /** Grows whenever bytes arrive. */
+  get readCount(): number {
+    return this.socket?.readCount ?? 0;
+  }
+
+  /** The shortest that was measured. Until the first, the time that a connection may take. */
+  get roundTripMs(): number {
+    const roundTripUs = this.socket?.http2.roundTripUs;
+    return roundTripUs === undefined ? this.options.connectTimeoutMs : roundTripUs / 1000;
+  }
+
+  get hasCalls(): boolean {
+    return this.running > 0;
+  }
+
+  /** Makes a live server send something. */
+  probe(): void {
+    this.socket?.http2.probe();
+  }
+
+  /** Cuts the connection as if it had failed; every call ends with Unavailable. */
+  abort(error: NetworkError): void {
+    this.onSocketClosed(error);
+  }
+
   state(): ChannelState {
     return this.current;
   }

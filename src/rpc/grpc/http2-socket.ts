@@ -148,6 +148,7 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
   /** Slabs of the writes that have not left, oldest first. */
   private readonly slabsInFlight: Slab[][] = [];
 
+  readCount = 0;
   private lastReadUs = 0;
   private awaitsPong = false;
   deadlineUs = 0;
@@ -182,6 +183,7 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
 
   onData(bytes: Uint8Array): void {
     this.lastReadUs = this.options.wheel.nowUs;
+    this.readCount++;
     this.awaitsPong = false;
     this.http2.receive(bytes);
     if (this.isFull) this.pauseIfStuffed();

@@ -65,6 +65,10 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
 
   /** The other side has spoken. */
   sawSettings = false;
+  /** The shortest time in which our SETTINGS were acknowledged. */
+  roundTripUs: number | undefined = undefined;
+  /** When the SETTINGS were sent that are not acknowledged yet. */
+  private settingsSentUs: number | undefined = undefined;
   private readonly peer: PeerSettings = {
     windowBytes: DEFAULT_WINDOW_BYTES,
     streamsMax: Number.POSITIVE_INFINITY,
@@ -98,7 +102,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
    */
   start(): void {
     if (!this.isServer) this.sender.controlText(CLIENT_PREFACE);
-    this.sender.settings(this.options.settings);
+    this.sendSettings(this.options.settings);
     const wider = HTTP2_CONNECTION_WINDOW_BYTES - DEFAULT_WINDOW_BYTES;
     this.sender.controlU32(FrameType.windowUpdate, 0, wider);
     this.announceOutput();
@@ -155,6 +159,28 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   hasRoom(): boolean {
     if (this.isDead || this.peerGoesAway || this.isExhausted()) return false;
     return this.streams.size < this.peer.streamsMax;
+  }
+
+  /**
+   * Asks for a sign of life with empty SETTINGS (RFC 9113, 6.5.3), unless one is due already. A
+   * PING would not do: etcd disconnects a client that sends more than one in 5 s.
+   */
+  probe(): void {
+    if (this.isDead || this.settingsSentUs !== undefined) return;
+    this.sendSettings([]);
+    this.announceOutput();
+  }
+
+  private sendSettings(values: readonly number[]): void {
+    this.settingsSentUs = this.options.clock.monotonicUs();
+    this.sender.settings(values);
+  }
+
+  private onSettingsAck(): void {
+    if (this.settingsSentUs === undefined) return;
+    const tookUs = this.options.clock.monotonicUs() - this.settingsSentUs;
+    this.roundTripUs = Math.min(this.roundTripUs ?? tookUs, tookUs);
+    this.settingsSentUs = undefined;
   }
 
   ping(): void {
@@ -417,7 +443,7 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
     const problem = settingsProblem(flags, streamId, bytes, start, end);
     if (problem !== ErrorCode.noError) return this.fail(problem, 'bad SETTINGS');
     this.sawSettings = true;
-    if ((flags & FrameFlag.ack) !== 0) return;
+    if ((flags & FrameFlag.ack) !== 0) return this.onSettingsAck();
     const { windowBytes } = this.peer;
     applySettings(this.peer, this.sender, bytes, start, end);
     const windows = this.peer.windowBytes === windowBytes ? 0 : this.streams.size;
