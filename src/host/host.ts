@@ -316,6 +316,8 @@ export interface Connection {
   write(chunks: readonly Uint8Array[], done?: () => void): boolean;
   /** Bytes accepted by `write` that have not left yet. */
   bufferedBytes(): number;
+  /** Bytes that have arrived, including an incomplete TLS record, for which there is no event yet. */
+  receivedBytes?(): number;
   /** No onData until `resume`. */
   pause(): void;
   resume(): void;

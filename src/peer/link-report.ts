@@ -19,7 +19,7 @@ export interface LinkReport {
   readonly lastIndex: Index;
   /** How much longer the recipient's append stream has been silent than its message stream. */
   readonly appendSilenceUs: number;
-  /** The term whose leader has just exited, or 0. */
+  /** The term whose leader has just exited or become unreachable, or 0. */
   readonly lostTerm: Term;
   /** The term for which an operator has made the recipient the leader, or 0. */
   readonly chosenTerm: Term;

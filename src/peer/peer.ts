@@ -10,12 +10,13 @@ import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { type Message, MessageType, MessageTypeDescription } from '../wire/gen/raftpb.js';
 import { LINK_REPORT } from './link-report.js';
 import type { LocalMember } from './local-member.js';
+import { machineProbe } from './machine-probe.js';
 import { figuresOf, type PeerFigures } from './metrics.js';
 import { PeerStatus } from './peer-status.js';
 import { UrlPicker } from './peer-url.js';
 import { Pipeline } from './pipeline.js';
 import { Prober } from './prober.js';
-import type { PeerAddress, SnapshotSource } from './ports.js';
+import type { MachineProbe, PeerAddress, SnapshotSource } from './ports.js';
 import { SnapshotSender } from './snapshot-sender.js';
 import {
   APPEND_STREAM,
@@ -114,6 +115,20 @@ export class Peer implements StreamPeer {
   appendSilenceUs(): number {
     const [appends, messages] = this.readers;
     return appends.state === 'open' ? Math.max(0, messages.heardAtUs - appends.heardAtUs) : 0;
+  }
+
+  heardUs(): number | undefined {
+    const [appends, messages] = this.readers;
+    return messages.state === 'open' ? Math.max(appends.heardAtUs, messages.heardAtUs) : undefined;
+  }
+
+  receivedBytes(): number {
+    return this.readers.reduce((sum, { socket }) => sum + (socket?.receivedBytes?.() ?? 0), 0);
+  }
+
+  machineProbe(): MachineProbe | undefined {
+    const ends = { listener: this.readers[1].socket?.remote, dialer: this.messages.remoteAddress };
+    return machineProbe(this.local.client.options, ends);
   }
 
   stop(): void {

@@ -32,8 +32,17 @@ export interface PeerTransport {
   bulkReceivedUs?(id: MemberId): number | undefined;
   /** How much longer the member's open append stream has been silent than its message stream. */
   appendSilenceUs?(id: MemberId): number;
+  /** When data last arrived from the member. Undefined unless its message stream is open. */
+  heardUs?(id: MemberId): number | undefined;
+  /** Changes with each packet of the member's streams, also within a TLS record. */
+  receivedBytes?(id: MemberId): number | undefined;
+  /** Undefined without a TCP connection to the member. */
+  machineProbe?(id: MemberId): MachineProbe | undefined;
   stop(): void;
 }
+
+/** Dials a member's machine, the first time at its peer port. `onResponse` is not called if the machine stays silent. */
+export type MachineProbe = (timeoutMs: number, onResponse: (isAccepted: boolean) => void) => void;
 
 /** A whole bbolt file, read bit by bit; whoever gets it releases it. */
 export interface SnapshotSource {

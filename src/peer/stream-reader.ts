@@ -69,6 +69,10 @@ export class StreamReader {
     return this.dialled?.bulkAtUs;
   }
 
+  get socket(): HttpClientStream['socket'] {
+    return this.dialled?.stream?.socket;
+  }
+
   stop(): void {
     this.isStopped = true;
     this.timer?.cancel();
@@ -101,7 +105,7 @@ class Dialled implements HttpStreamEvents {
   private readonly onState: (state: StreamState) => void;
   private readonly url: string;
   private readonly frames: FrameReader;
-  private stream: HttpClientStream | undefined = undefined;
+  stream: HttpClientStream | undefined = undefined;
   private timer: TimerHandle | undefined = undefined;
   heardAtUs: number;
   bulkAtUs: number | undefined = undefined;

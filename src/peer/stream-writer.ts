@@ -12,7 +12,7 @@
 import { concatBytes } from '../base/bytes.js';
 import { PEER_HEARTBEAT_MS, PEER_STREAM_MESSAGES_MAX } from '../base/limits.js';
 import { hex } from '../base/units.js';
-import type { TimerHandle } from '../host/host.js';
+import type { Address, TimerHandle } from '../host/host.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { type Frame, REFERENCED_BYTES_MIN } from './append-frames.js';
@@ -65,6 +65,10 @@ export class StreamWriter {
     this.remote.status.succeeded();
     this.local.log.info('established TCP streaming connection with remote peer', this.fields());
     this.beat();
+  }
+
+  get remoteAddress(): Address | undefined {
+    return this.exchange?.peer.address;
   }
 
   isOpen(): boolean {

@@ -17,7 +17,7 @@ import { Peer } from './peer.js';
 import { PeerStatus } from './peer-status.js';
 import { UrlPicker, withTlsForms } from './peer-url.js';
 import { Pipeline } from './pipeline.js';
-import type { PeerAddress, PeerTransport, SnapshotSource } from './ports.js';
+import type { MachineProbe, PeerAddress, PeerTransport, SnapshotSource } from './ports.js';
 import type { FrameMemory } from './stream-kinds.js';
 
 export class Transport implements PeerTransport {
@@ -94,6 +94,18 @@ export class Transport implements PeerTransport {
 
   appendSilenceUs(id: MemberId): number {
     return this.peers.get(id)?.appendSilenceUs() ?? 0;
+  }
+
+  heardUs(id: MemberId): number | undefined {
+    return this.peers.get(id)?.heardUs();
+  }
+
+  receivedBytes(id: MemberId): number | undefined {
+    return this.peers.get(id)?.receivedBytes();
+  }
+
+  machineProbe(id: MemberId): MachineProbe | undefined {
+    return this.peers.get(id)?.machineProbe();
   }
 
   stop(): void {

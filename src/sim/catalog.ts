@@ -9,6 +9,7 @@ import { simulateCluster } from './suites/cluster-simulation.js';
 import { simulateDamage } from './suites/damage-simulation.js';
 import { simulateDisasters } from './suites/disaster-simulation.js';
 import { simulateFailover } from './suites/failover-simulation.js';
+import { simulateFalseAlarms } from './suites/false-alarm-simulation.js';
 import { simulateLeases } from './suites/lease-simulation.js';
 import { simulateMigration } from './suites/migration-simulation.js';
 import { simulateReclaim } from './suites/reclaim-simulation.js';
@@ -64,10 +65,14 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     run: simulateSessions,
   },
   '--failover': {
-    about: 'one failed process, disk or link, which clients must not notice',
+    about: 'one failed process, machine, disk or link, which clients must not notice',
     run: simulateFailover,
   },
   '--stalls': { about: 'hung disks, whose clients must move to other members', run: simulateStall },
+  '--false-alarms': {
+    about: 'ten minutes of loss, pauses or delays, on which fast failover must not act',
+    run: simulateFalseAlarms,
+  },
   '--damage': { about: 'damaged files and --auto-repair', run: simulateDamage },
   '--reclaim': { about: '--auto-reclaim under bursts and restarts', run: simulateReclaim },
   '--tenants': { about: 'tenants and counters', run: simulateTenants },

@@ -19,6 +19,7 @@ export function failoverContext({ voters = 3, lead = 2n, ...settings } = {}) {
     lead,
     lastIndex: LAST_INDEX,
     committedIndex: LAST_INDEX,
+    stableIndex: LAST_INDEX,
     leadTransferee: 0n,
     configuration: { incoming: ids },
     members: ids.map((id) => ({ id, match: LAST_INDEX, state: 'StateReplicate' })),
@@ -40,6 +41,7 @@ export function failoverContext({ voters = 3, lead = 2n, ...settings } = {}) {
     actions: { record: (action, evidence) => recorded.push({ action, ...evidence }) },
     heartbeatMs: 100,
     electionTicks: 10,
+    hidesWalLag: () => false,
     scheduleTurn: () => calls.push('turn'),
     ...settings,
   };

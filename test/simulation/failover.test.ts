@@ -8,9 +8,12 @@ import { ClientCluster } from '../../src/sim/client-cluster.js';
 import {
   FAULTS,
   killProcess,
+  loseMachine,
   shapeLinks,
   simulateFailover,
+  slowDisk,
 } from '../../src/sim/suites/failover-simulation.js';
+import { CONDITIONS, simulateFalseAlarms } from '../../src/sim/suites/false-alarm-simulation.js';
 import { medianMs, steadyLoad } from '../../src/sim/workloads/steady-load.js';
 import { scenario } from './client-scenario.js';
 
@@ -38,6 +41,55 @@ async function moveLeader(cluster, member) {
 for (const [seed, [name, fault]] of Object.entries(FAULTS).entries())
   test(`no request fails when ${name}`, async () => {
     assert.equal((await simulateFailover({ seed, fault })).failure, undefined);
+  });
+
+for (const [seed, name] of Object.keys(CONDITIONS).entries())
+  test(`no false alarm with ${name}`, async () => {
+    assert.equal((await simulateFalseAlarms({ seed, durationMs: 15_000 })).failure, undefined);
+  });
+
+scenario('a dead machine is replaced early, shortens no lease, and returns', 3, async (cluster) => {
+  const [leader, client] = [cluster.leader(), clientOf(cluster, cluster.follower())];
+  const { id } = await client.grantLease(5);
+  await cluster.sleep(1500);
+  const actions = actionsOf(cluster);
+  const startMs = cluster.nowMs;
+  loseMachine(cluster, leader);
+  await client.rpc.kv.put({ key: 'k', lease: id });
+  assert.ok(cluster.nowMs - startMs < 400, `${cluster.nowMs - startMs} ms`);
+  assert.deepEqual(actions, ['leader-unreachable', 'leader-unreachable', 'proposals-repeated']);
+  leader.running.start();
+  await cluster.sleep(6900);
+  assert.notEqual(await clientOf(cluster, leader).kv.get('k'), undefined);
+});
+
+scenario('a leader with a slow uplink is not taken for dead', 3, async (cluster) => {
+  await cluster.sleep(1500);
+  const [leader, actions] = [cluster.leader(), actionsOf(cluster)];
+  shapeLinks(cluster, leader, { bytesPerSecond: 64_000 });
+  await clientOf(cluster, leader).kv.put('k', new Uint8Array(100_000));
+  assert.deepEqual(actions, []);
+});
+
+for (const [name, slowOnes, expected] of [
+  ['a leader whose WAL cannot keep up hands over', (it) => [it.leader()], ['wal-behind']],
+  ['a leader stays if no WAL can keep up', (it) => it.members, []],
+])
+  test(name, () => {
+    const cluster = new ClientCluster(1);
+    cluster.memberOptions = { walSegmentBytes: 64_000_000 };
+    return cluster.run(async () => {
+      await cluster.start(3);
+      const [leader, actions] = [cluster.leader(), actionsOf(cluster)];
+      const client = clientOf(cluster, cluster.follower());
+      slowOnes(cluster).forEach(slowDisk);
+      await steadyLoad(cluster, client, { durationMs: 4000, intervalMs: 20, valueBytes: 100_000 });
+      assert.deepEqual(
+        actions.filter((action) => /behind|stalled/.test(action)),
+        expected,
+      );
+      assert.equal(cluster.leader() === leader, expected.length === 0);
+    });
   });
 
 scenario('a read at the leader takes about one round trip', 3, async (cluster) => {

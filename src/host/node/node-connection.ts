@@ -166,6 +166,12 @@ export class NodeConnection implements Connection, Reader {
     return this.socket.writableLength;
   }
 
+  receivedBytes(): number {
+    // The public counter of a TLS socket has only decrypted bytes.
+    const { _handle } = this.socket as { _handle?: { _parent?: { bytesRead?: number } } };
+    return _handle?._parent?.bytesRead ?? this.socket.bytesRead;
+  }
+
   pause(): void {
     this.isPaused = true;
     this.socket.pause();

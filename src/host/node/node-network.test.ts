@@ -3,7 +3,9 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { connect, createServer as createWire, type Server } from 'node:net';
+import { pipeline } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { createServer } from 'node:tls';
 import {
@@ -12,6 +14,7 @@ import {
   twoNamesKeyPem,
   twoNamesPem,
 } from '../../../test/harness/certificates.js';
+import { eventually } from '../../../test/harness/eventually.js';
 import type { Address, TlsClientOptions } from '../host.js';
 import { createNodeHost } from './node-host.js';
 import { canReusePorts } from './node-network.js';
@@ -181,4 +184,32 @@ for (const isSecure of [false, true])
     );
     assert.ok(Buffer.concat(pieces).equals(sent));
     assert.ok(buffers.size < pieces.length);
+  });
+
+for (const isBulk of [false, true])
+  test(`an incomplete TLS record counts as received${isBulk ? ' with a reused read buffer' : ''}`, async (t) => {
+    const server = createServer({ cert: addressPem, key: addressKeyPem }, (socket) => {
+      socket.on('error', () => undefined).write('hello');
+    });
+    const wire = createWire((client) => {
+      const onward = connect({ port: portOf(server), host: '127.0.0.1' });
+      pipeline(client, onward, client, () => undefined);
+    });
+    for (const listener of [server, wire]) {
+      await once(listener.listen(0, '127.0.0.1'), 'listening');
+      t.after(() => listener.close());
+    }
+    const host = createNodeHost({ onFatal: (error) => assert.fail(String(error)) });
+    t.after(() => host.close());
+    const accepted = once(wire, 'connection');
+    const connection = await new Promise((resolve) => {
+      const address = { kind: 'tcp', host: '127.0.0.1', port: portOf(wire) };
+      const tls = { serverName: '', caPem: addressPem, alpn: [] };
+      host.network.connect(address, { timeoutMs: 30_000, isBulk, tls }, (_error, made) =>
+        made.start({ onData: () => resolve(made), onEnd() {}, onClose() {} }),
+      );
+    });
+    const [raw] = await accepted;
+    raw.write(Uint8Array.of(0x17, 3, 3, 0x10, 0, 1));
+    await eventually(() => assert.equal(connection.receivedBytes(), raw.bytesWritten));
   });

@@ -70,6 +70,8 @@ export interface HttpStreamEvents {
 }
 
 export interface HttpClientStream {
+  /** Undefined until it is connected. */
+  readonly socket: Pick<Connection, 'remote' | 'receivedBytes'> | undefined;
   /** A piece of the body; it must not change until `left`. False: wait for onDrain. */
   write(bytes: Uint8Array, left?: () => void): boolean;
   /** The body is complete. */
@@ -206,6 +208,10 @@ class ClientExchange implements HttpClientStream {
     this.request = request;
     this.events = events;
     this.bodyIsSent = this.hasWholeBody();
+  }
+
+  get socket(): Connection | undefined {
+    return this.connection?.connection;
   }
 
   hasWholeBody(): boolean {
@@ -387,7 +393,7 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
   /** Why the server rejects the local certificate, if it has said so. */
   rejection: string | undefined = undefined;
   private readonly client: HttpClient;
-  private readonly connection: Connection;
+  readonly connection: Connection;
   private readonly reader: Http1Reader;
   private exchange: ClientExchange | undefined = undefined;
   private answersHead = false;

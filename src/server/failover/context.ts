@@ -12,6 +12,8 @@ export interface FailoverContext {
   readonly actions: FailoverActions;
   readonly heartbeatMs: number;
   readonly electionTicks: number;
+  /** Whether this member still applies entries ahead of its WAL. */
+  readonly hidesWalLag: () => boolean;
   readonly scheduleTurn: () => void;
 }
 

@@ -220,3 +220,80 @@ test('a member whose storage is behind reports that it is impaired', () => {
   untilAction({}, 5);
   assert.deepEqual(reported('impaired'), [1, 1]);
 });
+
+for (const isStopped of [false, true])
+  test(`a ${isStopped ? 'stopped follower sends no' : 'follower sends a'} notice of an unreachable leader`, () => {
+    const { context, time, failover, tick, reported } = start();
+    tick(HEALTHY);
+    const heardUs = time.monotonicUs();
+    context.transport.heardUs = () => heardUs;
+    context.transport.machineProbe = (id) => (_ms, respond) => id === 3n && respond(true);
+    tick();
+    if (isStopped) failover.stop();
+    time.advance(200);
+    assert.deepEqual(reported('lostTerm'), isStopped ? [] : [TERM, TERM]);
+  });
+
+/** Appends an entry per tick, which the leader stores 10 ticks later. Returns the ticks with an action. */
+function lagBehind({ raft, tick, recorded }, peers = HEALTHY) {
+  const ticks = [];
+  for (let at = 0; at < 50; at++) {
+    raft.committedIndex = ++raft.lastIndex;
+    raft.stableIndex = raft.lastIndex - 10;
+    for (const member of raft.members) member.match++;
+    tick(peers);
+    if (recorded.splice(0).length > 0) ticks.push(at);
+  }
+  return ticks;
+}
+
+test('a leader stays while it hides that its WAL is behind', () => {
+  assert.deepEqual(lagBehind(start({ lead: 1n, hidesWalLag: () => true })), []);
+});
+
+test('a leader whose WAL is behind transfers, and doubles its patience for 600 election timeouts', () => {
+  const member = start({ lead: 1n });
+  assert.deepEqual(lagBehind(member), [20, 41]);
+  member.raft.stableIndex = member.raft.lastIndex;
+  member.untilAction({}, 6000);
+  assert.deepEqual(lagBehind(member), [20, 41]);
+});
+
+for (const [name, prepare, successor, peers] of [
+  ['a voter without link reports can take over', () => {}, 2, {}],
+  ['an impaired voter is passed over', () => {}, 3, { 2: { impaired: 1 } }],
+  ['no impaired voter takes over', () => {}, undefined, { 2: { impaired: 1 }, 3: { impaired: 1 } }],
+  ['a voter that is behind is passed over', (raft) => raft.members[1].match--, 3],
+  ['a learner is passed over', (raft) => raft.members.unshift({ id: 9n, match: 100 }), 2],
+  ['a transfer in flight is not replaced', (raft) => Object.assign(raft, { leadTransferee: 3n })],
+  ['a former leader does nothing', (raft) => Object.assign(raft, { lead: 2n })],
+]) {
+  test(`with a WAL that is behind, ${name}`, () => {
+    const member = start({ lead: 1n });
+    member.tick();
+    prepare(member.raft);
+    lagBehind(member, peers);
+    assert.equal(member.calls[0], successor && `transfer to ${successor}`);
+  });
+}
+
+test('with a report only every second, the first evidence of blocked appends is enough', () => {
+  assert.equal(start({ lead: 1n, heartbeatMs: 1000 }).untilAction(BLOCKED), 15);
+});
+
+for (const [accepted, ticks] of [
+  [0, 18],
+  [1, 165],
+  [15, 165],
+  [16, 18],
+]) {
+  test(`if a silent voter accepts ${accepted} of 16 dials, the leader transfers after ${ticks} ticks`, () => {
+    const { context, untilAction } = start({ lead: 1n });
+    let dials = 0;
+    context.transport.machineProbe = () => (_ms, respond) => respond(dials++ % 16 < accepted);
+    assert.deepEqual([untilAction(CUT_OFF), dials], [ticks, 16]);
+    let tick = ticks;
+    for (; dials === 16 && tick < 2000; tick++) untilAction(CUT_OFF, 1);
+    assert.equal(tick, 15 + (ticks === 18 ? 150 : 1200), 'the next test');
+  });
+}

@@ -1,5 +1,5 @@
-// Fast failover: replaces a leader that has exited or is badly connected. It only starts ordinary Raft
-// elections and transfers, so a wrong decision costs a leader change and never safety.
+// Fast failover: replaces a leader that is gone, badly connected or behind with its WAL. It only starts
+// ordinary Raft elections and transfers, so a wrong decision costs a leader change and never safety.
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { hex, type MemberId, type Term } from '../../base/units.js';
@@ -7,8 +7,10 @@ import { decodeLinkReport, LINK_REPORT } from '../../peer/link-report.js';
 import { type Message, MessageType, newMessage } from '../../wire/gen/raftpb.js';
 import type { FailoverContext } from './context.js';
 import { LeaderExit } from './leader-exit.js';
+import { LeaderSilence } from './leader-silence.js';
 import { Links } from './links.js';
 import { Placement, type Reason } from './placement.js';
+import { WalLag } from './wal-lag.js';
 
 /** With fewer voters, no quorum exists without the leader. */
 const VOTERS_MIN = 3;
@@ -23,8 +25,11 @@ export class Failover {
   private readonly isStorageBehind: () => boolean;
   private readonly links: Links;
   private readonly exit: LeaderExit;
+  private readonly silence: LeaderSilence;
   private readonly reportTicks: number;
-  private leading: { readonly term: Term; readonly placement: Placement } | undefined;
+  private leading:
+    | { readonly term: Term; readonly placement: Placement; readonly walLag: WalLag }
+    | undefined;
   /** The last operator's choice that this member has passed on. */
   private choice = { id: 0n, term: 0 };
   /** The last term that a leader has asked this member to campaign for. */
@@ -45,6 +50,7 @@ export class Failover {
     this.isStorageBehind = isStorageBehind;
     this.links = new Links(context);
     this.exit = new LeaderExit(context, this.links);
+    this.silence = new LeaderSilence(context, this.links, (sinceUs) => this.onLeaderLost(sinceUs));
     const ticks = Math.min(electionTicks / 2, REPORT_INTERVAL_MS_MAX / heartbeatMs);
     this.reportTicks = Math.max(1, Math.floor(ticks));
     this.tickedUs = host.clock.monotonicUs();
@@ -67,6 +73,10 @@ export class Failover {
     this.lagsUs[this.ticks++ % electionTicks] = nowUs - this.tickedUs - heartbeatMs * 1000;
     this.tickedUs = nowUs;
     this.placement()?.tick();
+    if (this.isActive()) {
+      this.silence.tick();
+      this.checkWal();
+    }
     this.reportTakeover();
     if (this.ticks === this.backoffUntilTick) this.backoff = 1;
     if (this.ticks % this.reportTicks === 0) this.report();
@@ -81,10 +91,7 @@ export class Failover {
   }
 
   onPeerExit(peer: MemberId): void {
-    const { id, lead, term, lastIndex } = this.context.raft;
-    if (peer !== lead || !this.isActive()) return;
-    this.report(term);
-    this.exit.onNotice({ id, term, lastIndex });
+    if (peer === this.context.raft.lead) this.onLeaderLost();
   }
 
   /** An operator has asked this leader to make `id` the leader. */
@@ -100,6 +107,33 @@ export class Failover {
 
   stop(): void {
     this.exit.stop();
+    this.silence.stop();
+  }
+
+  private onLeaderLost(silentSinceUs?: number): void {
+    const { id, term, lastIndex } = this.context.raft;
+    if (!this.isActive()) return;
+    this.report(term);
+    this.exit.onNotice({ id, term, lastIndex, silentSinceUs });
+  }
+
+  private checkWal(): void {
+    const { raft, hidesWalLag } = this.context;
+    if (raft.role !== 'StateLeader' || this.leading === undefined) return;
+    const { walLag } = this.leading;
+    if (walLag.tick() < this.backoff || hidesWalLag() || raft.leadTransferee !== 0n) return;
+    const successor = raft.members.find(
+      ({ id, match }) =>
+        id !== raft.id &&
+        raft.isVoter(id) &&
+        match >= raft.committedIndex &&
+        !this.links.working(id)?.report.impaired,
+    );
+    if (successor === undefined) return;
+    walLag.restart();
+    this.backoffUntilTick = this.calmTick();
+    const evidence = { 'commit-index': raft.committedIndex, 'wal-index': raft.stableIndex };
+    this.transfer(successor.id, { action: 'wal-behind', evidence });
   }
 
   /** An ordinary election is hidden from clients too, so the operator has to learn of it. */
@@ -125,6 +159,7 @@ export class Failover {
       this.leading = {
         term,
         placement: new Placement(this.context, this.links, term === this.handedTerm),
+        walLag: new WalLag(this.context),
       };
     return this.leading.placement;
   }
@@ -156,7 +191,7 @@ export class Failover {
     this.transfer(id, reason);
   }
 
-  private transfer(to: MemberId, { action, evidence }: Reason): void {
+  private transfer(to: MemberId, { action, evidence }: Omit<Reason, 'patience'>): void {
     const { raft, transport, actions, scheduleTurn } = this.context;
     actions.record(action, { 'transferee-member-id': hex(to), ...evidence });
     this.backoff = Math.min(2 * this.backoff, BACKOFF_MAX);

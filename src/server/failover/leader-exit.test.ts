@@ -116,3 +116,23 @@ test('an election is early by what remains of the timeout since the last notice'
   time.advance(701);
   assert.equal(exit.earlyUs, 0);
 });
+
+for (const [name, steps, forgets] of [
+  ['with a notice from the same silence', ['heard', 'other', 'own'], true],
+  ['with a later notice', ['heard', 'own', 'other'], true],
+  ['with a notice from before its last data', ['other', 'heard', 'own'], false],
+  ['if its data arrives before the quorum', ['heard', 'own', 'heard', 'other'], false],
+]) {
+  test(`an unreachable leader is ${forgets ? 'forgotten' : 'kept'} ${name}`, () => {
+    const { context, time, notice, recorded } = follower();
+    let silentSinceUs = 0;
+    context.transport.heardUs = () => silentSinceUs;
+    for (const step of steps) {
+      time.advance(10);
+      if (step === 'heard') silentSinceUs = time.monotonicUs();
+      else if (step === 'own') notice(1, { silentSinceUs });
+      else notice(3);
+    }
+    assert.equal(recorded[0]?.action, forgets ? 'leader-unreachable' : undefined);
+  });
+}

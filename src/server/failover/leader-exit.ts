@@ -1,8 +1,9 @@
-// Starts an election without the election timeout when the leader's process has exited.
+// Starts an election without the election timeout when the leader's process or machine is gone.
 //
 // A follower whose connections with the leader have all closed, and whose next dial is refused,
-// notifies the other voters. Only when a quorum has seen the same do they forget the leader, so one
-// member's view changes nothing. They campaign one after another, the longest log first.
+// notifies the other voters. So does one that finds its machine unreachable (leader-silence.ts).
+// Only when a quorum has seen the same do they forget the leader, so one member's view changes
+// nothing. They campaign one after another, the longest log first.
 //
 // A notice is sent once and never queued. A proxy that restarts between all members therefore causes
 // no election: while it is down no notice arrives, and afterwards none is sent.
@@ -21,12 +22,14 @@ interface Notice {
   readonly id: MemberId;
   readonly term: Term;
   readonly lastIndex: Index;
+  /** In this member's own notice of an unreachable leader: when it last heard from the leader. */
+  readonly silentSinceUs?: number | undefined;
 }
 
 export class LeaderExit {
   private readonly context: FailoverContext;
   private readonly links: Links;
-  private readonly notices = new Map<MemberId, Notice & { readonly expiresUs: number }>();
+  private readonly notices = new Map<MemberId, Notice & { readonly receivedUs: number }>();
   private timeoutUs = 0;
   private timer: TimerHandle | undefined;
 
@@ -47,15 +50,19 @@ export class LeaderExit {
 
   /** Records this member's own notice, or that of another voter. */
   onNotice(notice: Notice): void {
-    const { raft, host, actions, scheduleTurn } = this.context;
+    const { raft, host, transport, actions, scheduleTurn } = this.context;
     const nowUs = host.clock.monotonicUs();
     this.timeoutUs = nowUs + electionTimeoutUs(this.context);
-    this.notices.set(notice.id, { ...notice, expiresUs: this.timeoutUs });
-    for (const [id, { term, expiresUs }] of this.notices)
-      if (term !== raft.term || expiresUs < nowUs) this.notices.delete(id);
+    this.notices.set(notice.id, { ...notice, receivedUs: nowUs });
+    const oldestUs = notice.silentSinceUs ?? nowUs - electionTimeoutUs(this.context);
+    for (const [id, { term, receivedUs }] of this.notices)
+      if (term !== raft.term || receivedUs < oldestUs) this.notices.delete(id);
+    const silentSinceUs = this.notices.get(raft.id)?.silentSinceUs;
+    const isSilence = silentSinceUs !== undefined;
+    if (isSilence && transport.heardUs?.(raft.lead) !== silentSinceUs) return;
     const isAgreed = this.notices.has(raft.id) && this.notices.size > peersForQuorum(raft);
     if (!isAgreed || raft.lead === 0n) return;
-    actions.record('leader-exited', {
+    actions.record(isSilence ? 'leader-unreachable' : 'leader-exited', {
       'leader-member-id': hex(raft.lead),
       'observed-by': [...this.notices.keys()].map(hex),
     });

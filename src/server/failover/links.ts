@@ -13,6 +13,8 @@ const RETRANSMISSION_US = 180_000;
 /** In election timeouts: how long each retransmission, failure or recovery counts against a link, and all together. */
 const PENALTY = 10;
 const PENALTY_MAX = 60;
+/** What remains of a peak with each report. */
+const PEAK_DECAY = 0.75;
 
 /** A link between two other voters, as the reports of one of them have shown it. */
 interface ReportedLink {
@@ -25,6 +27,8 @@ export interface Link {
   readonly report: LinkReport;
   readonly receivedUs: number;
   readonly roundTripUs: number;
+  /** The longest recent round trip. */
+  readonly peakRoundTripUs: number;
   readonly onward: ReadonlyMap<MemberId, ReportedLink>;
 }
 
@@ -46,7 +50,9 @@ export class Links {
     const before = this.links.get(from)?.report.echoUs ?? 0;
     const roundTripUs = Math.max(0, receivedUs - report.echoUs - report.heldUs);
     const onward = this.onwardLinks(this.links.get(from), report, receivedUs);
-    this.links.set(from, { report, receivedUs, roundTripUs, onward });
+    const earlierPeakUs = this.working(from)?.peakRoundTripUs ?? 0;
+    const peakRoundTripUs = Math.max(roundTripUs, PEAK_DECAY * earlierPeakUs);
+    this.links.set(from, { report, receivedUs, roundTripUs, peakRoundTripUs, onward });
     return report.echoUs !== before;
   }
 

@@ -10,6 +10,7 @@ import { hex, type Index, type MemberId } from '../../base/units.js';
 import type { LinkReport } from '../../peer/link-report.js';
 import { electionTimeoutUs, type FailoverContext, otherVoters, peersForQuorum } from './context.js';
 import { ECHO_AGE_MAX, type Links } from './links.js';
+import { PacketLoss } from './packet-loss.js';
 
 /** In election timeouts. By then no candidate with these settings still reports a link to a dead member. */
 const SILENCE_MIN = ECHO_AGE_MAX + 0.1;
@@ -24,11 +25,13 @@ const SLOW_FACTOR = 5;
 const PATIENCE = { broken: 0.3, returning: 10, unsteady: 60, slow: 8 };
 /** The evidence for blocked appends ends with each redial, whatever the election timeout is. */
 const BLOCKED_PATIENCE_US = 300_000;
+/** With reports this far apart, that evidence may appear in only one of them. */
+const RARE_REPORTS_MS = 1000;
 /** A member that the successor loses as well within this many election timeouts is itself at fault. */
 const PROBATION = 15;
 
 export interface Reason {
-  readonly action: 'link-broken' | 'appends-blocked' | 'links-slow';
+  readonly action: 'link-broken' | 'appends-blocked' | 'links-slow' | 'wal-behind';
   readonly patience: number;
   readonly evidence: LogFields;
 }
@@ -49,6 +52,7 @@ export class Placement {
   isChosen = false;
   private readonly context: FailoverContext;
   private readonly links: Links;
+  private readonly loss: PacketLoss;
   private readonly voters = new Map<MemberId, Voter>();
   private ticks = 0;
   private probationUntilTick: number;
@@ -58,6 +62,7 @@ export class Placement {
     this.probationUntilTick = isSuccessor ? PROBATION * context.electionTicks : 0;
     this.context = context;
     this.links = links;
+    this.loss = new PacketLoss(context);
   }
 
   tick(): void {
@@ -116,7 +121,9 @@ export class Placement {
     const isRelapse = !this.isChosen && this.ticks < this.probationUntilTick;
     if (isRelapse) this.probationUntilTick = this.ticks + PROBATION * this.context.electionTicks;
     const isReturning = isRelapse || cutOff.every((id) => this.voter(id).wasDown);
-    const isSteady = cutOff.some((id) => this.links.isSteady(candidate, id));
+    const isSteady = cutOff.some(
+      (id) => !this.loss.hasJustBegun(id) && this.links.isSteady(candidate, id),
+    );
     const usual = isReturning ? PATIENCE.returning : PATIENCE.broken;
     const patience = isSteady ? usual : PATIENCE.unsteady;
     return { action: 'link-broken', patience, evidence: { unreachable: cutOff.map(hex) } };
@@ -131,7 +138,8 @@ export class Placement {
     );
     if (starved.length === 0 || electors.length < peersForQuorum(raft)) return undefined;
     const evidence = { 'not-receiving': starved.map(hex) };
-    const patience = BLOCKED_PATIENCE_US / electionTimeoutUs(this.context);
+    const isLastChance = this.context.heartbeatMs >= RARE_REPORTS_MS;
+    const patience = isLastChance ? 0 : BLOCKED_PATIENCE_US / electionTimeoutUs(this.context);
     return { action: 'appends-blocked', patience, evidence };
   }
 

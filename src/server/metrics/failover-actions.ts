@@ -7,6 +7,8 @@ import type { ServerMetrics } from './metrics.js';
 const MESSAGES = {
   'leader-exited':
     'electing a new leader at once because a quorum saw its connections close and its port refuse',
+  'leader-unreachable':
+    'electing a new leader at once because a quorum gets no response from its machine',
   'leader-timed-out':
     'took over the leadership because the leader was silent for an election timeout',
   'link-broken':
@@ -15,6 +17,8 @@ const MESSAGES = {
     'transferring leadership because another voter reaches a quorum much faster; check the network',
   'appends-blocked':
     'giving up leadership because heartbeats reach the followers but entries do not; check the MTU',
+  'wal-behind':
+    'transferring leadership because the WAL cannot keep up with a quorum; check the disk',
   'wal-stalled': 'transferring leadership because a WAL write is stalled; check the disk',
   'database-stalled': 'transferring leadership because a database write is stalled; check the disk',
   'clients-turned-away':

@@ -288,6 +288,7 @@ export class ReplicatedLog {
       ...{ host, raft, transport, actions },
       heartbeatMs: options.heartbeatIntervalMs,
       electionTicks: electionTicks(options),
+      hidesWalLag: () => this.ahead.isAllowed(),
       scheduleTurn: () => this.scheduleTurn(),
     };
     const isStorageBehind = (): boolean =>

@@ -51,7 +51,14 @@ export function killProcess(cluster: ClientCluster, { name, running, drive }: Cl
   cluster.world.after(1, () => drive.kill(cluster.world.streams.disk));
 }
 
-function slowDisk(member: ClusterMember): void {
+/** No FIN or RST reaches the other machines. */
+export function loseMachine(cluster: ClientCluster, { name, running, drive }: ClusterMember): void {
+  cluster.network.powerOff(name);
+  running.crash();
+  cluster.world.after(1, () => drive.crash(cluster.world.streams.disk));
+}
+
+export function slowDisk(member: ClusterMember): void {
   member.diskDelayUs = () => 300_000;
 }
 
@@ -139,6 +146,11 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
           cluster.network.closePort(member.name, PEER_PORT, prng.between(1000, 400_000));
     },
     ...{ isAtLeader: true, durationMs: 3000, waitMsMax: 1500, termsMax: 0 },
+  },
+  // A latency spike shortly before the fault extends the test of the silence.
+  "the leader's machine dies": {
+    inject: ({ cluster, leader }) => loseMachine(cluster, leader),
+    ...{ durationMs: 1500, waitMsMax: 500, termsMax: 1 },
   },
 };
 

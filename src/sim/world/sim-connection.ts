@@ -30,6 +30,8 @@ const RETRANSMISSION_US = 200_000;
 
 export interface LinkShape {
   readonly delayUs?: number;
+  /** Each packet takes up to this much longer. */
+  readonly jitterUs?: number;
   /** For each connection. */
   readonly bytesPerSecond?: number;
   /** A larger write never arrives, and blocks its connection. */

@@ -25,6 +25,8 @@ import type { SimHost } from './sim-host.js';
 import { EventKind, type World } from './world.js';
 
 const FIRST_FREE_PORT = 40_000;
+/** Linux repeats a SYN after this time, which doubles with each further loss. */
+const SYN_RETRANSMISSION_US = 1_000_000;
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::', ''];
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
@@ -51,6 +53,9 @@ export class SimNetwork {
   latency: SimNetworkLatency = USUAL_LATENCY;
   /** Whether a write may arrive in several pieces, which costs an event each. */
   splitsWrites = true;
+  /** The hosts whose listening ports drop SYNs. Their other ports still refuse. */
+  readonly fullAcceptQueues = new Set<string>();
+  private readonly poweredOff = new Set<string>();
   private readonly world: World;
   private readonly prng: Prng;
   private readonly endpoints = new Map<string, Endpoint>();
@@ -71,6 +76,8 @@ export class SimNetwork {
    */
   attach(name: string, host: SimHost): Network {
     const endpoint = new Endpoint(this, name, host);
+    const earlier = this.endpoints.get(name);
+    if (this.poweredOff.delete(name) && earlier !== undefined) this.dropHost(earlier);
     this.endpoints.set(name, endpoint);
     host.onGone(() => this.dropHost(endpoint));
     return endpoint;
@@ -126,6 +133,12 @@ export class SimNetwork {
     for (const half of this.halves) if (isHit(half)) half.link.isSilent = true;
   }
 
+  /** The machine sends nothing, not even a reset, until its next boot. Call this before its host crashes. */
+  powerOff(name: string): void {
+    this.poweredOff.add(name);
+    this.silence(({ link }) => link.from === name || link.to === name);
+  }
+
   /** Resets the connections to a port and refuses new ones for a while, as a restarting proxy does. */
   closePort(host: string, port: number, durationUs: number): void {
     const key = keyOf({ kind: 'tcp', host, port });
@@ -148,6 +161,18 @@ export class SimNetwork {
     const { lowUs, highUs, slowOneIn, slowUsMax } = this.latency;
     const usualUs = this.prng.between(lowUs, highUs);
     return this.prng.chance(1, slowOneIn) ? usualUs + this.prng.below(slowUsMax) : usualUs;
+  }
+
+  /** What the link's shape adds to the latency of one packet. */
+  drawDelayUs(from: string, to: string): number {
+    const { delayUs = 0, jitterUs } = this.shapes.get(`${from}>${to}`) ?? {};
+    return delayUs + (jitterUs ? this.prng.below(jitterUs) : 0);
+  }
+
+  drawIsLost(from: string, to: string): boolean {
+    if (this.poweredOff.has(from) || this.poweredOff.has(to)) return true;
+    const { lossPercent } = this.shapes.get(`${from}>${to}`) ?? {};
+    return lossPercent !== undefined && this.prng.chance(lossPercent, 100);
   }
 
   freePort(): number {
@@ -181,7 +206,7 @@ export class SimNetwork {
         isSilent: false,
         shape: () => this.shapes.get(key),
         isCut: () => made.isSilent || this.cutLinks.has(key),
-        drawLatencyUs: () => this.drawLatencyUs() + (made.shape()?.delayUs ?? 0),
+        drawLatencyUs: () => this.drawLatencyUs() + this.drawDelayUs(from.name, to.name),
       };
       return made;
     };
@@ -202,6 +227,7 @@ export class SimNetwork {
   }
 
   private dropHost(endpoint: Endpoint): void {
+    if (this.poweredOff.has(endpoint.name)) return;
     for (const half of [...this.halves]) if (half.host === endpoint.host) half.vanish();
   }
 }
@@ -241,17 +267,29 @@ class Endpoint implements Network {
 
   connect(address: Address, options: ConnectOptions, done: ConnectDone): void {
     assert(options.tls === undefined, 'the simulated network carries no TLS');
+    this.sendSyn(address, options, 0, done);
+  }
+
+  /** The kernel completes the handshake, also for a process that is paused. */
+  private sendSyn(
+    address: Address,
+    options: ConnectOptions,
+    elapsedUs: number,
+    done: ConnectDone,
+  ): void {
+    const { network, name } = this;
     const what = `connect ${keyOf(address)}`;
     const server = address.kind === 'unix' ? this : this.network.find(this, address.host);
-    const thereUs = this.network.drawLatencyUs();
-    const backUs = this.network.drawLatencyUs();
-    const timeoutUs = options.timeoutMs * 1000;
+    const target = server?.name ?? '';
+    const thereUs = network.drawLatencyUs() + network.drawDelayUs(name, target);
+    const backUs = network.drawLatencyUs() + network.drawDelayUs(target, name);
+    const timeoutUs = options.timeoutMs * 1000 - elapsedUs;
     const isReachable = () =>
       server === this ||
       (server !== undefined &&
         !this.network.isCut(this.name, server.name) &&
         !this.network.isCut(server.name, this.name));
-    if (!isReachable() || thereUs + backUs > timeoutUs) {
+    if (!isReachable() || thereUs + backUs >= timeoutUs) {
       this.host.schedule(EventKind.network, timeoutUs, () =>
         done(errorOf('ETIMEDOUT', what), undefined),
       );
@@ -259,6 +297,14 @@ class Endpoint implements Network {
     }
     this.host.world.after(thereUs, () => {
       const accept = server?.host.isAlive === true ? server.accepting(address) : undefined;
+      const isDropped = accept !== undefined && network.fullAcceptQueues.has(target);
+      if (isDropped || network.drawIsLost(name, target) || network.drawIsLost(target, name)) {
+        const waitUs = Math.min(elapsedUs + SYN_RETRANSMISSION_US, timeoutUs);
+        this.host.world.after(Math.max(0, waitUs - thereUs), () =>
+          this.sendSyn(address, options, elapsedUs + waitUs, done),
+        );
+        return;
+      }
       if (accept === undefined || server === undefined) {
         this.host.schedule(EventKind.network, backUs, () =>
           done(errorOf('ECONNREFUSED', what), undefined),
