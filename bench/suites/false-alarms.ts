@@ -115,7 +115,8 @@ async function measure(name: string, stage: Stage, network?: SeveredNetwork): Pr
   const log = members.map((member, at) => member.logFrom(offsets[at])).join('');
   const transfers = log.match(/received MsgTimeoutNow/g)?.length ?? 0;
   const alarms = [...log.matchAll(/^.*"action":"(\w+-[\w-]+)".*/gm)].filter(
-    ([, action]) => !PASSIVE_ACTIONS.includes(action) && !(mayHandOver && /^links?-/.test(action)),
+    ([, action]) =>
+      !PASSIVE_ACTIONS.includes(action) && !(mayHandOver && /^(links?|appends)-/.test(action)),
   );
   const failed = puts.filter(({ isOk }) => !isOk).length;
   const isOurs = stage.kind.name === 'ours';
