@@ -13,6 +13,7 @@ import { sampleServerProcess } from '../src/host/node/node-process.js';
 import { CallMetrics } from '../src/rpc/grpc/call-metrics.js';
 import type { GrpcServer } from '../src/rpc/grpc/grpc-server.js';
 import { GrpcMethods } from '../src/rpc/server-call.js';
+import { ExpiryMonitor } from '../src/rpc/tls/expiry-monitor.js';
 import { GATES_STANDARD } from '../src/config/feature-gates.js';
 import { scrubMetrics } from '../src/server/maintenance/scrub.js';
 import { backupMetrics } from '../src/server/metrics/backup-metrics.js';
@@ -55,6 +56,7 @@ export function declaredMember(): DeclaredMember {
   sampleServerProcess(registry);
   backupMetrics(registry);
   scrubMetrics(registry);
+  new ExpiryMonitor(host.timers, []).exportTo(registry);
   host.close();
   return {
     families: registry.families(),

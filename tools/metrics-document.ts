@@ -38,6 +38,8 @@ const NOTES: Readonly<Record<string, string>> = {
   etcd_server_quota_backend_bytes: 'Negative if the quota is disabled.',
   etcd_server_range_duration_seconds: 'Execution time only; excludes transactions.',
   etcd_server_read_replica_lag_seconds: 'Only with `--read-replica`; not in Go etcd.',
+  etcd_server_certificate_expiry_timestamp_seconds: 'Not in Go etcd.',
+  etcd_server_certificate_renewal_due_timestamp_seconds: 'Not in Go etcd.',
   etcd_server_listener: 'Not in Go etcd.',
   etcd_server_release: 'Not in Go etcd.',
   etcd_server_request_duration_seconds: 'From arrival to response.',

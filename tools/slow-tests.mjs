@@ -19,6 +19,7 @@ const SLOW_TESTS = new Set([
   'test/e2e/bad-input/bad-http',
   'test/e2e/storage/bad-log',
   'test/e2e/storage/broken-save',
+  'test/e2e/tls/certificate-life',
   'test/e2e/tls/certificates',
   'test/e2e/tls/certs-dir',
   'test/e2e/client/client-arguments',

@@ -108,7 +108,7 @@ export class Listener {
   private readonly calls: CallMetrics;
   private readonly meter: TrafficMeter | undefined;
   private readonly audit: AuditLog | undefined;
-  private readonly clientTls: TlsCredentials | undefined;
+  readonly clientTls: TlsCredentials | undefined;
   private server: ApiServer | undefined;
   private interceptor: Interceptor | undefined;
   private routes: Record<'client' | 'metrics' | 'peer', HttpRoutes> | undefined;

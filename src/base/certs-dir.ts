@@ -9,4 +9,7 @@ export const CERTS_DIR_FILES = {
   client: { ca: 'ca.crt', cert: 'client.crt', key: 'client.key' },
 } as const;
 
+/** Optional. Each has the name of the CA that signs it. */
+export const CERTS_DIR_CRLS = { 'ca.crt': 'ca.crl', 'peer-ca.crt': 'peer-ca.crl' } as const;
+
 export type CertificateRole = keyof typeof CERTS_DIR_FILES;

@@ -503,8 +503,8 @@ export const HANDSHAKE_VERDICT_MS = 1000;
 export const REFUSAL_REPORT_MS = 60_000;
 /** Machines and reasons that are remembered for that. */
 export const REFUSALS_KNOWN_MAX = 256;
-/** So often a member looks whether its certificate for the others is still good. */
-export const CERTIFICATE_CHECK_MS = 3_600_000;
+/** Members and `doctor` warn this long before a certificate expires. */
+export const CERTIFICATE_WARNING_DAYS = 30;
 /** Certificates, keys or a revocation list in one file: a hundred thousand revoked are 4 MB. */
 export const TLS_FILE_BYTES_MAX = 16 * 1_048_576;
 

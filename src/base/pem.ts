@@ -24,6 +24,13 @@ export function decodePem(text: string): PemBlock[] {
   return blocks;
 }
 
+/** In DER. */
+export function certificatesIn(text: string | undefined): Uint8Array[] {
+  // JavaScript callers of the client also pass Buffers.
+  const blocks = decodePem(String(text ?? ''));
+  return blocks.filter(({ label }) => label === 'CERTIFICATE').map(({ bytes }) => bytes);
+}
+
 /** Whether `decodePem` skips a block that is not commented out. */
 export function hasDamagedPemBlock(text: string): boolean {
   const starts = text.replaceAll('\0', '').match(/-----BEGIN (?<!#.{0,80})/g) ?? [];

@@ -1,13 +1,13 @@
 // Expands --certs-dir, --advertise-address and --join-certs-dir into the flags that they stand for,
-// so that no later code knows them. A flag with a value of its own wins.
+// so that no later code knows them, except for the optional CRLs. A flag with a value of its own wins.
 //
 // An empty value does not win: an empty CA file would mean the system's CAs, and empty URLs http.
 
 import { CERTS_DIR_FILES } from '../base/certs-dir.js';
-import { decodePem } from '../base/pem.js';
+import { certificatesIn } from '../base/pem.js';
 import { quote } from '../base/quote.js';
 import { readCertsDirFile } from '../host/node/tls/certs-dir-file.js';
-import { trustsOthers } from '../host/node/x509/ca-overlap.js';
+import { SHARED_CA, trustsOthers } from '../host/node/x509/ca-overlap.js';
 import { nameComplaint, parseCertificate } from '../wire/x509/x509.js';
 import { type MemberAddress, parseMemberAddress, urlsAt } from './member-address.js';
 import type { OptionReader } from './option-reader.js';
@@ -71,11 +71,7 @@ function memberDefaults(read: OptionReader): Default[] | string {
     const file = readCertsDirFile(read.text('certs-dir'), name);
     if (typeof file === 'string') return `--certs-dir: ${file}`;
     defaults.push([flag, file.path]);
-    const blocks = decodePem(file.text).filter(({ label }) => label === 'CERTIFICATE');
-    certificates.set(
-      flag,
-      blocks.map(({ bytes }) => bytes),
-    );
+    certificates.set(flag, certificatesIn(file.text));
   }
   const error = hostError(read, certificates, address) ?? sharedCaError(read, certificates);
   if (error !== undefined) return error;
@@ -122,9 +118,7 @@ function sharedCaError(
     others: certificates.get('trusted-ca-file') ?? [],
     intermediates: [...certificates.values()].flat(),
   });
-  return isShared
-    ? `${server.ca} and ${peer.ca} in --certs-dir share a CA, or the second has issued the first, so any client could act as a peer; use a separate CA for peers, or set --peer-cert-allowed-cn`
-    : undefined;
+  return isShared ? SHARED_CA : undefined;
 }
 
 /** These files are read only while the member joins, so root's key can be removed afterwards. */

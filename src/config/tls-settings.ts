@@ -3,6 +3,7 @@
 // Source: etcd client/pkg/tlsutil, client/pkg/transport/listener.go, server/embed/etcd.go; Go
 // crypto/tls.
 
+import { CERTS_DIR_CRLS } from '../base/certs-dir.js';
 import type { Logger } from '../base/log.js';
 import { quote } from '../base/quote.js';
 import type { TlsVersion } from '../host/host.js';
@@ -108,6 +109,7 @@ export function sideTls(
 ): Omit<TlsFileOptions, 'allowedCommonNames' | 'allowedHostnames'> {
   const makesOwn = read.boolean(`${prefix}auto-tls`) && !hasFiles(read, prefix);
   const path = (name: OptionName): string => (makesOwn ? '' : read.text(name));
+  const certsDir = path('certs-dir');
   // A file that says 0 means the default, for Go cannot tell the two apart.
   const validityYears = read.integer('self-signed-cert-validity') || (read.isFile ? 1 : 0);
   return {
@@ -118,6 +120,11 @@ export function sideTls(
     trustedCaPath: path(`${prefix}trusted-ca-file`),
     requiresClientCertificate: !makesOwn && read.boolean(`${prefix}client-cert-auth`),
     crlPath: path(revoked),
+    ...(certsDir !== '' &&
+      path(revoked) === '' && {
+        crlPath: `${certsDir}/${CERTS_DIR_CRLS[`${prefix}ca.crt`]}`,
+        isCrlOptional: true,
+      }),
     selfSigned: makesOwn ? { folder, hosts: listenHosts(urls), validityYears } : undefined,
     minVersion: versionOf(read.text('tls-min-version')) ?? 'TLSv1.2',
     maxVersion: versionOf(read.text('tls-max-version')),

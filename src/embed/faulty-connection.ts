@@ -121,6 +121,7 @@ export class FaultyConnection implements Connection {
       },
       onEnd: () => this.incoming.pass(() => this.events?.onEnd()),
       onDrain: () => this.events?.onDrain(),
+      onRetire: () => this.incoming.pass(() => this.events?.onRetire?.()),
       onClose: (error) => this.closed(error),
     });
     this.update();

@@ -27,6 +27,7 @@ import { newMemberMetrics } from '../server/metrics/metrics.js';
 import { localHostOf } from '../peer/peer-url.js';
 import { RaftHttp } from '../peer/raft-http.js';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
+import { ExpiryMonitor, type MonitoredSide } from '../rpc/tls/expiry-monitor.js';
 import { Server } from '../server/server.js';
 import { BackupError } from '../host/object-store.js';
 import { Backup } from '../server/backup/backup.js';
@@ -79,6 +80,7 @@ export class Member {
   private readonly ports: MemberPorts;
   private readonly metrics = newMemberMetrics();
   private readonly peerTls: PeerTls | undefined;
+  private readonly expiry: ExpiryMonitor;
   private readonly raftHttp: RaftHttp;
   private readonly listener: Listener;
   private booting: RepairingBoot | undefined;
@@ -129,6 +131,26 @@ export class Member {
       accountsTraffic: options.accountsTraffic,
       peerTls: this.peerTls?.port,
     });
+    this.expiry = new ExpiryMonitor(host.timers, this.secureSides());
+    this.expiry.exportTo(this.metrics.registry);
+  }
+
+  /** Certificates that no listener uses may expire. */
+  private secureSides(): MonitoredSide[] {
+    const {
+      clientAddresses,
+      httpAddresses = [],
+      metricsAddresses = [],
+      peerAddresses,
+    } = this.ports.listener;
+    const sides = [
+      ['', this.listener.clientTls, [...clientAddresses, ...httpAddresses, ...metricsAddresses]],
+      ['peer-', this.peerTls?.credentials, peerAddresses],
+    ] as const;
+    return sides.flatMap(([prefix, credentials, addresses]) => {
+      const isSecure = addresses.some(({ traffic = 'plain' }) => traffic !== 'plain');
+      return credentials && isSecure ? [{ prefix, credentials }] : [];
+    });
   }
 
   start(): void {
@@ -178,7 +200,7 @@ export class Member {
     this.booting?.cancel();
     const end = (): void => {
       this.raftHttp.close();
-      this.peerTls?.close();
+      this.expiry.close();
       this.listener.stopPeers(done);
     };
     this.listener.stop(requestTimeoutMs(this.ports.options), () => {
@@ -227,6 +249,7 @@ export class Member {
 
   private boot(): void {
     const { host, log, options } = this.ports;
+    this.expiry.start();
     this.booting = new RepairingBoot(
       {
         host,
@@ -337,7 +360,7 @@ export class Member {
   private cut(): void {
     this.backup?.close();
     this.raftHttp.close();
-    this.peerTls?.close();
+    this.expiry.close();
     this.listener.cut();
   }
 

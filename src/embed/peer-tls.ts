@@ -7,13 +7,10 @@
 // Source: etcd server/embed/{etcd,config}.go.
 
 import { securePort } from '../api/secure-port.js';
-import { CERTIFICATE_CHECK_MS } from '../base/limits.js';
-import type { TimerHandle, Timers, TlsClientOptions } from '../host/host.js';
+import type { TlsClientOptions } from '../host/host.js';
 import type { PortTls } from '../rpc/port-sharing.js';
 import { TlsCredentials, type TlsPorts } from '../rpc/tls/tls-credentials.js';
 import type { PeerTlsOptions } from '../config/listen-options.js';
-
-type PeerTlsPorts = TlsPorts & { readonly host: { readonly timers: Timers } };
 
 /** Members speak HTTP/1.1 only; who asks for HTTP/2 hears so during the handshake. */
 const SERVER_ALPN = ['http/1.1'];
@@ -23,16 +20,15 @@ const CLIENT_ALPN: readonly string[] = [];
 export class PeerTls {
   /** For the ports that members answer on. */
   readonly port: PortTls;
-  private readonly ports: PeerTlsPorts;
+  private readonly ports: TlsPorts;
   private readonly options: PeerTlsOptions;
-  private readonly credentials: TlsCredentials;
+  readonly credentials: TlsCredentials;
   private readonly domain: string | undefined;
   /** The others are known from our own files. */
   private hasRunBefore = false;
-  private timer: TimerHandle | undefined = undefined;
 
   /** `domain`: where the founders are looked for. */
-  constructor(ports: PeerTlsPorts, options: PeerTlsOptions, domain: string | undefined) {
+  constructor(ports: TlsPorts, options: PeerTlsOptions, domain: string | undefined) {
     const { checksAddress, trustedCaPath } = options;
     const { log } = ports;
     this.ports = ports;
@@ -64,21 +60,5 @@ export class PeerTls {
   opened({ hasRunBefore }: { readonly hasRunBefore: boolean }): void {
     this.hasRunBefore = hasRunBefore;
     this.credentials.keepFiles();
-    this.lookLater();
-  }
-
-  close(): void {
-    this.timer?.cancel();
-  }
-
-  /**
-   * Members keep their connections. Without this nobody would hear that a certificate is out of
-   * date until some of them are restarted, and then none finds the others.
-   */
-  private lookLater(): void {
-    this.timer = this.ports.host.timers.after(CERTIFICATE_CHECK_MS, () => {
-      this.client('');
-      this.lookLater();
-    });
   }
 }

@@ -288,6 +288,8 @@ export interface ConnectionEvents {
   onEnd(): void;
   /** Everything written so far has left; called after `write` returned false. */
   onDrain(): void;
+  /** It will be closed shortly: finish what is in flight, and start nothing new. */
+  onRetire?(): void;
   onClose(error: NetworkError | undefined): void;
 }
 
@@ -296,6 +298,22 @@ export interface PeerCertificate {
   readonly commonName: string;
   /** The certificate itself first, then who signed it (DER). */
   readonly chain: readonly Uint8Array[];
+}
+
+/** An open connection whose other side has presented a valid certificate. */
+export interface TlsSession {
+  readonly remote: Address;
+  readonly certificate: PeerCertificate;
+  /** The CAs at the time of the handshake. */
+  readonly caPem: string | undefined;
+  /** Calls `onRetire` of the connection's owner. */
+  retire(): void;
+  close(): void;
+}
+
+export interface TlsSessions {
+  add(session: TlsSession): void;
+  delete(session: TlsSession): void;
 }
 
 export interface Connection {
@@ -351,6 +369,8 @@ interface TlsOptions {
   readonly maxVersion?: TlsVersion;
   /** OpenSSL's names. */
   readonly cipherSuites?: readonly string[];
+  /** Holds each verified connection while it is open. */
+  readonly sessions?: TlsSessions;
 }
 
 export interface TlsServerOptions extends TlsOptions {
@@ -453,6 +473,25 @@ export interface Crypto {
   signer(algorithm: SignatureAlgorithm, keys: SignatureKeys): Signer | string;
   /** A new one for ES512, on the curve P-521. */
   newKeyPair(): KeyPair;
+  /** The certificates on which the first presented one depends, starting with itself. */
+  effectiveChain(certificates: ChainSources): ChainLink[];
+}
+
+/** In DER. */
+export interface ChainSources {
+  readonly presented: readonly Uint8Array[];
+  readonly trusted: readonly Uint8Array[];
+}
+
+export interface ChainLink {
+  readonly der: Uint8Array;
+  /** A `ca` comes from the CA file, and an `intermediate` from the certificate file. */
+  readonly kind: 'leaf' | 'intermediate' | 'ca';
+  /** It is in the CA file, as a leaf may be too. */
+  readonly isTrusted: boolean;
+  /** Since 1970. */
+  readonly startSeconds: number;
+  readonly endSeconds: number;
 }
 
 /**

@@ -141,6 +141,8 @@ for (const release of readdirSync(RELEASES).filter((name) => !EARLIER_RELEASES.i
       assert.ok(row.expires > before[at].expires, `${row.file} was not extended`);
       assert.deepEqual({ ...row, expires: before[at].expires }, before[at]);
     }
+    assert.equal(certs('revoke', 'alice').match(/^Revoked/gm).length, 3);
+    await assert.rejects(run('m1', 'alice', '--command-timeout=500ms get over'), /deadline/);
     assert.equal(await run('m1', 'root', 'get over'), 'over\ntls\n');
   });
 }

@@ -40,6 +40,8 @@ export async function mutualTls(t: TestContext, browser: Browser): Promise<void>
   await page.type('textarea', 'red');
   await page.click('button', 'Put');
   await page.read('.timeline', 'blue → red');
+  await page.click('a', 'Cluster');
+  await page.read('td', 'Server certificate expires 2126-10-28');
 
   const login = { name: 'root', password: PASSWORD };
   assert.match(await post(`${url}/v3/auth/authenticate`, login), /^400 CommonName of client/);

@@ -76,6 +76,11 @@ export function revoke(issuer: Party, serials: readonly number[]): Uint8Array {
   ]);
 }
 
+/** For `notBefore` and `notAfter`. */
+export function inDays(days: number, nowMs = Date.now()): string {
+  return new Date(nowMs + days * 86_400_000).toISOString().replace(/^\d\d|[-:T]|\.\d+/g, '');
+}
+
 export function pemOf(ders: readonly Uint8Array[], label = 'CERTIFICATE'): string {
   return ders.map((der) => encodePem({ label, bytes: der })).join('');
 }

@@ -13,6 +13,7 @@ import type { Endpoint } from '../../client/calls/endpoint.js';
 import { parseEndpoint } from '../../client/calls/endpoint.js';
 import type { Host, TlsClientOptions, TlsVersion } from '../../host/host.js';
 import type { PortTls } from '../../rpc/port-sharing.js';
+import type { MonitoredSide } from '../../rpc/tls/expiry-monitor.js';
 import { TlsCredentials, type TlsFileOptions } from '../../rpc/tls/tls-credentials.js';
 import { isCipherSuite } from '../../rpc/tls/tls-ciphers.js';
 import type { FlagValues } from '../command/flag-set.js';
@@ -22,6 +23,8 @@ import { normalizePem } from '../../base/pem.js';
 export interface TlsPorts {
   readonly host: Host;
   readonly log: Logger;
+  /** Collects the credentials in use. */
+  readonly sides: MonitoredSide[];
 }
 
 const VERSIONS: Readonly<Record<string, TlsVersion>> = { 'TLS1.2': 'TLSv1.2', 'TLS1.3': 'TLSv1.3' };
@@ -92,6 +95,7 @@ export function serverTls(
   if (complaint !== undefined) return complaint;
   // Nobody else lives in this directory.
   credentials.keepFiles();
+  ports.sides.push({ prefix: '', credentials });
   const { log, host } = ports;
   const server = { clock: host.clock, log, credentials, checksAddress: false };
   const speaking = (alpn: readonly string[]): PortTls =>
@@ -111,6 +115,7 @@ export function endpointReader(
   const credentials = new TlsCredentials(ports, { ...NOTHING, certPath, keyPath, trustedCaPath });
   const complaint = credentials.complaint() ?? (certPath && nameComplaint(certPath));
   if (complaint) return complaint;
+  ports.sides.push({ prefix: '', credentials });
   return (text) => {
     const endpoint = parseEndpoint(text, isSecure ? {} : undefined);
     if (endpoint?.tls === undefined) return endpoint;

@@ -1,6 +1,7 @@
 // `etcd grpc-proxy start`: from flags to a proxy that serves, or one line that says why it does not.
 // Source: etcd server/etcdmain/grpc_proxy.go.
 
+import { ExpiryMonitor } from '../../rpc/tls/expiry-monitor.js';
 import { hostname } from 'node:os';
 import { latin1, utf8 } from '../../base/bytes.js';
 import { CLIENT_CONNECT_TIMEOUT_MS } from '../../base/limits.js';
@@ -45,9 +46,10 @@ export async function startGrpcProxy(call: Call): Promise<void> {
       process.exit(ExitCode.error);
     },
   });
-  const ports = { host, log };
+  const ports: TlsPorts = { host, log, sides: [] };
   const proxy = new GrpcProxy({
-    ...ports,
+    host,
+    log,
     ...(await clusterOptions(call, ports)),
     ...listenOptions(call, ports),
     ...shownOptions(flags),
@@ -59,6 +61,7 @@ export async function startGrpcProxy(call: Call): Promise<void> {
     });
   });
   log.info('started gRPC proxy', { address: flags.text('listen-addr') });
+  new ExpiryMonitor(ports.host.timers, ports.sides).start();
   const initDaemon = new InitDaemon(log);
   initDaemon.ready();
   const signal = untilSignal();

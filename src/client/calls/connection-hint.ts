@@ -1,6 +1,10 @@
 // Describes a failed connection for people: the endpoint, the cause, and the setting to change.
 
 import { hasUnprintable, printableJson } from '../../base/unprintable.js';
+import { certificatesIn } from '../../base/pem.js';
+import { wallMs } from '../../host/node/real-timers.js';
+import { effectiveChain } from '../../host/node/x509/effective-chain.js';
+import { jsonTime } from '../../wire/http-text.js';
 import type { Endpoint } from './endpoint.js';
 
 export interface ConnectionFailure {
@@ -32,19 +36,44 @@ export function connectionHint(failure: ConnectionFailure, names: SettingNames):
   const cause = failure.error?.message ?? 'the server did not respond';
   // The cause may quote names from the server's certificate.
   const shown = hasUnprintable(cause) ? printableJson(cause) : cause;
+  const invalid = validityAdvice(failure);
+  if (invalid !== undefined)
+    return `cannot connect to ${failure.endpoint.text}: ${failure.error ? `${shown}; ` : ''}${invalid}`;
   const starting = failure.error
     ? ''
     : 'it may be starting or waiting for a quorum, see its /readyz; ';
   return `cannot connect to ${failure.endpoint.text}: ${shown}; ${starting}${adviceOf(failure, names)}`;
 }
 
+/** A server may close the connection without an alert, so the client checks its own certificate. */
+function validityAdvice({ endpoint, error }: ConnectionFailure): string | undefined {
+  const { tls } = endpoint;
+  const mayBeRejected = isDrop(error) || /^remote error: |expired/.test(error?.message ?? '');
+  if (tls?.certificatePem === undefined || !mayBeRejected) return undefined;
+  const presented = certificatesIn(tls.certificatePem);
+  const nowSeconds = wallMs() / 1000;
+  const link = effectiveChain({ presented, trusted: certificatesIn(tls.caPem) }).find(
+    ({ startSeconds, endSeconds }) => nowSeconds < startSeconds || nowSeconds > endSeconds,
+  );
+  if (link === undefined) return undefined;
+  const subject = `${link.kind === 'leaf' ? '' : 'a CA of '}the client certificate`;
+  return nowSeconds > link.endSeconds
+    ? `${subject} has expired (at ${jsonTime(link.endSeconds * 1e6)}); renew it, or correct this machine's clock`
+    : `${subject} is not yet valid; wait until ${jsonTime(link.startSeconds * 1e6)}, or correct the clock here or at its issuer`;
+}
+
+function isDrop(error: ConnectionFailure['error']): boolean {
+  return error === undefined || error.code === 'ECONNRESET' || error.code === 'EPIPE';
+}
+
 function adviceOf({ endpoint, error }: ConnectionFailure, names: SettingNames): string {
   const { endpoints, ca, pair } = names;
   const message = error?.message ?? '';
-  const isDropped = error === undefined || error.code === 'ECONNRESET' || error.code === 'EPIPE';
-  if (!isDropped && error.code !== 'EPROTO')
+  const isDropped = isDrop(error);
+  if (!isDropped && error?.code !== 'EPROTO')
     return `check that etcd runs there, or set ${endpoints}`;
   if (endpoint.tls === undefined) return `if the server uses TLS, use https:// and set ${ca}`;
+  if (message.includes('private key')) return `check ${pair}`;
   if (message.includes('failed to verify certificate')) {
     if (message.includes('unknown authority')) return `set ${ca} to the CA of the server`;
     if (message.includes('expired'))

@@ -7,6 +7,7 @@ import type { TlsClientOptions } from '../../host/host.js';
 import { absolutePath } from '../../host/node/node-disk.js';
 import { readCertsDirFile } from '../../host/node/tls/certs-dir-file.js';
 import { TlsContexts } from '../../host/node/tls/tls-contexts.js';
+import { namingPair } from '../../rpc/tls/tls-files.js';
 import { type Endpoint, parseEndpoint, type TlsOptions } from '../calls/endpoint.js';
 import { invalidArgument } from '../calls/etcd-error.js';
 
@@ -76,5 +77,10 @@ export function readClientTls(
     serverName: '',
     skipVerification: false,
   });
-  return 'message' in context ? `${context.message} (in ${directory})` : tls;
+  if (!('message' in context)) return tls;
+  const [certPath, keyPath] = FILES.map(([option, name]) =>
+    explicit?.[option] ? `options.tls.${option}` : `${directory}/${name}`,
+  );
+  const error = namingPair(context.message, { certPath, keyPath });
+  return error === context.message ? `${error} (in ${directory})` : error;
 }

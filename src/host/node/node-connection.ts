@@ -227,13 +227,30 @@ export class NodeConnection implements Connection, Reader {
         // Verification may remove the certificate from the socket.
         const claimed = notice && this.ports.peers.certificateOf(secure);
         const error = this.ports.peers.verify(handshake, context, 'clientAuth');
-        if (error === undefined) connection.isUnverified = false;
-        else if (notice && claimed)
+        if (error === undefined) {
+          connection.isUnverified = false;
+          connection.register(options);
+        } else if (notice && claimed)
           connection.reject(new UnverifiedClientError(error, claimed.commonName), notice);
         else secure.destroy(tlsError(error));
       });
     }
     return connection;
+  }
+
+  /** Call it when the other side's certificate has been verified. */
+  register({ sessions, caPem }: Pick<TlsServerOptions, 'sessions' | 'caPem'>): void {
+    const certificate = sessions && this.peerCertificate;
+    if (sessions === undefined || certificate === undefined || this.hasClosed) return;
+    const retire = (): void => this.events?.onRetire?.();
+    const close = (): void => {
+      this.reset();
+      // Until it is notified, the owner would write messages that are lost.
+      this.tellClosed();
+    };
+    const session = { remote: this.remote, certificate, caPem, retire, close };
+    this.border.run(() => sessions.add(session));
+    this.socket.once('close', () => sessions.delete(session));
   }
 
   /** The owner receives only `onClose`. */

@@ -12,6 +12,7 @@ import {
 } from 'node:crypto';
 import type { Crypto, IncrementalHash, KeyPair, Logins } from '../host.js';
 import { createSigner } from './node-signer.js';
+import { effectiveChain } from './x509/effective-chain.js';
 
 /** `secureRandom`: where secrets come from; the system's generator if not given. */
 export function createNodeCrypto(
@@ -28,6 +29,7 @@ export function createNodeCrypto(
     secureRandom,
     signer: createSigner,
     newKeyPair,
+    effectiveChain,
   };
 }
 

@@ -225,7 +225,9 @@ export class NodeNetwork implements Network {
         return;
       }
       const path = address.kind === 'unix' ? address.path : undefined;
-      this.border.run2(done, undefined, new NodeConnection(socket, this.ports, path));
+      const connection = new NodeConnection(socket, this.ports, path);
+      if (tls !== undefined && handshake !== undefined) connection.register(tls);
+      this.border.run2(done, undefined, connection);
     };
     const onError = (error: NodeJS.ErrnoException) => finish(networkErrorOf(error));
     const timer = setTimeout(

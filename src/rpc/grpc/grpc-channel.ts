@@ -398,6 +398,10 @@ export class GrpcChannel implements SocketOwner, CallOwner {
   /** A server starts no streams. */
   onStream(): void {}
 
+  onRetire(): void {
+    if (this.current === 'ready') this.drain();
+  }
+
   onPong(): void {}
 
   onGoAway(code: number, debug: string): void {

@@ -364,6 +364,10 @@ class GrpcSession implements SocketOwner, CallSession {
     this.socket.http2.drain(STOP_WORDS);
   }
 
+  onRetire(): void {
+    this.announceStop();
+  }
+
   onPong(): void {
     if (this.stopIsAnnounced) this.drain();
   }

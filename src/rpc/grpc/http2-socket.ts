@@ -44,6 +44,7 @@ export interface SocketOwner {
   onGoAway(code: number, debug: string): void;
   onRoom(): void;
   onPong(): void;
+  onRetire?(): void;
   /** This side ends the connection, because of a limit or a protocol error. */
   onDisconnect?(reason: string): void;
   /** The socket is closed; the last event. */
@@ -191,6 +192,10 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
 
   onEnd(): void {
     this.http2.lose();
+  }
+
+  onRetire(): void {
+    this.owner.onRetire?.();
   }
 
   onDrain(): void {

@@ -399,6 +399,8 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
   private answersHead = false;
   private isInformational = false;
   private serverCloses = false;
+  private isRetired = false;
+  private hasHead = false;
   private readonly openedAtUs: number;
   private heardAtUs: number;
 
@@ -430,6 +432,7 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
   carry(exchange: ClientExchange, answersHead: boolean): void {
     this.exchange = exchange;
     this.answersHead = answersHead;
+    this.hasHead = false;
   }
 
   write(chunks: readonly Uint8Array[], left?: () => void): boolean {
@@ -467,6 +470,15 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
     this.connection.reset();
   }
 
+  /** A half-close makes the server end a stream, and what it has sent until then still arrives. */
+  onRetire(): void {
+    this.isRetired = true;
+    if (this.exchange === undefined) {
+      this.client.forget(this);
+      this.cut();
+    } else if (this.hasHead) this.connection.end();
+  }
+
   onDrain(): void {
     this.exchange?.takeDrain();
   }
@@ -491,6 +503,7 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
     this.serverCloses =
       head.headers.has('connection', 'close') ||
       (head.minorVersion === 0 && !head.headers.has('connection', 'keep-alive'));
+    this.hasHead = true;
     this.exchange?.takeHead(head);
     return !this.answersHead;
   }
@@ -504,7 +517,7 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
     const exchange = this.exchange;
     this.exchange = undefined;
     const mayReuse = exchange?.takeEnd() ?? false;
-    if (!mayReuse || this.serverCloses) return this.cut();
+    if (!mayReuse || this.serverCloses || this.isRetired) return this.cut();
     this.connection.resume();
     this.client.keepIdle(this);
   }

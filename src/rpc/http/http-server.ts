@@ -46,6 +46,8 @@ export interface HttpServerOptions {
 const TICK_MS = 1000;
 /** Who has closed his side waits so long for an answer: a client that was ended looks the same. */
 const HALF_CLOSED_MS = 1000;
+/** Shorter than the time until a retired connection is cut. */
+const RETIRED_STREAM_MS = 1000;
 
 export class HttpServer {
   readonly options: HttpServerOptions;
@@ -216,9 +218,26 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
     if (this.successor !== undefined) this.successor.onEnd();
     else if (this.current === undefined) this.close();
     else if (!this.hasAllOfRequest) this.connection.reset();
+    else if (!this.current.isStreaming()) this.setDeadline(HALF_CLOSED_MS);
+    // A peer that retires a TLS connection still reads.
+    else if (this.peer.secure) this.endStreamAfter(1);
     // In the midst of an answer it is gone.
-    else if (this.current.isStreaming()) this.connection.reset();
-    else this.setDeadline(HALF_CLOSED_MS);
+    else this.connection.reset();
+  }
+
+  onRetire(): void {
+    this.keeps = false;
+    if (this.current?.isStreaming()) this.endStreamAfter(RETIRED_STREAM_MS);
+  }
+
+  /** Loses nothing: when a timer fires, the owner has flushed its batch, and it writes no other. */
+  private endStreamAfter(delayMs: number): void {
+    this.linger?.cancel();
+    this.linger = this.timers.after(delayMs, () => {
+      const { current } = this;
+      this.close();
+      current?.lose();
+    });
   }
 
   onDrain(): void {
@@ -335,6 +354,7 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
     this.server.wheel.remove(this);
     this.current = undefined;
     this.connection.resume();
+    this.linger?.cancel();
     this.linger = endConnection(this.connection, this.timers);
   }
 

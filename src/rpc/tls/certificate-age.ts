@@ -1,41 +1,95 @@
-// Says that a certificate of ours is out of date, once for each. No handshake succeeds with it, and
-// why is told to the other side only.
+// Decides when the renewal of a certificate is due, and from then on logs a warning every day.
+//
+// A certificate does not show whether anything renews it. So a short one is due at once, until this
+// process has seen its file renewed in time. Each successor is then due in its last quarter.
 
+import { CERTIFICATE_WARNING_DAYS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
-import { decodePem } from '../../base/pem.js';
-import type { Clock } from '../../host/host.js';
+import type { ChainLink, Clock } from '../../host/host.js';
 import { jsonTime } from '../../wire/http-text.js';
-import { parseCertificate } from '../../wire/x509/x509.js';
+
+export interface UsedCertificate extends Pick<ChainLink, 'kind' | 'startSeconds' | 'endSeconds'> {
+  readonly path: string;
+  /** The flag that stands for the file, without its `peer-` prefix. */
+  readonly flag: 'cert-file' | 'client-cert-file' | 'trusted-ca-file' | 'auto-tls';
+}
+
+export interface CertificateExpiry extends UsedCertificate {
+  readonly dueSeconds: number;
+}
+
+interface AgePorts {
+  readonly clock: Pick<Clock, 'wallUs' | 'monotonicUs'>;
+  readonly log: Logger;
+}
+
+interface Known {
+  readonly expiry: CertificateExpiry;
+  warned?: { readonly message: string; readonly atUs: number };
+}
+
+const DAY_SECONDS = 86_400;
+/** cert-manager and ACME clients renew when a third is left. */
+const DUE_SHARE = 1 / 4;
 
 export class CertificateAge {
-  private readonly clock: Pick<Clock, 'wallUs'>;
-  private readonly log: Logger;
-  /** By the path: what lies there, and until when it is good; Infinity: it was said. */
-  private readonly known = new Map<string, { readonly pem: string; endUs: number }>();
+  private readonly ports: AgePorts;
+  private readonly known = new Map<string, Known>();
 
-  constructor(ports: { readonly clock: Pick<Clock, 'wallUs'>; readonly log: Logger }) {
-    this.clock = ports.clock;
-    this.log = ports.log;
+  constructor(ports: AgePorts) {
+    this.ports = ports;
   }
 
-  /** Looked at each time that it is shown to somebody. */
-  look(path: string, pem: string): void {
-    let certificate = this.known.get(path);
-    if (certificate?.pem !== pem) {
-      certificate = { pem, endUs: endUsOf(pem) };
-      this.known.set(path, certificate);
+  check(certificate: UsedCertificate): CertificateExpiry {
+    const key = `${certificate.flag} ${certificate.kind}`;
+    const nowSeconds = this.ports.clock.wallUs() / 1_000_000;
+    let known = this.known.get(key);
+    if (known?.expiry.endSeconds !== certificate.endSeconds) {
+      const dueSeconds = certificate.endSeconds - noticeOf(certificate, known?.expiry, nowSeconds);
+      known = { expiry: { ...certificate, dueSeconds } };
+      this.known.set(key, known);
     }
-    if (this.clock.wallUs() <= certificate.endUs) return;
-    this.log.warn('the certificate has expired; replace the certificate file', {
-      path,
-      'not-after': jsonTime(certificate.endUs),
+    const expiry = { ...known.expiry, ...certificate };
+    const message = warningOf(expiry, nowSeconds);
+    if (message !== undefined) this.warn(known, message);
+    return expiry;
+  }
+
+  private warn(known: Known, message: string): void {
+    const { warned, expiry } = known;
+    const atUs = this.ports.clock.monotonicUs();
+    if (warned?.message === message && atUs - warned.atUs < DAY_SECONDS * 1_000_000) return;
+    known.warned = { message, atUs };
+    this.ports.log.warn(message, {
+      path: expiry.path,
+      'not-after': jsonTime(expiry.endSeconds * 1_000_000),
+      kind: expiry.kind,
     });
-    certificate.endUs = Number.POSITIVE_INFINITY;
   }
 }
 
-function endUsOf(pem: string): number {
-  const own = decodePem(pem).find(({ label }) => label === 'CERTIFICATE');
-  const endSeconds = own && parseCertificate(own.bytes)?.endSeconds;
-  return endSeconds === undefined ? Number.POSITIVE_INFINITY : endSeconds * 1_000_000;
+/** In seconds. */
+function noticeOf(
+  { flag, kind, endSeconds }: UsedCertificate,
+  previous: UsedCertificate | undefined,
+  nowSeconds: number,
+): number {
+  const usual = CERTIFICATE_WARNING_DAYS * DAY_SECONDS;
+  if (flag === 'auto-tls') return 0;
+  // The CA in use also changes without a renewal, when the last client of another CA leaves.
+  if (previous === undefined || kind === 'ca') return usual;
+  const isRenewed = nowSeconds < previous.endSeconds && previous.endSeconds < endSeconds;
+  return isRenewed ? Math.min(usual, Math.floor((endSeconds - nowSeconds) * DUE_SHARE)) : usual;
+}
+
+function warningOf(expiry: CertificateExpiry, nowSeconds: number): string | undefined {
+  if (nowSeconds > expiry.endSeconds)
+    return 'the certificate has expired; replace the certificate file';
+  if (nowSeconds < expiry.startSeconds) {
+    const fix = expiry.flag === 'auto-tls' ? 'delete the file and restart' : 'replace the file';
+    return `the certificate is not yet valid; correct the clock, or ${fix}`;
+  }
+  return nowSeconds > expiry.dueSeconds
+    ? 'the certificate expires soon; renew it and replace the certificate file'
+    : undefined;
 }

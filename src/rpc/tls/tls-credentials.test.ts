@@ -8,82 +8,17 @@ import {
   caPem,
   clientKeyPem,
   clientPem,
-  serverKeyPem,
   serverPem,
 } from '../../../test/harness/certificates.js';
 import { revocationListPem, revokedPem } from '../../../test/doubles/revoked-certificate.js';
-import { fromLatin1, latin1 } from '../../base/bytes.js';
-import { loggerTo } from '../../base/log.js';
+import { SERVER, World } from '../../../test/doubles/tls-world.js';
 import { decodePem } from '../../base/pem.js';
-import { createBorder } from '../../host/node/border.js';
 import type { PeerCertificate } from '../../host/host.js';
-import { MemoryDisk } from '../../host/memory/memory-disk.js';
-import { MemoryNetwork } from '../../host/memory/memory-network.js';
-import { createNodeCrypto } from '../../host/node/node-crypto.js';
-import { createNodeNetwork } from '../../host/node/node-network.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
 import type { Peer } from '../server-call.js';
-import { TlsCredentials, type TlsFileOptions } from './tls-credentials.js';
+import type { TlsFileOptions } from './tls-credentials.js';
 import { generateKeyPairSync } from 'node:crypto';
 
-const NOTHING: TlsFileOptions = {
-  certPath: '',
-  keyPath: '',
-  clientCertPath: '',
-  clientKeyPath: '',
-  trustedCaPath: '',
-  requiresClientCertificate: false,
-  crlPath: '',
-  allowedCommonNames: [],
-  allowedHostnames: [],
-  selfSigned: undefined,
-  minVersion: 'TLSv1.2',
-  maxVersion: undefined,
-  cipherSuites: [],
-};
-const SERVER = { certPath: '/server.pem', keyPath: '/server.key' };
-
-class World {
-  readonly time = new VirtualTime();
-  readonly disk = new MemoryDisk(this.time);
-  readonly names = new MemoryNetwork(this.time);
-  readonly lines: string[] = [];
-
-  constructor() {
-    this.write('/server.pem', serverPem);
-    this.write('/server.key', serverKeyPem);
-    this.write('/client.pem', clientPem);
-    this.write('/client.key', clientKeyPem);
-    this.write('/ca.pem', caPem);
-    this.write('/crl.pem', revocationListPem);
-    this.write('/crl.der', latin1(decodePem(revocationListPem)[0]?.bytes ?? new Uint8Array(0)));
-    this.write('/nothing', 'nothing');
-    this.write('/broken.pem', caPem.replace('MII', 'AII'));
-    this.disk.makeDirectory('/folder');
-  }
-
-  write(path: string, text: string): void {
-    const file = this.disk.open(path, { mode: 'create' });
-    file.truncateNow(0);
-    file.writeNow(fromLatin1(text), 0);
-    file.close();
-  }
-
-  credentials(options: Partial<TlsFileOptions>): TlsCredentials {
-    const openssl = createNodeNetwork(createBorder((error) => assert.fail(String(error))));
-    const network = {
-      listen: () => assert.fail(),
-      connect: () => assert.fail(),
-      resolve: this.names.resolve.bind(this.names),
-      tlsComplaint: openssl.tlsComplaint.bind(openssl),
-    };
-    const host = { clock: this.time, disk: this.disk, network, crypto: createNodeCrypto() };
-    const log = loggerTo((level, message, fields) => {
-      this.lines.push(`${level} ${message} ${JSON.stringify(fields)}`);
-    });
-    return new TlsCredentials({ host, log }, { ...NOTHING, ...options });
-  }
-}
+const MISMATCH = 'tls: private key does not match public key';
 
 function peerOf(pem: string | undefined, host = '127.0.0.1'): Peer {
   const commonName = /CN=(.*)/.exec(pem ?? '')?.[1] ?? '';
@@ -120,7 +55,14 @@ test('what cannot be used is told in the words of Go', () => {
       { ...SERVER, keyPath: '/nothing' },
       'tls: failed to find any PEM data in key input (certificate /server.pem, key /nothing)',
     ],
-    [{ ...SERVER, keyPath: '/client.key' }, 'tls: private key does not match public key'],
+    [
+      { ...SERVER, keyPath: '/client.key' },
+      `${MISMATCH} (certificate /server.pem, key /client.key)`,
+    ],
+    [
+      { ...SERVER, clientCertPath: '/client.pem', clientKeyPath: '/server.key' },
+      `${MISMATCH} (certificate /client.pem, key /server.key)`,
+    ],
     [
       { ...SERVER, keyPath: '/server.pem' },
       'tls: found a certificate rather than a key in the PEM for the private key (certificate /server.pem, key /server.pem)',
@@ -156,7 +98,7 @@ test('the same files are the same object; new ones count at once, halves of them
   assert.equal(credentials.server(['h2']), first);
   assert.deepEqual(world.lines, [
     'warn failed to reload the TLS files; keeping the previous certificates ' +
-      '{"error":"tls: private key does not match public key"}',
+      `{"error":"${MISMATCH} (certificate /server.pem, key /server.key)"}`,
   ]);
   world.write('/server.key', clientKeyPem);
   const second = credentials.server(['h2']);
@@ -178,25 +120,6 @@ test('a CA file with an incomplete certificate is used, with one warning', () =>
     }
     assert.match(world.lines.splice(0).join('\n'), /^warn .*truncated.*"path":"\/ca.pem"}$/);
   }
-});
-
-test('that a certificate is out of date is said once, until another one lies there', () => {
-  const world = new World();
-  const credentials = world.credentials({ ...SERVER, trustedCaPath: '/ca.pem' });
-  credentials.server([]);
-  assert.deepEqual(world.lines, []);
-  world.time.advance(103 * 365 * 86_400_000);
-  for (let i = 0; i < 3; i++) {
-    credentials.server([]);
-    credentials.client(['localhost'], []);
-  }
-  const words = 'the certificate has expired; replace the certificate file';
-  const line = `warn ${words} {"path":"/server.pem","not-after":"2126-10-28T09:10:58Z"}`;
-  assert.deepEqual(world.lines, [line]);
-  world.write('/server.pem', clientPem);
-  world.write('/server.key', clientKeyPem);
-  credentials.server([]);
-  assert.deepEqual(world.lines, [line, line]);
 });
 
 /** Answers of a judge, in order. */
@@ -296,6 +219,8 @@ test('a server that we call must have a certificate for its host, and be on the 
     call('elsewhere'),
     'tls: failed to verify certificate: x509: certificate is valid for localhost, not elsewhere',
   );
+  assert.match(call('revoked.example', { crlPath: '/crl.der' }), /revoked$/);
+  assert.equal(call('localhost', { crlPath: '/crl.der' }), undefined);
   const allowed = { allowedCommonNames: ['test-server'] };
   assert.equal(call('localhost', allowed), undefined);
   assert.equal(call('revoked.example', allowed), 'client certificate authentication failed');
@@ -331,7 +256,10 @@ test('a key of another algorithm is refused at startup and ignored on reload', (
   const before = running.server([]);
   const { privateKey } = generateKeyPairSync('ed25519');
   world.write('/server.key', String(privateKey.export({ type: 'pkcs8', format: 'pem' })));
-  assert.equal(world.credentials(SERVER).complaint(), 'tls: private key does not match public key');
+  assert.equal(
+    world.credentials(SERVER).complaint(),
+    `${MISMATCH} (certificate /server.pem, key /server.key)`,
+  );
   assert.equal(running.server([]), before);
 });
 

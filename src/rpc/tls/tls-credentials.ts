@@ -7,7 +7,6 @@
 // there are no former ones: then `complaint` keeps the member from starting.
 // Source: etcd client/pkg/transport/listener.go (TLSInfo).
 
-import { bytesEqual } from '../../base/bytes.js';
 import type { LogFields, Logger } from '../../base/log.js';
 import { hasDamagedPemBlock } from '../../base/pem.js';
 import type {
@@ -18,14 +17,19 @@ import type {
   TlsVersion,
 } from '../../host/host.js';
 import { parseIpAddress } from '../../wire/ip-address.js';
-import { type CertificateNames, nameComplaint, parseCertificate } from '../../wire/x509/x509.js';
-import { CertificateAge } from './certificate-age.js';
+import { nameComplaint } from '../../wire/x509/x509.js';
+import { CertificateAge, type CertificateExpiry, type UsedCertificate } from './certificate-age.js';
+import { CertificatesInUse } from './certificates-in-use.js';
+import { revocationError } from './revocation.js';
+import { SessionReview, type Trust } from './session-review.js';
 import { judgeClientAddress } from './client-address.js';
 import { SelfSigned, type SelfSignedOptions } from './self-signed.js';
 import type { Peer } from '../server-call.js';
-import { MALFORMED, namesOf, serverComplaint } from './server-name.js';
+import { namesOf, serverComplaint } from './server-name.js';
 import { opensslCiphers } from './tls-ciphers.js';
 import {
+  namingPair,
+  type PairPaths,
   type PemPair,
   readAuthorities,
   readPair,
@@ -45,6 +49,8 @@ export interface TlsFileOptions {
   /** Whoever calls must have one in any case. */
   readonly requiresClientCertificate: boolean;
   readonly crlPath: string;
+  /** The CRL need not exist yet. */
+  readonly isCrlOptional?: boolean;
   /** Whose certificates are let in, if any are listed; on both sides of a call. */
   readonly allowedCommonNames: readonly string[];
   readonly allowedHostnames: readonly string[];
@@ -61,7 +67,7 @@ export type CertificateCheck = 'chain' | 'commonName' | 'hostname' | 'revocation
 export type Verdict = (refusal: string | undefined, check?: CertificateCheck) => void;
 
 export interface TlsPorts {
-  readonly host: Pick<Host, 'disk' | 'network' | 'crypto' | 'clock'>;
+  readonly host: Pick<Host, 'disk' | 'network' | 'crypto' | 'clock' | 'timers'>;
   readonly log: Logger;
 }
 
@@ -78,6 +84,8 @@ export class TlsCredentials {
   private readonly servers = new Map<string, TlsServerOptions>();
   private readonly clients = new Map<string, TlsClientOptions>();
   private readonly age: CertificateAge;
+  private readonly inUse: CertificatesInUse;
+  private readonly sessions: SessionReview;
   /** Said last about files that do not fit. */
   private warned: string | undefined = undefined;
   /** The last revocation list that could be used. */
@@ -91,7 +99,11 @@ export class TlsCredentials {
     this.options = options;
     this.age = new CertificateAge({ clock: ports.host.clock, log: ports.log });
     this.selfSigned = selfSigned && new SelfSigned(ports, selfSigned);
-    this.revocations = crlPath === '' ? undefined : new RevocationList(ports.host.disk, crlPath);
+    const { host, log } = ports;
+    this.revocations =
+      crlPath === '' ? undefined : new RevocationList(host.disk, crlPath, options.isCrlOptional);
+    this.inUse = new CertificatesInUse(host.crypto);
+    this.sessions = new SessionReview({ host, log, readTrust: () => this.readTrust() });
   }
 
   /** For the log, in the form that etcd gives it. */
@@ -127,10 +139,7 @@ export class TlsCredentials {
 
   /** For a handshake that begins now; a text says why there can be none. */
   server(alpn: readonly string[]): TlsServerOptions | string {
-    const { certPath } = this.selfSigned?.paths ?? this.options;
-    const server = this.latest(this.servers, alpn.join(), this.readServer(alpn));
-    if (typeof server !== 'string') this.age.look(certPath, server.certificatePem);
-    return server;
+    return this.latest(this.servers, alpn.join(), this.readServer(alpn));
   }
 
   /**
@@ -138,13 +147,30 @@ export class TlsCredentials {
    * first is where it is called. Who made his own certificate verifies nothing.
    */
   client(hosts: readonly string[], alpn: readonly string[]): TlsClientOptions | string {
-    const { clientCertPath, certPath } = this.options;
     const key = `${hosts.join()} ${alpn.join()}`;
-    const client = this.latest(this.clients, key, this.readClient(hosts, alpn));
-    const pem = typeof client === 'string' ? undefined : client.certificatePem;
-    const path = this.selfSigned?.paths.certPath ?? (clientCertPath || certPath);
-    if (pem !== undefined) this.age.look(path, pem);
-    return client;
+    return this.latest(this.clients, key, this.readClient(hosts, alpn));
+  }
+
+  /** Of the certificates that a handshake would use now. Logs those that need attention. */
+  checkExpiry(): CertificateExpiry[] {
+    const { trustedCaPath, clientCertPath } = this.options;
+    const { certPath } = this.selfSigned?.paths ?? this.options;
+    const used = (
+      tls: TlsServerOptions | TlsClientOptions | string,
+      file: Pick<UsedCertificate, 'flag' | 'path'>,
+    ): UsedCertificate[] => {
+      if (typeof tls === 'string') return [];
+      const ca = { flag: 'trusted-ca-file', path: trustedCaPath } as const;
+      const links = this.inUse.of(tls, this.sessions.recentChains());
+      return links.map((link) => ({ ...link, ...(link.kind === 'ca' ? ca : file) }));
+    };
+    const flag = this.selfSigned?.isRenewable() ? 'auto-tls' : 'cert-file';
+    const serving = used(this.server([]), { flag, path: certPath });
+    const calling = this.clientPaths()
+      ? used(this.client([], []), { flag: 'client-cert-file', path: clientCertPath })
+      : [];
+    const all = [...serving, ...calling.filter(({ kind }) => kind !== 'ca')];
+    return all.map((certificate) => this.age.check(certificate));
   }
 
   /** Files of our own making are written: the data directory is this member's. */
@@ -210,7 +236,9 @@ export class TlsCredentials {
       serverName: parseIpAddress(host) === undefined ? host : '',
       skipVerification: this.selfSigned !== undefined,
       judgeServer: (certificate) =>
-        serverComplaint(certificate, hosts) ?? this.listRefusal(certificate),
+        serverComplaint(certificate, hosts) ??
+        this.listRefusal(certificate) ??
+        this.revokedServerError(certificate),
     };
   }
 
@@ -227,7 +255,7 @@ export class TlsCredentials {
 
   private shared(
     alpn: readonly string[],
-  ): Pick<TlsServerOptions, 'alpn' | 'minVersion' | 'maxVersion' | 'cipherSuites'> {
+  ): Pick<TlsServerOptions, 'alpn' | 'minVersion' | 'maxVersion' | 'cipherSuites' | 'sessions'> {
     const { minVersion, maxVersion } = this.options;
     const cipherSuites = opensslCiphers(this.options.cipherSuites);
     return {
@@ -235,6 +263,7 @@ export class TlsCredentials {
       minVersion,
       ...(maxVersion !== undefined && { maxVersion }),
       ...(cipherSuites !== undefined && { cipherSuites }),
+      ...(this.selfSigned === undefined && { sessions: this.sessions }),
     };
   }
 
@@ -246,7 +275,7 @@ export class TlsCredentials {
   ): Options | string {
     const former = known.get(key);
     if (typeof read !== 'string' && former !== undefined && isSame(read, former)) return former;
-    const complaint = typeof read === 'string' ? read : this.ports.host.network.tlsComplaint(read);
+    const complaint = typeof read === 'string' ? read : this.loadError(read);
     if (typeof read !== 'string' && complaint === undefined) {
       known.set(key, read);
       this.checkCaFile(read.caPem);
@@ -261,6 +290,34 @@ export class TlsCredentials {
       this.warned = complaint;
     }
     return former;
+  }
+
+  private loadError(read: TlsServerOptions | TlsClientOptions): string | undefined {
+    const error = this.ports.host.network.tlsComplaint(read);
+    const own = 'requireClientCertificate' in read ? undefined : this.clientPaths();
+    return error && namingPair(error, own ?? this.selfSigned?.paths ?? this.options);
+  }
+
+  /** Of the separate pair for outgoing connections, if there is one. */
+  private clientPaths(): PairPaths | undefined {
+    const { clientCertPath: certPath, clientKeyPath: keyPath } = this.options;
+    return certPath === '' || keyPath === '' ? undefined : { certPath, keyPath };
+  }
+
+  private readTrust(): Trust {
+    const { trustedCaPath: path } = this.options;
+    const cas = path === '' ? undefined : readAuthorities(this.ports.host.disk, path);
+    const revoked = this.revoked();
+    return {
+      caPem: typeof cas === 'string' ? undefined : cas?.text,
+      revoked: typeof revoked === 'string' ? undefined : revoked,
+    };
+  }
+
+  /** A peer also sends Raft messages over the connections that it accepts. */
+  private revokedServerError({ chain }: PeerCertificate): string | undefined {
+    const revoked = this.revoked();
+    return typeof revoked === 'object' ? revocationError(chain, revoked) : undefined;
   }
 
   /** Go etcd starts with such a file, so its complete certificates are used. */
@@ -310,22 +367,7 @@ export class TlsCredentials {
   private revocationRefusal({ chain }: PeerCertificate): string | undefined {
     const revoked = this.revoked();
     if (revoked === undefined || typeof revoked === 'string') return revoked;
-    const parsed = chain.flatMap((certificate) => parseCertificate(certificate) ?? []);
-    if (parsed.length < chain.length) return MALFORMED;
-    // A CRL cannot revoke its own root, whose serial may equal that of a certificate it issued.
-    const isRoot = ({ subject, issuer }: CertificateNames, index: number): boolean => {
-      if (index === 0 || subject !== issuer) return false;
-      // The chain ends with the trusted CAs. An earlier namesake is an intermediate.
-      const [der, last] = [
-        chain[index],
-        chain[parsed.findLastIndex((each) => each.subject === subject)],
-      ];
-      return der !== undefined && last !== undefined && bytesEqual(der, last);
-    };
-    const found = parsed.find(
-      (each, index) => revoked.get(each.issuer)?.has(each.serial) && !isRoot(each, index),
-    );
-    return found && `transport: certificate serial ${found.serial} revoked`;
+    return revocationError(chain, revoked);
   }
 }
 

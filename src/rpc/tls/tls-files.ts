@@ -59,6 +59,12 @@ export function readPair(disk: Disk, { certPath, keyPath }: PairPaths): PemPair 
   return { certificatePem: certificate.text, keyPem: key.text };
 }
 
+/** Adds the file names to an error of `Network.tlsComplaint` that concerns the pair. */
+export function namingPair(error: string, { certPath, keyPath }: PairPaths): string {
+  const isOfPair = /private key|^x509: malformed certificate$/.test(error);
+  return isOfPair ? `${error} (certificate ${certPath}, key ${keyPath})` : error;
+}
+
 export function pairComplaint(certificatePem: string, keyPem: string): string | undefined {
   const isKey = (label: string): boolean => label.endsWith('PRIVATE KEY');
   const certificates = decodePem(certificatePem);
@@ -92,13 +98,17 @@ export function readAuthorities(disk: Disk, path: string): FileText | string {
 /** Revoked serials by issuer. A serial is unique only within its CA. */
 export type Revoked = ReadonlyMap<string, ReadonlySet<string>>;
 
+const NONE: Revoked = new Map();
+
 /** Serials that were revoked. The file is DER, which is all that etcd reads, or PEM. */
 export class RevocationList {
   private readonly disk: Disk;
   private readonly path: string;
+  private readonly isOptional: boolean;
   private known: { readonly text: string; readonly serials: Revoked } | undefined;
 
-  constructor(disk: Disk, path: string) {
+  constructor(disk: Disk, path: string, isOptional = false) {
+    this.isOptional = isOptional;
     this.disk = disk;
     this.path = path;
   }
@@ -106,19 +116,30 @@ export class RevocationList {
   /** As the file is now; a text says why nobody can be told apart. */
   read(): Revoked | string {
     const file = readText(this.disk, this.path);
-    if (typeof file === 'string') return file;
-    if (this.known?.text === file.text) return this.known.serials;
-    // A PEM file may have one list per CA, and certificates between them.
-    const blocks = decodePem(file.text).filter(({ label }) => label.endsWith('CRL'));
-    const lists = blocks.length > 0 ? blocks.map(({ bytes }) => bytes) : [fromLatin1(file.text)];
-    const serials = new Map<string, ReadonlySet<string>>();
-    for (const bytes of lists) {
-      const list = parseRevocationList(bytes);
-      if (list === undefined) return `x509: malformed crl in ${this.path}`;
-      const issuer = revocationListIssuer(bytes);
-      serials.set(issuer, new Set([...(serials.get(issuer) ?? []), ...list]));
+    if (typeof file === 'string') {
+      // A list that disappears is an error, so that the previous one stays in force.
+      const isAbsent = this.known === undefined && file.endsWith(systemWords('ENOENT', ''));
+      return this.isOptional && isAbsent ? NONE : file;
     }
+    if (this.known?.text === file.text) return this.known.serials;
+    const serials = parseRevoked(file.text);
+    if (serials === undefined) return `x509: malformed crl in ${this.path}`;
     this.known = { text: file.text, serials };
     return serials;
   }
+}
+
+/** `text` is DER or PEM, one character a byte. */
+export function parseRevoked(text: string): Revoked | undefined {
+  // A PEM file may have one list per CA, and certificates between them.
+  const blocks = decodePem(text).filter(({ label }) => label.endsWith('CRL'));
+  const lists = blocks.length > 0 ? blocks.map(({ bytes }) => bytes) : [fromLatin1(text)];
+  const serials = new Map<string, ReadonlySet<string>>();
+  for (const bytes of lists) {
+    const list = parseRevocationList(bytes);
+    if (list === undefined) return undefined;
+    const issuer = revocationListIssuer(bytes);
+    serials.set(issuer, new Set([...(serials.get(issuer) ?? []), ...list]));
+  }
+  return serials;
 }

@@ -1,6 +1,7 @@
 // The discovery service over our own client: the few calls that founders make there.
 
 import { fromUtf8, utf8 } from '../../base/bytes.js';
+import { namingPair } from '../../rpc/tls/tls-files.js';
 import { encryptedKeyError } from '../../base/pem.js';
 import { Code } from '../../base/errors.js';
 import { DISCOVERY_ANSWER_BYTES_MAX } from '../../base/limits.js';
@@ -52,6 +53,8 @@ export function openConnection(
   for (const text of options.endpoints) {
     const endpoint = parseEndpoint(text, tls);
     if (endpoint === undefined) return `invalid endpoint: ${JSON.stringify(text)}`;
+    const error = endpoint.tls && host.network.tlsComplaint(endpoint.tls);
+    if (options.tls && error?.includes('private key')) return namingPair(error, options.tls);
     endpoints.push(endpoint);
   }
   return new Connection({

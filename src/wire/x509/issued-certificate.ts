@@ -1,11 +1,12 @@
-// The contents of the certificates that `etcdutl certs` issues. own-certificate.ts encodes them.
+// The contents of the certificates and CRLs that `etcdutl certs` issues. own-certificate.ts encodes them.
 // Source: RFC 5280.
 
-import { utf8 } from '../../base/bytes.js';
+import { concatBytes, utf8 } from '../../base/bytes.js';
 import { DerTag, encodeDer, encodeDerInteger, encodeObjectId } from '../../base/der.js';
 import {
   encodeAlternativeNames,
   encodeExtension,
+  encodeTime,
   encodeUnsigned,
   type OwnCertificate,
   signCertificate,
@@ -45,6 +46,33 @@ export function encodeIssuedCertificate(
     subject: encodeName(certificate.subject),
     extensions: extensionsOf(certificate),
   });
+  return signCertificate(unsigned, sign(unsigned), ECDSA_SHA256);
+}
+
+export interface IssuedCrl
+  extends Pick<IssuedCertificate, 'issuer' | 'issuerKeyId' | 'fromSeconds' | 'untilSeconds'> {
+  readonly entries: readonly { readonly serial: Uint8Array; readonly revokedSeconds: number }[];
+}
+
+/** Version 2, the only one that Go parses. Entries are never removed, so their count is the CRL number. */
+export function encodeCrl(crl: IssuedCrl, sign: (unsigned: Uint8Array) => Uint8Array): Uint8Array {
+  const entries = crl.entries.map(({ serial, revokedSeconds }) =>
+    sequence(encodeDerInteger(serial), encodeTime(revokedSeconds)),
+  );
+  const number = Uint8Array.from([24, 16, 8, 0], (shift) => entries.length >>> shift);
+  const extensions = sequence(
+    encodeExtension('2.5.29.35', sequence(encodeDer(0x80, crl.issuerKeyId))),
+    encodeExtension('2.5.29.20', encodeDerInteger(number)),
+  );
+  const unsigned = sequence(
+    encodeDerInteger(Uint8Array.of(1)),
+    ECDSA_SHA256,
+    encodeName(crl.issuer),
+    encodeTime(crl.fromSeconds),
+    encodeTime(crl.untilSeconds),
+    ...(entries.length === 0 ? [] : [sequence(concatBytes(entries))]),
+    encodeDer(0xa0, extensions),
+  );
   return signCertificate(unsigned, sign(unsigned), ECDSA_SHA256);
 }
 

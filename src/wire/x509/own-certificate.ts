@@ -109,7 +109,7 @@ function encodeExtensions(hosts: readonly string[]): readonly Uint8Array[] {
   ];
 }
 
-function encodeTime(seconds: number): Uint8Array {
+export function encodeTime(seconds: number): Uint8Array {
   const digits = jsonTime(seconds * 1_000_000).replace(/\D/g, '');
   const isLong = digits >= FOUR_DIGITS_FROM;
   const text = `${isLong ? digits : digits.slice(2)}Z`;

@@ -9,6 +9,7 @@ import { fromUtf8, latin1 } from '../../base/bytes.js';
 import {
   DerTag,
   type DerValue,
+  encodeDer,
   encodeObjectId,
   parseDer,
   parseDerTime,
@@ -40,6 +41,8 @@ const BMP_STRING = 0x1e;
 const NAME_ATTRIBUTES = [3, 5, 6, 7, 8, 9, 10, 11, 17].map((arc) =>
   latin1(encodeObjectId(`2.5.4.${arc}`).subarray(2)),
 );
+/** Its index above. */
+const ORGANIZATION = 6;
 const TIMES: readonly number[] = [DerTag.utcTime, DerTag.generalizedTime];
 
 /** undefined: this is no certificate. */
@@ -62,6 +65,21 @@ export function parseCertificate(bytes: Uint8Array): CertificateNames | undefine
       .filter(({ tag }) => tag === IP_ADDRESS)
       .map(({ contents }) => ipAddressText(contents)),
   };
+}
+
+/** What a renewal keeps besides the names. `publicKey` is a SubjectPublicKeyInfo. */
+export function parseKeyAndStart(
+  bytes: Uint8Array,
+): { readonly publicKey: Uint8Array; readonly startSeconds: number } | undefined {
+  const [, , , validity, , key] = fieldsOfSigned(bytes)?.filter(({ tag }) => tag !== VERSION) ?? [];
+  const startSeconds = parseDerTime(itemsOf(validity)?.[0]);
+  if (key === undefined || startSeconds === undefined) return undefined;
+  return { publicKey: encodeDer(key.tag, key.contents), startSeconds };
+}
+
+/** Whether subject and issuer are `O=etcd`, as with `--auto-tls`. */
+export function isAutoTls({ subject, issuer }: CertificateNames): boolean {
+  return subject === issuer && subject === JSON.stringify([`${ORGANIZATION}=etcd`]);
 }
 
 /** Serials, as `CertificateNames` has them; undefined: this is no revocation list. */

@@ -64,8 +64,12 @@ async function securityFindings(endpoint, flags = '') {
 }
 
 describe('certificate directories', { skip, concurrency: true }, () => {
-  test('on both implementations, a client is no peer and a member named root is no user', async (t) => {
+  test('on both implementations, a client is no peer, a member named root is no user, and the CRLs apply', async (t) => {
     const pki = new Pki(t, `root=${HOST} go=${HOST}`);
+    pki.run('add-client leaver');
+    pki.run(`add-member gone=${HOST}`);
+    pki.run('revoke leaver');
+    const earlier = ['server', 'peer'].map((name) => pairOf(pki, `members/gone/${name}`));
     const shared = [`--initial-cluster=root=https://${HOST}:2380,go=https://${HOST}:2382`];
     const go = pki.path('members/go');
     const files = [
@@ -76,6 +80,7 @@ describe('certificate directories', { skip, concurrency: true }, () => {
       `--${side}key-file=${go}/${name}.key`,
       `--${side}trusted-ca-file=${go}/${side}ca.crt`,
       `--${side}client-cert-auth`,
+      `--${side || 'client-'}crl-file=${go}/${side}ca.crl`,
     ]);
     spawnMember(t, 'root', [...shared, ...ownFlags(pki, 'root', 2379)]);
     spawnMember(
@@ -95,8 +100,14 @@ describe('certificate directories', { skip, concurrency: true }, () => {
     await eventually(() => new EtcdctlProcess(`${HOST}:2381`, `${asRoot} auth setup`).output());
     // The Go member keeps the CA certificates that it started with.
     pki.run('renew --ca');
+    const served = () =>
+      Promise.all([0, 1, 2, 3].map((at) => isServed(2379 + at, earlier[at % 2])));
+    assert.deepEqual(await served(), [true, true, true, true]);
+    pki.run('revoke gone');
+    assert.deepEqual(await served(), [false, false, false, false]);
     for (const port of [2379, 2381]) {
       await put(port);
+      assert.equal(await isServed(port, pairOf(pki, 'clients/leaver/client')), false);
       for (const name of ['clients/root/client', 'members/root/server', 'members/root/peer']) {
         assert.equal(await isServed(port + 1, pairOf(pki, name)), name.endsWith('peer'), name);
         assert.equal(await isServed(port, pairOf(pki, name)), !name.endsWith('peer'), name);

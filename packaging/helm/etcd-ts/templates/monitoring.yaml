@@ -75,7 +75,7 @@ spec:
             summary: A read replica of {{ .Release.Namespace }}/{{ .Release.Name }} is down or lagging.
         {{- end }}
         {{- /* The packaged rules, with a job selector on each metric. Only voters back up. */}}
-        {{- $selectors := dict "disk" $job }}
+        {{- $selectors := dict "certificate" $job "disk" $job }}
         {{- if .Values.backup.url }}
         {{- $_ := set $selectors "backup" (printf "{job=%q}" $name) }}
         {{- end }}

@@ -1,74 +1,86 @@
-// Finds out when certificates expire: those that members present, and etcdctl's own.
+// Reads the certificates that members present, and etcdctl's own.
 
-import { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
 import { CERTS_DIR_FILES } from '../../../base/certs-dir.js';
+import { certificatesIn } from '../../../base/pem.js';
 import type { CertificateFacts } from '../../../client/admin/doctor/facts.js';
 import { type Endpoint, parseEndpoint } from '../../../client/calls/endpoint.js';
+import type { ChainLink } from '../../../host/host.js';
+import { nativeHandshake } from '../../../host/node/tls/tls-intermediates.js';
+import { effectiveChain } from '../../../host/node/x509/effective-chain.js';
+import { certificatesInUse } from '../../../rpc/tls/certificates-in-use.js';
+import { isAutoTls, nameComplaint, parseCertificate } from '../../../wire/x509/x509.js';
 import { tlsOf } from '../connect.js';
 import type { Invocation } from '../invocation.js';
 
-const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+/** A URL, with its member and the flag for the certificate that it serves. */
+type Place = Pick<CertificateFacts, 'source' | 'flag' | 'member'>;
+type Chain = readonly Uint8Array[];
 
-export function inspectCertificates(
+export async function inspectCertificates(
   call: Invocation,
-  clientUrls: readonly string[],
-  peerUrls: readonly string[],
+  places: readonly Place[],
 ): Promise<CertificateFacts[]> {
   const tls = tlsOf(call.flags, '');
-  const timeoutMs = call.flags.durationMs('dial-timeout');
-  const served = (source: string, flag: string): Promise<CertificateFacts>[] => {
-    const endpoint = parseEndpoint(source, tls);
+  const trusted = certificatesIn(tls?.caPem);
+  const chains: Chain[] = [];
+  const inspect = async (place: Place): Promise<CertificateFacts[]> => {
+    const endpoint = parseEndpoint(place.source, tls);
     if (endpoint?.tls === undefined) return [];
-    return [presented(endpoint, timeoutMs).then((expiresMs) => ({ source, flag, expiresMs }))];
+    const presented = await presentedAt(endpoint, call.flags.durationMs('dial-timeout'));
+    if (place.flag === '--cert-file') chains.push(presented);
+    const [leaf, ...issuers] = effectiveChain({ presented, trusted });
+    if (leaf === undefined) return [{ ...place, expiresMs: undefined }];
+    return [
+      { ...factsOf(place, leaf), hostError: hostErrorOf(leaf, endpoint) },
+      ...issuers.filter(({ kind }) => kind !== 'ca').map((link) => factsOf(place, link)),
+    ];
   };
-  const own = (
-    name: string,
-    pem: string | undefined,
-    pick: typeof Math.min,
-  ): CertificateFacts[] => {
-    if (pem === undefined) return [];
-    const times = pem.match(PEM)?.flatMap(expiryOf) ?? [];
-    const expiresMs = times.length === 0 ? undefined : pick(...times);
-    if (call.flags.isGiven(name))
-      return [{ source: call.flags.text(name), flag: `--${name}`, expiresMs }];
-    const file = CERTS_DIR_FILES.client[name === 'cert' ? 'cert' : 'ca'];
-    return [{ source: `${call.flags.text('certs-dir')}/${file}`, flag: '--certs-dir', expiresMs }];
-  };
-  return Promise.all([
-    ...clientUrls.flatMap((url) => served(url, '--cert-file')),
-    ...peerUrls.flatMap((url) => served(url, '--peer-cert-file')),
-    ...own('cert', tls?.certificatePem, Math.min),
-    // A bundle keeps retired CAs during a rotation.
-    ...own('cacert', tls?.caPem, Math.max),
-  ]);
+  const served = await Promise.all(places.map(inspect));
+  const own = certificatesInUse({ effectiveChain }, tls ?? {}, chains);
+  return [...served.flat(), ...own.map((link) => factsOf(fileOf(call, link), link))];
 }
 
-function expiryOf(pem: string): number[] {
-  try {
-    return [Date.parse(new X509Certificate(pem).validTo)];
-  } catch {
-    return [];
-  }
+function factsOf(place: Place, { kind, startSeconds, endSeconds }: ChainLink): CertificateFacts {
+  return { ...place, kind, startsMs: startSeconds * 1000, expiresMs: endSeconds * 1000 };
+}
+
+function fileOf({ flags }: Invocation, { kind }: ChainLink): Place {
+  const { ca, cert } = CERTS_DIR_FILES.client;
+  const [name, file] = kind === 'ca' ? ['cacert', ca] : ['cert', cert];
+  return flags.isGiven(name)
+    ? { source: flags.text(name), flag: `--${name}` }
+    : { source: `${flags.text('certs-dir')}/${file}`, flag: '--certs-dir' };
+}
+
+/** Peers do not verify a generated certificate, and with DNS discovery accept one for the domain. */
+function hostErrorOf({ der }: ChainLink, { address }: Endpoint): string | undefined {
+  const names = parseCertificate(der);
+  if (names === undefined || address.kind !== 'tcp' || isAutoTls(names)) return undefined;
+  const isOfDomain = names.dnsNames.some((name) => address.host.endsWith(`.${name}`));
+  return isOfDomain ? undefined : nameComplaint(names, address.host);
 }
 
 /**
  * Verifies nothing, because an expired certificate must be readable too, and so sends nothing. With
  * TLS 1.3 the handshake completes here even if the server then demands a client certificate.
  */
-function presented({ address, tls }: Endpoint, timeoutMs: number): Promise<number | undefined> {
+function presentedAt({ address, tls }: Endpoint, timeoutMs: number): Promise<Chain> {
   return new Promise((resolve) => {
     // Node never returns from a cycle of cross-signed CAs, which NODE_EXTRA_CA_CERTS may hold.
     const unverified = { ca: [], rejectUnauthorized: false };
-    const socket = connect({ ...address, servername: tls?.serverName, ...unverified });
-    const finish = (expiresMs?: number): void => {
-      resolve(expiresMs);
+    const { socket, intermediates } = nativeHandshake(
+      connect({ ...address, servername: tls?.serverName, ...unverified }),
+    );
+    const finish = (chain: Chain = []): void => {
+      resolve(chain);
       socket.destroy();
     };
     socket.setTimeout(timeoutMs, () => finish());
     socket.on('error', () => finish());
-    socket.on('secureConnect', () =>
-      finish(Date.parse(socket.getPeerCertificate().valid_to) || undefined),
-    );
+    socket.on('secureConnect', () => {
+      const { raw } = socket.getPeerCertificate();
+      finish(raw && [raw, ...intermediates()]);
+    });
   });
 }

@@ -47,11 +47,16 @@ export async function survey(call: Invocation): Promise<Survey> {
   const first = known.filter(isOfCluster);
   const members = membersOf(first);
   const [certificates] = await Promise.all([
-    inspectCertificates(
-      call,
-      first.map(({ endpoint }) => endpoint),
-      members.flatMap(({ peerUrls }) => peerUrls),
-    ),
+    inspectCertificates(call, [
+      ...first.map((one) => ({
+        source: one.endpoint,
+        flag: '--cert-file',
+        member: idAt(one, members),
+      })),
+      ...members.flatMap(({ id, peerUrls }) =>
+        peerUrls.map((source) => ({ source, flag: '--peer-cert-file', member: hex(id) })),
+      ),
+    ]),
     sleep(SAMPLE_INTERVAL_MS),
   ]);
   const second = await Promise.all(
@@ -92,6 +97,11 @@ export async function survey(call: Invocation): Promise<Survey> {
 
 function isAt({ endpoint }: Probe, url: string): boolean {
   return parseEndpoint(endpoint, undefined)?.authority === parseEndpoint(url, undefined)?.authority;
+}
+
+function idAt(one: Probe, members: readonly Member[]): string | undefined {
+  const member = members.find(({ clientUrls }) => clientUrls.some((url) => isAt(one, url)));
+  return one.id ?? (member && hex(member.id));
 }
 
 function unvisitedUrls(

@@ -16,8 +16,10 @@ import { CERTS_DIR_FILES, type CertificateRole } from '../../../base/certs-dir.j
 import { decodePem, encryptedKeyError, normalizePem } from '../../../base/pem.js';
 import {
   type DistinguishedName,
+  encodeCrl,
   encodeIssuedCertificate,
   type IssuedCertificate,
+  type IssuedCrl,
 } from '../../../wire/x509/issued-certificate.js';
 import { parseCertificate } from '../../../wire/x509/x509.js';
 import { ExitCode, Failure } from '../../command/failure.js';
@@ -34,7 +36,7 @@ import {
 
 export interface Authority {
   /** The name of its certificate file. */
-  readonly file: string;
+  readonly file: CaFile;
   readonly certificate: X509Certificate;
   readonly privateKey: KeyObject;
 }
@@ -45,11 +47,12 @@ export interface Identity extends Pick<IssuedCertificate, 'usage' | 'subject' | 
 }
 
 export const CA_FILES = [CERTS_DIR_FILES.client.ca, CERTS_DIR_FILES.peer.ca] as const;
+export type CaFile = (typeof CA_FILES)[number];
 const CA_UNIT = 'etcdutl certs';
 const SERIAL_BYTES = 16;
 const KEY_ID_BYTES = 20;
 
-export function newAuthority(file: string, validity: Validity): Authority {
+export function newAuthority(file: CaFile, validity: Validity): Authority {
   const { publicKey, privateKey } = newKeyPair();
   // The random part keeps the CAs of two clusters apart, in a bundle and in a CRL.
   const commonName = `etcd-${file.replace('.crt', '')}-${randomBytes(4).toString('hex')}`;
@@ -58,7 +61,7 @@ export function newAuthority(file: string, validity: Validity): Authority {
   return { file, privateKey, certificate: signed(own, validity, { ...own, privateKey }) };
 }
 
-export function readAuthority(root: string, file: string): Authority {
+export function readAuthority(root: string, file: CaFile): Authority {
   const directory = join(root, 'ca');
   if (!existsSync(directory))
     fail(`${root} has no CA; set --dir to the directory that "etcdutl certs init" created`);
@@ -87,7 +90,11 @@ export function extendAuthority(ca: Authority, validity: Validity): Authority {
 }
 
 /** Fails if the CA cannot issue now, and warns if it cuts `validity` short. */
-export function checkAuthority(ca: Authority, validity: Validity, warnings: Output): void {
+export function checkAuthority(
+  ca: Authority,
+  validity: Pick<Validity, 'untilSeconds'>,
+  warnings: Output,
+): void {
   const error = validityError(ca.certificate);
   const fix = 'run "etcdutl certs renew --ca"';
   if (error !== undefined) {
@@ -109,6 +116,22 @@ export function issue(ca: Authority, identity: Identity, validity: Validity): X5
   const untilSeconds = Math.min(validity.untilSeconds, validityOf(ca.certificate).untilSeconds);
   const issuer = { ...identityOf(ca.certificate, 'ca'), privateKey: ca.privateKey };
   return signed(identity, { ...validity, untilSeconds }, issuer);
+}
+
+/** In DER. It needs no update for as long as the CA is valid. */
+export function issueCrl(
+  { certificate, privateKey }: Authority,
+  entries: IssuedCrl['entries'],
+): Uint8Array {
+  const issuer = { issuer: subjectOf(certificate), issuerKeyId: idOf(certificate.publicKey) };
+  const { untilSeconds } = validityOf(certificate);
+  const fromSeconds = Math.min(nowSeconds(), untilSeconds);
+  return encodeCrl({ ...issuer, fromSeconds, untilSeconds, entries }, signerOf(privateKey));
+}
+
+/** As in the server's log. */
+export function serialOf({ serialNumber }: X509Certificate): string {
+  return serialNumber.toLowerCase();
 }
 
 export function identityOf(certificate: X509Certificate, usage: Identity['usage']): Identity {
@@ -139,9 +162,6 @@ function signed(
   validity: Validity,
   issuer: Identity & { readonly privateKey: KeyObject },
 ): X509Certificate {
-  const der = (key: KeyObject): Buffer => key.export({ type: 'spki', format: 'der' });
-  const idOf = (key: KeyObject): Buffer =>
-    createHash('sha256').update(der(key)).digest().subarray(0, KEY_ID_BYTES);
   const contents = {
     ...identity,
     ...validity,
@@ -151,8 +171,19 @@ function signed(
     issuer: issuer.subject,
     issuerKeyId: idOf(issuer.publicKey),
   };
-  const key = { key: issuer.privateKey, dsaEncoding: 'ieee-p1363' } as const;
-  return new X509Certificate(encodeIssuedCertificate(contents, (tbs) => sign('sha256', tbs, key)));
+  return new X509Certificate(encodeIssuedCertificate(contents, signerOf(issuer.privateKey)));
+}
+
+function signerOf(key: KeyObject): (unsigned: Uint8Array) => Buffer {
+  return (unsigned) => sign('sha256', unsigned, { key, dsaEncoding: 'ieee-p1363' });
+}
+
+function der(key: KeyObject): Buffer {
+  return key.export({ type: 'spki', format: 'der' });
+}
+
+function idOf(key: KeyObject): Buffer {
+  return createHash('sha256').update(der(key)).digest().subarray(0, KEY_ID_BYTES);
 }
 
 function fail(message: string): never {

@@ -3,7 +3,7 @@
 
 import type { KeyObject } from 'node:crypto';
 import { join } from 'node:path';
-import { CERTS_DIR_FILES } from '../../../base/certs-dir.js';
+import { CERTS_DIR_CRLS, CERTS_DIR_FILES } from '../../../base/certs-dir.js';
 import { quote } from '../../../base/quote.js';
 import { isMemberHost } from '../../../config/member-address.js';
 import type { CallParts } from '../../command/execution.js';
@@ -20,7 +20,9 @@ import {
   newKeyPair,
   readAuthority,
 } from './authority.js';
+import { crlBytes } from './crl-files.js';
 import { createDirectory, type Holder, holderOf, namesIn, rootOf } from './files.js';
+import { Ledger, newRecord } from './ledger.js';
 import { newValidity, type Validity } from './validity.js';
 
 type Call = CallParts & Outputs;
@@ -51,6 +53,8 @@ export async function init(call: Call): Promise<void> {
   for (const { file, certificate, privateKey } of cas)
     files.set(file, certificate.toString()).set(keyFileOf(file), keyPem(privateKey));
   createDirectory(directory, files);
+  for (const { certificate } of cas)
+    new Ledger(root).add(newRecord(certificate, 'ca', call.flags.integer('ca-days')));
   call.out.line(`Created ${directory} (keep it private; members and clients do not need it)`);
   create(call, cas, requests, validity);
 }
@@ -79,15 +83,19 @@ function create(
   requests: readonly Request[],
   validity: Validity,
 ): void {
+  const root = rootOf(call.flags);
   for (const ca of cas) checkAuthority(ca, validity, call.errors);
   for (const { name, directory, roles, hosts, user } of requests) {
-    const files = new Map<string, string>();
+    const files = new Map<string, string | Uint8Array>();
     for (const role of roles) {
       const ca = authorityFor(cas, role);
       const { publicKey, privateKey } = newKeyPair();
       const subject = { unit: name, commonName: role === 'peer' ? name : user };
       const usage = role === 'client' ? 'client' : 'member';
       const certificate = issue(ca, { usage, subject, hosts, publicKey }, validity);
+      new Ledger(root).add(newRecord(certificate, role, call.flags.integer('days')));
+      const crl = role === 'client' ? undefined : crlBytes(join(root, 'ca'), ca.file);
+      if (crl !== undefined) files.set(CERTS_DIR_CRLS[ca.file], crl);
       files.set(ca.file, ca.certificate.toString());
       files.set(CERTS_DIR_FILES[role].cert, certificate.toString());
       files.set(CERTS_DIR_FILES[role].key, keyPem(privateKey));

@@ -60,7 +60,10 @@ export function readCertificates(directory: string, name: string): X509Certifica
 }
 
 /** Fails if the directory exists and is not empty. `files` maps names to contents. */
-export function createDirectory(directory: string, files: ReadonlyMap<string, string>): void {
+export function createDirectory(
+  directory: string,
+  files: ReadonlyMap<string, string | Uint8Array>,
+): void {
   publish(directory, (temporary) => {
     fs.mkdirSync(temporary, { recursive: true, mode: 0o700 });
     for (const [name, text] of files)
@@ -70,8 +73,10 @@ export function createDirectory(directory: string, files: ReadonlyMap<string, st
   });
 }
 
-export function replaceCertificate(path: string, pem: string): void {
-  publish(fs.realpathSync(path), (temporary) => write(temporary, pem, 0o644));
+/** Also creates it. The file is readable by all. */
+export function replaceFile(path: string, contents: string | Uint8Array): void {
+  const target = fs.existsSync(path) ? fs.realpathSync(path) : path;
+  publish(target, (temporary) => write(temporary, contents, 0o644));
 }
 
 /** Reports any error of `work` as "cannot `action`". */
@@ -97,7 +102,7 @@ function publish(path: string, prepare: (temporary: string) => void): void {
   });
 }
 
-function write(path: string, text: string, mode: number): void {
+function write(path: string, text: string | Uint8Array, mode: number): void {
   fs.writeFileSync(path, text, { flag: 'wx', mode, flush: true });
   // A renewal by root under a strict umask must leave the certificate readable for the member.
   fs.chmodSync(path, mode);

@@ -1,17 +1,24 @@
 // `certs list`, for the directory of `certs init` or that of one member or client. It needs no key.
 
-import type { X509Certificate } from 'node:crypto';
+import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { CERTS_DIR_FILES, type CertificateRole } from '../../../base/certs-dir.js';
 import { hasUnprintable, printableJson } from '../../../base/unprintable.js';
+import { certificatesIn, normalizePem } from '../../../base/pem.js';
+import type { ChainLink } from '../../../host/host.js';
+import { readCertsDirFile } from '../../../host/node/tls/certs-dir-file.js';
+import { SHARED_CA, trustsOthers } from '../../../host/node/x509/ca-overlap.js';
+import { effectiveChain } from '../../../host/node/x509/effective-chain.js';
+import { certificatesInUse } from '../../../rpc/tls/certificates-in-use.js';
 import { TrustStore } from '../../../host/node/x509/trust-store.js';
 import { printTable } from '../../command/box-table.js';
 import type { CallParts } from '../../command/execution.js';
 import { ExitCode, Failure } from '../../command/failure.js';
 import type { Outputs } from '../../command/output.js';
-import { CA_FILES, hostsOf, subjectOf } from './authority.js';
-import { holdersIn, namesIn, readCertificates, readText, rootOf } from './files.js';
-import { DAY_SECONDS, expiryText, nowSeconds, validityError, validityOf } from './validity.js';
+import { CA_FILES, type CaFile, hostsOf, subjectOf } from './authority.js';
+import { isRevokedIn } from './crl-files.js';
+import { type Holder, holdersIn, namesIn, readCertificates, readText, rootOf } from './files.js';
+import { DAY_SECONDS, nowSeconds, timeText, validityError, validityOf } from './validity.js';
 
 interface Row {
   readonly file: string;
@@ -25,7 +32,7 @@ interface Row {
 const COLUMNS = ['file', 'common name', 'hosts', 'expires', 'days left', 'status'];
 const ROLES = ['server', 'peer', 'client'] as const;
 
-export async function list({ flags, out }: CallParts & Outputs): Promise<void> {
+export async function list({ flags, out, errors }: CallParts & Outputs): Promise<void> {
   const format = flags.text('write-out');
   if (!['simple', 'table', 'json'].includes(format))
     throw new Failure(ExitCode.badFeature, `${format} not supported as output format`);
@@ -38,7 +45,10 @@ export async function list({ flags, out }: CallParts & Outputs): Promise<void> {
     throw new Failure(ExitCode.error, `found no certificates in ${root}; check --dir`);
   if (format === 'json') out.line(printableJson(rows));
   else printTable(COLUMNS, rows.map(cellsOf), out);
-  const { length } = rows.filter(({ status }) => status !== 'ok');
+  if (hasSharedCa(root)) errors.line(`Warning: ${SHARED_CA}`);
+  // Beside the CAs, a revoked directory is what the operator asked for.
+  const accepted = namesIn(root).includes('ca') ? ['ok', 'revoked'] : ['ok'];
+  const { length } = rows.filter(({ status }) => !accepted.includes(status));
   if (length > 0)
     throw new Failure(ExitCode.error, `${length} of ${rows.length} certificates need attention`);
 }
@@ -46,33 +56,94 @@ export async function list({ flags, out }: CallParts & Outputs): Promise<void> {
 function rowsIn(root: string): Row[] {
   const names = namesIn(root);
   const own = ROLES.filter((role) => names.some((name) => name.startsWith(`${role}.`)));
+  const home = names.includes('ca') ? join(root, 'ca') : root;
   return [
-    ...(names.includes('ca') ? CA_FILES.map((file) => rowOf(join(root, 'ca'), file)) : []),
-    ...CA_FILES.filter((file) => names.includes(file)).map((file) => rowOf(root, file)),
-    ...[{ directory: root, roles: own }, ...holdersIn(root)].flatMap(({ directory, roles }) =>
-      roles.map((role) => rowOf(directory, CERTS_DIR_FILES[role].cert, role)),
+    ...(names.includes('ca') ? CA_FILES.map((file) => caRow(home, file)) : []),
+    ...CA_FILES.filter((file) => names.includes(file)).map((file) => caRow(root, file)),
+    ...[{ directory: root, roles: own }, ...holdersIn(root)].flatMap((holder) =>
+      holder.roles.map((role) => leafRow(holder, role, home)),
     ),
   ];
 }
 
-/** Without a role, the file is a CA bundle. The latest CA counts, as a rotation leaves retired ones. */
-function rowOf(directory: string, name: string, role?: CertificateRole): Row {
-  const file = join(directory, name);
+function caRow(directory: string, name: CaFile): Row {
+  return rowOf(join(directory, name), () => {
+    const bundle = readCertificates(directory, name);
+    const chains = ROLES.map((role) => CERTS_DIR_FILES[role])
+      .filter(({ ca }) => ca === name)
+      .map(({ cert }) => dersIn(directory, cert));
+    const [used] = certificatesInUse({ effectiveChain }, { caPem: bundle.join('') }, chains);
+    const ca = bundle.find(({ raw }) => used && raw.equals(used.der)) ?? bundle[0];
+    return { ...describe(ca, []), status: validityError(ca) ?? 'ok' };
+  });
+}
+
+/** It expires with the first certificate of its chain. */
+function leafRow(
+  { directory }: Pick<Holder, 'directory'>,
+  role: CertificateRole,
+  crlDirectory: string,
+): Row {
+  const { ca, cert, key } = CERTS_DIR_FILES[role];
+  return rowOf(join(directory, cert), () => {
+    const chain = readCertificates(directory, cert);
+    const presented = chain.map(({ raw }) => raw);
+    const links = effectiveChain({ presented, trusted: dersIn(directory, ca) });
+    const status = isRevokedIn(crlDirectory, ca, chain)
+      ? 'revoked'
+      : (validityError(chain[0]) ??
+        chainError(chain, directory, role) ??
+        keyError(chain[0], directory, key));
+    return { ...describe(chain[0], links), status: status ?? 'ok' };
+  });
+}
+
+function rowOf(file: string, read: () => Omit<Row, 'file'>): Row {
   try {
-    const chain = readCertificates(directory, name);
-    const endOf = (one: X509Certificate): number => validityOf(one).untilSeconds;
-    const [certificate] = role ? chain : chain.sort((a, b) => endOf(b) - endOf(a));
-    return {
-      file,
-      commonName: subjectOf(certificate).commonName,
-      hosts: hostsOf(certificate),
-      expires: expiryText(certificate),
-      daysLeft: Math.floor((endOf(certificate) - nowSeconds()) / DAY_SECONDS),
-      status: validityError(certificate) ?? (role && chainError(chain, directory, role)) ?? 'ok',
-    };
+    return { file, ...read() };
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     return { file, status: error.message };
+  }
+}
+
+function describe(
+  certificate: X509Certificate,
+  chain: readonly ChainLink[],
+): Omit<Row, 'file' | 'status'> {
+  const ends = chain.map((link) => link.endSeconds);
+  const endSeconds = Math.min(validityOf(certificate).untilSeconds, ...ends);
+  return {
+    commonName: subjectOf(certificate).commonName,
+    hosts: hostsOf(certificate),
+    expires: timeText(endSeconds),
+    daysLeft: Math.floor((endSeconds - nowSeconds()) / DAY_SECONDS),
+  };
+}
+
+/** Empty if the file cannot be read, which its own row reports. */
+function dersIn(directory: string, name: string): Uint8Array[] {
+  const file = readCertsDirFile(directory, name);
+  return typeof file === 'string' ? [] : certificatesIn(file.text);
+}
+
+function hasSharedCa(directory: string): boolean {
+  const { server, peer } = CERTS_DIR_FILES;
+  const files = [peer.ca, server.ca, peer.cert, server.cert].map((name) => dersIn(directory, name));
+  return trustsOthers({ trusted: files[0], others: files[1], intermediates: files.flat() });
+}
+
+/** A monitoring job may lack the permission to read keys, and an archived key may be encrypted. */
+function keyError(leaf: X509Certificate, directory: string, name: string): string | undefined {
+  const file = readCertsDirFile(directory, name);
+  if (typeof file === 'string') return undefined;
+  try {
+    const isMatch = leaf.checkPrivateKey(
+      createPrivateKey({ key: normalizePem(file.text), passphrase: '' }),
+    );
+    return isMatch ? undefined : `does not match the key ${file.path}`;
+  } catch {
+    return undefined;
   }
 }
 

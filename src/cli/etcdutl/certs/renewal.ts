@@ -20,13 +20,23 @@ import {
   issue,
   readAuthority,
 } from './authority.js';
-import { type Holder, holdersIn, readCertificates, replaceCertificate, rootOf } from './files.js';
-import { expiryText, newValidity, renewedValidity } from './validity.js';
+import { isRevokedIn } from './crl-files.js';
+import { type Holder, holdersIn, readCertificates, replaceFile, rootOf } from './files.js';
+import { type Issued, Ledger, newRecord } from './ledger.js';
+import { expiryText, newValidity, renewedValidity, type Validity } from './validity.js';
 
 interface Replacement {
   readonly path: string;
   readonly pem: string;
   readonly renewed: X509Certificate;
+}
+
+/** Collected before the first write. */
+interface Plan {
+  readonly flags: FlagValues;
+  readonly ledger: Ledger;
+  readonly records: Issued[];
+  readonly validities: Validity[];
 }
 
 export async function renew({ flags, operands, out, errors }: CallParts & Outputs): Promise<void> {
@@ -35,22 +45,50 @@ export async function renew({ flags, operands, out, errors }: CallParts & Output
   if (flags.isGiven('ca-days') && !extendsCas) throw badArguments('--ca-days requires --ca');
   if (extendsCas && operands.length > 0)
     throw badArguments('--ca takes no names, because every member and client needs the new CA');
-  const validity = newValidity(flags, 'days');
+  if (flags.isGiven('days')) newValidity(flags, 'days');
+  const plan: Plan = { flags, ledger: new Ledger(root), records: [], validities: [] };
   const cas = CA_FILES.map((file) => readAuthority(root, file)).map((ca) =>
-    extendsCas ? extendAuthority(ca, renewedValidity(flags, 'ca-days', ca.certificate)) : ca,
+    extendsCas ? extension(ca, plan) : ca,
   );
-  for (const ca of cas) checkAuthority(ca, validity, errors);
   const replacements = cas.flatMap((ca) => caUpdate(ca, join(root, 'ca')));
-  for (const { directory, roles } of select(root, operands)) {
+  for (const holder of select(root, operands)) {
+    const { directory, roles } = holder;
+    if (isRevoked(root, holder)) {
+      const fix = 'to issue new keys, move it away and add it again';
+      if (operands.length > 0) throw new Failure(ExitCode.error, `${directory} is revoked; ${fix}`);
+      out.line(`Skipped ${directory}, which is revoked`);
+      continue;
+    }
     for (const role of roles) {
       const ca = authorityFor(cas, role);
-      replacements.push(...caUpdate(ca, directory), renewal(ca, directory, role, flags));
+      replacements.push(...caUpdate(ca, directory), renewal(ca, directory, role, plan));
     }
   }
+  const untilSeconds = Math.max(...plan.validities.map((one) => one.untilSeconds));
+  for (const ca of cas) checkAuthority(ca, { untilSeconds }, errors);
+  for (const record of plan.records) plan.ledger.add(record);
   for (const { path, pem, renewed } of replacements) {
-    replaceCertificate(path, pem);
+    replaceFile(path, pem);
     out.line(`Renewed ${path} until ${expiryText(renewed)}`);
   }
+}
+
+function extension(ca: Authority, { flags, ledger, records }: Plan): Authority {
+  const record = ledger.recordOf(ca.certificate, 'ca');
+  const validity = renewedValidity(flags, ca.certificate, record.days);
+  const extended = extendAuthority(ca, validity);
+  records.push(record, newRecord(extended.certificate, 'ca', validity.days));
+  return extended;
+}
+
+/** A renewal would give a revoked key a valid certificate. */
+function isRevoked(root: string, { directory, roles }: Holder): boolean {
+  return roles.some((role) => {
+    const { ca, cert } = CERTS_DIR_FILES[role];
+    const chain = readCertificates(directory, cert);
+    const { revokedSeconds } = new Ledger(root).recordOf(chain[0], role);
+    return revokedSeconds !== undefined || isRevokedIn(join(root, 'ca'), ca, chain);
+  });
 }
 
 function select(root: string, names: readonly string[]): Holder[] {
@@ -75,7 +113,7 @@ function renewal(
   ca: Authority,
   directory: string,
   role: CertificateRole,
-  flags: FlagValues,
+  { flags, ledger, records, validities }: Plan,
 ): Replacement {
   const { cert } = CERTS_DIR_FILES[role];
   const path = join(directory, cert);
@@ -87,6 +125,10 @@ function renewal(
     throw new Failure(ExitCode.error, message);
   }
   const identity = identityOf(old, isMember ? 'member' : 'client');
-  const renewed = issue(ca, identity, renewedValidity(flags, 'days', old));
+  const record = ledger.recordOf(old, role);
+  const validity = renewedValidity(flags, old, record.days);
+  const renewed = issue(ca, identity, validity);
+  records.push(record, newRecord(renewed, role, validity.days));
+  validities.push(validity);
   return { path, pem: renewed.toString(), renewed };
 }

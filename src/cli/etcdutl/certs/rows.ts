@@ -4,19 +4,22 @@ import type { CommandRow } from '../../command/command-row.js';
 import type { CallParts } from '../../command/execution.js';
 import { flag } from '../../command/flag-row.js';
 import type { Outputs } from '../../command/output.js';
+import { CA_DAYS_DEFAULT, DAYS_DEFAULT } from './validity.js';
 
 const DIR = flag('dir', 'string', 'Directory of the CAs and their certificates', {
   standard: 'pki',
 });
 const DAYS = flag('days', 'uint', 'Validity of member and client certificates', {
-  standard: '365',
+  standard: String(DAYS_DEFAULT),
 });
-const CA_DAYS = flag('ca-days', 'uint', 'Validity of the CAs', { standard: '3650' });
+const CA_DAYS = flag('ca-days', 'uint', 'Validity of the CAs', {
+  standard: String(CA_DAYS_DEFAULT),
+});
 
 export const CERTS: CommandRow<CallParts & Outputs> = {
   name: 'certs',
   isExtension: true,
-  summary: 'Creates, lists and renews the certificates for --certs-dir',
+  summary: 'Creates, lists, renews and revokes the certificates for --certs-dir',
   commands: [
     {
       name: 'init',
@@ -59,8 +62,25 @@ export const CERTS: CommandRow<CallParts & Outputs> = {
       operands: '[<name>...]',
       summary: 'Extends all certificates, or those of the named members and clients',
       examples: '  etcdutl certs renew',
-      flags: [DIR, DAYS, flag('ca', 'bool', 'Also extend the CAs'), CA_DAYS],
+      flags: [
+        DIR,
+        flag(
+          'days',
+          'uint',
+          'Validity of member and client certificates; by default, each keeps its own',
+        ),
+        flag('ca', 'bool', 'Also extend the CAs'),
+        flag('ca-days', 'uint', 'Validity of the CAs; by default, each keeps its own'),
+      ],
       load: async () => (await import('./renewal.js')).renew,
+    },
+    {
+      name: 'revoke',
+      operands: '<name>...',
+      summary: 'Revokes every certificate that was issued to the named members and clients',
+      examples: '  etcdutl certs revoke alice',
+      flags: [DIR],
+      load: async () => (await import('./revocation.js')).revoke,
     },
   ],
 };

@@ -53,6 +53,15 @@ export interface CertificateFacts {
   readonly flag: string;
   /** Undefined if it could not be read. */
   readonly expiresMs: number | undefined;
+  readonly startsMs?: number;
+  /** When its member starts to warn. */
+  readonly dueMs?: number;
+  /** `leaf`, which is the default, `intermediate` or `ca`. */
+  readonly kind?: string;
+  /** The ID of the member that uses it. */
+  readonly member?: string | undefined;
+  /** Why it is not valid for the host of `source`. */
+  readonly hostError?: string | undefined;
 }
 
 export interface MemberHash {

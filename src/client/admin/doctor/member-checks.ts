@@ -1,4 +1,4 @@
-// The checks of `diagnose` that concern the members: quorum, lag, versions and certificates.
+// The checks of `diagnose` that concern the members: quorum, lag and versions.
 
 import {
   firstStartCommand,
@@ -16,14 +16,10 @@ import {
   stalledParts,
 } from './facts.js';
 import { labelOf, notChecked, orPassed } from './wording.js';
-import { jsonTime } from '../../../wire/http-text.js';
 
 const LAG_ENTRIES = 100;
 /** The default of --read-replica-max-lag. */
 const REPLICA_LAG_SECONDS = 5;
-const DAY_MS = 86_400_000;
-const EXPIRY_WARNING_DAYS = 30;
-const EXPIRY_CRITICAL_DAYS = 7;
 const STATUS = 'etcdctl endpoint status --cluster -w table';
 
 export function quorum({ members }: ClusterFacts): Observation[] {
@@ -177,27 +173,4 @@ export function versions({ members }: ClusterFacts): Observation[] {
   const minors = new Set(all.map((version) => version.split('.', 2).join('.')));
   const fix = 'Finish the upgrade, one member at a time. To find the older members:';
   return [{ severity: minors.size > 1 ? 'warning' : 'info', message, fix, commands: [STATUS] }];
-}
-
-export function certificates({ certificates: all, members, nowMs }: ClusterFacts): Observation[] {
-  if (all === undefined) return notChecked('run etcdctl doctor to inspect certificates');
-  if (all.length === 0) return notChecked('no URL uses TLS');
-  const problems = all.flatMap(({ source, flag, expiresMs }): Observation[] => {
-    if (expiresMs === undefined) return notChecked(`cannot read the certificate of ${source}`);
-    const days = (expiresMs - nowMs) / DAY_MS;
-    if (days > EXPIRY_WARNING_DAYS) return [];
-    const when = `${days < 0 ? 'expired' : 'expires'} at ${jsonTime(expiresMs * 1000)}`;
-    return [
-      {
-        severity: days > EXPIRY_CRITICAL_DAYS ? 'warning' : 'critical',
-        message: `The certificate of ${source} ${when}.`,
-        fix: `Issue a new certificate ("etcdutl certs renew" for a --certs-dir) and replace the file that ${flag} names:`,
-        commands: ['cp NEW_CERTIFICATE FILE'],
-      },
-    ];
-  });
-  if (problems.length === 0 && !members.some(({ status }) => status)) {
-    return notChecked('no member responded');
-  }
-  return orPassed(problems, `No certificate expires within ${EXPIRY_WARNING_DAYS} days.`);
 }

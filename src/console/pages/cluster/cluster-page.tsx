@@ -1,6 +1,10 @@
 // The Cluster page: every member's role, progress and size, with maintenance and membership actions.
 
 import type { VNode } from 'preact';
+import {
+  expirySeverity,
+  reportedCertificates,
+} from '../../../client/admin/doctor/certificate-checks.js';
 import { releaseOf } from '../../../client/admin/doctor/facts.js';
 import { type Cluster, hexOf, type Member } from '../../data/cluster.js';
 import { lagOf, metricsOf } from '../../data/findings.js';
@@ -79,6 +83,27 @@ export function Role({ cluster, member }: MemberProps): VNode {
   return <Badge>{member.isLearner ? 'Learner' : 'Follower'}</Badge>;
 }
 
+/** The first certificate that is due for renewal, or else the first to expire. */
+function Expiry({ cluster: { nowMs }, member }: MemberProps): VNode | null {
+  const all = reportedCertificates(metricsOf(member));
+  const first = all.find((one) => expirySeverity(one, nowMs) !== 'ok') ?? all[0];
+  if (first === undefined) return null;
+  const { flag, kind, expiresMs } = first;
+  const severity = expirySeverity(first, nowMs);
+  const name = `${flag.startsWith('--peer-') ? 'Peer' : 'Server'} ${kind === 'leaf' ? 'certificate' : 'CA'}`;
+  const time = new Date(expiresMs).toISOString();
+  const text = `${name} ${expiresMs < nowMs ? 'expired' : 'expires'} ${time.slice(0, 10)}`;
+  return (
+    <small title={`${flag}: ${time}`}>
+      {severity === 'ok' ? (
+        text
+      ) : (
+        <Badge tone={severity === 'warning' ? 'warn' : 'bad'}>{text}</Badge>
+      )}
+    </small>
+  );
+}
+
 function MemberRow({ cluster, member }: MemberProps): VNode {
   const { gateway, session, monitor } = useApp();
   const { status, isReachable, isLearner } = member;
@@ -106,6 +131,7 @@ function MemberRow({ cluster, member }: MemberProps): VNode {
         <small>
           Peer <code>{member.peerUrls.join(' ')}</code>
         </small>
+        <Expiry cluster={cluster} member={member} />
       </td>
       {status ? (
         <>

@@ -10,6 +10,9 @@ interface CaSets {
   readonly intermediates: readonly Uint8Array[];
 }
 
+export const SHARED_CA =
+  'ca.crt and peer-ca.crt in --certs-dir share a CA, or the second has issued the first, so any client could act as a peer; use a separate CA for peers, or set --peer-cert-allowed-cn';
+
 export function trustsOthers({ trusted, others, intermediates }: CaSets): boolean {
   const sought = others.flatMap(parse);
   const candidates = [...sought, ...intermediates.flatMap(parse).filter(({ ca }) => ca)];

@@ -13,7 +13,7 @@ import { CertificateError, oid } from './der-fields.js';
 import { hasValidPolicies } from './policies.js';
 
 /** Candidate issuers that the validation of one chain may try, as in Go. */
-const TLS_SIGNATURE_CHECKS_MAX = 100;
+export const TLS_SIGNATURE_CHECKS_MAX = 100;
 /** The largest RSA key that a peer may present, as in Go. */
 const TLS_RSA_BITS_MAX = 8192;
 /** Comparisons of a name with a name constraint in the validation of one chain. */
@@ -135,7 +135,7 @@ export class TrustStore {
 }
 
 /** Each distinct certificate, or why it cannot be parsed. */
-function parseDistinct(ders: readonly Uint8Array[]): readonly (Certificate | string)[] {
+export function parseDistinct(ders: readonly Uint8Array[]): readonly (Certificate | string)[] {
   const distinct = new Map(ders.map((der) => [Buffer.from(der).toString('latin1'), der]));
   return [...distinct.values()].map((der) => {
     try {

@@ -244,7 +244,8 @@ test('the chart has every packaged alert, limited to its own members', { skip },
   const rendered = await rulesOf([...EVERYTHING, 'monitoring.job=etcd']);
   const selectors = { backup: 'job="etcd"', disk: 'job=~"etcd(/replicas)?"' };
   const files = readdirSync(join(ROOT, 'packaging')).filter((file) => file.endsWith('-alerts.yml'));
-  assert.equal(files.length, 2);
+  selectors.certificate = selectors.disk;
+  assert.equal(files.length, Object.keys(selectors).length);
   for (const file of files) {
     const selector = selectors[file.split('-')[0]];
     const { groups } = parse(readFileSync(join(ROOT, 'packaging', file), 'utf8'));

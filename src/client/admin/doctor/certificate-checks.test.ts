@@ -1,0 +1,81 @@
+// Findings from the members' metrics and from handshakes.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { certificates } from './certificate-checks.js';
+import { Metrics } from './metrics-text.js';
+
+const DAY = 86_400;
+const [a, b] = ['a', 'b'].map((id) => ({
+  id,
+  name: id,
+  status: {},
+  endpoint: `http://${id}`,
+  peerUrls: [`https://${id}:2380`],
+}));
+const seen = { member: 'a', source: 'URL', flag: '--peer-cert-file', expiresMs: 99e3 * DAY };
+const reporting = (flag, kind, expiry, renewal_due) => {
+  const lines = Object.entries({ expiry, renewal_due }).map(
+    ([name, days]) =>
+      `etcd_server_certificate_${name}_timestamp_seconds{flag="${flag}",kind="${kind}"} ${days * DAY}`,
+  );
+  return { ...a, metrics: new Metrics(lines.join('\n')) };
+};
+const renewed = reporting('cert-file', 'leaf', 2, 1);
+const short = { ...seen, expiresMs: 2e3 * DAY };
+const wrong = { ...seen, hostError: 'not a' };
+const wrongServer = { ...wrong, flag: '--cert-file' };
+
+for (const [name, members, inspected, expected] of [
+  [
+    'a peer CA',
+    [reporting('peer-trusted-ca-file', 'ca', 8, -22)],
+    undefined,
+    /^warning a A CA certificate of https:..a:2380 expires at 1970-01-09.*renew --ca.*--peer-trusted-ca-file.*$/,
+  ],
+  [
+    'an intermediate',
+    [reporting('cert-file', 'intermediate', -1, -31)],
+    [],
+    /^critical a An intermediate certificate of member a expired.*renew".*$/,
+  ],
+  ['a short certificate that gets renewed', [renewed, b], [short], /^ok/],
+  ['the same on a Go member', [renewed, b], [{ ...short, member: 'b' }], /^critical b/],
+  ['another one at a load balancer', [renewed], [{ ...seen, expiresMs: 1 }], /^critical a/],
+  ['a Go member in the console', [renewed, b], undefined, /^info .*certificates of b\./],
+  [
+    'the own CA',
+    [a],
+    [{ source: 'ca.crt', kind: 'ca', expiresMs: 1 }],
+    /^critical undefined The certificate of ca.crt/,
+  ],
+  ['no TLS', [a], [], /no URL uses TLS/],
+  ['a failed handshake', [a], [{ ...seen, expiresMs: undefined }], /cannot read/],
+  [
+    'a start in the future',
+    [a],
+    [{ ...seen, startsMs: 1000 }],
+    /^critical .*not valid before 1970-01-01T00:00:01Z/,
+  ],
+  [
+    'a peer certificate of another host',
+    [b, a],
+    [wrong],
+    /^critical a Member a .*another host.*--peer-key-file.*on member a$/,
+  ],
+  ['the same on a single member', [a], [wrong], /^ok/],
+  [
+    'a server certificate of another host',
+    [{ ...a, status: undefined }],
+    [wrongServer],
+    /^critical a/,
+  ],
+  ['the same without verification', [a, b], [wrongServer], /^ok/],
+]) {
+  test(`certificates: ${name}`, () => {
+    const lines = certificates({ nowMs: 500, members, certificates: inspected }).map(
+      (one) => `${one.severity} ${one.member} ${one.message} ${one.fix} ${one.commands}`,
+    );
+    assert.match(lines.join('\n'), expected);
+  });
+}

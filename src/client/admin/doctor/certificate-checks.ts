@@ -1,0 +1,126 @@
+// The check of `diagnose` for certificates that expire, are not valid yet, or belong to another host.
+
+import { CERTIFICATE_WARNING_DAYS } from '../../../base/limits.js';
+import { jsonTime } from '../../../wire/http-text.js';
+import type { CertificateFacts, ClusterFacts, MemberFacts, Observation } from './facts.js';
+import type { Metrics } from './metrics-text.js';
+import { labelOf, namesOf, notChecked, orPassed } from './wording.js';
+
+type Reported = Required<Pick<CertificateFacts, 'flag' | 'kind' | 'dueMs'>> & {
+  readonly expiresMs: number;
+};
+
+const DAY_MS = 86_400_000;
+const CRITICAL_DAYS = 7;
+const COPY = 'cp NEW_CERTIFICATE FILE';
+const SUBJECTS: Readonly<Record<string, string>> = {
+  intermediate: 'An intermediate certificate',
+  ca: 'A CA certificate',
+};
+
+export function certificates({
+  certificates: inspected,
+  members,
+  nowMs,
+}: ClusterFacts): Observation[] {
+  const reported = members.flatMap(factsOf);
+  // A member knows better than a handshake when a renewal is due.
+  const isReported = ({ member, expiresMs }: CertificateFacts): boolean =>
+    reported.some((one) => one.member === member && one.expiresMs === expiresMs);
+  const all = [...reported, ...(inspected ?? []).filter((one) => !isReported(one))];
+  if (all.length === 0)
+    return notChecked(inspected ? 'no URL uses TLS' : 'run etcdctl doctor to inspect certificates');
+  const problems = [
+    ...(inspected ?? []).flatMap((one) => [...otherHost(one, members), ...tooEarly(one, nowMs)]),
+    ...all.flatMap((one) => expiry(one, nowMs)),
+  ];
+  if (problems.length === 0 && !members.some(({ status }) => status))
+    return notChecked('no member responded');
+  const silent = members.filter((one) => factsOf(one).length === 0);
+  if (inspected === undefined && silent.length > 0)
+    problems.push(...notChecked(`run etcdctl doctor for the certificates of ${namesOf(silent)}`));
+  return orPassed(problems, 'No certificate is due for renewal.');
+}
+
+/** The first to expire comes first. Empty for Go etcd, and for etcd-ts before 0.5.0. */
+export function reportedCertificates(metrics: Metrics | undefined): Reported[] {
+  const [ends, dues] = ['expiry', 'renewal_due'].map(
+    (name) => metrics?.samples(`etcd_server_certificate_${name}_timestamp_seconds`) ?? [],
+  );
+  const all = ends.map(({ labels: { flag, kind }, value }, at) => {
+    const dueMs = (dues[at]?.value ?? value) * 1000;
+    return { flag: `--${flag}`, kind, expiresMs: value * 1000, dueMs };
+  });
+  return all.sort((a, b) => a.expiresMs - b.expiresMs);
+}
+
+export function expirySeverity(
+  { expiresMs, dueMs }: { readonly expiresMs: number; readonly dueMs?: number | undefined },
+  nowMs: number,
+): 'ok' | 'warning' | 'critical' {
+  if (nowMs < (dueMs ?? expiresMs - CERTIFICATE_WARNING_DAYS * DAY_MS)) return 'ok';
+  return expiresMs - nowMs > CRITICAL_DAYS * DAY_MS ? 'warning' : 'critical';
+}
+
+function factsOf({ id, name, metrics, endpoint, peerUrls }: MemberFacts): CertificateFacts[] {
+  return reportedCertificates(metrics).map((one) => {
+    const url = one.flag.startsWith('--peer-') ? peerUrls?.[0] : endpoint;
+    return { ...one, member: id, source: url?.startsWith('https') ? url : `member ${name || id}` };
+  });
+}
+
+function subjectOf({ kind = 'leaf', source, member }: CertificateFacts): string {
+  // The source of etcdctl's own CA is the CA file itself.
+  if (kind === 'ca' && member === undefined) return `The certificate of ${source}`;
+  return `${SUBJECTS[kind] ?? 'The certificate'} of ${source}`;
+}
+
+function expiry(facts: CertificateFacts, nowMs: number): Observation[] {
+  const { source, flag, kind, expiresMs, dueMs, member } = facts;
+  if (expiresMs === undefined) return notChecked(`cannot read the certificate of ${source}`);
+  const severity = expirySeverity({ expiresMs, dueMs }, nowMs);
+  if (severity === 'ok') return [];
+  const when = `${expiresMs < nowMs ? 'expired' : 'expires'} at ${jsonTime(expiresMs * 1000)}`;
+  const renew = `etcdutl certs renew${kind === 'ca' ? ' --ca' : ''}`;
+  return [
+    {
+      severity,
+      ...(member && { member }),
+      message: `${subjectOf(facts)} ${when}.`,
+      fix: `Issue a new certificate ("${renew}" for a --certs-dir) and replace the file that ${flag} names:`,
+      commands: [COPY],
+    },
+  ];
+}
+
+function tooEarly(facts: CertificateFacts, nowMs: number): Observation[] {
+  const { startsMs = 0, flag } = facts;
+  if (startsMs <= nowMs) return [];
+  return [
+    {
+      severity: 'critical',
+      message: `${subjectOf(facts)} is not valid before ${jsonTime(startsMs * 1000)}.`,
+      fix: `Correct this machine's clock, or issue a new certificate and replace the file that ${flag} names:`,
+      commands: [COPY],
+    },
+  ];
+}
+
+function otherHost(facts: CertificateFacts, members: readonly MemberFacts[]): Observation[] {
+  const { source, flag, hostError } = facts;
+  const member = members.find(({ id }) => id === facts.member);
+  if (hostError === undefined || member === undefined) return [];
+  // Nothing dials the peer URL of a single member, and a client URL that responded has passed.
+  const isUsed = flag === '--peer-cert-file' ? members.length > 1 : member.status === undefined;
+  if (!isUsed) return [];
+  const place = `  # on member ${member.name || member.id}`;
+  return [
+    {
+      severity: 'critical',
+      member: member.id,
+      message: `${labelOf(member)} has the certificate of another host at ${source}: ${hostError}.`,
+      fix: `Replace the files of ${flag} and ${flag.replace('cert', 'key')} with a pair for that host. No restart is needed:`,
+      commands: [COPY + place, `cp NEW_KEY KEY_FILE${place}`],
+    },
+  ];
+}

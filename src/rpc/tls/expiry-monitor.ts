@@ -1,0 +1,60 @@
+// Checks the certificates of a member or proxy regularly, and exports their expiry. Connections
+// outlive certificates, so without it an expiry would show only at the next restart.
+
+import type { Registry } from '../../base/metrics.js';
+import type { TimerHandle, Timers } from '../../host/host.js';
+import type { TlsCredentials } from './tls-credentials.js';
+
+export interface MonitoredSide {
+  /** Of its flags. */
+  readonly prefix: '' | 'peer-';
+  readonly credentials: TlsCredentials;
+}
+
+const INTERVAL_MS = 60_000;
+const METRICS = [
+  [
+    'endSeconds',
+    'etcd_server_certificate_expiry_timestamp_seconds',
+    "When a certificate in use expires. 'flag' names its file; 'kind' is leaf, intermediate or ca.",
+  ],
+  [
+    'dueSeconds',
+    'etcd_server_certificate_renewal_due_timestamp_seconds',
+    'When the member starts to warn that a certificate in use expires.',
+  ],
+] as const;
+
+export class ExpiryMonitor {
+  private readonly timers: Timers;
+  private readonly sides: readonly MonitoredSide[];
+  private timer: TimerHandle | undefined;
+
+  constructor(timers: Timers, sides: readonly MonitoredSide[]) {
+    this.timers = timers;
+    this.sides = sides;
+  }
+
+  exportTo(registry: Registry): void {
+    const read = registry.perPage(() =>
+      this.sides.flatMap(({ prefix, credentials }) =>
+        credentials.checkExpiry().map((one) => ({ ...one, flag: prefix + one.flag })),
+      ),
+    );
+    for (const [field, name, help] of METRICS) {
+      registry.sampledGauges(name, help, ['flag', 'kind'], (family) => {
+        for (const one of read()) family.of(one.flag, one.kind).value = one[field];
+      });
+    }
+  }
+
+  start(): void {
+    if (this.sides.length === 0) return;
+    for (const { credentials } of this.sides) credentials.checkExpiry();
+    this.timer = this.timers.after(INTERVAL_MS, () => this.start());
+  }
+
+  close(): void {
+    this.timer?.cancel();
+  }
+}

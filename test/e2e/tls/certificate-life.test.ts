@@ -1,0 +1,117 @@
+// Expiry, revocation and wrong files, as the built programs and the library report them.
+
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import { connect } from 'node:tls';
+import { Client } from '../../../src/client/client.js';
+import { startEtcd } from '../../../src/embed/etcd.js';
+import { newMember } from '../../harness/built-server.js';
+import { clockShift, Pki } from '../../harness/certs-command.js';
+import { EtcdctlProcess } from '../../harness/etcdctl-process.js';
+import { eventually } from '../../harness/eventually.js';
+import { openClient } from '../../harness/open-client.js';
+
+async function serve(t, pki) {
+  const member = await startEtcd({ certsDir: pki.path('members/m1') });
+  t.after(() => member.stop());
+  return member.endpoints[0];
+}
+
+describe('the life of certificates', { concurrency: true, timeout: 120_000 }, () => {
+  test('a revocation ends the open connections of an earlier copy, and no other', async (t) => {
+    const pki = new Pki(t, 'm1=127.0.0.1');
+    const url = await serve(t, pki);
+    const [revoked, other] = ['clients/root/client', 'members/m1/server'].map((name) => {
+      const [cert, key] = ['crt', 'key'].map((kind) =>
+        fs.readFileSync(pki.path(`${name}.${kind}`)),
+      );
+      const socket = connect({
+        host: '127.0.0.1',
+        port: new URL(url).port,
+        cert,
+        key,
+        rejectUnauthorized: false,
+      });
+      t.after(() => socket.destroy());
+      socket.write('GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n');
+      return socket;
+    });
+    await Promise.all([once(revoked, 'data'), once(other, 'data')]);
+    fs.cpSync(pki.path('clients/root'), pki.path('copy'), { recursive: true });
+    const client = openClient(t, { endpoints: url, certsDir: pki.path('copy') });
+    await client.kv.put('a', 'b');
+    pki.run('renew');
+    pki.run('revoke root');
+    await once(revoked, 'close');
+    await assert.rejects(client.kv.get('a', { timeoutMs: 300 }), /deadline/);
+    assert.equal(other.closed, false);
+  });
+
+  test('clients report their own expired, early or mismatched certificate', async (t) => {
+    const pki = new Pki(t, 'm1=127.0.0.1', clockShift(-10));
+    pki.run('add-client late --days 1', clockShift(-5));
+    pki.run('add-client early', clockShift(5));
+    const url = await serve(t, pki);
+    for (const [name, expected] of [
+      ['late', /the client certificate has expired/],
+      ['early', /the client certificate is not yet valid/],
+    ]) {
+      const certsDir = pki.path(`clients/${name}`);
+      const client = openClient(t, { endpoints: url, certsDir, timeoutMs: 200 });
+      await eventually(() => assert.rejects(client.kv.get('a'), { hint: expected }));
+      await eventually(() =>
+        new EtcdctlProcess(url, `--certs-dir=${certsDir} --command-timeout=500ms get a`).fails(
+          expected,
+        ),
+      );
+    }
+    const certsDir = pki.path('clients/root');
+    fs.copyFileSync(pki.path('clients/late/client.key'), `${certsDir}/client.key`);
+    const both =
+      /does not match public key .certificate \S+root.client.crt, key \S+root.client.key/;
+    assert.throws(() => new Client({ endpoints: url, certsDir }), both);
+    await new EtcdctlProcess(url, `--certs-dir=${certsDir} get a`).fails(both);
+    const [certificatePem, keyPem] = ['crt', 'key'].map((kind) =>
+      fs.readFileSync(`${certsDir}/client.${kind}`),
+    );
+    const client = openClient(t, {
+      endpoints: url,
+      tls: { certificatePem, keyPem },
+      timeoutMs: 200,
+    });
+    await eventually(() =>
+      assert.rejects(client.kv.get('a'), { hint: /check options.tls.certificatePem and keyPem$/ }),
+    );
+    const joiner = newMember(t);
+    await joiner.choosePorts();
+    joiner.spawn([`--join=${url}`, `--join-certs-dir=${certsDir}`], /^--initial-cluster/);
+    await joiner.untilLogged(both, 30_000);
+  });
+
+  test("doctor reports the peer CA's expiry, and the certificate of another host", async (t) => {
+    const pki = new Pki(t, 'm1=127.0.0.1 --ca-days 1');
+    const member = newMember(t, { name: 'm1' });
+    await member.choosePorts();
+    const peerUrl = member.peerUrl.replace('http://127.0.0.1', 'https://127.0.0.2');
+    await member.start([
+      `--certs-dir=${pki.path('members/m1')}`,
+      `--listen-peer-urls=${peerUrl}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+      `--initial-cluster=m1=${peerUrl}`,
+    ]);
+    await member.untilLogged(/the certificate expires soon.*peer-ca.crt/, 30_000);
+    const client = openClient(t, { endpoints: member.clientUrl });
+    await client.rpc.cluster.memberAdd({ peerUrls: [member.peerUrl], isLearner: true });
+    const doctor = new EtcdctlProcess(member.clientUrl, 'doctor -w json');
+    await doctor.output().catch(() => undefined);
+    const found = JSON.parse(doctor.stdout).findings.filter(
+      ({ check }) => check === 'certificates',
+    );
+    assert.match(
+      found.map(({ message }) => message).join('\n'),
+      /^Member m1 .* another host .* not 127.0.0.2.\nThe certificate .* expires.*\nA CA certificate .* expires.*$/,
+    );
+  });
+});
