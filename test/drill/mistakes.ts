@@ -40,7 +40,13 @@ interface Mistake {
 }
 
 const RESTORES = ['snapshot-restore', 'backup-restore', 'force-new-cluster', 'salvage'] as const;
-const TLS_ROLLOUTS = ['enable-tls', 'enable-certs-dir', 'renew-certificates'] as const;
+const TLS_ROLLOUTS = [
+  'enable-tls',
+  'enable-certs-dir',
+  'renew-certificates',
+  'revoke-client',
+  'rotate-cas',
+] as const;
 const ROLLOUTS = ['change-flag', 'upgrade', 'roll-back', 'switch-to-go', ...TLS_ROLLOUTS] as const;
 
 const TABLE = {

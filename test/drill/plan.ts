@@ -40,6 +40,8 @@ const REAL_THEMES: readonly Theme[] = [
   { options: [], procedure: 'enable-certs-dir' },
   { options: ['service-user'], mistake: 'as-root' },
   { options: [], procedure: 'switch-to-go' },
+  { options: ['certs-dir'], procedure: 'revoke-client' },
+  { options: ['certs-dir'], procedure: 'rotate-cas' },
 ];
 
 export function drawPlan(seed: number): Plan {

@@ -68,6 +68,7 @@ export type Action =
   | (Common & { readonly kind: 'put-back'; readonly isSwap?: boolean })
   | (Common & { readonly kind: 'chown' | 'delete'; readonly path: string })
   | (Common & { readonly kind: 'power-off'; readonly steps: number })
+  | (Common & { readonly kind: 'script'; readonly run: () => unknown })
   | (Common & { readonly kind: 'sleep'; readonly seconds: number });
 
 /** Undefined if a procedure or a mistake does not apply to the cluster. */
@@ -76,6 +77,11 @@ export type Commands = Action[] | undefined;
 export const stop = (host: Host): Action => ({ kind: 'stop', host });
 export const moveAside = (host: Host): Action => ({ kind: 'move-aside', host });
 export const sleep = (host: Host, seconds: number): Action => ({ kind: 'sleep', host, seconds });
+
+/** Copies a member's own certificate directory to it. */
+export function install(host: Host, pki = 'pki'): Upload {
+  return { kind: 'upload', host, file: { path: `${pki}/members/${host.name}` }, to: 'certs' };
+}
 
 export function start(host: Host, how: Partial<Start> = {}): Start {
   return { ...how, kind: 'start', host };

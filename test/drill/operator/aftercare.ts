@@ -6,7 +6,7 @@ import type { Prng } from '../../../src/host/prng.js';
 import { checkDoctor } from '../checks/rules.js';
 import { observe } from '../checks/traffic.js';
 import { enforce, Violated } from '../violation.js';
-import { type Action, restart, shuffled, start, stop } from './actions.js';
+import { type Action, install, restart, shuffled, start, stop } from './actions.js';
 import { actionsOf, type Diagnosis, marginOf, runDoctor } from './doctor.js';
 import type { Host } from './host.js';
 import { perform, revive } from './operator.js';
@@ -106,7 +106,7 @@ async function reviveAll(world: World): Promise<boolean> {
 }
 
 async function nextActions(world: World, diagnosis: Diagnosis): Promise<Action[]> {
-  const unfinished = finishProcedure(world);
+  const unfinished = [...finishProcedure(world), ...finishRotation(world, diagnosis)];
   if (unfinished.length > 0) return unfinished;
   const hasQuorum = world.serving.length > 0;
   // Only a lost machine stays off when the cluster needs it.
@@ -156,6 +156,17 @@ function finishProcedure(world: World): Action[] {
 
     return [stop(host), ...(hasOwnData ? startOnOldData(host) : [])];
   });
+}
+
+/** CERTIFICATES.md, "Rotate the CAs": a member that has missed a step gets the current files. */
+function finishRotation(world: World, { problems }: Diagnosis): Action[] {
+  if (!problems.some(({ message }) => /unknown authority/.test(message))) return [];
+  const isStale = ({ name, machine }: Host): boolean =>
+    ['ca.crt', 'server.crt'].some(
+      (file) =>
+        `${machine.read(`certs/${file}`)}` !== `${world.admin.read(`pki/members/${name}/${file}`)}`,
+    );
+  return world.roster.filter(isStale).map((host) => install(host));
 }
 
 function replaceForeign(world: World, { member, fix }: Finding): Action[] {

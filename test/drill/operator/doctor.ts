@@ -4,7 +4,16 @@
 import type { Finding } from '../../../src/client/admin/doctor/facts.js';
 import { read } from '../checks/traffic.js';
 import { Violated } from '../violation.js';
-import { type Action, etcdctl, etcdutl, moveAside, sleep, start, stop } from './actions.js';
+import {
+  type Action,
+  etcdctl,
+  etcdutl,
+  install,
+  moveAside,
+  sleep,
+  start,
+  stop,
+} from './actions.js';
 import { flagsOf, type Host, USUAL_FLAGS } from './host.js';
 import { connected, finish, launch } from './programs.js';
 import { joinCredentials, restoration } from './recipes.js';
@@ -61,6 +70,7 @@ function parseCommand(world: World, line: string): Action[] {
   if (program === 'ionice') return [];
   if (command === 'systemctl start etcd') return [start(host, { isBackground: true })];
   if (command === 'systemctl stop etcd') return [stop(host)];
+  if (command.startsWith('cp NEW_')) return [install(host)];
   if (program === 'mv') return [moveAside(host)];
   if (command.startsWith('cp -a DATA_DIR')) return [{ kind: 'copy-aside', host }];
   if (program === 'rm')

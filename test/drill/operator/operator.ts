@@ -24,7 +24,7 @@ export async function perform(
   depth = 0,
 ): Promise<boolean> {
   for (const action of actions) {
-    if (action.host.isOff && action.kind !== 'etcdctl' && action.kind !== 'certs') {
+    if (action.host.isOff && !['etcdctl', 'certs', 'script'].includes(action.kind)) {
       if (action.kind === 'start' && action.isRollout) editUnit(world, action);
       if (action.kind !== 'upload') continue;
     }
@@ -52,6 +52,9 @@ async function performOne(world: World, action: Action, depth: number): Promise<
       await stopMember(world, host, 'SIGKILL');
       host.offSteps = action.steps;
       world.note(`${host.name} is ${Number.isFinite(action.steps) ? 'switched off' : 'lost'}`);
+      return true;
+    case 'script':
+      await action.run();
       return true;
     case 'sleep':
       world.record(world.admin, `sleep ${action.seconds}`);

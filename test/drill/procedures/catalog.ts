@@ -37,6 +37,8 @@ const TABLE = {
   'enable-tls': { commands: tls.enableTls, needs: 'tls' },
   'enable-certs-dir': { commands: tls.enableCertsDir, needs: 'tls' },
   'renew-certificates': { commands: tls.renewCertificates, needs: 'tls' },
+  'revoke-client': { commands: tls.revokeClient, needs: 'tls' },
+  'rotate-cas': { commands: tls.rotateCas, needs: 'tls' },
   upgrade: { commands: configuration.upgrade, needs: '0.4.0' },
   'roll-back': { commands: configuration.rollBack, needs: '0.4.0' },
   'switch-to-go': { commands: configuration.switchToGo, needs: 'go' },

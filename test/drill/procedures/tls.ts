@@ -1,11 +1,22 @@
 // The procedures of CERTIFICATES.md, and "Enable peer TLS without downtime" of CLUSTER.md.
 
 import type { Prng } from '../../../src/host/prng.js';
-import { type Action, type Commands, etcdctl, restart, shuffled } from '../operator/actions.js';
+import {
+  type Action,
+  type Command,
+  type Commands,
+  etcdctl,
+  install,
+  restart,
+  shuffled,
+  sleep,
+} from '../operator/actions.js';
 import type { Flags, Host } from '../operator/host.js';
 import { perform } from '../operator/operator.js';
 import { idOf } from '../operator/recipes.js';
 import { ROOT_CERTS, type World } from '../operator/world.js';
+import { upload } from '../operator/shell.js';
+import { enforce } from '../violation.js';
 
 export const CERTS_DIR: Flags = { 'certs-dir': 'certs' };
 const TLS_FILES: Flags = {
@@ -21,11 +32,7 @@ const TLS_FILES: Flags = {
 
 /** Issues certificates for all machines, and copies them to those in use. */
 export async function createCertificates(world: World): Promise<void> {
-  const members = world.hosts.map(({ name, machine }) => {
-    return `${name}=${[...new Set(machine.addresses.map(({ host }) => host))].join()}`;
-  });
-  const [first] = world.hosts;
-  await perform(world, [{ kind: 'certs', host: first, args: ['certs', 'init', ...members] }]);
+  await initPki(world, 'pki');
   world.hasCertificates = true;
   for (const host of world.hosts.filter(({ flags }) => flags.name !== undefined)) {
     const root: Action = { kind: 'upload', host, file: { path: ROOT_CERTS }, to: 'root-certs' };
@@ -33,8 +40,15 @@ export async function createCertificates(world: World): Promise<void> {
   }
 }
 
-function install(host: Host): Action {
-  return { kind: 'upload', host, file: { path: `pki/members/${host.name}` }, to: 'certs' };
+async function initPki(world: World, directory: string): Promise<void> {
+  const members = world.hosts.map(({ name, machine }) => {
+    return `${name}=${[...new Set(machine.addresses.map(({ host }) => host))].join()}`;
+  });
+  await perform(world, [certs(world.hosts[0], 'init', '--dir', directory, ...members)]);
+}
+
+function certs(host: Host, ...args: string[]): Command {
+  return { kind: 'certs', host, args: ['certs', ...args] };
 }
 
 export async function enableTls(world: World, random: Prng): Promise<Commands> {
@@ -82,5 +96,74 @@ export function renewCertificates(world: World, random: Prng): Commands {
   if (!world.hasCertificates) return undefined;
   const hosts = shuffled(random, world.roster);
   const args = ['certs', 'renew', ...(random.chance(1, 2) ? ['--ca'] : [])];
-  return [{ kind: 'certs', host: hosts[0], args }, ...hosts.map(install)];
+  return [{ kind: 'certs', host: hosts[0], args }, ...hosts.map((host) => install(host))];
+}
+
+/** The client has kept a copy of its directory from before a renewal. */
+export async function revokeClient(world: World, random: Prng): Promise<Commands> {
+  if (!world.hasCertificates) return undefined;
+  const hosts = shuffled(random, world.roster);
+  const name = `leaver${world.next()}`;
+  await perform(world, [certs(hosts[0], 'add-client', name)]);
+  world.admin.copy(`pki/clients/${name}`, name);
+  await perform(world, [certs(hosts[0], 'renew', name)]);
+  let crl = '';
+  const onSuccess = (): void => {
+    crl = `${world.admin.read('pki/ca/ca.crl')}`;
+  };
+  const check = (host: Host): Action => ({
+    ...{ kind: 'script', host },
+    run: () => `${host.machine.read('certs/ca.crl')}` === crl && checkRejected(world, host, name),
+  });
+  return [
+    { ...certs(hosts[0], 'revoke', name), onSuccess },
+    ...hosts.flatMap((host) => [install(host), check(host)]),
+  ];
+}
+
+async function checkRejected(world: World, host: Host, name: string): Promise<void> {
+  if (host.release !== 'current' || host.run?.flags['certs-dir'] === undefined) return;
+  const certsDir = `${world.admin.home}/${name}`;
+  const client = world.site.client({ endpoints: host.clientUrl, certsDir });
+  const members = await client.rpc.cluster
+    .memberList({}, { timeoutMs: 500 })
+    .catch(() => undefined);
+  client.close();
+  world.count('check: revocation');
+  const detail = `${host.name} serves ${name}, which its CRL should revoke`;
+  if (members) enforce({ rule: 3, kind: 'not revoked', detail, hosts: [host.name] });
+}
+
+/** Each step has a directory with the files that members and clients have after it. */
+export async function rotateCas(world: World, random: Prng): Promise<Commands> {
+  if (!world.hasCertificates) return undefined;
+  const { admin } = world;
+  const next = `pki${world.next()}`;
+  await initPki(world, next);
+  const steps = [`${next}.trust-both`, `${next}.new-keys`, next];
+  for (const [at, source] of ['pki', next].entries()) {
+    admin.copy(source, steps[at]);
+    for (const file of admin.list(next).filter((path) => /^(members|clients).*ca\.crt$/.test(path)))
+      admin.write(
+        `${steps[at]}/${file}`,
+        Buffer.concat(['pki', next].map((pki) => admin.read(`${pki}/${file}`))),
+      );
+  }
+  const hosts = shuffled(random, world.roster);
+  const rollout = steps.flatMap((step): Action[] => [
+    ...hosts.flatMap((host) => [
+      install(host, step),
+      ...(host.release === 'go' ? restart(host) : []),
+    ]),
+    { kind: 'script', host: hosts[0], run: () => switchClients(world, step) },
+  ]);
+  return [...rollout, sleep(hosts[0], 5)];
+}
+
+function switchClients(world: World, step: string): void {
+  world.record(world.admin, `rm -r pki; cp -a ${step} pki`);
+  world.admin.remove('pki');
+  world.admin.copy(step, 'pki');
+  for (const host of world.hosts.filter(({ flags }) => flags.name !== undefined))
+    upload(world, { kind: 'upload', host, file: { path: ROOT_CERTS }, to: 'root-certs' });
 }
