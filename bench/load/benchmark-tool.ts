@@ -6,10 +6,7 @@ import { built } from '../../test/harness/oracles.js';
 import type { Figures } from './figures-table.js';
 import type { ServerProcess } from './server-process.js';
 
-const TOOL = built('benchmark', {
-  goPackage: 'go.etcd.io/etcd/v3/tools/benchmark',
-  module: 'benchmark',
-});
+const TOOL = { goPackage: 'go.etcd.io/etcd/v3/tools/benchmark', module: 'benchmark' };
 const NEW_KEYS = ['--key-size=32', '--sequential-keys', '--key-space-size=100000000'];
 
 export interface Workload {
@@ -29,7 +26,7 @@ export const put = (valueBytes: number): string[] => [
 export async function runTool(target: readonly string[], workload: Workload): Promise<Figures> {
   const { command, connections, clients, total } = workload;
   const isWatch = command[0] === 'watch';
-  const { stdout } = await promisify(execFile)(TOOL, [
+  const { stdout } = await promisify(execFile)(built('benchmark', TOOL), [
     ...command,
     ...target,
     `--conns=${connections}`,

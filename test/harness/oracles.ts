@@ -134,6 +134,8 @@ function build(
   const flags = ['-p', '2', '-ldflags=-w'];
   const result = spawnSync('go', [...command, ...flags, '-o', `${path}.new`, goPackage], {
     cwd: join(INTEROP, module),
+    // The compiler then spends less of its time collecting garbage.
+    env: { GOGC: '400', ...process.env },
     encoding: 'utf8',
     timeout: BUILD_TIMEOUT_MS,
   });

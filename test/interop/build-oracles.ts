@@ -8,9 +8,12 @@ import { findInteropProgram, findOracles, ROOT } from '../harness/oracles.js';
 import { findPythonPackages } from './clients/python-packages.js';
 import { spawnSync } from 'node:child_process';
 
+const BENCHMARKS_ONLY = ['cable', 'steady'];
+
 findOracles();
-const folders = readdirSync(join(ROOT, 'interop')).filter((folder) =>
-  existsSync(join(ROOT, 'interop', folder, 'main.go')),
+const folders = readdirSync(join(ROOT, 'interop')).filter(
+  (folder) =>
+    !BENCHMARKS_ONLY.includes(folder) && existsSync(join(ROOT, 'interop', folder, 'main.go')),
 );
 for (const folder of folders) findInteropProgram(folder);
 findTestProgram('e2e');
