@@ -52,6 +52,7 @@ for (const [name, [indexesAt, tick, stalled]] of Object.entries({
   'a hung WAL without a commit': [() => [6, 5, 5, 5], undefined, 'wal=1'],
   'a slow WAL that is hidden': [(t) => [t + 40, t + 40, t + 5, t + 40], undefined, ''],
   'entries that wait a timeout': [(t) => [t + 16, t + 16, t + 5, t + 5], 36, 'wal=1'],
+  'a WAL that falls behind': [(t) => [t + 40, t + 40, t + 5, Math.min(t, 20) + 40], 37, 'wal=1'],
   'entries that wait less': [(t) => [t + 15, t + 15, t + 5, t + 5], undefined, ''],
   'entries that wait for the CPU': [(t) => [t + 5, t + 5, t + 5, 5], undefined, ''],
   'a quorum that is slow too': [(t) => [t + 90, Math.max(5, t + 49), 5, 5], undefined, 'wal=1'],

@@ -41,6 +41,9 @@ export class StorageHealth {
   private stableIndex: Index = 0;
   private writeTicks = 0;
   private delayedTicks = 0;
+  private laggingTicks = 0;
+  private isBlocking = false;
+  private committedIndex: Index = 0;
   private leaderlessTicks = 0;
   private waitingTicks = 0;
   private slowestCommitTicks = 0;
@@ -61,7 +64,9 @@ export class StorageHealth {
     this.measureQuorum();
     const part = this.delayedPart();
     this.delayedTicks = part === undefined ? 0 : this.delayedTicks + 1;
-    const isStalled = this.delayedTicks > STALL_TIMEOUTS * electionTicks;
+    // A WAL that falls further and further behind has been hidden for a while before it delays anyone.
+    const isOverrun = this.isBlocking && this.laggingTicks > (STALL_TIMEOUTS + 1) * electionTicks;
+    const isStalled = isOverrun || this.delayedTicks > STALL_TIMEOUTS * electionTicks;
     if (part !== undefined && isStalled) gauge.of(part).value = 1;
     else if (!this.turnsClientsAway) gauge.clear();
     if (this.turnsClientsAway) {
@@ -101,13 +106,16 @@ export class StorageHealth {
     const isWriting = lastIndex > stableIndex && stableIndex === this.stableIndex;
     this.writeTicks = isWriting ? this.writeTicks + 1 : 0;
     this.stableIndex = stableIndex;
+    this.laggingTicks = stableIndex < this.committedIndex ? this.laggingTicks + 1 : 0;
+    this.committedIndex = committedIndex;
     if (isBackendFull()) this.backendFullUntilTick = this.ticks + electionTicks;
     const isFull = this.ticks < this.backendFullUntilTick;
     // An entry that the WAL has, and that waits only for the CPU, is no fault of the disk.
     const doneIndex = isFull ? appliedIndex : Math.max(stableIndex, appliedIndex);
     const waitTicks = this.unstored.update(this.ticks, { lastIndex: committedIndex, doneIndex });
+    this.isBlocking = waitTicks >= electionTicks;
     if (this.writeTicks >= electionTicks) return 'wal';
-    if (waitTicks < electionTicks) return undefined;
+    if (!this.isBlocking) return undefined;
     return isFull ? 'database' : 'wal';
   }
 
