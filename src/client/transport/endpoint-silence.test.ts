@@ -32,6 +32,7 @@ function setUp(dialError?: string) {
     moveCalls: () => note('move'),
   });
   silence.setEnabled(true);
+  silence.onCall();
   return { time, events, silence, a: channels[0], b: channels[1] };
 }
 

@@ -37,6 +37,8 @@ test('written elements share a leaf if they fit, or save enough pages', () => {
 test('a copy keeps a leaf unless a split saves something', () => {
   assert.deepEqual(split([times(3, 2100), times(2, 100_000), [100_000]]), [3, 2, 1]);
   assert.deepEqual(split([times(4, 3000), times(2, 3000), [3000]]), [4, 2, 1]);
+  assert.deepEqual(split([[1000], [1000]]), [2]);
+  assert.deepEqual(split([times(3, 2100), [100]]), [3, 1]);
   assert.deepEqual(split([times(5, 2100)]), [4, 1]);
   assert.deepEqual(split([times(3, 1900), times(3, 1900)]), [2, 2, 2]);
   assert.deepEqual(split([times(2, 3000), [5000]]), [1, 2]);

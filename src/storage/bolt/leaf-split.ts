@@ -69,7 +69,7 @@ export class LeafSplit {
     return end;
   }
 
-  /** With equal pages, a split pays for its branch elements only if its last leaf takes in more. */
+  /** A split pays for its branch elements if it adds no page, and its last leaf takes in more. */
   private splitSaves(from: number, end: number): boolean {
     let saved = this.pages(from, end);
     let next = from;
@@ -78,7 +78,7 @@ export class LeafSplit {
       next = this.packedEnd(first, 1);
       saved -= this.pages(first, Math.min(next, end));
     }
-    return saved > 0 || (saved === 0 && next > end);
+    return saved === 0 && next > end;
   }
 
   private pages(from: number, end: number): number {
