@@ -87,7 +87,10 @@ scenario('a waiting Lock call ends, and keeps its place for the retry', 3, async
   const request = async () => ({ name: 'job', lease: (await healthy.grantLease(100)).id });
   const [first, second] = [await request(), await request()];
   const { key } = await healthy.rpc.lock.lock(first);
-  const ended = assert.rejects(clientOf(cluster, cluster.follower()).rpc.lock.lock(second));
+  const ended = assert.rejects(
+    clientOf(cluster, cluster.follower()).rpc.lock.lock(second),
+    /timed out/,
+  );
   await cluster.sleep(500);
   await stall(cluster, 10_000);
   await ended;

@@ -112,3 +112,16 @@ test('it serves again after a quick linearizable read', () => {
   f.run(1, idle);
   assert.deepEqual([f.health.turnsClientsAway, f.stalled()], [false, '']);
 });
+
+test('a delay is no stall yet, also after a long time with a hidden or a prompt WAL', () => {
+  for (const [behind, hiccup] of [
+    [9, [99, 99, 90, 99]],
+    [1, [100, 100, 98, 99]],
+  ]) {
+    const f = fixture();
+    f.run(50, (t) => [t + 49, t + 49, t + 49 - behind, t + 49]);
+    f.run(10, () => hiccup);
+    assert.equal(f.health.isDelayed, true);
+    assert.deepEqual([f.run(5, () => hiccup), f.stalled()], [undefined, '']);
+  }
+});

@@ -63,11 +63,12 @@ export class AutoReclaim {
   /** The overhead after the last defragmentation; undefined until the next plan. */
   private denseOverhead: number | undefined = 1;
   private compactFromMs = 0;
-  private unpinnedAtMs = Infinity;
+  private unpinnedAtMs: number;
 
   constructor(ports: AutoReclaimPorts) {
     const { clock } = ports.host;
     this.ports = ports;
+    this.unpinnedAtMs = this.nowMs();
     this.report = new ReclaimReport(ports.log, clock, ports.metrics);
     this.ages = new RevisionAges(clock, HISTORY_FLOOR_MS);
     this.pacer = new WritePacer({
