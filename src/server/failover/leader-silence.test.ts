@@ -106,6 +106,14 @@ for (const [name, atMs, event] of [
   });
 }
 
+test('late timers do not add up', () => {
+  const { time, wait, reportsMs } = follower();
+  const after = time.after.bind(time);
+  time.after = (delayMs, run) => after(delayMs + 3, run);
+  wait(1000);
+  assert.deepEqual(reportsMs, [262]);
+});
+
 test('a late heartbeat does not delay the next test', () => {
   const { time, hear, wait, reportsMs } = follower();
   time.after(140, hear);

@@ -30,6 +30,7 @@ interface Silence {
 }
 
 interface Test extends Silence {
+  readonly startUs: number;
   readonly probe: MachineProbe;
   readonly receivedBytes: number | undefined;
   readonly roundTripUs: number;
@@ -78,11 +79,12 @@ export class LeaderSilence {
     if (link === undefined || !this.lasts(silence)) return;
     const probe = transport.machineProbe?.(leader);
     if (probe === undefined) return;
-    this.nextTestUs = this.nowUs() + this.timeoutUs;
+    const startUs = this.nowUs();
+    this.nextTestUs = startUs + this.timeoutUs;
     const receivedBytes = transport.receivedBytes?.(leader);
     const roundTripUs = Math.max(link.peakRoundTripUs, ...this.links.roundTripsUs().values());
     this.dial(
-      { ...silence, probe, receivedBytes, roundTripUs, hasResponse: false, witnesses: 0 },
+      { ...silence, startUs, probe, receivedBytes, roundTripUs, hasResponse: false, witnesses: 0 },
       0,
     );
   }
@@ -99,7 +101,10 @@ export class LeaderSilence {
     test.probe(this.timeoutUs / 1000, () => {
       test.hasResponse = true;
     });
-    this.after(WAIT.next * this.intervalMs, () => this.dial(test, count + 1));
+    const elapsedMs = (this.nowUs() - test.startUs) / 1000;
+    this.after((count + 1) * WAIT.next * this.intervalMs - elapsedMs, () =>
+      this.dial(test, count + 1),
+    );
   }
 
   private dialWitnesses(test: Test): void {

@@ -25,6 +25,11 @@ for (const [name, { stable, committed = behind(0), last = behind(0) }, expected]
     { stable: behind(10), committed: (at) => (at < 6 ? Math.min(at, 2) : at) },
     [15, 0.4],
   ],
+  [
+    'stays behind when the quorum recovers',
+    { stable: behind(10), committed: (at) => (at < 30 ? at - 10 : at) },
+    [40, 0.2],
+  ],
   ['recovers once', { stable: (at) => Math.max(at - 10, at < 13 ? 0 : 12) }, [25, 0.2]],
 ]) {
   test(`a WAL that ${name} is ${expected ? '' : 'not '}reported`, () => {
