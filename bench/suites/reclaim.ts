@@ -41,8 +41,8 @@ let written = 0;
 let slowestMs = 0;
 
 async function connect(): Promise<Write> {
-  // A request in flight on the member that stops could fail for that reason.
-  const endpoints = cluster.endpoints.split(',').slice(0, 2);
+  // A request in flight on the member that stops could fail for that reason. Go etcd delays no burst.
+  const endpoints = cluster.endpoints.split(',').slice(values.leader === undefined ? 0 : 1, 2);
   if (!values.kubernetes) {
     const client = new Client({ endpoints });
     cleanUps.push(() => client.close());

@@ -40,6 +40,7 @@ export interface KeptMember {
   readonly localId: MemberId;
   readonly clusterId: ClusterId;
   readonly state: State;
+  readonly administration: { readonly implementations: { hasGoEtcd(): boolean } };
   isLeader(): boolean;
   read(answer: ReadAnswer): void;
   write(request: { readonly kind: number; readonly bytes: Uint8Array }, answer: Answer): void;
@@ -142,6 +143,7 @@ export class Housekeeping {
       metrics: member.metrics.server,
       quotaBytes,
       propose,
+      hasGoMember: () => member.administration.implementations.hasGoEtcd(),
       state: () => member.state,
       isLeader: () => member.isLeader(),
       compact: (revision, done) => this.compact(revision, done),

@@ -42,6 +42,7 @@ function fixture(given) {
     ...{ host: { clock: time, timers: time }, metrics, quotaBytes: 1000 },
     log: loggerTo((level, _, { reason }) => level === 'warn' && f.warnings.push(reason)),
     state: () => ({ backend, store: f, ...rest }),
+    hasGoMember: () => false,
     isLeader: () => true,
     compact: (_, done) => f.compactions.push(done),
     propose: () => f.proposed++,

@@ -43,6 +43,7 @@ export interface AutoReclaimPorts extends Pick<WritePacerPorts, 'propose'> {
   readonly metrics: ServerMetrics;
   readonly quotaBytes: number;
   readonly state: () => State;
+  readonly hasGoMember: () => boolean;
   readonly isLeader: () => boolean;
   readonly compact: (revision: Revision, done: (refusal: EtcdError | undefined) => void) => void;
   readonly isDefragmenting: () => boolean;
@@ -148,6 +149,7 @@ export class AutoReclaim {
       usedBytes: this.usedBytes(),
       liveRecordBytes: sizes.liveBytes,
       history: sizes.stepsAfter(store.compactRevision),
+      hasGoMember: this.ports.hasGoMember(),
     };
     const isSmall = use.usedBytes < MEASURE_SHARE * quotaBytes;
     if (!isSmall) store.completeHistorySizes();

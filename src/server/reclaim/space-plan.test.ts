@@ -15,6 +15,10 @@ const use = (liveBytes, revisions) => ({
 test('the thresholds rise with the live data', () => {
   assert.deepEqual(Object.values(planSpace(use(100, 10))), [2, 100, 750, 787.5, 850]);
   assert.deepEqual(Object.values(planSpace(use(800, 10))), [2, 800, 900, 915, 940]);
+  assert.deepEqual(
+    Object.values(planSpace({ ...use(500, 1), hasGoMember: true })),
+    [2, 500, 600, 615, 640],
+  );
   assert.equal(planSpace({ ...use(0, 1), usedBytes: 900 }).liveBytes, 880);
 });
 

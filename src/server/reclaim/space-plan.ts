@@ -10,6 +10,8 @@ const FOLLOWER_MARK = 0.15;
 const DELAY_MARK = 0.4;
 /** Of the history that fits. Each compaction reads all live data, so it must be worth that. */
 const DISCARDED_SHARE = 0.3;
+/** Go etcd's file grows during a compaction, and must never reach the quota. So it gets a margin. */
+const GO_HISTORY_SHARE = 0.4;
 /** Pages are at least a quarter full. Anything beyond that belongs to leases and users. */
 const OVERHEAD_MAX = 4;
 
@@ -19,6 +21,7 @@ export interface SpaceUse {
   readonly usedBytes: number;
   readonly liveRecordBytes: number;
   readonly history: readonly HistoryStep[];
+  readonly hasGoMember: boolean;
 }
 
 export interface SpacePlan {
@@ -37,11 +40,13 @@ export function planSpace(use: SpaceUse): SpacePlan {
   const overhead = Math.min(OVERHEAD_MAX, usedBytes / (liveRecordBytes + historyBytes));
   const liveBytes = usedBytes - overhead * historyBytes;
   const compactBytes = Math.max(COMPACTION_SHARE * quotaBytes, (liveBytes + quotaBytes) / 2);
-  const mark = (share: number): number => compactBytes + share * (quotaBytes - compactBytes);
+  const scale = use.hasGoMember ? GO_HISTORY_SHARE : 1;
+  const mark = (share: number): number =>
+    liveBytes + scale * (compactBytes + share * (quotaBytes - compactBytes) - liveBytes);
   return {
     overhead,
     liveBytes,
-    leaderCompactsAtBytes: compactBytes,
+    leaderCompactsAtBytes: mark(0),
     followerCompactsAtBytes: mark(FOLLOWER_MARK),
     writesWaitAtBytes: mark(DELAY_MARK),
   };
