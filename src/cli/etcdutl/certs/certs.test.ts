@@ -78,7 +78,7 @@ for (const [days, renewedAfter] of [
     const { run, wait, daysLeft, remove } = await setUp(t, { days });
     wait(renewedAfter);
     await run('renew');
-    remove('ca/issued');
+    remove('issued');
     wait(1);
     await run('renew');
     assert.equal(daysLeft(ROOT), days);
@@ -114,7 +114,7 @@ test('a revoked member is listed, and never renewed', async (t) => {
   assert.match(await run('list'), /"revoked".*\]$/);
   assert.match(await run('list', { dir: `${dir}/members/m1` }), /2 of 4 certificates need/);
   // The records alone are enough, as after a crash, and so are the CRLs.
-  for (const lost of [['ca/ca.crl', 'ca/peer-ca.crl'], ['ca/issued']]) {
+  for (const lost of [['ca/ca.crl', 'ca/peer-ca.crl'], ['issued']]) {
     lost.forEach(remove);
     assert.match(await run('renew'), /Skipped .*members.m1/);
     await run('revoke root');
@@ -129,7 +129,7 @@ test('without records, the warning stays and its advice revokes an old copy', as
   const { dir, run, read, remove, isRevoked } = await setUp(t);
   fs.cpSync(`${dir}/clients/root`, `${dir}/copy`, { recursive: true });
   await run('renew');
-  remove('ca/issued');
+  remove('issued');
   const copies = [read('copy/client'), read(ROOT)];
   await run('renew', { ca: true });
   const [, path] = /Warning: .* Put a copy of it in (\S+)/.exec(await run('revoke root'));
@@ -147,7 +147,7 @@ test('without records, the warning stays and its advice revokes an old copy', as
 test('a foreign or missing file is not revoked, and a gap concerns only its own name', async (t) => {
   const { dir, run, read, remove } = await setUp(t);
   await run('add-client a');
-  remove(`ca/issued/${read(ROOT).serialNumber.toLowerCase()}.json`);
+  remove(`issued/${read(ROOT).serialNumber.toLowerCase()}.json`);
   await run('renew root');
   await run('init', { dir: `${dir}/other` });
   fs.renameSync(`${dir}/other/clients/root`, `${dir}/clients/foreign`);
@@ -171,7 +171,7 @@ test('a revocation includes one that another command records meanwhile', async (
 
 test('a damaged record or CRL is named, and deleting it helps', async (t) => {
   const { dir, run, read, remove, isRevoked } = await setUp(t);
-  const record = `ca/issued/${read(ROOT).serialNumber.toLowerCase()}.json`;
+  const record = `issued/${read(ROOT).serialNumber.toLowerCase()}.json`;
   const good = JSON.parse(fs.readFileSync(`${dir}/${record}`));
   const changes = [{ serial: '01' }, { role: 'x' }, { days: 0 }, { days: '2' }, { name: 1 }];
   fs.writeFileSync(`${dir}/members/m1/peer.crt`, '');

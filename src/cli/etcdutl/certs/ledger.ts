@@ -1,4 +1,4 @@
-// The record of every issued certificate, in ca/issued/SERIAL.json.
+// The record of every issued certificate, in issued/SERIAL.json.
 //
 // A record is durable before its certificate is published, so a revocation misses none. With one
 // file for each, concurrent commands lose no record. Release 0.4.0 kept none.
@@ -29,7 +29,7 @@ export class Ledger {
   private readonly directory: string;
 
   constructor(root: string) {
-    this.directory = join(root, 'ca', 'issued');
+    this.directory = join(root, 'issued');
   }
 
   all(): Issued[] {
