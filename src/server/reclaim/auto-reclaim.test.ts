@@ -65,7 +65,8 @@ test('whether a write of 100 bytes fits', () => {
     [{ history: 900, isComplete: false, hasAlarm: true }, false],
     [{ history: 900, isCompacting: true, hasAlarm: true }, false],
     [{ free: 900, isComplete: false, hasAlarm: true }, true],
-    [{ free: 900, hasDisk: false }, false],
+    [{ history: 800, free: 109, hasDisk: false }, false],
+    [{ history: 800, free: 110, hasDisk: false }, true],
     [{ free: FILE_MAX - 191 }, true],
     [{ free: FILE_MAX - 190 }, false],
   ])

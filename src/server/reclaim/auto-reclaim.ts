@@ -95,15 +95,21 @@ export class AutoReclaim {
   }
 
   /** The size at which the file is full, whatever it contains. */
-  fileBytesMax(): number {
+  fileBytesMax(reusesPages = false): number {
     const { quotaBytes, hasDiskSpace } = this.ports;
-    return hasDiskSpace() ? quotaBytes + Math.max(quotaBytes, EXCESS_BYTES_MIN) : quotaBytes;
+    return reusesPages || hasDiskSpace()
+      ? quotaBytes + Math.max(quotaBytes, EXCESS_BYTES_MIN)
+      : quotaBytes;
   }
 
   /** Whether a write of this cost fits the quota once history and free pages are reclaimed. */
   willFit(costBytes: number): boolean {
     const { backend, alarms } = this.ports.state();
-    if (backend.sizeBytes() + costBytes >= this.fileBytesMax()) return false;
+    const fileBytes = backend.sizeBytes();
+    // A full disk does not keep free pages from being reused.
+    const neededBytes = backend.sizeInUseBytes() + backend.openBatchBytes() + costBytes;
+    const isInside = neededBytes <= Math.min(fileBytes, this.ports.quotaBytes);
+    if (fileBytes + costBytes >= this.fileBytesMax(isInside)) return false;
     const leftBytes = this.ports.quotaBytes - costBytes;
     if (this.sizes().liveBytes >= leftBytes) return false;
     if (this.plan !== undefined && this.plan.liveBytes < leftBytes) return true;

@@ -42,15 +42,15 @@ export function changeFlag(world: World, random: Prng): Commands {
   return shuffled(random, world.roster).flatMap((host) => restart(host, { edit, isRollout: true }));
 }
 
-/** Clients then write twice the quota. */
+/** Clients then write more than the quota. */
 export function enableReclaim(world: World, random: Prng): Commands {
   const { roster, voters } = world;
   if (roster.some(({ release }) => release !== 'current')) return undefined;
   const edit = { 'auto-reclaim': true, 'quota-backend-bytes': '1000000' } as const;
-  const put = ['put', 'large', 'x'.repeat(100_000)];
+  const put = ['put', 'large', 'x'.repeat(40_000)];
   return [
     ...shuffled(random, roster).flatMap((host) => restart(host, { edit, isRollout: true })),
-    ...Array.from({ length: 20 }, () => etcdctl(pick(random, voters), put)),
+    ...Array.from({ length: 40 }, () => etcdctl(pick(random, voters), put)),
   ];
 }
 
