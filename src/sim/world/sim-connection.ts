@@ -184,13 +184,13 @@ export class Half implements Connection {
   // What the network does to a half.
 
   /** Sends on, if something waits and nothing is under way. */
-  pump(): void {
+  pump(isBuffered = false): void {
     if (this.isUnderWay || this.sent.length === 0 || this.link.isCut()) return;
     if (this.sent[0]?.kind !== 'reset' && !this.other.isListening()) return;
     this.isUnderWay = true;
     const leftUs = (this.sent[0]?.arrivesUs ?? 0) - this.world.nowUs;
     // What was held up is sent again, and takes its way again.
-    const delayUs = leftUs >= 0 ? leftUs : this.link.drawLatencyUs();
+    const delayUs = leftUs >= 0 || isBuffered ? Math.max(0, leftUs) : this.link.drawLatencyUs();
     this.other.host.schedule(EventKind.network, delayUs, () => this.arrive());
   }
 
@@ -263,7 +263,8 @@ export class Half implements Connection {
       else this.other.closeNow(new NetworkError(piece.code, 'reset by the other side'));
     }
     if (this.isClosed && this.sent.length === 0) this.closed(this);
-    this.pump();
+    // What has piled up for a paused reader must not cross a long link again, piece by piece.
+    this.pump(this.link.shape()?.delayUs !== undefined);
   }
 
   /** Takes what has arrived, one piece or several, and hands it over as one. */
