@@ -297,3 +297,17 @@ for (const [accepted, ticks] of [
     assert.equal(tick, 15 + (ticks === 18 ? 150 : 1200), 'the next test');
   });
 }
+
+test('a connected voter can serve, unless its reports say otherwise or have stopped', () => {
+  const { context, failover, tick } = start();
+  context.transport.activeSinceUs = (id) => (id === 2n ? 1 : undefined);
+  assert.deepEqual([failover.canServe(2n), failover.canServe(3n)], [true, false]);
+  for (const [peers, lateMs, expected] of [
+    [{ 2: { impaired: 1 } }, 0, false],
+    [HEALTHY, 0, true],
+    [{}, 2000, false],
+  ]) {
+    tick(peers, lateMs);
+    assert.equal(failover.canServe(2n), expected);
+  }
+});
