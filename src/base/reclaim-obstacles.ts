@@ -3,7 +3,8 @@
 export const RECLAIM_OBSTACLES = {
   'live-data': {
     cause: 'the current keys take over 80% of the quota',
-    remedy: 'Delete keys that etcdctl du shows, or raise --quota-backend-bytes.',
+    remedy:
+      'Find large prefixes with etcdctl du and delete unneeded keys, or raise --quota-backend-bytes.',
   },
   pinned: {
     cause: 'a snapshot, a backup upload or a long read keeps old revisions',

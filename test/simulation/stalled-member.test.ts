@@ -49,7 +49,7 @@ scenario('a stalled member is not ready, but can be diagnosed', 3, async (cluste
   assert.match(await http(cluster, '/livez'), /^200/);
   assert.match(await http(cluster, '/metrics'), /storage_stalled\{part="wal"\} 1/);
   assert.match(await http(cluster, '/v3/maintenance/status', 'POST'), /^200/);
-  for (const path of ['/v3/kv/txn', '/v3beta/lease/keepalive', '/v2/keys/a'])
+  for (const path of ['/v3/kv/txn', '/v3beta/lease/grant', '/v2/keys/a'])
     assert.equal(await http(cluster, path, 'POST'), 'closed');
   await assert.rejects(kv.put('k', 'lost'), /disk is stalled/);
   await assert.rejects(rpc.maintenance.snapshot({}).next(), /disk is stalled/);
@@ -98,4 +98,11 @@ scenario('a waiting Lock call ends, and keeps its place for the retry', 3, async
   const won = await healthy.rpc.lock.lock(second);
   await cluster.sleep(10_000);
   assert.equal((await healthy.kv.get(won.key)).createRevision, 3);
+});
+
+scenario('a lease that is renewed only through the stalled member survives', 3, async (cluster) => {
+  const session = await clientOf(cluster, cluster.follower()).openSession({ ttlSeconds: 3 });
+  await stall(cluster, 60_000, 15_000);
+  assert.equal(session.signal.aborted, false);
+  assert.match(await http(cluster, '/v3/lease/keepalive', 'POST'), /^200/);
 });

@@ -18,7 +18,7 @@ import { electionTicks } from '../../config/member-options.js';
 import { isUtf8 as isUtf8Bytes, ProtobufError } from '../../wire/protobuf.js';
 import { recordOf } from '../methods/records.js';
 import { EndlessStreams } from './endless-streams.js';
-import { turnAway } from './turn-away.js';
+import { staysOpen, turnAway } from './turn-away.js';
 import type { MemberView } from '../server-views.js';
 
 /** What a client that does not tell its version is counted as. */
@@ -86,7 +86,7 @@ export class Interceptor {
   }
 
   endStreams(error: EtcdError): void {
-    this.endless.abort(error, (call) => recordOf(call.path)?.whenUnavailable !== 'serves');
+    this.endless.abort(error, (call) => !staysOpen(call, error));
   }
 
   stop(): void {

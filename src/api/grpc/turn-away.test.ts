@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { STALE_REPLICA, STALLED_MEMBER } from '../../base/errors.js';
-import { hangsUp, turnAway } from './turn-away.js';
+import { hangsUp, staysOpen, turnAway } from './turn-away.js';
 
 const GO = { 'user-agent': 'grpc-go/1.70.0' };
 
@@ -13,14 +13,20 @@ test('gRPC calls', () => {
     ['etcdserverpb.KV/Put', 'unary', {}, /stalled.*,.*for learner/],
     ['etcdserverpb.KV/Range', 'unary', GO, /stalled.*,.*cut off/],
     ['etcdserverpb.Watch/Watch', 'stream', { ...GO, hasleader: 'true' }, /stalled.*,.*no leader/],
+    ['etcdserverpb.Lease/LeaseKeepAlive', 'stream', GO, /^,.*cut off/],
+    ['etcdserverpb.Lease/LeaseKeepAlive', 'stream', { token: 't' }, /stalled.*,.*cut off/],
     ['etcdserverpb.Maintenance/Snapshot', 'stream', GO, /stalled.*,$/],
-    ['etcdserverpb.Maintenance/Status', 'unary', GO, /^,$/],
+    ['etcdserverpb.Maintenance/Status', 'unary', { token: 't' }, /^,$/],
     ['grpc.health.v1.Health/Watch', 'stream', GO, /^,$/],
   ]) {
     const call = { path: `/${method}`, metadata: (name) => metadata[name] };
     const errors = [STALLED_MEMBER, STALE_REPLICA].map((cause) => turnAway(call, kind, cause));
     assert.match(errors.map((error) => error?.message).join(), expected);
   }
+});
+
+test('a health watch stays open', () => {
+  assert.ok(staysOpen({ path: '/grpc.health.v1.Health/Watch' }, STALE_REPLICA));
 });
 
 test('HTTP requests', () => {

@@ -7,10 +7,12 @@
 import { Code, type EtcdError, Errors, etcdError, STALLED_MEMBER } from '../../base/errors.js';
 import type { CallKind, RunningCall } from '../../rpc/server-call.js';
 import { recordOf } from '../methods/records.js';
+import { IDENTITY_FIELDS } from './callers.js';
 
 /** clientv3 repeats a write after this, also with a single endpoint such as a load balancer. */
 const NO_CONNECTION = etcdError(Code.unavailable, 'there is no connection available');
-const DATA_PATH = /^\/v2\/keys|^\/v3(beta)?\/(kv|lease|watch|lock|election|auth\/authenticate)/;
+const DATA_PATH =
+  /^\/v2\/keys|^\/v3(beta)?\/(kv|lease(?!\/keepalive)|watch|lock|election|auth\/authenticate)/;
 
 /** Returns undefined for a call that is still served. */
 export function turnAway(
@@ -22,12 +24,22 @@ export function turnAway(
   // A snapshot would wait for a database commit.
   if (cause === STALLED_MEMBER && name === 'Maintenance.Snapshot') return cause;
   if (rule === 'serves') return undefined;
+  // This member may never learn of the login behind a token.
+  const hasToken = IDENTITY_FIELDS.some((field) => call.metadata(field) !== undefined);
+  if (staysOpen(call, cause) && !hasToken) return undefined;
   const isRetried = kind === 'stream' || rule === 'unavailable';
   if (cause === STALLED_MEMBER)
     return !isRetried && call.metadata('user-agent')?.includes('grpc-go/') ? NO_CONNECTION : cause;
   if (!isRetried) return Errors.notSupportedForLearner;
   // A stale replica may be cut off from the leader. This error cancels a watch.
   return call.metadata('hasleader') === 'true' ? Errors.noLeader : cause;
+}
+
+/** Whether an open stream continues. A renewal needs no disk, and its client may know no other member. */
+export function staysOpen(call: RunningCall, cause: EtcdError): boolean {
+  const { name, whenUnavailable } = recordOf(call.path) ?? {};
+  if (whenUnavailable === 'serves') return true;
+  return cause === STALLED_MEMBER && name === 'Lease.LeaseKeepAlive';
 }
 
 /** Some HTTP clients, such as Patroni's for the v2 API, change endpoints only when a connection fails. */

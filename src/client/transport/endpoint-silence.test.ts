@@ -16,6 +16,7 @@ function setUp(dialError?: string) {
     const address = { kind: 'tcp', host, port: 2379 } as const;
     const channel = {
       ...{ address, remote: address, readCount: 0, roundTripMs: 1, hasCalls: false, isUp: true },
+      sentBytes: 0,
       probe: () => time.after(1, () => channel.isUp && channel.readCount++),
       abort: () => note(`abort ${channels.splice(channels.indexOf(channel), 1)[0].address.host}`),
     };
@@ -58,6 +59,18 @@ test('an endpoint is avoided from an overdue probe until its next byte', () => {
   assert.deepEqual([silence.isSilent(a), silence.isSilent(b)], [true, false]);
   a.readCount++;
   assert.equal(silence.isSilent(a), false);
+});
+
+test('calls leave in time, but the connection stays while an upload may be on its way', () => {
+  for (const [sentBytes, abortMs] of [
+    [327_680, 2500],
+    [1e9, 10_250],
+  ]) {
+    const { time, events, a } = setUp('ETIMEDOUT');
+    Object.assign(a, { isUp: false, sentBytes });
+    time.advance(20_000);
+    assert.deepEqual(events.slice(2), ['1500 move', `${abortMs} abort a`]);
+  }
 });
 
 test('a distant endpoint gets three more round trips', () => {

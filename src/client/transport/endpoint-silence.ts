@@ -15,6 +15,9 @@ const TICK_MS = 250;
 /** Counted from the probe, which follows the last received byte by up to two ticks. */
 const DIAL_TICKS = 2;
 const LEAVE_TICKS = 4;
+/** Probes and dials may queue behind an upload. It is assumed to leave at 1 Mbit/s or more. */
+const UPLOAD_BYTES_PER_TICK = 32_768;
+const UPLOAD_TICKS_MAX = 40;
 /** For so long after the start of a call, connections without calls are probed too. */
 const IN_USE_TICKS = 120;
 /** Any other error of a dial, such as EMFILE, says nothing about the endpoint. */
@@ -22,7 +25,7 @@ const UNREACHABLE = ['ETIMEDOUT', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'E
 
 export type ProbedChannel = Pick<
   GrpcChannel,
-  'address' | 'remote' | 'readCount' | 'roundTripMs' | 'hasCalls' | 'probe' | 'abort'
+  'address' | 'remote' | 'readCount' | 'sentBytes' | 'roundTripMs' | 'hasCalls' | 'probe' | 'abort'
 >;
 
 export interface SilencePorts {
@@ -47,6 +50,7 @@ export class EndpointSilence {
   private readonly ports: SilencePorts;
   private silences: Silence[] = [];
   private timer: TimerHandle | undefined = undefined;
+  private readonly uploads = new WeakMap<ProbedChannel, { sentBytes: number; ticks: number }>();
   private unusedTicks = 0;
   private isEnabled = false;
 
@@ -90,6 +94,7 @@ export class EndpointSilence {
     const channels = this.ports.channels();
     const isInUse = ++this.unusedTicks < IN_USE_TICKS;
     if (isInUse || channels.some((channel) => channel.hasCalls)) this.schedule();
+    for (const channel of channels) this.estimateUpload(channel);
     const quiet = channels.flatMap((channel) => this.silenceOf(channel) ?? []);
     this.silences = channels.map((channel) => this.silenceOf(channel) ?? newSilence(channel));
     for (const silence of quiet) if (silence.probedTicks !== undefined) silence.probedTicks++;
@@ -107,11 +112,18 @@ export class EndpointSilence {
     }
   }
 
+  private estimateUpload(channel: ProbedChannel): void {
+    const { sentBytes } = channel;
+    const before = this.uploads.get(channel) ?? { sentBytes: 0, ticks: 0 };
+    const ticks = before.ticks - 1 + (sentBytes - before.sentBytes) / UPLOAD_BYTES_PER_TICK;
+    this.uploads.set(channel, { sentBytes, ticks: Math.min(UPLOAD_TICKS_MAX, Math.max(0, ticks)) });
+  }
+
   private escalate(silence: Silence): void {
     const { channel, mayBeReachable } = silence;
     const ticks = ++silence.overdueTicks;
     const leaveTicks = LEAVE_TICKS + distanceTicks(channel);
-    if (mayBeReachable) {
+    if (mayBeReachable || (ticks >= leaveTicks && this.uploads.get(channel)?.ticks)) {
       if (ticks === leaveTicks) this.ports.moveCalls(channel.address);
     } else if (ticks >= leaveTicks) {
       channel.abort(new NetworkError('ETIMEDOUT', 'the endpoint stopped responding'));

@@ -129,6 +129,10 @@ export class GrpcChannel implements SocketOwner, CallOwner {
     return this.socket?.readCount ?? 0;
   }
 
+  get sentBytes(): number {
+    return this.socket?.sentBytes ?? 0;
+  }
+
   /** The shortest that was measured. Until the first, the time that a connection may take. */
   get roundTripMs(): number {
     const roundTripUs = this.socket?.http2.roundTripUs;

@@ -150,6 +150,7 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
   private readonly slabsInFlight: Slab[][] = [];
 
   readCount = 0;
+  sentBytes = 0;
   private lastReadUs = 0;
   private awaitsPong = false;
   deadlineUs = 0;
@@ -264,6 +265,7 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
     const run = output.take();
     if (run.chunks.length > 0) {
       this.slabsInFlight.push(run.slabs);
+      for (const { length } of run.chunks) this.sentBytes += length;
       if (!this.connection.write(run.chunks, this.onWritten)) {
         this.isFull = true;
         this.pauseIfStuffed();

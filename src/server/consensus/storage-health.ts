@@ -70,7 +70,7 @@ export class StorageHealth {
     if (part !== undefined && isStalled) gauge.of(part).value = 1;
     else if (!this.turnsClientsAway) gauge.clear();
     if (this.turnsClientsAway) {
-      if (!this.canOthersServe()) this.resume('no quorum of other members can');
+      if (!this.canOthersServe()) this.resume('the other members have no healthy quorum');
       else if (part === undefined) this.probe();
       return;
     }
@@ -130,7 +130,8 @@ export class StorageHealth {
   private probe(): void {
     if (this.isProbing) return;
     this.isProbing = true;
-    const dueTick = this.ticks + this.ports.electionTicks / 2;
+    const dueTick =
+      this.ticks + this.ports.electionTicks / 2 + SLOWER_FACTOR * this.slowestCommitTicks;
     this.ports.read((error) => {
       this.isProbing = false;
       if (error === undefined && this.ticks <= dueTick && this.turnsClientsAway)

@@ -8,7 +8,7 @@ import { AlarmAction, decodeAlarmRequest } from '../../wire/gen/etcdserverpb.js'
 import { SpaceAlarm } from './space-alarm.js';
 
 function fixture({ options = {}, quotaBytes = 1000, ...given }) {
-  const f = { raised: [1n, 2n, 3n, 4n], sizeBytes: 0, answers: [], ...given };
+  const f = { raised: [0n, 1n, 2n, 3n, 4n], sizeBytes: 0, answers: [], ...given };
   const time = new VirtualTime();
   const disarmed = [];
   f.alarm = new SpaceAlarm({
@@ -16,7 +16,10 @@ function fixture({ options = {}, quotaBytes = 1000, ...given }) {
     fitsQuota: (costBytes) => f.sizeBytes + costBytes < quotaBytes,
     state: () => ({
       backend: { sizeBytes: () => f.sizeBytes },
-      membership: { member: (id) => (id < 3n ? {} : undefined), isRemoved: (id) => id === 3n },
+      membership: {
+        member: (id) => (id > 0n && id < 3n ? {} : undefined),
+        isRemoved: (id) => id === 3n,
+      },
       alarms: {
         has: (id) => f.raised.includes(id),
         isRaised: () => f.raised.length > 0,

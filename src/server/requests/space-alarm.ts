@@ -5,7 +5,7 @@
 // the alarm: then the cluster is closed already.
 //
 // An alarm ends when its cause is gone. One that an operator has activated, to stop writes, has no
-// cause that a member could see. It stays until a restart, after which it looks like any other.
+// cause that a member could see. It stays, but after a restart only if it names no member (ID 0).
 
 import { isEtcdError } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
@@ -76,7 +76,7 @@ export class SpaceAlarm {
   /** The member has applied everything that was committed before its start. */
   onReady(): void {
     for (const { memberId } of this.ports.state().alarms.list(AlarmType.nospace))
-      this.inherited.add(memberId);
+      if (memberId !== 0n) this.inherited.add(memberId);
   }
 
   /** A member that is also out of space raises its own alarm at the next write. */
