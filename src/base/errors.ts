@@ -75,6 +75,12 @@ export const STALLED_MEMBER: EtcdError = etcdError(
   "etcdserver: this member's disk is stalled; use another endpoint",
 );
 
+/** The same for clientv3, which repeats a write after this message, also with a single endpoint. */
+export const NO_CONNECTION: EtcdError = etcdError(
+  Code.unavailable,
+  'there is no connection available',
+);
+
 export const Errors = {
   emptyKey: etcdError(Code.invalidArgument, 'etcdserver: key is not provided'),
   keyNotFound: etcdError(Code.invalidArgument, 'etcdserver: key not found'),

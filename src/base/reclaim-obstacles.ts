@@ -2,7 +2,7 @@
 
 export const RECLAIM_OBSTACLES = {
   'live-data': {
-    cause: 'the current keys take over 80% of the quota',
+    cause: 'the pages of the current keys take over 80% of the quota',
     remedy:
       'Find large prefixes with etcdctl du and delete unneeded keys, or raise --quota-backend-bytes.',
   },
@@ -12,7 +12,7 @@ export const RECLAIM_OBSTACLES = {
   },
   'disk-full': {
     cause: 'the disk has no space for a defragmentation',
-    remedy: 'Free disk space, or enlarge the volume.',
+    remedy: 'It needs 1.2 times the data plus 128 MB. Free disk space, or enlarge the volume.',
   },
   'write-rate': {
     cause: 'writes arrive faster than history can be discarded, and are delayed',

@@ -8,6 +8,7 @@
 import type { Index, MemberId, Term } from '../base/units.js';
 
 export const LINK_REPORT = 100;
+export const STALLED = 2;
 export const FEATURES_HEADER = ['X-Etcd-Ts-Features', 'link-reports'] as const;
 
 export interface LinkReport {
@@ -23,7 +24,7 @@ export interface LinkReport {
   readonly lostTerm: Term;
   /** The term for which an operator has made the recipient the leader, or 0. */
   readonly chosenTerm: Term;
-  /** 1 if the sender has a fault of its own and should not lead. */
+  /** 1 if the sender has a fault of its own and should not lead; STALLED if it also turns its clients away. */
   readonly impaired: number;
   /** The voters that the sender currently reaches in both directions. */
   readonly roundTripsUs: ReadonlyMap<MemberId, number>;

@@ -128,6 +128,7 @@ export class Server {
       replica: this.replica,
       storage: this.replication.storageHealth,
       reads: this.requests.reads,
+      proposals: this.requests.proposals,
     });
     this.adopt(this.state);
     this.administration = this.makeAdministration();
@@ -420,7 +421,10 @@ export class Server {
       readIndex: (context) => this.replication.readIndex(context),
       admitRound: (reads) => this.replica?.admitRound(reads) ?? true,
       committedIndex: () => this.replication.committedIndex,
-      takesProposals: () => this.replication.takesProposals() && !this.ownRemoval.isReportedByPeer,
+      takesProposals: () =>
+        this.replication.takesProposals() &&
+        !this.ownRemoval.isReportedByPeer &&
+        !this.replication.storageHealth.holdsProposals(),
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),
       appliedIndex: () => this.apply.appliedIndex,
       scheduleTurn: () => this.replication.scheduleTurn(),
@@ -463,6 +467,7 @@ export class Server {
       askLeader: this.askLeader,
       isAuthEnabled: () => this.state.auth.isEnabled,
       raft: this.replication.control,
+      isStalled: (id) => this.replication.failover?.isStalled(id) ?? false,
       onChosen: (id) => this.replication.failover?.onChosen(id),
       membership: () => this.state.membership,
       proposals: this.requests.proposals,

@@ -4,9 +4,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromUtf8, utf8 } from '../../src/base/bytes.js';
 import { HttpClient } from '../../src/rpc/http/http-client.js';
+import { ClientCluster } from '../../src/sim/client-cluster.js';
 import { simulateStall } from '../../src/sim/suites/stall-simulation.js';
 import { SEED } from '../harness/run-settings.js';
-import { scenario } from './client-scenario.js';
+import { scenario, times } from './client-scenario.js';
 
 const clientOf = (cluster, { endpoint }) =>
   cluster.newClient(`client of ${endpoint}`, { endpoints: endpoint, timeoutMs: 60_000 });
@@ -69,7 +70,7 @@ scenario('serializable reads work again when the others lose their quorum', 3, a
   await stall(cluster, 60_000);
   await assert.rejects(kv.get('k', { serializable: true }), /disk is stalled/);
   cluster.leader().running.crash();
-  await cluster.sleep(2000);
+  await cluster.sleep(4000);
   assert.equal((await kv.get('k', { serializable: true })).text, 'v');
 });
 
@@ -105,4 +106,30 @@ scenario('a lease that is renewed only through the stalled member survives', 3, 
   await stall(cluster, 60_000, 15_000);
   assert.equal(session.signal.aborted, false);
   assert.match(await http(cluster, '/v3/lease/keepalive', 'POST'), /^200/);
+});
+
+scenario(
+  'no small write fails or is applied twice when the leader hangs',
+  3,
+  async (cluster, { kv }) => {
+    cluster.inject(cluster.leader(), 'hung WAL', 60_000);
+    await times(100, (i) => cluster.sleep(50 * i).then(() => kv.put('k', 'v')));
+    assert.equal((await kv.get('k')).version, 100);
+  },
+);
+
+test('the stalled voter can be removed, and a healthy one cannot', () => {
+  const cluster = new ClientCluster(1);
+  cluster.memberOptions = { strictReconfigCheck: true };
+  return cluster.run(async () => {
+    await cluster.start(3);
+    const { cluster: api } = clientOf(cluster, cluster.leader()).rpc;
+    const { members } = await api.memberList({});
+    const [stalled, healthy] = cluster.members
+      .filter((one) => one !== cluster.leader())
+      .map((one) => members.find(({ name }) => name === one.name).id);
+    await stall(cluster, 60_000, 7000);
+    await assert.rejects(api.memberRemove({ id: healthy }), /unhealthy cluster/);
+    assert.equal((await api.memberRemove({ id: stalled })).members.length, 2);
+  });
 });

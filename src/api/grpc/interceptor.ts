@@ -53,7 +53,7 @@ export class Interceptor {
     if (kind === 'stream' && this.isStopped) return Errors.stopped;
     const cause = server.availability.error;
     if (cause !== undefined) {
-      const error = turnAway(call, kind, cause);
+      const error = turnAway(call, kind, cause, request);
       if (error !== undefined) return error;
     } else if (
       server.replica === undefined &&

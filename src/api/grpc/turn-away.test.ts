@@ -29,6 +29,17 @@ test('a health watch stays open', () => {
   assert.ok(staysOpen({ path: '/grpc.health.v1.Health/Watch' }, STALE_REPLICA));
 });
 
+test('only a linearizable member list is rejected', () => {
+  const errors = [
+    ['Cluster/MemberList', []],
+    ['Cluster/MemberList', [8, 1]],
+    ['Maintenance/Status', [8, 1]],
+  ].map(([method, bytes]) =>
+    turnAway({ path: `/etcdserverpb.${method}` }, 'unary', STALLED_MEMBER, bytes),
+  );
+  assert.deepEqual(errors, [undefined, STALLED_MEMBER, undefined]);
+});
+
 test('HTTP requests', () => {
   assert.ok(hangsUp('/v3/kv/put', STALLED_MEMBER));
   assert.ok(

@@ -4,13 +4,11 @@
 // It logs in each time it reopens a stream, and gives the stream the login's error.
 // Source: etcd client/v3/{retry,retry_interceptor}.go; Patroni dcs/etcd.py.
 
-import { Code, type EtcdError, Errors, etcdError, STALLED_MEMBER } from '../../base/errors.js';
+import { type EtcdError, Errors, NO_CONNECTION, STALLED_MEMBER } from '../../base/errors.js';
 import type { CallKind, RunningCall } from '../../rpc/server-call.js';
 import { recordOf } from '../methods/records.js';
-import { IDENTITY_FIELDS } from './callers.js';
+import { tokenOf } from './callers.js';
 
-/** clientv3 repeats a write after this, also with a single endpoint such as a load balancer. */
-const NO_CONNECTION = etcdError(Code.unavailable, 'there is no connection available');
 const DATA_PATH =
   /^\/v2\/keys|^\/v3(beta)?\/(kv|lease(?!\/keepalive)|watch|lock|election|auth\/authenticate)/;
 
@@ -19,14 +17,16 @@ export function turnAway(
   call: RunningCall,
   kind: CallKind,
   cause: EtcdError,
+  request?: Uint8Array,
 ): EtcdError | undefined {
   const { name, whenUnavailable: rule } = recordOf(call.path) ?? {};
-  // A snapshot would wait for a database commit.
-  if (cause === STALLED_MEMBER && name === 'Maintenance.Snapshot') return cause;
+  // The only field of a MemberList request is `linearizable`.
+  const needsDisk =
+    name === 'Maintenance.Snapshot' || (name === 'Cluster.MemberList' && request?.length);
+  if (cause === STALLED_MEMBER && needsDisk) return cause;
   if (rule === 'serves') return undefined;
   // This member may never learn of the login behind a token.
-  const hasToken = IDENTITY_FIELDS.some((field) => call.metadata(field) !== undefined);
-  if (staysOpen(call, cause) && !hasToken) return undefined;
+  if (staysOpen(call, cause) && tokenOf(call) === undefined) return undefined;
   const isRetried = kind === 'stream' || rule === 'unavailable';
   if (cause === STALLED_MEMBER)
     return !isRetried && call.metadata('user-agent')?.includes('grpc-go/') ? NO_CONNECTION : cause;

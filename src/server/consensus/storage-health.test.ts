@@ -20,6 +20,7 @@ function fixture(voters = [1n, 2n, 3n]) {
     ...{ raft, gauge, log: silentLogger, electionTicks: 10 },
     actions: { record: () => f.actions++ },
     isBackendFull: () => f.isFull,
+    savedIndex: () => f.savedIndex ?? Infinity,
     canServe: (id) => !f.down.includes(id),
     read: (answer) => f.reads.push(answer),
   });
@@ -89,9 +90,9 @@ test('it takes a quorum of other voters, and a leader', () => {
   const f = fixture([1n, 2n, 3n, 4n, 5n]);
   for (const [down, lead, tick] of [
     [[5n], 2n, 35],
-    [[4n, 5n], 2n, 1],
+    [[4n, 5n], 2n, 20],
     [[], 2n, 1],
-    [[], 0n, 11],
+    [[], 0n, 30],
   ]) {
     f.down = down;
     f.raft.lead = lead;
@@ -123,5 +124,32 @@ test('a delay is no stall yet, also after a long time with a hidden or a prompt 
     f.run(10, () => hiccup);
     assert.equal(f.health.isDelayed, true);
     assert.deepEqual([f.run(5, () => hiccup), f.stalled()], [undefined, '']);
+  }
+});
+
+test('a database commit that hangs for ten timeouts is reported, and turns no client away', () => {
+  const f = Object.assign(fixture(), { savedIndex: 5 });
+  assert.deepEqual(
+    [f.run(100, idle), f.stalled(), f.run(1, idle), f.stalled()],
+    [undefined, '', undefined, 'database=1'],
+  );
+});
+
+test('proposals wait while the WAL hangs and their results could not be applied', () => {
+  const blocked = () => [6, 6, 5, 5];
+  for (const [ticks, indexesAt, changes, down, holds] of [
+    [20, hung, {}, [], false],
+    [9, hung, { term: 3 }, [], false],
+    [10, hung, { term: 3 }, [], true],
+    [20, blocked, {}, [], true],
+    [20, blocked, { lead: 1n }, [], false],
+    [20, blocked, {}, [3n], false],
+  ]) {
+    const f = Object.assign(fixture(), { down });
+    f.raft.term = 2;
+    f.run(1, () => [5, 5, 5, 5]);
+    Object.assign(f.raft, changes);
+    f.run(ticks, indexesAt);
+    assert.equal(f.health.holdsProposals(), holds);
   }
 });

@@ -7,7 +7,7 @@
 
 import type { Logger } from '../../base/log.js';
 import type { Family, Scalar } from '../../base/metrics.js';
-import type { Index, MemberId } from '../../base/units.js';
+import type { Index, MemberId, Term } from '../../base/units.js';
 import type { Raft } from '../../raft/raft.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
 import type { ReadAnswer } from '../requests/read.js';
@@ -18,6 +18,10 @@ const STALL_TIMEOUTS = 2.5;
 const SLOWER_FACTOR = 3;
 /** Ticks that the slowest commit loses with each tick. */
 const COMMIT_DECAY = 0.1;
+/** In election timeouts: busy peers may be late with their reports for this long. */
+const DOUBT_TIMEOUTS = 2;
+/** In election timeouts. A hung database commit is reported long before it blocks the apply loop. */
+const COMMIT_TIMEOUTS = 10;
 const SAMPLES_MAX = 1000;
 
 export interface StorageHealthPorts {
@@ -28,6 +32,8 @@ export interface StorageHealthPorts {
   readonly electionTicks: number;
   /** Whether the apply loop has to wait for a database commit. */
   readonly isBackendFull: () => boolean;
+  /** The applied index, or the database's durable one while a commit is being written. */
+  readonly savedIndex: () => Index;
   readonly canServe: (peer: MemberId) => boolean;
   readonly read: (answer: ReadAnswer) => void;
 }
@@ -40,6 +46,9 @@ export class StorageHealth {
   private ticks = 0;
   private stableIndex: Index = 0;
   private writeTicks = 0;
+  private writeTerm: Term | undefined;
+  private othersServedTick = 0;
+  private readonly unsaved = new IndexDelay();
   private delayedTicks = 0;
   private laggingTicks = 0;
   private isBlocking = false;
@@ -58,6 +67,16 @@ export class StorageHealth {
     return this.delayedTicks > 0;
   }
 
+  /**
+   * HOT. A write that is forwarded now would be applied by the others, and time out here. That includes
+   * any new term, whose leader sends no further entries until this member has stored its first.
+   */
+  holdsProposals(): boolean {
+    const { raft, electionTicks } = this.ports;
+    if (this.writeTicks < electionTicks || raft.lead === raft.id) return false;
+    return (this.isBlocking || raft.term !== this.writeTerm) && this.canOthersServe();
+  }
+
   tick(): void {
     const { raft, electionTicks, gauge } = this.ports;
     this.ticks++;
@@ -67,10 +86,17 @@ export class StorageHealth {
     // A WAL that falls further and further behind has been hidden for a while before it delays anyone.
     const isOverrun = this.isBlocking && this.laggingTicks > (STALL_TIMEOUTS + 1) * electionTicks;
     const isStalled = isOverrun || this.delayedTicks > STALL_TIMEOUTS * electionTicks;
+    const commitTicks = this.unsaved.update(this.ticks, {
+      lastIndex: raft.appliedIndex,
+      doneIndex: this.ports.savedIndex(),
+    });
     if (part !== undefined && isStalled) gauge.of(part).value = 1;
+    else if (commitTicks >= COMMIT_TIMEOUTS * electionTicks) gauge.of('database').value = 1;
     else if (!this.turnsClientsAway) gauge.clear();
     if (this.turnsClientsAway) {
-      if (!this.canOthersServe()) this.resume('the other members have no healthy quorum');
+      if (this.canOthersServe()) this.othersServedTick = this.ticks;
+      if (this.ticks - this.othersServedTick >= DOUBT_TIMEOUTS * electionTicks)
+        this.resume('the other members have no healthy quorum');
       else if (part === undefined) this.probe();
       return;
     }
@@ -79,6 +105,7 @@ export class StorageHealth {
       this.delayedTicks > SLOWER_FACTOR * this.slowestCommitTicks;
     if (!isStalled || !isOutrun || !this.canOthersServe()) return;
     this.turnsClientsAway = true;
+    this.othersServedTick = this.ticks;
     this.ports.actions.record('clients-turned-away', {
       stalled: part,
       'committed-index': raft.committedIndex,
@@ -105,6 +132,7 @@ export class StorageHealth {
     const { lastIndex, committedIndex, stableIndex, appliedIndex } = raft;
     const isWriting = lastIndex > stableIndex && stableIndex === this.stableIndex;
     this.writeTicks = isWriting ? this.writeTicks + 1 : 0;
+    if (!isWriting) this.writeTerm = raft.term;
     this.stableIndex = stableIndex;
     this.laggingTicks = stableIndex < this.committedIndex ? this.laggingTicks + 1 : 0;
     this.committedIndex = committedIndex;

@@ -14,6 +14,7 @@ export interface FailoverContext {
   readonly electionTicks: number;
   /** Whether this member still applies entries ahead of its WAL. */
   readonly hidesWalLag: () => boolean;
+  readonly turnsClientsAway: () => boolean;
   readonly scheduleTurn: () => void;
 }
 

@@ -311,3 +311,13 @@ test('a connected voter can serve, unless its reports say otherwise or have stop
     assert.equal(failover.canServe(2n), expected);
   }
 });
+
+test('a voter that turns its clients away reports that as more than a fault', () => {
+  const { context, failover, tick, reported } = start();
+  context.turnsClientsAway = () => true;
+  for (let i = 0; i < 5; i++) tick({ 2: { impaired: 2 }, 3: { impaired: 1 } });
+  assert.deepEqual(
+    [reported('impaired'), failover.isStalled(2n), failover.isStalled(3n)],
+    [[2, 2], true, false],
+  );
+});

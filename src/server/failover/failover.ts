@@ -3,7 +3,7 @@
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { hex, type MemberId, type Term } from '../../base/units.js';
-import { decodeLinkReport, LINK_REPORT } from '../../peer/link-report.js';
+import { decodeLinkReport, LINK_REPORT, STALLED } from '../../peer/link-report.js';
 import { type Message, MessageType, newMessage } from '../../wire/gen/raftpb.js';
 import type { FailoverContext } from './context.js';
 import { LeaderExit } from './leader-exit.js';
@@ -65,6 +65,10 @@ export class Failover {
   canServe(id: MemberId): boolean {
     if (this.context.transport.activeSinceUs(id) === undefined) return false;
     return this.links.lastReport(id) === undefined || this.links.working(id)?.report.impaired === 0;
+  }
+
+  isStalled(id: MemberId): boolean {
+    return this.links.working(id)?.report.impaired === STALLED;
   }
 
   tick(): void {
@@ -166,7 +170,8 @@ export class Failover {
 
   private report(lostTerm: Term = 0): void {
     if (!this.isActive()) return;
-    const impaired = Number(this.ticks < this.impairedUntilTick || this.isStorageBehind());
+    const hasFault = this.ticks < this.impairedUntilTick || this.isStorageBehind();
+    const impaired = this.context.turnsClientsAway() ? STALLED : Number(hasFault);
     const { id, term } = this.choice;
     this.links.broadcast((to) => ({ lostTerm, impaired, chosenTerm: to === id ? term : 0 }));
   }

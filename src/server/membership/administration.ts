@@ -40,6 +40,7 @@ export interface AdministrationPorts {
   readonly lead: () => MemberId;
   readonly appliedIndex: () => Index;
   readonly transport: () => PeerTransport;
+  readonly isStalled: (id: MemberId) => boolean;
   readonly askLeader: AskLeader;
   readonly askPeer: AskPeer;
   readonly isAuthEnabled: () => boolean;
@@ -68,6 +69,7 @@ export class Administration {
     this.peerUrls = new PeerUrlCheck(ports);
     this.members = new Reconfiguration({
       ...shared,
+      activeSinceUs: (id) => (ports.isStalled(id) ? undefined : shared.activeSinceUs(id)),
       peerUrlProblem: () => this.peerUrls.problem,
       nowUs: () => host.clock.monotonicUs(),
       wallUs: () => host.clock.wallUs(),

@@ -118,6 +118,10 @@ export class ReplicatedLog {
       log: ports.log,
       gauge: ports.booted.metrics.server.storageStalled,
       isBackendFull: () => ports.state().backend.isOverfull(),
+      savedIndex: () => {
+        const { backend } = ports.state();
+        return backend.isCommitting() ? backend.durableConsistentIndex() : raft.appliedIndex;
+      },
       canServe: (id) => this.failover?.canServe(id) ?? false,
       read: ports.read,
     });
@@ -288,6 +292,7 @@ export class ReplicatedLog {
       ...{ host, raft, transport, actions },
       heartbeatMs: options.heartbeatIntervalMs,
       electionTicks: electionTicks(options),
+      turnsClientsAway: () => this.storageHealth.turnsClientsAway,
       hidesWalLag: () => this.ahead.isAllowed(),
       scheduleTurn: () => this.scheduleTurn(),
     };

@@ -8,8 +8,10 @@ import { Availability } from './availability.js';
 test('a change is reported once, and clients are disconnected twice per election timeout', () => {
   const [replica, storage] = [{ isServing: true }, { turnsClientsAway: false }];
   const events = [];
+  let rejections = 0;
+  const proposals = { rejectQueued: () => rejections++ };
   const reads = { failAll: () => events.push('reads') };
-  const availability = new Availability({ electionTicks: 10, replica, storage, reads });
+  const availability = new Availability({ electionTicks: 10, replica, storage, reads, proposals });
   availability.observer = {
     onChanged: (error) => events.push(error),
     disconnect: () => events.push('cut'),
@@ -25,4 +27,5 @@ test('a change is reported once, and clients are disconnected twice per election
   assert.deepEqual(after(20), [undefined]);
   replica.isServing = false;
   assert.deepEqual(after(1), [STALE_REPLICA, 'cut']);
+  assert.equal(rejections, 6);
 });

@@ -1,13 +1,21 @@
 // Whether this member serves clients, or turns them away to the others. The health checks and every
 // entry point of the API read this one state.
 
-import { type EtcdError, Errors, STALE_REPLICA, STALLED_MEMBER } from '../../base/errors.js';
+import {
+  type EtcdError,
+  Errors,
+  NO_CONNECTION,
+  STALE_REPLICA,
+  STALLED_MEMBER,
+} from '../../base/errors.js';
+import type { Proposals } from './propose.js';
 import type { LinearizableReads } from './read.js';
 
 export interface AvailabilityPorts {
   readonly electionTicks: number;
   readonly replica: { readonly isServing: boolean } | undefined;
   readonly storage: { readonly turnsClientsAway: boolean };
+  readonly proposals: Pick<Proposals, 'rejectQueued'>;
   readonly reads: Pick<LinearizableReads, 'failAll'>;
 }
 
@@ -43,6 +51,7 @@ export class Availability {
       // Not STALLED_MEMBER, because a read may belong to a request that has had an effect.
       if (error === STALLED_MEMBER) this.ports.reads.failAll(Errors.timeout);
     }
+    if (error === STALLED_MEMBER) this.ports.proposals.rejectQueued(NO_CONNECTION);
     if (error === undefined || --this.ticksLeft > 0) return;
     this.ticksLeft = this.ports.electionTicks / 2;
     this.observer?.disconnect(error);

@@ -290,6 +290,13 @@ export class Proposals {
     this.pruneQueue();
   }
 
+  /** Ends the requests of clients that are in no log, so that they can be sent to another member. */
+  rejectQueued(error: EtcdError): void {
+    for (const waiter of [...this.queuedWaiters])
+      if (waiter.caller !== undefined) this.lose(waiter, error);
+    this.pruneQueue();
+  }
+
   private dropAbandoned(waiters: readonly Waiter[]): void {
     for (const waiter of waiters)
       if (waiter.caller?.isAbandoned?.() && this.waiters.get(waiter.id) !== undefined)

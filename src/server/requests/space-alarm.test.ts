@@ -46,14 +46,14 @@ test('an alarm ends only if its cause is known to be gone', () => {
   for (const [given, expected] of [
     [{ options: { autoDefragRatio: 0 } }, ''],
     [{ isLeader: true }, '3'],
-    [{ options: { autoReclaim: true } }, '1'],
+    [{ options: { autoReclaim: true }, sizeBytes: 960 }, '1'],
     [{ options: { autoDefragRatio: 0.5 } }, '1'],
     [{ isInherited: true, sizeBytes: 899 }, '134'],
     [{ isInherited: true, sizeBytes: 900 }, '34'],
     [{ isInherited: true, sizeBytes: 98e7, quotaBytes: 1e9 }, '134'],
   ]) {
     const f = fixture(given);
-    assert.deepEqual([f.tick(), f.tick({}, 999), f.tick({}, 1)], [expected, '', expected]);
+    assert.deepEqual([f.tick({}, 0), f.tick({}, 999), f.tick({}, 1)], [expected, '', expected]);
   }
 });
 

@@ -19,6 +19,8 @@ import type { State } from '../state/state.js';
 
 /** An alarm ends only with this much to spare, so that the next writes do not raise it again. */
 const MARGIN_SHARE = 0.1;
+/** With --auto-reclaim, only new keys use it up. */
+const RECLAIM_MARGIN_SHARE = 0.03;
 const MARGIN_BYTES_MAX = 16_777_216;
 const CHECK_US = 1_000_000;
 
@@ -77,6 +79,9 @@ export class SpaceAlarm {
   onReady(): void {
     for (const { memberId } of this.ports.state().alarms.list(AlarmType.nospace))
       if (memberId !== 0n) this.inherited.add(memberId);
+    // This precedes the first write of a client.
+    this.checkAtUs = 0;
+    this.tick(false);
   }
 
   /** A member that is also out of space raises its own alarm at the next write. */
@@ -105,7 +110,8 @@ export class SpaceAlarm {
     const hasShrunk = state().backend.sizeBytes() < this.fullBytes;
     const isAutomatic = options.autoReclaim || options.autoDefragRatio > 0;
     if (!hasShrunk && !isAutomatic && !this.inherited.has(localId)) return false;
-    return fitsQuota(Math.min(MARGIN_SHARE * quotaBytes, MARGIN_BYTES_MAX));
+    const share = options.autoReclaim ? RECLAIM_MARGIN_SHARE : MARGIN_SHARE;
+    return fitsQuota(Math.min(share * quotaBytes, MARGIN_BYTES_MAX));
   }
 
   private disarm(memberId: MemberId, message: string): void {

@@ -442,6 +442,10 @@ export class Store implements Backend {
     return this.openBytes;
   }
 
+  isCommitting(): boolean {
+    return this.files.database.isCommitting();
+  }
+
   isOverfull(): boolean {
     if (this.openBytes <= (this.options.openBytesMax ?? OPEN_BATCH_BYTES_MAX)) return false;
     return this.isResting || this.files.database.isCommitting();

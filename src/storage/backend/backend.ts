@@ -191,6 +191,8 @@ export interface Backend {
   openBatchBytes(): number;
   /** Open batch over 64 MiB while a commit is in flight: apply pauses. */
   isOverfull(): boolean;
+  /** A sealed batch is not durable yet. */
+  isCommitting(): boolean;
   /** Runs once when not overfull (at the end of this turn if it is not now). */
   onRoom(run: () => void): void;
 

@@ -145,7 +145,7 @@ test('an alarm ends with a higher quota or none, and can still be disarmed', () 
   for (const quotaBackendBytes of [1e7, -1]) {
     const same = restarted(fill(startedMember(QUOTA)), QUOTA);
     assert.ok(hasAlarm(same));
-    const member = restarted(same, { quotaBackendBytes }, 200);
+    const member = restarted(same, { quotaBackendBytes }, 0);
     rewrite(member, 1);
     assert.equal(alarm(member, 'deactivate').code, undefined);
   }

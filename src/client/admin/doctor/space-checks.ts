@@ -110,14 +110,16 @@ function reclaimObstacles(one: MemberFacts): Observation[] {
     .map(([, { cause, remedy }]) => ({
       severity: 'warning',
       member: one.id,
-      message: `--auto-reclaim cannot free enough space on ${labelOf(one)}: ${cause}.`,
+      message: `${labelOf(one)} cannot free enough space with --auto-reclaim: ${cause}.`,
       fix: remedy,
     }));
 }
 
 function prevention(members: readonly MemberFacts[]): string {
-  const lacksFlag = members.some((one) => one.isEtcdTs && one.metrics && !reclaims(one));
-  return lacksFlag ? 'With --auto-reclaim, history and free pages cannot fill the quota. ' : '';
+  const lacking = members.filter((one) => one.isEtcdTs && one.metrics && !reclaims(one));
+  return lacking.length > 0
+    ? `To keep history from filling the quota in future, add --auto-reclaim to ${namesOf(lacking)}. `
+    : '';
 }
 
 export function compactCommand(members: readonly MemberFacts[]): string {
