@@ -11,6 +11,8 @@ export interface ConnectionFailure {
   readonly endpoint: Endpoint;
   /** Undefined if the connection closed or timed out before the server's first frame. */
   readonly error: (Error & { readonly code?: string }) | undefined;
+  /** The server closed the connection after it was established, including any TLS handshake. */
+  readonly isCut?: boolean;
 }
 
 /** The connection of each client, for etcdctl. It is not part of the library's API. */
@@ -33,15 +35,18 @@ export const OPTION_NAMES: SettingNames = {
 };
 
 export function connectionHint(failure: ConnectionFailure, names: SettingNames): string {
-  const cause = failure.error?.message ?? 'the server did not respond';
+  const isRejected = failure.isCut === true && failure.endpoint.tls !== undefined;
+  const silence = isRejected ? 'closed the connection after the TLS handshake' : 'did not respond';
+  const cause = failure.error?.message ?? `the server ${silence}`;
   // The cause may quote names from the server's certificate.
   const shown = hasUnprintable(cause) ? printableJson(cause) : cause;
   const invalid = validityAdvice(failure);
   if (invalid !== undefined)
     return `cannot connect to ${failure.endpoint.text}: ${failure.error ? `${shown}; ` : ''}${invalid}`;
-  const starting = failure.error
-    ? ''
-    : 'it may be starting or waiting for a quorum, see its /readyz; ';
+  const starting =
+    failure.error || isRejected
+      ? ''
+      : 'it may be starting or waiting for a quorum, see its /readyz; ';
   return `cannot connect to ${failure.endpoint.text}: ${shown}; ${starting}${adviceOf(failure, names)}`;
 }
 
@@ -66,7 +71,7 @@ function isDrop(error: ConnectionFailure['error']): boolean {
   return error === undefined || error.code === 'ECONNRESET' || error.code === 'EPIPE';
 }
 
-function adviceOf({ endpoint, error }: ConnectionFailure, names: SettingNames): string {
+function adviceOf({ endpoint, error, isCut }: ConnectionFailure, names: SettingNames): string {
   const { endpoints, ca, pair } = names;
   const message = error?.message ?? '';
   const isDropped = isDrop(error);
@@ -85,6 +90,10 @@ function adviceOf({ endpoint, error }: ConnectionFailure, names: SettingNames): 
       ? `if the server requires a client certificate, set ${pair}`
       : `check ${pair}; the server logs why it rejects a certificate`;
   if (message.startsWith('remote error: ')) return checkPair;
+  if (isCut && isDropped)
+    return endpoint.tls.certificatePem === undefined
+      ? checkPair
+      : `the client certificate may be revoked or from another CA; ${checkPair}`;
   const checkScheme = `if the server does not use TLS, use http:// in ${endpoints}`;
   return isDropped ? `${checkScheme}; ${checkPair}` : checkScheme;
 }

@@ -271,14 +271,21 @@ class Link {
     this.channel = channel;
     this.open.add(channel);
     let isGreeted = false;
+    let isWaiting = false;
     channel.onClose((error) => {
-      if (!isGreeted && !this.isClosed) this.failure = { endpoint: this.endpoint, error };
+      if (!isGreeted && !this.isClosed)
+        this.failure = { endpoint: this.endpoint, error, isCut: isWaiting };
       this.onLost(channel, error);
       this.report('disconnected', error);
     });
-    channel.connect();
+    channel.connect((error) => {
+      isWaiting = error === undefined;
+    });
     // Connected is not enough: whoever took the connection must speak, and in time.
-    this.timer = timers.after(options.connectTimeoutMs, () => channel.close());
+    this.timer = timers.after(options.connectTimeoutMs, () => {
+      isWaiting = false;
+      channel.close();
+    });
     channel.onGreeted(() => {
       this.endTimer();
       isGreeted = true;

@@ -32,7 +32,12 @@ async function newUserOf(
 export async function newPassword(call: Invocation, name: string): Promise<string> {
   if (!call.flags.boolean('interactive')) {
     const line = await call.surroundings.input.password();
-    return line.trim().split(/\s/)[0] ?? '';
+    const [word = '', ...rest] = line.trim().split(/\s/);
+    if (rest.length > 0)
+      call.warn(
+        'Warning: the password is only the first word of the input; to include spaces, type it at the prompt',
+      );
+    return word;
   }
   const password = await askPassword(call, `Password of ${name}: `);
   if (password === '') throw badArguments('empty password');
