@@ -12,4 +12,7 @@ export const CERTS_DIR_FILES = {
 /** Optional. Each has the name of the CA that signs it. */
 export const CERTS_DIR_CRLS = { 'ca.crt': 'ca.crl', 'peer-ca.crt': 'peer-ca.crl' } as const;
 
+export const SHARED_CA =
+  'ca.crt and peer-ca.crt in --certs-dir share a CA, or the second has issued the first, so any client could act as a peer; use a separate CA for peers, or set --peer-cert-allowed-cn';
+
 export type CertificateRole = keyof typeof CERTS_DIR_FILES;

@@ -1,13 +1,14 @@
 // Expands --certs-dir, --advertise-address and --join-certs-dir into the flags that they stand for,
-// so that no later code knows them, except for the optional CRLs. A flag with a value of its own wins.
+// so that no later code knows them, except for the optional CRLs and for reloads of the CA files.
+// A flag with a value of its own wins.
 //
 // An empty value does not win: an empty CA file would mean the system's CAs, and empty URLs http.
 
-import { CERTS_DIR_FILES } from '../base/certs-dir.js';
+import { CERTS_DIR_FILES, SHARED_CA } from '../base/certs-dir.js';
 import { certificatesIn } from '../base/pem.js';
 import { quote } from '../base/quote.js';
 import { readCertsDirFile } from '../host/node/tls/certs-dir-file.js';
-import { SHARED_CA, trustsOthers } from '../host/node/x509/ca-overlap.js';
+import { trustsOthers } from '../host/node/x509/ca-overlap.js';
 import { nameComplaint, parseCertificate } from '../wire/x509/x509.js';
 import { type MemberAddress, parseMemberAddress, urlsAt } from './member-address.js';
 import type { OptionReader } from './option-reader.js';

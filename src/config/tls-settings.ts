@@ -7,6 +7,7 @@ import { CERTS_DIR_CRLS } from '../base/certs-dir.js';
 import type { Logger } from '../base/log.js';
 import { quote } from '../base/quote.js';
 import type { TlsVersion } from '../host/host.js';
+import { certsDirPath } from '../host/node/tls/certs-dir-file.js';
 import type { TlsFileOptions } from '../rpc/tls/tls-credentials.js';
 import { isCipherSuite } from '../rpc/tls/tls-ciphers.js';
 import { listenHosts, secureUrl } from './listen-addresses.js';
@@ -125,11 +126,26 @@ export function sideTls(
         crlPath: `${certsDir}/${CERTS_DIR_CRLS[`${prefix}ca.crt`]}`,
         isCrlOptional: true,
       }),
+    ...(certsDir !== '' && caSeparation(read, prefix)),
     selfSigned: makesOwn ? { folder, hosts: listenHosts(urls), validityYears } : undefined,
     minVersion: versionOf(read.text('tls-min-version')) ?? 'TLSv1.2',
     maxVersion: versionOf(read.text('tls-max-version')),
     cipherSuites: read.list('cipher-suites'),
   };
+}
+
+/** Like the check at the start, it applies to the directory's own CA files, without a list of peers. */
+function caSeparation(
+  read: OptionReader,
+  prefix: Side['prefix'],
+): Pick<TlsFileOptions, 'separateFrom'> {
+  const isOwn = (one: Side['prefix']): boolean =>
+    read.text(`${one}trusted-ca-file`) === certsDirPath(read.text('certs-dir'), `${one}ca.crt`);
+  const allowed = read.text('peer-cert-allowed-cn') || read.text('peer-cert-allowed-hostname');
+  if (allowed !== '' || !isOwn('') || !isOwn('peer-')) return {};
+  const caPath = read.text(prefix === '' ? 'peer-trusted-ca-file' : 'trusted-ca-file');
+  const certPaths = [read.text('cert-file'), read.text('peer-cert-file')];
+  return { separateFrom: { side: prefix === '' ? 'peer' : 'client', caPath, certPaths } };
 }
 
 /** An empty text allows nobody; Go passes over it, too. */

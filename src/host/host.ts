@@ -475,6 +475,16 @@ export interface Crypto {
   newKeyPair(): KeyPair;
   /** The certificates on which the first presented one depends, starting with itself. */
   effectiveChain(certificates: ChainSources): ChainLink[];
+  /** Whether trusting one set of CAs also trusts the certificates of another. */
+  trustsOthers(sets: CaSets): boolean;
+}
+
+/** DER certificates. Those that cannot be parsed are reported when their file is loaded. */
+export interface CaSets {
+  readonly trusted: readonly Uint8Array[];
+  readonly others: readonly Uint8Array[];
+  /** May link the two. */
+  readonly intermediates: readonly Uint8Array[];
 }
 
 /** In DER. */

@@ -12,6 +12,7 @@ import {
 } from 'node:crypto';
 import type { Crypto, IncrementalHash, KeyPair, Logins } from '../host.js';
 import { createSigner } from './node-signer.js';
+import { trustsOthers } from './x509/ca-overlap.js';
 import { effectiveChain } from './x509/effective-chain.js';
 
 /** `secureRandom`: where secrets come from; the system's generator if not given. */
@@ -30,6 +31,7 @@ export function createNodeCrypto(
     signer: createSigner,
     newKeyPair,
     effectiveChain,
+    trustsOthers,
   };
 }
 

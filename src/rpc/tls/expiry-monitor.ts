@@ -24,6 +24,10 @@ const METRICS = [
     'When the member starts to warn that a certificate in use expires.',
   ],
 ] as const;
+const REVOKED_HELP =
+  'The number of certificates of trusted CAs that the member rejects as revoked.';
+const ERROR_HELP =
+  '1 if a CA file or CRL is unusable or appears to be the wrong file. The log has the reason.';
 
 export class ExpiryMonitor {
   private readonly timers: Timers;
@@ -46,6 +50,26 @@ export class ExpiryMonitor {
         for (const one of read()) family.of(one.flag, one.kind).value = one[field];
       });
     }
+    this.exportTrust(registry);
+  }
+
+  private exportTrust(registry: Registry): void {
+    const read = registry.perPage(() =>
+      this.sides.map(({ prefix, credentials }) => ({
+        ...credentials.checkTrust(),
+        ca: `${prefix}trusted-ca-file`,
+        crl: `${prefix || 'client-'}crl-file`,
+      })),
+    );
+    registry.sampledGauges('etcd_server_revoked_certificates', REVOKED_HELP, ['flag'], (family) => {
+      for (const { crl, revokedCount } of read()) family.of(crl).value = revokedCount;
+    });
+    registry.sampledGauges('etcd_server_trust_file_error', ERROR_HELP, ['flag'], (family) => {
+      for (const { ca, crl, hasCaError, hasCrlError } of read()) {
+        family.of(ca).value = Number(hasCaError);
+        family.of(crl).value = Number(hasCrlError);
+      }
+    });
   }
 
   start(): void {

@@ -26,3 +26,12 @@ export function revocationError(
   );
   return found && `transport: certificate serial ${found.serial} revoked`;
 }
+
+export function subjectsOf(certificates: readonly Uint8Array[]): Set<string> {
+  return new Set(certificates.flatMap((der) => parseCertificate(der)?.subject ?? []));
+}
+
+/** Whether none of its lists is from one of these subjects. */
+export function isForeignCrl(revoked: Revoked, cas: ReadonlySet<string>): boolean {
+  return revoked.size > 0 && cas.size > 0 && ![...cas].some((ca) => revoked.has(ca));
+}

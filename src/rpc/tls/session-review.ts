@@ -3,6 +3,7 @@
 // - Expiry ends none: a connection outlives the renewal of its certificate, and members that are
 //   still connected keep a cluster with expired certificates running.
 // - A CA file counts only when it is complete and has stopped changing. Half a CRL revokes less, not more.
+// - A CA file that stops verifying the own certificate is probably the wrong file, and ends none.
 // - A connection gets time to finish its requests, so that the last step of a CA rotation fails none.
 
 import { latin1 } from '../../base/bytes.js';
@@ -23,6 +24,8 @@ export interface Trust {
 interface ReviewPorts {
   readonly host: Pick<Host, 'clock' | 'timers' | 'crypto'>;
   readonly log: Logger;
+  readonly caPath: string;
+  readonly readOwnChain: () => Chain;
   readonly readTrust: () => Trust;
 }
 
@@ -48,6 +51,8 @@ export class SessionReview implements TlsSessions {
   /** One chain for each CA. */
   private readonly used = new Map<string, { ca: string; chain: Chain; atUs: number }>();
   private seen: { readonly caPem: string | undefined; readonly sinceUs: number } | undefined;
+  /** The CA file in spite of which connections stay open. */
+  private doubted: string | undefined;
   /** Runs only while a connection is open. */
   private timer: TimerHandle | undefined;
 
@@ -74,6 +79,11 @@ export class SessionReview implements TlsSessions {
     this.timer?.cancel();
     this.timer = undefined;
     this.seen = undefined;
+    this.doubted = undefined;
+  }
+
+  doubtsCaFile(): boolean {
+    return this.doubted !== undefined;
   }
 
   /** A chain for each CA that has an open connection, or has verified one within a day. */
@@ -98,9 +108,10 @@ export class SessionReview implements TlsSessions {
     const { clock } = this.ports.host;
     const { caPem: read, revoked } = this.ports.readTrust();
     const settled = this.settle(read);
+    const spared = this.sparedBy(settled);
     const startUs = clock.monotonicUs();
     for (const [session, checked] of this.open) {
-      const caPem = settled ?? checked.caPem;
+      const caPem = spared.includes(checked.caPem) ? checked.caPem : (settled ?? checked.caPem);
       if (caPem === checked.caPem && revoked === checked.revoked) continue;
       this.open.set(session, { ...checked, caPem, revoked });
       const { chain } = session.certificate;
@@ -111,6 +122,24 @@ export class SessionReview implements TlsSessions {
       if (clock.monotonicUs() - startUs > SLICE_US) return false;
     }
     return true;
+  }
+
+  /** The earlier CA files of open connections that verify the own certificate, if `caPem` does not. */
+  private sparedBy(caPem: string | undefined): Trust['caPem'][] {
+    if (caPem === undefined) return [];
+    const earlier = new Set<Trust['caPem']>();
+    for (const one of this.open.values()) if (one.caPem !== caPem) earlier.add(one.caPem);
+    const verifies = (pem: Trust['caPem']): boolean =>
+      this.isTrusted(this.ports.readOwnChain(), pem);
+    const spared = earlier.size === 0 || verifies(caPem) ? [] : [...earlier].filter(verifies);
+    if (spared.length > 0 && this.doubted !== caPem) {
+      this.ports.log.warn(
+        'the CA file no longer verifies the local certificate; keeping open connections, but new ones may fail; restore the CA file, or replace the certificate',
+        { path: this.ports.caPath },
+      );
+    }
+    this.doubted = spared.length > 0 ? caPem : undefined;
+    return spared;
   }
 
   private settle(caPem: string | undefined): string | undefined {

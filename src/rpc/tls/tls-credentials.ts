@@ -8,7 +8,7 @@
 // Source: etcd client/pkg/transport/listener.go (TLSInfo).
 
 import type { LogFields, Logger } from '../../base/log.js';
-import { hasDamagedPemBlock } from '../../base/pem.js';
+import { certificatesIn, hasDamagedPemBlock } from '../../base/pem.js';
 import type {
   Host,
   PeerCertificate,
@@ -20,6 +20,8 @@ import { parseIpAddress } from '../../wire/ip-address.js';
 import { nameComplaint } from '../../wire/x509/x509.js';
 import { CertificateAge, type CertificateExpiry, type UsedCertificate } from './certificate-age.js';
 import { CertificatesInUse } from './certificates-in-use.js';
+import { CaFile, type OtherSide } from './ca-file.js';
+import { CrlFile, type CrlState } from './crl-file.js';
 import { revocationError } from './revocation.js';
 import { SessionReview, type Trust } from './session-review.js';
 import { judgeClientAddress } from './client-address.js';
@@ -27,15 +29,7 @@ import { SelfSigned, type SelfSignedOptions } from './self-signed.js';
 import type { Peer } from '../server-call.js';
 import { namesOf, serverComplaint } from './server-name.js';
 import { opensslCiphers } from './tls-ciphers.js';
-import {
-  namingPair,
-  type PairPaths,
-  type PemPair,
-  readAuthorities,
-  readPair,
-  RevocationList,
-  type Revoked,
-} from './tls-files.js';
+import { namingPair, type PairPaths, type PemPair, readPair } from './tls-files.js';
 
 /** What the flags of one side say; an empty text is none. */
 export interface TlsFileOptions {
@@ -46,10 +40,12 @@ export interface TlsFileOptions {
   readonly clientKeyPath: string;
   /** Whose certificates are trusted; with it, whoever calls must have one. */
   readonly trustedCaPath: string;
+  /** A reload must not make the two sides share a CA. */
+  readonly separateFrom?: OtherSide;
   /** Whoever calls must have one in any case. */
   readonly requiresClientCertificate: boolean;
   readonly crlPath: string;
-  /** The CRL need not exist yet. */
+  /** The CRL is that of a --certs-dir: it need not exist, and a reload only adds revocations. */
   readonly isCrlOptional?: boolean;
   /** Whose certificates are let in, if any are listed; on both sides of a call. */
   readonly allowedCommonNames: readonly string[];
@@ -79,7 +75,8 @@ export class TlsCredentials {
   private readonly ports: TlsPorts;
   private readonly options: TlsFileOptions;
   private readonly selfSigned: SelfSigned | undefined;
-  private readonly revocations: RevocationList | undefined;
+  private readonly cas: CaFile;
+  private readonly crl: CrlFile | undefined;
   /** By protocols, and by whom we call: as many as there are listeners and members. */
   private readonly servers = new Map<string, TlsServerOptions>();
   private readonly clients = new Map<string, TlsClientOptions>();
@@ -88,9 +85,6 @@ export class TlsCredentials {
   private readonly sessions: SessionReview;
   /** Said last about files that do not fit. */
   private warned: string | undefined = undefined;
-  /** The last revocation list that could be used. */
-  private formerRevoked: Revoked | undefined = undefined;
-  private warnedOfRevoked: string | undefined = undefined;
   private checkedCaPem: string | undefined = undefined;
 
   constructor(ports: TlsPorts, options: TlsFileOptions) {
@@ -100,10 +94,21 @@ export class TlsCredentials {
     this.age = new CertificateAge({ clock: ports.host.clock, log: ports.log });
     this.selfSigned = selfSigned && new SelfSigned(ports, selfSigned);
     const { host, log } = ports;
-    this.revocations =
-      crlPath === '' ? undefined : new RevocationList(host.disk, crlPath, options.isCrlOptional);
+    this.cas = new CaFile(ports, options.trustedCaPath, options.separateFrom);
+    const readOwnChain = (): Uint8Array[] => this.readOwnChain();
+    const readCas = (): Uint8Array[] => [...this.cas.certificates(), ...readOwnChain().slice(1)];
+    this.crl =
+      crlPath === ''
+        ? undefined
+        : new CrlFile({ disk: host.disk, log, readCas }, crlPath, options.isCrlOptional);
     this.inUse = new CertificatesInUse(host.crypto);
-    this.sessions = new SessionReview({ host, log, readTrust: () => this.readTrust() });
+    this.sessions = new SessionReview({
+      host,
+      log,
+      caPath: options.trustedCaPath,
+      readOwnChain,
+      readTrust: () => this.readTrust(),
+    });
   }
 
   /** For the log, in the form that etcd gives it. */
@@ -133,7 +138,7 @@ export class TlsCredentials {
     const client = this.client([], []);
     if (typeof client === 'string') return client;
     // Who has no certificate answers nobody who could be on the list.
-    const revoked = isGiven ? this.revoked() : undefined;
+    const revoked = isGiven ? this.crl?.read() : undefined;
     return typeof revoked === 'string' ? revoked : undefined;
   }
 
@@ -171,6 +176,12 @@ export class TlsCredentials {
       : [];
     const all = [...serving, ...calling.filter(({ kind }) => kind !== 'ca')];
     return all.map((certificate) => this.age.check(certificate));
+  }
+
+  /** Of the CA file and the CRL as they are now. Logs what is wrong with them. */
+  checkTrust(): CrlState & { readonly hasCaError: boolean } {
+    const crl = this.crl?.check() ?? { revokedCount: 0, hasCrlError: false };
+    return { ...crl, hasCaError: this.cas.hasError() || this.sessions.doubtsCaFile() };
   }
 
   /** Files of our own making are written: the data directory is this member's. */
@@ -211,7 +222,7 @@ export class TlsCredentials {
     }
     const pair = this.selfSigned?.read() ?? readPair(disk, { certPath, keyPath });
     if (typeof pair === 'string') return pair;
-    const authorities = trustedCaPath === '' ? undefined : readAuthorities(disk, trustedCaPath);
+    const authorities = this.cas.read();
     if (typeof authorities === 'string') return authorities;
     return {
       ...pair,
@@ -222,12 +233,10 @@ export class TlsCredentials {
   }
 
   private readClient(hosts: readonly string[], alpn: readonly string[]): TlsClientOptions | string {
-    const { trustedCaPath } = this.options;
     const [host = ''] = hosts;
     const pair = this.readClientPair();
     if (typeof pair === 'string') return pair;
-    const { disk } = this.ports.host;
-    const authorities = trustedCaPath === '' ? undefined : readAuthorities(disk, trustedCaPath);
+    const authorities = this.cas.read();
     if (typeof authorities === 'string') return authorities;
     return {
       ...pair,
@@ -304,10 +313,14 @@ export class TlsCredentials {
     return certPath === '' || keyPath === '' ? undefined : { certPath, keyPath };
   }
 
+  private readOwnChain(): Uint8Array[] {
+    const tls = this.client([], []);
+    return typeof tls === 'string' ? [] : certificatesIn(tls.certificatePem);
+  }
+
   private readTrust(): Trust {
-    const { trustedCaPath: path } = this.options;
-    const cas = path === '' ? undefined : readAuthorities(this.ports.host.disk, path);
-    const revoked = this.revoked();
+    const cas = this.cas.read();
+    const revoked = this.crl?.read();
     return {
       caPem: typeof cas === 'string' ? undefined : cas?.text,
       revoked: typeof revoked === 'string' ? undefined : revoked,
@@ -316,7 +329,7 @@ export class TlsCredentials {
 
   /** A peer also sends Raft messages over the connections that it accepts. */
   private revokedServerError({ chain }: PeerCertificate): string | undefined {
-    const revoked = this.revoked();
+    const revoked = this.crl?.read();
     return typeof revoked === 'object' ? revocationError(chain, revoked) : undefined;
   }
 
@@ -344,28 +357,8 @@ export class TlsCredentials {
     return isAllowed ? undefined : NOT_ALLOWED;
   }
 
-  /**
-   * While the list cannot be used the former one counts: whoever writes a new one over it does not
-   * shut everybody out meanwhile, and nobody comes in who was kept out.
-   */
-  private revoked(): Revoked | string | undefined {
-    const read = this.revocations?.read();
-    const former = this.formerRevoked;
-    if (typeof read === 'string' && former !== undefined) {
-      if (this.warnedOfRevoked !== read) {
-        const words = 'failed to reload the certificate revocation list; keeping the previous one';
-        this.ports.log.warn(words, { error: read });
-      }
-      this.warnedOfRevoked = read;
-      return former;
-    }
-    this.warnedOfRevoked = undefined;
-    if (typeof read !== 'string') this.formerRevoked = read;
-    return read;
-  }
-
   private revocationRefusal({ chain }: PeerCertificate): string | undefined {
-    const revoked = this.revoked();
+    const revoked = this.crl?.read();
     if (revoked === undefined || typeof revoked === 'string') return revoked;
     return revocationError(chain, revoked);
   }

@@ -117,8 +117,7 @@ export class RevocationList {
   read(): Revoked | string {
     const file = readText(this.disk, this.path);
     if (typeof file === 'string') {
-      // A list that disappears is an error, so that the previous one stays in force.
-      const isAbsent = this.known === undefined && file.endsWith(systemWords('ENOENT', ''));
+      const isAbsent = file.endsWith(systemWords('ENOENT', ''));
       return this.isOptional && isAbsent ? NONE : file;
     }
     if (this.known?.text === file.text) return this.known.serials;

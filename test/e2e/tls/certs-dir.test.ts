@@ -175,7 +175,7 @@ test('a member and a client on secret mounts recover from an expired CA without 
   await eventually(() =>
     assert.rejects(client.kv.get('a', { timeoutMs: 100 }), (error) => /expired/.test(error.cause)),
   );
-  pki.fails('renew', /expired since .* "etcdutl certs renew --ca"/);
+  pki.fails('renew', /crt expired at .* "etcdutl certs renew --ca"/);
   assert.match(pki.run('renew --ca --ca-days 30'), /Warning: the CA ca.crt expires/);
   mount('members/m1', 2);
   mount('clients/root', 2);

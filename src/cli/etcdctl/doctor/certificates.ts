@@ -62,7 +62,7 @@ function hostErrorOf({ der }: ChainLink, { address }: Endpoint): string | undefi
 }
 
 /**
- * Verifies nothing, because an expired certificate must be readable too, and so sends nothing. With
+ * Verifies nothing, because an expired certificate must be readable too, and so sends no secret. With
  * TLS 1.3 the handshake completes here even if the server then demands a client certificate.
  */
 function presentedAt({ address, tls }: Endpoint, timeoutMs: number): Promise<Chain> {
@@ -72,15 +72,17 @@ function presentedAt({ address, tls }: Endpoint, timeoutMs: number): Promise<Cha
     const { socket, intermediates } = nativeHandshake(
       connect({ ...address, servername: tls?.serverName, ...unverified }),
     );
-    const finish = (chain: Chain = []): void => {
-      resolve(chain);
+    const finish = (): void => {
+      resolve([]);
       socket.destroy();
     };
     socket.setTimeout(timeoutMs, () => finish());
     socket.on('error', () => finish());
     socket.on('secureConnect', () => {
       const { raw } = socket.getPeerCertificate();
-      finish(raw && [raw, ...intermediates()]);
+      resolve(raw ? [raw, ...intermediates()] : []);
+      // A peer port takes silence for a rejection of its certificate, and would log that.
+      socket.write('GET /version HTTP/1.0\r\n\r\n', () => finish());
     });
   });
 }

@@ -99,7 +99,9 @@ export function checkAuthority(
   const fix = 'run "etcdutl certs renew --ca"';
   if (error !== undefined) {
     const clock = `this machine's clock shows ${timeText(nowSeconds())}`;
-    fail(`the CA ${ca.file} is ${error}, and ${clock}; correct the clock, or ${fix}`);
+    fail(
+      `the CA ${ca.file} ${error.startsWith('expired') ? '' : 'is '}${error.replace('since', 'at')}, and ${clock}; correct the clock, or ${fix}`,
+    );
   }
   if (validityOf(ca.certificate).untilSeconds >= validity.untilSeconds) return;
   warnings.line(

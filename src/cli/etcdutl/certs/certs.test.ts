@@ -210,3 +210,34 @@ test('the list shows the chain in use, a wrong key and a shared CA', async (t) =
   );
   assert.match(warning, /any client could act as a peer/);
 });
+
+test('a certificate or CRL of another CA is reported', async (t) => {
+  const { dir, run } = await setUp(t);
+  const next = { dir: `${dir}/next` };
+  await run('init', next);
+  fs.cpSync(`${next.dir}/clients`, `${dir}/clients`, { recursive: true });
+  assert.match(await run('revoke root'), /Error: .*client.crt is from another CA and stays valid/);
+  assert.match(await run('renew'), /after a CA rotation, set --dir/);
+  assert.doesNotMatch(await run('list'), /Warning/);
+  await run('revoke root', next);
+  fs.cpSync(`${next.dir}/ca/ca.crl`, `${dir}/members/m1/ca.crl`);
+  assert.match(await run('list'), /Warning: .*m1.ca.crl is from no CA/);
+});
+
+test('a revocation takes a path, and later additions respect it', async (t) => {
+  const { dir, run, read, remove, isRevoked } = await setUp(t);
+  assert.match(await run(`revoke ${dir}/clients/root/`), /^Revoked/);
+  assert.match(await run('add-client root'), /already exists; it is revoked/);
+  remove('ca/ca.crl');
+  await run('add-member m2=10.0.0.2');
+  assert.ok(isRevoked(read(ROOT), 'ca.crt', 'm2'));
+});
+
+test('the list does not pass a directory whose certificate has another name', async (t) => {
+  const { dir, run, remove } = await setUp(t);
+  fs.renameSync(`${dir}/${ROOT}.crt`, `${dir}/clients/root/tls.crt`);
+  remove(`${ROOT}.key`);
+  const flags = { dir: `${dir}/clients/root` };
+  assert.doesNotMatch(await run('list', flags), /Error/);
+  assert.match(await run('list', { ...flags, 'min-days': 400 }), /tls.crt.*expires soon/);
+});

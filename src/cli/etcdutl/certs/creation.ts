@@ -20,9 +20,10 @@ import {
   newKeyPair,
   readAuthority,
 } from './authority.js';
-import { crlBytes } from './crl-files.js';
+import { crlForNewMember } from './crl-files.js';
 import { createDirectory, type Holder, holderOf, namesIn, rootOf } from './files.js';
 import { Ledger, newRecord } from './ledger.js';
+import { isRevoked } from './renewal.js';
 import { newValidity, type Validity } from './validity.js';
 
 type Call = CallParts & Outputs;
@@ -47,7 +48,7 @@ export async function init(call: Call): Promise<void> {
     const fix = 'use "certs add-member", "certs add-client" or "certs renew", or another --dir';
     throw new Failure(ExitCode.error, `${directory} already exists; ${fix}`);
   }
-  requireNew(requests);
+  requireNew(rootOf(call.flags), requests);
   const cas = CA_FILES.map((file) => newAuthority(file, newValidity(call.flags, 'ca-days')));
   const files = new Map<string, string>();
   for (const { file, certificate, privateKey } of cas)
@@ -72,7 +73,7 @@ export async function addClient(call: Call): Promise<void> {
 function add(call: Call, requests: readonly Request[]): void {
   if (requests.length === 0)
     throw badArguments(`a name is required, as in "${call.command.examples?.trim()}"`);
-  requireNew(requests);
+  requireNew(rootOf(call.flags), requests);
   const cas = CA_FILES.map((file) => readAuthority(rootOf(call.flags), file));
   create(call, cas, requests, newValidity(call.flags, 'days'));
 }
@@ -94,7 +95,7 @@ function create(
       const usage = role === 'client' ? 'client' : 'member';
       const certificate = issue(ca, { usage, subject, hosts, publicKey }, validity);
       new Ledger(root).add(newRecord(certificate, role, call.flags.integer('days')));
-      const crl = role === 'client' ? undefined : crlBytes(join(root, 'ca'), ca.file);
+      const crl = role === 'client' ? undefined : crlForNewMember(root, ca);
       if (crl !== undefined) files.set(CERTS_DIR_CRLS[ca.file], crl);
       files.set(ca.file, ca.certificate.toString());
       files.set(CERTS_DIR_FILES[role].cert, certificate.toString());
@@ -140,13 +141,25 @@ function parseHost(text: string): string {
   );
 }
 
-function requireNew(requests: readonly Request[]): void {
+function requireNew(root: string, requests: readonly Request[]): void {
   for (const [index, { name, directory }] of requests.entries()) {
     if (requests.findIndex((one) => one.directory === directory) < index)
       throw badArguments(`${quote(name)} is given twice`);
     if (namesIn(directory).length === 0) continue;
-    const fix = 'extend it with "certs renew", or move it away to issue new keys';
+    const fix = isKnownRevoked(root, requests[index])
+      ? 'it is revoked, so move it away to issue new keys'
+      : 'extend it with "certs renew", or move it away to issue new keys';
     throw new Failure(ExitCode.error, `${directory} already exists; ${fix}`);
+  }
+}
+
+/** The directory may hold anything. */
+function isKnownRevoked(root: string, holder: Holder): boolean {
+  try {
+    return isRevoked(root, holder);
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    return false;
   }
 }
 

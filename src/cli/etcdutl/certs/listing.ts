@@ -2,12 +2,12 @@
 
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
-import { CERTS_DIR_FILES, type CertificateRole } from '../../../base/certs-dir.js';
+import { CERTS_DIR_FILES, SHARED_CA, type CertificateRole } from '../../../base/certs-dir.js';
 import { hasUnprintable, printableJson } from '../../../base/unprintable.js';
 import { certificatesIn, normalizePem } from '../../../base/pem.js';
 import type { ChainLink } from '../../../host/host.js';
 import { readCertsDirFile } from '../../../host/node/tls/certs-dir-file.js';
-import { SHARED_CA, trustsOthers } from '../../../host/node/x509/ca-overlap.js';
+import { trustsOthers } from '../../../host/node/x509/ca-overlap.js';
 import { effectiveChain } from '../../../host/node/x509/effective-chain.js';
 import { certificatesInUse } from '../../../rpc/tls/certificates-in-use.js';
 import { TrustStore } from '../../../host/node/x509/trust-store.js';
@@ -16,7 +16,7 @@ import type { CallParts } from '../../command/execution.js';
 import { ExitCode, Failure } from '../../command/failure.js';
 import type { Outputs } from '../../command/output.js';
 import { CA_FILES, type CaFile, hostsOf, subjectOf } from './authority.js';
-import { isRevokedIn } from './crl-files.js';
+import { crlWarning, isRevokedIn } from './crl-files.js';
 import { type Holder, holdersIn, namesIn, readCertificates, readText, rootOf } from './files.js';
 import { DAY_SECONDS, nowSeconds, timeText, validityError, validityOf } from './validity.js';
 
@@ -46,6 +46,7 @@ export async function list({ flags, out, errors }: CallParts & Outputs): Promise
   if (format === 'json') out.line(printableJson(rows));
   else printTable(COLUMNS, rows.map(cellsOf), out);
   if (hasSharedCa(root)) errors.line(`Warning: ${SHARED_CA}`);
+  for (const warning of crlWarnings(root)) errors.line(`Warning: ${warning}`);
   // Beside the CAs, a revoked directory is what the operator asked for.
   const accepted = namesIn(root).includes('ca') ? ['ok', 'revoked'] : ['ok'];
   const { length } = rows.filter(({ status }) => !accepted.includes(status));
@@ -60,10 +61,38 @@ function rowsIn(root: string): Row[] {
   return [
     ...(names.includes('ca') ? CA_FILES.map((file) => caRow(home, file)) : []),
     ...CA_FILES.filter((file) => names.includes(file)).map((file) => caRow(root, file)),
+    ...(own.length === 0 && home === root ? otherRows(root) : []),
     ...[{ directory: root, roles: own }, ...holdersIn(root)].flatMap((holder) =>
       holder.roles.map((role) => leafRow(holder, role, home)),
     ),
   ];
+}
+
+/** For names such as cert-manager's tls.crt. The role is unknown, so only the dates are checked. */
+function otherRows(directory: string): Row[] {
+  const isOther = (name: string): boolean => name.endsWith('.crt') && !name.endsWith('ca.crt');
+  return namesIn(directory)
+    .filter(isOther)
+    .map((name) =>
+      rowOf(join(directory, name), () => {
+        const [leaf] = readCertificates(directory, name);
+        const links = effectiveChain({
+          presented: dersIn(directory, name),
+          trusted: dersIn(directory, CA_FILES[0]),
+        });
+        return { ...describe(leaf, links), status: validityError(leaf) ?? 'ok' };
+      }),
+    );
+}
+
+function crlWarnings(root: string): string[] {
+  const directories = [root, join(root, 'ca'), ...holdersIn(root).map((one) => one.directory)];
+  return directories.flatMap((one) =>
+    [CERTS_DIR_FILES.server, CERTS_DIR_FILES.peer].flatMap(
+      ({ ca, cert }) =>
+        crlWarning(one, ca, [...dersIn(one, ca), ...dersIn(one, cert).slice(1)]) ?? [],
+    ),
+  );
 }
 
 function caRow(directory: string, name: CaFile): Row {

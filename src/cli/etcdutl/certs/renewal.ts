@@ -82,7 +82,7 @@ function extension(ca: Authority, { flags, ledger, records }: Plan): Authority {
 }
 
 /** A renewal would give a revoked key a valid certificate. */
-function isRevoked(root: string, { directory, roles }: Holder): boolean {
+export function isRevoked(root: string, { directory, roles }: Holder): boolean {
   return roles.some((role) => {
     const { ca, cert } = CERTS_DIR_FILES[role];
     const chain = readCertificates(directory, cert);
@@ -121,7 +121,7 @@ function renewal(
   const isMember = old.keyUsage?.includes(SERVER_AUTH) === true;
   // A misplaced file must not gain this CA's signature, or another role.
   if (old.ca || !old.verify(ca.certificate.publicKey) || isMember === (role === 'client')) {
-    const message = `${path} is not a ${role} certificate of this CA, so nothing was renewed; move ${directory} away`;
+    const message = `${path} is not a ${role} certificate of this CA, so nothing was renewed; after a CA rotation, set --dir to the new directory; otherwise restore the file, or name the others to renew`;
     throw new Failure(ExitCode.error, message);
   }
   const identity = identityOf(old, isMember ? 'member' : 'client');

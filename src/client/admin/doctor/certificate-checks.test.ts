@@ -21,6 +21,10 @@ const reporting = (flag, kind, expiry, renewal_due) => {
   );
   return { ...a, metrics: new Metrics(lines.join('\n')) };
 };
+const revoking = (member, count) => ({
+  ...member,
+  metrics: new Metrics(`etcd_server_revoked_certificates{flag="client-crl-file"} ${count}`),
+});
 const renewed = reporting('cert-file', 'leaf', 2, 1);
 const short = { ...seen, expiresMs: 2e3 * DAY };
 const wrong = { ...seen, hostError: 'not a' };
@@ -48,6 +52,20 @@ for (const [name, members, inspected, expected] of [
     [a],
     [{ source: 'ca.crt', kind: 'ca', expiresMs: 1 }],
     /^critical undefined The certificate of ca.crt/,
+  ],
+  ['a missed CRL', [revoking(a, 2), revoking(b, 1)], [seen], /^warning b .*1 revoked.*ca.crl.*$/],
+  ['a CRL beside a Go member', [revoking(a, 2), b], [seen], /^ok/],
+  [
+    'a wrong file',
+    [{ ...a, metrics: new Metrics('etcd_server_trust_file_error{flag="peer-crl-file"} 1') }],
+    [seen],
+    /^warning a .*peer-ca.crl/,
+  ],
+  [
+    'a directory',
+    [a],
+    [{ source: 'd/client.crt', flag: '--certs-dir', expiresMs: 1 }],
+    /replace d.client.crt:/,
   ],
   ['no TLS', [a], [], /no URL uses TLS/],
   ['a failed handshake', [a], [{ ...seen, expiresMs: undefined }], /cannot read/],

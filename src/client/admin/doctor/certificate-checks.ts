@@ -1,4 +1,5 @@
-// The check of `diagnose` for certificates that expire, are not valid yet, or belong to another host.
+// The check of `diagnose` for certificates that expire, are not valid yet, or belong to another host,
+// and for wrong CA files and CRLs.
 
 import { CERTIFICATE_WARNING_DAYS } from '../../../base/limits.js';
 import { jsonTime } from '../../../wire/http-text.js';
@@ -13,6 +14,12 @@ type Reported = Required<Pick<CertificateFacts, 'flag' | 'kind' | 'dueMs'>> & {
 const DAY_MS = 86_400_000;
 const CRITICAL_DAYS = 7;
 const COPY = 'cp NEW_CERTIFICATE FILE';
+const TRUST_FILES = [
+  ['trusted-ca-file', 'ca.crt'],
+  ['peer-trusted-ca-file', 'peer-ca.crt'],
+  ['client-crl-file', 'ca.crl'],
+  ['peer-crl-file', 'peer-ca.crl'],
+] as const;
 const SUBJECTS: Readonly<Record<string, string>> = {
   intermediate: 'An intermediate certificate',
   ca: 'A CA certificate',
@@ -33,6 +40,7 @@ export function certificates({
   const problems = [
     ...(inspected ?? []).flatMap((one) => [...otherHost(one, members), ...tooEarly(one, nowMs)]),
     ...all.flatMap((one) => expiry(one, nowMs)),
+    ...members.flatMap((one) => trustFiles(one, members)),
   ];
   if (problems.length === 0 && !members.some(({ status }) => status))
     return notChecked('no member responded');
@@ -76,7 +84,7 @@ function subjectOf({ kind = 'leaf', source, member }: CertificateFacts): string 
 }
 
 function expiry(facts: CertificateFacts, nowMs: number): Observation[] {
-  const { source, flag, kind, expiresMs, dueMs, member } = facts;
+  const { source, kind, expiresMs, dueMs, member } = facts;
   if (expiresMs === undefined) return notChecked(`cannot read the certificate of ${source}`);
   const severity = expirySeverity({ expiresMs, dueMs }, nowMs);
   if (severity === 'ok') return [];
@@ -87,20 +95,20 @@ function expiry(facts: CertificateFacts, nowMs: number): Observation[] {
       severity,
       ...(member && { member }),
       message: `${subjectOf(facts)} ${when}.`,
-      fix: `Issue a new certificate ("${renew}" for a --certs-dir) and replace the file that ${flag} names:`,
+      fix: `Issue a new certificate ("${renew}" for a --certs-dir) and replace ${fileOf(facts)}:`,
       commands: [COPY],
     },
   ];
 }
 
 function tooEarly(facts: CertificateFacts, nowMs: number): Observation[] {
-  const { startsMs = 0, flag } = facts;
+  const { startsMs = 0 } = facts;
   if (startsMs <= nowMs) return [];
   return [
     {
       severity: 'critical',
       message: `${subjectOf(facts)} is not valid before ${jsonTime(startsMs * 1000)}.`,
-      fix: `Correct this machine's clock, or issue a new certificate and replace the file that ${flag} names:`,
+      fix: `Correct this machine's clock, or issue a new certificate and replace ${fileOf(facts)}:`,
       commands: [COPY],
     },
   ];
@@ -123,4 +131,31 @@ function otherHost(facts: CertificateFacts, members: readonly MemberFacts[]): Ob
       commands: [COPY + place, `cp NEW_KEY KEY_FILE${place}`],
     },
   ];
+}
+
+function fileOf({ flag, source }: CertificateFacts): string {
+  return flag === '--certs-dir' ? source : `the file that ${flag} names`;
+}
+
+function trustFiles(member: MemberFacts, members: readonly MemberFacts[]): Observation[] {
+  return TRUST_FILES.flatMap(([flag, file]): Observation[] => {
+    const gauge = ({ metrics }: MemberFacts, name: string): number | undefined =>
+      metrics?.samples(`etcd_server_${name}`).find(({ labels }) => labels.flag === flag)?.value;
+    const countMax = Math.max(...members.map((one) => gauge(one, 'revoked_certificates') ?? 0));
+    const count = gauge(member, 'revoked_certificates') ?? countMax;
+    const hasError = gauge(member, 'trust_file_error') === 1;
+    if (!hasError && count === countMax) return [];
+    const problem = hasError
+      ? `has a wrong or unusable certificate ${file.endsWith('.crl') ? 'revocation list' : 'authority file'}; its log has the reason`
+      : `knows ${count} revoked certificates, but another member knows ${countMax}`;
+    return [
+      {
+        severity: 'warning',
+        member: member.id,
+        message: `${labelOf(member)} ${problem}.`,
+        fix: `Replace ${file} in its --certs-dir, or the file that --${flag} names, with the current one:`,
+        commands: [`cp CURRENT_FILE FILE  # on member ${member.name || member.id}`],
+      },
+    ];
+  });
 }

@@ -116,7 +116,9 @@ function contact(
   }
   if (stalledParts(facts).length > 0) return [];
   if (error !== undefined) {
-    const fix = 'Check its --advertise-client-urls, or add a reachable URL to --endpoints:';
+    const fix = error.includes('unknown authority')
+      ? "Its certificate is from a CA that this client does not trust. Copy its current certificate to it, or update this client's CA file:"
+      : 'Check its --advertise-client-urls, or add a reachable URL to --endpoints:';
     return warn(
       `is connected to its peers but did not respond: ${error}`,
       fix,

@@ -16,7 +16,7 @@ export interface CertsDirFile {
 
 /** A string is the error. */
 export function readCertsDirFile(directory: string, name: string): CertsDirFile | string {
-  const path = join(directory, name);
+  const path = certsDirPath(directory, name);
   try {
     const stat = statSync(path);
     if (!stat.isFile()) return `read ${path}: not a regular file`;
@@ -27,6 +27,10 @@ export function readCertsDirFile(directory: string, name: string): CertsDirFile 
     const hint = code === 'ENOENT' ? hintFor(directory, name) : '';
     return `open ${path}: ${systemWords(code, message)}${hint}`;
   }
+}
+
+export function certsDirPath(directory: string, name: string): string {
+  return join(directory, name);
 }
 
 function hintFor(directory: string, missing: string): string {

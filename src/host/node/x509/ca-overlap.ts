@@ -1,17 +1,7 @@
 // Whether trusting one set of CAs also trusts the certificates of another.
 
 import { X509Certificate } from 'node:crypto';
-
-/** DER certificates. Those that cannot be parsed are reported when their file is loaded. */
-interface CaSets {
-  readonly trusted: readonly Uint8Array[];
-  readonly others: readonly Uint8Array[];
-  /** May link the two. */
-  readonly intermediates: readonly Uint8Array[];
-}
-
-export const SHARED_CA =
-  'ca.crt and peer-ca.crt in --certs-dir share a CA, or the second has issued the first, so any client could act as a peer; use a separate CA for peers, or set --peer-cert-allowed-cn';
+import type { CaSets } from '../../host.js';
 
 export function trustsOthers({ trusted, others, intermediates }: CaSets): boolean {
   const sought = others.flatMap(parse);
