@@ -35,7 +35,7 @@ export async function newPassword(call: Invocation, name: string): Promise<strin
     const [word = '', ...rest] = line.trim().split(/\s/);
     if (rest.length > 0)
       call.warn(
-        'Warning: the password is only the first word of the input; to include spaces, type it at the prompt',
+        'Hint: the password is only the first word of the input; to include spaces, type it at the prompt',
       );
     return word;
   }
