@@ -216,6 +216,8 @@ export function readUncached(file: DiskFile, ...read: Parameters<DiskFile['read'
 export interface Disk {
   /** Throws DiskError. Opening is quick enough to be done at once. */
   open(path: string, options: OpenOptions): DiskFile;
+  /** Opens and closes a file in the background, to find out whether its volume responds. */
+  probe?(path: string, done: DiskDone): void;
   /** undefined if nothing is there. */
   stat(path: string): FileStat | undefined;
   /** What may still be written to the file system of this path. Infinity if unknown, as on ramfs or FUSE. */

@@ -6,11 +6,13 @@
 // are new.
 
 import {
+  close,
   closeSync,
   constants,
   existsSync,
   fstatSync,
   mkdirSync,
+  open,
   openSync,
   readdirSync,
   rename,
@@ -138,6 +140,15 @@ export class NodeDisk implements Disk {
   rename(from: string, to: string, done: DiskDone): void {
     this.calls.begin();
     rename(from, to, (error) => this.answer(done, error, 'rename', from));
+  }
+
+  probe(path: string, done: DiskDone): void {
+    this.calls.begin();
+    // Without O_NONBLOCK, a named pipe would wait for a writer.
+    open(path, constants.O_RDONLY | constants.O_NONBLOCK, (error, descriptor) => {
+      if (error) this.answer(done, error, 'open', path);
+      else close(descriptor, (failure) => this.answer(done, failure, 'close', path));
+    });
   }
 
   remove(path: string, done: DiskDone): void {

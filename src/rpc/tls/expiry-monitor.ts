@@ -41,7 +41,7 @@ export class ExpiryMonitor {
 
   exportTo(registry: Registry): void {
     const read = registry.perPage(() =>
-      this.sides.flatMap(({ prefix, credentials }) =>
+      this.responsive().flatMap(({ prefix, credentials }) =>
         credentials.checkExpiry().map((one) => ({ ...one, flag: prefix + one.flag })),
       ),
     );
@@ -55,7 +55,7 @@ export class ExpiryMonitor {
 
   private exportTrust(registry: Registry): void {
     const read = registry.perPage(() =>
-      this.sides.map(({ prefix, credentials }) => ({
+      this.responsive().map(({ prefix, credentials }) => ({
         ...credentials.checkTrust(),
         ca: `${prefix}trusted-ca-file`,
         crl: `${prefix || 'client-'}crl-file`,
@@ -75,10 +75,24 @@ export class ExpiryMonitor {
   start(): void {
     if (this.sides.length === 0) return;
     for (const { credentials } of this.sides) credentials.checkExpiry();
-    this.timer = this.timers.after(INTERVAL_MS, () => this.start());
+    this.checkLater();
   }
 
   close(): void {
     this.timer?.cancel();
+    this.timer = undefined;
+  }
+
+  private checkLater(): void {
+    this.timer = this.timers.after(INTERVAL_MS, () => {
+      this.checkLater();
+      for (const { credentials } of this.responsive())
+        credentials.volume.whenResponsive(() => this.timer && credentials.checkExpiry());
+    });
+  }
+
+  /** The sides usually share a volume, and one without connections has not probed it. */
+  private responsive(): readonly MonitoredSide[] {
+    return this.sides.some(({ credentials }) => credentials.volume.isHung) ? [] : this.sides;
   }
 }

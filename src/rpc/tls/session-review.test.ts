@@ -117,3 +117,13 @@ test('one chain is kept for each CA or pinned certificate, up to a limit', () =>
   for (let at = 0; at < 100; at++) sessions.add({ certificate: { chain: [Uint8Array.of(at)] } });
   assert.equal(sessions.recentChains().length, 64);
 });
+
+test('a hung volume postpones the review, which reads nothing meanwhile', () => {
+  const { world, after } = setUp();
+  const probes = [];
+  world.disk.probe = (_, done) => probes.push(done);
+  world.write('/ca.crl', crl);
+  assert.deepEqual([after(60), probes.length], ['', 1]);
+  probes.pop()();
+  assert.deepEqual([after(1), probes.length], ['retire 1', 1]);
+});

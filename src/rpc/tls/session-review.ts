@@ -14,6 +14,7 @@ import type { Host, TimerHandle, TlsSession, TlsSessions } from '../../host/host
 import { hostAndPort } from '../../wire/ip-address.js';
 import { revocationError } from './revocation.js';
 import type { Revoked } from './tls-files.js';
+import type { VolumeProbe } from './volume-probe.js';
 
 /** A file that is not set, or cannot be used, is undefined. */
 export interface Trust {
@@ -24,6 +25,7 @@ export interface Trust {
 interface ReviewPorts {
   readonly host: Pick<Host, 'clock' | 'timers' | 'crypto'>;
   readonly log: Logger;
+  readonly volume: VolumeProbe;
   readonly caPath: string;
   readonly readOwnChain: () => Chain;
   readonly readTrust: () => Trust;
@@ -50,7 +52,9 @@ export class SessionReview implements TlsSessions {
   private readonly retiring = new Map<TlsSession, TimerHandle>();
   /** One chain for each CA. */
   private readonly used = new Map<string, { ca: string; chain: Chain; atUs: number }>();
-  private seen: { readonly caPem: string | undefined; readonly sinceUs: number } | undefined;
+  private seen:
+    | { readonly caPem: string | undefined; readonly sinceUs: number; isCut?: boolean }
+    | undefined;
   /** The CA file in spite of which connections stay open. */
   private doubted: string | undefined;
   /** Runs only while a connection is open. */
@@ -96,12 +100,18 @@ export class SessionReview implements TlsSessions {
   }
 
   private schedule(delayMs: number): void {
-    this.timer = this.ports.host.timers.after(delayMs, () => {
-      const isComplete = this.review();
-      this.timer = undefined;
-      if (this.open.size > 0) this.schedule(isComplete ? INTERVAL_MS : 0);
-    });
+    this.timer = this.ports.host.timers.after(delayMs, () =>
+      this.ports.volume.whenResponsive(this.onDue),
+    );
   }
+
+  private readonly onDue = (): void => {
+    if (this.open.size === 0) return;
+    const isComplete = this.review();
+    this.timer?.cancel();
+    this.timer = undefined;
+    if (this.open.size > 0) this.schedule(isComplete ? INTERVAL_MS : 0);
+  };
 
   /** Returns false if its time slice ended first. */
   private review(): boolean {
@@ -146,8 +156,8 @@ export class SessionReview implements TlsSessions {
     const nowUs = this.ports.host.clock.monotonicUs();
     if (this.seen === undefined || this.seen.caPem !== caPem) this.seen = { caPem, sinceUs: nowUs };
     if (caPem === undefined || nowUs - this.seen.sinceUs < SETTLE_US) return undefined;
-    const isCut = hasDamagedPemBlock(caPem) || CUT_HEADER.test(caPem.replaceAll('\0', ''));
-    return isCut ? undefined : caPem;
+    this.seen.isCut ??= hasDamagedPemBlock(caPem) || CUT_HEADER.test(caPem.replaceAll('\0', ''));
+    return this.seen.isCut ? undefined : caPem;
   }
 
   private isTrusted(presented: Chain, caPem: string | undefined): boolean {

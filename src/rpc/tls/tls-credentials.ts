@@ -30,6 +30,7 @@ import type { Peer } from '../server-call.js';
 import { namesOf, serverComplaint } from './server-name.js';
 import { opensslCiphers } from './tls-ciphers.js';
 import { namingPair, type PairPaths, type PemPair, readPair } from './tls-files.js';
+import { VolumeProbe } from './volume-probe.js';
 
 /** What the flags of one side say; an empty text is none. */
 export interface TlsFileOptions {
@@ -72,6 +73,7 @@ const NOT_ALLOWED = 'client certificate authentication failed';
 const NOT_PRESENTED = 'KeyFile and CertFile are not presented';
 
 export class TlsCredentials {
+  readonly volume: VolumeProbe;
   private readonly ports: TlsPorts;
   private readonly options: TlsFileOptions;
   private readonly selfSigned: SelfSigned | undefined;
@@ -102,7 +104,9 @@ export class TlsCredentials {
         ? undefined
         : new CrlFile({ disk: host.disk, log, readCas }, crlPath, options.isCrlOptional);
     this.inUse = new CertificatesInUse(host.crypto);
+    this.volume = new VolumeProbe(host, options.trustedCaPath || options.certPath);
     this.sessions = new SessionReview({
+      volume: this.volume,
       host,
       log,
       caPath: options.trustedCaPath,

@@ -36,10 +36,12 @@ function readText(disk: Disk, path: string): FileText | string {
     if (stat?.kind === 'other') return `read ${path}: not a regular file`;
     if ((stat?.sizeBytes ?? 0) > TLS_FILE_BYTES_MAX) return `read ${path}: file too large`;
     const file = disk.open(path, { mode: 'read' });
-    const bytes = new Uint8Array(file.sizeBytes());
-    const sizeBytes = file.readAt(bytes, 0);
-    file.close();
-    return { text: latin1(bytes, 0, sizeBytes) };
+    try {
+      const bytes = new Uint8Array(file.sizeBytes());
+      return { text: latin1(bytes, 0, file.readAt(bytes, 0)) };
+    } finally {
+      file.close();
+    }
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     const call = error.code === 'EISDIR' ? 'read' : 'open';

@@ -73,6 +73,13 @@ export function createDirectory(
   });
 }
 
+/** What root creates in another user's directory must not lock that user out. */
+export function inheritOwner(path: string): void {
+  const { uid, gid } = fs.statSync(dirname(path));
+  if (process.getuid?.() === 0 && fs.statSync(path).uid !== uid)
+    attempt(`change the owner of ${path}`, () => fs.lchownSync(path, uid, gid));
+}
+
 /** Also creates it. The file is readable by all. */
 export function replaceFile(path: string, contents: string | Uint8Array): void {
   const target = fs.existsSync(path) ? fs.realpathSync(path) : path;

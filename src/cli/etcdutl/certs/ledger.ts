@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { CERTS_DIR_FILES, type CertificateRole } from '../../../base/certs-dir.js';
 import { ExitCode, Failure } from '../../command/failure.js';
 import { serialOf, subjectOf } from './authority.js';
-import { createDirectory, namesIn, readText, replaceFile } from './files.js';
+import { createDirectory, inheritOwner, namesIn, readText, replaceFile } from './files.js';
 import { estimatedDays } from './validity.js';
 
 export interface Issued {
@@ -50,7 +50,10 @@ export class Ledger {
   }
 
   store(record: Issued): void {
-    if (!existsSync(this.directory)) createDirectory(this.directory, new Map());
+    if (!existsSync(this.directory)) {
+      createDirectory(this.directory, new Map());
+      inheritOwner(this.directory);
+    }
     replaceFile(join(this.directory, `${record.serial}.json`), `${JSON.stringify(record)}\n`);
   }
 
