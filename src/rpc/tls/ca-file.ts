@@ -38,7 +38,7 @@ export class CaFile {
   read(): FileText | string | undefined {
     const { path } = this;
     if (path === '') return undefined;
-    const file = readAuthorities(this.ports.host.disk, path);
+    const file = readAuthorities(this.ports.host.disk, path, this.accepted);
     if (typeof file === 'string') return file;
     if (this.other && file.text !== this.accepted?.text && this.rejects(file, this.other))
       return this.accepted;

@@ -88,9 +88,11 @@ export function pairComplaint(certificatePem: string, keyPem: string): string | 
 }
 
 /** Of a file without any certificate nobody could ever be trusted. */
-export function readAuthorities(disk: Disk, path: string): FileText | string {
+export function readAuthorities(disk: Disk, path: string, known?: FileText): FileText | string {
   const file = readText(disk, path);
   if (typeof file === 'string') return file;
+  // The same string object also makes later comparisons immediate.
+  if (file.text === known?.text) return known;
   const certificates = decodePem(file.text).filter(({ label }) => label === 'CERTIFICATE');
   if (certificates.length === 0) return `${path} contains no certificate`;
   const isSound = certificates.every(({ bytes }) => parseCertificate(bytes) !== undefined);
