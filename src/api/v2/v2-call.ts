@@ -282,7 +282,7 @@ export class V2Call implements BodyHolder {
     this.close();
   }
 
-  private abort(): void {
+  abort(): void {
     this.exchange.abort();
     this.close();
   }

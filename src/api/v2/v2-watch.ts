@@ -1,7 +1,7 @@
 // GET /v2/keys?wait=true: translates the events of a v3 watch.
 
 import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
-import { Code } from '../../base/errors.js';
+import { Code, STALLED_MEMBER } from '../../base/errors.js';
 import { JSON_PIECE_CHARACTERS } from '../../base/limits.js';
 import {
   decodeWatchResponse,
@@ -109,8 +109,12 @@ export function watch(call: V2Call, request: V2Request): void {
   const stream = call.stream(watchMethods.watch.path, {
     onChunks,
     onMessage: (bytes) => onChunks([bytes]),
-    onStatus: (status) =>
-      hasBegun ? finish() : call.retryOrRefuse(status, () => watch(call, request)),
+    onStatus: (status) => {
+      // Only a failed connection makes a v2 client choose another member.
+      if (status.message === STALLED_MEMBER.message) call.abort();
+      else if (hasBegun) finish();
+      else call.retryOrRefuse(status, () => watch(call, request));
+    },
   });
   stream.send(encodeWatchRequest(newWatchRequest({ createRequest })));
 }
