@@ -8,7 +8,7 @@ import { runSeed } from './seed.js';
 import { realSite } from './sites/real/real-site.js';
 
 /** Their plans need no other release, because CI may lack the git history. */
-const VIRTUAL_SEEDS = [34, 48, 57];
+const VIRTUAL_SEEDS = [34, 48, 134];
 
 for (const seed of VIRTUAL_SEEDS) {
   test(`seed ${seed} keeps the rules on virtual time`, async () => {
