@@ -48,6 +48,7 @@ test('a file that breaks a rule is named with the rule', () => {
   put('test/e2e/a.test.ts', "// Head.\nimport '../interop/b.js';\nimport '../harness/fine.js';\n");
   put('src/raft/io.ts', "import 'fs';\nimport 'yaml';\nrequire('os');\n");
   put('src/console/io.ts', "import 'fs/promises';\n");
+  put('src/format/io.ts', "// Head.\nimport 'yaml';\nimport 'node:fs';\n");
   put('src/cli/double.ts', "import '../../test/doubles/a.js';\n");
   put(
     'test/e2e/weak.test.ts',
@@ -79,6 +80,7 @@ test('a file that breaks a rule is named with the rule', () => {
     'src/raft/io.ts: imports yaml',
     'src/raft/io.ts: uses require',
     'src/console/io.ts: imports fs/promises',
+    'src/format/io.ts: imports node:fs',
     'src/cli/double.ts: imports test/doubles/a.ts',
     'weak.test.ts:1: assert.throws accepts any error',
     'weak.test.ts:2: assert.rejects accepts any error',

@@ -34,7 +34,7 @@ const WITHOUT_UNUSED_CLASSES = {
 
 /** Every file that it is made of. */
 export function consoleSources(root) {
-  return ['console', 'client', 'base', 'wire'].flatMap((module) => {
+  return ['console', 'format', 'client', 'base', 'wire'].flatMap((module) => {
     const folder = join(root, 'src', module);
     return readdirSync(folder, { recursive: true }).map((name) => join(folder, name));
   });

@@ -1,12 +1,12 @@
-// Makes src/console/format/kubernetes-fields.ts: the names of everything that kube-apiserver stores, by
-// which the web console reads it.
+// Makes src/format/kubernetes-fields.ts: the names of everything that kube-apiserver stores, by
+// which the web console and etcdctl read it.
 //
 //   go mod download -json k8s.io/api@v0.35.0 k8s.io/apimachinery@v0.35.0    # says where they lie
 //   node dist/tools/kubernetes-fields.js API_FOLDER APIMACHINERY_FOLDER
 //
 // The types of fields stand in Kubernetes' own schema (generated.proto), what an absent value means
 // in its Go types. What the marks mean is told where they are read:
-// src/console/format/kubernetes-schema.ts.
+// src/format/kubernetes-schema.ts.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -164,4 +164,4 @@ const text = `// Made by tools/kubernetes-fields.ts from k8s.io/api v0.35.0: the
 export const KUBERNETES_FIELDS: readonly string[] = [
 ${lines.map((line) => `  '${line}',\n`).join('')}];
 `;
-writeFileSync(join(ROOT, 'src', 'console', 'format', 'kubernetes-fields.ts'), text);
+writeFileSync(join(ROOT, 'src', 'format', 'kubernetes-fields.ts'), text);

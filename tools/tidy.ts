@@ -34,6 +34,7 @@ const RANKS: Readonly<Record<string, number>> = {
   server: 7,
   api: 8,
   embed: 9,
+  format: 9,
   proxy: 9,
   restore: 9,
   transfer: 9,
@@ -44,9 +45,11 @@ const RANKS: Readonly<Record<string, number>> = {
 
 /** A page in a browser: clocks and promises are its own, and the server is far away. */
 const BROWSER_ROOM = 'console';
-/** The web client and its messages, the client code that etcdctl shares, and the types of the console's routes. */
+/** Runs in the console and in the programs, so the console's rules apply to it. */
+const PORTABLE_ROOM = 'format';
+/** The web client and its messages, the code that etcdctl shares, and the types of the console's routes. */
 const BROWSER_MAY_IMPORT =
-  /^src\/(client\/(web\/(web|gateway|json-messages)|admin\/(doctor\/.*|rollback|export-lines|batches|traffic)|calls\/(etcd-error|response-stream))|wire\/(console-messages|method|gen\/.*))\.ts$/;
+  /^src\/(format\/.*|client\/(web\/(web|gateway|json-messages)|admin\/(doctor\/.*|rollback|export-lines|batches|traffic)|calls\/(etcd-error|response-stream))|wire\/(console-messages|method|gen\/.*))\.ts$/;
 
 /** Rooms that may use promises and Node at their edge. */
 const EDGE_ROOMS = new Set(['cli', 'embed', 'client']);
@@ -194,14 +197,15 @@ function roomComplaints(report: FileReport, text: string): string[] {
   const rank = room === undefined ? undefined : RANKS[room];
   if (room === undefined || rank === undefined) return ['in no known module'];
   const mayUseNode = NODE_ROOMS.has(room) || NODE_FILES.has(report.path);
+  const runsInBrowser = room === BROWSER_ROOM || room === PORTABLE_ROOM;
   for (const target of report.imports) {
     // Any package may use Node, so the core imports none. The console's packages run in a browser.
-    const isForeign = room === BROWSER_ROOM ? isBuiltin(target) : !target.startsWith('src/');
+    const isForeign = runsInBrowser ? isBuiltin(target) : !target.startsWith('src/');
     if ((isForeign && !mayUseNode) || /^(test|tools|bench)\//.test(target))
       complaints.push(`imports ${target}`);
     const targetRoom = roomOf(target);
     if (targetRoom === undefined || targetRoom === room) continue;
-    if (room === BROWSER_ROOM && !BROWSER_MAY_IMPORT.test(target)) {
+    if (runsInBrowser && !BROWSER_MAY_IMPORT.test(target)) {
       complaints.push(`imports ${target}: a page knows the server over HTTP only`);
     }
     const targetRank = RANKS[targetRoom] ?? 99;
@@ -211,7 +215,7 @@ function roomComplaints(report: FileReport, text: string): string[] {
     }
   }
   const code = withoutComments(text);
-  if (!mayUseNode && room !== BROWSER_ROOM) {
+  if (!mayUseNode && !runsInBrowser) {
     const used = GLOBALS_OF_HOST.exec(code)?.[0];
     if (used !== undefined) complaints.push(`uses ${used}: only host may`);
   }

@@ -5,8 +5,8 @@
 // only.
 
 import { visible } from '../format/bytes.js';
-import { readKubernetes } from '../format/kubernetes-text.js';
-import { diffLines } from '../format/line-diff.js';
+import { readKubernetes } from '../../format/kubernetes-text.js';
+import { diffLines } from '../../format/line-diff.js';
 import { sizeText } from '../format/quantities.js';
 import type { KeyValue } from './store.js';
 import { plainText, valueTexts } from '../format/value-text.js';

@@ -4,7 +4,7 @@
 // last ones are kept until then, and of a revision that changed thousands of keys only the first.
 
 import { gistOf } from './gist.js';
-import { readKubernetes, type Writer } from '../format/kubernetes-text.js';
+import { readKubernetes, type Writer } from '../../format/kubernetes-text.js';
 import type { Change } from './watch-socket.js';
 
 export interface ChangeRow {

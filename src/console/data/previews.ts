@@ -5,7 +5,7 @@
 // cost enough.
 
 import { visible } from '../format/bytes.js';
-import { readKubernetes } from '../format/kubernetes-text.js';
+import { readKubernetes } from '../../format/kubernetes-text.js';
 import type { KeyValue, Store } from './store.js';
 import { plainText } from '../format/value-text.js';
 

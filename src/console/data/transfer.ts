@@ -4,7 +4,8 @@ import { batches, exceedsLimit, writeInHalves } from '../../client/admin/batches
 import { ExportParser, type ExportRecord, exportLines } from '../../client/admin/export-lines.js';
 import { newPutRequest, newRequestOp } from '../../wire/gen/etcdserverpb.js';
 import { kvMethods } from '../../wire/gen/methods.js';
-import { fromBase64, latin1Of } from '../format/bytes.js';
+import { latin1Of } from '../../format/byte-text.js';
+import { fromBase64 } from '../format/bytes.js';
 import { countText, sizeText } from '../format/quantities.js';
 import { hexOf } from './cluster.js';
 import { explain, type Gateway } from './gateway.js';

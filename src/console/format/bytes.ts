@@ -4,7 +4,8 @@
 // A key may be any bytes. What would not be seen, or would change what is seen (control characters,
 // marks that turn the direction of writing), is shown as `\x1b` or `\u{202e}`.
 
-const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+import { decodeText, latin1Of } from '../../format/byte-text.js';
+
 const utf8 = new TextEncoder();
 /** What a font has no sign for, or a sign that lies about what follows. */
 const UNSEEN = /[\p{Cc}\p{Cf}\p{Co}\p{Cn}\p{Zl}\p{Zp}\u00a0]/gu;
@@ -15,21 +16,8 @@ export function bytesOf(latin1: string): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-export function latin1Of(bytes: Uint8Array): string {
-  let text = '';
-  // An argument list may not be of any length.
-  for (let i = 0; i < bytes.length; i += 32_768) {
-    text += String.fromCharCode(...bytes.subarray(i, i + 32_768));
-  }
-  return text;
-}
-
 export function fromBase64(text: string | undefined): Uint8Array<ArrayBuffer> {
   return bytesOf(atob(text ?? ''));
-}
-
-export function toBase64(bytes: Uint8Array): string {
-  return btoa(latin1Of(bytes));
 }
 
 /** What somebody typed. */
@@ -39,15 +27,6 @@ export function keyOfText(text: string): string {
 
 export function encodeText(text: string): Uint8Array {
   return utf8.encode(text);
-}
-
-/** undefined: it is no text. */
-export function decodeText(bytes: Uint8Array): string | undefined {
-  try {
-    return strictUtf8.decode(bytes);
-  } catch {
-    return undefined;
-  }
 }
 
 /** A key, or a part of one, as it is shown: nothing in it is invisible. */

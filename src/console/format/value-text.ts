@@ -1,9 +1,9 @@
 // A value as text: objects of Kubernetes as YAML, JSON in lines, plain text as it is, bytes as hex;
 // by what the bytes are, not by the name of the key.
 
-import { decodeText } from './bytes.js';
+import { decodeText } from '../../format/byte-text.js';
 import { indentJson } from './json-text.js';
-import { readKubernetes, type Writer } from './kubernetes-text.js';
+import { readKubernetes, type Writer } from '../../format/kubernetes-text.js';
 
 export type Format = 'yaml' | 'json' | 'text' | 'hex';
 

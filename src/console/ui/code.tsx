@@ -7,7 +7,7 @@ import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { TokenStream } from 'prismjs';
 import { inOrder } from '../format/bytes.js';
-import { type DiffLine, diffLines } from '../format/line-diff.js';
+import { type DiffLine, diffLines } from '../../format/line-diff.js';
 import { countOf } from '../format/quantities.js';
 import type tokenize from '../format/syntax.js';
 import { valueTexts } from '../format/value-text.js';

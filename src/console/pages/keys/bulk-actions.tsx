@@ -26,7 +26,8 @@ import {
   type PlannedChange,
   planImport,
 } from '../../data/transfer.js';
-import { bytesOf, keyText, latin1Of } from '../../format/bytes.js';
+import { latin1Of } from '../../../format/byte-text.js';
+import { bytesOf, keyText } from '../../format/bytes.js';
 import { countOf, countText } from '../../format/quantities.js';
 import { Diff } from '../../ui/code.js';
 import type { App, Dialog } from '../../ui/context.js';

@@ -7,7 +7,7 @@
 // Who has changed an object last, and when, is the one thing that etcd itself never knows. The
 // object tells it in `managedFields`, which are left out of the text.
 
-import { decodeText, toBase64 } from './bytes.js';
+import { decodeText, toBase64 } from './byte-text.js';
 import {
   type FieldName,
   type FieldNames,

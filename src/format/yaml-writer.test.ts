@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { parse } from 'yaml';
 import { yamlText } from './yaml-writer.js';
-import { SEED } from '../../../test/harness/run-settings.js';
+import { SEED } from '../../test/harness/run-settings.js';
 
 const EXAMPLES = [
   '*',

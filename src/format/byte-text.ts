@@ -1,0 +1,25 @@
+// Converts bytes to strings without Buffer, which browsers lack.
+
+const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** Returns undefined for invalid UTF-8. */
+export function decodeText(bytes: Uint8Array): string | undefined {
+  try {
+    return strictUtf8.decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+export function latin1Of(bytes: Uint8Array): string {
+  let text = '';
+  // An argument list may not be of any length.
+  for (let i = 0; i < bytes.length; i += 32_768) {
+    text += String.fromCharCode(...bytes.subarray(i, i + 32_768));
+  }
+  return text;
+}
+
+export function toBase64(bytes: Uint8Array): string {
+  return btoa(latin1Of(bytes));
+}
