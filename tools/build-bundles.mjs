@@ -26,7 +26,8 @@ const BUNDLES = {
   'web.mjs': 'src/client/web/web.ts',
   'embed.cjs': 'src/embed/etcd.ts',
   'inlined-files.cjs': 'src/host/node/inlined-files.ts',
-  'yaml-text.cjs': 'src/cli/etcd/yaml-text.ts',
+  'yaml.cjs': 'node_modules/yaml/dist/index.js',
+  'record-yaml.cjs': 'src/format/record-yaml.ts',
   's3-driver.cjs': 'src/host/node/backup/s3-driver.ts',
   'raft.cjs': 'src/raft/raft.ts',
 };
@@ -34,7 +35,7 @@ const BUNDLES = {
 /** The bundles that bin/code-cache.js starts. */
 const CACHED = ['etcd.cjs', 'etcdctl.cjs', 'etcdutl.cjs'];
 /** These consist of third-party code and embedded files. */
-const UNMAPPED = ['inlined-files.cjs', 'yaml-text.cjs'];
+const UNMAPPED = ['inlined-files.cjs', 'yaml.cjs'];
 const NOTICES = { sbom: 'sbom.cdx.json', licenses: 'LICENSES.txt' };
 
 export const BUNDLE_SETTINGS = {
@@ -71,6 +72,8 @@ const BUILTINS_WITHOUT_REQUIRE = {
 };
 
 const INLINED_FILES = separateBundle(/\/inlined-files\.js$/, './inlined-files.cjs');
+const YAML = separateBundle(/^yaml$/, './yaml.cjs');
+const RECORD_YAML = separateBundle(/\/record-yaml\.js$/, './record-yaml.cjs');
 
 /** The libraries in all bundles, including the two that inlined-files.cjs holds as text. */
 export function bundledLibraries() {
@@ -111,14 +114,19 @@ async function settingsOf(name) {
           js: `'use strict';const moduleUrl = require('node:url').pathToFileURL(__filename).href;`,
         },
         define: { 'import.meta.url': 'moduleUrl' },
-        plugins: [separateBundle(/\/yaml-text\.js$/, './yaml-text.cjs'), INLINED_FILES],
+        plugins: [YAML, INLINED_FILES],
       };
+    case 'record-yaml.cjs':
+      return { plugins: [YAML] };
     case 'etcdutl.cjs':
     case 'snapshot-commands.cjs':
-      return { plugins: [INLINED_FILES] };
+      return { plugins: [INLINED_FILES, RECORD_YAML] };
     case 'etcdctl.cjs':
       return {
-        plugins: [separateBundle(/\/snapshot-commands\.js$/, './snapshot-commands.cjs')],
+        plugins: [
+          separateBundle(/\/snapshot-commands\.js$/, './snapshot-commands.cjs'),
+          RECORD_YAML,
+        ],
       };
     case 'embed.cjs':
       return {

@@ -24,7 +24,8 @@ function flagRow(flag: FlagRow): string {
   const short = flag.short === undefined ? '' : `-${flag.short}, `;
   const type = flag.type === 'bool' ? '' : ` ${flag.type}`;
   const standard = flag.standard === '' ? '' : `\`${flag.standard}\``;
-  const help = prose(flag.help).replaceAll('|', '\\|') + (flag.isExtension ? ADDED : '');
+  const more = flag.extensionHelp === undefined ? '' : `; ${prose(flag.extensionHelp)}${ADDED}`;
+  const help = prose(flag.help).replaceAll('|', '\\|') + (flag.isExtension ? ADDED : more);
   return `| \`${short}--${flag.name}${type}\` | ${flag.isRequired ? 'required' : standard} | ${help} |\n`;
 }
 

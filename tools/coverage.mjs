@@ -33,12 +33,9 @@ const flags = [
   ...folders
     .flatMap((folder) => [folder, `dist/${folder}`])
     .map((folder) => `--test-coverage-include=${folder}/**`),
-  ...[
-    '**/*.test.*',
-    '**/wire/gen/**',
-    '**/src/sim/**',
-    'dist/bin/{inlined-files,yaml-text}.cjs',
-  ].map((glob) => `--test-coverage-exclude=${glob}`),
+  ...['**/*.test.*', '**/wire/gen/**', '**/src/sim/**', 'dist/bin/{inlined-files,yaml}.cjs'].map(
+    (glob) => `--test-coverage-exclude=${glob}`,
+  ),
   '--test-reporter=lcov',
   '--test-reporter-destination=dist/lcov.info',
   '--test-reporter-destination=stdout',

@@ -8,6 +8,7 @@
 // object tells it in `managedFields`, which are left out of the text.
 
 import { decodeText, toBase64 } from './byte-text.js';
+import { jsonTree } from './json-tree.js';
 import {
   type FieldName,
   type FieldNames,
@@ -19,6 +20,7 @@ import { type Names, Plain, type Tree, yamlText } from './yaml-writer.js';
 
 export interface KubernetesObject {
   readonly kind: string;
+  readonly tree: Names;
   readonly text: string;
   readonly writer: Writer | undefined;
 }
@@ -46,22 +48,10 @@ export function readKubernetes(value: Uint8Array): KubernetesObject | undefined 
   return isJson ? readJson(decodeText(value) ?? '') : undefined;
 }
 
-/** Its numbers are small ones: JSON of others is left as it is (json-text.ts). */
 function readJson(text: string): KubernetesObject | undefined {
   if (!text.includes('"apiVersion"') || !text.includes('"kind"')) return undefined;
-  try {
-    const tree = jsonTree(JSON.parse(text));
-    return tree instanceof Map ? objectOf(tree) : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-function jsonTree(value: unknown): Tree {
-  if (typeof value === 'string') return value;
-  if (Array.isArray(value)) return value.map(jsonTree);
-  if (typeof value !== 'object' || value === null) return new Plain(String(value));
-  return new Map(Object.entries(value).map(([name, one]) => [name, jsonTree(one)]));
+  const tree = jsonTree(text);
+  return tree instanceof Map ? objectOf(tree) : undefined;
 }
 
 function objectOf(tree: Names): KubernetesObject | undefined {
@@ -69,6 +59,7 @@ function objectOf(tree: Names): KubernetesObject | undefined {
   if (typeof apiVersion !== 'string' || typeof kind !== 'string') return undefined;
   return {
     kind,
+    tree,
     writer: takeWriter(tree),
     // Lists need only the kind and the writer.
     get text() {
@@ -136,7 +127,9 @@ function messageTree(
     if (field.marks.includes('^') && one instanceof Map) for (const [k, v] of one) tree.set(k, v);
     else if (field.marks.includes('%')) addToMap(tree, field, value);
     else if (field.marks.includes('*')) {
-      tree.set(field.name, [...((tree.get(field.name) ?? []) as readonly Tree[]), one]);
+      const items = (tree.get(field.name) ?? []) as Tree[];
+      items.push(one);
+      tree.set(field.name, items);
     } else if (field.marks.includes('!') || !isNothing(one)) tree.set(field.name, one);
   }
   return tree;
@@ -147,7 +140,7 @@ function addToMap(tree: Map<string, Tree>, field: FieldName, entry: bigint | Uin
   const [name, value] = [1, 2].map(
     (number) => parts?.find((part) => part.number === number)?.value,
   );
-  const map = new Map(tree.get(field.name) as Names | undefined);
+  const map = (tree.get(field.name) ?? new Map()) as Map<string, Tree>;
   const key = name instanceof Uint8Array ? (decodeText(name) ?? '') : '';
   map.set(key, valueTree(value ?? new Uint8Array(), { ...field, marks: '' }, 0));
   tree.set(field.name, map);

@@ -9,6 +9,8 @@ export interface DiffLine {
 }
 
 const DIFFERENCES_MAX = 1000;
+const CONTEXT_LINES = 3;
+const SIGNS = { same: ' ', gone: '-', new: '+' } as const;
 
 export function diffLines(before: string, after: string): DiffLine[] {
   const a = linesOf(before);
@@ -18,6 +20,20 @@ export function diffLines(before: string, after: string): DiffLine[] {
   return parts.flatMap(({ value, added, removed }) =>
     marked(value, added ? 'new' : removed ? 'gone' : 'same'),
   );
+}
+
+/** The changed lines with their context. `@@` starts each group of them. */
+export function unifiedDiff(lines: readonly DiffLine[]): string {
+  const shown: string[] = [];
+  let isInGroup = false;
+  lines.forEach(({ kind, text }, i) => {
+    const near = lines.slice(Math.max(0, i - CONTEXT_LINES), i + CONTEXT_LINES + 1);
+    const isShown = near.some((line) => line.kind !== 'same');
+    if (isShown && !isInGroup) shown.push('@@');
+    if (isShown) shown.push(SIGNS[kind] + text);
+    isInGroup = isShown;
+  });
+  return shown.join('\n');
 }
 
 function replaced(a: readonly string[], b: readonly string[]): DiffLine[] {

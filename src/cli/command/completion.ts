@@ -81,7 +81,7 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   consistency: ['l', 's'],
   order: ['ASCEND', 'DESCEND'],
   'sort-by': ['CREATE', 'KEY', 'MODIFY', 'VALUE', 'VERSION'],
-  'write-out': ['fields', 'json', 'protobuf', 'simple', 'table'],
+  'write-out': ['fields', 'json', 'protobuf', 'simple', 'table', 'yaml'],
 };
 
 /** The lines that answer a script; `words` are those behind the program's name. */

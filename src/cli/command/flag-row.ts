@@ -12,6 +12,8 @@ export interface FlagRow {
   readonly isRequired?: boolean;
   /** Added to a command of Go etcd. Help lists it in a separate section. */
   readonly isExtension?: boolean;
+  /** What etcd-ts adds to a flag of Go etcd. Help lists it in that section too. */
+  readonly extensionHelp?: string;
   /** A number of seconds, which may also be written as a duration. */
   readonly isSeconds?: boolean;
 }
@@ -21,7 +23,10 @@ export function flag(
   type: FlagRow['type'],
   help: string,
   more: Partial<
-    Pick<FlagRow, 'standard' | 'short' | 'isRequired' | 'isExtension' | 'isSeconds'>
+    Pick<
+      FlagRow,
+      'standard' | 'short' | 'isRequired' | 'isExtension' | 'extensionHelp' | 'isSeconds'
+    >
   > = {},
 ): FlagRow {
   return { name, type, help, standard: '', ...more };

@@ -93,8 +93,13 @@ function commandLines(parent: AnyRow, commands: readonly AnyRow[]): string {
 
 export function flagLines(rows: readonly FlagRow[]): string {
   const standard = alignedFlags(rows.filter((row) => !row.isExtension));
-  const extensions = alignedFlags(rows.filter((row) => row.isExtension));
+  const extensions = alignedFlags(rows.flatMap(extensionOf));
   return extensions === '' ? standard : `${standard}\n\netcd-ts flags\n${extensions}`;
+}
+
+function extensionOf(row: FlagRow): FlagRow[] {
+  if (row.extensionHelp !== undefined) return [{ ...row, help: row.extensionHelp, standard: '' }];
+  return row.isExtension ? [row] : [];
 }
 
 function alignedFlags(rows: readonly FlagRow[]): string {

@@ -1,6 +1,6 @@
 // YAML as etcd reads it: version 1.1, in which `yes` and `on` are booleans and 010 is eight, but
-// times stay texts; the first document counts, and of two equal keys the last. A program of its own
-// in the build, since only a server with a configuration file needs the parser.
+// times stay texts; the first document counts, and of two equal keys the last. It is loaded on
+// demand, since only a server with a configuration file needs the parser.
 
 import { type Document, isCollection, parseAllDocuments, type ScalarTag, visit } from 'yaml';
 

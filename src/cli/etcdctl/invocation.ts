@@ -6,27 +6,19 @@
 
 import type { Client } from '../../client/client.js';
 import type { CallParts } from '../command/execution.js';
-import { ExitCode, Failure } from '../command/failure.js';
 import type { FlagRow } from '../command/flag-row.js';
 import type { FlagValues } from '../command/flag-set.js';
 
 import type { Output } from '../command/output.js';
-import type { Printer, ResultKind, Results } from './printers/results.js';
+import { loadPrinter } from '../printers/formats.js';
+import type { Printer, ResultKind, Results } from '../printers/results.js';
 import type { AnyRow } from '../command/command-row.js';
 import type { CommandContext, FlagSide, Surroundings } from './command-context.js';
-import { argumentBytes } from './argument-bytes.js';
+import { argumentBytes } from '../keys/argument-bytes.js';
 import { ConnectionHints } from './connection-hints.js';
 
 /** Calls without a limit of their own, in the sense of --command-timeout. */
 export const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
-
-const FORMATS: Readonly<Record<string, () => Promise<Printer>>> = {
-  simple: async () => (await import('./printers/printer-simple.js')).simplePrinter,
-  json: async () => (await import('./printers/printer-json.js')).jsonPrinter,
-  fields: async () => (await import('./printers/printer-fields.js')).fieldsPrinter,
-  protobuf: async () => (await import('./printers/printer-protobuf.js')).protobufPrinter,
-  table: async () => (await import('./printers/printer-table.js')).tablePrinter,
-};
 
 export class Invocation implements CommandContext {
   readonly root: AnyRow;
@@ -123,14 +115,7 @@ export class Invocation implements CommandContext {
       this.hasReadEnvironment = true;
       readEnvironment(this);
     }
-    const load = Object.hasOwn(FORMATS, this.format) ? FORMATS[this.format] : undefined;
-    if (load === undefined) {
-      throw new Failure(ExitCode.badFeature, 'unsupported output format');
-    }
-    this.printer = await load();
-    if (prints !== undefined && this.printer[prints] === undefined) {
-      throw new Failure(ExitCode.badFeature, `${this.format} not supported as output format`);
-    }
+    this.printer = await loadPrinter(this.format, prints);
   }
 
   print<K extends ResultKind>(kind: K, result: Results[K]): void {

@@ -1,15 +1,12 @@
 // Measures the space that keys use. An etcd-ts member computes it; from Go etcd they are downloaded.
 
 import { Code } from '../../base/errors.js';
-import { type UsageQuery, type UsageSummary, UsageTally } from '../../base/usage-tally.js';
+import { type UsageQuery, UsageTally } from '../../base/usage-tally.js';
 import { type Client, EtcdError } from '../../client/client.js';
 import { type Invocation, UNLIMITED } from './invocation.js';
-import { prefixRange } from './key-range.js';
+import { prefixRange } from '../keys/key-range.js';
+import type { Report } from '../keys/usage-report.js';
 import { type ReadRange, scanKeys } from '../../transfer/key-scan.js';
-
-export interface Report extends UsageSummary {
-  readonly hasHistory: boolean;
-}
 
 export async function measure(
   call: Invocation,

@@ -4,17 +4,11 @@
 // A key may be any bytes. What would not be seen, or would change what is seen (control characters,
 // marks that turn the direction of writing), is shown as `\x1b` or `\u{202e}`.
 
-import { decodeText, latin1Of } from '../../format/byte-text.js';
+import { bytesOf, decodeText, latin1Of } from '../../format/byte-text.js';
 
 const utf8 = new TextEncoder();
 /** What a font has no sign for, or a sign that lies about what follows. */
 const UNSEEN = /[\p{Cc}\p{Cf}\p{Co}\p{Cn}\p{Zl}\p{Zp}\u00a0]/gu;
-
-export function bytesOf(latin1: string): Uint8Array<ArrayBuffer> {
-  const bytes = new Uint8Array(latin1.length);
-  for (let i = 0; i < bytes.length; i++) bytes[i] = latin1.charCodeAt(i);
-  return bytes;
-}
 
 export function fromBase64(text: string | undefined): Uint8Array<ArrayBuffer> {
   return bytesOf(atob(text ?? ''));

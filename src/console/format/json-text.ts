@@ -1,13 +1,14 @@
 // JSON in lines, without touching what it says: numbers keep all their digits, which JavaScript's
 // own writer would round, and the order and doubles of names stay.
 
+import { jsonTokens } from '../../format/json-tree.js';
+
 const INDENT = '  ';
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
 
 /** undefined: it is no JSON, or no object and no list. */
 export function indentJson(text: string): string | undefined {
-  if (!/^\s*[[{]/.test(text) || !isJson(text)) return undefined;
-  const tokens = text.match(TOKEN) ?? [];
+  const tokens = jsonTokens(text);
+  if (tokens === undefined) return undefined;
   let depth = 0;
   let lines = '';
   tokens.forEach((token, i) => {
@@ -28,13 +29,4 @@ export function indentJson(text: string): string | undefined {
 
 function newLine(depth: number): string {
   return `\n${INDENT.repeat(depth)}`;
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
 }

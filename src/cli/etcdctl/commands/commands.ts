@@ -13,6 +13,7 @@ import { INCR, TENANT } from './tenants/commands-tenants.js';
 import { TOPIC } from './topics/commands-topics.js';
 import type { CommandRow } from './command-row.js';
 import { flag } from '../../command/flag-row.js';
+import { HEX } from '../../keys/key-flags.js';
 
 /** Accepted before and after the command's name; the help of commands does not show them. */
 const GLOBAL_FLAGS = [
@@ -21,8 +22,9 @@ const GLOBAL_FLAGS = [
   flag('write-out', 'string', 'set the output format (fields, json, protobuf, simple, table)', {
     standard: 'simple',
     short: 'w',
+    extensionHelp: 'get, watch and history also have yaml, which decodes Kubernetes objects',
   }),
-  flag('hex', 'bool', 'print byte strings as hex encoded strings'),
+  HEX,
   flag('dial-timeout', 'duration', 'dial timeout for client connections', { standard: '2s' }),
   flag(
     'command-timeout',

@@ -26,8 +26,8 @@ import {
   type PlannedChange,
   planImport,
 } from '../../data/transfer.js';
-import { latin1Of } from '../../../format/byte-text.js';
-import { bytesOf, keyText } from '../../format/bytes.js';
+import { bytesOf, latin1Of } from '../../../format/byte-text.js';
+import { keyText } from '../../format/bytes.js';
 import { countOf, countText } from '../../format/quantities.js';
 import { Diff } from '../../ui/code.js';
 import type { App, Dialog } from '../../ui/context.js';

@@ -4,7 +4,7 @@ import { prefixEnd } from '../../../../client/calls/keys.js';
 import { newPermission, PermissionType } from '../../../../wire/gen/authpb.js';
 import { badArguments, onlyOperand } from '../../../command/failure.js';
 import { type Invocation, UNLIMITED } from '../../invocation.js';
-import { type KeyRange, OPEN_END } from '../../key-range.js';
+import { type KeyRange, OPEN_END } from '../../../keys/key-range.js';
 
 export async function add(call: Invocation): Promise<void> {
   const role = nameOf(call, 'add');

@@ -12,7 +12,7 @@ import { ExitCode, Failure } from '../../../command/failure.js';
 import { Progress } from '../../../command/progress.js';
 import { durationText } from '../../../../base/quantities.js';
 import type { Invocation } from '../../invocation.js';
-import type { EndpointHealth, OfEndpoint, ResultKind } from '../../printers/results.js';
+import type { EndpointHealth, OfEndpoint, ResultKind } from '../../../printers/results.js';
 
 /** Where the cluster is said to be, or with --cluster those that the members name. */
 async function endpointsOf(

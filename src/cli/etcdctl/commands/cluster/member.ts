@@ -3,7 +3,7 @@
 import type { MemberAddResponse } from '../../../../wire/gen/etcdserverpb.js';
 import { urlsComplaint } from '../../../../cluster/peer-urls.js';
 import { badArguments, ExitCode, Failure, onlyOperand } from '../../../command/failure.js';
-import { isSerializable } from '../keys/get.js';
+import { isSerializable } from '../../../keys/range-request.js';
 import { parseInteger, quote } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
 

@@ -2,10 +2,9 @@
 
 import { flag } from '../../../command/flag-row.js';
 import { POINT_FLAGS } from '../../../etcdutl/backup-rows.js';
+import { DU_FLAGS, LS_FLAGS, REVISION } from '../../../keys/key-flags.js';
 import type { CommandRow } from '../command-row.js';
 import { MAKE_MIRROR } from '../tools/commands-tools.js';
-
-const REVISION = flag('rev', 'uint', 'Read the keys at this revision');
 
 const ROWS: readonly CommandRow[] = [
   {
@@ -13,22 +12,15 @@ const ROWS: readonly CommandRow[] = [
     examples: '  etcdctl ls /registry/',
     operands: '[prefix]',
     summary: 'Lists the keys and directories under a prefix',
-    flags: [
-      flag('recursive', 'bool', 'List all keys, including those in subdirectories', { short: 'r' }),
-      REVISION,
-    ],
-    load: async () => (await import('./browse.js')).ls,
+    flags: LS_FLAGS,
+    load: async () => (await import('./ls.js')).ls,
   },
   {
     name: 'du',
     examples: '  etcdctl du /registry/ --depth 2',
     operands: '[prefix]',
     summary: 'Shows the space that keys and their history use, by directory',
-    flags: [
-      flag('depth', 'uint', 'Directory levels to show below the prefix', { standard: '1' }),
-      flag('limit', 'uint', 'Number of directories to show', { standard: '100' }),
-      flag('top', 'uint', 'Number of largest keys to show', { standard: '10' }),
-    ],
+    flags: DU_FLAGS,
     load: async () => (await import('./du.js')).du,
   },
   {
@@ -67,11 +59,14 @@ const ROWS: readonly CommandRow[] = [
   },
   {
     name: 'history',
-    examples: '  etcdctl history /config/ --prefix',
+    examples: '  etcdctl history /registry/deployments/shop/web --diff -w yaml',
     operands: '<key>',
     summary: 'Prints the stored versions and deletions of a key, oldest first',
-    flags: [flag('prefix', 'bool', 'Print the history of all keys with this prefix')],
-    load: async () => (await import('./browse.js')).history,
+    flags: [
+      flag('prefix', 'bool', 'Print the history of all keys with this prefix'),
+      flag('diff', 'bool', 'Print the lines that each version changed instead of its value'),
+    ],
+    load: async () => (await import('./history.js')).history,
   },
   {
     name: 'rollback',

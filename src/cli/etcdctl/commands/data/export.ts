@@ -16,7 +16,7 @@ import { bytesOf, quote, systemWords } from '../../../command/go-text.js';
 import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
-import { prefixRange } from '../../key-range.js';
+import { prefixRange } from '../../../keys/key-range.js';
 import { BatchWriter, DEFAULT_TXN_OPS, sizeOf } from '../../../../transfer/batch-writer.js';
 import { type ExportRecord, exportLines, parseExport } from '../../transfer/export-format.js';
 import { scanKeys } from '../../../../transfer/key-scan.js';

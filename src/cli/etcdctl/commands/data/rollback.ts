@@ -17,7 +17,7 @@ import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
-import { prefixRange } from '../../key-range.js';
+import { prefixRange } from '../../../keys/key-range.js';
 
 /** With --yes, more changes than this are summarized. */
 const LISTED_MAX = 100;

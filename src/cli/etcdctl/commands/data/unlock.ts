@@ -13,7 +13,7 @@ import type { KeyValue } from '../../../../wire/gen/mvccpb.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { plainOrQuoted, quoteBytes } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
-import { prefixRange } from '../../key-range.js';
+import { prefixRange } from '../../../keys/key-range.js';
 
 function isLockKey({ key, lease }: KeyValue): boolean {
   return lease !== 0n && key.endsWith(`/${lease.toString(16)}`);

@@ -3,6 +3,7 @@
 
 import type { CommandRow } from '../command-row.js';
 import { flag } from '../../../command/flag-row.js';
+import { GET_FLAGS } from '../../../keys/key-flags.js';
 
 const CONSISTENCY_HELP = 'Linearizable(l) or Serializable(s)';
 
@@ -15,27 +16,7 @@ export const GET: CommandRow = {
   operands: '[options] <key> [range_end]',
   group: 'keys',
   summary: 'Gets the key or a range of keys',
-  flags: [
-    CONSISTENCY,
-    flag('order', 'string', 'Order of results; ASCEND or DESCEND (ASCEND by default)'),
-    flag('sort-by', 'string', 'Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION'),
-    flag('limit', 'int', 'Maximum number of results'),
-    flag('prefix', 'bool', 'Get keys with matching prefix'),
-    flag(
-      'from-key',
-      'bool',
-      'Get keys that are greater than or equal to the given key using byte compare',
-    ),
-    flag('rev', 'int', 'Specify the kv revision'),
-    flag('keys-only', 'bool', 'Get only the keys'),
-    flag('count-only', 'bool', 'Get only the count'),
-    flag('print-value-only', 'bool', 'Only write values when using the "simple" output format'),
-    flag('min-create-rev', 'int', 'Minimum create revision'),
-    flag('max-create-rev', 'int', 'Maximum create revision'),
-    flag('min-mod-rev', 'int', 'Minimum modification revision'),
-    flag('max-mod-rev', 'int', 'Maximum modification revision'),
-    flag('stream', 'bool', 'Use the RangeStream RPC'),
-  ],
+  flags: [CONSISTENCY, ...GET_FLAGS, flag('stream', 'bool', 'Use the RangeStream RPC')],
   load: async () => (await import('./get.js')).get,
 };
 

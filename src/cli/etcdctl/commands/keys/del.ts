@@ -10,7 +10,7 @@ import { badArguments } from '../../../command/failure.js';
 import type { FlagValues } from '../../../command/flag-set.js';
 import { quote } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
-import { keyRangeOf, refuseBothRanges } from '../../key-range.js';
+import { keyRangeOf, refuseBothRanges } from '../../../keys/key-range.js';
 
 const REGRET_MS = 2000;
 

@@ -6,7 +6,7 @@ import { secondsText } from '../../../command/flag-set.js';
 import { explain } from '../../explain.js';
 import { parseInteger } from '../../../command/go-text.js';
 import { type Invocation, UNLIMITED } from '../../invocation.js';
-import { leaseId } from '../../printers/printer-simple.js';
+import { leaseId } from '../../../printers/printer-simple.js';
 
 export async function grant(call: Invocation): Promise<void> {
   const operand = onlyOperand(call, 'lease grant command needs TTL argument');

@@ -6,7 +6,7 @@ import { badArguments } from '../../../command/failure.js';
 import type { FlagValues } from '../../../command/flag-set.js';
 import { parseInteger } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
-import { warnOfSurplus } from './surplus.js';
+import { warnOfSurplus } from '../../../keys/surplus.js';
 
 export async function put(call: Invocation): Promise<void> {
   const { input } = call.surroundings;

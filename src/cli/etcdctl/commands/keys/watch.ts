@@ -18,7 +18,7 @@ import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import type { FlagValues } from '../../../command/flag-set.js';
 import { bytesOf, quote, quoteBytes } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
-import { OPEN_END } from '../../key-range.js';
+import { OPEN_END } from '../../../keys/key-range.js';
 import { runProgram } from '../program.js';
 import type { WatchOperands } from './watch-session.js';
 
@@ -123,7 +123,8 @@ async function show(
   program: readonly string[],
 ): Promise<void> {
   const revision = response.header?.revision ?? 0;
-  if (response.events.length === 0) call.say(`progress notify: ${revision}`);
+  if (response.events.length === 0 && call.format !== 'yaml')
+    call.say(`progress notify: ${revision}`);
   call.print('watch', { response });
   if (program.length === 0) return;
   for (const { type, kv } of response.events) {

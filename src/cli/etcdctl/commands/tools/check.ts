@@ -8,7 +8,7 @@ import { bytesOf, quote } from '../../../command/go-text.js';
 import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';
 import { type Invocation, UNLIMITED } from '../../invocation.js';
-import { prefixRange } from '../../key-range.js';
+import { prefixRange } from '../../../keys/key-range.js';
 import { untilSignal } from '../../../command/signals.js';
 import { runWorkload, type WorkloadResult } from './workload.js';
 

@@ -3,7 +3,7 @@
 import { hex } from '../../../../base/units.js';
 import { prefixEnd } from '../../../../client/calls/keys.js';
 import type { Client } from '../../../../client/client.js';
-import { prefixRange } from '../../key-range.js';
+import { prefixRange } from '../../../keys/key-range.js';
 
 type Limit = { readonly timeoutMs: number };
 type Source = (client: Client, typed: string, limit: Limit) => Promise<readonly string[]>;

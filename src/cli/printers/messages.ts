@@ -1,8 +1,8 @@
 // Which message each kind of result is: all that the formats need that print any message alike.
 
-import type { MessageDescription } from '../../../wire/description.js';
-import * as pb from '../../../wire/gen/etcdserverpb.js';
-import * as extensions from '../../../wire/gen/etcdts.js';
+import type { MessageDescription } from '../../wire/description.js';
+import * as pb from '../../wire/gen/etcdserverpb.js';
+import * as extensions from '../../wire/gen/etcdts.js';
 import type { Printer, PrintOptions } from './results.js';
 
 type PrintMessage = (

@@ -14,9 +14,9 @@ import {
   newResponseOp,
   newTxnResponse,
   newWatchResponse,
-} from '../../../wire/gen/etcdserverpb.js';
-import { newKeyValue } from '../../../wire/gen/mvccpb.js';
-import { Output } from '../../command/output.js';
+} from '../../wire/gen/etcdserverpb.js';
+import { newKeyValue } from '../../wire/gen/mvccpb.js';
+import { Output } from '../command/output.js';
 import { fieldsPrinter } from './printer-fields.js';
 import { jsonPrinter } from './printer-json.js';
 import { protobufPrinter } from './printer-protobuf.js';

@@ -4,9 +4,9 @@
 // Programs depend on the quirks: answers about leases carry the header's fields among their own,
 // events have capital names, and with --hex only the ids of members become texts.
 
-import { fromLatin1 } from '../../../base/bytes.js';
-import { printableJson } from '../../../base/unprintable.js';
-import type { FieldDescription, MessageDescription } from '../../../wire/description.js';
+import { fromLatin1 } from '../../base/bytes.js';
+import { printableJson } from '../../base/unprintable.js';
+import type { FieldDescription, MessageDescription } from '../../wire/description.js';
 import {
   HashKVResponseDescription,
   MemberAddResponseDescription,
@@ -17,13 +17,13 @@ import {
   type ResponseHeader,
   ResponseHeaderDescription,
   StatusResponseDescription,
-} from '../../../wire/gen/etcdserverpb.js';
-import { TenantInfoDescription } from '../../../wire/gen/etcdts.js';
-import { EventDescription } from '../../../wire/gen/mvccpb.js';
-import { quotedForPages } from '../../../wire/json/json-write.js';
+} from '../../wire/gen/etcdserverpb.js';
+import { TenantInfoDescription } from '../../wire/gen/etcdts.js';
+import { EventDescription } from '../../wire/gen/mvccpb.js';
+import { quotedForPages } from '../../wire/json/json-write.js';
 import { messagePrinter } from './messages.js';
 import type { OfEndpoint, Printer, PrintOptions } from './results.js';
-import type { Output } from '../../command/output.js';
+import type { Output } from '../command/output.js';
 
 /** JSON text, or a function that writes it piece by piece: a response may not fit in one string. */
 type Json = string | ((out: Output) => void);

@@ -1,6 +1,6 @@
 // The format `table`: members and endpoints in boxes.
 
-import { printTable } from '../../command/box-table.js';
+import { printTable } from '../command/box-table.js';
 import type { Printer } from './results.js';
 import {
   HASH_COLUMNS,

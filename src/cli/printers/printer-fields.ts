@@ -1,12 +1,12 @@
 // The format `fields`: a line a field, `"Name" : value`, for tools that read line by line.
 
-import { fromLatin1 } from '../../../base/bytes.js';
-import type { ResponseHeader, TxnResponse } from '../../../wire/gen/etcdserverpb.js';
-import { AlarmTypeDescription } from '../../../wire/gen/etcdserverpb.js';
-import type { KeyValue } from '../../../wire/gen/mvccpb.js';
-import { PermissionTypeDescription } from '../../../wire/gen/authpb.js';
-import type { EnumDescription } from '../../../wire/description.js';
-import { quote, quoteBytes } from '../../command/go-text.js';
+import { fromLatin1 } from '../../base/bytes.js';
+import type { ResponseHeader, TxnResponse } from '../../wire/gen/etcdserverpb.js';
+import { AlarmTypeDescription } from '../../wire/gen/etcdserverpb.js';
+import type { KeyValue } from '../../wire/gen/mvccpb.js';
+import { PermissionTypeDescription } from '../../wire/gen/authpb.js';
+import type { EnumDescription } from '../../wire/description.js';
+import { quote, quoteBytes } from '../command/go-text.js';
 import { leaseId } from './printer-simple.js';
 import type { Printer, PrintOptions } from './results.js';
 

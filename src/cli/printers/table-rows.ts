@@ -1,7 +1,7 @@
 // Rows that the formats `simple` and `table` share: members and endpoints, a cell a fact.
 
-import type { HashKVResponse, Member, StatusResponse } from '../../../wire/gen/etcdserverpb.js';
-import { sizeText } from '../../../base/quantities.js';
+import type { HashKVResponse, Member, StatusResponse } from '../../wire/gen/etcdserverpb.js';
+import { sizeText } from '../../base/quantities.js';
 import type { EndpointHealth, OfEndpoint } from './results.js';
 
 export const MEMBER_COLUMNS = ['ID', 'Status', 'Name', 'Peer Addrs', 'Client Addrs', 'Is Learner'];

@@ -1,6 +1,6 @@
 // Go's etcdctl silently ignores the arguments of `put` and `get` after the second.
 
-import type { Invocation } from '../../invocation.js';
+import type { KeyCall } from './key-call.js';
 
 const ADVICE = {
   put: 'the value; quote a value that contains spaces',
@@ -9,7 +9,7 @@ const ADVICE = {
 
 /** The arguments are not repeated, because they may be part of a secret. */
 export function warnOfSurplus(
-  call: Invocation,
+  call: KeyCall,
   command: keyof typeof ADVICE,
   operands: readonly string[],
 ): void {

@@ -1,9 +1,9 @@
 // Tenants in the formats `simple` and `table`.
 
-import { utf8 } from '../../../base/bytes.js';
-import type { TenantInfo } from '../../../wire/gen/etcdts.js';
-import { printTable } from '../../command/box-table.js';
-import { plainOrQuoted } from '../../command/go-text.js';
+import { utf8 } from '../../base/bytes.js';
+import type { TenantInfo } from '../../wire/gen/etcdts.js';
+import { printTable } from '../command/box-table.js';
+import { plainOrQuoted } from '../command/go-text.js';
 import type { Printer } from './results.js';
 
 const COLUMNS = ['name', 'status', 'max bytes', 'max keys', 'max rps', 'users'];

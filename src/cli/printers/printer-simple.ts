@@ -1,15 +1,15 @@
 // The format `simple`: what people read and shell scripts cut apart.
 
-import { fromLatin1 } from '../../../base/bytes.js';
-import { prefixEnd } from '../../../client/calls/keys.js';
-import type { KeyValue } from '../../../wire/gen/mvccpb.js';
-import type { Permission } from '../../../wire/gen/authpb.js';
-import { PermissionType } from '../../../wire/gen/authpb.js';
-import { AlarmMemberDescription, type TxnResponse } from '../../../wire/gen/etcdserverpb.js';
-import { textOf } from '../../../wire/text.js';
-import { OPEN_END } from '../key-range.js';
+import { fromLatin1 } from '../../base/bytes.js';
+import { prefixEnd } from '../../client/calls/keys.js';
+import type { KeyValue } from '../../wire/gen/mvccpb.js';
+import type { Permission } from '../../wire/gen/authpb.js';
+import { PermissionType } from '../../wire/gen/authpb.js';
+import { AlarmMemberDescription, type TxnResponse } from '../../wire/gen/etcdserverpb.js';
+import { textOf } from '../../wire/text.js';
+import { OPEN_END } from '../keys/key-range.js';
 import { hashRows, memberRows, statusRows } from './table-rows.js';
-import type { Output } from '../../command/output.js';
+import type { Output } from '../command/output.js';
 import type { Printer, PrintOptions, Results } from './results.js';
 import { tenantLines } from './tenants.js';
 

@@ -4,9 +4,9 @@
 // the name of the new role). Each format prints the kinds that it can; a command asks before it
 // calls the server, so that nothing is changed whose outcome could not be shown.
 
-import type * as pb from '../../../wire/gen/etcdserverpb.js';
-import type * as extensions from '../../../wire/gen/etcdts.js';
-import type { Output } from '../../command/output.js';
+import type * as pb from '../../wire/gen/etcdserverpb.js';
+import type * as extensions from '../../wire/gen/etcdts.js';
+import type { Output } from '../command/output.js';
 
 interface Answer<M> {
   readonly response: M;
@@ -26,7 +26,10 @@ export interface OfEndpoint<M> {
 }
 
 export interface Results {
-  readonly get: Answer<pb.RangeResponse> & { readonly valuesOnly: boolean };
+  readonly get: Answer<pb.RangeResponse> & {
+    readonly valuesOnly: boolean;
+    readonly keysOnly?: boolean;
+  };
   readonly put: Answer<pb.PutResponse>;
   readonly del: Answer<pb.DeleteRangeResponse>;
   readonly txn: Answer<pb.TxnResponse>;

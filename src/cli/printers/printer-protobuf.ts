@@ -3,7 +3,7 @@
 // Events of a watch follow one another without lengths. Their answers leave out what only concerns
 // the stream they came on.
 
-import { encodeWatchResponse, newWatchResponse } from '../../../wire/gen/etcdserverpb.js';
+import { encodeWatchResponse, newWatchResponse } from '../../wire/gen/etcdserverpb.js';
 import { messagePrinter } from './messages.js';
 import type { Printer } from './results.js';
 

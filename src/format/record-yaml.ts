@@ -1,0 +1,120 @@
+// Keys, values and events as YAML documents, for `-w yaml`. Any bytes give valid YAML without
+// control characters. It is a separate bundle, so that other output formats do not load the decoder.
+
+import type { KeyValue } from '../wire/gen/mvccpb.js';
+import { bytesOf, decodeText, latin1Of, toBase64 } from './byte-text.js';
+import { jsonTree } from './json-tree.js';
+import { readKubernetes, type Writer } from './kubernetes-text.js';
+import { diffLines, unifiedDiff } from './line-diff.js';
+import { isPrintable, Plain, type Tree, yamlText } from './yaml-writer.js';
+
+export interface YamlOptions {
+  /** Keys and values are not decoded, but shown as `\x66\x6f\x6f`. */
+  readonly hex: boolean;
+  readonly keysOnly?: boolean;
+}
+
+export interface KeyEvent {
+  /** A deletion has version 0. */
+  readonly kv: KeyValue;
+  readonly prevKv?: KeyValue | undefined;
+  /** Shown instead of the value. */
+  readonly diff?: string | undefined;
+}
+
+interface DecodedValue {
+  readonly tree: Tree;
+  readonly writer?: Writer | undefined;
+  /** How kube-apiserver has encrypted it. */
+  readonly encrypted?: string;
+}
+
+type Fields = Map<string, Tree>;
+
+/** kube-apiserver's prefix: the provider, its version, and the name of the key or KMS plugin. */
+const ENCRYPTED = /^k8s:enc:(?:(\w+:v\d+):([!-9;-~]+):)?/;
+const ENCRYPTED_PREFIX_BYTES_MAX = 256;
+
+export function keyValueYaml(kv: KeyValue, options: YamlOptions): string {
+  return documentOf(fieldsOf(kv, options));
+}
+
+export function eventYaml({ kv, prevKv, diff }: KeyEvent, options: YamlOptions): string {
+  const type = kv.version === 0 ? 'DELETE' : 'PUT';
+  const fields: Fields = new Map([['type', type], ...fieldsOf(kv, options)]);
+  if (diff !== undefined) {
+    fields.delete('value');
+    fields.set('diff', diff && `${diff}\n`);
+  }
+  if (prevKv !== undefined) fields.set('prev_kv', fieldsOf(prevKv, options));
+  return documentOf(fields);
+}
+
+/** A document with only the value, which for a Kubernetes object is its manifest. */
+export function valueYaml(value: Uint8Array, options: YamlOptions): string {
+  const decoded = decode(value, options);
+  return `---\n${noteOf(decoded)}${yamlText(decoded.tree)}`;
+}
+
+/** A unified diff of two values as they are displayed. Without `before`, all lines are new. */
+export function valueDiff(
+  { before, after }: { readonly before: Uint8Array | undefined; readonly after: Uint8Array },
+  options: YamlOptions,
+): string {
+  const linesOf = (value: Uint8Array): string => {
+    const decoded = decode(value, options);
+    const { tree } = decoded;
+    return (
+      noteOf(decoded) + (typeof tree === 'string' && isPrintable(tree) ? tree : yamlText(tree))
+    );
+  };
+  return unifiedDiff(diffLines(before === undefined ? '' : linesOf(before), linesOf(after)));
+}
+
+function documentOf(fields: Fields): string {
+  return `---\n${yamlText(fields)}`;
+}
+
+function noteOf({ encrypted }: DecodedValue): string {
+  return encrypted === undefined ? '' : `# encrypted ${encrypted}\n`;
+}
+
+function fieldsOf(kv: KeyValue, options: YamlOptions): Fields {
+  const fields: Fields = new Map([['key', scalarOf(bytesOf(kv.key), options)]]);
+  const numbers = {
+    create_revision: kv.createRevision,
+    mod_revision: kv.modRevision,
+    version: kv.version,
+  };
+  for (const [name, number] of Object.entries(numbers))
+    if (number !== 0) fields.set(name, new Plain(String(number)));
+  if (kv.lease !== 0n) fields.set('lease', kv.lease.toString(16));
+  if (kv.version === 0 || options.keysOnly) return fields;
+  const { tree, writer, encrypted } = decode(kv.value, options);
+  if (writer !== undefined) fields.set('last_writer', `${writer.name} at ${writer.time}`);
+  if (encrypted !== undefined) fields.set('encrypted', encrypted);
+  return fields.set('value', tree);
+}
+
+function decode(value: Uint8Array, options: YamlOptions): DecodedValue {
+  if (options.hex) return { tree: scalarOf(value, options) };
+  const prefix = ENCRYPTED.exec(latin1Of(value.subarray(0, ENCRYPTED_PREFIX_BYTES_MAX)));
+  if (prefix !== null) {
+    const [, provider, name] = prefix;
+    const detail = provider === undefined ? '' : ` with ${provider} (${name})`;
+    return { tree: binaryOf(value), encrypted: `by kube-apiserver${detail}; read it with kubectl` };
+  }
+  const object = readKubernetes(value);
+  if (object !== undefined) return object;
+  const scalar = scalarOf(value, options);
+  return { tree: (typeof scalar === 'string' && jsonTree(scalar)) || scalar };
+}
+
+function scalarOf(bytes: Uint8Array, { hex }: YamlOptions): Tree {
+  if (!hex) return decodeText(bytes) ?? binaryOf(bytes);
+  return Array.from(bytes, (byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
+}
+
+function binaryOf(bytes: Uint8Array): Plain {
+  return new Plain(`!!binary ${toBase64(bytes)}`);
+}
