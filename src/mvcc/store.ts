@@ -123,6 +123,18 @@ export class Store {
     this.finishRestore(restore);
   }
 
+  /** Like `restore`, for a file that must not change: a scheduled compaction counts, but does not run. */
+  restoreForReading(restore: Restore): void {
+    assert(restore.index === this.source.index, 'a store restores the index that it was made with');
+    restore.finish();
+    const { backend } = this.options;
+    this.compactRevision = Math.max(
+      compactionRevision(backend, 'finishedCompactRev') ?? -1,
+      compactionRevision(backend, 'scheduledCompactRev') ?? -1,
+    );
+    this.currentRevision = Math.max(restore.newestMain, this.compactRevision);
+  }
+
   /**
    * Call it before `restore` for an index from a checkpoint. Until the returned function is called,
    * reads check each record against the index, and compactions wait.

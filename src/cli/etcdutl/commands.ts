@@ -6,6 +6,7 @@ import { BACKUP_LIST, BACKUP_RELEASE, BACKUP_RESTORE, BACKUP_VERIFY } from './ba
 import type { Call } from './call.js';
 import { CERTS } from './certs/rows.js';
 import { ACCEPT_DAMAGE, SALVAGE } from './damage-rows.js';
+import { KEY_COMMANDS } from './keys/rows.js';
 import { LOCK_TIMEOUT, RESTORE, STATUS } from './snapshot-rows.js';
 
 const DEFRAG: CommandRow<Call> = {
@@ -125,6 +126,7 @@ export const ROOT: CommandRow<Call> = {
     },
     COMPLETION,
     MIGRATE,
+    ...KEY_COMMANDS,
     BACKUP,
     CERTS,
     CHECK,

@@ -31,13 +31,13 @@ export function diskWords(message: string): string {
   return message.replace(/(?<=: )E[A-Z]+$/, (code) => systemWords(code, code));
 }
 
-/** A fault in a callback ends the program like any other. */
-export function newHost(): Host {
-  return createNodeHost({
-    onFatal: (error) => {
-      throw error;
-    },
-  });
+/** By default, a fault in a callback ends the program like any other. */
+export function newHost(onFatal: (error: unknown) => void = rethrow): Host {
+  return createNodeHost({ onFatal });
+}
+
+function rethrow(error: unknown): never {
+  throw error;
 }
 
 export function assertExists(host: Host, path: string): void {

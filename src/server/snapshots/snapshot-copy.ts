@@ -24,7 +24,7 @@ export interface SnapshotCopy {
 }
 
 /** Whether a snapshot of this size has a checksum behind it. */
-function hasChecksum(sizeBytes: number): boolean {
+export function hasChecksum(sizeBytes: number): boolean {
   return sizeBytes % SECTOR_BYTES === CHECKSUM_BYTES;
 }
 
