@@ -73,7 +73,9 @@ function typeText(checker: ts.TypeChecker, type: ts.Type, node?: ts.TypeNode): s
     return node
       .getText()
       .replace(/\/\*[\s\S]*?\*\//g, '')
-      .replace(/\s+/g, ' ');
+      .replace(/\s+/g, ' ')
+      .replace(/^\| /, '')
+      .replace(/(\w\?: [\w ]+) \| undefined/g, '$1');
   }
   // Such as `rpc`, which is derived from a table: the names of its members and of theirs.
   const lines = [...type.getProperties()].sort(byName).map((member) => {
@@ -94,7 +96,8 @@ function fieldText(checker: ts.TypeChecker, symbol: ts.Symbol): string {
   const isOptional = symbol.flags & ts.SymbolFlags.Optional || node?.questionToken || hasDefault;
   const text = typeText(checker, checker.getTypeOfSymbol(symbol), node?.type);
   const name = `${node?.dotDotDotToken ? '...' : ''}${parameterName(symbol)}`;
-  return isOptional ? `${name}?: ${text.replace(/ \| undefined$/, '')}` : `${name}: ${text}`;
+  if (!isOptional) return `${name}: ${text}`;
+  return `${name}?: ${text.replace(/ \| undefined$/, '').replace(/^\((\(.*)\)$/, '$1')}`;
 }
 
 function signatureText(checker: ts.TypeChecker, signature: ts.Signature): string {

@@ -34,7 +34,7 @@ const TYPES: Readonly<Record<Exclude<OptionType, 'choice' | 'choices'>, string>>
   origins: SEVERAL,
   list: SEVERAL,
   set: SEVERAL,
-  gates: 'Readonly<Partial<Record<FeatureGate, boolean>>>',
+  gates: 'Readonly<Partial<Record<FeatureGate, boolean | undefined>>>',
 };
 
 function typeOf({ type, choices = [] }: OptionRow): string {
@@ -58,7 +58,9 @@ function comment({ standard, help }: OptionRow): string {
 
 export function flagOptions(): string {
   const rows = [...FLAGS].filter(([name]) => !BY_HAND.includes(name));
-  const text = rows.map(([name, row]) => `${comment(row)}  readonly ${name}?: ${typeOf(row)};\n`);
+  const text = rows.map(
+    ([name, row]) => `${comment(row)}  readonly ${name}?: ${typeOf(row)} | undefined;\n`,
+  );
   return `${HEAD}${text.join('')}}\n`;
 }
 

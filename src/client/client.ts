@@ -46,7 +46,7 @@ import {
   rejectArgument,
 } from './calls/arguments.js';
 import { unlessIndex } from './calls/operations.js';
-import { checkedMethods, checkMessage } from './calls/raw-requests.js';
+import { checkedMethods, checkMessage, type RawRequest } from './calls/raw-requests.js';
 import { connectionChannel } from '../host/node/diagnostics.js';
 import { Auth, Roles, Users } from './admin/auth-admin.js';
 import { Alarms, Members, Snapshots } from './admin/cluster-admin.js';
@@ -84,6 +84,7 @@ export type {
   Registration,
   Service,
   ServiceEndpoint,
+  UntypedMetadata,
 } from './recipes/services.js';
 export type { SubscribeOptions, Topic, TopicInfo, TopicMessage } from './recipes/topic.js';
 export type { ReadWriteLock, Semaphore } from './recipes/shared-locks.js';
@@ -113,36 +114,36 @@ export type ClientHost = BalanceOptions['host'];
 
 export interface ClientOptions {
   /** `127.0.0.1:2379`, `https://host:port`, `unix:///path`; one or several. */
-  readonly endpoints?: string | readonly string[];
+  readonly endpoints?: string | readonly string[] | undefined;
   /** Instead of `endpoints`: a domain with `_etcd-client-ssl._tcp` or `_etcd-client._tcp` records. */
-  readonly discoverySrv?: string;
+  readonly discoverySrv?: string | undefined;
   /** A suffix of the SRV service name, as in `etcdctl --discovery-srv-name`. */
-  readonly discoverySrvName?: string;
+  readonly discoverySrvName?: string | undefined;
   /** Calls `syncEndpoints` at this interval; 0, the default, disables it. */
-  readonly autoSyncIntervalMs?: number;
-  readonly tls?: TlsOptions;
+  readonly autoSyncIntervalMs?: number | undefined;
+  readonly tls?: TlsOptions | undefined;
   /**
    * A client's directory from `etcdutl certs`, with `ca.crt`, `client.crt` and `client.key`. It turns on
    * mutual TLS and is read again for each new connection. Options in `tls` take precedence.
    */
-  readonly certsDir?: string;
-  readonly account?: Account;
+  readonly certsDir?: string | undefined;
+  readonly account?: Account | undefined;
   /** Milliseconds that a usual call may take in all; 10 s if not given. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Milliseconds for one attempt to connect; 5 s if not given, and with 0 the 20 s of gRPC. */
-  readonly connectTimeoutMs?: number;
+  readonly connectTimeoutMs?: number | undefined;
   /** A ping after so long without a word, and how long its answer may take; 10 s and 6 s. */
-  readonly keepalive?: { readonly intervalMs: number; readonly timeoutMs: number };
+  readonly keepalive?: { readonly intervalMs: number; readonly timeoutMs: number } | undefined;
   /** Largest response that is taken, in bytes; 2^31-1 if not given. */
-  readonly receiveBytesMax?: number;
+  readonly receiveBytesMax?: number | undefined;
   /** Larger requests are not sent; if not given, the server decides. Streams are not asked. */
-  readonly sendBytesMax?: number;
+  readonly sendBytesMax?: number | undefined;
   /** Serializable reads never return a revision older than one that this client has seen. */
-  readonly monotonicReads?: boolean;
+  readonly monotonicReads?: boolean | undefined;
   /** Ports of another host than this Node process: a simulation, or a network in memory. */
-  readonly host?: ClientHost;
+  readonly host?: ClientHost | undefined;
   /** Instead of connections: a member in this program, as `etcd-ts/embed` gives it. */
-  readonly port?: ClientPort;
+  readonly port?: ClientPort | undefined;
 }
 
 type TlsSource = TlsOptions | CertsDirectory | undefined;
@@ -289,7 +290,7 @@ export class Client extends Scope {
 
   /** `watch` in etcd's messages. */
   watchResponses(
-    request: Partial<WatchCreateRequest>,
+    request: RawRequest<WatchCreateRequest>,
     options: RequestOptions = {},
     mapped?: never,
   ): ResponseWatch {

@@ -18,7 +18,7 @@ import { Barrier, DoubleBarrier } from './recipes/barriers.js';
 import { hasReason } from './calls/etcd-error.js';
 import { unlessIndex } from './calls/operations.js';
 import { PriorityQueue, Queue } from './recipes/queues.js';
-import { Service } from './recipes/services.js';
+import { Service, type UntypedMetadata } from './recipes/services.js';
 import { Topic } from './recipes/topic.js';
 import { ReadWriteLock, Semaphore } from './recipes/shared-locks.js';
 
@@ -101,7 +101,7 @@ export class Scope extends CoreScope {
   }
 
   /** Registers and discovers the instances of a service. */
-  service<Metadata = unknown>(name: string): Service<Metadata> {
+  service<Metadata = UntypedMetadata>(name: string): Service<Metadata> {
     return new Service(this.caller, this.space, name);
   }
 

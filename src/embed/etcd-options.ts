@@ -20,13 +20,13 @@ export interface EtcdOptions extends FlagOptions {
    * Where clients of others are served: a free port of this machine if not given, with `[]` none.
    * Port 0 stands for a free one.
    */
-  readonly listenClientUrls?: string | readonly string[];
+  readonly listenClientUrls?: string | readonly string[] | undefined;
   /** Where other members are served; none if nothing here speaks of others. */
-  readonly listenPeerUrls?: string | readonly string[];
+  readonly listenPeerUrls?: string | readonly string[] | undefined;
   /** Gets what the program `etcd` would log; nothing is printed in any case. */
-  readonly log?: (entry: LogEntry) => void;
+  readonly log?: ((entry: LogEntry) => void) | undefined;
   /** Gives up a start that takes too long, because other members are missing for example. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** What the members of a cluster cannot have in common, or are told by `startCluster`. */
@@ -41,5 +41,5 @@ type OfOneMember =
 
 export interface ClusterOptions extends Omit<EtcdOptions, OfOneMember> {
   /** How many; 3 if not given. */
-  readonly members?: number;
+  readonly members?: number | undefined;
 }

@@ -5,342 +5,342 @@ import type { FeatureGate } from '../config/feature-gates.js';
 
 export interface FlagOptions {
   /** Human-readable name for this member. Default: `default`. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /** Path to the dedicated WAL directory. */
-  readonly walDir?: string;
+  readonly walDir?: string | undefined;
   /** Number of committed transactions to trigger a snapshot to disk. Default: `10000`. */
-  readonly snapshotCount?: number;
+  readonly snapshotCount?: number | undefined;
   /**
    * Also take a snapshot this many seconds apart, if entries were applied since the last one. 0
    * disables it. Default: `0`.
    */
-  readonly snapshotIntervalSeconds?: number;
+  readonly snapshotIntervalSeconds?: number | undefined;
   /** Time (in milliseconds) of a heartbeat interval. Default: `100`. */
-  readonly heartbeatIntervalMs?: number;
+  readonly heartbeatIntervalMs?: number | undefined;
   /** Time (in milliseconds) for an election to timeout. Default: `1000`. */
-  readonly electionTimeoutMs?: number;
+  readonly electionTimeoutMs?: number | undefined;
   /** Whether to fast-forward initial election ticks on boot. Default: `true`. */
-  readonly initialElectionTickAdvance?: boolean;
+  readonly initialElectionTickAdvance?: boolean | undefined;
   /** List of URLs to listen on for http only client traffic. */
-  readonly listenClientHttpUrls?: string | readonly string[];
+  readonly listenClientHttpUrls?: string | readonly string[] | undefined;
   /** Maximum number of snapshot files to retain (0 is unlimited). Default: `5`. */
-  readonly maxSnapshots?: number;
+  readonly maxSnapshots?: number | undefined;
   /** Maximum number of wal files to retain (0 is unlimited). Default: `5`. */
-  readonly maxWals?: number;
+  readonly maxWals?: number | undefined;
   /** Raise alarms when backend size exceeds the given quota (0 means 2 GiB). Default: `0`. */
-  readonly quotaBackendBytes?: number;
+  readonly quotaBackendBytes?: number | undefined;
   /**
    * Discard the oldest history and defragment as the database nears its quota, so that writes fail
    * only if the current keys fill it. Default: `false`.
    */
-  readonly autoReclaim?: boolean;
+  readonly autoReclaim?: boolean | undefined;
   /**
    * Defragment online when this share of the database file is free, such as 0.5 (0 disables it).
    * Default: `0`.
    */
-  readonly autoDefragRatio?: number;
+  readonly autoDefragRatio?: number | undefined;
   /** Minimum number of free bytes for an automatic defragmentation. Default: `67108864`. */
-  readonly autoDefragMinBytes?: number;
+  readonly autoDefragMinBytes?: number | undefined;
   /**
    * Verify each database page that is read against a checksum, and stop on damage. false also turns
    * the scrub off. Default: `true`.
    */
-  readonly pageChecksums?: boolean;
+  readonly pageChecksums?: boolean | undefined;
   /**
    * Pause between two background checks of the database and the WAL. 0 disables them. Default:
    * `6h`.
    */
-  readonly scrubIntervalMs?: number;
+  readonly scrubIntervalMs?: number | undefined;
   /**
    * Move a damaged database or WAL aside and recover from the other members, if they are a healthy
    * quorum. Default: `false`.
    */
-  readonly autoRepair?: boolean;
+  readonly autoRepair?: boolean | undefined;
   /**
    * Cache size for large values (0 means 1/8 of the memory limit, at most 1 GiB; negative disables
    * it). Default: `0`.
    */
-  readonly valueCacheBytes?: number;
+  readonly valueCacheBytes?: number | undefined;
   /** Maximum time before committing the backend transaction. Default: `100ms`. */
-  readonly backendBatchIntervalMs?: number;
+  readonly backendBatchIntervalMs?: number | undefined;
   /** Maximum operations before committing the backend transaction. Default: `10000`. */
-  readonly backendBatchLimit?: number;
+  readonly backendBatchLimit?: number | undefined;
   /** Maximum number of operations permitted in a transaction. Default: `128`. */
-  readonly maxTxnOps?: number;
+  readonly maxTxnOps?: number | undefined;
   /** Maximum client request size in bytes the server will accept. Default: `1572864`. */
-  readonly maxRequestBytes?: number;
+  readonly maxRequestBytes?: number | undefined;
   /** Maximum concurrent streams that each client can open at a time. Default: `4294967295`. */
-  readonly maxConcurrentStreams?: number;
+  readonly maxConcurrentStreams?: number | undefined;
   /** Minimum interval a client should wait before pinging the server. Default: `5s`. */
-  readonly grpcKeepaliveMinTimeMs?: number;
+  readonly grpcKeepaliveMinTimeMs?: number | undefined;
   /** Frequency of server-to-client pings to check if a connection is alive. Default: `2h0m0s`. */
-  readonly grpcKeepaliveIntervalMs?: number;
+  readonly grpcKeepaliveIntervalMs?: number | undefined;
   /** Additional wait before closing a non-responsive connection. Default: `20s`. */
-  readonly grpcKeepaliveTimeoutMs?: number;
+  readonly grpcKeepaliveTimeoutMs?: number | undefined;
   /**
    * Set socket option SO_REUSEPORT on listeners; ignored before Node 22.12, on macOS and on
    * Windows. Default: `false`.
    */
-  readonly socketReusePort?: boolean;
+  readonly socketReusePort?: boolean | undefined;
   /** Enable GRPC gateway. Default: `true`. */
-  readonly enableGrpcGateway?: boolean;
+  readonly enableGrpcGateway?: boolean | undefined;
   /** Serve the v2 key API on top of v3 keys. Default: `false`. */
-  readonly enableV2?: boolean;
+  readonly enableV2?: boolean | undefined;
   /**
    * Switch from etcd 3.5 although its v2 keys have no current copy, and lose them. Default:
    * `false`.
    */
-  readonly discardV2Keys?: boolean;
+  readonly discardV2Keys?: boolean | undefined;
   /** Read timeout set on each peer connection, at least 5s. Default: `5s`. */
-  readonly raftReadTimeoutMs?: number;
+  readonly raftReadTimeoutMs?: number | undefined;
   /** Write timeout set on each peer connection, at least 5s. Default: `5s`. */
-  readonly raftWriteTimeoutMs?: number;
+  readonly raftWriteTimeoutMs?: number | undefined;
   /** A set of key=value pairs for alpha and beta features. */
-  readonly featureGates?: Readonly<Partial<Record<FeatureGate, boolean>>>;
+  readonly featureGates?: Readonly<Partial<Record<FeatureGate, boolean | undefined>>> | undefined;
   /**
    * List of this member's peer URLs to advertise to the rest of the cluster. Default:
    * `http://localhost:2380`.
    */
-  readonly initialAdvertisePeerUrls?: string | readonly string[];
+  readonly initialAdvertisePeerUrls?: string | readonly string[] | undefined;
   /** Initial cluster configuration for bootstrapping. Default: `default=http://localhost:2380`. */
-  readonly initialCluster?: string;
+  readonly initialCluster?: string | undefined;
   /** Initial cluster state ('new' or 'existing'). Default: `new`. */
-  readonly initialClusterState?: 'new' | 'existing';
+  readonly initialClusterState?: 'new' | 'existing' | undefined;
   /** Initial cluster token for the etcd cluster during bootstrap. Default: `etcd-cluster`. */
-  readonly initialClusterToken?: string;
+  readonly initialClusterToken?: string | undefined;
   /**
    * List of this member's client URLs to advertise to the public. Default: `http://localhost:2379`.
    */
-  readonly advertiseClientUrls?: string | readonly string[];
+  readonly advertiseClientUrls?: string | readonly string[] | undefined;
   /** V3 discovery: endpoints of the discovery service. */
-  readonly discoveryEndpoints?: string | readonly string[];
+  readonly discoveryEndpoints?: string | readonly string[] | undefined;
   /** V3 discovery: discovery token for the etcd cluster to be bootstrapped. */
-  readonly discoveryToken?: string;
+  readonly discoveryToken?: string | undefined;
   /** V3 discovery: dial timeout. Default: `2s`. */
-  readonly discoveryDialTimeoutMs?: number;
+  readonly discoveryDialTimeoutMs?: number | undefined;
   /** V3 discovery: request timeout. Default: `5s`. */
-  readonly discoveryRequestTimeoutMs?: number;
+  readonly discoveryRequestTimeoutMs?: number | undefined;
   /** V3 discovery: keepalive time. Default: `2s`. */
-  readonly discoveryKeepaliveTimeMs?: number;
+  readonly discoveryKeepaliveTimeMs?: number | undefined;
   /** V3 discovery: keepalive timeout. Default: `6s`. */
-  readonly discoveryKeepaliveTimeoutMs?: number;
+  readonly discoveryKeepaliveTimeoutMs?: number | undefined;
   /** V3 discovery: disable transport security. Default: `true`. */
-  readonly discoveryInsecureTransport?: boolean;
+  readonly discoveryInsecureTransport?: boolean | undefined;
   /** V3 discovery: skip server certificate verification. Default: `false`. */
-  readonly discoveryInsecureSkipTlsVerify?: boolean;
+  readonly discoveryInsecureSkipTlsVerify?: boolean | undefined;
   /** V3 discovery: client certificate file. */
-  readonly discoveryCert?: string;
+  readonly discoveryCert?: string | undefined;
   /** V3 discovery: client key file. */
-  readonly discoveryKey?: string;
+  readonly discoveryKey?: string | undefined;
   /** V3 discovery: CA bundle to verify servers. */
-  readonly discoveryCacert?: string;
+  readonly discoveryCacert?: string | undefined;
   /** V3 discovery: user name for authentication. */
-  readonly discoveryUser?: string;
+  readonly discoveryUser?: string | undefined;
   /** V3 discovery: password for authentication. */
-  readonly discoveryPassword?: string;
+  readonly discoveryPassword?: string | undefined;
   /** DNS srv domain used to bootstrap the cluster. */
-  readonly discoverySrv?: string;
+  readonly discoverySrv?: string | undefined;
   /** Suffix to the dns srv name queried when bootstrapping. */
-  readonly discoverySrvName?: string;
+  readonly discoverySrvName?: string | undefined;
   /** V2 discovery: URL of the directory in which the initial members register. */
-  readonly discovery?: string;
+  readonly discovery?: string | undefined;
   /** Reject reconfiguration requests that would cause quorum loss. Default: `true`. */
-  readonly strictReconfigCheck?: boolean;
+  readonly strictReconfigCheck?: boolean | undefined;
   /** Enable the raft Pre-Vote algorithm. Default: `true`. */
-  readonly preVote?: boolean;
+  readonly preVote?: boolean | undefined;
   /**
    * Hide a failed process, disk or link from clients: elect at once when the leader exits, repeat
    * lost proposals, do not wait for a slow local WAL, and move a badly connected leader. Default:
    * `true`.
    */
-  readonly fastFailover?: boolean;
+  readonly fastFailover?: boolean | undefined;
   /**
    * After a restore, connect only to members that were restored from the same data, and stop if
    * those cannot be a majority. Default: `true`.
    */
-  readonly restoreCheck?: boolean;
+  readonly restoreCheck?: boolean | undefined;
   /** Auto compaction retention length. 0 means disable auto compaction. Default: `0`. */
-  readonly autoCompactionRetention?: string;
+  readonly autoCompactionRetention?: string | undefined;
   /** Interpret 'auto-compaction-retention' one of: periodic|revision. Default: `periodic`. */
-  readonly autoCompactionMode?: string;
+  readonly autoCompactionMode?: string | undefined;
   /**
    * Bootstrap only after all other initial members confirm that this member has never run. Default:
    * `false`.
    */
-  readonly initialClusterWait?: boolean;
+  readonly initialClusterWait?: boolean | undefined;
   /** Comma-separated client URLs of a running cluster that this member adds itself to. */
-  readonly join?: string;
+  readonly join?: string | undefined;
   /**
    * If this member has no data, first remove the dead member that has its name or peer URL.
    * Default: `false`.
    */
-  readonly joinReplace?: boolean;
+  readonly joinReplace?: boolean | undefined;
   /** Time to keep trying to add this member (0 means no limit). Default: `10m`. */
-  readonly joinTimeoutMs?: number;
+  readonly joinTimeoutMs?: number | undefined;
   /** User with the root role for --join, as name or name:password. */
-  readonly joinUser?: string;
+  readonly joinUser?: string | undefined;
   /** Password of --join-user. */
-  readonly joinPassword?: string;
+  readonly joinPassword?: string | undefined;
   /** A client's directory from 'etcdutl certs' for --join, instead of this member's --certs-dir. */
-  readonly joinCertsDir?: string;
+  readonly joinCertsDir?: string | undefined;
   /** CA bundle that verifies the --join endpoints. */
-  readonly joinCacert?: string;
+  readonly joinCacert?: string | undefined;
   /** Client certificate file for --join. */
-  readonly joinCert?: string;
+  readonly joinCert?: string | undefined;
   /** Client key file for --join. */
-  readonly joinKey?: string;
+  readonly joinKey?: string | undefined;
   /** Stay a learner, and serve all client requests. Default: `false`. */
-  readonly readReplica?: boolean;
+  readonly readReplica?: boolean | undefined;
   /** Lag at which a read replica stops serving (0 means five election timeouts). Default: `0s`. */
-  readonly readReplicaMaxLagMs?: number;
+  readonly readReplicaMaxLagMs?: number | undefined;
   /**
    * Time between the ReadIndex requests of a busy read replica (0 disables the delay). Default:
    * `20ms`.
    */
-  readonly readReplicaBatchIntervalMs?: number;
+  readonly readReplicaBatchIntervalMs?: number | undefined;
   /** This member's directory from 'etcdutl certs'. Turns on mutual TLS for clients and peers. */
-  readonly certsDir?: string;
+  readonly certsDir?: string | undefined;
   /**
    * With --certs-dir: host[:client port] that sets the listen and advertise URLs. Peers use the
    * next port.
    */
-  readonly advertiseAddress?: string;
+  readonly advertiseAddress?: string | undefined;
   /** Path to the client server TLS cert file. */
-  readonly certFile?: string;
+  readonly certFile?: string | undefined;
   /** Path to the client server TLS key file. */
-  readonly keyFile?: string;
+  readonly keyFile?: string | undefined;
   /** Path to the cert file used for outgoing client TLS connections. */
-  readonly clientCertFile?: string;
+  readonly clientCertFile?: string | undefined;
   /** Path to the key file used for outgoing client TLS connections. */
-  readonly clientKeyFile?: string;
+  readonly clientKeyFile?: string | undefined;
   /** Path to the client server TLS trusted CA cert file. */
-  readonly trustedCaFile?: string;
+  readonly trustedCaFile?: string | undefined;
   /** Enable client cert authentication. Default: `false`. */
-  readonly clientCertAuth?: boolean;
+  readonly clientCertAuth?: boolean | undefined;
   /** Path to the client certificate revocation list file. */
-  readonly clientCrlFile?: string;
+  readonly clientCrlFile?: string | undefined;
   /** Comma-separated list of SAN hostnames for client cert authentication. */
-  readonly clientCertAllowedHostname?: string | readonly string[];
+  readonly clientCertAllowedHostname?: string | readonly string[] | undefined;
   /** Client TLS using generated certificates. Default: `false`. */
-  readonly autoTls?: boolean;
+  readonly autoTls?: boolean | undefined;
   /** Path to the peer server TLS cert file. */
-  readonly peerCertFile?: string;
+  readonly peerCertFile?: string | undefined;
   /** Path to the peer server TLS key file. */
-  readonly peerKeyFile?: string;
+  readonly peerKeyFile?: string | undefined;
   /** Path to the cert file used for outgoing peer TLS connections. */
-  readonly peerClientCertFile?: string;
+  readonly peerClientCertFile?: string | undefined;
   /** Path to the key file used for outgoing peer TLS connections. */
-  readonly peerClientKeyFile?: string;
+  readonly peerClientKeyFile?: string | undefined;
   /** Path to the peer server TLS trusted CA file. */
-  readonly peerTrustedCaFile?: string;
+  readonly peerTrustedCaFile?: string | undefined;
   /** Enable peer client cert authentication. Default: `false`. */
-  readonly peerClientCertAuth?: boolean;
+  readonly peerClientCertAuth?: boolean | undefined;
   /** Peer TLS using self-generated certificates. Default: `false`. */
-  readonly peerAutoTls?: boolean;
+  readonly peerAutoTls?: boolean | undefined;
   /** The validity period of self-signed certificates, in years. Default: `1`. */
-  readonly selfSignedCertValidity?: number;
+  readonly selfSignedCertValidity?: number | undefined;
   /** Path to the peer certificate revocation list file. */
-  readonly peerCrlFile?: string;
+  readonly peerCrlFile?: string | undefined;
   /** Comma-separated list of allowed CNs for inter-peer TLS. */
-  readonly peerCertAllowedCn?: string | readonly string[];
+  readonly peerCertAllowedCn?: string | readonly string[] | undefined;
   /** Comma-separated list of allowed SAN hostnames for inter-peer TLS. */
-  readonly peerCertAllowedHostname?: string | readonly string[];
+  readonly peerCertAllowedHostname?: string | readonly string[] | undefined;
   /** Comma-separated list of supported TLS cipher suites. */
-  readonly cipherSuites?: string | readonly string[];
+  readonly cipherSuites?: string | readonly string[] | undefined;
   /** Minimum TLS version supported by etcd. Default: `TLS1.2`. */
-  readonly tlsMinVersion?: string;
+  readonly tlsMinVersion?: string | undefined;
   /** Maximum TLS version supported by etcd. */
-  readonly tlsMaxVersion?: string;
+  readonly tlsMaxVersion?: string | undefined;
   /** Comma-separated whitelist of origins for CORS. Default: `*`. */
-  readonly cors?: string | readonly string[];
+  readonly cors?: string | readonly string[] | undefined;
   /** Acceptable hostnames from HTTP client requests. Default: `*`. */
-  readonly hostWhitelist?: string | readonly string[];
+  readonly hostWhitelist?: string | readonly string[] | undefined;
   /** Specify a v3 authentication token type and its options. Default: `simple`. */
-  readonly authToken?: string;
+  readonly authToken?: string | undefined;
   /** Cost of the bcrypt algorithm for hashing auth passwords. Default: `10`. */
-  readonly bcryptCost?: number;
+  readonly bcryptCost?: number | undefined;
   /** Time (in seconds) of the auth-token-ttl. Default: `300`. */
-  readonly authTokenTtlSeconds?: number;
+  readonly authTokenTtlSeconds?: number | undefined;
   /**
    * Accept SASL SCRAM-SHA-256 logins, and store a verifier with each new password. Default:
    * `false`.
    */
-  readonly authScram?: boolean;
+  readonly authScram?: boolean | undefined;
   /** URL of the OpenID Connect provider whose ID tokens are accepted. */
-  readonly oidcIssuer?: string;
+  readonly oidcIssuer?: string | undefined;
   /** Client ID that an ID token must be issued for. */
-  readonly oidcAudience?: string;
+  readonly oidcAudience?: string | undefined;
   /** File with the provider's public keys (JWKS or PEM), used instead of discovery. */
-  readonly oidcKeysFile?: string;
+  readonly oidcKeysFile?: string | undefined;
   /** File with a bearer token for the provider's discovery. */
-  readonly oidcTokenFile?: string;
+  readonly oidcTokenFile?: string | undefined;
   /** Claim that names the etcd user. Default: `sub`. */
-  readonly oidcUsernameClaim?: string;
+  readonly oidcUsernameClaim?: string | undefined;
   /** Prefix added to the claim to form the user name. */
-  readonly oidcUsernamePrefix?: string;
+  readonly oidcUsernamePrefix?: string | undefined;
   /** Comma-separated signature algorithms accepted for ID tokens. Default: `RS256`. */
-  readonly oidcSigningAlgs?: string | readonly string[];
+  readonly oidcSigningAlgs?: string | readonly string[] | undefined;
   /** Let ID tokens map to users with the root role. Default: `false`. */
-  readonly oidcAllowRoot?: boolean;
+  readonly oidcAllowRoot?: boolean | undefined;
   /** Back up continuously to file:///dir or s3://bucket/prefix. */
-  readonly backupUrl?: string;
+  readonly backupUrl?: string | undefined;
   /** File with one 256-bit key per line. The first key encrypts the backup. */
-  readonly backupKeyFile?: string;
+  readonly backupKeyFile?: string | undefined;
   /** Time between base snapshots in the backup. Default: `6h0m0s`. */
-  readonly backupSnapshotIntervalMs?: number;
+  readonly backupSnapshotIntervalMs?: number | undefined;
   /** How far back the backup can be restored (0 keeps everything). Default: `72h0m0s`. */
-  readonly backupRetentionMs?: number;
+  readonly backupRetentionMs?: number | undefined;
   /**
    * Set level of detail for exported metrics, specify 'extensive' to include server side grpc
    * histogram metrics. Default: `basic`.
    */
-  readonly metrics?: string;
+  readonly metrics?: string | undefined;
   /** List of URLs to listen on for the /metrics and /health endpoints. */
-  readonly listenMetricsUrls?: string | readonly string[];
+  readonly listenMetricsUrls?: string | readonly string[] | undefined;
   /**
    * Set time duration after which a warning is logged if a unary request takes more than this
    * duration. Default: `300ms`.
    */
-  readonly warningUnaryRequestDurationMs?: number;
+  readonly warningUnaryRequestDurationMs?: number | undefined;
   /**
    * Count the requests of the last five minutes by client, method and key, for etcdctl top and the
    * console. Default: `true`.
    */
-  readonly trafficAccounting?: boolean;
+  readonly trafficAccounting?: boolean | undefined;
   /** Duration of time between cluster corruption check passes. Default: `0s`. */
-  readonly corruptCheckTimeMs?: number;
+  readonly corruptCheckTimeMs?: number | undefined;
   /** Duration of time between leader checks followers compaction hashes. Default: `1m0s`. */
-  readonly compactHashCheckTimeMs?: number;
+  readonly compactHashCheckTimeMs?: number | undefined;
   /** Sets the maximum revisions deleted in each compaction batch. Default: `1000`. */
-  readonly compactionBatchLimit?: number;
+  readonly compactionBatchLimit?: number | undefined;
   /**
    * Skip verification of SAN field in client certificate for peer connections. Default: `false`.
    */
-  readonly peerSkipClientSanVerification?: boolean;
+  readonly peerSkipClientSanVerification?: boolean | undefined;
   /** Duration of periodic watch progress notifications. Default: `10m0s`. */
-  readonly watchProgressNotifyIntervalMs?: number;
+  readonly watchProgressNotifyIntervalMs?: number | undefined;
   /** Warning is generated if requests take more than this duration. Default: `100ms`. */
-  readonly warningApplyDurationMs?: number;
+  readonly warningApplyDurationMs?: number | undefined;
   /**
    * Enable the defrag during etcd server bootstrap on condition that it will free at least the
    * provided threshold of disk space. Default: `0`.
    */
-  readonly bootstrapDefragThresholdMegabytes?: number;
+  readonly bootstrapDefragThresholdMegabytes?: number | undefined;
   /** Set the max number of learner members allowed in the cluster membership. Default: `1`. */
-  readonly maxLearners?: number;
+  readonly maxLearners?: number | undefined;
   /** Sets the sleep interval between each compaction batch. Default: `10ms`. */
-  readonly compactionSleepIntervalMs?: number;
+  readonly compactionSleepIntervalMs?: number | undefined;
   /** Duration of time between two downgrade status checks. Default: `5s`. */
-  readonly downgradeCheckTimeMs?: number;
+  readonly downgradeCheckTimeMs?: number | undefined;
   /**
    * Number of entries for a slow follower to catch up after compacting the raft log. Default:
    * `5000`.
    */
-  readonly snapshotCatchupEntries?: number;
+  readonly snapshotCatchupEntries?: number | undefined;
   /** Force to create a new one member cluster. Default: `false`. */
-  readonly forceNewCluster?: boolean;
+  readonly forceNewCluster?: boolean | undefined;
   /** Disables fsync, unsafe, will cause data loss. Default: `false`. */
-  readonly unsafeNoFsync?: boolean;
+  readonly unsafeNoFsync?: boolean | undefined;
   /** Start even if file locking is unavailable for the database file. Default: `false`. */
-  readonly unsafeNoLock?: boolean;
+  readonly unsafeNoLock?: boolean | undefined;
 }

@@ -43,6 +43,7 @@ function textOf({ type }: OptionRow, value: unknown): string {
   if (type === 'duration' && typeof value === 'number') return `${value}ms`;
   if (type === 'gates' && typeof value === 'object') {
     return Object.entries(value ?? {})
+      .filter(([, isOn]) => isOn !== undefined)
       .map(([gate, isOn]) => `${gate}=${isOn}`)
       .join(',');
   }

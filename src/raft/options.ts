@@ -31,38 +31,38 @@ export interface RaftOptions {
   /** Appends with entries to one member without an answer. */
   readonly inflightMessagesMax: number;
   /** Payload bytes in flight to one member; 0: no limit. */
-  readonly inflightBytesMax?: number;
+  readonly inflightBytesMax?: number | undefined;
   /** Encoded bytes handed out for applying and not yet applied; 0: the same as messageBytesMax. */
-  readonly committedBytesMax?: number;
+  readonly committedBytesMax?: number | undefined;
   /** Payload bytes that the leader holds uncommitted before it drops proposals; 0: no limit. */
-  readonly uncommittedBytesMax?: number;
+  readonly uncommittedBytesMax?: number | undefined;
   /** A leader that hears no quorum for electionTicks steps down; followers keep a lease. */
   readonly checkQuorum: boolean;
   /** Ask before raising the term (Raft thesis §9.6). */
   readonly preVote: boolean;
   /** Answer reads from the leader's lease, without a round; needs checkQuorum and sane clocks. */
-  readonly leaseReads?: boolean;
+  readonly leaseReads?: boolean | undefined;
   /** Answer reads at once where there is one voter, as Go's leader does (scenarios); read-index.ts. */
-  readonly trustsOneVoter?: boolean;
+  readonly trustsOneVoter?: boolean | undefined;
   /** Send the heartbeats that confirm a read only to voters. Go's leader also sends them to learners. */
-  readonly readsSkipLearners?: boolean;
+  readonly readsSkipLearners?: boolean | undefined;
   /** Do not acknowledge an append that only advances the commit index. Go's follower does. */
-  readonly skipsCommitAcks?: boolean;
+  readonly skipsCommitAcks?: boolean | undefined;
   /** Answer a voter's read without heartbeats if that voter and the leader are a quorum. */
-  readonly readsCountSender?: boolean;
+  readonly readsCountSender?: boolean | undefined;
   /**
    * Forward this member's proposals with the current term, so that they enter the log in that term or
    * never. Go's follower sends no term. Configuration changes are not bound.
    */
-  readonly bindsProposals?: boolean;
+  readonly bindsProposals?: boolean | undefined;
   /** Payload bytes in an append that probes a member's log; 0: the same as in other appends. */
-  readonly probeBytesMax?: number;
-  readonly disableProposalForwarding?: boolean;
-  readonly disableConfChangeValidation?: boolean;
+  readonly probeBytesMax?: number | undefined;
+  readonly disableProposalForwarding?: boolean | undefined;
+  readonly disableConfChangeValidation?: boolean | undefined;
   /** A leader that removes or demotes itself becomes a follower at once. */
-  readonly stepDownOnRemoval?: boolean;
+  readonly stepDownOnRemoval?: boolean | undefined;
   /** Newest index that is applied already; 0: what the log's snapshot says. */
-  readonly applied?: number;
+  readonly applied?: number | undefined;
 }
 
 /** Options with every default filled in and every "0: no limit" turned into Infinity. */

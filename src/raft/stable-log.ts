@@ -65,16 +65,16 @@ export type ReadOlder = (
 
 export interface MemoryStableLogOptions {
   /** Entries (data and bookkeeping) kept in memory; only a bound if `readOlder` is given. */
-  readonly entriesBytesMax?: number;
+  readonly entriesBytesMax?: number | undefined;
   /**
    * Brings back a prefix of entries that were dropped from memory; answers later. An empty one: a
    * compaction or a snapshot has taken them meanwhile.
    */
-  readonly readOlder?: ReadOlder;
+  readonly readOlder?: ReadOlder | undefined;
   /** Entries that were missing are there: the core should be asked to go on. */
-  readonly onLoaded?: () => void;
+  readonly onLoaded?: (() => void) | undefined;
   /** What goes into a MsgSnap, when it is not the snapshot kept here; undefined: not now. */
-  readonly snapshot?: () => Snapshot | undefined;
+  readonly snapshot?: (() => Snapshot | undefined) | undefined;
 }
 
 /** Entries from index `from` on have this term, up to the next run. */
@@ -170,9 +170,9 @@ export class MemoryStableLog implements StableLog {
    * that the boot did not keep in memory; the first one appended afterwards has index `older.end`.
    */
   restore(found: {
-    readonly hardState?: HardState;
-    readonly snapshot?: Snapshot;
-    readonly older?: { readonly terms: readonly TermRun[]; readonly end: number };
+    readonly hardState?: HardState | undefined;
+    readonly snapshot?: Snapshot | undefined;
+    readonly older?: { readonly terms: readonly TermRun[]; readonly end: number } | undefined;
   }): void {
     if (found.hardState !== undefined) this.state = found.hardState;
     if (found.snapshot !== undefined) this.startAt(found.snapshot);

@@ -6,7 +6,7 @@
 //   ```sh &               goes on in a terminal of its own
 //   ```sh each            lines that start a server: one after the other
 //   ```sh not run: WHY    is held against what it names (command-words.ts)
-//   ```js                 a part of the page's one program, with `// →`; `ts` is checked for types, too
+//   ```js                 a part of the page's one program, with `// →`; like `ts`, it must compile as strict TypeScript
 //   ```yaml FILE          is a file that lies there from the start
 //
 // A comment of the page may have blocks, too: what readers have done before, and need not see.

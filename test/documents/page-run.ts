@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { ROOT } from '../harness/oracles.js';
 import { type Block, blocksOf, scriptText } from './blocks.js';
 import { complaintsAbout } from './command-words.js';
-import { checkTypes, isProgram, writeProgram } from './program.js';
+import { isProgram, writeProgram } from './program.js';
 import { MARK, Shell, shows } from './shell.js';
 
 const READY = ['…ready to serve client requests'];
@@ -48,11 +48,8 @@ export class PageRun {
     for (const { way, word, text } of blocks) {
       if (way === 'file') writeFileSync(join(folder, word), text, { flag: 'wx' });
     }
-    const typed = blocks.filter((block) => block.language === 'ts' && isProgram(block));
-    const types = typed.length > 0 ? checkTypes(typed, folder) : undefined;
     for (const block of blocks) await this.do(block);
     await this.endTerminals();
-    await types;
     const commands = blocks.filter(({ way }) => way !== 'file' && way !== 'end');
     const unrun = commands.filter(({ way }) => way === 'words');
     const why = unrun.map(({ line, word }) => `; line ${line} is only read: ${word}`).join('');

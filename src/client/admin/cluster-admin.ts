@@ -37,7 +37,9 @@ export class Members {
     this.rpc = rpc;
   }
 
-  async list(options?: RequestOptions & { readonly serializable?: boolean }): Promise<Member[]> {
+  async list(
+    options?: RequestOptions & { readonly serializable?: boolean | undefined },
+  ): Promise<Member[]> {
     const { serializable, ...rest } = checkOptions(options, {
       serializable: asBoolean,
       ...REQUEST_CHECKS,
@@ -47,7 +49,7 @@ export class Members {
 
   async add(
     peerUrls: string | readonly string[],
-    options?: RequestOptions & { readonly isLearner?: boolean },
+    options?: RequestOptions & { readonly isLearner?: boolean | undefined },
   ): Promise<Member> {
     const { isLearner, ...rest } = checkOptions(options, {
       isLearner: asBoolean,

@@ -16,11 +16,11 @@ import { unlessIndex } from './operations.js';
 /** What each call may be told. */
 export interface RequestOptions {
   /** Milliseconds for everything: waiting, connecting, repeating. Infinity: as long as it takes. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Aborts the call; its promise is rejected with the signal's reason. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** Fails with `noLeader` where the member asked has no leader, instead of waiting for one. */
-  readonly requireLeader?: boolean;
+  readonly requireLeader?: boolean | undefined;
 }
 
 export type Unary<Request, Response> = (

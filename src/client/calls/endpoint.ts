@@ -18,13 +18,13 @@ export interface Endpoint {
 /** All optional: without any, `https://` endpoints are checked against the system's authorities. */
 export interface TlsOptions {
   /** Authorities that are trusted, instead of the system's. */
-  readonly caPem?: string;
+  readonly caPem?: string | undefined;
   /** The client's own certificate and its key. */
-  readonly certificatePem?: string;
-  readonly keyPem?: string;
+  readonly certificatePem?: string | undefined;
+  readonly keyPem?: string | undefined;
   /** Name that the server's certificate must have, instead of the endpoint's host. */
-  readonly serverName?: string;
-  readonly skipVerification?: boolean;
+  readonly serverName?: string | undefined;
+  readonly skipVerification?: boolean | undefined;
 }
 
 const DEFAULT_PORT = 2379;

@@ -14,7 +14,10 @@ export type Key = string | Uint8Array;
  * Several keys: those that begin with `prefix` (all with an empty one), or from one key on, up to
  * another that is not among them.
  */
-export type Keys = Key | { readonly prefix: Key } | { readonly from: Key; readonly to?: Key };
+export type Keys =
+  | Key
+  | { readonly prefix: Key }
+  | { readonly from: Key; readonly to?: Key | undefined };
 
 /** As in etcd's requests: an empty `rangeEnd` means the key alone, `\0` no end. */
 export interface KeyRange {

@@ -40,42 +40,42 @@ export type LeaseRef = bigint | { readonly id: bigint };
 
 export interface ViewOptions {
   /** Reads as of this revision of the store; the newest if not given. */
-  readonly revision?: number;
+  readonly revision?: number | undefined;
   /** The member asked answers from what it has, which may be old; it needs no leader for it. */
-  readonly serializable?: boolean;
+  readonly serializable?: boolean | undefined;
 }
 
 /** Inclusive bounds. They filter the returned keys, but not `count`. */
 export interface RevisionFilters {
-  readonly minModRevision?: number;
-  readonly maxModRevision?: number;
-  readonly minCreateRevision?: number;
-  readonly maxCreateRevision?: number;
+  readonly minModRevision?: number | undefined;
+  readonly maxModRevision?: number | undefined;
+  readonly minCreateRevision?: number | undefined;
+  readonly maxCreateRevision?: number | undefined;
 }
 
 export interface ListOptions extends ViewOptions, RevisionFilters {
   /** At most so many keys. */
-  readonly limit?: number;
-  readonly sortBy?: keyof typeof SORT_TARGETS;
-  readonly descending?: boolean;
+  readonly limit?: number | undefined;
+  readonly sortBy?: keyof typeof SORT_TARGETS | undefined;
+  readonly descending?: boolean | undefined;
   /** Without values. */
-  readonly keysOnly?: boolean;
+  readonly keysOnly?: boolean | undefined;
 }
 
 export interface PutOptions {
   /** The key ends with this lease. */
-  readonly lease?: LeaseRef;
+  readonly lease?: LeaseRef | undefined;
   /** Keeps the lease of the existing key. */
-  readonly ignoreLease?: boolean;
+  readonly ignoreLease?: boolean | undefined;
   /** Keeps the value of the existing key; pass '' as the value. */
-  readonly ignoreValue?: boolean;
+  readonly ignoreValue?: boolean | undefined;
   /** Answers also with what was there before. */
-  readonly previous?: boolean;
+  readonly previous?: boolean | undefined;
 }
 
 export interface DeleteOptions {
   /** Answers also with what was there. */
-  readonly previous?: boolean;
+  readonly previous?: boolean | undefined;
 }
 
 export interface List {

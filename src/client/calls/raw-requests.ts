@@ -22,8 +22,8 @@ import type { Codecs } from '../../wire/method.js';
 /** A request as programs write it: fields are optional at every depth, and bytes may be text. */
 export type RawRequest<Message> = {
   [Name in keyof Message]?: Name extends 'key' | 'rangeEnd'
-    ? string | Uint8Array
-    : RawField<Message[Name]>;
+    ? string | Uint8Array | undefined
+    : RawField<Message[Name]> | undefined;
 };
 
 export type RawField<Field> = Field extends Uint8Array

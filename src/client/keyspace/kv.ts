@@ -48,7 +48,7 @@ import { remaining } from '../calls/waits.js';
 
 export interface TtlOptions {
   /** Attaches the key to a new lease with this TTL, which is not renewed. */
-  readonly ttlSeconds?: number;
+  readonly ttlSeconds?: number | undefined;
 }
 
 const VIEW = { ...VIEW_CHECKS, ...REQUEST_CHECKS };
@@ -160,7 +160,7 @@ export class Kv {
    */
   async *scan(
     keys: Keys,
-    given?: ViewOptions & RequestOptions & { readonly keysOnly?: boolean },
+    given?: ViewOptions & RequestOptions & { readonly keysOnly?: boolean | undefined },
     mapped?: never,
   ): AsyncGenerator<readonly KeyValue[], void, undefined> {
     const options = checkOptions(unlessIndex(given, mapped), SCAN);
@@ -198,7 +198,7 @@ export class Kv {
   /** Forgets what was before `revision`: reads and watches that begin there fail from now on. */
   async compact(
     revision: number,
-    given?: RequestOptions & { readonly physical?: boolean },
+    given?: RequestOptions & { readonly physical?: boolean | undefined },
   ): Promise<void> {
     const options = checkOptions(given, COMPACT);
     const request = {

@@ -36,9 +36,9 @@ export interface LeaseLife {
 
 export interface SessionOptions extends RequestOptions {
   /** How long the session outlives this program, or the connection; 60 s if not given. */
-  readonly ttlSeconds?: number;
+  readonly ttlSeconds?: number | undefined;
   /** Keeps a lease alive that exists already. */
-  readonly lease?: LeaseRef;
+  readonly lease?: LeaseRef | undefined;
 }
 
 const SESSION_TTL_SECONDS = 60;

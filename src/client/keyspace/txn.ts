@@ -36,9 +36,9 @@ export type Results<Steps extends Operations> = {
 
 export interface TxnSteps<Then extends Operations, Else extends Operations> {
   /** All of them must hold; without any, they do. */
-  readonly if?: readonly Condition[];
-  readonly then?: Then;
-  readonly else?: Else;
+  readonly if?: readonly Condition[] | undefined;
+  readonly then?: Then | undefined;
+  readonly else?: Else | undefined;
 }
 
 export type TxnResult<Then extends Operations, Else extends Operations> =

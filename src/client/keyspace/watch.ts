@@ -21,13 +21,13 @@ import { asBoolean, asInteger, checkOptions, oneOf, REQUEST_CHECKS } from '../ca
 
 export interface WatchOptions extends RequestOptions {
   /** The first revision that is told; changes from now on if not given. */
-  readonly fromRevision?: number;
+  readonly fromRevision?: number | undefined;
   /** Events tell also what was there before. */
-  readonly previous?: boolean;
+  readonly previous?: boolean | undefined;
   /** Only puts, or only deletions. */
-  readonly only?: 'put' | 'delete';
+  readonly only?: 'put' | 'delete' | undefined;
   /** Now and then a batch without events tells that everything up to its revision was told. */
-  readonly progress?: boolean;
+  readonly progress?: boolean | undefined;
 }
 
 export interface WatchEvent {

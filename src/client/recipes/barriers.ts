@@ -15,7 +15,7 @@ import { bounded, persistently, remaining, withDeadline } from '../calls/waits.j
 /** Blocks its waiters for as long as one key exists. */
 export class Barrier extends Recipe {
   /** Fails with `keyExists` if the barrier is held. A lease releases it when it expires. */
-  async hold(options?: RequestOptions & { readonly lease?: LeaseRef }): Promise<void> {
+  async hold(options?: RequestOptions & { readonly lease?: LeaseRef | undefined }): Promise<void> {
     const { name } = this;
     const { lease, ...rest } = checkPutOptions(options, { lease: asReference, ...REQUEST_CHECKS });
     if (await this.writeIf(missing(name), [put(name, '', { lease })], rest)) return;
@@ -63,7 +63,7 @@ export class DoubleBarrier extends Recipe {
 
   /** Resolves when `count` participants have entered. One more fails with `tooManyClients`. */
   async enter(
-    given?: RequestOptions & { readonly ttlSeconds?: number },
+    given?: RequestOptions & { readonly ttlSeconds?: number | undefined },
   ): Promise<BarrierParticipant> {
     const { caller, space, count } = this;
     // The session is never shared: its end keeps a delayed write from joining the next round.

@@ -58,7 +58,9 @@ export class Election {
   }
 
   /** The leader now, and each new one or new value, for `for await`. */
-  observe(options: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<KeyValue> {
+  observe(
+    options: { readonly signal?: AbortSignal | undefined } = {},
+  ): AsyncIterableIterator<KeyValue> {
     return this.follow(
       (_header, leader) => new KeyValue(leader, this.space.prefix),
       checkOptions(options),

@@ -28,7 +28,7 @@ import { hasReason, rejection } from '../calls/etcd-error.js';
 
 export interface LockOptions extends SessionOptions {
   /** The lock stands on this session; one of its own if not given. */
-  readonly session?: Session;
+  readonly session?: Session | undefined;
 }
 
 export const LOCK_CHECKS = { session: asSession, ...SESSION_CHECKS };

@@ -20,19 +20,23 @@ import { Recipe } from './recipe.js';
 import { openSession, type Session } from '../keyspace/session.js';
 import { persistently, sleep, withDeadline } from '../calls/waits.js';
 
-export interface ServiceEndpoint<Metadata = unknown> {
+/** Metadata without a type argument is unchecked, like the result of `JSON.parse`. */
+// biome-ignore lint/suspicious/noExplicitAny: No other type both accepts every value and lets a program read its fields.
+export type UntypedMetadata = any;
+
+export interface ServiceEndpoint<Metadata = UntypedMetadata> {
   readonly key: string;
   readonly address: string;
   readonly metadata: Metadata | undefined;
 }
 
-export interface RegisterOptions<Metadata = unknown> extends RequestOptions {
+export interface RegisterOptions<Metadata = UntypedMetadata> extends RequestOptions {
   /** The last part of the key; the address by default. */
-  readonly id?: string;
+  readonly id?: string | undefined;
   /** Stored as JSON. */
-  readonly metadata?: Metadata;
+  readonly metadata?: Metadata | undefined;
   /** How long the entry outlives this process; 60 by default. */
-  readonly ttlSeconds?: number;
+  readonly ttlSeconds?: number | undefined;
 }
 
 export interface Registration {
@@ -53,7 +57,7 @@ interface Entry {
   session?: Session;
 }
 
-export class Service<Metadata = unknown> extends Recipe {
+export class Service<Metadata = UntypedMetadata> extends Recipe {
   private readonly entries = { prefix: `${this.name}/` };
 
   /** Adds an entry, and adds it again whenever its lease is lost or its key is deleted. */
@@ -125,7 +129,7 @@ export class Service<Metadata = unknown> extends Recipe {
   }
 }
 
-export class Discovery<Metadata = unknown> {
+export class Discovery<Metadata = UntypedMetadata> {
   private readonly cache: Cache;
   private parsed: readonly ServiceEndpoint<Metadata>[] | undefined;
   /** Aborts when the list is closed or fails permanently. */

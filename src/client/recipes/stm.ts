@@ -62,9 +62,9 @@ const STM_CHECKS = {
 
 export interface StmOptions extends RequestOptions {
   /** `serializableSnapshot` if not given. */
-  readonly isolation?: keyof typeof ISOLATIONS;
+  readonly isolation?: keyof typeof ISOLATIONS | undefined;
   /** Runs until it fails with Aborted; 1000 if not given. */
-  readonly attemptsMax?: number;
+  readonly attemptsMax?: number | undefined;
 }
 
 export interface StmResult<Result> {
@@ -78,7 +78,7 @@ export interface StmResult<Result> {
 export interface Stm {
   /** What this run wrote (its revisions are 0), or else what the store has. */
   get(key: Key): Promise<KeyValue | undefined>;
-  put(key: Key, value: Value, options?: { readonly lease?: LeaseRef }): void;
+  put(key: Key, value: Value, options?: { readonly lease?: LeaseRef | undefined }): void;
   delete(key: Key): void;
 }
 
@@ -167,7 +167,7 @@ class Run implements Stm {
     return found;
   }
 
-  put(key: Key, value: Value, given?: { readonly lease?: LeaseRef }): void {
+  put(key: Key, value: Value, given?: { readonly lease?: LeaseRef | undefined }): void {
     const options = checkPutOptions(given, { lease: PUT_CHECKS.lease });
     const bytes = this.space.key(key);
     const message = { key: bytes, value: bytesOf(value), lease: leaseIdOf(options.lease) };

@@ -37,9 +37,9 @@ export interface TopicMessage {
 
 export interface SubscribeOptions extends RequestOptions {
   /** Stores the position under this name, and resumes from it. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /** Where a subscriber without a stored position starts. The default is `'next'`. */
-  readonly from?: 'next' | 'oldest' | number;
+  readonly from?: 'next' | 'oldest' | number | undefined;
 }
 
 export interface TopicInfo {

@@ -34,12 +34,12 @@ export type { GatewayJson };
 
 export interface ClientOptions {
   /** URLs, which may have a path. The default is the page's origin, or else `127.0.0.1:2379`. */
-  readonly endpoints?: string | readonly string[];
-  readonly account?: Account;
+  readonly endpoints?: string | readonly string[] | undefined;
+  readonly account?: Account | undefined;
   /** The deadline of a call, including retries; 10,000 by default. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Serializable reads never return a revision older than one that this client has seen. */
-  readonly monotonicReads?: boolean;
+  readonly monotonicReads?: boolean | undefined;
 }
 
 const CLIENT_CHECKS = {
