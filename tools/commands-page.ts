@@ -80,7 +80,8 @@ export function commandPages(): Record<string, string> {
     ),
     'docs/reference/ETCDUTL.md': page(
       ETCDUTL,
-      '`etcdutl` works on data directories, snapshots and [backups](../operating/BACKUP.md), without a server.',
+      '`etcdutl` works on data directories, snapshots and [backups](../operating/BACKUP.md), without a server.\n' +
+        '[Additional commands](COMMANDS.md#keys-in-a-snapshot-or-a-data-directory) has examples of `get`, `ls` and `du`.',
     ),
   };
 }
