@@ -134,6 +134,24 @@ test('reading keys from a shell', async (t) => {
     );
   });
 
+  await t.test('a scheduled compaction counts, and does not run', async () => {
+    const restored = join(folder, 'restored');
+    await ctl(
+      `snapshot restore ${snapshot} --data-dir ${restored} --bump-revision 100 --mark-compacted`,
+    );
+    const image = imageOf(restored);
+    assert.deepEqual(await run('etcdutl', `ls ${restored}`), {
+      status: 0,
+      stdout: '/large/\n/registry/\n',
+      stderr: '',
+    });
+    await assertFails(
+      `get ${restored} ${WEB} --rev 9`,
+      new RegExp(`compacted; .* revisions ${deletion + 100} to`),
+    );
+    assert.equal(imageOf(restored), image);
+  });
+
   await t.test('a wrong, truncated or damaged file is reported', async () => {
     const [whole, path] = [readFileSync(snapshot), join(folder, 'bad.db')];
     const flipped = Buffer.from(whole);

@@ -112,7 +112,7 @@ async function withProgress<Result>(
 
 function open(source: Source): Promise<Opened> {
   const { host, file, paths, onFatal } = source;
-  if (validMetas(file).length === 0) throw notADatabase(file);
+  if (paths === undefined && validMetas(file).length === 0) throw notADatabase(file);
   const options = {
     ...{ path: file.path, file, logger: silentLogger, onFatal, hashSeed: host.random.u32() },
     checksumsPath: paths?.checksumsPath,

@@ -2,6 +2,7 @@
 // binary on copies of the same files. docs/reference/DIFFERENCES.md has the exceptions.
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -25,6 +26,15 @@ test('our etcdutl prints what the real one prints', { skip }, async (t) => {
   for (const command of ETCDUTL_COMMANDS) wrong.push(...(await complaintsOf(folder, command)));
   console.log(`ran ${ETCDUTL_COMMANDS.length} commands, ${wrong.length} differences`);
   assert.deepEqual(wrong, [], wrong.join('\n'));
+  await t.test("get reads Go etcd's snapshot and data directory", () => {
+    for (const name of ['s.db', 'member']) {
+      const args = ['get', join(folder, 'theirs', name), 'key0', 'key2', '--rev=9'];
+      assert.equal(
+        execFileSync(BINARIES.ours, args, { encoding: 'utf8' }),
+        'key0\nvalue 5\nkey1\nvalue 6\n',
+      );
+    }
+  });
 });
 
 async function complaintsOf(folder: string, command: Command): Promise<string[]> {
