@@ -1,5 +1,5 @@
 # The container image. It has the user, paths and working directory of Go etcd's image.
-# See docs/operating/CONTAINERS.md.
+# See docs/deploying/CONTAINERS.md.
 #
 #   docker build -f packaging/Dockerfile -t etcd-ts:VERSION .
 #   docker build -f packaging/Dockerfile -t etcd-ts:VERSION-nonroot --target nonroot .

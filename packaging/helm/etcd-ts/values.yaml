@@ -1,4 +1,4 @@
-# docs/operating/HELM.md explains installation, scaling and recovery.
+# docs/deploying/HELM.md explains installation, scaling and recovery.
 
 image:
   # Required. Build it with packaging/Dockerfile and push it to your registry.

@@ -19,7 +19,7 @@ const ETCD_UNIT = goUnit('/var/lib/etcd', '%m');
 const DEBIAN_UNIT = goUnit('/var/lib/etcd/default', '%H');
 const OWN_UNIT = readFileSync(join(ROOT, 'packaging', 'etcd.service'), 'utf8');
 const DROP_INS = `${UNITS}/etcd.service.d`;
-const MANUAL = readFileSync(join(ROOT, 'docs', 'operating', 'SYSTEMD.md'), 'utf8');
+const MANUAL = readFileSync(join(ROOT, 'docs', 'deploying', 'SYSTEMD.md'), 'utf8');
 
 test('systemd', { skip: skipWithoutSystemd() }, async (t) => {
   const sh = await bootSystemd(t);
