@@ -31,7 +31,7 @@ export function joinCredentials(world: World, endpoints: string): Flags {
   };
 }
 
-/** SCALING.md, "Grow a cluster". */
+/** CLUSTER.md, "Grow a cluster". */
 export function join(
   world: World,
   host: Host,
@@ -51,7 +51,7 @@ export function join(
   return start(host, { ...how, edit });
 }
 
-/** CLUSTER.md, "Add a member". */
+/** MEMBERSHIP.md, "Add a member". */
 export function add(world: World, host: Host, isLearner: boolean): Action[] {
   const onSuccess = (stdout: string): void => {
     host.printedCluster = /ETCD_INITIAL_CLUSTER="(.*)"/.exec(stdout)?.[1];

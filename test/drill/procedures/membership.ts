@@ -1,4 +1,4 @@
-// The procedures of CLUSTER.md and SCALING.md.
+// The procedures of CLUSTER.md and MEMBERSHIP.md.
 
 import type { Prng } from '../../../src/host/prng.js';
 import { type Commands, etcdctl, pick, restart, stop } from '../operator/actions.js';
