@@ -188,7 +188,7 @@ async function afterRemoval({ world, host, match }: Refusal<Start>): Promise<Rem
   return world.serving.length > 0 && world.memberOf(host) ? replace(world, host) : [stop(host)];
 }
 
-/** BACKUP.md, "Members compare their restored data". */
+/** RESTORE.md, "Members compare their restored data". */
 async function afterUnequalRestore(refusal: Refusal<Start>): Promise<Remedy> {
   const { world, host } = refusal;
   if (await hasQuorum(world, host)) return replaceIfQuorum(refusal);
