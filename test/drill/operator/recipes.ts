@@ -172,7 +172,7 @@ export function backupFlag(world: World, { release }: Host): Flags {
   return { 'backup-url': release === 'go' ? undefined : world.sharedFlags['backup-url'] };
 }
 
-/** DISASTER_RECOVERY.md, "Salvage a snapshot". `command` ends with the name of the snapshot. */
+/** DISK_DAMAGE.md, "Salvage a snapshot". `command` ends with the name of the snapshot. */
 export function salvage(world: World, host: Host, command: readonly string[]): Action[] {
   const file = `salvaged${world.next()}.db`;
   // Only a report of a loss is consent to one.

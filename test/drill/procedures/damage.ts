@@ -1,4 +1,4 @@
-// The procedures of DISK_DAMAGE.md, and "The only copy is damaged" of DISASTER_RECOVERY.md.
+// The procedures of DISK_DAMAGE.md.
 
 import type { Prng } from '../../../src/host/prng.js';
 import { type Commands, etcdctl, etcdutl, pick, start } from '../operator/actions.js';
