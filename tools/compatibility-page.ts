@@ -50,7 +50,7 @@ const CHAPTERS: readonly Chapter[] = [
   {
     title: 'HTTP endpoints',
     kinds: ['client', 'metrics', 'peer'],
-    more: '[OPERATIONS.md](../operating/OPERATIONS.md#ports) describes ports and health checks.',
+    more: '[SERVER.md](SERVER.md#ports) describes the ports.',
     groupOf: ({ kind }) => PORTS[kind] ?? '',
   },
   {

@@ -1,6 +1,6 @@
 // An operator who runs `etcdctl doctor` and then the commands that it prints, through bash.
 //
-// The operator adds only what docs/operating/DIAGNOSIS.md asks for: connection flags, and values for the
+// The operator adds only what docs/operating/OPERATIONS.md asks for: connection flags, and values for the
 // placeholders. A line that ends in `# on member NAME` concerns that member's process and files.
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-// Runs `etcdctl doctor`, and turns the commands that it prints into actions, as DIAGNOSIS.md describes
+// Runs `etcdctl doctor`, and turns the commands that it prints into actions, as OPERATIONS.md describes
 // under "Run the printed commands".
 
 import type { Finding } from '../../../src/client/admin/doctor/facts.js';
