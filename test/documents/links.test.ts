@@ -1,9 +1,11 @@
-// Relative links in the manual point to files and headings that exist, and its tables are whole.
+// Links in the manual, and pages named in the code, point to files and headings that exist. The manual's
+// tables are whole.
 
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
+import { RECOVERY_PAGE } from '../../src/client/admin/doctor/wording.js';
 import { ROOT } from '../harness/oracles.js';
 import { MANUAL, pagesIn } from './pages.js';
 
@@ -16,13 +18,15 @@ function proseOf(page: string): string {
   return readFileSync(page, 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
 }
 
+function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+}
+
 function anchorsOf(page: string): string[] {
-  return [...proseOf(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
+  return [...proseOf(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => anchorOf(heading));
 }
 
 function resolves(page: string, link: string): boolean {
@@ -38,6 +42,50 @@ test('relative links resolve', () => {
       .map(([, link]) => `${relative(ROOT, page)}: ${link}`),
   );
   assert.deepEqual(broken, []);
+});
+
+/** A path with an optional anchor, or `"Heading" in PATH`, as messages write it. */
+const NAMED_PAGE = /(?:"([^"\n]+)" in )?\b(docs\/[\w/]+\.md)(#[\w-]+)?/g;
+
+function linksIn(file: string): string[] {
+  const text = readFileSync(join(ROOT, file), 'utf8').replace(
+    /\$\{RECOVERY_PAGE\}/g,
+    RECOVERY_PAGE,
+  );
+  return [...text.matchAll(NAMED_PAGE)].map(
+    ([, heading, path, anchor = '']) => `${path}${heading ? `#${anchorOf(heading)}` : anchor}`,
+  );
+}
+
+test('pages and headings that messages, packaging and schemas name exist', () => {
+  const files = ['src', 'packaging', 'proto', 'examples']
+    .flatMap((folder) =>
+      readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((name) =>
+        join(folder, name),
+      ),
+    )
+    .filter((file) => statSync(join(ROOT, file)).isFile());
+  const named = files.flatMap((file) => linksIn(file).map((link) => ({ file, link })));
+  assert.ok(named.some(({ link }) => link.startsWith(`${RECOVERY_PAGE}#`)));
+  assert.deepEqual(
+    named.filter(({ link }) => !resolves(join(ROOT, 'README.md'), link)),
+    [],
+  );
+});
+
+test('pages and headings that messages of release 0.4.0 name exist', () => {
+  const links = [
+    'BACKUP.md#recover-from-a-rejected-base-snapshot',
+    'CERTIFICATES.md',
+    'CLUSTER.md#enable-peer-tls-without-downtime',
+    'DISASTER_RECOVERY.md',
+    'DISK_DAMAGE.md',
+    'FAILOVER.md',
+  ];
+  assert.deepEqual(
+    links.filter((link) => !resolves(join(ROOT, 'README.md'), `docs/operating/${link}`)),
+    [],
+  );
 });
 
 test('every row of a table has as many cells as the row above', () => {
