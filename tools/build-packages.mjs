@@ -21,12 +21,31 @@ const CLIENT = {
 };
 const output = resolve(process.argv[2]);
 
-function pack(folder) {
+function npm(command, folder) {
   // npm is a batch file on Windows, which needs a shell. The environment spares us its quoting.
   const env = { ...process.env, npm_config_pack_destination: output };
-  const options = { cwd: folder, env, shell: true, stdio: ['ignore', 'ignore', 2] };
-  const { status } = spawnSync('npm pack --loglevel=warn --foreground-scripts=false', options);
-  if (status !== 0) throw new Error(`npm pack failed in ${folder}`);
+  const options = { cwd: folder, env, shell: true, encoding: 'utf8', stdio: ['ignore', 'pipe', 2] };
+  const { status, stdout } = spawnSync(`npm ${command} --loglevel=warn`, options);
+  if (status !== 0) throw new Error(`npm ${command} failed in ${folder}:\n${stdout}`);
+}
+
+function pack(stage) {
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-ts-package-'));
+  try {
+    stage(folder);
+    npm('pack', folder);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** The scripts need the sources and tools of a clone, so the package has none. */
+function stageServer(folder) {
+  const { scripts: _scripts, devDependencies: _devDependencies, ...manifest } = MANIFEST;
+  // Packing applies the exclusions.
+  for (const path of manifest.files.filter((entry) => !entry.startsWith('!')))
+    cpSync(join(ROOT, path), join(folder, path), { recursive: true });
+  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
 }
 
 function targetsOf(entry) {
@@ -47,12 +66,7 @@ function stageClient(folder) {
 }
 
 mkdirSync(output, { recursive: true });
-// Its `prepare` script builds the bundles and the declarations of both packages.
-pack(ROOT);
-const staging = mkdtempSync(join(tmpdir(), 'etcd-ts-client-'));
-try {
-  stageClient(staging);
-  pack(staging);
-} finally {
-  rmSync(staging, { recursive: true });
-}
+// It builds the bundles and the declarations of both packages.
+npm('run prepare', ROOT);
+pack(stageServer);
+pack(stageClient);

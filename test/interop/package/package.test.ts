@@ -173,6 +173,20 @@ test('the package works in an empty project', async (t) => {
     for (const name of readdirSync(bundles))
       assert.ok(!readFileSync(join(bundles, name)).includes('\n//# sourceMappingURL='), name);
   });
+  await t.test('it has no scripts, and the links of its pages resolve', () => {
+    const folder = join(modules, 'etcd-ts');
+    assert.equal(JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')).scripts, undefined);
+    const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+    const pages = names.filter((name) => name.endsWith('.md'));
+    assert.ok(pages.includes(join('docs', 'README.md')));
+    const broken = pages.flatMap((page) => {
+      const prose = readFileSync(join(folder, page), 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
+      return [...prose.matchAll(/\]\(([^\s:)#]+)[#)]/g)]
+        .filter(([, path]) => !existsSync(join(folder, page, '..', path)))
+        .map(([, path]) => `${page}: ${path}`);
+    });
+    assert.deepEqual(broken, []);
+  });
   await t.test('each library ships once, and is in the SBOM with its license', () => {
     const read = (name) => readFileSync(join(modules, 'etcd-ts/dist/bin', name), 'utf8');
     const { components } = JSON.parse(read('sbom.cdx.json'));
