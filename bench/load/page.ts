@@ -1,5 +1,5 @@
 // What `--record` writes: the figures as JSON, the selected rows and the chart of
-// docs/reference/BENCHMARKS.md, and the other rows in bench/README.md. The prose is written by hand.
+// docs/reference/BENCHMARKS.md, and the targets in bench/README.md. The prose is written by hand.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

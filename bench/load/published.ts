@@ -88,7 +88,7 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
   ],
 };
 
-/** A table for bench/README.md. Of a published row, only the target and its result remain. */
+/** The rows with a target, for bench/README.md. Of a published row, only the target and its result remain. */
 export function withoutPublished(script: string, table: readonly string[][]): string[][] {
   const published = Object.values(PUBLISHED).flat();
   return table.flatMap((cells) => {
@@ -97,7 +97,7 @@ export function withoutPublished(script: string, table: readonly string[][]): st
       ([name, row, , ...metrics]) =>
         name === script && row === scenario && metrics.includes(metric),
     );
-    if (!isPublished) return [cells];
-    return target === '' ? [] : [[scenario, metric, '[published]', '', '', target, ...rest]];
+    if (target === '') return [];
+    return [isPublished ? [scenario, metric, '[published]', '', '', target, ...rest] : cells];
   });
 }
