@@ -103,7 +103,8 @@ test('beside Go etcd and a member that does not count', {
     [b, '--traffic-accounting=false'],
   ]) {
     await member.stop();
-    await member.start([flag]);
+    // At debug level, no slow request is left to a summary.
+    await member.start([flag, '--log-level=debug']);
   }
   const client = clientOf(t, a);
   const { memberId, clusterId } = (await statusOf(a)).header;
