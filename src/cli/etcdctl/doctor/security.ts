@@ -71,8 +71,8 @@ async function inferred(
     const endpoint = parseEndpoint(url, undefined);
     const isExposed = endpoint === undefined || !isLocalAddress(endpoint.address);
     if (endpoint?.tls === undefined) return { kind, isExposed, tls: 'none' };
-    const asks = kind === 'peer' && isExposed && member.isUp;
-    return { kind, isExposed, tls: asks ? await peerTlsAt(call, url) : 'unknown' };
+    const asks = isExposed && member.isUp;
+    return { kind, isExposed, tls: asks ? await tlsAt(call, url) : 'unknown' };
   };
   const listeners = await Promise.all([
     ...clientUrls.map((url) => listenerAt('client', url)),
@@ -82,7 +82,7 @@ async function inferred(
 }
 
 /** Sends no credentials, so the server need not be verified. */
-async function peerTlsAt(call: Invocation, url: string): Promise<ListenerFacts['tls']> {
+async function tlsAt(call: Invocation, url: string): Promise<ListenerFacts['tls']> {
   const request = { target: '/version', ...call.limit };
   const response = await fetchText(call, url, request, { skipVerification: true });
   if (typeof response === 'string') return response.includes('etcdserver') ? 'server' : 'unknown';

@@ -87,14 +87,22 @@ export function security(facts: SecurityFacts, isStrict: boolean): Observation[]
   const unknown = namesWhere(({ listeners }) => listeners.length === 0);
   if (unknown !== '')
     problems.push({ severity, message: `Not checked: the URLs of ${unknown} are unknown.` });
-  const open = namesWhere(servesRemoteClients);
+  const unprobed = namesWhere(({ listeners }) =>
+    exposed('unknown')(listeners.filter(isForClients)),
+  );
+  if (unprobed !== '' && !facts.isAuthEnabled)
+    problems.push({
+      severity,
+      message: `Not checked: whether the client port of ${unprobed} requires a certificate.`,
+    });
+  const open = namesWhere(admitsAnyClient);
   if (open !== '' && facts.isAuthEnabled === undefined)
     problems.push({ severity, message: 'Not checked: whether authentication is enabled.' });
   else if (open !== '' && !facts.isAuthEnabled) {
     problems.push({
       severity,
       message: `Authentication is disabled, so every client that can connect to ${open} has full access.`,
-      fix: 'Give your applications users and roles, and then run "etcdctl auth setup".',
+      fix: 'Require client certificates, with --certs-dir or --client-cert-auth, once every client has one. Or, except under Kubernetes, give your applications users and roles, and then run "etcdctl auth setup".',
     });
   }
   const inferred = namesWhere(({ isReported }) => !isReported);
@@ -103,5 +111,17 @@ export function security(facts: SecurityFacts, isStrict: boolean): Observation[]
 }
 
 export function servesRemoteClients({ listeners }: MemberSecurity): boolean {
-  return listeners.some(({ kind, isExposed }) => kind === 'client' && isExposed);
+  return listeners.filter(isForClients).some(({ isExposed }) => isExposed);
+}
+
+/**
+ * A port that requires a client certificate authenticates its clients. Kubernetes relies on that
+ * alone, and `auth setup` would lock out kube-apiserver, which is not a user.
+ */
+function admitsAnyClient({ listeners }: MemberSecurity): boolean {
+  return exposed('none', 'ignored', 'server')(listeners.filter(isForClients));
+}
+
+function isForClients({ kind }: ListenerFacts): boolean {
+  return kind === 'client';
 }

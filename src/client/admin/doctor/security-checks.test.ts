@@ -1,0 +1,36 @@
+// When `doctor` advises authentication.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { security } from './security-checks.js';
+
+/** Like kubeadm, a member listens on loopback and on its own address, and has no users. */
+function findingsOf(...modes) {
+  const members = modes.map((tls, i) => ({
+    member: { id: `${i}`, name: `m${i}` },
+    isReported: true,
+    listeners: [
+      { kind: 'client', isExposed: false, tls },
+      { kind: 'client', isExposed: true, tls },
+      { kind: 'peer', isExposed: true, tls: 'mutual' },
+    ],
+  }));
+  return security({ members, isAuthEnabled: false }, true)
+    .map(({ severity, message, fix = '' }) => `${severity} ${message} ${fix}`)
+    .join('\n');
+}
+
+test('a stock kubeadm cluster passes', () => {
+  assert.match(findingsOf('mutual', 'mutual', 'mutual'), /^ok [^\n]*$/);
+});
+
+test('a port that may require a certificate gets no advice', () => {
+  assert.match(findingsOf('unknown'), /^warning Not checked: whether the client port of m0 .*\. $/);
+});
+
+test('a port that admits any client is named, and the advice excepts Kubernetes', () => {
+  assert.match(
+    findingsOf('mutual', 'server'),
+    /^warning Authentication is disabled.* connect to m1 has.*except under Kubernetes.*auth setup/,
+  );
+});
