@@ -25,6 +25,7 @@ const SUITES: Readonly<Record<string, string>> = {
   backup: 'continuous backup',
   audit: 'the cost of the audit log',
   traffic: 'the cost of traffic accounting',
+  'traffic-cost': 'the cost that etcdctl top estimates, against CPU time',
   'small-host': 'a low memory limit, and logins beside busy programs',
   soak: 'real clients on long-lived connections, for half an hour',
   du: 'key usage scans',

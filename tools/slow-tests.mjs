@@ -68,6 +68,7 @@ const SLOW_TESTS = new Set([
   'test/simulation/proxy-watches',
   'test/simulation/recipes',
   'test/simulation/seed-blocks',
+  'test/simulation/top',
   'tools/api-page',
   'tools/testing/commands',
 ]);

@@ -11,6 +11,7 @@
 // is there, so the answer's time tells nothing.
 
 import { latin1, utf8 } from '../base/bytes.js';
+import { bcryptUnits, type CostAccount, charge } from '../base/cost.js';
 import { type EtcdError, Errors } from '../base/errors.js';
 import {
   PASSWORDS_WAITING_MAX,
@@ -41,6 +42,7 @@ export interface PasswordLogin {
   readonly proof?: boolean | undefined;
   /** The host that asks. */
   readonly from: string;
+  readonly account?: CostAccount | undefined;
 }
 
 interface Work {
@@ -72,21 +74,22 @@ export class PasswordQueue {
   }
 
   hash(
-    { password, from }: Pick<PasswordLogin, 'password' | 'from'>,
+    { password, from, account }: Pick<PasswordLogin, 'password' | 'from' | 'account'>,
     done: (hash: string | EtcdError) => void,
   ): { cancel(): void } {
     const { host, bcryptCost, suffixOf } = this.options;
-    return this.enqueue(from, done, (answer) =>
+    return this.enqueue(from, done, (answer) => {
+      charge(account, bcryptUnits(bcryptCost));
       host.passwords.hash(password, bcryptCost, (hash) => {
         if (hash === undefined || suffixOf === undefined) answer(hash ?? Errors.tooManyRequests);
         else
           suffixOf(password, (suffix) => answer(suffix ? hash + suffix : Errors.tooManyRequests));
-      }),
-    );
+      });
+    });
   }
 
   compare(
-    { name, password, hash, proof, from }: PasswordLogin,
+    { name, password, hash, proof, from, account }: PasswordLogin,
     done: (isRight: boolean | EtcdError) => void,
   ): { cancel(): void } {
     const { host } = this.options;
@@ -94,12 +97,16 @@ export class PasswordQueue {
     const isHash = proof === undefined && hash !== undefined && hash.length >= HASH_CHARS;
     const check = (then: (isEqual: boolean | undefined) => void): void => {
       if (proof === true) host.timers.endOfTurn(() => then(true));
-      else
-        host.passwords.compare(
-          password,
-          isHash ? hash.slice(0, HASH_CHARS) : this.nobodysHash(),
-          then,
-        );
+      else {
+        const stored = isHash ? hash.slice(0, HASH_CHARS) : this.nobodysHash();
+        const units = bcryptUnits(costOf(stored));
+        // In advance, because the client may leave while bcrypt runs.
+        charge(account, units);
+        host.passwords.compare(password, stored, (isEqual, isCached) => {
+          if (isCached) charge(account, -units);
+          then(isEqual);
+        });
+      }
     };
     const guesser = guesserOf(from, name);
     const compare = (): { cancel(): void } =>
@@ -243,6 +250,11 @@ export class PasswordQueue {
     const cost = String(this.options.bcryptCost).padStart(2, '0');
     return `$2a$${cost}$`.padEnd(HASH_CHARS, '.');
   }
+}
+
+/** A client may supply a hash, and bcrypt rejects an invalid cost at once. */
+function costOf(hash: string): number {
+  return Number(/^\$2\w?\$([0-2]\d|3[01])\$/.exec(hash)?.[1] ?? 0);
 }
 
 /** What is kept of a name is a copy of its beginning: a stranger chooses how long it is. */

@@ -4,12 +4,15 @@
 // puts them behind a header without looking into them, and makes message objects where somebody
 // wants to read them. The bytes of a result stay valid, but may be shared: do not modify them.
 
+import type { CostAccount } from '../base/cost.js';
 import type { KeySpace } from '../base/key-space.js';
 import type { Revision } from '../base/units.js';
 
 /** How the client that waits for a response wants it built. */
 export interface ResponseOptions {
   readonly space?: KeySpace | undefined;
+  /** Is charged for a read as it proceeds, so also for one that is canceled. */
+  readonly account?: CostAccount | undefined;
   /** Whether its records may grow to this size, of which its largest operation has so much. */
   readonly allows?: (totalBytes: number, largestBytes: number) => boolean;
 }

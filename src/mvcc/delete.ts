@@ -15,6 +15,8 @@ import type { KeyIndex } from './index/key-index.js';
 
 /** A delete costs about as much as looking at this many index records. */
 const VISITS_PER_DELETE = 8;
+/** Its cost (base/cost.ts) includes the commit of the tombstone. */
+const DELETE_UNITS = 16;
 
 export class DeleteWork implements Work {
   private readonly writer: Writer;
@@ -53,7 +55,7 @@ export class DeleteWork implements Work {
       if (id === WALK_PAUSED) return 'again';
       this.writer.delete(id);
       this.deleted++;
-      if (slice.isOver(VISITS_PER_DELETE)) {
+      if (slice.isOver(VISITS_PER_DELETE, DELETE_UNITS)) {
         this.walk.pause();
         return 'again';
       }
@@ -95,7 +97,7 @@ export class DeleteKeysWork implements Work {
     if (!this.sort.run(slice)) return 'again';
     while (this.next < this.keys.length) {
       this.writer.delete(this.keys[this.sort.order[this.next++]]);
-      if (slice.isOver(VISITS_PER_DELETE)) return 'again';
+      if (slice.isOver(VISITS_PER_DELETE, DELETE_UNITS)) return 'again';
     }
     return 'done';
   }

@@ -48,6 +48,8 @@ export const TAG_PREV_KVS = 0x1a;
 
 /** Smaller records fit in ordinary pages. */
 const RETAINED_BYTES_MIN = 512;
+/** Comparing values costs this many times as much as comparing numbers. */
+const VALUE_SORT_UNITS = 16;
 /** The order of a walk: nothing is sorted. */
 const UNSORTED = -1;
 /** In the place of a record that nobody needs any more. */
@@ -421,7 +423,11 @@ export class RangeWork implements Work {
     if (this.sortTarget === SortTarget.value) {
       const values = valuesOf(this.values, this.source.fields);
       const sign = isDescending ? -1 : 1;
-      return new SlicedSort(this.rowsCount, (a, b) => sign * compareBytes(values[a], values[b]));
+      return new SlicedSort(
+        this.rowsCount,
+        (a, b) => sign * compareBytes(values[a], values[b]),
+        VALUE_SORT_UNITS,
+      );
     }
     const keys = this.sortKeys;
     if (isDescending) return new SlicedSort(this.rowsCount, (a, b) => keys[b] - keys[a]);

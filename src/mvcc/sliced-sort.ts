@@ -18,6 +18,7 @@ export class SlicedSort {
 
   private spare: Uint32Array;
   private readonly compare: RowCompare;
+  private readonly rowUnits: number;
   /** Rows below this one lie in sorted runs. */
   private runsEnd = 0;
   /** Length of the sorted runs being merged in pairs, and the place of the merge. */
@@ -26,7 +27,9 @@ export class SlicedSort {
   private i = 0;
   private j = 0;
 
-  constructor(rowsCount: number, compare: RowCompare) {
+  /** `rowUnits` is the cost (base/cost.ts) of sorting a row in its run. A merge takes a quarter. */
+  constructor(rowsCount: number, compare: RowCompare, rowUnits = 1) {
+    this.rowUnits = rowUnits;
     this.compare = compare;
     this.order = new Uint32Array(rowsCount);
     this.spare = new Uint32Array(rowsCount > RUN_ROWS ? rowsCount : 0);
@@ -41,7 +44,7 @@ export class SlicedSort {
       const start = this.runsEnd;
       this.runsEnd = Math.min(count, start + RUN_ROWS);
       this.order.subarray(start, this.runsEnd).sort(this.compare);
-      if (slice.isOver(this.runsEnd - start)) return false;
+      if (slice.isOver(this.runsEnd - start, (this.runsEnd - start) * this.rowUnits)) return false;
     }
     while (this.width < count) if (!this.mergePass(slice)) return false;
     return true;
@@ -55,7 +58,7 @@ export class SlicedSort {
       const end = Math.min(count, middle + this.width);
       while (this.i + this.j < middle + end) {
         this.mergeSome(middle, end);
-        if (slice.isOver(ROWS_PER_CHECK)) return false;
+        if (slice.isOver(ROWS_PER_CHECK, (ROWS_PER_CHECK / 4) * this.rowUnits)) return false;
       }
       this.left = end;
       this.i = end;

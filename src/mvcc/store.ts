@@ -13,6 +13,7 @@
 
 import { Arena } from '../base/arena.js';
 import { assert } from '../base/assert.js';
+import type { CostAccount } from '../base/cost.js';
 import { type EtcdError, Errors } from '../base/errors.js';
 import type { KeySpace } from '../base/key-space.js';
 import type { LeaseId, Revision } from '../base/units.js';
@@ -83,6 +84,9 @@ export class Store {
   currentRevision: Revision = 1;
   /** Below it nothing can be read; -1: never compacted. */
   compactRevision: Revision = -1;
+
+  /** Is charged for the writes. The apply loop passes each entry's part on to its client. */
+  readonly writeAccount: CostAccount = { workUnits: 0 };
 
   private readonly options: StoreOptions;
   private readonly source: RecordSource;
@@ -251,19 +255,23 @@ export class Store {
   }
 
   /** Messages of one streamed range, the next one whenever it is asked for. */
-  rangeStream(request: RangeRequest, requestBytesMax: number, space?: KeySpace): RangeMessages {
+  rangeStream(
+    request: RangeRequest,
+    requestBytesMax: number,
+    response: ResponseOptions = {},
+  ): RangeMessages {
     // The next part may be wanted when another store has taken over.
     const range: RangeReader['range'] = (part, counts, done) =>
-      this.newest().rangeCounted(part, counts, done, undefined, { space });
+      this.newest().rangeCounted(part, counts, done, undefined, response);
     return isInKeyOrder(request) || request.countOnly || request.rangeEnd === ''
       ? new RangeStream({ range }, request, requestBytesMax)
-      : this.sortedRangeStream(request, requestBytesMax, space);
+      : this.sortedRangeStream(request, requestBytesMax, response);
   }
 
   private sortedRangeStream(
     request: RangeRequest,
     requestBytesMax: number,
-    space?: KeySpace,
+    { space, account }: ResponseOptions,
   ): RangeMessages {
     const current = this.currentRevision;
     const revision = request.revision > 0 ? request.revision : current;
@@ -272,7 +280,7 @@ export class Store {
       // Its rows are those of this store.
       refusal: () =>
         this.successor === undefined ? this.unreadable(revision) : Errors.leaderChanged,
-      read: (work: Work, done: () => void) => this.read(work, revision, done),
+      read: (work: Work, done: () => void) => this.read(work, revision, done, account),
     };
     const work = new RangeWork(this.source, request, view);
     return new SortedRangeStream(ports, work, requestBytesMax);
@@ -293,10 +301,11 @@ export class Store {
     };
     const { leases, metrics } = this.options;
     const work = new TxnWork(this.source, leases, request, view, undefined);
-    return this.read(work, this.pinFor(request), () => {
+    const finish = (): void => {
       countCalls(metrics, work.calls);
       done(work.refusal ?? work.result());
-    });
+    };
+    return this.read(work, this.pinFor(request), finish, response?.account);
   }
 
   /** Size of the record that a read of a single key answers with, 0: none; undefined: a range. */
@@ -359,6 +368,7 @@ export class Store {
   hashKv(
     revision: Revision,
     done: (answer: HashKvResult | EtcdError) => void,
+    account?: CostAccount,
   ): Pending | undefined {
     const currentRevision = this.currentRevision;
     const stored = this.compactions.hashes.find((hash) => hash.revision === revision);
@@ -367,35 +377,42 @@ export class Store {
       done({ hash, compactRevision, hashRevision: revision, currentRevision });
       return undefined;
     }
-    if (revision === 0) return this.hashNewest(done);
+    if (revision === 0) return this.hashNewest(done, account);
     if (revision < this.compactRevision) return refuse(done, Errors.compacted);
     if (revision > currentRevision) return refuse(done, Errors.futureRev);
-    return this.computeHash(revision, done);
+    return this.computeHash(revision, done, account);
   }
 
   /** Of all that there is now, whatever compactions have left. */
-  hashNewest(done: (answer: HashKvResult) => void): Pending | undefined {
-    return this.computeHash(this.currentRevision, done);
+  hashNewest(done: (answer: HashKvResult) => void, account?: CostAccount): Pending | undefined {
+    return this.computeHash(this.currentRevision, done, account);
   }
 
   private computeHash(
     hashRevision: Revision,
     done: (answer: HashKvResult) => void,
+    account: CostAccount | undefined,
   ): Pending | undefined {
     const { currentRevision, compactRevision } = this;
     const { clock, metrics } = this.options;
     const startUs = clock.monotonicUs();
     const work = new HashWork(this.source, compactRevision, hashRevision);
-    return this.read(work, compactRevision, () => {
+    const finish = (): void => {
       metrics.hashRevision.observeUs(clock.monotonicUs() - startUs);
       done({ hash: work.digest(), compactRevision, hashRevision, currentRevision });
-    });
+    };
+    return this.read(work, compactRevision, finish, account);
   }
 
   /** Visits all stored versions of the keys under `prefix`, up to the current revision. */
-  scanSizes(prefix: string, visit: SizeVisitor, done: () => void): Pending | undefined {
+  scanSizes(
+    prefix: string,
+    visit: SizeVisitor,
+    done: () => void,
+    account?: CostAccount,
+  ): Pending | undefined {
     const revision = this.currentRevision;
-    return this.read(new SizeScan(this.source, revision, prefix, visit), revision, done);
+    return this.read(new SizeScan(this.source, revision, prefix, visit), revision, done, account);
   }
 
   /** Hashes of the last compactions, ascending by revision. */
@@ -428,18 +445,20 @@ export class Store {
       return undefined;
     }
     const work = new RangeWork(this.source, request, view, headBytes);
-    return this.read(work, revision, () => {
+    const account = response?.account;
+    const finish = (): void => {
       if (work.isDiscarded) done({ ...work.result(), isDiscarded: true }, '');
       else if (work.tailBytes > 0)
-        done({ ...work.result(), tail: this.openTail(work, revision) }, '');
+        done({ ...work.result(), tail: this.openTail(work, revision, account) }, '');
       else done(work.result(), counts ? '' : work.lastKey());
-    });
+    };
+    return this.read(work, revision, finish, account);
   }
 
-  private openTail(work: RangeWork, revision: Revision): RangeTail {
+  private openTail(work: RangeWork, revision: Revision, account?: CostAccount): RangeTail {
     const pin = this.pins.hold(revision);
     const tail = new RangeTail(work, {
-      read: (page, done) => this.read(page, revision, done),
+      read: (page, done) => this.read(page, revision, done, account),
       isUrgent: () => revision < this.compactRevision || this.successor !== undefined,
       release: () => {
         this.tails.delete(tail);
@@ -469,9 +488,14 @@ export class Store {
   }
 
   /** Runs a read at once, or pinned in slices. */
-  private read(work: Work, pinned: Revision, done: () => void): Pending | undefined {
+  private read(
+    work: Work,
+    pinned: Revision,
+    done: () => void,
+    account?: CostAccount,
+  ): Pending | undefined {
     assert(!this.isClosed, 'the store is open');
-    if (tryNow(work)) {
+    if (tryNow(work, account)) {
       done();
       return undefined;
     }
@@ -485,13 +509,14 @@ export class Store {
       },
     };
     this.pending.add(pending);
-    const job = runAsJob(this.options.jobs, 'normal', work, () => {
+    const finish = (): void => {
       this.pending.delete(pending);
       // `done` may pin the revision for a tail, and no compaction must start in between.
       done();
       pin.release();
       this.endIfUnused();
-    });
+    };
+    const job = runAsJob(this.options.jobs, 'normal', work, finish, account);
     return pending;
   }
 
@@ -556,19 +581,20 @@ export class Store {
 
   /** Runs a write at once, or in slices with the backend's seal held. */
   private write(work: Work, writer: Writer, done: () => void): void {
-    if (tryNow(work)) {
+    if (tryNow(work, this.writeAccount)) {
       this.endWrite(writer);
       done();
       return;
     }
     const { backend, jobs } = this.options;
     backend.hold();
-    const job = runAsJob(jobs, 'high', work, () => {
+    const finish = (): void => {
       this.pending.delete(job);
       this.endWrite(writer);
       done();
       backend.release();
-    });
+    };
+    const job = runAsJob(jobs, 'high', work, finish, this.writeAccount);
     this.pending.add(job);
   }
 

@@ -31,6 +31,10 @@ import { translateRecord } from './record-translation.js';
 import type { Progress, Slice, Work } from './work.js';
 import type { Writer } from './writer.js';
 
+/** The cost (base/cost.ts) of a comparison or an operation, and of a put. */
+const OPERATION_UNITS = 16;
+const PUT_UNITS = 56;
+
 /** The state that a transaction begins with. */
 export interface TxnView {
   readonly current: Revision;
@@ -187,6 +191,7 @@ export class TxnWork implements Work {
       node.succeeded = this.compare.holds;
       this.compare = undefined;
       this.compareAt++;
+      slice.charge(OPERATION_UNITS);
     }
     return true;
   }
@@ -225,6 +230,7 @@ export class TxnWork implements Work {
       const bytesBefore = this.totalBytes;
       const progress = this.executeStep(this.steps[this.stepAt], slice);
       if (progress !== 'done') return progress;
+      slice.charge(this.steps[this.stepAt].op.requestPut ? PUT_UNITS : OPERATION_UNITS);
       this.stepAt++;
       const isOver = slice.isOverWith(1, this.totalBytes - bytesBefore);
       if (isOver && this.stepAt < this.steps.length) return 'again';

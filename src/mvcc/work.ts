@@ -8,6 +8,7 @@
 // values should be fetched first; between two runs anything may have changed but what its pin
 // protects.
 
+import { type CostAccount, charge } from '../base/cost.js';
 import { MVCC_VALUES_AT_ONCE, MVCC_VISITS_AT_ONCE } from '../base/limits.js';
 import type { Job, JobPriority, Jobs } from '../host/host.js';
 
@@ -27,10 +28,12 @@ export class Slice {
   valuesLeft: number;
   private visitsLeft: number;
   private readonly pastBudget: (() => boolean) | undefined;
+  private readonly account: CostAccount | undefined;
 
   /** Without `pastBudget`: the first try, bounded by counting. */
-  constructor(pastBudget: (() => boolean) | undefined) {
+  constructor(pastBudget: (() => boolean) | undefined, account?: CostAccount) {
     this.pastBudget = pastBudget;
+    this.account = account;
     this.visitsLeft = pastBudget === undefined ? MVCC_VISITS_AT_ONCE : VISITS_PER_CHECK;
     this.valuesLeft = pastBudget === undefined ? MVCC_VALUES_AT_ONCE : 0;
   }
@@ -45,8 +48,14 @@ export class Slice {
     return this.isOver(visits + Math.floor(recordBytes / BYTES_PER_VISIT));
   }
 
-  /** Counts `visits`; true: stop here. */
-  isOver(visits: number): boolean {
+  /** Charges the client for work that does not shorten the slice. */
+  charge(units: number): void {
+    charge(this.account, units);
+  }
+
+  /** Counts `visits`, and charges the client `units` for them; true: stop here. */
+  isOver(visits: number, units = visits): boolean {
+    charge(this.account, units);
     this.visitsLeft -= visits;
     if (this.visitsLeft > 0) return false;
     if (this.pastBudget === undefined || this.pastBudget()) return true;
@@ -69,19 +78,25 @@ export interface Pending {
 }
 
 /** Tries `work` at once: true if it is done. */
-export function tryNow(work: Work): boolean {
-  return work.run(new Slice(undefined)) === 'done';
+export function tryNow(work: Work, account?: CostAccount): boolean {
+  return work.run(new Slice(undefined, account)) === 'done';
 }
 
 /** Goes on with `work` as a job. */
-export function runAsJob(jobs: Jobs, priority: JobPriority, work: Work, done: () => void): Pending {
+export function runAsJob(
+  jobs: Jobs,
+  priority: JobPriority,
+  work: Work,
+  done: () => void,
+  account?: CostAccount,
+): Pending {
   let isFetching = false;
   let isCancelled = false;
   const job: Job = jobs.start(
     priority,
     (pastBudget) => {
       if (isFetching) return 'wait';
-      const progress = work.run(new Slice(pastBudget));
+      const progress = work.run(new Slice(pastBudget, account));
       if (progress === 'done') {
         done();
         return 'done';

@@ -18,8 +18,10 @@ export interface EventTotals {
 /** `nowUs` may be as early as the start of the event-loop iteration. */
 export interface CallMeter<Call> {
   ended(call: Call, code: StatusCode, nowUs: number): void;
-  /** These three concern streams. */
+  /** These four concern streams. */
   received(call: Call, message: Uint8Array, nowUs: number): void;
   sent(call: Call, sizeBytes: number, nowUs: number): void;
   delivered(call: Call, keys: WatchedKeys, events: EventTotals): void;
+  /** Work for a watcher that may yield no event. */
+  worked(call: Call, keys: WatchedKeys, workUnits: number): void;
 }

@@ -1,6 +1,7 @@
 // What a handler of a gRPC method sees: one running call, however it came in (HTTP/2, gateway,
 // in-process). All callbacks; who owns which bytes is said at each place.
 
+import type { CostAccount } from '../base/cost.js';
 import type { EtcdError, RejectionReason, StatusCode } from '../base/errors.js';
 import type { KeySpace } from '../base/key-space.js';
 import type { Address, PeerCertificate } from '../host/host.js';
@@ -39,7 +40,9 @@ export interface ResponseTail {
 }
 
 /** A call as its client made it, before any translation, for traffic accounting and the log. */
-export interface CallOrigin extends Pick<ServerCall, 'path' | 'peer' | 'metadata' | 'origin'> {
+export interface CallOrigin
+  extends CostAccount,
+    Pick<ServerCall, 'path' | 'peer' | 'metadata' | 'origin'> {
   /** Undefined for a client stream, and for a request that was rejected unread. */
   readonly request: Uint8Array | undefined;
   readonly answerBytes: number;
@@ -49,6 +52,7 @@ export interface CallOrigin extends Pick<ServerCall, 'path' | 'peer' | 'metadata
   /** Undefined until the caller has been identified; empty if that failed. */
   user: string | undefined;
   noteEvents(keys: WatchedKeys, events: EventTotals): void;
+  noteWork(keys: WatchedKeys, workUnits: number): void;
 }
 
 /** After the call is over (`isOver`) every method that acts is without effect. */

@@ -492,7 +492,8 @@ export class Server {
       bcryptCost: this.options.bcryptCost,
       isWaiting: (counter) => this.requests.proposals.onCommitted(counter),
       responseOf: (counter) => this.requests.proposals.responseOf(counter),
-      resolve: (counter, outcome) => this.requests.proposals.resolve(counter, outcome),
+      resolve: (counter, outcome, workUnits) =>
+        this.requests.proposals.resolve(counter, outcome, workUnits),
       onReconfigured: (counter, outcome) => this.administration.onReconfigured(counter, outcome),
       raiseNoSpace: (then) => this.raiseNoSpace(then),
       onTermOpened: (term) => {

@@ -1,6 +1,6 @@
 // Arithmetic on the rows of a traffic report, for the member that counts and the clients that merge.
 
-import type { TrafficRow, TrafficSubject, WatcherGroup } from './gen/etcdts.js';
+import type { TrafficRow, TrafficSubject } from './gen/etcdts.js';
 
 export const TRAFFIC_WINDOW_SECONDS_MAX = 300;
 /** In each list of a member's report. */
@@ -22,9 +22,11 @@ export const COUNTS = [
   'errors',
   'events',
   'samples',
+  'costUs',
 ] as const;
 
 export const MEASURES = {
+  cost: (row: TrafficRow): number => row.costUs,
   requests: (row: TrafficRow): number => row.requests,
   bytes: (row: TrafficRow): number => row.receivedBytes + row.sentBytes,
   time: (row: TrafficRow): number => row.timeUs,
@@ -45,6 +47,7 @@ export function emptyRow(subject: TrafficSubject = NO_SUBJECT): Row {
     events: 0,
     estimated: false,
     samples: 0,
+    costUs: 0,
   };
 }
 
@@ -56,6 +59,7 @@ export function addCounts(sum: TrafficRow, row: TrafficRow): void {
   sum.errors += row.errors;
   sum.events += row.events;
   sum.samples += row.samples;
+  sum.costUs += row.costUs;
   sum.estimated ||= row.estimated;
 }
 
@@ -73,8 +77,4 @@ export function widen(subject: TrafficSubject, other: TrafficSubject): void {
   while (length < key.length && key[length] === other.key[length]) length++;
   subject.key = key.slice(0, length);
   subject.scope = 'below';
-}
-
-export function byLag(a: WatcherGroup, b: WatcherGroup): number {
-  return b.lagRevisions - a.lagRevisions || b.watchers - a.watchers;
 }

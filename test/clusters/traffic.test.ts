@@ -156,7 +156,7 @@ test('beside Go etcd and a member that does not count', {
 
   const skip = requireTool('script', spawnSync('script', ['--version']).status === 0);
   await t.test('on a terminal it refreshes, sorts and restores the screen', { skip }, async () => {
-    const line = `${join(ROOT, 'bin/etcdctl')} top --endpoints=${a.clientUrl} --by=keys --interval=1s --command-timeout=30s`;
+    const line = `${join(ROOT, 'bin/etcdctl')} top --endpoints=${a.clientUrl} --by=keys --window=5m --interval=1s --command-timeout=30s`;
     const child = spawn('script', ['-qec', line, '/dev/null'], { env: { PATH: process.env.PATH } });
     t.after(() => child.kill());
     const closed = once(child, 'close');

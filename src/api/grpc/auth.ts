@@ -125,10 +125,12 @@ function logInWith(server: WriteServer, authentication: Authentication): LogIn {
   // No object spread: adding a property to a copy makes V8 11 create a hidden class on every call.
   return (call, { name, password, isProven }, done) => {
     const write = ({ kind, bytes }: Proposal, applied: Answer): void => {
+      // Traffic reports name only a user whose password was right: another name may be a password.
+      if (call.origin !== undefined) call.origin.user = name;
       writeTraced(server, call, { kind, bytes, deadlineUs: call.deadlineUs }, applied);
     };
     call.noteUser?.(name);
-    const request = { name, password, isProven, write, from: hostOf(call) };
+    const request = { name, password, isProven, write, from: hostOf(call), account: call.origin };
     endWithCall(call, authentication.login(request, done));
   };
 }
@@ -148,7 +150,8 @@ function hashFor(
     call.fail(refusal);
     return;
   }
-  const work = authentication.hash({ password, from: hostOf(call) }, (hashed) => {
+  const request = { password, from: hostOf(call), account: call.origin };
+  const work = authentication.hash(request, (hashed) => {
     if (isEtcdError(hashed)) call.fail(hashed);
     else then(hashed);
   });

@@ -64,7 +64,7 @@ export class InProcess {
     const peer = { ...outer.peer };
     this.innerPeers.add(peer);
     const isAbandoned = (): boolean => outer.isAbandoned?.() || this.cancelled.has(outer);
-    const options = { peer, authority, metadata, trace, isAbandoned };
+    const options = { peer, authority, metadata, trace, isAbandoned, account: outer.origin };
     return new InProcessPort(this.host, this.methods, options);
   }
 

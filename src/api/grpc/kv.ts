@@ -400,7 +400,8 @@ class KvService {
   private sendChunks(request: RangeRequest, call: ServerCall): void {
     const server = this.server;
     const { requestBytesMax } = server.options;
-    const source = server.state.store.rangeStream(request, requestBytesMax, call.space);
+    const response = { space: call.space, account: call.origin };
+    const source = server.state.store.rangeStream(request, requestBytesMax, response);
     const usersNow = (): number => server.state.auth.revision;
     let hasBegun = false;
     let who: Identity | undefined;

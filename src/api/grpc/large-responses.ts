@@ -94,6 +94,7 @@ export class LargeReads {
     let isTooLarge = false;
     return {
       space: call.space,
+      account: call.origin,
       allows: (totalBytes, largestBytes) => {
         isTooLarge = totalBytes - largestBytes > TXN_RESPONSE_BYTES_MAX;
         return !isTooLarge && this.mayHold(call, totalBytes);

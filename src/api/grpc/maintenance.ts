@@ -5,6 +5,7 @@
 // alarm action) or answer nonsense (a negative hash revision), the request is refused.
 // Source: etcd server/etcdserver/api/v3rpc/maintenance.go.
 
+import { charge, databasePassUnits } from '../../base/cost.js';
 import { fail } from '../../base/assert.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import type { Revision } from '../../base/units.js';
@@ -132,6 +133,7 @@ function defragment(server: MaintenanceServer, health: HealthService, call: Serv
     health.setServing(!isActive, 'defrag is active');
   };
   log.info('starting defragment');
+  charge(call.origin, databasePassUnits(server.state.backend.sizeInUseBytes()));
   tell(true);
   housekeeping.defragmentations.run((complaint) => {
     tell(false);
@@ -148,6 +150,7 @@ function hash(server: MaintenanceServer, call: ServerCall): void {
     return;
   }
   const { backend, store } = server.state;
+  charge(call.origin, databasePassUnits(backend.sizeInUseBytes()));
   let revision = 0;
   backend.pinRoot(
     (pin) => hashRoot(server, call, pin, revision),
@@ -196,7 +199,11 @@ function hashKv(server: MaintenanceServer, call: ServerCall, { revision }: HashK
     });
     answer(call, withHeader(server.header(result.currentRevision), encodeHashKVResponse(response)));
   };
-  endWithCall(call, revision === 0 ? store.hashNewest(finish) : store.hashKv(revision, finish));
+  const { origin } = call;
+  endWithCall(
+    call,
+    revision === 0 ? store.hashNewest(finish, origin) : store.hashKv(revision, finish, origin),
+  );
 }
 
 /** The answer has no header, as with etcd. */

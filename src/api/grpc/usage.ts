@@ -71,6 +71,6 @@ function scan(server: MemberView, call: ServerCall, who: Identity, query: UsageQ
       const body = encodeKeyUsageResponse({ header: undefined, ...tally.summary() });
       answer(call, withHeader(server.header(revision), body));
     };
-    endWithCall(call, store.scanSizes(root + query.prefix, visit, respond));
+    endWithCall(call, store.scanSizes(root + query.prefix, visit, respond, call.origin));
   }
 }

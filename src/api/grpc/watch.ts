@@ -427,6 +427,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     return this.pace.isBusy(revision);
   }
 
+  noteCatchUp(watcher: Watcher, workUnits: number): void {
+    this.call.origin?.noteWork(watcher, workUnits);
+  }
+
   deliver(watcher: Watcher, batch: EventBatch): void {
     if (this.hasEnded || !this.checkGrants()) return;
     this.pace.count();

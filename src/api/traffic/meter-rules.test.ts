@@ -20,6 +20,7 @@ function start() {
     user: 'u',
     request: REQUEST,
     answerBytes: 30,
+    workUnits: 0,
     startedUs: clock.nowUs - tookUs,
     ...fields,
   });
@@ -103,6 +104,7 @@ for (const [name, perform, counts] of CASES) {
 for (const [name, fields] of [
   ['request', { request: new Uint8Array(8192).fill(8) }],
   ['response', { answerBytes: 8192 }],
+  ['scan', { workUnits: 1000 }],
 ]) {
   test(`under load, a large ${name} is counted exactly`, () => {
     const { meter, end } = start();
@@ -131,6 +133,11 @@ for (const [endedUs, reportedUs, seconds, windowMs, requests] of [
   [15e6, 75e6, 60, 60_000, 2],
   [0, 315e6 - 1, 300, 315_000, 2],
   [0, 315e6, 300, 300_000, 1],
+  [14e6, 20e6 - 1, 5, 6000, 2],
+  [14e6, 20e6, 5, 5000, 1],
+  [14e6, 25e6 - 1, 10, 11_000, 2],
+  [14e6, 25e6, 10, 10_000, 1],
+  [0, 25e6, 11, 25_000, 2],
 ]) {
   test(`at ${reportedUs} µs, a window of ${seconds} s has ${requests} of the calls at ${endedUs} µs and now`, () => {
     const { clock, meter, end } = start();
@@ -142,6 +149,13 @@ for (const [endedUs, reportedUs, seconds, windowMs, requests] of [
     assert.deepEqual([report.windowMs, report.total.requests], [windowMs, requests]);
   });
 }
+
+test('the work of a stream is charged once, with its next message', () => {
+  const { clock, meter, call } = start();
+  const stream = call('KV.RangeStream', { workUnits: 8000 });
+  for (const _ of [1, 2]) meter.sent(stream, 0, clock.nowUs);
+  assert.equal(meter.report(5).total.costUs, 1000);
+});
 
 test('a slot lists its ten slowest requests, and a request displaces one only by 5 %', () => {
   const { clock, meter, end } = start();

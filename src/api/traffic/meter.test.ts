@@ -23,6 +23,7 @@ function callOf(name, message, more = {}) {
     peer: peerAt('h'),
     user: 'u',
     answerBytes: 30,
+    workUnits: 0,
     startedUs: 0,
     ...more,
   };

@@ -1,6 +1,8 @@
 // Chooses the requests that traffic accounting examines: all of them on a quiet member, and about a
-// hundred a second on a busy one. A request is chosen with a probability that grows with its size,
+// hundred a second on a busy one. A request is chosen with a probability that grows with its cost,
 // and counts as the inverse of that probability, so sums are unbiased (Horvitz-Thompson).
+
+import { REQUEST_UNITS } from '../../base/cost.js';
 
 const QUIET_PER_SECOND = 250;
 const SAMPLES_PER_SECOND = 100;
@@ -19,9 +21,9 @@ export class Sampler {
   private random = 0x2545f491;
 
   /** HOT: bench/suites/traffic. Returns the number of requests that this one stands for, or 0. */
-  scaleOf(sizeBytes: number): number {
+  scaleOf(sizeBytes: number, workUnits = 0): number {
     this.offered++;
-    const weight = 1 + sizeBytes / REQUEST_BYTES;
+    const weight = 1 + sizeBytes / REQUEST_BYTES + workUnits / REQUEST_UNITS;
     let random = this.random;
     random ^= random << 13;
     random ^= random >>> 17;

@@ -26,7 +26,11 @@ function top({ streams = [], windowSeconds = 0, meter = METER }) {
 }
 
 function stream(port, ...watchers) {
-  const origin = { path: '', user: 'u', peer: { address: { kind: 'tcp', host: 'h', port } } };
+  const origin = {
+    path: '',
+    user: 'u',
+    peer: { address: { kind: 'tcp', host: `h${port}`, port } },
+  };
   return { call: { origin }, watchers: watchers.map((it) => ({ key: 'k', end: '', ...it })) };
 }
 
@@ -43,7 +47,7 @@ const keys = (...list) => list.map((key) => ({ key }));
 
 for (const [name, streams, groups, watcherCount] of [
   [
-    'the streams of a connection form a group',
+    'the streams of a client form a group',
     [stream(1, {}), stream(2, {}), stream(2, {})],
     ['2 key k 2 0 0', '1 key k 1 0 0'],
     3,
@@ -73,6 +77,25 @@ for (const [name, streams, groups, watcherCount] of [
     );
   });
 }
+
+test("a client's connections are summed, except for its main directories and one that lags", () => {
+  const many = (count, key) => Array(count).fill({ key });
+  const streams = [
+    ...['pods', 'secrets', 'roles'].map((kind, i) => stream(1 + i, { key: `/registry/${kind}/` })),
+    stream(4, { key: '/registry/events/', lag: 9 }),
+    stream(5, ...many(2, '/flags/a'), ...many(1, '/registry/jobs/')),
+    stream(6, ...many(2, '/flags/b')),
+  ];
+  for (const { call } of streams) call.origin.peer.address.host = 'h';
+  assert.deepEqual(
+    top({ streams }).watchers.map(({ subject, watchers }) => [subject.port, subject.key, watchers]),
+    [
+      [0, '/flags/', 4],
+      [0, '/registry/', 4],
+      [4, '/registry/events/', 1],
+    ],
+  );
+});
 
 test('of 50 listed groups, half have the most watchers and the rest the most lag', () => {
   const streams = Array.from({ length: 80 }, (_, i) =>

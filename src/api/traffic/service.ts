@@ -9,19 +9,18 @@ import {
   type TrafficSubject,
   type WatcherGroup,
 } from '../../wire/gen/etcdts.js';
-import {
-  byLag,
-  TRAFFIC_ROWS_MAX,
-  TRAFFIC_WINDOW_SECONDS_MAX,
-  widen,
-} from '../../wire/traffic-rows.js';
+import { TRAFFIC_ROWS_MAX, TRAFFIC_WINDOW_SECONDS_MAX, widen } from '../../wire/traffic-rows.js';
+import { byLag, sumWatchers } from '../../wire/watcher-groups.js';
 import type { Handlers } from '../grpc/handlers.js';
 import { withHeader } from '../grpc/headers.js';
 import type { WatchService } from '../grpc/watch.js';
+import { directoryOf } from './key-directory.js';
 import type { TrafficMeter } from './meter.js';
 import { subjectOf, withKeys } from './subject.js';
 
 const WINDOW_SECONDS = 60;
+/** Further directories of a stream share a group. */
+const DIRECTORIES_MAX = 16;
 const IS_OFF = etcdError(
   Code.failedPrecondition,
   'etcdserver: traffic accounting is off (--traffic-accounting=false)',
@@ -52,18 +51,26 @@ export function trafficHandlers(
 }
 
 function watchersOf({ server, streams }: WatchService): Partial<TopResponse> {
-  const groups = new Map<string, Group>();
+  const groups: Group[] = [];
   for (const { call, watchers } of streams) {
     if (call.origin === undefined) continue;
     const subject = subjectOf(server, call.origin);
-    const id = [subject.port, subject.host, subject.user].join(' ');
-    const group = groups.get(id) ?? { subject, watchers: 0, lagging: 0, lagRevisions: 0 };
+    const byDirectory = new Map<string, Group>();
     for (const watcher of watchers.values()) {
-      if (!watcher.isOver) addWatcher(group, watcher, server.watch.lagOf(watcher));
+      if (watcher.isOver) continue;
+      const directory = directoryOf(watcher.key);
+      let group =
+        byDirectory.get(directory) ??
+        (byDirectory.size >= DIRECTORIES_MAX ? groups.at(-1) : undefined);
+      if (group === undefined) {
+        group = { subject, watchers: 0, lagging: 0, lagRevisions: 0 };
+        byDirectory.set(directory, group);
+        groups.push(group);
+      }
+      addWatcher(group, watcher, server.watch.lagOf(watcher));
     }
-    if (group.watchers > 0) groups.set(id, group);
   }
-  const all = [...groups.values()];
+  const all = sumWatchers(groups, directoryOf);
   const largest = all.sort((a, b) => b.watchers - a.watchers).slice(0, TRAFFIC_ROWS_MAX / 2);
   return {
     watchers: [...new Set([...largest, ...all.sort(byLag)])].slice(0, TRAFFIC_ROWS_MAX),

@@ -63,6 +63,7 @@ for (const [name, first, second, flows] of [
     ['a/y', { requests: 17 }],
     'a/y=17 a/x=2',
   ],
+  ['keys with one request each stay in their group', ['a/x', {}], ['a/y', {}], 'a/=2'],
   ['any measure counts', ['a/x', { errors: 1 }], ['a/y', { requests: 99 }], 'a/y=99 a/x=1'],
   [
     'an estimate from two samples stays in its group',

@@ -1,7 +1,6 @@
 // The traffic of a span of time. Each grouping has its own table, so a key that thousands of clients
 // read stands out as well as a client that reads thousands of keys.
 
-import { dataPrefixIn, TENANTS_PREFIX } from '../../auth/tenants.js';
 import type { TopResponse, TrafficSubject } from '../../wire/gen/etcdts.js';
 import {
   addCounts,
@@ -13,6 +12,7 @@ import {
   subjectId,
   TRAFFIC_ROWS_MAX,
 } from '../../wire/traffic-rows.js';
+import { directoryOf, firstSlashOf } from './key-directory.js';
 import { largest, TrafficTable } from './table.js';
 
 const PREFIX_DEPTH_MAX = 5;
@@ -20,13 +20,15 @@ const PREFIX_DEPTH_MAX = 5;
 const SAMPLES_MIN = 3;
 /** A key has a flow of its own if it has this share of its group by some measure. */
 const FLOW_SHARE_MIN = 0.1;
+/** A key with a single request needs more, or a short window would list each key of a small group. */
+const SINGLE_SHARE_MIN = 0.5;
 
 export class Tally {
   private readonly total = emptyRow();
   private readonly tables = {
     /** By user, host, method and key. */
     flows: new TrafficTable(),
-    /** The same by top-level directory. A row's key is what its requests' keys have in common. */
+    /** The same by `directoryOf` the key. A row's key is what its requests' keys have in common. */
     groups: new TrafficTable(),
     users: new TrafficTable(),
     clients: new TrafficTable(),
@@ -98,7 +100,8 @@ export class Tally {
       const group = groups.get(id);
       const rest = rests.get(id);
       if (!group || !rest || subjectId(group.subject) === subjectId(flow.subject)) continue;
-      const isMain = Object.values(MEASURES).some((of) => of(flow) > FLOW_SHARE_MIN * of(group));
+      const share = flow.requests + flow.events > 1 ? FLOW_SHARE_MIN : SINGLE_SHARE_MIN;
+      const isMain = Object.values(MEASURES).some((of) => of(flow) > share * of(group));
       if (!isMain || !isSignificant(flow)) continue;
       flows.push(flow);
       for (const count of COUNTS) rest[count] = Math.max(0, rest[count] - flow[count]);
@@ -107,18 +110,9 @@ export class Tally {
   }
 }
 
-/** A tenant's prefix counts as one level. */
-function firstSlashOf(key: string): number {
-  return key.indexOf('/', key.startsWith(TENANTS_PREFIX) ? dataPrefixIn(key).length : 1);
-}
-
 function groupId(subject: TrafficSubject): string {
   const { key, scope } = subject;
-  return subjectId({
-    ...subject,
-    key: key.slice(0, firstSlashOf(key) + 1),
-    scope: scope && 'below',
-  });
+  return subjectId({ ...subject, key: directoryOf(key), scope: scope && 'below' });
 }
 
 function isSignificant({ samples, estimated }: Row): boolean {

@@ -1,6 +1,7 @@
 // Combines the members' traffic reports and turns them into tables of text, for `etcdctl top` and the
 // console. It does no I/O.
 
+import { messagesCostUs } from '../../base/cost.js';
 import type {
   SlowRequest,
   TopResponse,
@@ -10,7 +11,7 @@ import type {
 } from '../../wire/gen/etcdts.js';
 import {
   addCounts,
-  byLag,
+  COUNTS,
   emptyRow,
   MEASURES,
   NO_SUBJECT,
@@ -18,6 +19,7 @@ import {
   subjectId,
   widen,
 } from '../../wire/traffic-rows.js';
+import { byLag, sumWatchers } from '../../wire/watcher-groups.js';
 
 export const GROUPINGS = [
   'flows',
@@ -47,11 +49,20 @@ export interface Formats {
   size(bytes: number): string;
 }
 
+export interface TextRow {
+  /** The same in the next report. */
+  readonly id: string;
+  readonly cells: readonly string[];
+  readonly subject: TrafficSubject | undefined;
+  /** What the table measures, for a bar. */
+  readonly value: number;
+}
+
 export interface TextTable {
   readonly columns: readonly string[];
   /** This many columns, the first ones, are numbers. */
   readonly numberCount: number;
-  readonly rows: readonly (readonly string[])[];
+  readonly rows: readonly TextRow[];
 }
 
 type Label = 'User' | 'Client' | 'Method' | 'Key' | 'Prefix';
@@ -66,21 +77,28 @@ const LABELS: Readonly<Record<Grouping, readonly Label[]>> = {
   keys: ['Key'],
   prefixes: ['Prefix'],
 };
-const NUMBERS = ['Share', 'Req/s', 'In/s', 'Out/s', 'Latency', 'Err/s', 'Events/s'];
+const NUMBERS = ['Share', 'Cost/s', 'Req/s', 'In/s', 'Out/s', 'Latency', 'Err/s', 'Events/s'];
 const SCOPE_MARKS: Readonly<Record<string, string>> = {
   prefix: ' (prefix)',
   range: ' (range)',
   below: '…',
 };
 
+/** Sums over the members' windows. Those differ in length, so rates are summed separately. */
+export interface Load extends Row {
+  readonly perSecond: TrafficRow;
+}
+
 export class ClusterTraffic {
-  readonly total = emptyRow();
+  readonly total = emptyLoad();
   readonly reports: OfMember<TopResponse>[] = [];
   readonly missing: { readonly member: string; readonly error: string }[] = [];
   /** The longest window of a member. */
   readonly seconds: number;
   readonly watcherCount: number;
   readonly isIncomplete: boolean;
+  /** The members that do not count their work. */
+  private readonly uncosted: string[] = [];
 
   constructor(members: readonly MemberTraffic[]) {
     const { reports } = this;
@@ -88,33 +106,44 @@ export class ClusterTraffic {
       if (typeof report === 'string') this.missing.push({ member, error: report });
       else reports.push({ ...report, member });
     }
-    for (const { total = emptyRow() } of reports) addCounts(this.total, total);
-    this.seconds = Math.max(1, ...reports.map(({ windowMs }) => windowMs / 1000));
+    for (const report of reports) {
+      const { total = emptyRow() } = report;
+      addLoad(this.total, total, report);
+      if (total.requests > 0 && !total.costUs) this.uncosted.push(report.member);
+    }
+    this.seconds = Math.max(1, ...reports.map(secondsOf));
     this.watcherCount = reports.reduce((sum, { watcherCount }) => sum + watcherCount, 0);
     this.isIncomplete = reports.some(({ incomplete }) => incomplete) || this.total.estimated;
   }
 
-  /** The larger of a row's shares of all messages and of all bytes. */
-  shareOf(row: TrafficRow): number {
-    const { total } = this;
-    const messages = (row.requests + row.events) / (total.requests + total.events);
-    return Math.max(messages || 0, MEASURES.bytes(row) / MEASURES.bytes(total) || 0);
+  /** Of the cost of all traffic. */
+  shareOf({ perSecond }: Load): number {
+    return Math.min(1, perSecond.costUs / this.total.perSecond.costUs || 0);
   }
 
-  rows(grouping: Grouping, sort: Sort): Row[] {
-    const sums = new Map<string, Row>();
-    for (const row of this.reports.flatMap((report) => report[grouping])) {
-      const { subject = NO_SUBJECT } = row;
-      const id = `${grouping === 'connections' ? subject.port : 0} ${subjectId(subject)}`;
-      const sum = sums.get(id) ?? emptyRow({ ...subject });
-      widen(sum.subject, subject);
-      addCounts(sum, row);
-      sums.set(id, sum);
+  rows(grouping: Grouping, sort: Sort): Load[] {
+    const sums = new Map<string, Load>();
+    for (const report of this.reports) {
+      for (const row of report[grouping]) {
+        const { subject = NO_SUBJECT } = row;
+        const id = rowId(grouping, subject);
+        const sum = sums.get(id) ?? emptyLoad({ ...subject });
+        widen(sum.subject, subject);
+        addLoad(sum, row, report);
+        sums.set(id, sum);
+      }
     }
-    const measure = sort === 'share' ? (row: Row) => this.shareOf(row) : MEASURES[sort];
-    const rows = [...sums.values()].sort((a, b) => measure(b) - measure(a));
+    const rows = sorted([...sums.values()], sort);
     if (grouping !== 'prefixes') return rows;
     return rows.filter((row) => !rows.some((other) => isOnlyChild(other, row)));
+  }
+
+  members(): OfMember<Load & { readonly seconds: number }>[] {
+    return this.reports.map((report) => {
+      const load = emptyLoad();
+      addLoad(load, report.total ?? emptyRow(), report);
+      return { ...load, member: report.member, seconds: secondsOf(report) };
+    });
   }
 
   /** A stall delays many equal requests, of which only the slowest is listed. */
@@ -129,56 +158,96 @@ export class ClusterTraffic {
       });
   }
 
+  /** Of each member separately. Releases before 0.5.0 report each connection. */
   watchers(): OfMember<WatcherGroup>[] {
     return this.reports
-      .flatMap(({ watchers, member }) => watchers.map((one) => ({ ...one, member })))
+      .flatMap(({ watchers, member }) => sumWatchers(watchers.map((one) => ({ ...one, member }))))
       .sort(byLag);
   }
 
-  rateText(count: number): string {
-    const rate = count / this.seconds;
-    if (rate > 0 && rate < 0.1) return '<0.1';
-    return rate.toFixed(rate > 0 && rate < 10 ? 1 : 0);
-  }
-
   notes(): string[] {
+    const { uncosted } = this;
     return [
       ...(this.total.estimated ? ['~ is estimated from a sample.'] : []),
       ...(this.isIncomplete ? ['Small rows may be missing or too low.'] : []),
+      ...(uncosted.length > 0
+        ? [
+            `The cost on ${uncosted.length} of the members omits scans and writes; upgrade them to etcd-ts 0.5.0.`,
+          ]
+        : []),
     ];
   }
 
   table(view: View, sort: Sort, formats: Formats): TextTable {
     if (view === 'slowest') return slowestTable(this.slowest(), formats);
-    if (view === 'watchers') return watchersTable(this.watchers(), formats);
-    const numberCount = NUMBERS.length;
-    if (view === 'members') {
-      const rows = this.reports.map(({ total = emptyRow(), member }) => [
-        ...this.numbers(total, formats),
-        formats.name(member),
-      ]);
-      return { columns: [...NUMBERS, 'Member'], numberCount, rows };
-    }
-    const rows = this.rows(view, sort).map((row) => [
-      ...this.numbers(row, formats),
-      ...labelsOf(LABELS[view], formats, row.subject),
-    ]);
-    return { columns: [...NUMBERS, ...LABELS[view]], numberCount, rows };
+    if (view === 'watchers')
+      return watchersTable(sumWatchers(this.watchers()).sort(byLag), formats);
+    const rowOf = (id: string, load: Load, labels: readonly string[]): TextRow => ({
+      id,
+      cells: [...this.numbers(load, formats), ...labels],
+      subject: load.subject,
+      value: measureOf(sort)(load.perSecond),
+    });
+    const rows =
+      view === 'members'
+        ? this.members().map((load) => rowOf(load.member, load, [formats.name(load.member)]))
+        : this.rows(view, sort).map((load) =>
+            rowOf(rowId(view, load.subject), load, labelsOf(LABELS[view], formats, load.subject)),
+          );
+    const columns = [...NUMBERS, ...(view === 'members' ? ['Member'] : LABELS[view])];
+    return { columns, numberCount: NUMBERS.length, rows };
   }
 
-  private numbers(row: TrafficRow, formats: Formats): string[] {
-    const share = this.shareOf(row);
-    const unit = share === MEASURES.bytes(row) / MEASURES.bytes(this.total) ? 'bytes' : ' msgs';
+  private numbers(load: Load, formats: Formats): string[] {
+    const { perSecond, timeUs, requests } = load;
     return [
-      `${row.estimated ? '~' : ''}${Math.round(100 * share)}% ${unit}`,
-      this.rateText(row.requests),
-      formats.size(Math.ceil(row.receivedBytes / this.seconds)),
-      formats.size(Math.ceil(row.sentBytes / this.seconds)),
-      row.timeUs > 0 && row.requests > 0 ? latencyText(row.timeUs / row.requests) : '-',
-      this.rateText(row.errors),
-      this.rateText(row.events),
+      `${load.estimated ? '~' : ''}${Math.round(100 * this.shareOf(load))}%`,
+      costText(perSecond.costUs),
+      rateText(perSecond.requests),
+      formats.size(Math.ceil(perSecond.receivedBytes)),
+      formats.size(Math.ceil(perSecond.sentBytes)),
+      timeUs > 0 && requests > 0 ? latencyText(timeUs / requests) : '-',
+      rateText(perSecond.errors),
+      rateText(perSecond.events),
     ];
   }
+}
+
+export function rateText(rate: number): string {
+  if (rate > 0 && rate < 0.1) return '<0.1';
+  return rate.toFixed(rate > 0 && rate < 10 ? 1 : 0);
+}
+
+export function costText(costUs: number): string {
+  return `${rateText(costUs / 1000)} ms`;
+}
+
+function secondsOf({ windowMs }: TopResponse): number {
+  return Math.max(1, windowMs / 1000);
+}
+
+function emptyLoad(subject?: TrafficSubject): Load {
+  return { ...emptyRow(subject), perSecond: emptyRow() };
+}
+
+/** Releases before 0.5.0 report no cost, so that of their messages stands in. */
+function addLoad(sum: Load, reported: TrafficRow, report: TopResponse): void {
+  const row = { ...reported, costUs: reported.costUs || Math.round(messagesCostUs(reported)) };
+  addCounts(sum, row);
+  for (const count of COUNTS) sum.perSecond[count] += row[count] / secondsOf(report);
+}
+
+function rowId(grouping: Grouping, subject: TrafficSubject): string {
+  return `${grouping === 'connections' ? subject.port : 0} ${subjectId(subject)}`;
+}
+
+function measureOf(sort: Sort): (row: TrafficRow) => number {
+  return MEASURES[sort === 'share' ? 'cost' : sort];
+}
+
+function sorted(loads: Load[], sort: Sort): Load[] {
+  const measure = measureOf(sort);
+  return loads.sort((a, b) => measure(b.perSecond) - measure(a.perSecond));
 }
 
 export function addressText({ host, port }: TrafficSubject): string {
@@ -219,14 +288,19 @@ function labelsOf(labels: readonly Label[], formats: Formats, subject = NO_SUBJE
 }
 
 function slowestTable(requests: readonly OfMember<SlowRequest>[], formats: Formats): TextTable {
-  const rows = requests.map((one) => [
-    latencyText(one.timeUs),
-    `${Math.round(one.ageMs / 1000)} s`,
-    formats.size(one.sentBytes),
-    formats.name(one.result),
-    formats.name(one.member),
-    ...labelsOf(LABELS.flows, formats, one.subject),
-  ]);
+  const rows = requests.map((one, rank) => ({
+    id: String(rank),
+    subject: one.subject,
+    value: one.timeUs,
+    cells: [
+      latencyText(one.timeUs),
+      `${Math.round(one.ageMs / 1000)} s`,
+      formats.size(one.sentBytes),
+      formats.name(one.result),
+      formats.name(one.member),
+      ...labelsOf(LABELS.flows, formats, one.subject),
+    ],
+  }));
   return {
     columns: ['Slowest', 'Ago', 'Out', 'Result', 'Member', ...LABELS.flows],
     numberCount: 3,
@@ -236,11 +310,16 @@ function slowestTable(requests: readonly OfMember<SlowRequest>[], formats: Forma
 
 function watchersTable(groups: readonly OfMember<WatcherGroup>[], formats: Formats): TextTable {
   const labels = ['User', 'Client', 'Key'] as const;
-  const rows = groups.map((one) => [
-    ...[one.watchers, one.lagging, one.lagRevisions].map(String),
-    formats.name(one.member),
-    ...labelsOf(labels, formats, one.subject),
-  ]);
+  const rows = groups.map((one, rank) => ({
+    id: String(rank),
+    subject: one.subject,
+    value: one.watchers,
+    cells: [
+      ...[one.watchers, one.lagging, one.lagRevisions].map(String),
+      formats.name(one.member),
+      ...labelsOf(labels, formats, one.subject),
+    ],
+  }));
   return {
     columns: ['Watchers', 'Lagging', 'Revisions behind', 'Member', ...labels],
     numberCount: 3,

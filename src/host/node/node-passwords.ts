@@ -67,7 +67,7 @@ export function createNodePasswords(border: Border): Passwords & { close(): void
       ),
     compare: (password, hash, done) =>
       ask({ kind: 'compare', password, hash }, (value) =>
-        done(typeof value === 'boolean' ? value : undefined),
+        done(value === undefined ? undefined : value !== false, value === 'cached'),
       ),
     close: () => {
       const closed = worker;

@@ -21,9 +21,10 @@ function saltOf(cost: number): string {
 
 const known = new KnownPasswords(() => performance.now());
 
+/** A comparison yields 'cached' for a right password that needed no bcrypt. */
 function run(job: PasswordJob): string | boolean {
   if (job.kind === 'hash') return hashSync(job.password, saltOf(job.cost));
-  if (known.has(job.password, job.hash)) return true;
+  if (known.has(job.password, job.hash)) return 'cached';
   const isRight = isEqual(job.password, job.hash);
   if (isRight) known.add(job.password, job.hash);
   return isRight;

@@ -71,6 +71,7 @@ interface Walk {
 export class WatchFeed {
   /** Grows whenever a watcher comes, goes or may have lost its place among the synced. */
   changeCount = 0;
+  private stepCount = 0;
   /** Those who get events, now or when they are there. */
   watchersCount = 0;
 
@@ -387,7 +388,13 @@ export class WatchFeed {
   /** True: the walk is over. */
   private step(walk: Walk, pastBudget: () => boolean): boolean {
     const { catchUp } = walk;
-    const progress = catchUp.run(new Slice(pastBudget));
+    // The watchers of a walk share its work, so each slice is charged to another one.
+    const { interests } = catchUp.index;
+    const interest = interests.at(this.stepCount++ % interests.length);
+    const payer = interest?.at(Math.floor(this.stepCount / interests.length) % interest.count);
+    const account = { workUnits: 0 };
+    const progress = catchUp.run(new Slice(pastBudget, account));
+    payer?.sink.noteCatchUp?.(payer, account.workUnits);
     // Without watchers it would read all that follows, for nobody.
     if (progress === 'fetch' && !catchUp.index.isEmpty()) {
       walk.isFetching = true;

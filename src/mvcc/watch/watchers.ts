@@ -35,6 +35,8 @@ export interface WatchSink {
   isBusy(revision: Revision): boolean;
   /** Events of the whole revisions [watcher.next, …]; the batch is shared and never changes. */
   deliver(watcher: Watcher, batch: EventBatch): void;
+  /** History was read for this watcher, at this cost (base/cost.ts). */
+  noteCatchUp?(watcher: Watcher, workUnits: number): void;
   /** What the watcher needs is compacted; it gets nothing any more. */
   deliverCompacted(watcher: Watcher, compactRevision: Revision): void;
   /** Those that wait for room. */

@@ -65,6 +65,8 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   share: CallShare | undefined = undefined;
   /** The size of all messages sent so far. */
   answerBytes = 0;
+  /** Not yet reported to the meter. */
+  workUnits = 0;
   isStream = false;
   user: string | undefined = undefined;
 
@@ -221,6 +223,10 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
 
   noteEvents(keys: WatchedKeys, events: EventTotals): void {
     this.server.options.meter?.delivered(this, keys, events);
+  }
+
+  noteWork(keys: WatchedKeys, workUnits: number): void {
+    this.server.options.meter?.worked(this, keys, workUnits);
   }
 
   get origin(): CallOrigin {

@@ -6,6 +6,7 @@
 // caller; messages pass by reference, so neither side may change them afterwards.
 
 import { concatBytes } from '../../base/bytes.js';
+import { type CostAccount, charge, REQUEST_UNITS } from '../../base/cost.js';
 import { Code } from '../../base/errors.js';
 import { STREAM_OUTPUT_HIGH_BYTES, STREAM_OUTPUT_LOW_BYTES } from '../../base/limits.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
@@ -25,6 +26,7 @@ export interface LocalCallOptions {
   readonly timeoutMs?: number;
   /** Of the call that this one is a part of. */
   readonly trace?: CallTrace | undefined;
+  readonly account?: CostAccount | undefined;
   /**
    * Bounds the answers of a caller who passes them on to a socket; he counts down what has left.
    * Without it answers are taken as fast as they are made.
@@ -340,6 +342,7 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
   }
 
   protected onEnded(): void {
+    charge(this.options.account, REQUEST_UNITS + this.workUnits);
     this.held = [];
   }
 }

@@ -9,6 +9,7 @@
 import { PasswordQueue } from '../../auth/password-queue.js';
 import { encodeBase64 } from '../../base/base64.js';
 import { fromLatin1, utf8 } from '../../base/bytes.js';
+import type { CostAccount } from '../../base/cost.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { AUTH_CHANGES_OUTLIVED_MAX, PASSWORD_BYTES_MAX } from '../../base/limits.js';
 import {
@@ -42,6 +43,7 @@ export interface LoginRequest {
   readonly write: (proposal: Proposal, answer: Answer) => void;
   /** The host that asks. */
   readonly from: string;
+  readonly account?: CostAccount | undefined;
 }
 
 /** Of a name that somebody has invented, the log gets so much. */
@@ -81,8 +83,8 @@ export class Authentication {
         return;
       }
       const proof = request.isProven && user !== undefined && request.isProven(user.hash);
-      const { name, password, from } = request;
-      const login = { name, password, from, proof, hash: user?.hash };
+      const { name, password, from, account } = request;
+      const login = { name, password, from, account, proof, hash: user?.hash };
       pending = this.passwords.compare(login, (isRight) => {
         if (isRight === true) {
           this.propose(request, (outcome) => {
@@ -112,7 +114,7 @@ export class Authentication {
 
   /** As the log carries it. */
   hash(
-    request: Pick<LoginRequest, 'password' | 'from'>,
+    request: Pick<LoginRequest, 'password' | 'from' | 'account'>,
     done: (hashed: string | EtcdError) => void,
   ): { cancel(): void } {
     return this.passwords.hash(request, (hash) => {

@@ -18,6 +18,7 @@
 
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
+import { type CostAccount, charge, proposalUnits } from '../../base/cost.js';
 import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
 import {
   APPLY_BACKLOG_ENTRIES_MAX,
@@ -42,6 +43,7 @@ const PROPOSAL_DROPPED = etcdError(Code.unknown, 'raft proposal dropped');
 export const ABANDONED = etcdError(Code.canceled, 'context canceled');
 
 export interface ProposalCaller {
+  readonly origin?: CostAccount | undefined;
   isAbandoned?(): boolean;
 }
 
@@ -152,6 +154,7 @@ export class Proposals {
       answer(Errors.requestTooLarge);
       return;
     }
+    charge(caller?.origin, proposalUnits(entry.length));
     const sinceUs = ports.nowUs();
     const latestUs = sinceUs + ports.timeoutMs * 1000;
     const deadlineUs = Math.min(latestUs, request.deadlineUs ?? latestUs);
@@ -230,10 +233,11 @@ export class Proposals {
     return this.waiters.get(this.ports.ids.ordinal(counter))?.response;
   }
 
-  /** The entry of this request was applied. */
-  resolve(counter: number, outcome: Outcome): void {
+  /** The entry of this request was applied, which took the store `workUnits`. */
+  resolve(counter: number, outcome: Outcome, workUnits = 0): void {
     const waiter = this.waiters.get(this.ports.ids.ordinal(counter));
     if (waiter === undefined) return;
+    charge(waiter.caller?.origin, workUnits);
     this.ports.ended(waiter.kind, true, waiter.sinceUs);
     this.finish(waiter, outcome);
   }

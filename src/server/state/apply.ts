@@ -75,7 +75,7 @@ export interface ApplyLoopPorts {
   /** Called before each request of this member is applied. */
   readonly isWaiting: (counter: number) => boolean;
   readonly responseOf: (counter: number) => ResponseOptions | undefined;
-  readonly resolve: (counter: number, outcome: Outcome) => void;
+  readonly resolve: (counter: number, outcome: Outcome, workUnits?: number) => void;
   /** A change of the membership took effect, or was refused; raft counts it as applied. */
   readonly onReconfigured: (counter: number, outcome: Outcome) => void;
   /** Raises NOSPACE for this member; `then` runs when it is applied. */
@@ -331,6 +331,7 @@ export class ApplyLoop {
     const isOurs = counter !== undefined && this.isOfThisRun(entry);
     const waits = isOurs && this.ports.isWaiting(counter);
     this.kv.author = request.header;
+    this.kv.state.store.writeAccount.workUnits = 0;
     this.dispatch(request, waits ? counter : undefined, (outcome) => {
       this.times.add(kindOf(request), !isEtcdError(outcome), request);
       finish();
@@ -344,7 +345,7 @@ export class ApplyLoop {
     if (outcome === Errors.noSpace) {
       this.raiseNoSpace(() => this.ports.resolve(counter, outcome));
     } else {
-      this.ports.resolve(counter, outcome);
+      this.ports.resolve(counter, outcome, this.kv.state.store.writeAccount.workUnits);
     }
   }
 

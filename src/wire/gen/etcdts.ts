@@ -2147,6 +2147,7 @@ export interface TrafficRow {
   events: number;
   estimated: boolean;
   samples: number;
+  costUs: number;
 }
 
 export function newTrafficRow(init?: Partial<TrafficRow>): TrafficRow {
@@ -2161,6 +2162,7 @@ export function newTrafficRow(init?: Partial<TrafficRow>): TrafficRow {
       events: 0,
       estimated: false,
       samples: 0,
+      costUs: 0,
     };
   }
   return {
@@ -2173,6 +2175,7 @@ export function newTrafficRow(init?: Partial<TrafficRow>): TrafficRow {
     events: init.events ?? 0,
     estimated: init.estimated ?? false,
     samples: init.samples ?? 0,
+    costUs: init.costUs ?? 0,
   };
 }
 
@@ -2187,10 +2190,15 @@ export function sizeTrafficRow(m: TrafficRow): number {
   if (m.events !== 0) n += 1 + sizeVarint(m.events);
   if (m.estimated) n += 1 + 1;
   if (m.samples !== 0) n += 1 + sizeVarint(m.samples);
+  if (m.costUs !== 0) n += 1 + sizeVarint(m.costUs);
   return n;
 }
 
 export function prependTrafficRow(m: TrafficRow, w: Writer): void {
+  if (m.costUs !== 0) {
+    w.varint(m.costUs);
+    w.byte(80);
+  }
   if (m.samples !== 0) {
     w.varint(m.samples);
     w.byte(72);
@@ -2292,6 +2300,10 @@ export function mergeTrafficRow(m: TrafficRow, r: Reader): void {
       }
       case 72: {
         m.samples = r.counter();
+        break;
+      }
+      case 80: {
+        m.costUs = r.counter();
         break;
       }
       default:
@@ -2433,6 +2445,21 @@ export const TrafficRowDescription: DescriptionOf<TrafficRow> = {
       name: 'samples',
       jsonName: 'samples',
       property: 'samples',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 10,
+      name: 'cost_us',
+      jsonName: 'costUs',
+      property: 'costUs',
       type: 'int64',
       kind: 'counter',
       repeated: false,

@@ -26,7 +26,7 @@ export interface Survey extends ClusterFacts {
 }
 
 const SAMPLE_INTERVAL_MS = 1000;
-const TRAFFIC_WINDOW_SECONDS = 15;
+const TRAFFIC_WINDOW_SECONDS = 10;
 
 export async function survey(call: Invocation): Promise<Survey> {
   const endpoints = await call.endpoints();

@@ -5,13 +5,15 @@ import { sizeText } from '../../../base/quantities.js';
 import {
   addressText,
   type ClusterTraffic,
+  costText,
   type Formats,
   GROUPINGS,
+  type Load,
+  rateText,
   type Sort,
   type TextTable,
   type View,
 } from '../../../client/admin/traffic.js';
-import type { TrafficRow } from '../../../wire/gen/etcdts.js';
 import { NO_SUBJECT } from '../../../wire/traffic-rows.js';
 import { plainOrQuoted } from '../../command/go-text.js';
 import { bytesField } from '../transfer/export-format.js';
@@ -29,7 +31,16 @@ export interface Line {
 }
 
 /** A narrow terminal omits these columns, in this order, so that the keys remain visible. */
-const OPTIONAL_COLUMNS = ['Err/s', 'Ago', 'Events/s', 'In/s', 'Out', 'Lagging', 'Latency'];
+const OPTIONAL_COLUMNS = [
+  'Err/s',
+  'Ago',
+  'Events/s',
+  'In/s',
+  'Out',
+  'Lagging',
+  'Cost/s',
+  'Latency',
+];
 const SORTED_COLUMNS = {
   share: '',
   requests: '',
@@ -69,13 +80,14 @@ function nameText(text: string): string {
 
 function headLines(traffic: ClusterTraffic): string[] {
   const { total, seconds, reports, missing, watcherCount } = traffic;
-  const size = (bytes: number): string => sizeText(Math.ceil(bytes / seconds));
+  const { perSecond } = total;
   const rates = [
-    `${total.estimated ? '~' : ''}${traffic.rateText(total.requests)} requests`,
-    `${size(total.receivedBytes)} in`,
-    `${size(total.sentBytes)} out`,
-    `${traffic.rateText(total.errors)} errors`,
-    `${traffic.rateText(total.events)} watch events`,
+    `${total.estimated ? '~' : ''}${rateText(perSecond.requests)} requests`,
+    `${sizeText(Math.ceil(perSecond.receivedBytes))} in`,
+    `${sizeText(Math.ceil(perSecond.sentBytes))} out`,
+    `${rateText(perSecond.errors)} errors`,
+    `${rateText(perSecond.events)} watch events`,
+    `cost ${costText(perSecond.costUs)}`,
   ];
   return [
     `Last ${Math.round(seconds)} s on ${reports.length} of ${reports.length + missing.length} members. Watchers: ${watcherCount}`,
@@ -84,7 +96,7 @@ function headLines(traffic: ClusterTraffic): string[] {
 }
 
 function tableLines({ columns, numberCount, rows }: TextTable, sort: Sort, width: number): Line[] {
-  const all = [columns.map((name) => name.toUpperCase()), ...rows];
+  const all = [columns.map((name) => name.toUpperCase()), ...rows.map(({ cells }) => cells)];
   const widths = columns.map((_, at) => Math.max(...all.map((row) => row[at].length)));
   widths.push(Math.min(widths.pop() ?? 0, KEY_WIDTH_MIN));
   let shown = [...columns.keys()];
@@ -104,6 +116,7 @@ function tableLines({ columns, numberCount, rows }: TextTable, sort: Sort, width
 }
 
 export function reportJson(traffic: ClusterTraffic, { sort, limit }: Layout): object {
+  const rowJson = (load: Load): object => loadJson(load, traffic.shareOf(load));
   const tables = GROUPINGS.map((name) => [
     name,
     traffic.rows(name, sort).slice(0, limit).map(rowJson),
@@ -112,7 +125,9 @@ export function reportJson(traffic: ClusterTraffic, { sort, limit }: Layout): ob
     window_seconds: traffic.seconds,
     incomplete: traffic.isIncomplete,
     total: { ...rowJson(traffic.total), watchers: traffic.watcherCount },
-    members: traffic.reports.map(({ member, total }) => ({ member, ...(total && rowJson(total)) })),
+    members: traffic
+      .members()
+      .map((load) => ({ member: load.member, window_seconds: load.seconds, ...rowJson(load) })),
     missing: traffic.missing,
     ...Object.fromEntries(tables),
     slowest: traffic
@@ -149,7 +164,7 @@ function subjectJson(subject = NO_SUBJECT): object {
   };
 }
 
-function rowJson(row: TrafficRow): object {
+function loadJson(row: Load, share: number): object {
   return {
     ...subjectJson(row.subject),
     requests: row.requests,
@@ -159,5 +174,7 @@ function rowJson(row: TrafficRow): object {
     errors: row.errors,
     events: row.events,
     estimated: row.estimated,
+    cost_us: row.costUs,
+    share: Number(share.toFixed(4)),
   };
 }

@@ -1,21 +1,21 @@
-// Names a client that dominates a busy member. That is normal for a cluster with one application,
+// Names a client that causes most of a busy member's cost. That is normal for a cluster with one application,
 // such as Kubernetes, so it is advice and does not change the exit status.
 
 import { fromLatin1, fromUtf8 } from '../../../base/bytes.js';
-import { sizeText } from '../../../base/quantities.js';
-import type { TopResponse, TrafficRow } from '../../../wire/gen/etcdts.js';
-import { MEASURES, NO_SUBJECT } from '../../../wire/traffic-rows.js';
-import { addressText, keysText } from '../traffic.js';
+import type { TopResponse, TrafficSubject } from '../../../wire/gen/etcdts.js';
+import { MEASURES } from '../../../wire/traffic-rows.js';
+import { addressText, ClusterTraffic, costText, keysText, type Load } from '../traffic.js';
 import { urlsOf } from './commands.js';
 import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
 import { labelOf, namesOf, notChecked, orPassed } from './wording.js';
 
 /** A member is busy from one of these rates per second. */
-const LOADS = [
-  { of: MEASURES.requests, busy: 500, text: (rate: number) => `${rate} requests` },
-  { of: MEASURES.bytes, busy: 5_000_000, text: sizeText },
-  { of: MEASURES.events, busy: 5000, text: (rate: number) => `${rate} watch events` },
-];
+const BUSY = [
+  [MEASURES.cost, 50_000],
+  [MEASURES.requests, 500],
+  [MEASURES.bytes, 5_000_000],
+  [MEASURES.events, 5000],
+] as const;
 const DOMINANT_SHARE = 0.5;
 
 export function traffic({ members, traffic: reports }: ClusterFacts): Observation[] {
@@ -32,31 +32,38 @@ export function traffic({ members, traffic: reports }: ClusterFacts): Observatio
 }
 
 function dominantClients(member: MemberFacts, report: TopResponse): Observation[] {
-  const { total, windowMs, connections, clients, users, flows } = report;
-  return LOADS.flatMap(({ of, busy, text }): Observation[] => {
-    const sum = total ? of(total) : 0;
-    const rate = Math.round((1000 * sum) / Math.max(1000, windowMs));
-    const named = users.filter(({ subject }) => subject?.user);
-    const row = [...connections, ...clients, ...named].find(
-      (one) => of(one) > DOMINANT_SHARE * sum,
-    );
-    if (rate < busy || row?.subject === undefined) return [];
-    const { user, host } = row.subject;
-    const isOwn = ({ subject = NO_SUBJECT }: TrafficRow): boolean =>
-      subject.user === user && (host === '' || subject.host === host);
-    const main = flows.find((one) => isOwn(one) && of(one) > of(row) / 2)?.subject;
-    const keys = main?.scope ? ` of ${keysText(main, (key) => fromUtf8(fromLatin1(key)))}` : '';
-    const client =
-      (user ? `user ${user}` : 'the client') + (host && ` at ${addressText(row.subject)}`);
-    const percent = Math.round((100 * of(row)) / sum);
-    return [
-      {
-        severity: 'info',
-        member: member.id,
-        message: `${labelOf(member)} serves ${text(rate)} a second, about ${percent}% for ${client}${main ? `, mostly ${main.method}${keys}` : ''}.`,
-        fix: 'If that is unexpected, see its requests:',
-        commands: [`etcdctl top --endpoints ${urlsOf([member])}`],
-      },
-    ];
-  });
+  const traffic = new ClusterTraffic([{ name: member.name, report }]);
+  const { perSecond } = traffic.total;
+  if (!BUSY.some(([of, rate]) => of(perSecond) >= rate)) return [];
+  const row = [
+    ...traffic.rows('connections', 'share'),
+    ...traffic.rows('clients', 'share'),
+    ...traffic.rows('users', 'share').filter(({ subject }) => subject.user),
+  ].find((one) => traffic.shareOf(one) > DOMINANT_SHARE);
+  if (row === undefined) return [];
+  const { user, host } = row.subject;
+  const client =
+    (user ? `user ${user}` : 'the client') + (host && ` at ${addressText(row.subject)}`);
+  const percent = Math.round(100 * traffic.shareOf(row));
+  return [
+    {
+      severity: 'info',
+      member: member.id,
+      message: `${labelOf(member)} spends an estimated ${costText(perSecond.costUs)} of CPU time a second on clients, about ${percent}% of it for ${client}${mainFlowText(traffic, row)}.`,
+      fix: 'If that is unexpected, see its requests:',
+      commands: [`etcdctl top --endpoints ${urlsOf([member])}`],
+    },
+  ];
+}
+
+function mainFlowText(traffic: ClusterTraffic, { subject: client, costUs }: Load): string {
+  const isOwn = ({ user, host, port }: TrafficSubject): boolean =>
+    user === client.user &&
+    (client.host === '' || host === client.host) &&
+    (client.port === 0 || port === 0 || port === client.port);
+  const flow = traffic.rows('flows', 'share').find(({ subject }) => isOwn(subject));
+  if (flow === undefined || flow.costUs <= costUs / 2) return '';
+  const { subject } = flow;
+  const keys = subject.scope && ` of ${keysText(subject, (key) => fromUtf8(fromLatin1(key)))}`;
+  return `, mostly ${subject.method}${keys}`;
 }

@@ -34,10 +34,15 @@ const ROWS: readonly CommandRow[] = [
         'View: summary, flows, users, clients, connections, methods, keys, prefixes, slowest, watchers or members',
         { standard: 'summary' },
       ),
-      flag('sort', 'string', 'Order: share, requests, bytes, time, errors or events', {
-        standard: 'share',
-      }),
-      flag('window', 'duration', 'How far to look back, up to 5m', { standard: '1m0s' }),
+      flag(
+        'sort',
+        'string',
+        'Order: share (of the cost), requests, bytes, time, errors or events',
+        {
+          standard: 'share',
+        },
+      ),
+      flag('window', 'duration', 'How far to look back, up to 5m', { standard: '5s' }),
       flag('limit', 'uint', 'Number of rows, up to 50; without it, a terminal is filled', {
         standard: '10',
       }),

@@ -1,0 +1,51 @@
+// How the reports of members with different windows and releases are combined.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { newTopResponse } from '../../wire/gen/etcdts.js';
+import { emptyRow, NO_SUBJECT } from '../../wire/traffic-rows.js';
+import { ClusterTraffic } from './traffic.js';
+
+const FORMATS = { name: String, key: String, size: String };
+const cellsOf = (traffic, view) =>
+  traffic.table(view, 'share', FORMATS).rows.map((row) => row.cells);
+
+function member(name, windowMs, counts, more = {}) {
+  const row = { ...emptyRow({ ...NO_SUBJECT, user: name }), ...counts };
+  return { name, report: newTopResponse({ windowMs, total: row, users: [row], ...more }) };
+}
+
+test('a member of 0.4.0, with a longer window and no cost, is ranked by its messages', () => {
+  const traffic = new ClusterTraffic([
+    member('old', 20_000, { requests: 2000, costUs: undefined }),
+    member('new', 5000, { requests: 50, costUs: 15_000 }),
+  ]);
+  assert.deepEqual(
+    cellsOf(traffic, 'users').map((cells) => [...cells.slice(0, 3), cells.at(-1)]),
+    [
+      ['75%', '3.0 ms', '10', 'new'],
+      ['25%', '1.0 ms', '100', 'old'],
+    ],
+  );
+  assert.deepEqual([traffic.total.requests, traffic.total.perSecond.requests], [2050, 110]);
+  assert.match(traffic.notes().join(), /1 of the members omits scans/);
+});
+
+test("a client's watchers are summed over connections and members", () => {
+  const watchers = Array.from({ length: 20 }, (_, i) => ({
+    subject: { ...NO_SUBJECT, host: 'api', port: 1 + i, key: `/registry/${i}/`, scope: 'prefix' },
+    watchers: 1,
+    lagging: 0,
+    lagRevisions: 0,
+  }));
+  const traffic = new ClusterTraffic(
+    ['a', 'b'].map((name) => member(name, 5000, {}, { watchers })),
+  );
+  assert.deepEqual(cellsOf(traffic, 'watchers'), [
+    ['40', '0', '0', 'a,b', '-', 'api', '/registry/…'],
+  ]);
+  assert.deepEqual(
+    traffic.watchers().map((one) => `${one.member} ${one.watchers}`),
+    ['a 20', 'b 20'],
+  );
+});
