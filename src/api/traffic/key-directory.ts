@@ -10,9 +10,13 @@ const RESOURCE = /^\/(registry|kubernetes\.io|openshift\.io)\/(services\/|[^/.]+
 
 /** The top-level directory or the Kubernetes resource, without its last slash. */
 export function directoryOf(key: string): string {
+  return resourceOf(key) ?? key.slice(0, Math.max(0, firstSlashOf(key)));
+}
+
+export function resourceOf(key: string): string | undefined {
   const start = key.startsWith(TENANTS_PREFIX) ? dataPrefixIn(key).length : 0;
   const resource = RESOURCE.exec(key.slice(start))?.[0];
-  return key.slice(0, resource ? start + resource.length : Math.max(0, firstSlashOf(key)));
+  return resource && key.slice(0, start + resource.length);
 }
 
 /** A tenant's prefix counts as one level. */

@@ -64,6 +64,12 @@ for (const [name, first, second, flows] of [
     'a/y=17 a/x=2',
   ],
   ['keys with one request each stay in their group', ['a/x', {}], ['a/y', {}], 'a/=2'],
+  [
+    'a Kubernetes object needs most of its resource',
+    ['/registry/pods/x', { requests: 4 }],
+    ['/registry/pods/y', { requests: 6 }],
+    '/registry/pods/y=6 /registry/pods/=4',
+  ],
   ['any measure counts', ['a/x', { errors: 1 }], ['a/y', { requests: 99 }], 'a/y=99 a/x=1'],
   [
     'an estimate from two samples stays in its group',

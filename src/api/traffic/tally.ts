@@ -12,7 +12,7 @@ import {
   subjectId,
   TRAFFIC_ROWS_MAX,
 } from '../../wire/traffic-rows.js';
-import { directoryOf, firstSlashOf } from './key-directory.js';
+import { directoryOf, firstSlashOf, resourceOf } from './key-directory.js';
 import { largest, TrafficTable } from './table.js';
 
 const PREFIX_DEPTH_MAX = 5;
@@ -20,8 +20,8 @@ const PREFIX_DEPTH_MAX = 5;
 const SAMPLES_MIN = 3;
 /** A key has a flow of its own if it has this share of its group by some measure. */
 const FLOW_SHARE_MIN = 0.1;
-/** A key with a single request needs more, or a short window would list each key of a small group. */
-const SINGLE_SHARE_MIN = 0.5;
+/** A Kubernetes object, or a key with one request, needs more, or small groups would list each key. */
+const MAJORITY_SHARE_MIN = 0.5;
 
 export class Tally {
   private readonly total = emptyRow();
@@ -100,7 +100,7 @@ export class Tally {
       const group = groups.get(id);
       const rest = rests.get(id);
       if (!group || !rest || subjectId(group.subject) === subjectId(flow.subject)) continue;
-      const share = flow.requests + flow.events > 1 ? FLOW_SHARE_MIN : SINGLE_SHARE_MIN;
+      const share = shareMinOf(flow);
       const isMain = Object.values(MEASURES).some((of) => of(flow) > share * of(group));
       if (!isMain || !isSignificant(flow)) continue;
       flows.push(flow);
@@ -108,6 +108,11 @@ export class Tally {
     }
     return [...flows, ...rests.values()];
   }
+}
+
+function shareMinOf({ subject, requests, events }: Row): number {
+  const isObject = subject.scope === 'key' && resourceOf(subject.key) !== undefined;
+  return isObject || requests + events <= 1 ? MAJORITY_SHARE_MIN : FLOW_SHARE_MIN;
 }
 
 function groupId(subject: TrafficSubject): string {
