@@ -196,6 +196,24 @@ describe('certificate directories', { skip, concurrency: true }, () => {
     ['ts', OUR_ETCD, 2679],
     ['go', GO_ETCD, 2779],
   ]) {
+    test(`doctor advises no users for a cluster of ${name} that requires certificates, as kubeadm's does`, async (t) => {
+      const pki = new Pki(t, `${name}=${HOST}`);
+      const dir = pki.path(`members/${name}`);
+      const files = ['', 'peer-'].flatMap((side) => [
+        `--${side}cert-file=${dir}/server.crt`,
+        `--${side}key-file=${dir}/server.key`,
+        `--${side}trusted-ca-file=${dir}/ca.crt`,
+        `--${side}client-cert-auth`,
+      ]);
+      const urls = urlFlags(`https://${HOST}:${port + 10}`, `https://${HOST}:${port + 11}`);
+      const member = spawnMember(t, name, [...urls, ...files], binary);
+      await member.untilLogged(/ready to serve client requests/, WAIT_MS);
+      const flags = `--certs-dir=${pki.path('clients/root')}`;
+      await eventually(async () =>
+        assert.match(await securityFindings(`${HOST}:${port + 10}`, flags), /^ok [^\n]*$/),
+      );
+    });
+
     test(`doctor --strict-security warns of --peer-auto-tls on ${name}`, async (t) => {
       const urls = urlFlags(`http://127.0.0.1:${port}`, `https://${HOST}:${port + 1}`);
       const member = spawnMember(t, name, [...urls, '--peer-auto-tls'], binary);
