@@ -55,6 +55,8 @@ export const CLUSTER_CASES: Cases = {
   async 'charts show every member, with CPU, memory and a choice of range'({ page }) {
     await page.go('#overview');
     await page.read('.chart canvas');
+    for (const title of ['Watchers', 'Bytes per second'])
+      await page.read(`.chart[aria-label="${title}"] .legend b:text-matches("[0-9]")`);
     for (const [title, value] of [
       ['Database size', '[\\d.]+ [KM]iB'],
       ['Memory', '[\\d.]+ MiB'],
@@ -79,7 +81,16 @@ export const CLUSTER_CASES: Cases = {
     await page.go('#traffic');
     await page.click('.choice button', 'keys');
     await page.click('.choice button', 'bytes');
+    await page.click('.choice button', '5m');
     await page.read('.traffic td', key);
+    assert.equal(await page.evaluate('location.hash'), '#traffic?by=keys&sort=bytes&window=5m');
+    await page.read('[aria-label=Load] tbody tr:first-child .bar i[style*="100%"]');
+    await page.read('[aria-label=Load] td:has(svg polyline[points])');
+    await page.read('.plot[aria-label="Bytes per second, last 5 min"] canvas');
+    await page.click('[aria-label=Load] a', key);
+    assert.match(await page.evaluate('location.hash'), /^#keys\?in=\/traffic\/%3cb%3ehot/);
+    await page.tab.goBack();
+    await page.read('.choice button[aria-pressed=true]', 'bytes');
     await page.click('.choice button', 'members');
     await page.read('[aria-label=Load] th', 'Member');
     await page.read('[aria-label=Load] tr:nth-child(3) td', 'c');

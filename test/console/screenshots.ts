@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/client/web/web.js';
 import { base64 } from '../harness/browser/demo-store.js';
 import { PASSWORD, populate, startStage, VIEWS } from './stage.js';
+import { openClient } from '../harness/open-client.js';
 import { openBrowser } from '../harness/browser/browser.js';
 
 const [folder = 'screenshots', loadSeconds = '60'] = process.argv.slice(2);
@@ -51,15 +52,25 @@ test('screenshots', async (t) => {
   await client.call('tenant/user/add', { name: 'shop', user: 'guest' });
   const others = [1, 2].map((i) => new Client({ endpoints: cluster.member(i).clientUrl }));
   for (const other of others) await other.login('root', PASSWORD);
+  const account = { user: 'root', password: PASSWORD };
+  const watcher = openClient(t, { endpoints: cluster.member(1).clientUrl, account });
+  const watches = watcher.rpc.watch.watch();
+  for (const kind of [...Object.keys(KINDS), 'leases'])
+    watches.send({ createRequest: { key: `/registry/${kind}/`, rangeEnd: `/registry/${kind}0` } });
+  await page.go('#traffic');
   for (let second = 0; second < Number(loadSeconds); second++) {
     for (let i = 0; i < 6 + 5 * Math.sin(second / 6); i++) {
       await client.kv.put(`/registry/leases/nodes/worker-${i}`, 'busy '.repeat(200));
       for (const key of ['/app/color', '/own/color']) await client.kv.get(key);
       await others[i % 3 === 0 ? 0 : 1].kv.get('/app/color');
     }
+    if (second > 0.8 * Number(loadSeconds))
+      await others[1].kv.list({ prefix: '/registry/secrets/batch/' });
     await sleep(1000);
   }
+  await save('live-traffic');
   await saveAll('healthy');
+  watcher.close();
   await page.show({ ...DESK, isDark: true });
   await saveAll('dark');
   await page.show(PHONE);

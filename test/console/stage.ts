@@ -24,7 +24,7 @@ export const VIEWS = {
   overview: '.chart canvas',
   'keys?key=/service/pg-main/config': '.timeline li',
   'changes?in=/service/': '.event',
-  traffic: '.traffic tbody tr',
+  'traffic?window=5m': '.traffic tbody tr',
   space: '.treemap a',
   leases: '.leases tbody tr',
   cluster: 'tbody tr',

@@ -13,6 +13,13 @@ test('samples cover their own interval, and only an hour and a day are kept', ()
   const { registry } = metrics;
   registry.sampled('counter', 'process_cpu_seconds_total', '', () => 7 + time.monotonicUs() / 4e6);
   registry.sampled('gauge', 'process_resident_memory_bytes', '', () => 123_456_789);
+  for (const [name, read] of Object.entries({
+    debugging_mvcc_watcher_total: () => 40,
+    debugging_mvcc_slow_watcher_total: () => 3,
+    network_client_grpc_received_bytes_total: () => 900 + time.monotonicUs() / 1000,
+    network_client_grpc_sent_bytes_total: () => time.monotonicUs() / 100,
+  }))
+    registry.sampled('gauge', `etcd_${name}`, '', read);
   const history = new MetricHistory({
     host: { clock: time, timers: time },
     metrics,
@@ -52,6 +59,10 @@ test('samples cover their own interval, and only an hour and a day are kept', ()
     leaderChanges: 2,
     cpuPercent: 25,
     memoryBytes: 123_456_789,
+    watchers: 40,
+    laggingWatchers: 3,
+    receivedBytesPerSecond: 1000,
+    sentBytesPerSecond: 10_000,
   });
   assert.deepEqual([idle.writesPerSecond, idle.latencyP99Ms, idle.leaderChanges], [0, null, 0]);
 

@@ -13,7 +13,18 @@ const CONSOLE_SAMPLES_MAX = 720;
 const CONSOLE_DAY_SAMPLE_EVERY = 24;
 
 const READ_TYPES = new Set(['Range', 'ReadonlyTxn']);
-const PROCESS_METRICS = /^process_(cpu_seconds_total|resident_memory_bytes)$/;
+/** Only the `etcd` program registers those of the process. An embedded member shares its process. */
+const METRIC_NAMES = {
+  cpuSeconds: 'process_cpu_seconds_total',
+  memoryBytes: 'process_resident_memory_bytes',
+  watchers: 'etcd_debugging_mvcc_watcher_total',
+  laggingWatchers: 'etcd_debugging_mvcc_slow_watcher_total',
+  receivedBytes: 'etcd_network_client_grpc_received_bytes_total',
+  sentBytes: 'etcd_network_client_grpc_sent_bytes_total',
+};
+const READ_METRICS = new RegExp(`^(${Object.values(METRIC_NAMES).join('|')})$`);
+
+type Readings = (name: keyof typeof METRIC_NAMES) => number | null;
 
 export class MetricHistory {
   private readonly server: MemberView;
@@ -77,12 +88,12 @@ class Sampler {
   private readonly server: MemberView;
   private readonly previous = new Map<Histogram, Float64Array>();
   private leaderChanges = 0;
-  private cpuSeconds: number;
+  private readings: Readings;
 
   constructor(server: MemberView) {
     this.server = server;
     this.sampledUs = server.host.clock.monotonicUs();
-    this.cpuSeconds = readProcess(server).cpuSeconds ?? 0;
+    this.readings = readMetrics(server);
   }
 
   add(): void {
@@ -111,9 +122,11 @@ class Sampler {
     const syncs = this.increase(walSync);
     const leaderChanges = metrics.server.leaderChanges.value - this.leaderChanges;
     this.leaderChanges += leaderChanges;
-    const { cpuSeconds, memoryBytes } = readProcess(this.server);
-    const cpuPercent = cpuSeconds && round((100 * (cpuSeconds - this.cpuSeconds)) / seconds);
-    this.cpuSeconds = cpuSeconds ?? 0;
+    const earlier = this.readings;
+    const read = readMetrics(this.server);
+    this.readings = read;
+    const rateOf = (name: keyof typeof METRIC_NAMES): number =>
+      ((read(name) ?? 0) - (earlier(name) ?? 0)) / seconds;
     return {
       timeMs: Math.floor(host.clock.wallUs() / 1000),
       readsPerSecond: round(requests.reads / seconds),
@@ -126,8 +139,12 @@ class Sampler {
       dbSize: state.backend.sizeBytes(),
       dbSizeInUse: state.backend.sizeInUseBytes(),
       leaderChanges,
-      cpuPercent,
-      memoryBytes,
+      cpuPercent: read('cpuSeconds') && round(100 * rateOf('cpuSeconds')),
+      memoryBytes: read('memoryBytes'),
+      watchers: read('watchers') ?? 0,
+      laggingWatchers: read('laggingWatchers') ?? 0,
+      receivedBytesPerSecond: Math.round(rateOf('receivedBytes')),
+      sentBytesPerSecond: Math.round(rateOf('sentBytes')),
     };
   }
 
@@ -139,16 +156,11 @@ class Sampler {
   }
 }
 
-/** Only the `etcd` program registers these metrics. An embedded member shares its process. */
-function readProcess(server: MemberView): Record<'cpuSeconds' | 'memoryBytes', number | null> {
-  const page = server.metrics.registry.page(PROCESS_METRICS);
-  const read = (line: RegExp): number | null => {
-    const text = line.exec(page)?.[1];
+function readMetrics(server: MemberView): Readings {
+  const page = server.metrics.registry.page(READ_METRICS);
+  return (name) => {
+    const text = new RegExp(`^${METRIC_NAMES[name]} (\\S+)$`, 'm').exec(page)?.[1];
     return text === undefined ? null : Number(text);
-  };
-  return {
-    cpuSeconds: read(/^process_cpu_seconds_total (\S+)$/m),
-    memoryBytes: read(/^process_resident_memory_bytes (\S+)$/m),
   };
 }
 

@@ -1,27 +1,26 @@
-// The Traffic page: the tables of `etcdctl top`.
+// The Traffic page: the tables of `etcdctl top`, below charts of the last minutes.
 
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
-import {
-  ClusterTraffic,
-  GROUPINGS,
-  SORTS,
-  type Sort,
-  type TextTable,
-  type View,
-} from '../../client/admin/traffic.js';
+import { useMemo, useState } from 'preact/hooks';
+import { ClusterTraffic, GROUPINGS, rateText, SORTS } from '../../client/admin/traffic.js';
 import type { TopResponse } from '../../wire/gen/etcdts.js';
 import type { Member } from '../data/cluster.js';
 import { explain, type Gateway, needsLogin } from '../data/gateway.js';
 import { keyText, visible } from '../format/bytes.js';
 import { countText, durationText, sizeText } from '../format/quantities.js';
 import { useApp } from '../ui/context.js';
-import { Button, Card, Choice, Empty, Page, Pending, Table, Tile } from '../ui/controls.js';
-import { useLoad } from '../ui/hooks.js';
+import { Button, Card, Choice, Empty, Page, Pending, Tile } from '../ui/controls.js';
+import { type Loaded, useLoad } from '../ui/hooks.js';
+import type { TrafficChoices } from '../ui/place.js';
+import { TrafficTable } from '../ui/traffic-table.js';
+import { Charts, TRAFFIC_CHARTS } from './cluster/charts.js';
 
-const WINDOWS: Readonly<Record<string, number>> = { '15 s': 15, '1 min': 60, '5 min': 300 };
+const WINDOWS: Readonly<Record<string, number>> = { '5s': 5, '1m': 60, '5m': 300 };
+const SPANS = Object.keys(WINDOWS);
+const LOAD_VIEWS = [...GROUPINGS, 'members'] as const;
 const FORMATS = { name: visible, key: keyText, size: sizeText };
-const POLL_MS = 3000;
+const POLL_MS = 2000;
+const TREND_REPORTS = 30;
 
 export function TrafficPage(): VNode {
   if (useApp().session.isRoot) return <Traffic />;
@@ -49,22 +48,59 @@ async function readTraffic(
   return new ClusterTraffic(await Promise.all(reports));
 }
 
-function Traffic(): VNode {
+/** The latest reports of one window, the oldest first. */
+function useReports(seconds: number, isPaused: boolean): Loaded<ClusterTraffic[]> {
   const { gateway, monitor } = useApp();
-  const [span, setSpan] = useState('1 min');
-  const [isPaused, setPaused] = useState(false);
   const members = monitor.cluster?.members ?? [];
-  const loaded = useLoad(
-    (signal) => readTraffic(gateway, members, WINDOWS[span], signal),
-    [span, members.length],
-    isPaused ? undefined : POLL_MS,
+  const reports = useMemo((): ClusterTraffic[] => [], [seconds, members.length]);
+  const load = async (signal: AbortSignal): Promise<ClusterTraffic[]> => {
+    const report = await readTraffic(gateway, members, seconds, signal);
+    signal.throwIfAborted();
+    reports.push(report);
+    reports.splice(0, reports.length - TREND_REPORTS);
+    return [...reports];
+  };
+  return useLoad(load, [reports], isPaused ? undefined : POLL_MS);
+}
+
+function Traffic(): VNode {
+  const { monitor, place, go } = useApp();
+  const chosen = place.traffic ?? {};
+  const span = SPANS.find((one) => one === chosen.window) ?? SPANS[0];
+  const view = LOAD_VIEWS.find((one) => one === chosen.by) ?? 'flows';
+  const sort = SORTS.find((one) => one === chosen.sort) ?? 'share';
+  const choose = (change: TrafficChoices): void => go({ traffic: { ...chosen, ...change } });
+  const [isPaused, setPaused] = useState(false);
+  const { cluster } = monitor;
+  const loaded = useReports(WINDOWS[span], isPaused);
+  const tables = useMemo(
+    () => loaded.value?.map((one) => one.table(view, sort, FORMATS)) ?? [],
+    [loaded.value, view, sort],
   );
-  const traffic = loaded.value;
+  const traffic = loaded.value?.at(-1);
   const actions = (
     <>
-      <Choice label="Window" options={Object.keys(WINDOWS)} value={span} onChange={setSpan} />
+      <Choice
+        label="Window"
+        options={SPANS}
+        value={span}
+        onChange={(window) => choose({ window })}
+      />
       <Button onClick={() => setPaused(!isPaused)}>{isPaused ? 'Resume' : 'Pause'}</Button>
     </>
+  );
+  const choices = (
+    <div class="actions traffic-choices">
+      By{' '}
+      <Choice
+        label="Group by"
+        options={LOAD_VIEWS}
+        value={view}
+        onChange={(by) => choose({ by })}
+      />
+      Sort{' '}
+      <Choice label="Sort by" options={SORTS} value={sort} onChange={(sort) => choose({ sort })} />
+    </div>
   );
   return (
     <Page title="Traffic" actions={actions}>
@@ -74,85 +110,40 @@ function Traffic(): VNode {
           No report from member {member}: {error}
         </p>
       ))}
-      {traffic && traffic.reports.length > 0 && <Report traffic={traffic} />}
+      {cluster && traffic && traffic.reports.length > 0 && (
+        <>
+          <Totals traffic={traffic} />
+          <Charts cluster={cluster} specs={TRAFFIC_CHARTS} fixedRange="5 min" />
+          <Card title="Load" actions={choices}>
+            <TrafficTable tables={tables} limit={10} hasTrend />
+            <p class="quiet">
+              Averages over the last {durationText(1000 * traffic.seconds)}. Cost estimates the
+              members' CPU time, and Share is a row's part of it. {traffic.notes().join(' ')}
+            </p>
+          </Card>
+          <Card title="Watchers">
+            <TrafficTable tables={[traffic.table('watchers', sort, FORMATS)]} limit={5} />
+          </Card>
+          <Card title="Slowest requests">
+            <TrafficTable tables={[traffic.table('slowest', sort, FORMATS)]} limit={5} />
+          </Card>
+        </>
+      )}
     </Page>
   );
 }
 
-function Report({ traffic }: { traffic: ClusterTraffic }): VNode {
-  const [view, setView] = useState<View>('flows');
-  const [sort, setSort] = useState<Sort>('share');
-  const { total, seconds } = traffic;
-  const mark = total.estimated ? '~' : '';
-  const choices = (
-    <div class="actions traffic-choices">
-      By{' '}
-      <Choice
-        label="Group by"
-        options={[...GROUPINGS, 'members']}
-        value={view}
-        onChange={setView}
-      />
-      Sort <Choice label="Sort by" options={SORTS} value={sort} onChange={setSort} />
-    </div>
-  );
+function Totals({ traffic }: { traffic: ClusterTraffic }): VNode {
+  const { estimated, perSecond } = traffic.total;
+  const mark = estimated ? '~' : '';
   return (
-    <>
-      <dl class="tiles">
-        <Tile label="Requests/s" value={mark + traffic.rateText(total.requests)} />
-        <Tile label="Received/s" value={mark + sizeText(total.receivedBytes / seconds)} />
-        <Tile label="Sent/s" value={mark + sizeText(total.sentBytes / seconds)} />
-        <Tile label="Errors/s" value={mark + traffic.rateText(total.errors)} />
-        <Tile label="Watch events/s" value={mark + traffic.rateText(total.events)} />
-        <Tile label="Watchers" value={countText(traffic.watcherCount)} />
-      </dl>
-      <Card title="Load" actions={choices}>
-        <Rows table={traffic.table(view, sort, FORMATS)} limit={10} />
-        <p class="quiet">
-          Averages over the last {durationText(1000 * seconds)}. Share is of all messages or of all
-          bytes, whichever is larger. {traffic.notes().join(' ')}
-        </p>
-      </Card>
-      <Card title="Watchers">
-        <Rows table={traffic.table('watchers', sort, FORMATS)} limit={5} />
-      </Card>
-      <Card title="Slowest requests">
-        <Rows table={traffic.table('slowest', sort, FORMATS)} limit={5} />
-      </Card>
-    </>
-  );
-}
-
-function Rows({ table, limit }: { table: TextTable; limit: number }): VNode {
-  const [isWhole, setWhole] = useState(false);
-  const { columns, numberCount, rows } = table;
-  if (rows.length === 0) return <p class="quiet">None.</p>;
-  // A terminal needs the key last, where it can be cut. Here it wraps, so the names come first.
-  const order = columns.map((_, at) => (at + numberCount) % columns.length);
-  const classOf = (at: number): string =>
-    at < numberCount ? 'number' : at === columns.length - 1 ? 'mono' : '';
-  return (
-    <div class="traffic">
-      <Table
-        columns={order.map((at) => columns[at])}
-        numeric={columns.slice(0, numberCount)}
-        isStacked
-      >
-        {(isWhole ? rows : rows.slice(0, limit)).map((row, rank) => (
-          <tr key={rank}>
-            {order.map((at) => (
-              <td key={at} class={classOf(at)} style={{ '--label': `'${columns[at]}'` }}>
-                {row[at]}
-              </td>
-            ))}
-          </tr>
-        ))}
-      </Table>
-      {rows.length > limit && (
-        <Button onClick={() => setWhole(!isWhole)}>
-          {isWhole ? 'Show fewer' : `Show ${rows.length - limit} more`}
-        </Button>
-      )}
-    </div>
+    <dl class="tiles">
+      <Tile label="Requests/s" value={mark + rateText(perSecond.requests)} />
+      <Tile label="Received/s" value={mark + sizeText(perSecond.receivedBytes)} />
+      <Tile label="Sent/s" value={mark + sizeText(perSecond.sentBytes)} />
+      <Tile label="Errors/s" value={mark + rateText(perSecond.errors)} />
+      <Tile label="Watch events/s" value={mark + rateText(perSecond.events)} />
+      <Tile label="Watchers" value={countText(traffic.watcherCount)} />
+    </dl>
   );
 }

@@ -170,7 +170,7 @@ export function Chart({
   }, [theme, lines.length]);
   useEffect(() => {
     const valueIn = (sample: MetricSample): number | null =>
-      spec.isEvents ? sample[field] || null : sample[field];
+      spec.isEvents ? sample[field] || null : (sample[field] ?? null);
     plot.current?.setData(dataOf(lines, period, valueIn), false);
     plot.current?.setScale('x', { min: period.startMs / 1000, max: period.endMs / 1000 });
   }, [theme, all, period.name, field]);

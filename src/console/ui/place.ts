@@ -30,7 +30,12 @@ export interface Place {
   readonly at?: number | undefined;
   /** Space shows this prefix itself, even if it does not branch. */
   readonly isExact?: boolean;
+  /** What Traffic shows, named like the flags of `etcdctl top`. The page validates the values. */
+  readonly traffic?: TrafficChoices;
 }
+
+const TRAFFIC_FIELDS = ['by', 'sort', 'window'] as const;
+export type TrafficChoices = { readonly [Name in (typeof TRAFFIC_FIELDS)[number]]?: string };
 
 export function parsePlace(hash: string): Place {
   const [name = '', query = ''] = hash.replace(/^#/, '').split('?', 2);
@@ -43,16 +48,22 @@ export function parsePlace(hash: string): Place {
     change: revisionOf(fields.get('change')),
     at: revisionOf(fields.get('at')),
     ...(fields.has('exact') && { isExact: true }),
+    ...(name === 'traffic' && {
+      traffic: Object.fromEntries(TRAFFIC_FIELDS.map((field) => [field, fields.get(field)])),
+    }),
   };
 }
 
-export function placeHash({ page, prefix, key, change, at, isExact }: Place): string {
+export function placeHash({ page, prefix, key, change, at, isExact, traffic = {} }: Place): string {
   const parts = [
     prefix !== '' && `in=${encodeKey(prefix)}`,
     key !== undefined && `key=${encodeKey(key)}`,
     change !== undefined && `change=${change}`,
     at !== undefined && `at=${at}`,
     page === 'space' && isExact === true && 'exact',
+    ...TRAFFIC_FIELDS.map(
+      (name) => page === 'traffic' && traffic[name] !== undefined && `${name}=${traffic[name]}`,
+    ),
   ].filter((part) => part !== false);
   return `#${page}${parts.length > 0 ? '?' : ''}${parts.join('&')}`;
 }

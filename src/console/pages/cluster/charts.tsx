@@ -1,4 +1,4 @@
-// The Overview's charts: one line per member, over a time range that the user chooses.
+// The charts of the Overview and Traffic pages: one line per member, over a time range that the user chooses.
 
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
@@ -36,10 +36,39 @@ const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignif
 const millisecondsText = (ms: number): string =>
   ms < 1000 ? `${COMPACT.format(ms)} ms` : `${COMPACT.format(ms / 1000)} s`;
 
+const CPU: ChartSpec = {
+  title: 'CPU',
+  fields: { '': 'cpuPercent' },
+  format: (share) => `${COMPACT.format(share)}%`,
+};
+const BYTES: ChartSpec = {
+  title: 'Bytes per second',
+  fields: { Sent: 'sentBytesPerSecond', Received: 'receivedBytesPerSecond' },
+  format: sizeText,
+  isBinary: true,
+};
+
+export const TRAFFIC_CHARTS: readonly ChartSpec[] = [
+  CPU,
+  {
+    title: 'Requests/s',
+    fields: { Reads: 'readsPerSecond', Writes: 'writesPerSecond' },
+    format: COMPACT.format,
+  },
+  BYTES,
+];
+
 const CHARTS: readonly ChartSpec[] = [
   { title: 'Reads per second', fields: { '': 'readsPerSecond' }, format: COMPACT.format },
   { title: 'Writes per second', fields: { '': 'writesPerSecond' }, format: COMPACT.format },
   { title: 'Failures per second', fields: { '': 'failuresPerSecond' }, format: COMPACT.format },
+  BYTES,
+  {
+    title: 'Watchers',
+    fields: { All: 'watchers', Lagging: 'laggingWatchers' },
+    format: countText,
+    isBinary: true,
+  },
   {
     title: 'Request latency',
     fields: { p99: 'latencyP99Ms', p50: 'latencyP50Ms' },
@@ -57,7 +86,7 @@ const CHARTS: readonly ChartSpec[] = [
     isBinary: true,
     isEvents: true,
   },
-  { title: 'CPU', fields: { '': 'cpuPercent' }, format: (share) => `${COMPACT.format(share)}%` },
+  CPU,
   { title: 'Memory', fields: { '': 'memoryBytes' }, format: sizeText, isBinary: true },
   {
     title: 'Database size',
@@ -67,9 +96,18 @@ const CHARTS: readonly ChartSpec[] = [
   },
 ];
 
-export function Charts({ cluster }: { cluster: Cluster }): VNode {
+/** With a `fixedRange`, the charts have no heading. */
+export function Charts({
+  cluster,
+  specs = CHARTS,
+  fixedRange,
+}: {
+  cluster: Cluster;
+  specs?: readonly ChartSpec[];
+  fixedRange?: string;
+}): VNode {
   const { gateway } = useApp();
-  const [chosen, choose] = useState<string | undefined>(undefined);
+  const [chosen, choose] = useState(fixedRange);
   const span = RANGES[chosen ?? '1 h'] > HOUR_MS ? 'day' : 'hour';
   const known = useMemo(() => new Map<string, readonly MetricSample[]>(), [span]);
   const history = useLoad(
@@ -91,10 +129,17 @@ export function Charts({ cluster }: { cluster: Cluster }): VNode {
   const period = { name: range, startMs: endMs - RANGES[range], endMs, gapMs };
   return (
     <>
-      <header class="heading">
-        <h3>Metrics by member</h3>
-        <Choice label="Time range" options={Object.keys(RANGES)} value={range} onChange={choose} />
-      </header>
+      {!fixedRange && (
+        <header class="heading">
+          <h3>Metrics by member</h3>
+          <Choice
+            label="Time range"
+            options={Object.keys(RANGES)}
+            value={range}
+            onChange={choose}
+          />
+        </header>
+      )}
       {lines.map(
         ({ label, error }, i) =>
           error && (
@@ -107,7 +152,7 @@ export function Charts({ cluster }: { cluster: Cluster }): VNode {
         <Empty title="No samples yet">An etcd-ts member takes a sample every five seconds.</Empty>
       ) : (
         <div class="charts">
-          {CHARTS.map((spec) => (
+          {specs.map((spec) => (
             <Chart key={spec.title} spec={spec} lines={lines} period={period} />
           ))}
         </div>
