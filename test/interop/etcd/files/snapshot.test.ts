@@ -98,7 +98,7 @@ test('both servers have one hash for the database of one directory', { skip }, a
   assert.equal(hashes[1], hashes[0]);
 });
 
-test('our defragmentation leaves as many bytes as that of etcdutl', { skip }, async (t) => {
+test('our defragmentation fills the pages that etcdutl leaves a tenth empty', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'defragmented');
   const dataDir = join(folder, 'data');
   const member = await startServer(t, { binary: OUR_ETCD, dataDir });
@@ -122,5 +122,5 @@ test('our defragmentation leaves as many bytes as that of etcdutl', { skip }, as
   const { dbSize } = await client.rpc.maintenance.status({});
   const theirs = highWater * pageBytes;
   console.log(`${before} bytes, ours ${dbSize}, etcdutl ${theirs}`);
-  assert.ok(Math.abs(dbSize / theirs - 1) < 0.05);
+  assert.ok(Math.abs(dbSize / (0.9 * theirs) - 1) < 0.05);
 });
