@@ -167,7 +167,7 @@ export function versions({ members }: ClusterFacts): Observation[] {
   const runners = releases.map((release) => {
     const named = members.filter(({ metrics }) => releaseOf(metrics) === release);
     const names =
-      named.length === members.length ? ['all'] : named.map(({ name }) => name || 'one member');
+      named.length === members.length ? ['all'] : named.map(({ id, name }) => name || id);
     return ` etcd-ts ${release} on ${names.join(', ')}.`;
   });
   const message = `Members run ${distinct.join(', ')}.${runners.join('')}`;
