@@ -146,3 +146,25 @@ test('the earliest intermediate counts, and the result is cached until a chain c
   assert.equal(inUse.of(texts, [chain, chain]), links);
   assert.notEqual(inUse.of(texts, [chain, []]), links);
 });
+
+for (const hung of ['/server.pem', '/server.key', '/client.pem', '/ca.pem', '/ca.crl'])
+  test(`while ${hung} hangs, no file is read and a scrape has the last values`, () => {
+    const { world, until, write, monitor, days } = setUp({
+      clientCertPath: '/client.pem',
+      clientKeyPath: '/server.key',
+      crlPath: '/ca.crl',
+      isCrlOptional: true,
+    });
+    write('/client.pem', until(70, holder, root));
+    monitor.start();
+    const before = days('expiry');
+    assert.match(before, /^cert leaf 100/);
+    const waiting = [];
+    world.disk.probe = (path, done) => (path === hung ? waiting.push(done) : done());
+    write('/server.pem', until(200, holder, root));
+    world.time.advance(DAY_MS);
+    assert.deepEqual([days('expiry'), days('expiry'), waiting.length], [before, before, 1]);
+    world.disk.probe = (_, done) => done();
+    waiting.pop()();
+    assert.match(days('expiry'), /^cert leaf 200/);
+  });

@@ -3,6 +3,7 @@
 
 import type { Registry } from '../../base/metrics.js';
 import type { TimerHandle, Timers } from '../../host/host.js';
+import type { CertificateExpiry } from './certificate-age.js';
 import type { TlsCredentials } from './tls-credentials.js';
 
 export interface MonitoredSide {
@@ -29,70 +30,81 @@ const REVOKED_HELP =
 const ERROR_HELP =
   '1 if a CA file or CRL is unusable or appears to be the wrong file. The log has the reason.';
 
+/** What the last check of one side's files found. */
+class SideState {
+  readonly prefix: MonitoredSide['prefix'];
+  expiries: readonly CertificateExpiry[] = [];
+  trust: ReturnType<TlsCredentials['checkTrust']> | undefined;
+  isClosed = false;
+  private readonly credentials: TlsCredentials;
+
+  constructor({ prefix, credentials }: MonitoredSide) {
+    this.prefix = prefix;
+    this.credentials = credentials;
+  }
+
+  readonly check = (): void => {
+    if (this.isClosed) return;
+    this.expiries = this.credentials.checkExpiry();
+    this.trust = this.credentials.checkTrust();
+  };
+
+  checkInBackground(): void {
+    this.credentials.volume.whenResponsive(this.check);
+  }
+}
+
 export class ExpiryMonitor {
   private readonly timers: Timers;
-  private readonly sides: readonly MonitoredSide[];
+  private readonly sides: readonly SideState[];
   private timer: TimerHandle | undefined;
 
   constructor(timers: Timers, sides: readonly MonitoredSide[]) {
     this.timers = timers;
-    this.sides = sides;
+    this.sides = sides.map((side) => new SideState(side));
   }
 
+  /** A scrape does not wait for the files. It starts a check, whose result the next one has. */
   exportTo(registry: Registry): void {
-    const read = registry.perPage(() =>
-      this.responsive().flatMap(({ prefix, credentials }) =>
-        credentials.checkExpiry().map((one) => ({ ...one, flag: prefix + one.flag })),
-      ),
-    );
+    const read = registry.perPage(() => {
+      for (const side of this.sides) side.checkInBackground();
+      return this.sides;
+    });
     for (const [field, name, help] of METRICS) {
       registry.sampledGauges(name, help, ['flag', 'kind'], (family) => {
-        for (const one of read()) family.of(one.flag, one.kind).value = one[field];
+        for (const { prefix, expiries } of read())
+          for (const one of expiries) family.of(prefix + one.flag, one.kind).value = one[field];
       });
     }
-    this.exportTrust(registry);
-  }
-
-  private exportTrust(registry: Registry): void {
-    const read = registry.perPage(() =>
-      this.responsive().map(({ prefix, credentials }) => ({
-        ...credentials.checkTrust(),
-        ca: `${prefix}trusted-ca-file`,
-        crl: `${prefix || 'client-'}crl-file`,
-      })),
-    );
+    const crlFlag = (prefix: string): string => `${prefix || 'client-'}crl-file`;
     registry.sampledGauges('etcd_server_revoked_certificates', REVOKED_HELP, ['flag'], (family) => {
-      for (const { crl, revokedCount } of read()) family.of(crl).value = revokedCount;
+      for (const { prefix, trust } of read())
+        if (trust !== undefined) family.of(crlFlag(prefix)).value = trust.revokedCount;
     });
     registry.sampledGauges('etcd_server_trust_file_error', ERROR_HELP, ['flag'], (family) => {
-      for (const { ca, crl, hasCaError, hasCrlError } of read()) {
-        family.of(ca).value = Number(hasCaError);
-        family.of(crl).value = Number(hasCrlError);
+      for (const { prefix, trust } of read()) {
+        if (trust === undefined) continue;
+        family.of(`${prefix}trusted-ca-file`).value = Number(trust.hasCaError);
+        family.of(crlFlag(prefix)).value = Number(trust.hasCrlError);
       }
     });
   }
 
   start(): void {
     if (this.sides.length === 0) return;
-    for (const { credentials } of this.sides) credentials.checkExpiry();
+    for (const side of this.sides) side.check();
     this.checkLater();
   }
 
   close(): void {
     this.timer?.cancel();
-    this.timer = undefined;
+    for (const side of this.sides) side.isClosed = true;
   }
 
   private checkLater(): void {
     this.timer = this.timers.after(INTERVAL_MS, () => {
       this.checkLater();
-      for (const { credentials } of this.responsive())
-        credentials.volume.whenResponsive(() => this.timer && credentials.checkExpiry());
+      for (const side of this.sides) side.checkInBackground();
     });
-  }
-
-  /** The sides usually share a volume, and one without connections has not probed it. */
-  private responsive(): readonly MonitoredSide[] {
-    return this.sides.some(({ credentials }) => credentials.volume.isHung) ? [] : this.sides;
   }
 }

@@ -121,7 +121,7 @@ test('one chain is kept for each CA or pinned certificate, up to a limit', () =>
 test('a hung volume postpones the review, which reads nothing meanwhile', () => {
   const { world, after } = setUp();
   const probes = [];
-  world.disk.probe = (_, done) => probes.push(done);
+  world.disk.probe = (path, done) => (path === '/ca.crl' ? probes.push(done) : done());
   world.write('/ca.crl', crl);
   assert.deepEqual([after(60), probes.length], ['', 1]);
   probes.pop()();

@@ -104,7 +104,15 @@ export class TlsCredentials {
         ? undefined
         : new CrlFile({ disk: host.disk, log, readCas }, crlPath, options.isCrlOptional);
     this.inUse = new CertificatesInUse(host.crypto);
-    this.volume = new VolumeProbe(host, options.trustedCaPath || options.certPath);
+    const { certPath, keyPath } = this.selfSigned?.paths ?? options;
+    this.volume = new VolumeProbe(host.disk, [
+      certPath,
+      keyPath,
+      options.clientCertPath,
+      options.clientKeyPath,
+      options.trustedCaPath,
+      crlPath,
+    ]);
     this.sessions = new SessionReview({
       volume: this.volume,
       host,

@@ -1,40 +1,34 @@
-// TLS files are read on the main thread. A periodic check therefore first opens one of them in the
+// TLS files are read on the main thread. A check therefore first opens each of them in the
 // background, so that a hung volume postpones the check instead of freezing the member.
 
-import type { Host } from '../../host/host.js';
-
-const HUNG_US = 500_000;
+import type { Disk } from '../../host/host.js';
 
 export class VolumeProbe {
-  private readonly host: Pick<Host, 'clock' | 'disk'>;
-  private readonly path: string;
+  private readonly disk: Disk;
+  private readonly paths: readonly string[];
   private readonly waiting = new Set<() => void>();
-  private startedUs: number | undefined;
 
-  constructor(host: Pick<Host, 'clock' | 'disk'>, path: string) {
-    this.host = host;
-    this.path = path;
-  }
-
-  get isHung(): boolean {
-    return this.host.clock.monotonicUs() - (this.startedUs ?? Infinity) > HUNG_US;
+  /** Empty paths are ignored. */
+  constructor(disk: Disk, paths: readonly string[]) {
+    this.disk = disk;
+    this.paths = [...new Set(paths)].filter((path) => path !== '');
   }
 
   /** Runs in this call on a host whose disk cannot hang. A function that already waits runs once. */
   whenResponsive(run: () => void): void {
-    const { clock, disk } = this.host;
-    if (disk.probe === undefined) {
-      run();
+    const isProbing = this.waiting.size > 0;
+    this.waiting.add(run);
+    if (!isProbing) this.probeFrom(0);
+  }
+
+  /** One file at a time, so that a hung volume holds only one thread of the pool. */
+  private probeFrom(at: number): void {
+    if (at < this.paths.length && this.disk.probe !== undefined) {
+      this.disk.probe(this.paths[at], () => this.probeFrom(at + 1));
       return;
     }
-    this.waiting.add(run);
-    if (this.startedUs !== undefined) return;
-    this.startedUs = clock.monotonicUs();
-    disk.probe(this.path, () => {
-      const waiting = [...this.waiting];
-      this.waiting.clear();
-      this.startedUs = undefined;
-      for (const each of waiting) each();
-    });
+    const waiting = [...this.waiting];
+    this.waiting.clear();
+    for (const each of waiting) each();
   }
 }
