@@ -59,3 +59,9 @@ test('each message has its own count, and an exit loses none', () => {
   time.advance(10_000);
   assert.deepEqual(summaries(), [2, 2]);
 });
+
+test('every failed login is written, because its user and address are the evidence', () => {
+  const { lines, warn } = start();
+  for (let i = 0; i < 30; i++) warn('invalid authentication was requested', { user: `u${i}` });
+  assert.equal(new Set(lines.map(({ user }) => user)).size, 30);
+});

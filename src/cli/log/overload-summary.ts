@@ -21,8 +21,6 @@ const SUMMARIZED: ReadonlySet<string> = new Set([
   'dropped internal Raft message since sending buffer is full',
   'failed to process Raft message',
   'failed to revoke lease',
-  'invalid authentication was requested',
-  'rejecting HTTP request to prevent DNS rebinding attacks',
   '/health error',
   'Health check error',
 ]);
