@@ -90,7 +90,7 @@ scenario('a waiting Lock call ends, and keeps its place for the retry', 3, async
   const { key } = await healthy.rpc.lock.lock(first);
   const ended = assert.rejects(
     clientOf(cluster, cluster.follower()).rpc.lock.lock(second),
-    /timed out/,
+    /still in the wait queue; repeat the call .* or revoke the lease/,
   );
   await cluster.sleep(500);
   await stall(cluster, 10_000);

@@ -5,7 +5,7 @@
 // interceptor nor observer. They end with the outer call, and it ends with the server.
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { Errors, type EtcdError } from '../../base/errors.js';
+import { Code, Errors, type EtcdError, etcdError } from '../../base/errors.js';
 import type { CallPort, Target, UnaryDone } from '../../client/calls/call-port.js';
 import type { Host } from '../../host/host.js';
 import type { CallTrace, SpanAttributes } from '../../rpc/call-trace.js';
@@ -28,6 +28,10 @@ import { IDENTITY_FIELDS } from './callers.js';
 /** In-process messages have no length of their own: the outer request was measured. */
 const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
 const NO_KEEPALIVE = { minTimeMs: 0, intervalMs: 0, timeoutMs: 0 };
+const STILL_QUEUED = etcdError(
+  Code.unavailable,
+  "etcdserver: this member's disk is stalled, and the key is still in the wait queue; repeat the call at another endpoint, or revoke the lease",
+);
 
 interface WaitingWork {
   cancel(): void;
@@ -95,7 +99,7 @@ export class InProcess {
     for (const [outer, work] of [...this.waiting]) {
       if (work.detach === undefined) continue;
       work.detach();
-      this.end(outer, Errors.timeout);
+      this.end(outer, STILL_QUEUED);
     }
   }
 
