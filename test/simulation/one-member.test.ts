@@ -201,8 +201,12 @@ test('a compaction that takes too much', () => {
       if (main % 5 === 0) remove(main + 1, 0, false);
     };
   };
+  const failures = failuresOf({ booted });
+  let failure = failures.next().value;
+  // In some seeds, the comparison of a loaded checkpoint is the first to miss a record.
+  while (/^checkpoint: /.test(failure)) failure = failures.next().value;
   assert.match(
-    failureOf({ booted }),
+    failure ?? 'none found',
     /^(a hash|a read|it stopped itself: .* the record of key .* is missing|rule 4)/,
   );
 });
