@@ -11,7 +11,9 @@ import { demand } from '../violation.js';
 
 const QUOTA_BYTES = 1_000_000;
 const QUOTAS_WRITTEN = 6;
-const VALUE_SIZES = [700, 1900, 2100, 9000, 20_000];
+/** Each such value takes a page, as in Go etcd. The keys then fill the quota, and no history fits. */
+const PAGE_FILLING_BYTES = 2100;
+const VALUE_SIZES = [700, 1900, PAGE_FILLING_BYTES, 9000, 20_000];
 /** With the key and the metadata. */
 const RECORD_BYTES = 60;
 const REST_MS = 30_000;
@@ -81,8 +83,8 @@ class ReclaimRun {
         `${name} has not applied each write once`,
       );
     }
-    // Some history fits beside any of the value sizes.
-    if (!hasCompactor) await client.rpc.kv.range({ key: 'k', revision: this.writes });
+    if (!hasCompactor && this.valueBytes !== PAGE_FILLING_BYTES)
+      await client.rpc.kv.range({ key: 'k', revision: this.writes });
   }
 
   private async toggle({ running }: ClusterMember): Promise<void> {

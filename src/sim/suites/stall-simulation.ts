@@ -82,7 +82,11 @@ function inject(cluster: ClientCluster, scope: Scope, prng: Prng): void {
   const { members } = cluster;
   if (scope === 'all slow') {
     const highUs = prng.between(300_000, 5_000_000);
-    for (const member of members) member.diskDelayUs = () => prng.between(highUs >> 1, highUs);
+    // All recover at once. A write that outlasted the fault would be a stall of one member.
+    const endUs = cluster.world.nowUs + FAULT_MS * 1000;
+    for (const member of members)
+      member.diskDelayUs = () =>
+        Math.min(prng.between(highUs >> 1, highUs), Math.max(0, endUs - cluster.world.nowUs));
     return;
   }
   const victims = {
