@@ -191,3 +191,18 @@ test('the metrics parser reads what the registry writes, whatever the labels con
     assert.deepEqual(new Metrics(registry.page()).samples('m'), [{ labels, value }]);
   }
 });
+
+test('a member that fails the TLS handshake runs, so the advice is about certificates', () => {
+  const adviceFor = (isUp, error) =>
+    problemsOf([{ ...DOWN, isUp, error }])
+      .map(({ fix, commands }) => [fix, ...commands].join(' '))
+      .join('\n');
+  for (const isUp of [true, false]) {
+    const advice = adviceFor(isUp, 'https://a: x509: certificate signed by unknown authority');
+    assert.match(advice, /--certs-dir/);
+    assert.doesNotMatch(advice, /systemctl start|--join-replace/);
+  }
+  assert.match(adviceFor(true, 'https://a: read ECONNRESET'), /its ca\.crt and ca\.crl/);
+  assert.match(adviceFor(true, 'http://a: read ECONNRESET'), /^Check its --advertise-client-urls/);
+  assert.match(adviceFor(false, 'https://a: connect ECONNREFUSED'), /systemctl start/);
+});

@@ -40,7 +40,7 @@ function margin(members: readonly MemberFacts[], hasLeader: boolean): Observatio
   const spare = up.length - needed;
   const count = `${up.length} of ${voters.length} voters up, ${needed} needed`;
   const starts = voters
-    .filter(({ isUp }) => !isUp)
+    .filter((one) => !one.isUp && !isUntrusted(one))
     .map((one) => firstStartCommand(one, members) ?? startCommand(one));
   if (working.length < voters.length && spare <= 0) {
     return {
@@ -100,6 +100,11 @@ function contact(
       commands: [command],
     },
   ];
+  if (isUntrusted(facts)) {
+    const fix =
+      "Its certificate is from a CA that this client does not trust. Run doctor with --certs-dir or --cacert and the current CA file, or copy the member's current certificate to it:";
+    return warn(`is running but could not be checked: ${error}`, fix, 'etcdctl member list');
+  }
   if (!isUp) {
     const text = `is unreachable${error ? `: ${error}` : ''}`;
     const firstStart = firstStartCommand(facts, all);
@@ -116,8 +121,8 @@ function contact(
   }
   if (stalledParts(facts).length > 0) return [];
   if (error !== undefined) {
-    const fix = error.includes('unknown authority')
-      ? "Its certificate is from a CA that this client does not trust. Copy its current certificate to it, or update this client's CA file:"
+    const fix = /^https:.*(ECONNRESET|EPIPE|remote error: tls)/.test(error)
+      ? "It may have rejected this client's certificate, and its log says why. Check its ca.crt and ca.crl, or the files that --trusted-ca-file and --client-crl-file name:"
       : 'Check its --advertise-client-urls, or add a reachable URL to --endpoints:';
     return warn(
       `is connected to its peers but did not respond: ${error}`,
@@ -131,6 +136,11 @@ function contact(
     'Check the network between these peer URLs:',
     'etcdctl member list',
   );
+}
+
+/** Something serves TLS at its client URL, so starting or replacing the member would not help. */
+function isUntrusted({ error }: MemberFacts): boolean {
+  return error?.includes('unknown authority') === true;
 }
 
 export function lag({ members }: ClusterFacts): Observation[] {
