@@ -18,6 +18,7 @@ export const GAP = 'longest gap, ms';
 export const SENT = 'requests';
 export const FAILED = 'failed requests';
 export const FAILED_LATE = 'failed after 5 s';
+export const LAST_FAILURE = 'last failure after, ms';
 export const SLOWEST_LATE = 'slowest after 5 s, ms';
 export const WATCH_GAP = 'longest watch gap, ms';
 export const WATCH_BACK = 'watch silent until, ms';
@@ -37,6 +38,7 @@ export function figuresOf({ puts, eventsMs }: Observations, period: Period): Fig
     [SENT]: sent.length,
     [FAILED]: sent.length - successesMs.length,
     [FAILED_LATE]: late.filter(({ isOk }) => !isOk).length,
+    [LAST_FAILURE]: largest(sent.map(({ isOk, endMs }) => (isOk ? 0 : endMs - period.fromMs))),
     [SLOWEST_LATE]: largest(late.map(({ startMs, endMs }) => endMs - startMs)),
     [WATCH_GAP]: largest(watchGaps.map(lengthMs)),
     [WATCH_BACK]: largest(silences.map(({ endMs }) => endMs - period.fromMs)),

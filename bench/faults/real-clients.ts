@@ -1,4 +1,4 @@
-// The fault scenarios with clientv3, kube-apiserver and doctor on the endpoints of all members.
+// The fault scenarios with clientv3, kube-apiserver, our client and doctor on the endpoints of all members.
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -16,12 +16,14 @@ import {
   FAILED_LATE,
   figuresOf,
   GAP,
+  LAST_FAILURE,
   type Period,
   SENT,
   SLOWEST_LATE,
   WATCH_BACK,
   WATCH_GAP,
 } from './observations.js';
+import { startOwnClients, timeEtcdctlPut } from './own-client.js';
 import {
   hangWal,
   onStage,
@@ -34,6 +36,8 @@ import {
 const RELISTS = 'relists';
 const HANDOVER = 'leader changes after, ms';
 const [UNNAMED, SPARE, PASSED] = ['misses the disk', 'counts the voter', 'exits with 0'];
+const ETCDCTL = 'etcdctl put, ms';
+const MOVED = { ours: 2000 };
 const ZERO = { ours: 0 };
 const REQUESTS: Marks = { [SENT]: {}, [FAILED]: {}, [FAILED_LATE]: ZERO };
 const WATCH: Marks = { [WATCH_GAP]: {}, [WATCH_BACK]: { ours: 5000 } };
@@ -62,6 +66,18 @@ export const REAL_CLIENTS: Readonly<Record<string, Scenario>> = {
     },
     prepare: findGoClient,
     run: deadMachine,
+  },
+  'dead-follower': {
+    rows: {
+      'dead follower, etcd-ts client': {
+        [SENT]: {},
+        [FAILED]: {},
+        [LAST_FAILURE]: MOVED,
+        [WATCH_GAP]: MOVED,
+        [ETCDCTL]: MOVED,
+      },
+    },
+    run: deadFollower,
   },
   'busy-slow-leader': {
     rows: {
@@ -133,6 +149,22 @@ async function deadMachine(options: StageOptions, machines: Machines): Promise<F
     return Promise.all(
       clients.map(async (one) => figuresOf(await one.finish(), { fromMs, endMs })),
     );
+  });
+}
+
+async function deadFollower(options: StageOptions, machines: Machines): Promise<Figures[]> {
+  const network = await machines.plugThree();
+  return onStage({ ...options, network }, async (stage) => {
+    const { cluster, follower } = stage;
+    const finish = startOwnClients(stage);
+    let fromMs = 0;
+    const { endMs } = await during(3, () => {
+      fromMs = Date.now();
+      network.disconnect(cluster.members.indexOf(follower));
+      return follower.kill9();
+    });
+    const figures = figuresOf(await finish(), { fromMs, endMs });
+    return [{ ...figures, [ETCDCTL]: await timeEtcdctlPut(stage, follower) }];
   });
 }
 

@@ -50,6 +50,14 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
     faults('hung WAL, Kubernetes', ...FAILURES, 'watch silent until, ms', 'relists'),
     faults('dead machine, survivor', 'longest gap, ms', 'failed requests'),
     faults('dead machine, all', ...FAILURES),
+    faults(
+      'dead follower, etcd-ts client',
+      'requests',
+      'failed requests',
+      'last failure after, ms',
+      'longest watch gap, ms',
+      'etcdctl put, ms',
+    ),
     faults('slow leader, 5 MB/s', ...FAILURES, 'leader changes after, ms'),
   ],
   sustained: [
