@@ -13,6 +13,11 @@ export const DAMAGE_BUGS: readonly Bug[] = [
         find: 'return this.sums[page] === pageChecksum(view, at, this.pageSizeBytes, page);',
         replace: 'return true;',
       },
+      {
+        file: 'src/storage/bolt/xxh32.ts',
+        find: 'if (sums[first + done] !== groupSums[i]) return first + done;',
+        replace: 'continue;',
+      },
     ],
     says: /different data|a read|revision|watcher/,
   },

@@ -18,7 +18,7 @@ import {
   readU64,
   viewOf,
 } from '../../storage/bolt/page.js';
-import { pageChecksum } from '../../storage/bolt/page-checksums.js';
+import { pageChecksum } from '../../storage/bolt/xxh32.js';
 import { type OnProgress, readTolerantly } from './damage.js';
 
 const PAGE_SIZES = [4096, 8192, 16_384, 32_768, 65_536, 1024, 2048];

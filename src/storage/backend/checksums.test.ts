@@ -6,7 +6,7 @@ import { PATH, World } from '../../../test/doubles/backend-world.js';
 import { loggerTo } from '../../base/log.js';
 import { createPrng } from '../../host/prng.js';
 import { viewOf } from '../bolt/page.js';
-import { pageChecksum } from '../bolt/page-checksums.js';
+import { pageChecksum } from '../bolt/xxh32.js';
 import { StreamChecksums } from '../bolt/stream-checksums.js';
 
 const checksumsPath = '/data/checksums';

@@ -19,6 +19,7 @@ import {
   viewOf,
   writeU64,
 } from './page.js';
+import { firstMismatch, pageChecksum, storeChecksums } from './xxh32.js';
 
 /** Changes with the format of the stamp or with the checksum function. */
 const MAGIC = 0x31_4d_55_53;
@@ -29,10 +30,6 @@ const LOGGED_INDEX_AT = 200;
 const LOG_OWNER_AT = 208;
 const CRC_AT = 212;
 const STAMP_END = 216;
-
-const PRIME_1 = 0x9e3779b1 | 0;
-const PRIME_2 = 0x85ebca77 | 0;
-const PRIME_3 = 0xc2b2ae3d | 0;
 
 /** How far a member's WAL was durable when a root was committed. */
 export interface LogWitness {
@@ -67,35 +64,6 @@ export class ChecksumMismatch extends DamagedFile {
   }
 }
 
-/**
- * XXH32, seeded with the page number to detect a misplaced write. It is never 0, which stands for
- * "no checksum". HOT: every page that is read or written.
- */
-export function pageChecksum(view: DataView, at: number, sizeBytes: number, page: number): number {
-  let a = (page + PRIME_1 + PRIME_2) | 0;
-  let b = (page + PRIME_2) | 0;
-  let c = page | 0;
-  let d = (page - PRIME_1) | 0;
-  for (let i = at, end = at + sizeBytes; i < end; i += 16) {
-    a = (a + Math.imul(view.getInt32(i, true), PRIME_2)) | 0;
-    b = (b + Math.imul(view.getInt32(i + 4, true), PRIME_2)) | 0;
-    c = (c + Math.imul(view.getInt32(i + 8, true), PRIME_2)) | 0;
-    d = (d + Math.imul(view.getInt32(i + 12, true), PRIME_2)) | 0;
-    a = Math.imul((a << 13) | (a >>> 19), PRIME_1);
-    b = Math.imul((b << 13) | (b >>> 19), PRIME_1);
-    c = Math.imul((c << 13) | (c >>> 19), PRIME_1);
-    d = Math.imul((d << 13) | (d >>> 19), PRIME_1);
-  }
-  let sum = (rotate(a, 1) + rotate(b, 7) + rotate(c, 12) + rotate(d, 18) + sizeBytes) | 0;
-  sum = Math.imul(sum ^ (sum >>> 15), PRIME_2);
-  sum = Math.imul(sum ^ (sum >>> 13), PRIME_3);
-  return (sum ^ (sum >>> 16)) >>> 0 || 1;
-}
-
-function rotate(word: number, bits: number): number {
-  return (word << bits) | (word >>> (32 - bits));
-}
-
 export class PageChecksums {
   /** By page. The entries of free pages mean nothing. */
   sums: Uint32Array;
@@ -108,15 +76,13 @@ export class PageChecksums {
 
   /** Takes the checksums of `count` pages, which start at `at` in the view. */
   record(view: DataView, at: number, first: number, count: number): void {
-    const size = this.pageSizeBytes;
     const end = first + count;
     if (end > this.sums.length) {
       const sums = new Uint32Array(end + (end >> 2) + 1024);
       sums.set(this.sums);
       this.sums = sums;
     }
-    for (let i = 0; i < count; i++)
-      this.sums[first + i] = pageChecksum(view, at + i * size, size, first + i);
+    storeChecksums({ view, at, sizeBytes: this.pageSizeBytes, first, count }, this.sums);
   }
 
   matches(view: DataView, at: number, page: number): boolean {
@@ -124,10 +90,9 @@ export class PageChecksums {
   }
 
   verify(view: DataView, at: number, first: number, count: number): void {
-    const size = this.pageSizeBytes;
-    for (let i = 0; i < count; i++)
-      if (!this.matches(view, at + i * size, first + i))
-        throw new ChecksumMismatch(first + i, size);
+    const sizeBytes = this.pageSizeBytes;
+    const page = firstMismatch({ view, at, sizeBytes, first, count }, this.sums);
+    if (page !== undefined) throw new ChecksumMismatch(page, sizeBytes);
   }
 
   /** The share of these pages in a digest. */
