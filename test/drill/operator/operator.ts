@@ -135,7 +135,9 @@ async function runCommand(world: World, action: Command, depth: number): Promise
   const again = withoutMistake(action);
   if (isDisturbed && (DISK_ERROR.test(message) || exitCode === 137))
     return perform(world, [again], depth + 1);
-  const advice = commandAdvice(world, again, message);
+  // A member stops when its volume is full. `revive` checks that its own message names the cause.
+  const hasLostMember = action.isVolumeFull && /error reading from server/.test(message);
+  const advice = commandAdvice(world, again, hasLostMember ? 'server stopped' : message);
   if (advice === undefined)
     throw unadvised(host, isDisturbed ? 'cause not named' : 'no advice', detail);
   const actions = await advice();
