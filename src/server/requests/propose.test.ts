@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Errors } from '../../base/errors.js';
+import { proposalUnits } from '../../base/cost.js';
+import { Errors, NO_CONNECTION } from '../../base/errors.js';
 import { PROPOSAL_LOST_AFTER_MS } from '../../base/limits.js';
 import {
   decodeInternalRaftRequest,
@@ -205,4 +206,32 @@ test('only a request that provably cannot commit is proposed again', () => {
   assert.equal(repeats({}, commit), 0, 'it is applied, and its response waits for an alarm');
   assert.equal(repeats({ endsWithTerm: true }), 0, 'it was a decision of the leader');
   assert.equal(repeats({ deadlineUs: 5 }), 0, 'its caller has given up');
+});
+
+function putFor(f, name, caller) {
+  const bytes = encodePutRequest(newPutRequest({ key: name }));
+  const answer = (outcome) => f.answers.push([name, outcome]);
+  f.proposals.submit({ kind: RequestKind.put, bytes }, answer, caller);
+}
+
+test('rejectQueued ends only the requests of clients that are in no log', () => {
+  const f = new Fixture();
+  putFor(f, 'proposed', {});
+  f.proposals.flush();
+  putFor(f, 'queued', {});
+  f.put('internal');
+  f.proposals.rejectQueued(NO_CONNECTION);
+  assert.deepEqual(f.answers, [['queued', NO_CONNECTION]]);
+  f.proposals.flush();
+  const keys = f.batches[1].map((entry) => decodeInternalRaftRequest(entry).put.key);
+  assert.deepEqual(keys, ['internal']);
+});
+
+test('the caller is charged for its entry and for applying it', () => {
+  const f = new Fixture();
+  const origin = { workUnits: 0 };
+  putFor(f, 'a', { origin });
+  f.proposals.flush();
+  f.proposals.resolve(f.counterOf(0, 0), DONE, 7);
+  assert.equal(origin.workUnits, proposalUnits(f.batches[0][0].length) + 7);
 });

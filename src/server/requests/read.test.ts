@@ -137,3 +137,22 @@ test('an unknown or malformed context confirms nothing', () => {
   f.reads.onReadState(new Uint8Array(3), 0);
   assert.deepEqual(f.answers, []);
 });
+
+test('failAll ends confirmed, asked and waiting reads once, and later reads work', () => {
+  const f = new Fixture();
+  f.request('confirmed');
+  f.reads.flush();
+  f.confirm(0, 5);
+  f.request('asked');
+  f.reads.flush();
+  f.request('waiting');
+  f.reads.failAll(Errors.timeout);
+  f.request('later');
+  f.reads.stop();
+  assert.deepEqual(f.answers, [
+    ['confirmed', Errors.timeout],
+    ['asked', Errors.timeout],
+    ['waiting', Errors.timeout],
+    ['later', Errors.stopped],
+  ]);
+});

@@ -94,7 +94,11 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     ...{ durationMs: 12_000, waitMsMax: 3500, termsMax: 1 },
   },
   "the leader's links are slow": {
-    inject: ({ cluster, leader }) => shapeLinks(cluster, leader, { delayUs: 100_000 }),
+    inject: ({ cluster, leader }) => {
+      // The bound is for a successor that is always five times faster. A larger spike restarts the wait.
+      cluster.network.latency = { ...cluster.network.latency, slowUsMax: 15_000 };
+      shapeLinks(cluster, leader, { delayUs: 100_000 });
+    },
     ...{ durationMs: 12_000, waitMsMax: 1000, termsMax: 1 },
   },
   "the leader's large packets vanish": {
