@@ -180,8 +180,8 @@ async function replaceIfQuorum({ world, host }: Refusal<Start>): Promise<Remedy>
 /** CLUSTER.md: its data directory cannot be reused. The cluster may list it under a new ID. */
 async function afterRemoval({ world, host, match }: Refusal<Start>): Promise<Remedy> {
   const isAdded = host.flags['initial-cluster-state'] === 'existing' && !world.isCurrent(host);
-  const mayHaveOldWal = host.walDir !== undefined && match.input.includes('--wal-dir');
-  if (isAdded && mayHaveOldWal && !(await hasQuorum(world, host)))
+  const advisesMove = match.input.includes('move its data directory and any --wal-dir aside');
+  if (isAdded && advisesMove && !(await hasQuorum(world, host)))
     return [moveAside(host), start(host)];
   if (!(await hasQuorum(world, host)) && host.aside?.directory.origin === world.origin)
     return putBack(host);
