@@ -248,5 +248,10 @@ function exhausted(problem: BackupError, base: Base, nearest: Moment | undefined
     base.verdict === 'rejected'
       ? '; restore another point, or accept the damage with --base-snapshot'
       : '';
-  return new BackupError(`${problem.message}; ${advice}${override}`);
+  // Nothing is lost yet, so an earlier point must not be the first advice.
+  const access =
+    problem.kind === 'denied'
+      ? 'give this user access to the whole backup (for a directory, with chown -R), and run the command again. Otherwise '
+      : '';
+  return new BackupError(`${problem.message}; ${access}${advice}${override}`);
 }

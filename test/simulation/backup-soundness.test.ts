@@ -280,6 +280,18 @@ scenario('a restore reads little of an old archive, and skips what it cannot', a
   }
 });
 
+scenario('a denied restore advises access before an earlier point', async (cluster) => {
+  await cluster.begin(1);
+  const revision = await cluster.write('v', 3);
+  await cluster.sleep(3000);
+  cluster.removeOnlyMember();
+  const [{ segments }] = await cluster.ranges();
+  withhold(cluster, segments.at(-1));
+  await assert.rejects(cluster.restore({}), /403; give this user access.*Otherwise the nearest/);
+  withhold(cluster, undefined);
+  assert.equal((await cluster.restore({})).revision, revision);
+});
+
 for (const [kind, isDamaged] of [
   ['offline', false],
   ['denied', true],

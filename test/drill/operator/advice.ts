@@ -36,6 +36,10 @@ const ANY_PROGRAM: readonly Row<Action>[] = [
     /give this user ownership of "([^"]+)"|"([^"]+)" belongs to uid.*give this user access to it/,
     ({ host, again, match }) => [{ kind: 'chown', host, path: match[1] ?? match[2] }, again],
   ],
+  [
+    / at file:\/\/(\S+): EACCES.*give this user access to the whole backup/,
+    ({ host, again, match }) => [{ kind: 'chown', host, path: match[1] }, again],
+  ],
 ];
 
 const STARTS: readonly Row<Start>[] = [
