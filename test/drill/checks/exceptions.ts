@@ -26,9 +26,13 @@ export const EXCEPTIONS: readonly Signature[] = [
       'Go etcd and 0.4.0 force a new cluster at every start with the flag, and cannot be changed.',
   },
   {
-    name: 'other releases mix restored and unrestored members',
+    name: 'other releases mix members that were not restored from the same file',
     violation: /^rule 1, (diverged|hashes)/,
-    facts: [/^only other releases/, /^members of different histories/, /origin is restore$/],
+    facts: [
+      /^only other releases/,
+      /^members of different histories|restore \(wrong-file\)$/,
+      /origin is restore$/,
+    ],
     reason: 'Go etcd and 0.4.0 do not compare their data after a restore, and cannot be changed.',
   },
   {

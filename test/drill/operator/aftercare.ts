@@ -106,7 +106,11 @@ async function reviveAll(world: World): Promise<boolean> {
 }
 
 async function nextActions(world: World, diagnosis: Diagnosis): Promise<Action[]> {
-  const unfinished = [...finishProcedure(world), ...finishRotation(world, diagnosis)];
+  const unfinished = [
+    ...finishProcedure(world),
+    ...finishRotation(world, diagnosis),
+    ...finishMoveToTls(world, diagnosis),
+  ];
   if (unfinished.length > 0) return unfinished;
   const hasQuorum = world.serving.length > 0;
   // Only a lost machine stays off when the cluster needs it.
@@ -167,6 +171,14 @@ function finishRotation(world: World, { problems }: Diagnosis): Action[] {
         `${machine.read(`certs/${file}`)}` !== `${world.admin.read(`pki/members/${name}/${file}`)}`,
     );
   return world.roster.filter(isStale).map((host) => install(host));
+}
+
+/** Doctor's advice for a member that was left without certificates. */
+function finishMoveToTls(world: World, { problems }: Diagnosis): Action[] {
+  const { member } = problems.find(({ fix }) => fix?.startsWith('Finish the move')) ?? {};
+  const host = world.members.find(({ id }) => id === member)?.host;
+  if (host === undefined || !world.facts.has('--certs-dir changed the peer scheme')) return [];
+  return [install(host), ...restart(host, { edit: world.unitOf(host) })];
 }
 
 function replaceForeign(world: World, { member, fix }: Finding): Action[] {

@@ -206,3 +206,22 @@ test('a member that fails the TLS handshake runs, so the advice is about certifi
   assert.match(adviceFor(true, 'http://a: read ECONNRESET'), /^Check its --advertise-client-urls/);
   assert.match(adviceFor(false, 'https://a: connect ECONNREFUSED'), /systemctl start/);
 });
+
+test('a move to TLS names the members without certificates, and repeats no finished update', () => {
+  const member = (id, tls, stored, mismatch = '') => ({
+    peerUrls: [`${stored}://${id}:1`],
+    metrics: new Metrics(`etcd_server_listener{kind="peer",tls="${tls}"} 1\n${mismatch}`),
+  });
+  const mismatch = (isReachable) =>
+    `etcd_server_peer_url_mismatch{configured="https://a:1",stored="http://a:1",stored_is_reachable="${isReachable}"} 1`;
+  const findings = (a) =>
+    problemsOf([a, member('b', 'none', 'http'), member('c', 'mutual', 'http')]).map(
+      ({ member, fix }) => `${member} ${/--certs-dir|update the cluster/.exec(fix)}`,
+    );
+  assert.deepEqual(findings(member('a', 'mutual', 'http', mismatch(false))), [
+    'b --certs-dir',
+    'a update the cluster',
+  ]);
+  assert.deepEqual(findings(member('a', 'mutual', 'https', mismatch(false))), ['b --certs-dir']);
+  assert.deepEqual(findings(member('a', 'mutual', 'http', mismatch(true))), []);
+});
