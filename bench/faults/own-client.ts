@@ -11,17 +11,18 @@ import type { Stage } from './stage.js';
 
 const KEY = 'own-client';
 const INTERVAL_MS = 20;
+/** A client picks its watch's member at random. Of this many, almost always one is on each. */
+const CLIENTS = 15;
 
 function endpointsFrom({ cluster }: Stage, first: MemberProcess): string[] {
   const others = cluster.members.filter((member) => member !== first);
   return [first, ...others].map(({ clientUrl }) => clientUrl);
 }
 
-/** One client puts, and one watches for each order of the endpoints. The result ends them. */
+/** All clients watch, and the first one puts. The result ends them. */
 export function startOwnClients(stage: Stage): () => Promise<Observations> {
-  const clients = stage.cluster.members.map(
-    (first) => new Client({ endpoints: endpointsFrom(stage, first) }),
-  );
+  const endpoints = endpointsFrom(stage, stage.leader);
+  const clients = Array.from({ length: CLIENTS }, () => new Client({ endpoints }));
   const watches = clients.map((client) => client.watch(KEY));
   const watching = watches.map(async (watch) => {
     const timesMs: number[] = [];

@@ -96,16 +96,25 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
   ],
 };
 
-/** The rows with a target, for bench/README.md. Of a published row, only the target and its result remain. */
+/** Rates and counts of completed work are better when higher, and every other metric when lower. */
+function isLost(metric: string, ratio: string): boolean {
+  const isHigherBetter = /\/s$|^(requests|restarts)$/.test(metric);
+  return ratio !== '' && (isHigherBetter ? Number(ratio) < 0.95 : Number(ratio) > 1.05);
+}
+
+/**
+ * For bench/README.md: the rows that have a target, or that Go etcd wins. Of a published row, only the
+ * target and its result remain.
+ */
 export function withoutPublished(script: string, table: readonly string[][]): string[][] {
   const published = Object.values(PUBLISHED).flat();
   return table.flatMap((cells) => {
-    const [scenario, metric, , , , target, ...rest] = cells;
+    const [scenario, metric, , , ratio, target, ...rest] = cells;
     const isPublished = published.some(
       ([name, row, , ...metrics]) =>
         name === script && row === scenario && metrics.includes(metric),
     );
-    if (target === '') return [];
+    if (target === '' && (isPublished || !isLost(metric, ratio))) return [];
     return [isPublished ? [scenario, metric, '[published]', '', '', target, ...rest] : cells];
   });
 }
