@@ -98,7 +98,7 @@ test('both servers have one hash for the database of one directory', { skip }, a
   assert.equal(hashes[1], hashes[0]);
 });
 
-test('our defragmentation fills the pages that etcdutl leaves a tenth empty', { skip }, async (t) => {
+test('our defragmentation fills what etcdutl leaves a tenth empty', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'defragmented');
   const dataDir = join(folder, 'data');
   const member = await startServer(t, { binary: OUR_ETCD, dataDir });
