@@ -24,6 +24,8 @@ import { writeU32 } from './frames.js';
 import type { HeaderList, OutgoingHeaders } from '../headers.js';
 import { ReceiveWindow } from './flow.js';
 
+const LARGE_CHUNKS_MAX = 4;
+
 export interface StreamEvents {
   /** Response headers or trailers (client side), trailers (server side). */
   onHeaders(headers: HeaderList): void;
@@ -183,7 +185,11 @@ export class Http2Stream {
   /** A gRPC message in pieces of `length` bytes together. */
   sendMessageChunks(flag: number, chunks: readonly Uint8Array[], length: number): void {
     if (this.isClosed || this.mustEnd) return;
-    if (this.queuedBytes < STREAM_PILED_FROM_BYTES || length > STREAM_PILED_MESSAGE_BYTES_MAX) {
+    // Copying a few large chunks into a buffer of their own would save no memory.
+    const isLarge =
+      length >
+      (chunks.length > LARGE_CHUNKS_MAX ? STREAM_PILED_MESSAGE_BYTES_MAX : STREAM_PILE_BYTES);
+    if (this.queuedBytes < STREAM_PILED_FROM_BYTES || isLarge) {
       this.enqueue(flag, chunks, length);
     } else this.pileUp(flag, chunks, length);
     this.count(PREFIX_BYTES + length);
