@@ -1,7 +1,7 @@
 // What a process uses, as the kernel counts it (Linux). Memory: VmRSS is all that is resident,
 // VmHWM the most that ever was, RssAnon what the process itself has filled (without mapped files).
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 /** USER_HZ: what /proc counts CPU time in, on every Linux. */
 const TICK_MS = 10;
@@ -15,15 +15,14 @@ export function memoryBytes(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon'): 
 
 /** User and system time of all threads. */
 export function processCpuMs(pid: number): number {
-  return cpuMsIn(`/proc/${pid}/stat`);
-}
-
-export function mainThreadCpuMs(pid: number): number {
-  return cpuMsIn(`/proc/${pid}/task/${pid}/stat`);
-}
-
-function cpuMsIn(path: string): number {
-  const stat = readFileSync(path, 'latin1');
+  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
+}
+
+/** By thread ID. The scheduler counts nanoseconds, where `stat` has ticks. */
+export function threadsCpuMs(pid: number): Map<string, number> {
+  const cpuMsOf = (thread: string): number =>
+    Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10) / 1e6;
+  return new Map(readdirSync(`/proc/${pid}/task`).map((thread) => [thread, cpuMsOf(thread)]));
 }

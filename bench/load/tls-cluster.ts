@@ -6,7 +6,7 @@ import { Client } from '../../src/client/client.js';
 import { Authority } from '../../test/harness/authority.js';
 import { foundersIn } from '../../test/harness/cluster-processes.js';
 import { freePort, type MemberProcess } from '../../test/harness/member-process.js';
-import { mainThreadCpuMs, processCpuMs } from './process-figures.js';
+import { processCpuMs, threadsCpuMs } from './process-figures.js';
 import type { ServerKind } from './server-process.js';
 
 export interface TlsCluster {
@@ -88,18 +88,20 @@ export async function startTlsCluster(
 
 /**
  * Returns a function that gives the CPU time per request from now on. The serial time is what more
- * cores cannot share: the busiest member's main thread for etcd-ts, and its whole process for Go etcd.
+ * cores cannot share: the busiest thread of any member for etcd-ts, and the busiest process for Go etcd.
  */
 export function cpuMeter(
   kind: ServerKind,
   members: readonly MemberProcess[],
 ): (requests: number) => Record<string, number> {
-  const since = (cpuMsOf: (pid: number) => number): (() => number[]) => {
-    const before = members.map(({ pid }) => cpuMsOf(pid ?? 0));
-    return () => members.map(({ pid }, at) => cpuMsOf(pid ?? 0) - before[at]);
+  const since = (cpuMsOf: (pid: number) => Map<string, number>): (() => number[]) => {
+    const read = (): Map<string, number> =>
+      new Map(members.flatMap(({ pid }) => [...cpuMsOf(pid ?? 0)]));
+    const before = read();
+    return () => [...read()].map(([id, cpuMs]) => cpuMs - (before.get(id) ?? 0));
   };
-  const total = since(processCpuMs);
-  const serial = kind.name === 'ours' ? since(mainThreadCpuMs) : total;
+  const total = since((pid) => new Map([[String(pid), processCpuMs(pid)]]));
+  const serial = kind.name === 'ours' ? since(threadsCpuMs) : total;
   return (requests) => ({
     'CPU per request, µs': (1000 * total().reduce((sum, ms) => sum + ms)) / requests,
     'serial CPU per request, µs': (1000 * Math.max(...serial())) / requests,
