@@ -8,6 +8,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createBorder } from '../../src/host/node/border.js';
 import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
 import { createNodeNetwork } from '../../src/host/node/node-network.js';
+import { ThreadedNetwork } from '../../src/host/node/threads/threaded-network.js';
 import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { type NetworkUnderTest, networkContract } from './network.js';
 import { simulatedHost } from './simulated-host.js';
@@ -15,17 +16,19 @@ import { simulatedHost } from './simulated-host.js';
 /** Only a failing test waits so long. */
 const PATIENCE_MS = 15_000;
 
-function nodeNetwork(): NetworkUnderTest {
+function nodeNetwork(threads = 0): NetworkUnderTest {
   let thrown: unknown;
   const border = createBorder((error) => {
     thrown = error;
   });
-  const network = createNodeNetwork(border);
+  const local = createNodeNetwork(border);
+  const options = { count: threads, reusesPorts: false, isPeerAddress: () => false };
+  const threaded = threads === 0 ? undefined : new ThreadedNetwork(border, local, options);
   const folder = mkdtempSync(join(tmpdir(), 'etcd-ts-network-'));
   const socketPath = join(folder, 'listen.sock');
   leaveSocket(folder, socketPath);
   return {
-    network,
+    network: threaded ?? local,
     socketPath,
     async until(isDone) {
       const endMs = performance.now() + PATIENCE_MS;
@@ -36,7 +39,9 @@ function nodeNetwork(): NetworkUnderTest {
       if (thrown !== undefined) throw thrown;
     },
     dispose() {
-      network.close();
+      border.close();
+      local.close();
+      threaded?.close(() => undefined);
       rmSync(folder, { recursive: true, force: true });
     },
   };
@@ -69,5 +74,7 @@ function simNetwork(): NetworkUnderTest {
 }
 
 networkContract('Node', nodeNetwork);
+networkContract('one network thread', () => nodeNetwork(1));
+networkContract('two network threads', () => nodeNetwork(2));
 networkContract('simulated', simNetwork, { hasTls: false });
 networkContract('memory', memoryNetwork);
