@@ -95,17 +95,6 @@ async function passwordWorkerLiteral() {
   return JSON.stringify(`/*\n${licenses}*/${outputFiles[0].text}`);
 }
 
-/** It uses no libraries. Names stay, for the stack trace of a failed thread. */
-async function networkWorkerLiteral() {
-  const { outputFiles } = await build({
-    ...BUNDLE_SETTINGS,
-    entryPoints: ['src/host/node/threads/network-worker.ts'],
-    minifyWhitespace: true,
-    write: false,
-  });
-  return JSON.stringify(outputFiles[0].text);
-}
-
 function consoleLiteral() {
   const folder = join(OUTPUT, 'console');
   const files = readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]);
@@ -155,7 +144,6 @@ async function settingsOf(name) {
         define: {
           INLINED_CONSOLE: consoleLiteral(),
           INLINED_PASSWORD_WORKER: await passwordWorkerLiteral(),
-          INLINED_NETWORK_WORKER: await networkWorkerLiteral(),
         },
       };
     case 'web.cjs':

@@ -216,13 +216,6 @@ export const MEMBER_OPTIONS = optionRows([
     help: 'Set socket option SO_REUSEADDR on listeners; Node always sets it.',
   },
   {
-    name: 'network-threads',
-    isExtension: true,
-    type: 'uint32',
-    standard: '0',
-    help: 'Threads for sockets and TLS: 1 for all connections, or 2 for peers and clients separately.',
-  },
-  {
     name: 'enable-grpc-gateway',
     type: 'bool',
     standard: 'true',

@@ -65,7 +65,6 @@ export function startComplaint(read: OptionReader, log: Logger): string | undefi
     retentionComplaint(read) ??
     warnOfExtremes(read, log) ??
     warnOfPortReuse(read, log) ??
-    warnOfUnusedThreads(read, log) ??
     tokenComplaint(read, log)
   );
 }
@@ -76,14 +75,6 @@ function warnOfPortReuse(read: OptionReader, log: Logger): undefined {
     'ignoring --socket-reuse-port: SO_REUSEPORT requires Node 22.12 or newer, and is unavailable ' +
       'on macOS and Windows',
   );
-}
-
-function warnOfUnusedThreads(read: OptionReader, log: Logger): undefined {
-  const given = read.integer('network-threads');
-  if (given <= 2) return;
-  log.warn('using 2 network threads, one for peers and one for clients', {
-    'network-threads': given,
-  });
 }
 
 function warnOfOnePort(read: OptionReader, log: Logger): undefined {

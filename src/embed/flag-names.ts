@@ -23,7 +23,7 @@ const OF_THE_PROCESS = new Set([
   ...['logger', 'log-outputs', 'log-level', 'log-format'],
   ...['enable-log-rotation', 'log-rotation-config-json'],
   ...['audit-log', 'audit-log-max-size', 'audit-log-max-backups'],
-  ...['network-threads', 'enable-pprof', 'memory-mlock', 'config-file', 'version'],
+  ...['enable-pprof', 'memory-mlock', 'config-file', 'version'],
 ]);
 /** Nothing happens, whatever they say. */
 const WITHOUT_EFFECT = new Set([

@@ -324,8 +324,6 @@ export interface Connection {
   /** Negotiated by TLS; undefined without TLS or without ALPN. */
   readonly alpn: string | undefined;
   readonly peerCertificate: PeerCertificate | undefined;
-  /** `write` copies its chunks anyway, so joining large ones beforehand gains nothing. */
-  readonly copiesWrites?: boolean;
   /**
    * Who gets the events. Must be called at once; events before that are kept. Called again, the new
    * owner takes over from then on (a protocol that was told by its first bytes).

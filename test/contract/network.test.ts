@@ -8,7 +8,6 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createBorder } from '../../src/host/node/border.js';
 import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
 import { createNodeNetwork } from '../../src/host/node/node-network.js';
-import { ThreadedNetwork } from '../../src/host/node/threads/threaded-network.js';
 import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { type NetworkUnderTest, networkContract } from './network.js';
 import { simulatedHost } from './simulated-host.js';
@@ -16,19 +15,17 @@ import { simulatedHost } from './simulated-host.js';
 /** Only a failing test waits so long. */
 const PATIENCE_MS = 15_000;
 
-function nodeNetwork(threads = 0): NetworkUnderTest {
+function nodeNetwork(): NetworkUnderTest {
   let thrown: unknown;
   const border = createBorder((error) => {
     thrown = error;
   });
-  const local = createNodeNetwork(border);
-  const options = { count: threads, reusesPorts: false, isPeerAddress: () => false };
-  const threaded = threads === 0 ? undefined : new ThreadedNetwork(border, local, options);
+  const network = createNodeNetwork(border);
   const folder = mkdtempSync(join(tmpdir(), 'etcd-ts-network-'));
   const socketPath = join(folder, 'listen.sock');
   leaveSocket(folder, socketPath);
   return {
-    network: threaded ?? local,
+    network,
     socketPath,
     async until(isDone) {
       const endMs = performance.now() + PATIENCE_MS;
@@ -39,9 +36,7 @@ function nodeNetwork(threads = 0): NetworkUnderTest {
       if (thrown !== undefined) throw thrown;
     },
     dispose() {
-      border.close();
-      local.close();
-      threaded?.close(() => undefined);
+      network.close();
       rmSync(folder, { recursive: true, force: true });
     },
   };
@@ -74,7 +69,5 @@ function simNetwork(): NetworkUnderTest {
 }
 
 networkContract('Node', nodeNetwork);
-networkContract('one network thread', () => nodeNetwork(1));
-networkContract('two network threads', () => nodeNetwork(2));
 networkContract('simulated', simNetwork, { hasTls: false });
 networkContract('memory', memoryNetwork);

@@ -51,7 +51,6 @@ export type Configuration =
 
 /** What the program does around its member. */
 export interface ProgramSettings {
-  readonly networkThreads: number;
   readonly audit: AuditSettings | undefined;
   readonly tracing: TracingSettings | undefined;
   /** Whoever reaches the member may see profiles of the process. */
@@ -205,7 +204,6 @@ function programSettings(read: OptionReader): ProgramSettings {
   return {
     audit: auditSettings(read),
     tracing: tracingSettings(read),
-    networkThreads: read.integer('network-threads'),
     hasProfiles: read.boolean('enable-pprof') || read.text('log-level') === 'debug',
   };
 }

@@ -18,7 +18,6 @@ import { type Configuration, configure } from './configuration.js';
 import { InitDaemon } from '../command/init-daemon.js';
 import { processView } from '../command/process-view.js';
 import type { Settings } from '../../config/settings.js';
-import { networkThreads } from './network-threads.js';
 import { withPermissionAdvice } from './permission-advice.js';
 import { causeOf, withHint } from './start-hints.js';
 import { logReady, logStart } from './start-log.js';
@@ -65,7 +64,6 @@ function startMember(start: Start, running: Running): void {
   const host = createNodeHost({
     onFatal: (thrown) => member.crash(asError(thrown)),
     reusesPorts: settings.reusesPorts,
-    startThreads: networkThreads(settings, program.networkThreads),
   });
   const tracing = program.tracing && openTracing({ host, log }, program.tracing);
   const member: Member = new Member({

@@ -3,7 +3,6 @@
 
 declare const INLINED_CONSOLE: Readonly<Record<string, string>> | undefined;
 declare const INLINED_PASSWORD_WORKER: string | undefined;
-declare const INLINED_NETWORK_WORKER: string | undefined;
 
 /** The web console's files by name. Empty outside a bundle. */
 export function consoleFiles(): Readonly<Record<string, string>> {
@@ -13,9 +12,4 @@ export function consoleFiles(): Readonly<Record<string, string>> {
 /** The password worker as one script. Undefined where the worker is loaded from its file. */
 export function passwordWorkerScript(): string | undefined {
   return typeof INLINED_PASSWORD_WORKER === 'undefined' ? undefined : INLINED_PASSWORD_WORKER;
-}
-
-/** The same for a network thread. */
-export function networkWorkerScript(): string | undefined {
-  return typeof INLINED_NETWORK_WORKER === 'undefined' ? undefined : INLINED_NETWORK_WORKER;
 }

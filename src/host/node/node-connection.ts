@@ -22,6 +22,7 @@ import {
   NetworkError,
   type PeerCertificate,
   type TlsServerOptions,
+  type RejectionNotice,
   UnverifiedClientError,
 } from '../host.js';
 import type { Reader, ReadingTurns } from './reading-turns.js';
@@ -41,17 +42,12 @@ export interface ConnectionPorts {
   readonly peers: TlsPeers;
 }
 
-/** A `RejectionNotice` that may return nothing, and call `closeWith` later. */
-type DeferrableNotice = (error: UnverifiedClientError) => Uint8Array | undefined;
-
 /** Buffered bytes at which `write` says to wait. */
-export const WRITE_HIGH_BYTES = 262_144;
+const WRITE_HIGH_BYTES = 262_144;
 
 export class NodeConnection implements Connection, Reader {
   readonly local: Address;
   readonly remote: Address;
-  /** Called when the client's certificate has been verified, before any of its data. */
-  onVerified: (() => void) | undefined = undefined;
   private readonly socket: Socket;
   private readonly ports: ConnectionPorts;
   private readonly border: Border;
@@ -199,8 +195,8 @@ export class NodeConnection implements Connection, Reader {
   upgradeTls(
     options: TlsServerOptions,
     firstBytes: Uint8Array,
-    notice?: DeferrableNotice,
-  ): NodeConnection {
+    notice?: RejectionNotice,
+  ): Connection {
     const socket = this.socket;
     this.isHandedOver = true;
     // Only the reader: Node's own listeners must stay, and TLS reads back what is buffered.
@@ -234,7 +230,6 @@ export class NodeConnection implements Connection, Reader {
         if (error === undefined) {
           connection.isUnverified = false;
           connection.register(options);
-          connection.onVerified?.();
         } else if (notice && claimed)
           connection.reject(new UnverifiedClientError(error, claimed.commonName), notice);
         else secure.destroy(tlsError(error));
@@ -258,15 +253,10 @@ export class NodeConnection implements Connection, Reader {
     this.socket.once('close', () => sessions.delete(session));
   }
 
-  closeWith(lastBytes: Uint8Array): void {
-    this.socket.write(lastBytes, () => this.socket.destroy());
-  }
-
   /** The owner receives only `onClose`. */
-  private reject(error: UnverifiedClientError, notice: DeferrableNotice): void {
+  private reject(error: UnverifiedClientError, notice: RejectionNotice): void {
     this.error = error;
-    const lastBytes = notice(error);
-    if (lastBytes !== undefined) this.closeWith(lastBytes);
+    this.socket.write(notice(error), () => this.socket.destroy());
   }
 
   /** The same listener comes with every write: its wrapper is made once. */

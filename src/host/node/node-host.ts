@@ -4,8 +4,8 @@
 // (`onFatal`), not its neighbours in the same process; an embedded member can be closed and another
 // started without leaving timers, sockets or callbacks behind.
 
-import { type Border, createBorder } from './border.js';
-import type { Host, Network } from '../host.js';
+import { createBorder } from './border.js';
+import type { Host } from '../host.js';
 import { createJobs } from '../jobs.js';
 import { createNodeTimers, nodeClock } from './node-clock.js';
 import { nodeCompression } from './node-compression.js';
@@ -38,20 +38,12 @@ export interface NodeHostOptions {
    */
   readonly onFatal: (error: unknown) => void;
   readonly reusesPorts?: boolean;
-  /** Replaces the network of this thread. It is passed in, so that only the server includes its code. */
-  readonly startThreads?: ((border: Border, local: Network) => ClosableNetwork) | undefined;
 }
 
-interface ClosableNetwork extends Network {
-  close(done: () => void): void;
-}
-
-export function createNodeHost(options: NodeHostOptions): NodeHost {
-  const { onFatal, reusesPorts = false } = options;
+export function createNodeHost({ onFatal, reusesPorts = false }: NodeHostOptions): NodeHost {
   const border = createBorder(onFatal);
   const timers = createNodeTimers(border);
   const network = createNodeNetwork(border, { reusesPorts });
-  const threads = options.startThreads?.(border, network);
   const disk = process.platform === 'win32' ? new WindowsDisk(border) : new NodeDisk(border);
   const passwords = createNodePasswords(border);
   let random: Host['random'] | undefined;
@@ -65,7 +57,7 @@ export function createNodeHost(options: NodeHostOptions): NodeHost {
       return random;
     },
     disk,
-    network: threads ?? network,
+    network,
     crypto: createNodeCrypto(),
     compression: nodeCompression,
     passwords,
@@ -81,8 +73,7 @@ export function createNodeHost(options: NodeHostOptions): NodeHost {
       timers.close();
       network.close();
       passwords.close();
-      if (threads === undefined) disk.close(done);
-      else threads.close(() => disk.close(done));
+      disk.close(done);
     },
   };
 }

@@ -11,11 +11,8 @@ export function socketsOpen(): number {
 }
 
 export function countSocket(socket: Socket): void {
-  addSockets(1);
-  socket.once('close', () => addSockets(-1));
-}
-
-/** For sockets that belong to a network thread. */
-export function addSockets(count: number): void {
-  shared[KEY] = socketsOpen() + count;
+  shared[KEY] = socketsOpen() + 1;
+  socket.once('close', () => {
+    shared[KEY] = socketsOpen() - 1;
+  });
 }

@@ -261,7 +261,6 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
   flush(output: Output): void {
     this.isDirty = false;
     if (this.isClosed || this.isFull) return;
-    output.avoidsCopies = this.connection.copiesWrites === true;
     this.http2.produce(output);
     const run = output.take();
     if (run.chunks.length > 0) {

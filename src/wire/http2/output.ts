@@ -39,8 +39,6 @@ export class Output {
   /** The bytes to write into, at `at`: only as far as `reserve` said. */
   bytes: Uint8Array;
   at = 0;
-  /** Set for each connection: whether chunks of a few kilobytes are passed by reference too. */
-  avoidsCopies = false;
 
   constructor(pool: SlabPool) {
     this.pool = pool;

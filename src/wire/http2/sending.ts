@@ -379,8 +379,7 @@ function writePrefix(output: Output, prefix: number, from: number, to: number): 
 function writeChunk(output: Output, chunk: Uint8Array, from: number, to: number): void {
   const length = to - from;
   // Each referenced piece is a separate buffer for the socket, which costs more than a short copy.
-  const isLarge = output.avoidsCopies || chunk.length > HTTP2_COPIED_CHUNK_BYTES_MAX;
-  if (length > HTTP2_COPIED_BYTES_MAX && isLarge) {
+  if (length > HTTP2_COPIED_BYTES_MAX && chunk.length > HTTP2_COPIED_CHUNK_BYTES_MAX) {
     output.reference(from === 0 && to === chunk.length ? chunk : chunk.subarray(from, to));
     return;
   }
