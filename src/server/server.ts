@@ -586,6 +586,7 @@ export class Server {
       apply: this.apply,
       state: () => this.currentState,
       read: (answer) => this.read(answer),
+      hasWatchers: () => this.watch.watchersCount > 0,
       build: (opened) => this.buildState(opened),
       takeOver: (state) => this.takeOver(state),
       flushRequests: () => {

@@ -117,6 +117,12 @@ export function wrapInternalRaftRequest(
   return w.bytes;
 }
 
+/** Whether an entry's data is a put, a delete or a transaction. Their field comes first. */
+export function isKeyWrite(data: Uint8Array): boolean {
+  const kind = data[0] >> 3;
+  return kind === RequestKind.put || kind === RequestKind.deleteRange || kind === RequestKind.txn;
+}
+
 function sizeHeader(header: RequestHeaderFields): number {
   let sizeBytes = 0;
   if (header.idHigh !== 0 || header.idLow !== 0) {

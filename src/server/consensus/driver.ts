@@ -32,7 +32,7 @@ import {
   PROPOSALS_PASSED_ON_TICKS_MAX,
   RAFT_OUTPUTS_PER_TURN_MAX,
 } from '../../base/limits.js';
-import type { Index } from '../../base/units.js';
+import type { Index, MemberId } from '../../base/units.js';
 import type { PeerTransport } from '../../peer/ports.js';
 import type { Raft, Ready, StorageAppend, StorageApply } from '../../raft/raft.js';
 import type { Wal } from '../../storage/wal/wal.js';
@@ -44,6 +44,8 @@ export interface DriverPorts {
   readonly wal: Pick<Wal, 'append' | 'isBacklogged' | 'onRoom'>;
   readonly ahead: Pick<ApplyAhead, 'isAllowed' | 'onHandedOut' | 'onDurable'>;
   readonly transport: Pick<PeerTransport, 'send'>;
+  /** Raft has received a proposal that this member forwarded. */
+  readonly onForwarded?: (from: MemberId) => void;
   /** A MsgSnap: its database must be found first. */
   readonly sendSnapshot: (message: Message) => void;
   /** Writes the append and puts the snapshot in it into place; `done` when its state serves. */
@@ -153,7 +155,11 @@ export class Driver {
     this.passedOn = [];
     const { raft } = this.ports;
     // Raft would ignore one that is bound to an earlier term too, but log a line for each.
-    for (const one of proposals) if (one.term === 0 || one.term === raft.term) raft.step(one);
+    for (const one of proposals) {
+      if (one.term !== 0 && one.term !== raft.term) continue;
+      raft.step(one);
+      this.ports.onForwarded?.(one.from);
+    }
   }
 
   private handOut(ready: Ready): void {

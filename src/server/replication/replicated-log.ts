@@ -19,6 +19,7 @@ import type { WalExtent } from '../../storage/wal/wal-scrub.js';
 import type { ConfChange, ConfState, Message } from '../../wire/gen/raftpb.js';
 import type { Booted } from '../boot/boot.js';
 import { ApplyAhead } from '../consensus/apply-ahead.js';
+import { CommitNotices } from '../consensus/commit-notices.js';
 import { Driver } from '../consensus/driver.js';
 import { FirstElection } from '../consensus/first-election.js';
 import { admitMessage } from '../consensus/foreign-history.js';
@@ -55,6 +56,7 @@ export interface ReplicatedLogPorts {
   >;
   readonly state: () => State;
   readonly read: StorageHealthPorts['read'];
+  readonly hasWatchers: () => boolean;
   /** Starts building a state from the database of a received snapshot. */
   readonly build: (opened: Opened) => StateBuilding;
   /** Replaces the current state with one from `build`. */
@@ -78,6 +80,7 @@ export class ReplicatedLog {
   private readonly raft: Raft;
   private readonly snapshots: Snapshots;
   private readonly peers: Peers;
+  private readonly commitNotices: CommitNotices;
   private readonly driver: Driver;
   private readonly firstElection: FirstElection;
   private readonly foreignPeer: ForeignPeer;
@@ -101,6 +104,11 @@ export class ReplicatedLog {
     });
     this.snapshots = this.makeSnapshots();
     this.peers = this.makePeers();
+    this.commitNotices = new CommitNotices({
+      host: ports.host,
+      send: (messages) => this.transport.send(messages),
+      hasWatchers: ports.hasWatchers,
+    });
     this.driver = this.makeDriver();
     if (ports.options.fastFailover) this.failover = this.makeFailover();
     this.foreignPeer = new ForeignPeer({
@@ -185,6 +193,7 @@ export class ReplicatedLog {
     this.foreignPeer.stop();
     this.failover?.stop();
     this.driver.stop();
+    this.commitNotices.flush();
     this.transport.stop();
     this.snapshots.stop();
   }
@@ -340,6 +349,7 @@ export class ReplicatedLog {
       connect: connectPeers,
       receive: (message) => {
         this.failover?.observe(message);
+        this.commitNotices.observe(message);
         if (message.type !== LINK_REPORT && this.admits(message)) this.driver.receive(message);
       },
       receiveSnapshot: (message) =>
@@ -359,7 +369,8 @@ export class ReplicatedLog {
       raft: this.raft,
       wal: booted.wal,
       ahead: this.ahead,
-      transport: this.transport,
+      transport: this.commitNotices,
+      onForwarded: (from) => this.commitNotices.onForwarded(from, this.raft.lastIndex),
       sendSnapshot: (message) => this.snapshots.send(message),
       installSnapshot: (append, done) => this.snapshots.install(append, done),
       onInstalled: ({ metadata }) => {
