@@ -185,9 +185,10 @@ export class PlaceInLine {
     const { lease, value, prefix, call } = this.options;
     const { key } = this;
     const head = newRequestOp({ requestRange: headRequest(prefix) });
+    const tail = newRequestOp({ requestRange: this.tailRequest(0) });
     const request = newTxnRequest({
       compare: [newCompare({ key, target: CREATE_REVISION, createRevision: 0 })],
-      success: [newRequestOp({ requestPut: newPutRequest({ key, value, lease }) }), head],
+      success: [newRequestOp({ requestPut: newPutRequest({ key, value, lease }) }), tail],
       failure: [newRequestOp({ requestRange: newRangeRequest({ key }) }), head],
     });
     const { port } = this;
@@ -209,7 +210,7 @@ export class PlaceInLine {
       else this.end(status, undefined);
       return;
     }
-    const [own, head] = answer.responses;
+    const [own, queue] = answer.responses;
     const before = own?.responseRange?.kvs[0];
     this.joined = answer.header;
     this.revision = before?.createRevision ?? answer.header?.revision ?? 0;
@@ -217,7 +218,14 @@ export class PlaceInLine {
       this.remove();
       return;
     }
-    const first = head?.responseRange?.kvs[0]?.createRevision;
+    if (answer.succeeded) {
+      // A new key is the last in the queue, so the transaction has already read those before it.
+      const ahead = this.keysAhead(queue?.responseRange?.kvs ?? []);
+      if (ahead.length < (this.options.capacity ?? 1)) this.win(answer.header);
+      else this.waitFor(ahead[0], answer.header);
+      return;
+    }
+    const first = queue?.responseRange?.kvs[0]?.createRevision;
     const isHead = first === undefined || first === this.revision;
     const goOn = (): void => (isHead ? this.win(answer.header) : this.wait());
     const isOld = before !== undefined && !bytesEqual(before.value, this.options.value);
@@ -239,15 +247,9 @@ export class PlaceInLine {
 
   /** One read returns the own key, followed by the youngest of those in front of it. */
   private wait(maxCreateRevision = this.revision): void {
-    const { prefix, capacity = 1 } = this.options;
-    const request = newRangeRequest({
-      ...{ key: prefix, rangeEnd: prefixEnd(prefix), limit: capacity + 1, keysOnly: true },
-      ...{ sortTarget: SORT_BY_CREATION, sortOrder: DESCEND },
-      maxCreateRevision,
-    });
-    this.read(request, ({ kvs, header }) => {
-      const ahead = kvs.filter(({ createRevision }) => createRevision < this.revision);
-      const [previous] = ahead;
+    const { capacity = 1 } = this.options;
+    this.read(this.tailRequest(maxCreateRevision), ({ kvs, header }) => {
+      const ahead = this.keysAhead(kvs);
       if (ahead.length < capacity) {
         // Other keys of the own key's revision may have filled the limit.
         if (kvs.length > ahead.length + 1) this.wait(this.revision - 1);
@@ -255,9 +257,27 @@ export class PlaceInLine {
         else this.checkOwn();
         return;
       }
-      this.events.onWait?.();
-      if (!this.isOver) this.watch(previous, header?.revision ?? 0);
+      this.waitFor(ahead[0], header);
     });
+  }
+
+  /** The youngest keys up to a create revision; 0 means all. */
+  private tailRequest(maxCreateRevision: number): RangeRequest {
+    const { prefix, capacity = 1 } = this.options;
+    return newRangeRequest({
+      ...{ key: prefix, rangeEnd: prefixEnd(prefix), limit: capacity + 1, keysOnly: true },
+      ...{ sortTarget: SORT_BY_CREATION, sortOrder: DESCEND },
+      maxCreateRevision,
+    });
+  }
+
+  private keysAhead(kvs: readonly KeyValue[]): KeyValue[] {
+    return kvs.filter(({ createRevision }) => createRevision < this.revision);
+  }
+
+  private waitFor(previous: KeyValue, header: ResponseHeader | undefined): void {
+    this.events.onWait?.();
+    if (!this.isOver) this.watch(previous, header?.revision ?? 0);
   }
 
   /** Waits for the previous key, and fails as soon as the own key is deleted. */
