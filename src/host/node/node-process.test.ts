@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Registry } from '../../base/metrics.js';
-import { networkBytesIn, sampleNodeProcess, statusIn } from './node-process.js';
+import { cpuSecondsIn, networkBytesIn, sampleNodeProcess, statusIn } from './node-process.js';
 
 test('memory and traffic are read from what Linux prints', () => {
   const status = 'Name:\tThreads: 9\nVmSize:\t   23 kB\nVmStk:\t  132 kB\nThreads:\t7\n';
@@ -14,6 +14,7 @@ test('memory and traffic are read from what Linux prints', () => {
   assert.equal(networkBytesIn(netstat, 'InOctets'), 3);
   assert.equal(networkBytesIn(netstat, 'OutOctets'), 4);
   assert.equal(networkBytesIn('', 'OutOctets'), 0);
+  assert.equal(cpuSecondsIn('7 (a) b) S 1 7 7 0 -1 4 9 0 0 0 150 25 3 4 20 0'), 1.75);
 });
 
 test('the figures of this very process are those of a living one', () => {
@@ -34,6 +35,7 @@ test('the figures of this very process are those of a living one', () => {
   const ageSeconds = Date.now() / 1000 - valueOf('process_start_time_seconds');
   assert.ok(ageSeconds > 0 && ageSeconds < 3600, `started ${ageSeconds} s ago`);
   if (process.platform !== 'linux') return;
+  assert.ok(valueOf('nodejs_main_thread_cpu_seconds_total') > 0);
   assert.ok(valueOf('process_open_fds') < valueOf('process_max_fds'));
   assert.ok(valueOf('process_resident_memory_bytes') < valueOf('process_virtual_memory_bytes'));
 });

@@ -7,7 +7,12 @@
 // Source: prometheus/client_golang (process collector), etcd server/etcdserver/metrics.go.
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { constants, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
+import {
+  constants,
+  type PerformanceEntry,
+  PerformanceObserver,
+  performance,
+} from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
 import type { Registry } from '../../base/metrics.js';
 import { type Collections, type RuntimeSample, sampleGoRuntime } from './go-runtime.js';
@@ -49,6 +54,7 @@ export function sampleNodeProcess(registry: Registry): void {
   }
   sampleHeap(registry, sample);
   measureLateness(registry);
+  sampleMainThread(registry, isLinux);
   measureCollections(registry, sampleGoRuntime(registry, sample));
 }
 
@@ -162,6 +168,36 @@ function measureLateness(registry: Registry): void {
     dueMs = nowMs + LATENESS_SAMPLE_MS;
   }, LATENESS_SAMPLE_MS);
   timer.unref();
+}
+
+function sampleMainThread(registry: Registry, isLinux: boolean): void {
+  const loop = registry.perPage(() => performance.eventLoopUtilization());
+  registry.sampled(
+    'counter',
+    'nodejs_eventloop_active_seconds_total',
+    'Time that the main thread was not waiting for events, in seconds.',
+    () => loop().active / 1000,
+  );
+  registry.sampled(
+    'counter',
+    'nodejs_eventloop_idle_seconds_total',
+    'Time that the main thread waited for events, in seconds.',
+    () => loop().idle / 1000,
+  );
+  const stat = `task/${process.pid}/stat`;
+  if (!isLinux || !existsSync(`/proc/self/${stat}`)) return;
+  registry.sampled(
+    'counter',
+    'nodejs_main_thread_cpu_seconds_total',
+    'User and system CPU time of the main thread, in seconds.',
+    () => cpuSecondsIn(read(stat)),
+  );
+}
+
+/** Of a `stat` file in /proc, whose times are in hundredths of a second. The name may contain spaces. */
+export function cpuSecondsIn(stat: string): number {
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return (Number(fields[11]) + Number(fields[12])) / 100;
 }
 
 function measureCollections(registry: Registry, collections: Collections): void {

@@ -11,6 +11,7 @@ import { recovery } from './recovery-checks.js';
 import { scrub } from './scrub-checks.js';
 import { space } from './space-checks.js';
 import { alarms, compaction, disk } from './storage-checks.js';
+import { mainThread } from './thread-checks.js';
 import { traffic } from './traffic-checks.js';
 
 const CHECKS = {
@@ -21,6 +22,7 @@ const CHECKS = {
   alarms,
   lag,
   traffic,
+  cpu: mainThread,
   disk,
   failover,
   space,
@@ -31,7 +33,7 @@ const CHECKS = {
   backup,
 };
 
-/** Each check except `addresses`, `recovery`, `traffic` and `failover` has at least one finding. Most need the status of some member. */
+/** Each check except `addresses`, `recovery`, `traffic`, `cpu` and `failover` has at least one finding. Most need the status of some member. */
 export function diagnose(facts: ClusterFacts): Finding[] {
   const checks = facts.members.some(({ status }) => status) ? CHECKS : { recovery, certificates };
   return Object.entries(checks).flatMap(([check, run]) =>
