@@ -10,6 +10,7 @@ const SUITES: Readonly<Record<string, string>> = {
   faults: 'one failed process, machine, disk or link',
   'false-alarms': 'conditions that must not move the leadership',
   kubernetes: 'the requests of kube-apiserver',
+  capacity: 'the largest Kubernetes cluster that three members carry',
   'control-plane': 'real Kubernetes through faults, against the last release and Go etcd',
   serial: 'three members with TLS, and the time of the main thread',
   sizes: 'value sizes, and a cold start',

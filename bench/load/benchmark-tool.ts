@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { built } from '../../test/harness/oracles.js';
 import type { Figures } from './figures-table.js';
+import { cpuMeter } from './process-figures.js';
 import type { ServerProcess } from './server-process.js';
 
 const TOOL = { goPackage: 'go.etcd.io/etcd/v3/tools/benchmark', module: 'benchmark' };
@@ -51,10 +52,10 @@ export async function runTool(target: readonly string[], workload: Workload): Pr
 
 export async function measure(server: ServerProcess, workload: Workload): Promise<Figures> {
   server.forgetPeak();
-  const cpuMs = server.cpuMs();
+  const cpuPer = cpuMeter(server.kind, [server]);
   return {
     ...(await runTool([`--endpoints=127.0.0.1:${server.clientPort}`], workload)),
-    'CPU per request, µs': ((server.cpuMs() - cpuMs) * 1000) / workload.total,
+    ...cpuPer(workload.total),
     'peak RSS, MiB': server.peakBytes() / 2 ** 20,
   };
 }

@@ -21,8 +21,30 @@ export function processCpuMs(pid: number): number {
 }
 
 /** By thread ID. The scheduler counts nanoseconds, where `stat` has ticks. */
-export function threadsCpuMs(pid: number): Map<string, number> {
+function threadsCpuMs(pid: number): Map<string, number> {
   const cpuMsOf = (thread: string): number =>
     Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10) / 1e6;
   return new Map(readdirSync(`/proc/${pid}/task`).map((thread) => [thread, cpuMsOf(thread)]));
+}
+
+/**
+ * Returns a function that gives the CPU time per request from now on. The serial time is what more
+ * cores cannot share: the busiest thread of any member for etcd-ts, and the busiest process for Go etcd.
+ */
+export function cpuMeter(
+  kind: { readonly name: string },
+  members: readonly { readonly pid: number | undefined }[],
+): (requests: number) => Record<string, number> {
+  const since = (cpuMsOf: (pid: number) => Map<string, number>): (() => number[]) => {
+    const read = (): Map<string, number> =>
+      new Map(members.flatMap(({ pid }) => [...cpuMsOf(pid ?? 0)]));
+    const before = read();
+    return () => [...read()].map(([id, cpuMs]) => cpuMs - (before.get(id) ?? 0));
+  };
+  const total = since((pid) => new Map([[String(pid), processCpuMs(pid)]]));
+  const serial = kind.name === 'ours' ? since(threadsCpuMs) : total;
+  return (requests) => ({
+    'CPU per request, µs': (1000 * total().reduce((sum, ms) => sum + ms)) / requests,
+    'serial CPU per request, µs': (1000 * Math.max(...serial())) / requests,
+  });
 }

@@ -20,6 +20,11 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
     ['kubernetes', 'Kubernetes, equal load', '200 updates/s', 'write p50, ms', 'write p99, ms'],
     ['kubernetes', 'Kubernetes, equal load', '200 updates/s', 'watch p99, ms', 'list page p50, ms'],
   ],
+  capacity: [
+    ['capacity', '5,000 nodes', '5,000 nodes', 'writes/s', 'written, MB/s', 'write p99, ms'],
+    ['capacity', '5,000 nodes', '5,000 nodes', 'watch p99, ms', 'serial CPU, % of a core'],
+    ['capacity', 'limit', 'limit', 'nodes', 'writes/s', 'written, MB/s', 'serial CPU, % of a core'],
+  ],
   cluster: [
     serial('update 8 KB, watched', RATE, CPU, SERIAL),
     serial('put 256 B', RATE, CPU, SERIAL),
@@ -72,7 +77,7 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
     sizes('put 256 B', RATE, P99, PEAK),
     sizes('put 8 KiB', RATE, P99, PEAK),
     sizes('list 500 x 8 KiB', RATE, P99),
-    sizes('list 20,000 x 8 KiB', RATE, PEAK),
+    sizes('list 20,000 x 8 KiB', RATE, SERIAL, PEAK),
     sizes('put 64 KiB', RATE, PEAK),
     sizes('put 1 MB', RATE, PEAK),
     sizes('txn of 64 puts', RATE, P99),
@@ -98,7 +103,7 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
 
 /** Rates and counts of completed work are better when higher, and every other metric when lower. */
 function isLost(metric: string, ratio: string): boolean {
-  const isHigherBetter = /\/s$|^(requests|restarts)$/.test(metric);
+  const isHigherBetter = /\/s$|^(requests|restarts|nodes)$/.test(metric);
   return ratio !== '' && (isHigherBetter ? Number(ratio) < 0.95 : Number(ratio) > 1.05);
 }
 

@@ -6,7 +6,6 @@ import { Client } from '../../src/client/client.js';
 import { Authority } from '../../test/harness/authority.js';
 import { foundersIn } from '../../test/harness/cluster-processes.js';
 import { freePort, type MemberProcess } from '../../test/harness/member-process.js';
-import { processCpuMs, threadsCpuMs } from './process-figures.js';
 import type { ServerKind } from './server-process.js';
 
 export interface TlsCluster {
@@ -84,26 +83,4 @@ export async function startTlsCluster(
       await Promise.all(members.map((one) => (kind.isProfiled ? one.stop() : one.kill9())));
     },
   };
-}
-
-/**
- * Returns a function that gives the CPU time per request from now on. The serial time is what more
- * cores cannot share: the busiest thread of any member for etcd-ts, and the busiest process for Go etcd.
- */
-export function cpuMeter(
-  kind: ServerKind,
-  members: readonly MemberProcess[],
-): (requests: number) => Record<string, number> {
-  const since = (cpuMsOf: (pid: number) => Map<string, number>): (() => number[]) => {
-    const read = (): Map<string, number> =>
-      new Map(members.flatMap(({ pid }) => [...cpuMsOf(pid ?? 0)]));
-    const before = read();
-    return () => [...read()].map(([id, cpuMs]) => cpuMs - (before.get(id) ?? 0));
-  };
-  const total = since((pid) => new Map([[String(pid), processCpuMs(pid)]]));
-  const serial = kind.name === 'ours' ? since(threadsCpuMs) : total;
-  return (requests) => ({
-    'CPU per request, µs': (1000 * total().reduce((sum, ms) => sum + ms)) / requests,
-    'serial CPU per request, µs': (1000 * Math.max(...serial())) / requests,
-  });
 }

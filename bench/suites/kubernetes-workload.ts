@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, compare, get, put } from '../../src/client/client.js';
 import { hasReason } from '../../src/client/calls/etcd-error.js';
 import { createPrng } from '../../src/host/prng.js';
+import { every, inParallel, patiently } from '../load/api-server.js';
 import { Latencies } from '../load/latencies.js';
 
 const RESOURCES = ['pods', 'configmaps', 'secrets', 'deployments', 'replicasets', 'endpoints'];
@@ -39,22 +40,6 @@ function objectValue(object: number, startMs: number): Buffer {
   const value = Buffer.from(CONTENT.subarray(0, min * (max / min) ** ((object * Math.SQRT2) % 1)));
   value.writeDoubleLE(startMs);
   return value;
-}
-
-function inParallel(count: number, run: (index: number) => Promise<void>): Promise<unknown> {
-  return Promise.all(Array.from({ length: count }, (_, index) => run(index)));
-}
-
-/** Repeats a write that the server has timed out. The wait counts towards its latency. */
-async function patiently<Result>(write: (isRepeated: boolean) => Promise<Result>): Promise<Result> {
-  for (let isRepeated = false; ; isRepeated = true) {
-    try {
-      return await write(isRepeated);
-    } catch (error) {
-      if (!hasReason(error, 'timeout')) throw error;
-      console.error('a write timed out, and is repeated');
-    }
-  }
 }
 
 export class KubernetesWorkload {
@@ -94,27 +79,17 @@ export class KubernetesWorkload {
     const stopWatching = await this.watch(phase);
     const startMs = performance.now();
     const endMs = startMs + durationMs;
-    const every = async (
-      intervalMs: number,
-      act: (count: number, dueMs: number) => Promise<void>,
-    ): Promise<void> => {
-      const started: Promise<void>[] = [];
-      for (let dueMs = startMs + intervalMs / 2; dueMs < endMs; dueMs += intervalMs) {
-        if (dueMs > performance.now()) await sleep(dueMs - performance.now());
-        started.push(act(started.length, Math.min(dueMs, performance.now())));
-      }
-      await Promise.all(started);
-    };
+    const period = { startMs, endMs };
     let lease: Promise<bigint> | undefined;
     await Promise.all([
       perSecond === undefined
         ? inParallel(WRITERS, async (writer) => {
             while (performance.now() < endMs) await this.update(writer, performance.now(), phase);
           })
-        : every(1000 / perSecond, (count, dueMs) => this.update(count, dueMs, phase)),
-      every(PAGE_INTERVAL_MS, (count) => this.listPage(count, phase)),
-      every(durationMs, () => this.compact()),
-      every(EVENT_INTERVAL_MS, async (count, dueMs) => {
+        : every(period, 1000 / perSecond, (count, dueMs) => this.update(count, dueMs, phase)),
+      every(period, PAGE_INTERVAL_MS, (count) => this.listPage(count, phase)),
+      every(period, durationMs, () => this.compact()),
+      every(period, EVENT_INTERVAL_MS, async (count, dueMs) => {
         const client = this.client(count);
         if (count % EVENTS_PER_LEASE === 0)
           lease = patiently(() => client.grantLease(EVENT_TTL_SECONDS));

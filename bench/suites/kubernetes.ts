@@ -11,8 +11,8 @@
 import { join } from 'node:path';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import { KubernetesWorkload } from './kubernetes-workload.js';
-import { memoryBytes } from '../load/process-figures.js';
-import { cpuMeter, startTlsCluster, type TlsCluster } from '../load/tls-cluster.js';
+import { cpuMeter, memoryBytes } from '../load/process-figures.js';
+import { startTlsCluster, type TlsCluster } from '../load/tls-cluster.js';
 import { runScenes, SCENE_OPTIONS, type Scene } from '../load/scene-bench.js';
 import type { ServerKind } from '../load/server-process.js';
 

@@ -8,8 +8,9 @@ import { spawn } from 'node:child_process';
 import { findOracles } from '../../test/harness/oracles.js';
 import { put, runTool, type Workload } from '../load/benchmark-tool.js';
 import { parseFlags } from '../load/command-line.js';
+import { cpuMeter } from '../load/process-figures.js';
 import { runScenes, SCENE_OPTIONS, type Scene } from '../load/scene-bench.js';
-import { cpuMeter, startTlsCluster } from '../load/tls-cluster.js';
+import { startTlsCluster } from '../load/tls-cluster.js';
 
 const ETCDCTL = findOracles()?.etcdctl ?? assert.fail('this benchmark needs Go');
 

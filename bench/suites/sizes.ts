@@ -76,6 +76,7 @@ const MARKS: Marks = {
   'list 500 x 8 KiB: requests/s': { ratioMin: 1.1 },
   'list 500 x 8 KiB: CPU per request, µs': { ratio: 0.9 },
   'list 20,000 x 8 KiB: requests/s': { ratioMin: 1 },
+  'list 20,000 x 8 KiB: serial CPU per request, µs': { ratio: 0.43 },
   'list 20,000 x 8 KiB: peak RSS, MiB': { ratio: 0.5 },
   'put 500 KB: requests/s': { ratioMin: 1 },
   'watch, 1,000 on one key: requests/s': { ratioMin: 1.2 },
