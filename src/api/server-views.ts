@@ -40,6 +40,8 @@ export interface MemberView {
   isLeaderless(): boolean;
   /** Calls back once `state` includes everything that was committed before this call. */
   read(answer: ReadAnswer): void;
+  /** Call it when a serializable read or a watch begins, so that the leader delays no commit. */
+  onLocalReader(): void;
   /** Encodes a ResponseHeader. */
   header(revision: Revision): Uint8Array;
 }

@@ -278,6 +278,11 @@ export class Server {
     else answer(Errors.stopped);
   }
 
+  /** Call it when a serializable read or a watch begins. */
+  onLocalReader(): void {
+    this.replication.onReader();
+  }
+
   /** Runs when this member's WAL has every entry applied so far; possibly in this call. */
   whenLogged(run: () => void): void {
     this.replication.ahead.whenLogged(run);

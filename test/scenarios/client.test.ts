@@ -146,7 +146,7 @@ test('a line moves on when a lease in it ends, and over the death of the member'
   assert.deepEqual(refused, []);
 });
 
-test('a contender joins the wait queue with one request', () => {
+test('a contender in the server joins the wait queue with one request', () => {
   const world = new ClientAndMember();
   const line = { prefix: 'l/', value: new Uint8Array(0), replacesValue: false, call: {} };
   const events: string[] = [];
@@ -154,7 +154,7 @@ test('a contender joins the wait queue with one request', () => {
   for (const lease of [world.grant(600), world.grant(600)]) {
     new PlaceInLine(
       world.connection,
-      { ...line, lease },
+      { ...line, lease, isInProcess: true },
       { onWait: () => void events.push('waits'), onEnd: () => void events.push('holds') },
     );
     world.time.advance(1000);
@@ -162,6 +162,22 @@ test('a contender joins the wait queue with one request', () => {
   assert.deepEqual(events, ['holds', 'waits']);
   // Each transaction reads the own key for its comparison, and then the queue.
   assert.equal(world.figure('etcd_mvcc_range_total') - before, 4);
+});
+
+test('a remote contender needs no watch if the holder leaves while it joins', () => {
+  const world = new ClientAndMember();
+  const line = { prefix: 'l/', value: new Uint8Array(0), replacesValue: false, call: {} };
+  const lease = world.grant(600);
+  const events: string[] = [];
+  world.put('l/holder', '');
+  new PlaceInLine(
+    world.connection,
+    { ...line, lease },
+    { onWait: () => void events.push('waits'), onEnd: () => void events.push('holds') },
+  );
+  world.call(kvMethods.deleteRange, { key: 'l/holder' });
+  world.time.advance(1000);
+  assert.deepEqual(events, ['holds']);
 });
 
 test('a lock is handed over with one read, and keys of the own revision hide no holder', () => {

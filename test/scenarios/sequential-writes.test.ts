@@ -69,6 +69,17 @@ test('a follower with a watcher gets each commit at once', () => {
   }
 });
 
+test('the first reader of an idle follower ends the delay, and later ones meet none', () => {
+  const { cluster, writer, timeMs, untilApplied } = writing((all) => all.leader());
+  const follower = cluster.follower();
+  const delays = Array.from({ length: 3 }, () => {
+    for (let i = 0; i < 4; i++) writer.put('k', `${i}`);
+    follower.running().onLocalReader();
+    return timeMs(() => untilApplied(follower));
+  });
+  assert.deepEqual(delays, [2, 1, 1]);
+});
+
 test('a read on a follower takes one round trip, also while a commit is held', () => {
   const { cluster, writer, timeMs } = writing((all) => all.leader());
   for (let i = 0; i < PUTS; i++) {

@@ -100,6 +100,7 @@ class KvService {
     const { times } = this.server.requests;
     const sinceUs = times.nowUs();
     if (request.serializable) {
+      this.server.onLocalReader();
       this.readRange(request, call, sinceUs);
       return;
     }
@@ -356,6 +357,7 @@ class KvService {
 
   private afterBarrier(isLocal: boolean, call: ServerCall, run: () => void): void {
     if (isLocal) {
+      this.server.onLocalReader();
       run();
       return;
     }

@@ -61,15 +61,19 @@ class Waiting {
     this.port = port;
     this.lease = lease;
     const line = { prefix: `${name}/`, lease, value, replacesValue, call: NO_OPTIONS };
-    this.place = new PlaceInLine(port, line, {
-      onWait: () => {
-        if (request.lease === 0n) this.keepAlive();
+    this.place = new PlaceInLine(
+      port,
+      { ...line, isInProcess: true },
+      {
+        onWait: () => {
+          if (request.lease === 0n) this.keepAlive();
+        },
+        onEnd: (status, place) => {
+          this.renewal?.stop();
+          inProcess.end(call, place === undefined ? status : answerOf(place, lease));
+        },
       },
-      onEnd: (status, place) => {
-        this.renewal?.stop();
-        inProcess.end(call, place === undefined ? status : answerOf(place, lease));
-      },
-    });
+    );
     inProcess.begin(call, this);
   }
 

@@ -207,6 +207,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.trace(id, key, request);
     this.tell(this.server.state.store.currentRevision, { watchId: id, created: true });
     if (this.hasEnded) return;
+    this.server.onLocalReader();
     const watcher = this.server.watch.add({
       id,
       sink: this,

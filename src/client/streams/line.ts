@@ -64,6 +64,11 @@ export interface LineOptions {
   /** A key that is there already gets the value, too. */
   readonly replacesValue: boolean;
   readonly call: CallOptions;
+  /**
+   * Reads the predecessor in the transaction that joins the queue. A remote client gains from the separate
+   * read: a holder has often left by then, and Go etcd takes up to 100 ms to serve a watch from the past.
+   */
+  readonly isInProcess?: boolean;
 }
 
 export interface Place {
@@ -185,10 +190,12 @@ export class PlaceInLine {
     const { lease, value, prefix, call } = this.options;
     const { key } = this;
     const head = newRequestOp({ requestRange: headRequest(prefix) });
-    const tail = newRequestOp({ requestRange: this.tailRequest(0) });
+    const queue = this.options.isInProcess
+      ? newRequestOp({ requestRange: this.tailRequest(0) })
+      : head;
     const request = newTxnRequest({
       compare: [newCompare({ key, target: CREATE_REVISION, createRevision: 0 })],
-      success: [newRequestOp({ requestPut: newPutRequest({ key, value, lease }) }), tail],
+      success: [newRequestOp({ requestPut: newPutRequest({ key, value, lease }) }), queue],
       failure: [newRequestOp({ requestRange: newRangeRequest({ key }) }), head],
     });
     const { port } = this;
@@ -218,7 +225,7 @@ export class PlaceInLine {
       this.remove();
       return;
     }
-    if (answer.succeeded) {
+    if (answer.succeeded && this.options.isInProcess) {
       // A new key is the last in the queue, so the transaction has already read those before it.
       const ahead = this.keysAhead(queue?.responseRange?.kvs ?? []);
       if (ahead.length < (this.options.capacity ?? 1)) this.win(answer.header);

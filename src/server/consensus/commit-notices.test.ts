@@ -6,7 +6,7 @@ import { VirtualTime } from '../../host/memory/virtual-time.js';
 import { message } from '../../raft/messages.js';
 import { EntryType, MessageType } from '../../wire/gen/raftpb.js';
 import { RequestKind, wrapInternalRaftRequest } from '../../wire/internal-raft-request.js';
-import { CommitNotices, HOLD_MS, READING_US } from './commit-notices.js';
+import { CommitNotices, HOLD_MS, IDLE_AFTER_US } from './commit-notices.js';
 
 const HEADER = { idHigh: 1, idLow: 2, username: '', authRevision: 0 };
 const FOLLOWER = 2n;
@@ -25,6 +25,7 @@ function open(hasWatchers = false) {
       sent.push(...messages);
     },
     hasWatchers: () => hasWatchers,
+    term: () => 0,
   });
   return { time, sent, notices };
 }
@@ -46,9 +47,7 @@ function leader() {
   world.notices.observe(acknowledgement(false));
   world.sent.length = 0;
   const commits = () => world.sent.flatMap(({ entries, commit }) => (entries.length ? [] : commit));
-  const read = () =>
-    world.notices.observe({ ...message(MessageType.readIndex, 1n), from: FOLLOWER });
-  return { ...world, append, commits, read };
+  return { ...world, append, commits };
 }
 
 function write({ append }, index, entry = entryOf()) {
@@ -87,7 +86,6 @@ for (const [name, before] of Object.entries({
   'a follower with watchers': ({ notices }) => notices.observe(acknowledgement(true)),
   'a Go etcd follower': ({ notices }) =>
     notices.observe({ ...message(MessageType.appResp, 1n), from: FOLLOWER }),
-  'a follower that reads': ({ read }) => read(),
   'the follower that forwarded the entry': ({ notices }) => notices.onForwarded(FOLLOWER, 11),
   'an isolated write': ({ time }) => time.advance(HOLD_MS),
 })) {
@@ -116,8 +114,7 @@ for (const [name, [commit, entries]] of Object.entries({
 }
 
 for (const [name, after] of Object.entries({
-  'a read': ({ read }) => read(),
-  'a new watcher': ({ notices }) => notices.observe(acknowledgement(true)),
+  'an unmarked acknowledgement': ({ notices }) => notices.observe(acknowledgement(true)),
   'a stop': ({ notices }) => notices.flush(),
 })) {
   test(`${name} releases a held commit at once`, () => {
@@ -151,17 +148,41 @@ test('a repeated commit is a probe, and is not held', () => {
   assert.deepEqual(world.commits(), [11]);
 });
 
-test('a follower counts as reading for a second', () => {
-  for (const [elapsedMs, commits] of [
-    [READING_US / 1000 - 1, [10, 11]],
-    [READING_US / 1000, [10]],
-  ]) {
-    const world = leader();
-    world.read();
-    world.time.advance(elapsedMs);
-    world.append(10, 10);
-    write(world, 11);
-    assert.deepEqual(world.commits(), commits);
+/** `acknowledge` returns whether the acknowledgement is marked. */
+function follower() {
+  const world = open();
+  const acknowledge = (fields = {}) => {
+    world.notices.send([{ ...message(MessageType.appResp, 1n), index: 7, ...fields }]);
+    return world.sent.pop().context !== undefined;
+  };
+  return { ...world, acknowledge };
+}
+
+test('a follower is idle a second after its last reader', () => {
+  const { time, notices, acknowledge } = follower();
+  notices.onReader();
+  assert.equal(acknowledge(), false);
+  time.advance(IDLE_AFTER_US / 1000 - 1);
+  assert.equal(acknowledge(), false);
+  time.advance(1);
+  assert.equal(acknowledge(), true);
+});
+
+test('the first reader repeats the last acknowledgement without its mark', () => {
+  const { notices, sent, acknowledge } = follower();
+  assert.equal(acknowledge(), true);
+  notices.onReader();
+  notices.onReader();
+  assert.deepEqual(sent, [{ ...message(MessageType.appResp, 1n), index: 7, context: undefined }]);
+});
+
+test('a rejection, or an acknowledgement of another term, is not repeated', () => {
+  for (const fields of [{ reject: true }, { term: 1 }]) {
+    const { notices, sent, acknowledge } = follower();
+    acknowledge();
+    acknowledge(fields);
+    notices.onReader();
+    assert.deepEqual(sent, []);
   }
 });
 

@@ -3,30 +3,30 @@
 // The next entry carries the index anyway, so the leader holds such an append for up to HOLD_MS and drops
 // it if that entry comes. To Raft this is a delayed or lost message. It is held only if:
 //
-// - The follower has no watcher. It marks its acknowledgements with UNWATCHED, which other leaders ignore.
-// - The follower did not forward the entry, and has not requested a read index recently.
+// - The follower is idle: it has had no watcher and no read for a second. It then marks its acknowledgements
+//   with IDLE, which other leaders ignore. For the next reader, it repeats the last one without the mark.
+// - The follower did not forward the entry.
 // - The entry is a put, delete or transaction. A follower checks users and leases against its local state.
 // - The entry came alone, right after the previous commit. An isolated write is announced at once.
 
-import type { Index, MemberId } from '../../base/units.js';
+import type { Index, MemberId, Term } from '../../base/units.js';
 import type { Host, TimerHandle } from '../../host/host.js';
 import { type Entry, EntryType, type Message, MessageType } from '../../wire/gen/raftpb.js';
 import { isKeyWrite } from '../../wire/internal-raft-request.js';
 
 export const HOLD_MS = 5;
-/** How long a follower counts as reading. */
-export const READING_US = 1_000_000;
-const UNWATCHED = Uint8Array.of(1);
+export const IDLE_AFTER_US = 1_000_000;
+const IDLE = Uint8Array.of(1);
 
 export interface CommitNoticesPorts {
   readonly host: Pick<Host, 'clock' | 'timers'>;
   readonly send: (messages: readonly Message[]) => void;
   readonly hasWatchers: () => boolean;
+  readonly term: () => Term;
 }
 
 interface Follower {
-  isUnwatched: boolean;
-  readUs: number;
+  isIdle: boolean;
   /** The last entry that it has forwarded. */
   proposedIndex: Index;
   /** When a commit index was last due for it. */
@@ -41,6 +41,11 @@ export class CommitNotices {
   /** Only members that this one has sent appends to. */
   private readonly followers = new Map<MemberId, Follower>();
   private timer: TimerHandle | undefined;
+  /** On a follower: whether it had a reader since its last acknowledgement, and when it last noticed one. */
+  private hasReader = false;
+  private readerUs = Number.NEGATIVE_INFINITY;
+  /** The last acknowledgement, if it was marked. */
+  private idleAcknowledgement: Message | undefined;
 
   constructor(ports: CommitNoticesPorts) {
     this.ports = ports;
@@ -50,8 +55,7 @@ export class CommitNotices {
   send(messages: readonly Message[]): void {
     const due: Message[] = [];
     for (const message of messages) {
-      if (message.type === MessageType.appResp && !this.ports.hasWatchers())
-        message.context = UNWATCHED;
+      if (message.type === MessageType.appResp) this.mark(message);
       if (message.type !== MessageType.app || !this.holds(message)) due.push(message);
     }
     this.updateTimer();
@@ -60,12 +64,19 @@ export class CommitNotices {
 
   /** HOT: bench/suites/serial. Call it for each message from another member. */
   observe({ type, from, context }: Message): void {
-    if (type !== MessageType.appResp && type !== MessageType.readIndex) return;
-    const follower = this.followers.get(from);
+    const follower = type === MessageType.appResp ? this.followers.get(from) : undefined;
     if (follower === undefined) return;
-    if (type === MessageType.readIndex) follower.readUs = this.ports.host.clock.monotonicUs();
-    else follower.isUnwatched = context?.[0] === UNWATCHED[0];
-    if (type === MessageType.readIndex || !follower.isUnwatched) this.release(follower);
+    follower.isIdle = context?.[0] === IDLE[0];
+    if (!follower.isIdle) this.release(follower);
+  }
+
+  /** HOT: bench/load range. A read or a watch begins on this member. */
+  onReader(): void {
+    const last = this.idleAcknowledgement;
+    this.hasReader = true;
+    this.idleAcknowledgement = undefined;
+    if (last !== undefined && last.term === this.ports.term())
+      this.ports.send([{ ...last, context: undefined }]);
   }
 
   /** The log ends at `index` with the entries that this member has forwarded. */
@@ -79,6 +90,15 @@ export class CommitNotices {
     this.updateTimer();
   };
 
+  private mark(acknowledgement: Message): void {
+    const nowUs = this.ports.host.clock.monotonicUs();
+    if (this.hasReader || this.ports.hasWatchers()) this.readerUs = nowUs;
+    this.hasReader = false;
+    const isIdle = !acknowledgement.reject && nowUs - this.readerUs >= IDLE_AFTER_US;
+    if (isIdle) acknowledgement.context = IDLE;
+    this.idleAcknowledgement = isIdle ? acknowledgement : undefined;
+  }
+
   private holds(append: Message): boolean {
     const { entries, index, commit } = append;
     const follower = this.followerOf(append.to);
@@ -91,8 +111,7 @@ export class CommitNotices {
       return false;
     }
     follower.committedUs = nowUs;
-    const isWaiting = follower.proposedIndex === commit || nowUs - follower.readUs < READING_US;
-    if (commit === follower.holdableIndex && follower.isUnwatched && !isWaiting)
+    if (commit === follower.holdableIndex && follower.isIdle && follower.proposedIndex !== commit)
       follower.held = append;
     follower.holdableIndex = 0;
     return follower.held !== undefined;
@@ -118,8 +137,8 @@ export class CommitNotices {
     const known = this.followers.get(id);
     if (known !== undefined) return known;
     const follower = {
-      ...{ isUnwatched: false, proposedIndex: 0, holdableIndex: 0, held: undefined },
-      ...{ readUs: Number.NEGATIVE_INFINITY, committedUs: Number.NEGATIVE_INFINITY },
+      ...{ isIdle: false, proposedIndex: 0, holdableIndex: 0, held: undefined },
+      ...{ committedUs: Number.NEGATIVE_INFINITY },
     };
     this.followers.set(id, follower);
     return follower;

@@ -108,6 +108,7 @@ export class ReplicatedLog {
       host: ports.host,
       send: (messages) => this.transport.send(messages),
       hasWatchers: ports.hasWatchers,
+      term: () => raft.term,
     });
     this.driver = this.makeDriver();
     if (ports.options.fastFailover) this.failover = this.makeFailover();
@@ -237,7 +238,13 @@ export class ReplicatedLog {
 
   /** The result arrives through `onReadState`, with the same context. */
   readIndex(context: Uint8Array): void {
+    this.onReader();
     this.raft.readIndex(context);
+  }
+
+  /** A read or a watch begins, so this member needs each commit without delay. */
+  onReader(): void {
+    this.commitNotices.onReader();
   }
 
   applyConfChange(change: ConfChange): ConfState {
