@@ -65,7 +65,8 @@ const PIECE_BYTES_MAX = 32;
 
 /** One to three wounds: bits, odd bytes, pieces taken out, doubled, moved, or of another input. */
 export function wound(good: Uint8Array, random: Prng, other: Uint8Array = good): Uint8Array {
-  let bytes = good.slice();
+  // A Buffer's `slice` is no copy.
+  let bytes = new Uint8Array(good);
   for (let count = 1 + random.below(3); count > 0 && bytes.length > 0; count--) {
     const at = random.below(bytes.length);
     const end = Math.min(bytes.length, at + 1 + random.below(PIECE_BYTES_MAX));
