@@ -14,7 +14,7 @@ import { type Content, SALVAGED_BUCKETS } from './new-database.js';
 import { type Reconciliation, reconcile, wrongRecords } from './reconciliation.js';
 import type { RootChoice } from './root-choice.js';
 import type { Span } from './surviving-log.js';
-import { type Disagreement, type Trial, tryReplay } from './trial-replay.js';
+import { type Disagreement, keysOfRecords, type Trial, tryReplay } from './trial-replay.js';
 import { hasOlderMembers } from './version-differences.js';
 
 export interface Gap extends Span {
@@ -117,7 +117,7 @@ function planFromLog(
     legibleKeys: [],
     hasUnlocatedDamage: false,
     wrong: wrongRecords(directory, trial?.wrong ?? []),
-    disputedKeys: trial?.disputed.map(({ key }) => key) ?? [],
+    disputedKeys: keysOfRecords(trial?.disputed ?? [], trial),
     repairs: [],
     doubts: trial ? disputesOf(trial, 'the WAL') : [],
   };
@@ -165,7 +165,7 @@ function planFromDatabase(
     legibleKeys: survey.damage.flatMap(({ keys }) => keys),
     hasUnlocatedDamage: survey.verification === 'unlocated',
     wrong: wrongRecords(directory, corrected),
-    disputedKeys: differing.map(({ key }) => key),
+    disputedKeys: keysOfRecords(differing, trial),
     repairs: repairsOf(result),
     doubts: [
       ...disputesOf({ hasSameRevision, disputed: differing, settings }, 'the database'),

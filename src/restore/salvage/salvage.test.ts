@@ -396,6 +396,23 @@ const changed = (changes, options = {}) =>
       },
     ],
     [
+      'got checksums after a wrong key in a tombstone',
+      lazySpecimen([...PUTS, putOf('<gone>', ''), deleteOf('<gone>')]),
+      all(
+        (world) =>
+          world.edit(PATHS.dbPath, (bytes) =>
+            bytes.write('<GONE>', bytes.indexOf('t\x0a\x06<gone>') + 3),
+          ),
+        firstStart,
+      ),
+      {
+        result: 'unverified at 21 from the database + 0',
+        doubts: ['the database and the WAL disagree; the snapshot follows the database'],
+        differing: '<gone>',
+        disputed: '<GONE>,<gone>',
+      },
+    ],
+    [
       'got checksums after a wrong value before the WAL',
       purged,
       all(damaged('<5>', garble), firstStart),

@@ -101,7 +101,7 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
           'revision 10 of key "k5" differs from the WAL',
         ],
         doubts: ['the database and the WAL disagree; the snapshot follows the WAL'],
-        disputed: 'k13,k12,k11,k10,k9,k8,k7,k6,k4,k3,k2',
+        disputed: 'k13,k12,k11,k10,k9,k8,k7,k6,k4,k3,k2,k5',
       },
     ],
     [
@@ -642,7 +642,7 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
         repairs: ['rebuilt revisions 6 to 9 from the WAL'],
         doubts: ['the database and the WAL disagree; the snapshot follows the database'],
         authentication: 'enabled',
-        disputed: 'k3,k4,k5,k6,k9,k10,k11,k12,k13',
+        disputed: 'k3,k4,k5,k6,k9,k10,k11,k12,k13,k7',
       },
     ],
     [
@@ -659,7 +659,7 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
         doubts: ['the database and the WAL disagree; the snapshot follows the database'],
         hasUnlocatedDamage: true,
         authentication: 'enabled',
-        disputed: 'k3,k4,k6,k7,k8,k9,k10,k11,k12,k13',
+        disputed: 'k3,k4,k6,k7,k8,k9,k10,k11,k12,k13,k5',
       },
     ],
     [

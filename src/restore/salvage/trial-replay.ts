@@ -34,6 +34,8 @@ export interface Trial extends Disagreement {
   readonly hasRejections: boolean;
   /** Stored records with a key and value that no entry has, so that no version has written them. */
   readonly wrong: readonly KeyAt[];
+  /** The replayed records whose stored counterparts have another key. */
+  readonly renamed: readonly KeyAt[];
 }
 
 /** `history` has made a pass. `open` opens a scratch file. */
@@ -65,7 +67,11 @@ export async function tryReplay(
       await applyUpTo(applied + revision - database.revision);
     const [index, hasSameRevision] = [applied, database.revision === revision];
     const compacted = Math.max(survey.compactRevision, store.compactRevision);
-    const { changed, unmatched } = compareRecords(history, recordsFrom(backend, 0), compacted);
+    const { changed, unmatched, renamed } = compareRecords(
+      history,
+      recordsFrom(backend, 0),
+      compacted,
+    );
     const positions = new Set(unlogged.map(positionText));
     const isWrong = (record: KeyAt): boolean => positions.has(positionText(record));
     const disputed = [...changed.filter((record) => !isWrong(record)), ...unmatched];
@@ -80,12 +86,20 @@ export async function tryReplay(
       hasSameRevision,
       hasRejections,
       wrong: changed.filter(isWrong),
+      renamed,
       disputed,
       settings,
     };
   } finally {
     database.abandon();
   }
+}
+
+/** Damage to a record's key affects two keys: the stored one, and the one that the WAL has there. */
+export function keysOfRecords(records: readonly KeyAt[], trial: Trial | undefined): string[] {
+  const positions = new Set(records.map(positionText));
+  const logged = trial?.renamed.filter((record) => positions.has(positionText(record))) ?? [];
+  return [...records, ...logged].map(({ key }) => key);
 }
 
 interface Version extends KeyAt {
@@ -96,11 +110,15 @@ function compareRecords(
   history: KeyHistory,
   replayedRecords: Iterable<StoredRecord>,
   compacted: number,
-): Record<'changed' | 'unmatched', KeyAt[]> {
+): Record<'changed' | 'unmatched' | 'renamed', KeyAt[]> {
   const stored = readableVersions(history.records('comparing with the replay'), compacted);
   const replayed = readableVersions(replayedRecords, compacted);
   const changed: KeyAt[] = [];
   const unmatched: KeyAt[] = [];
+  const storedKeys = new Map([...stored.values()].map((own) => [positionText(own), own.key]));
+  const renamed = [...replayed.values()].filter(
+    (other) => (storedKeys.get(positionText(other)) ?? other.key) !== other.key,
+  );
   // A compacted record may be hidden, or was removed, by one in any later gap up to the compaction.
   const isExplained = ({ main }: KeyAt): boolean =>
     history.gaps.some(({ from, to }) => main <= to && from <= Math.max(main, compacted));
@@ -115,7 +133,8 @@ function compareRecords(
   const spare = new Map([...replayed.values()].map((each) => [positionText(each), each]));
   const isRenamed = (own: KeyAt): boolean => spare.delete(positionText(own));
   const absent = unmatched.filter((own) => !(isRenamed(own) && changed.push(own)));
-  return { changed, unmatched: [...absent, ...[...spare.values()].filter((v) => !isExplained(v))] };
+  const missing = [...spare.values()].filter((version) => !isExplained(version));
+  return { changed, renamed, unmatched: [...absent, ...missing] };
 }
 
 /** What a client can read: versions differ in the compacted records that they have yet to remove. */
