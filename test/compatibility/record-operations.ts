@@ -4,17 +4,15 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { clockShift } from '../harness/certs-command.js';
 import { databasePath, segmentPaths, walDir } from '../harness/disks/data-directory.js';
 import { eventually, until } from '../harness/eventually.js';
-import { outputOf } from '../harness/program-output.js';
 import { keysOf } from '../harness/stored-data.js';
 import { COLD_VALUE, damageColdValue, socketMembers } from './operations-fixture.js';
 
 const EXIT_TIMEOUT_MS = 120_000;
 
 /** Each stage kills the repairing member when a method of the release is called and `when` is true. */
-const REPAIR_STAGES = {
+const STAGES_OF_0_4_0 = {
   planned: {
     method: ['repairing-boot', 'RepairingBoot', 'resumePlan'],
     when: "fs.existsSync(this.paths.memberDir + '/repair')",
@@ -22,11 +20,18 @@ const REPAIR_STAGES = {
   emptied: { method: ['donor-client', 'DonorClient', 'remove'], when: 'true' },
   removed: { method: ['donor-client', 'DonorClient', 'addLearner'], when: 'true' },
 };
+/** Since 0.5.0 the plan also records that the removal is requested. */
+const STAGES = {
+  planned: STAGES_OF_0_4_0.planned,
+  emptied: { method: ['replacement-calls', 'ReplacementCalls', 'remove'], when: 'true' },
+  requested: { method: ['donor-client', 'DonorClient', 'ask'], when: "args[0] === 'remove'" },
+  removed: { method: ['replacement-calls', 'ReplacementCalls', 'addLearner'], when: 'true' },
+};
 
-export async function recordOperations(recording) {
+export async function recordOperations(recording, version) {
   const repairs = {};
-  for (const stage of Object.keys(REPAIR_STAGES))
-    repairs[stage] = await recordRepair(recording, stage);
+  for (const [stage, kill] of Object.entries(version === '0.4.0' ? STAGES_OF_0_4_0 : STAGES))
+    repairs[stage] = await recordRepair(recording, stage, kill);
   return {
     checksums: await recordChecksums(recording),
     damaged: await recordDamageVerdict(recording),
@@ -92,7 +97,7 @@ async function verdictOf(member) {
   return readFileSync(join(member.dataDir, 'member', 'start-refused'), 'utf8').trim();
 }
 
-async function recordRepair(recording, stage) {
+async function recordRepair(recording, stage, kill) {
   const options = socketMembers(recording.path(stage));
   const members = await Promise.all(
     options.map((each) => recording.startWith(each, join(stage, each.name))),
@@ -103,7 +108,7 @@ async function recordRepair(recording, stage) {
   const memberId = /^(\w+), started, m3,/m.exec(donor.run('member list'))[1];
   await victim.stop();
   damageColdValue(segmentPaths(victim.dataDir)[0]);
-  const script = killScript(recording.root, REPAIR_STAGES[stage]);
+  const script = killScript(recording.root, kill);
   const repairing = recording.create(
     { ...options[2], ...recording.preloading(script) },
     join(stage, 'm3'),
@@ -134,17 +139,8 @@ function killScript(root, { method: [file, type, name], when }) {
     };`;
 }
 
-/** Valid for a century from a year ago, so that no test depends on the date. */
 function recordPki(recording) {
-  const certs = (...args) =>
-    outputOf(
-      process.execPath,
-      [
-        `--import=data:text/javascript,${encodeURIComponent(clockShift(-365))}`,
-        ...[join(recording.root, 'bin', 'etcdutl'), 'certs', ...args, '--dir=pki'],
-      ],
-      { cwd: recording.folder },
-    );
+  const certs = (...args) => recording.certs(...args);
   certs('init', 'm1=127.0.0.1,m1.example.com', '--days=36000', '--ca-days=36500');
   certs('add-client', 'alice', '--days=36000');
   return JSON.parse(certs('list', '-w=json')).map(({ daysLeft, ...row }) => row);

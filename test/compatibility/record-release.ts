@@ -11,6 +11,7 @@ import { ROOT } from '../harness/oracles.js';
 import { publicSurface } from './public-surface.js';
 import { recordFeatures } from './record-features.js';
 import { recordOperations } from './record-operations.js';
+import { recordSafeguards } from './record-safeguards.js';
 import { Recording } from './recording.js';
 import {
   COMPACTED_REVISION,
@@ -25,17 +26,19 @@ assert.match(version, /^\d+\.\d+\.\d+$/, 'usage: record-release.js VERSION [CHEC
 const root = resolve(checkout);
 const target = join(RELEASES, version);
 const isMissing = (name) => !existsSync(join(target, name));
+const isAtLeast = (first) => version.localeCompare(first, 'en', { numeric: true }) >= 0;
 const parts = [
-  ['contents.json', 'files.json.gz', recordData],
-  ['features.json', 'features.json.gz', recordFeatures],
-  ['operations.json', 'operations.json.gz', recordOperations],
-].filter(([jsonName]) => isMissing(jsonName));
+  ['contents.json', 'files.json.gz', recordData, '0.1.0'],
+  ['features.json', 'features.json.gz', recordFeatures, '0.2.0'],
+  ['operations.json', 'operations.json.gz', recordOperations, '0.4.0'],
+  ['safeguards.json', 'safeguards.json.gz', recordSafeguards, '0.5.0'],
+].filter(([jsonName, , , since]) => isAtLeast(since) && isMissing(jsonName));
 assert.ok(parts.length > 0, `release ${version} is already recorded in ${target}`);
 
 const files = {};
 if (isMissing('surface.txt')) files['surface.txt'] = `${(await publicSurface(root)).join('\n')}\n`;
 for (const [jsonName, archiveName, record] of parts) {
-  const recorded = await Recording.of(root, record);
+  const recorded = await Recording.of(root, (recording) => record(recording, version));
   files[jsonName] = recorded.json;
   files[archiveName] = recorded.files;
 }

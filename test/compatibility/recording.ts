@@ -4,7 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clockShift } from '../harness/certs-command.js';
 import { MemberProcess } from '../harness/member-process.js';
+import { outputOf } from '../harness/program-output.js';
 import { etcdctl, pack } from '../harness/stored-data.js';
 
 export class Recording {
@@ -72,5 +74,12 @@ export class Recording {
   etcdutl(...args) {
     const options = { encoding: 'utf8', stdio: 'pipe' };
     return execFileSync(join(this.root, 'bin', 'etcdutl'), args, options);
+  }
+
+  /** Runs `etcdutl certs` a year in the past. With lifetimes of a century, no test depends on the date. */
+  certs(...args) {
+    const preload = `--import=data:text/javascript,${encodeURIComponent(clockShift(-365))}`;
+    const command = [join(this.root, 'bin', 'etcdutl'), 'certs', ...args, '--dir=pki'];
+    return outputOf(process.execPath, [preload, ...command], { cwd: this.folder });
   }
 }
