@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { newMember, startServer } from '../harness/built-server.js';
 import { databasePath, walDir } from '../harness/disks/data-directory.js';
 import { EtcdctlProcess } from '../harness/etcdctl-process.js';
+import { eventually } from '../harness/eventually.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { freePort } from '../harness/free-port.js';
 import { ROOT } from '../harness/oracles.js';
@@ -90,7 +91,7 @@ for (const release of readdirSync(RELEASES).filter((name) => !EARLIER_RELEASES.i
       assert.ok(!existsSync(join(member.dataDir, 'member', 'repair')));
       assert.ok(existsSync(databasePath(join(member.dataDir, 'member', 'damaged-1'))));
     };
-    const stages = ['planned', 'emptied', 'removed'];
+    const stages = Object.keys(recorded.repairs);
     await Promise.all(stages.map((stage) => t.test(stage, (subtest) => finish(subtest, stage))));
   });
 
@@ -144,5 +145,29 @@ for (const release of readdirSync(RELEASES).filter((name) => !EARLIER_RELEASES.i
     assert.equal(certs('revoke', 'alice').match(/^Revoked/gm).length, 3);
     await assert.rejects(run('m1', 'alice', '--command-timeout=500ms get over'), /deadline/);
     assert.equal(await run('m1', 'root', 'get over'), 'over\ntls\n');
+  });
+
+  if (release === '0.4.0') continue;
+
+  test(`a repair of ${release} does not add a member that an operator has removed`, async (t) => {
+    const options = socketMembers(unpacked(t, 'emptied'));
+    const [donor] = await Promise.all(options.slice(0, 2).map((each) => startServer(t, each)));
+    await eventually(() => etcdctl(donor, 'member', 'remove', recorded.repairs.emptied.memberId));
+    const member = newMember(t, options[2]);
+    await member.choosePorts();
+    member.spawn();
+    assert.equal((await member.ended(TIMEOUT_MS)).code, 1, member.logText);
+    assert.match(member.logText, /It stays out/);
+    assert.match(etcdctl(donor, 'member', 'list'), /^(\w+, started, m[12], .*\n){2}$/);
+  });
+
+  test(`a repair of ${release} takes the peer URL from its plan, not from the flags`, async (t) => {
+    const options = socketMembers(unpacked(t, 'removed'));
+    const [donor] = await Promise.all(options.slice(0, 2).map((each) => startServer(t, each)));
+    const member = newMember(t, options[2]);
+    await member.choosePorts();
+    member.spawn(['--initial-advertise-peer-urls=unix://127.0.0.1:4'], /^--initial-/);
+    await member.untilLogged(/repaired the data directory/, TIMEOUT_MS);
+    assert.match(etcdctl(donor, 'member', 'list'), /, m3, unix:\/\/127\.0\.0\.1:3, /);
   });
 }
