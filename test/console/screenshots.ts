@@ -16,6 +16,12 @@ const DESK = { width: 1280, height: 1120 };
 const PHONE = { width: 375, height: 1120 };
 const KINDS = { pods: 900, events: 500, secrets: 420, configmaps: 260, replicasets: 150 };
 const NAMESPACES = ['checkout', 'kube-system', 'monitoring', 'search', 'ingress', 'batch'];
+/** Runs in the page. The backup is in a temporary directory, whose path the manual must not show. */
+const REPLACE_BACKUP_URL = String.raw`(() => {
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  for (let text; (text = texts.nextNode()); )
+    text.data = text.data.replace(/file:\S+\/backup\b/g, 'file:///var/backups/etcd');
+})()`;
 
 test('screenshots', async (t) => {
   mkdirSync(folder, { recursive: true });
@@ -25,6 +31,7 @@ test('screenshots', async (t) => {
     await sleep(700);
     await page.gone('main', 'Loading…');
     await page.evaluate(`seen('.notice button')?.click()`);
+    await page.evaluate(REPLACE_BACKUP_URL);
     await page.tab.screenshot({ path: join(folder, `${name}.png`) });
   };
   const saveAll = async (state: string): Promise<void> => {
