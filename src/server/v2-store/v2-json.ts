@@ -36,10 +36,12 @@ export function parseTree(bytes: Uint8Array): ParsedTree | string {
   const tree = new V2Tree();
   tree.index = store.CurrentIndex;
   const pending = [fieldsOf(store.Root)];
+  const paths = new Set<string>();
   for (const fields of pending) {
     const node = nodeOf(fields);
-    if (node === undefined || (node.path !== '/' && !tree.insert(node)))
+    if (node === undefined || paths.has(node.path) || (node.path !== '/' && !tree.insert(node)))
       return 'it has an invalid node';
+    paths.add(node.path);
     for (const child of Object.values(fieldsOf(fields.Children))) pending.push(fieldsOf(child));
   }
   const keys = tree.get(KEYS_PATH);

@@ -99,3 +99,16 @@ test(`v2 stores and requests (SEED=${SEED})`, () =>
     assert.equal(typeof loaded === 'string' ? loaded : saved(loaded.tree), saved(tree));
     return true;
   }));
+
+test('a store with two nodes of the same path is refused', () => {
+  const directory = (Path, Children = {}) => ({
+    ...{ Path, CreatedIndex: 1, ModifiedIndex: 1, Value: '', Children },
+    ExpireTime: '0001-01-01T00:00:00Z',
+  });
+  const parse = (other) => {
+    const Root = directory('/', { 0: directory(other), 1: directory('/1') });
+    return parseTree(utf8(JSON.stringify({ CurrentIndex: 9, Root })));
+  };
+  assert.equal(parse('/0').tree.index, 9);
+  assert.equal(parse('/1'), 'it has an invalid node');
+});
