@@ -11,7 +11,7 @@ export function failover({ members, nowMs }: ClusterFacts): Observation[] {
     return times.flatMap(({ labels: { action }, value }): Observation[] => {
       const minutes = Math.max(1, Math.ceil((nowMs / 1000 - value) / 60));
       if (minutes > RECENT_MINUTES) return [];
-      const message = `${labelOf(one)} took the action ${action} within the last ${minutes} min. See its log, and docs/operating/FAILOVER.md.`;
+      const message = `${labelOf(one)} logged the failover action "${action}" within the last ${minutes} min. See its log, and docs/operating/FAILOVER.md.`;
       return [{ severity: 'info', member: one.id, message }];
     });
   });

@@ -18,7 +18,7 @@ for (const [name, [earlier, now, expected]] of Object.entries({
   'a starved thread': [
     [50, 900, 40],
     [52, 900, 41],
-    /100% busy.*got only 50% of a core.*reads\. $/,
+    /100% busy.*got only 50% of a core.*reads; see docs/,
   ],
   'a platform without CPU times of threads': [[50, 900], [50.5, 900], /limits its throughput/],
   'a thread with idle time': [[50, 900, 40], [58.9, 901.1, 48], /^$/],

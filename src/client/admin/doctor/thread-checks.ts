@@ -9,6 +9,7 @@ const BUSY_SHARE_MIN = 0.9;
 /** A thread that runs for less of its busy time is waiting for a core or for the disk. */
 const RUNNING_SHARE_MIN = 0.75;
 const SECONDS_MIN = 0.5;
+const PAGE = 'docs/reference/SIZING.md#the-main-thread';
 
 export function mainThread({ members }: ClusterFacts): Observation[] {
   return members.flatMap(saturation);
@@ -28,13 +29,13 @@ function saturation(member: MemberFacts): Observation[] {
   const subject = `${labelOf(member)} kept its main thread ${percent(busy)} busy during this check`;
   const common = { severity: 'info', member: member.id } as const;
   if (running < RUNNING_SHARE_MIN * busy) {
-    const message = `${subject}, but the thread got only ${percent(running)} of a core. If that lasts, look for a CPU limit, other programs on its machine, or slow disk reads.`;
+    const message = `${subject}, but the thread got only ${percent(running)} of a core. If that lasts, look for a CPU limit, other programs on its machine, or slow disk reads; see ${PAGE}.`;
     return [{ ...common, message }];
   }
   return [
     {
       ...common,
-      message: `${subject}. If that lasts, the thread limits its throughput; see docs/reference/SIZING.md#the-main-thread.`,
+      message: `${subject}. If that lasts, the thread limits its throughput; see ${PAGE}.`,
       fix: 'Find the most expensive requests:',
       commands: [`etcdctl top --endpoints ${urlsOf([member])}`],
     },
