@@ -186,9 +186,15 @@ test('a rejection, or an acknowledgement of another term, is not repeated', () =
   }
 });
 
-test('other messages pass unchanged', () => {
-  const { notices, sent } = leader();
+test('other messages pass unchanged, and neither drop nor prolong a held commit', () => {
+  const world = leader();
+  const { notices, sent, time } = world;
+  write(world, 11);
+  sent.length = 0;
+  time.advance(HOLD_MS - 1);
   const heartbeat = { ...message(MessageType.heartbeat, FOLLOWER), commit: 10 };
   notices.send([{ ...heartbeat }]);
-  assert.deepEqual(sent, [heartbeat]);
+  assert.deepEqual(sent.splice(0), [heartbeat]);
+  time.advance(1);
+  assert.deepEqual(world.commits(), [11]);
 });
