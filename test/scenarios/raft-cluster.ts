@@ -137,6 +137,8 @@ export class Cluster {
     for (let i = 0; i < steps; i++) {
       this.step();
       if (i % 50 === 0 && this.isSettled()) return true;
+      // A member ignores a snapshot from before it was added, so the leader needs a current one.
+      if (i === steps / 2) for (const node of this.nodes) this.compact(node);
     }
     return this.isSettled();
   }

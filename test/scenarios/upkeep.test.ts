@@ -53,6 +53,8 @@ class Upkeep {
   private readonly written = new Map<string, number>();
   private writesCount = 0;
   private underWay = 0;
+  /** Those of the running member. A backend that closes does not finish its reads. */
+  private readonly snapshots = new Set<object>();
   private member: MemberOnVirtualTime;
 
   constructor(seed: number) {
@@ -125,6 +127,7 @@ class Upkeep {
 
   private restart(): void {
     this.member.stop();
+    this.snapshots.clear();
     const { disk } = this.member;
     const names = ['snap', 'wal'].flatMap((name) => disk.list(`/data/member/${name}`));
     assert.deepEqual(
@@ -141,7 +144,8 @@ class Upkeep {
     const member = this.member.running();
     const { backend, store } = member.state;
     let expected: HashKvResult | undefined;
-    this.underWay++;
+    const snapshot = {};
+    this.snapshots.add(snapshot);
     const sealed = (): void => {
       if (!member.isRunning()) return;
       store.hashNewest((hash) => {
@@ -151,7 +155,7 @@ class Upkeep {
     backend.pinRoot((pin) => {
       const image = new Uint8Array(pin.sizeBytes);
       this.read(pin, image, () => {
-        this.underWay--;
+        this.snapshots.delete(snapshot);
         if (!member.isRunning()) return;
         this.done.snapshots++;
         this.check(image, expected ?? assert.fail('a hash is faster'));
@@ -189,7 +193,7 @@ class Upkeep {
 
   finish(): void {
     const { backend } = this.member.running().state;
-    this.member.runUntil(() => this.underWay === 0 && backend.pinCount() === 0);
+    this.member.runUntil(() => this.underWay + this.snapshots.size + backend.pinCount() === 0);
     this.time.advance(1000);
     assert.equal(backend.pendingPages(), 0);
     this.die();
