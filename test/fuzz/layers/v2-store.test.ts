@@ -96,7 +96,9 @@ test(`v2 stores and requests (SEED=${SEED})`, () =>
     const { tree } = store;
     for (const node of subtree(tree.root)) assert.equal(tree.get(node.path), node, node.path);
     const loaded = parseTree(utf8(saved(tree)));
-    assert.equal(typeof loaded === 'string' ? loaded : saved(loaded.tree), saved(tree));
+    if (typeof loaded === 'string') assert.fail(loaded);
+    // JSON.parse puts numeric names first, and the order of children means nothing.
+    assert.deepEqual(JSON.parse(saved(loaded.tree)), JSON.parse(saved(tree)));
     return true;
   }));
 
