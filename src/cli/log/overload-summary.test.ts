@@ -65,3 +65,12 @@ test('every failed login is written, because its user and address are the eviden
   for (let i = 0; i < 30; i++) warn('invalid authentication was requested', { user: `u${i}` });
   assert.equal(new Set(lines.map(({ user }) => user)).size, 30);
 });
+
+test('a fatal error stays the last line', () => {
+  const { lines, summary, warn } = start();
+  for (let i = 0; i < 12; i++) warn('slow fdatasync');
+  assert.equal(summary.absorbs('fatal', 'stopping the member', {}), false);
+  assert.equal(lines.at(-1)['summarized-lines'], 2);
+  summary.flush();
+  assert.equal(lines.length, 11);
+});

@@ -49,6 +49,8 @@ export class OverloadSummary {
 
   /** True if the line is left to a summary, and must not be written. */
   absorbs(level: LogLevel, message: string, fields: LogFields): boolean {
+    // Operators look for the cause of an exit in the last line.
+    if (level === 'fatal') this.flush();
     if (!SUMMARIZED.has(message)) return false;
     const interval = this.intervals.get(message) ?? this.open(message, FULL_LINES);
     interval.count++;
