@@ -252,7 +252,7 @@ scenario('a member stops applying ahead of a WAL that hangs', 3, async (cluster)
   assert.equal(metrics.value('etcd_server_wal_lag_entries'), 2);
   const atMs = 1000 * metrics.value('etcd_server_failover_last_action_timestamp_seconds');
   const findings = (nowMs) => failover({ nowMs, members: [{ id: 'a', name: 'a', metrics }] });
-  assert.match(findings(atMs + 110_000)[1].message, /wal-slow within the last 2 min/);
+  assert.match(findings(atMs + 110_000)[1].message, /"wal-slow" within the last 2 min/);
   assert.deepEqual(findings(atMs + 7_200_000), []);
 });
 
