@@ -12,6 +12,7 @@ import type { Backend, BackendRefusal } from './backend.js';
 import { openBackend } from './backend-open.js';
 import { PATH, World } from '../../../test/doubles/backend-world.js';
 import { newFileImage } from '../bolt/page.js';
+import { ChecksumMismatch } from '../bolt/page-checksums.js';
 import { SEED } from '../../../test/harness/run-settings.js';
 
 test('a busy lock is waited for, with etcd’s line after ten seconds', () => {
@@ -173,3 +174,27 @@ function flip(bytes: Uint8Array, at: number, mask = 0xff): Uint8Array {
   copy[at] = (copy[at] as number) ^ mask;
   return copy;
 }
+
+test('damage that the first use finds is not described from the closed file', () => {
+  const world = new World();
+  const open = world.disk.open.bind(world.disk);
+  let lateReads = 0;
+  world.disk.open = (path, options) => {
+    const file = open(path, options);
+    const close = file.close.bind(file);
+    file.close = () => {
+      close();
+      file.readAt = () => lateReads++;
+    };
+    return file;
+  };
+  const refusals: unknown[] = [];
+  openBackend(world, world.options(), {}, (refusal, backend) => {
+    refusals.push(refusal);
+    backend?.abandon();
+    throw new ChecksumMismatch(2, 4096);
+  });
+  world.time.advance(100);
+  assert.deepEqual(refusals, [undefined]);
+  assert.equal(lateReads, 0);
+});

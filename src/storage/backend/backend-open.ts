@@ -226,7 +226,8 @@ class Opener {
       act();
     } catch (error) {
       if (error instanceof DamagedFile) {
-        this.refuse('damaged', damageText(this.options.path, this.file, error));
+        // Once it is open, the backend reports damage itself, and its owner may have closed the file.
+        if (!this.isOver) this.refuse('damaged', damageText(this.options.path, this.file, error));
       } else if (error instanceof DiskError) {
         this.refuse('disk', error.message, error);
       } else {
