@@ -27,6 +27,12 @@ export const STATE_BUGS: readonly Bug[] = [
         find: 'this.reached.delete(freed[i], freed[i + 1]);',
         replace: 'this.reached.delete(freed[i], 1);',
       },
+      // The sum of the page checksums would reject this map, and the boot would read the whole database.
+      {
+        file: 'src/storage/bolt/checksum-pass.ts',
+        find: 'if (stamp === undefined || stamp.digest === digest)',
+        replace: 'if (true)',
+      },
     ],
     says: /^checkpoint: the page map|page map disagree/,
   },
