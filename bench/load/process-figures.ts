@@ -2,9 +2,7 @@
 // VmHWM the most that ever was, RssAnon what the process itself has filled (without mapped files).
 
 import { readdirSync, readFileSync } from 'node:fs';
-
-/** USER_HZ: what /proc counts CPU time in, on every Linux. */
-const TICK_MS = 10;
+import { cpuSecondsIn } from '../../src/host/node/node-process.js';
 
 export function memoryBytes(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon'): number {
   const status = readFileSync(`/proc/${pid}/status`, 'latin1');
@@ -15,9 +13,7 @@ export function memoryBytes(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon'): 
 
 /** User and system time of all threads. */
 export function processCpuMs(pid: number): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
+  return Math.round(1000 * cpuSecondsIn(readFileSync(`/proc/${pid}/stat`, 'latin1')));
 }
 
 /** By thread ID. The scheduler counts nanoseconds, where `stat` has ticks. */

@@ -1,4 +1,4 @@
-// Reports a member whose main thread had no idle time between the two samples of its metrics. A burst or a
+// Reports a member whose main thread was nearly always busy between the two samples of its metrics. A burst or a
 // compaction looks the same for a second, so this is advice and does not change the exit status.
 
 import { urlsOf } from './commands.js';
