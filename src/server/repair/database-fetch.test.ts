@@ -22,7 +22,8 @@ function begin(prepare = () => undefined) {
   const donor = new DonorClient(world.ports, [urlOf('b')], {});
   const succeeded = () => results.push('ok');
   const failed = (reason, isFinal) => results.push(`${isFinal ? 'final' : 'retry'}: ${reason}`);
-  const fetch = new DatabaseFetch({ ...world.ports, donor, path, succeeded, failed });
+  const damaged = (reason) => results.push(`damaged: ${reason}`);
+  const fetch = new DatabaseFetch({ ...world.ports, donor, path, succeeded, failed, damaged });
   return { world, results, fetch, donor };
 }
 
@@ -43,7 +44,7 @@ test('a fetched database is complete, stamped, synced and closed', () => {
   assert.ok(world.changes.includes(`sync ${path}`));
 });
 
-test('a failure removes the file, and is final unless the donor may recover', () => {
+test('a failure removes the file, and is final unless another attempt may succeed', () => {
   const respond = (operation, response) => (world) => {
     world.responders[operation] = () => response;
   };
@@ -54,14 +55,40 @@ test('a failure removes the file, and is final unless the donor may recover', ()
     [respond('open', { status: 409, body: 'no' }), /^final: .*no$/],
     [respond('read', undefined), /^retry: .*refused$/],
     [respond('read', {}), /^retry: the database ended early$/],
-    [respond('read', { body: Buffer.alloc(8192, 1) }), /^final: /],
+    [respond('read', { body: Buffer.alloc(8192, 1) }), /^damaged: /],
     [onWrite((_write, _bytes, _at, done) => done(full)), /^final: .*(ENOSPC|no space)/],
     [
       onWrite((write, bytes, at, done) => write(altered(Buffer.from(bytes)), at, done)),
-      /^final: .*checksum/,
+      /^damaged: .*checksum/,
     ],
   ]) {
     const { world, results } = begin(prepare);
+    world.drain();
+    assert.match(results.join('\n'), expected);
+    assert.deepEqual([results.length, world.files(), world.openFiles.size], [1, [], 0]);
+  }
+});
+
+test('a page that goes bad after the verification is damage, and a failed read is final', () => {
+  const flip = (target) => target.fill(1, 100, 101);
+  const fail = () => {
+    throw new DiskError('EACCES', 'read', path);
+  };
+  for (const [spoil, expected] of [
+    [flip, /^damaged: .*checksum/],
+    [fail, /^final: .*(EACCES|permission)/],
+  ]) {
+    const { world, results } = begin((one) => {
+      one.onOpen = (file) => {
+        const readAt = file.readAt.bind(file);
+        file.readAt = (target, position) => {
+          const count = readAt(target, position);
+          // The verification reads many pages at once.
+          if (target.length === 4096 && position >= 8192) spoil(target);
+          return count;
+        };
+      };
+    });
     world.drain();
     assert.match(results.join('\n'), expected);
     assert.deepEqual([results.length, world.files(), world.openFiles.size], [1, [], 0]);

@@ -5,6 +5,7 @@ import type { Logger } from '../../base/log.js';
 import type { DiskError, DiskFile, Host } from '../../host/host.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import { openBackend } from '../../storage/backend/backend-open.js';
+import { DamagedFile } from '../../storage/bolt/page.js';
 import { StreamChecksums } from '../../storage/bolt/stream-checksums.js';
 import type { DonorClient, Failed } from './donor-client.js';
 import { SIZE_HEADER } from './protocol.js';
@@ -19,6 +20,8 @@ export interface FetchPorts {
   /** The file is durable and closed. */
   readonly succeeded: () => void;
   readonly failed: Failed;
+  /** Replaces `failed` if the file was written, but reads back damaged. */
+  readonly damaged: (reason: string) => void;
 }
 
 export class DatabaseFetch {
@@ -52,12 +55,14 @@ export class DatabaseFetch {
     close?.();
   }
 
-  private readonly fail: Failed = (reason, isFinal) => {
+  private readonly fail: Failed = (reason, isFinal) =>
+    this.discard(() => this.ports.failed(reason, isFinal));
+
+  private discard(done: () => void): void {
     if (this.close === undefined) return;
     this.cancel();
-    const { host, path, failed } = this.ports;
-    host.disk.remove(path, () => failed(reason, isFinal));
-  };
+    this.ports.host.disk.remove(this.ports.path, done);
+  }
 
   private fetch(position: number): void {
     if (position >= this.sizeBytes) this.verify();
@@ -83,7 +88,9 @@ export class DatabaseFetch {
   private verify(): void {
     const { file, checksums } = this;
     const { host, log: logger, path } = this.ports;
-    const onFatal = ({ message }: { message: string }): void => this.fail(message, true);
+    const reject = (message: string, isDamage: boolean): void =>
+      isDamage ? this.discard(() => this.ports.damaged(message)) : this.fail(message, true);
+    const onFatal = (error: Error): void => reject(error.message, error instanceof DamagedFile);
     const options = {
       ...{ path, file, logger, onFatal, cacheBytes: CACHE_BYTES },
       source: checksums.verifying(file),
@@ -91,7 +98,7 @@ export class DatabaseFetch {
     };
     const opening = openBackend(host, options, {}, (refusal, backend) => {
       if (backend !== undefined) this.stamp(backend);
-      else if (refusal !== undefined) onFatal(refusal);
+      else if (refusal !== undefined) reject(refusal.message, refusal.kind === 'damaged');
     });
     this.close = () => opening.cancel();
   }

@@ -248,6 +248,23 @@ test('different hashes are final only twice in a row', () => {
   }
 });
 
+test('a copy that arrives damaged is fetched once more', () => {
+  for (const damagedCopies of [1, 2]) {
+    const stage = new Stage('database', (one) => {
+      const { read } = one.responders;
+      one.responders.read = (request) =>
+        one.sent('open').length > damagedCopies ? read(request) : { body: Buffer.alloc(8192, 1) };
+    });
+    const { refusal } = stage.finish();
+    assert.equal(stage.sent('open').length, 2);
+    if (damagedCopies === 1) assert.equal(refusal, undefined);
+    else {
+      assert.match(refusal, /tmp-repair/);
+      stage.assertUntouched();
+    }
+  }
+});
+
 test('the first four comparisons and transfers do not count towards the two minutes', () => {
   const failure = (delayMs) => () => ({ status: 503, delayMs });
   // The thirty seconds of a read fit into the two minutes four times.

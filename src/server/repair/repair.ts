@@ -53,6 +53,7 @@ export class Repair {
   private fetches = 0;
   private comparisons = 0;
   private hasMismatch = false;
+  private hasDamagedCopy = false;
   private lock: DiskFile | undefined;
   private donor: DonorClient | undefined;
   private pending: { cancel(): void } | undefined;
@@ -234,7 +235,14 @@ export class Repair {
       if (++this.fetches <= UNTIMED_STEPS) this.deadlineUs += host.clock.monotonicUs() - startUs;
       failed(reason, isFinal);
     };
-    this.pending = new DatabaseFetch({ host, log, donor, path, succeeded, failed: interrupted });
+    // One damaged copy may be an accident. A second shows a fault of the disk or the donor.
+    const damaged = (reason: string): void => {
+      const isFinal = this.hasDamagedCopy;
+      this.hasDamagedCopy = true;
+      interrupted(reason, isFinal);
+    };
+    const outcomes = { succeeded, failed: interrupted, damaged };
+    this.pending = new DatabaseFetch({ host, log, donor, path, ...outcomes });
   }
 
   private retry(leads: Leads, reason: string): void {
