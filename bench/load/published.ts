@@ -78,6 +78,7 @@ export const PUBLISHED: Readonly<Record<string, readonly Row[]>> = {
     sizes('put 8 KiB', RATE, P99, PEAK),
     sizes('list 500 x 8 KiB', RATE, P99),
     sizes('list 20,000 x 8 KiB', RATE, SERIAL, PEAK),
+    sizes('list 80,000 x 2 KiB', RATE, SERIAL, PEAK),
     sizes('put 64 KiB', RATE, PEAK),
     sizes('put 1 MB', RATE, PEAK),
     sizes('txn of 64 puts', RATE, P99),

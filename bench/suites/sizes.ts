@@ -30,6 +30,10 @@ const SCENARIOS: Readonly<Record<string, Readonly<Record<string, Workload>>>> = 
     'list 500 x 8 KiB': { command: list(500), connections: 4, clients: 4, total: 500 },
     'list 20,000 x 8 KiB': { command: list(0), connections: 2, clients: 2, total: 12 },
   },
+  uncached: {
+    'fill 80,000 x 2 KiB': { command: put(2048), connections: 4, clients: 100, total: 80_000 },
+    'list 80,000 x 2 KiB': { command: list(0), connections: 2, clients: 2, total: 12 },
+  },
   random: {
     'update 5 KiB': { command: update(5120), connections: 4, clients: 100, total: 15_000 },
     'list 500 x 5 KiB': { command: list(500), connections: 4, clients: 4, total: 300 },
