@@ -19,6 +19,9 @@ const CHUNK_BYTES_MAX = 262_144;
 const FIRST_CHUNK_BYTES_MAX = 16_384;
 const REFERENCED_WEIGHT = 0.25;
 
+/** How a record's value gets into a response. */
+export type ValueForm = 'copied' | 'referenced' | 'omitted';
+
 export class FieldsWriter {
   /** Fields written so far. */
   count = 0;
@@ -86,7 +89,7 @@ export class FieldsWriter {
     space: KeySpace,
     record: Uint8Array,
     fields: KeyValueFields,
-    value: 'copied' | 'referenced' | 'omitted',
+    value: ValueForm,
   ): void {
     const keyLength = fields.keyLength - space.prefix.length;
     const lease = fields.lease === 0n ? 0n : space.lease(fields.lease);

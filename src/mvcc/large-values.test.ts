@@ -3,7 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { boltBackends } from '../../test/doubles/bolt-backends.js';
+import { put, txn } from '../../test/doubles/mvcc-requests.js';
 import { MvccWorld } from '../../test/doubles/mvcc-world.js';
+import { SEED } from '../../test/harness/run-settings.js';
 import { concatBytes, fromLatin1, latin1 } from '../base/bytes.js';
 import { createPrng } from '../host/prng.js';
 import { OverflowPages } from '../storage/bolt/overflow-pages.js';
@@ -46,6 +48,59 @@ test('a repeated list neither reads nor copies the values again', () => {
   const records = () => world.range('k', 'l').kvs.filter((chunk) => chunk.length > 5000);
   const buffers = new Set(records().map(({ buffer }) => buffer));
   assert.equal(records().filter(({ buffer }) => buffers.has(buffer)).length, 700);
+});
+
+test('a repeated list of large values does not search the tree', () => {
+  const world = new MvccWorld(boltBackends());
+  for (let i = 0; i < 300; i++) world.put(`k${i}`, ''.padEnd(5000, `${i} `));
+  world.commit();
+  const first = world.texts('k', 'l');
+  world.backend.getRevision = () => assert.fail('searched the tree');
+  assert.deepEqual(world.texts('k', 'l'), first);
+});
+
+test('cached values belong to their revisions, through transactions, compactions and evictions', () => {
+  const random = createPrng(SEED);
+  const world = new MvccWorld(boltBackends());
+  const model = new Map();
+  let previous = { revision: 1, texts: [] };
+  const request = (key, label) => {
+    model.set(key, ''.padEnd([900, 4200, 9000, 60_000][random.below(4)], `${label} `));
+    return put(key, model.get(key));
+  };
+  for (let round = 0; round < 8; round++) {
+    for (let i = 0; i < 150; i++) {
+      const keys = new Set(Array.from({ length: 1 + random.below(3) }, () => random.below(600)));
+      const puts = [...keys].map((key) => request(`k${key}`, `${round}.${i}.${key}`));
+      world.txn(txn(puts));
+    }
+    world.commit();
+    const revision = world.store.currentRevision;
+    const texts = [...model.keys()].sort().map((key) => `${key}=${model.get(key)}`);
+    const current = { revision, texts };
+    for (const list of [current, previous, current]) {
+      const listed = world.texts('k', 'l', { revision: list.revision });
+      assert.ok(listed.join() === list.texts.join(), `round ${round}, revision ${list.revision}`);
+    }
+    world.wait((done) => world.store.compact(revision, () => done(true)));
+    previous = current;
+  }
+});
+
+test('a value is found by its revision only while its page is retained', () => {
+  const pages = new OverflowPages();
+  const revisionsOf = (id) => [2 * id, 2 * id + 1];
+  const ids = Array.from({ length: 100 }, (_, id) => id);
+  for (const id of ids) {
+    const page = pages.add(id, new Uint8Array(10), undefined);
+    if (id > 0) pages.retain(page, 500);
+    for (const revision of revisionsOf(id)) pages.addValue(page, revision, page.bytes);
+    if (id % 7 === 0) pages.delete(id - 3);
+  }
+  for (const id of ids) {
+    const expected = id > 0 ? pages.get(id)?.bytes : undefined;
+    for (const revision of revisionsOf(id)) assert.equal(pages.value(revision), expected);
+  }
 });
 
 test('retained pages stay within their limit, and a scan does not displace them', () => {

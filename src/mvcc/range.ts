@@ -28,7 +28,7 @@ import type { Backend } from '../storage/backend/backend.js';
 import type { RangeRequest } from '../wire/gen/etcdserverpb.js';
 import { sizeBlock } from '../wire/varint.js';
 import type { RangeResult, ResponseOptions } from './answers.js';
-import { FieldsWriter } from './fields-writer.js';
+import { FieldsWriter, type ValueForm } from './fields-writer.js';
 import type { KeyId, KeyIndex } from './index/key-index.js';
 import { quoteKey } from './index-comparison.js';
 import type { KeyValueFields } from './key-value.js';
@@ -148,31 +148,41 @@ function writeFound(
     writer.addKeyOnly(index, id);
     return;
   }
-  writeRecord(source, request, readRecord(source, id), writer);
+  const record = readRecord(source, id);
+  writeRecord(source, record, request.keysOnly ? 'omitted' : retainRecord(source, record), writer);
+}
+
+/** Keeps the record that `readRecord` has just returned in the value cache, if it is large. */
+function retainRecord({ index, backend }: RecordSource, record: Uint8Array): ValueForm {
+  if (record.length < RETAINED_BYTES_MIN) return 'copied';
+  const isLarge = record.length > HTTP2_COPIED_BYTES_MAX;
+  const main = isLarge && index.foundSub === 0 ? index.foundMain : undefined;
+  return backend.retain(record, main) && isLarge ? 'referenced' : 'copied';
+}
+
+/** HOT: bench/sizes. The record that the index has just found, if `retainRecord` kept it by revision. */
+function retainedRecord(source: RecordSource, id: KeyId, at: Revision): Uint8Array | undefined {
+  const { index } = source;
+  if (index.foundSub !== 0 || index.storedBytes(id, at) <= HTTP2_COPIED_BYTES_MAX) return undefined;
+  const record = source.backend.retained(index.foundMain);
+  return record !== undefined && startsWithKey(index, id, record) ? record : undefined;
 }
 
 function writeRecord(
   source: RecordSource,
-  request: RangeRequest,
   record: Uint8Array,
+  value: ValueForm,
   writer: FieldsWriter,
 ): void {
   if (writer.space !== undefined) {
     source.fields.parse(record);
-    const isStable =
-      !request.keysOnly && record.length >= RETAINED_BYTES_MIN && source.backend.retain(record);
-    const value = isStable && record.length > HTTP2_COPIED_BYTES_MAX ? 'referenced' : 'copied';
-    writer.addTranslated(writer.space, record, source.fields, request.keysOnly ? 'omitted' : value);
-    return;
+    writer.addTranslated(writer.space, record, source.fields, value);
+  } else if (value === 'referenced') writer.addByReference(record);
+  else if (value === 'copied') writer.addMessage(record);
+  else {
+    source.fields.parse(record);
+    writer.addWithoutValue(record, source.fields);
   }
-  if (!request.keysOnly) {
-    const isStable = record.length >= RETAINED_BYTES_MIN && source.backend.retain(record);
-    if (isStable && record.length > HTTP2_COPIED_BYTES_MAX) writer.addByReference(record);
-    else writer.addMessage(record);
-    return;
-  }
-  source.fields.parse(record);
-  writer.addWithoutValue(record, source.fields);
 }
 
 /** The answer for a single key: most reads. HOT: mvcc.range-1 */
@@ -318,7 +328,7 @@ export class RangeWork implements Work {
     return this.next === 0 ? '' : this.source.index.key(this.rows[this.next - 1]);
   }
 
-  /** Asks for the values of the next rows, in the order in which they lie in the file. */
+  /** Asks for the values of the next rows. */
   fetch(done: () => void): void {
     const { index, backend } = this.source;
     const end = Math.min(this.rowsEnd(), this.next + this.fetchCount());
@@ -329,7 +339,6 @@ export class RangeWork implements Work {
       mains[i] = index.foundMain;
       subs[i] = index.foundSub;
     }
-    sortRevisions(mains, subs);
     this.fetchedEnd = end;
     backend.prefetchRevisions(mains, subs, mains.length, () => {
       this.missesSeen = backend.pageMisses();
@@ -443,7 +452,8 @@ export class RangeWork implements Work {
     while (this.next < end && this.writer.heldBytes < this.pageBytesMax) {
       const sizeBefore = this.writer.sizeBytes;
       if (hasRecords) {
-        writeRecord(this.source, this.request, this.values[this.next], this.writer);
+        const value = this.request.keysOnly ? 'omitted' : 'copied';
+        writeRecord(this.source, this.values[this.next], value, this.writer);
         this.values[this.next] = WRITTEN;
       } else {
         const progress = this.writeRow(this.rows[this.next], isFromIndex, slice);
@@ -491,17 +501,22 @@ export class RangeWork implements Work {
   }
 
   private writeRow(id: KeyId, isFromIndex: boolean, slice: Slice): Progress {
-    const { index } = this.source;
-    if (isFromIndex && index.isUnchangedSince(id, this.view.revision)) {
-      index.get(id, this.view.revision);
+    const { source } = this;
+    const { index } = source;
+    const { revision } = this.view;
+    const isUnchanged = isFromIndex && index.isUnchangedSince(id, revision);
+    index.get(id, revision);
+    if (isUnchanged) {
       this.writer.addKeyOnly(index, id);
       return 'done';
     }
-    if (!this.mayRead(slice)) return 'fetch';
-    index.get(id, this.view.revision);
-    const record = readRecord(this.source, id);
+    const retained = retainedRecord(source, id, revision);
+    if (retained === undefined && !this.mayRead(slice)) return 'fetch';
+    const record = retained ?? readRecord(source, id);
     if (!this.isAllowed(record, slice)) return 'again';
-    writeRecord(this.source, this.request, record, this.writer);
+    if (this.request.keysOnly) writeRecord(source, record, 'omitted', this.writer);
+    else if (retained !== undefined) writeRecord(source, record, 'referenced', this.writer);
+    else writeRecord(source, record, retainRecord(source, record), this.writer);
     return 'done';
   }
 
@@ -556,17 +571,6 @@ export class RangeWork implements Work {
     slice.valuesLeft--;
     return true;
   }
-}
-
-/** Sorts both arrays by (main, sub). Keys that were written in order need no work. */
-function sortRevisions(mains: Float64Array, subs: Float64Array): void {
-  const compare = (a: number, b: number): number => mains[a] - mains[b] || subs[a] - subs[b];
-  let sorted = 1;
-  while (sorted < mains.length && compare(sorted - 1, sorted) <= 0) sorted++;
-  if (sorted >= mains.length) return;
-  const order = Array.from(mains, (_, i) => i).sort(compare);
-  mains.set(order.map((i) => mains[i]));
-  subs.set(order.map((i) => subs[i]));
 }
 
 /** The value of each record, as a view. */

@@ -100,6 +100,10 @@ class MemoryBackend implements Backend {
     return false;
   }
 
+  retained(): undefined {
+    return undefined;
+  }
+
   getRevision(main: number, sub: number, tombstone = false): Uint8Array | undefined {
     this.reads++;
     return this.get('key', revisionKey(main, sub, tombstone));
@@ -182,16 +186,11 @@ class MemoryBackend implements Backend {
   }
 
   prefetchRevisions(
-    mains: Float64Array,
-    subs: Float64Array,
+    _mains: Float64Array,
+    _subs: Float64Array,
     count: number,
     done: () => void,
   ): void {
-    for (let i = 1; i < count; i++) {
-      const isAscending =
-        mains[i] > mains[i - 1] || (mains[i] === mains[i - 1] && subs[i] > subs[i - 1]);
-      assert(isAscending, 'prefetch in the order of the file');
-    }
     this.later(count, done);
   }
 

@@ -356,9 +356,11 @@ export class NodeFile implements DiskFile {
     const { target, positionBytes, fileSizeBytes, count } = call;
     // A write that was in flight behind our end had made the file longer in the view.
     const end = Math.max(count, Math.min(target.length, fileSizeBytes - positionBytes));
-    target.fill(0, count, end);
+    if (end > count) target.fill(0, count, end);
     this.endCall();
-    this.border.run2(call.done, error, target.subarray(0, error === undefined ? end : 0));
+    const readBytes = error === undefined ? end : 0;
+    const bytes = readBytes === target.length ? target : target.subarray(0, readBytes);
+    this.border.run2(call.done, error, bytes);
   }
 
   private continueWrite(call: WriteInFlight): void {

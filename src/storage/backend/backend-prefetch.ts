@@ -7,9 +7,11 @@
 // again before the read is over, so what arrives is what that root had.
 
 import type { DiskError, DiskFile } from '../../host/host.js';
-import { DamagedFile } from '../bolt/page.js';
+import { DamagedFile, viewOf } from '../bolt/page.js';
 import type { Database } from '../bolt/database.js';
+import { NumberedSearch } from '../bolt/numbered-search.js';
 import { Cursor, type TreePlace } from '../bolt/tree.js';
+import { TOMBSTONE_BYTES, writeRevision } from '../revision-key.js';
 
 const READ_BYTES_MAX = 256 * 1024;
 const READS_IN_FLIGHT_MAX = 2;
@@ -22,32 +24,37 @@ interface PageRun {
   readonly leaves: readonly number[];
 }
 
-/** Writes key `index` into `target` and returns its size. */
-export type KeySource = (index: number, target: Uint8Array) => number;
+interface ReadBuffer {
+  readonly bytes: Uint8Array;
+  readonly view: DataView;
+}
 
-/** Leaf pages of ascending keys that are not in the cache, ascending, each once. */
+/** The first `count` pairs (mains[i], subs[i]). */
+interface Revisions {
+  readonly mains: Float64Array;
+  readonly subs: Float64Array;
+  readonly count: number;
+}
+
+/** The leaves of these revisions that are not in the cache, ascending, each once. */
 export function missingLeaves(
-  database: Database,
+  { cache }: Database,
   place: TreePlace | undefined,
-  keys: { readonly count: number; readonly source: KeySource; readonly scratch: Uint8Array },
+  { mains, subs, count }: Revisions,
 ): number[] {
   if (place === undefined || place.inlineBase >= 0) return [];
-  const cursor = new Cursor(database.cache);
   // All leaves of a B+tree have one depth, so the level above them is known without a read.
-  const depth = cursor.depthOf(place);
-  const missing: number[] = [];
-  const pagesMax = database.cache.prefetchPagesMax();
-  // Keys ascend, so keys of one leaf come one after the other.
-  let last = 0;
-  for (let i = 0; i < keys.count && missing.length < pagesMax; i++) {
-    const sizeBytes = keys.source(i, keys.scratch);
-    if (i > 0 && cursor.isInSameLeaf(keys.scratch, sizeBytes)) continue;
-    const page = cursor.leafPageOf(place, keys.scratch, sizeBytes, depth);
-    if (page === last) continue;
-    last = page;
-    if (!database.cache.isHere(page)) missing.push(page);
+  const depth = new Cursor(cache).depthOf(place);
+  const search = new NumberedSearch(cache);
+  const key = new Uint8Array(TOMBSTONE_BYTES);
+  const missing = new Set<number>();
+  const pagesMax = cache.prefetchPagesMax();
+  for (let i = 0; i < count && missing.size < pagesMax; i++) {
+    const keyBytes = writeRevision(key, 0, mains[i], subs[i], false);
+    const page = search.leafOf(place, key, keyBytes, depth);
+    if (!cache.isHere(page)) missing.add(page);
   }
-  return missing.sort((a, b) => a - b);
+  return Array.from(Uint32Array.from(missing).sort());
 }
 
 export interface PrefetchTask {
@@ -65,7 +72,7 @@ export class Prefetch {
   /** Leaves that turned out longer than the run that they were in. */
   private readonly repeats: PageRun[] = [];
   /** Buffers of finished reads. */
-  private readonly buffers: Uint8Array[] = [];
+  private readonly buffers: ReadBuffer[] = [];
   private readonly txid: number;
   private next = 0;
   private inFlight = 0;
@@ -89,18 +96,21 @@ export class Prefetch {
       if (run === undefined) return;
       this.inFlight++;
       const sizeBytes = run.count * pageSizeBytes;
-      const spare = this.buffers.pop();
-      const buffer =
-        spare !== undefined && spare.length >= sizeBytes ? spare : new Uint8Array(sizeBytes);
-      this.task.file.read(
-        buffer.subarray(0, sizeBytes),
-        run.first * pageSizeBytes,
-        (error, bytes) => {
-          this.buffers.push(buffer);
-          this.arrived(run, error, bytes);
-        },
-      );
+      const buffer = this.takeBuffer(sizeBytes);
+      const target =
+        buffer.bytes.length === sizeBytes ? buffer.bytes : buffer.bytes.subarray(0, sizeBytes);
+      this.task.file.read(target, run.first * pageSizeBytes, (error, bytes) => {
+        this.buffers.push(buffer);
+        this.arrived(run, error, bytes, buffer.view);
+      });
     }
+  }
+
+  private takeBuffer(sizeBytes: number): ReadBuffer {
+    const spare = this.buffers.pop();
+    if (spare !== undefined && spare.bytes.length >= sizeBytes) return spare;
+    const bytes = new Uint8Array(sizeBytes);
+    return { bytes, view: viewOf(bytes) };
   }
 
   private nextRun(): PageRun | undefined {
@@ -118,11 +128,16 @@ export class Prefetch {
     return { first, count, leaves: pages.slice(from, this.next) };
   }
 
-  private arrived(run: PageRun, error: DiskError | undefined, bytes: Uint8Array): void {
+  private arrived(
+    run: PageRun,
+    error: DiskError | undefined,
+    bytes: Uint8Array,
+    view: DataView,
+  ): void {
     this.inFlight--;
     // The other read of the pair: the failure has been told, and the pin dies with the member.
     if (this.hasFailed || this.task.isOver()) return;
-    const failure = error ?? this.accept(run, bytes);
+    const failure = error ?? this.accept(run, bytes, view);
     if (failure !== undefined) {
       this.hasFailed = true;
       this.task.onError(failure);
@@ -135,13 +150,13 @@ export class Prefetch {
   }
 
   /** Pages into the cache, each checked; an incomplete one is read again. */
-  private accept(run: PageRun, bytes: Uint8Array): DamagedFile | undefined {
+  private accept(run: PageRun, bytes: Uint8Array, view: DataView): DamagedFile | undefined {
     const { cache, pageSizeBytes } = this.task.database;
     const { pagesEnd } = this.task.database.root();
     const isEndOfFile = bytes.length < run.count * pageSizeBytes;
     try {
       for (const page of run.leaves) {
-        const count = cache.accept(page, bytes.subarray((page - run.first) * pageSizeBytes));
+        const count = cache.accept(page, bytes, view, (page - run.first) * pageSizeBytes);
         if (count === 0) continue;
         if (page + count > pagesEnd) {
           return new DamagedFile(`page ${page}: overflow extends past the end of the file`);

@@ -33,14 +33,14 @@ import {
   type RootPin,
 } from './backend.js';
 import { KeyedBatch, RevisionBatch } from './backend-batch.js';
-import { type KeySource, missingLeaves } from './backend-prefetch.js';
+import { missingLeaves } from './backend-prefetch.js';
 import { type RevisionPoint, scanRevisionsByText } from './backend-reads.js';
 import type { SortedBatch } from '../bolt/batch.js';
 import type { Database } from '../bolt/database.js';
 import { DamagedFile } from '../bolt/page.js';
 import type { TreePlace } from '../bolt/tree.js';
 import { Defragmentation } from './defragmentation.js';
-import { isRevision, TOMBSTONE_BYTES, writeRevision } from '../revision-key.js';
+import { isRevision, TOMBSTONE_BYTES } from '../revision-key.js';
 import { BackendFiles } from './backend-files.js';
 import { hasIntactMetas } from '../bolt/meta.js';
 import { logOwnerOf, loggedIndexOf } from '../bolt/page-checksums.js';
@@ -183,8 +183,12 @@ export class Store implements Backend {
     }
   }
 
-  retain(value: Uint8Array): boolean {
-    return this.files.database.cache.retain(value, this.options.valueCacheBytes ?? 0);
+  retain(value: Uint8Array, main?: number): boolean {
+    return this.files.database.cache.retain(value, this.options.valueCacheBytes ?? 0, main);
+  }
+
+  retained(main: number): Uint8Array | undefined {
+    return this.files.database.cache.retained(main);
   }
 
   scan(
@@ -496,16 +500,10 @@ export class Store implements Backend {
     count: number,
     done: () => void,
   ): void {
-    const source: KeySource = (i, target) =>
-      writeRevision(target, 0, mains[i] as number, subs[i] as number, false);
-    this.files.fetch(this.missing('key', count, source), done);
-  }
-
-  private missing(bucket: BucketName, count: number, source: KeySource): number[] {
-    const scratch = new Uint8Array(BUCKET_KEY_BYTES_MAX);
-    return this.reading(() =>
-      missingLeaves(this.files.database, this.place(bucket), { count, source, scratch }),
+    const pages = this.reading(() =>
+      missingLeaves(this.files.database, this.place('key'), { mains, subs, count }),
     );
+    this.files.fetch(pages, done);
   }
 
   pinRoot(done: (pin: RootPin) => void, sealed?: () => void): void {

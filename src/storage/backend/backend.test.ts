@@ -331,6 +331,7 @@ test('prefetch brings the missing leaves in, large values included', () => {
   world.close(backend);
   backend = world.open();
   const mains = Float64Array.of(...Array.from({ length: 45 }, (_, i) => 9 * i + 2), 1000);
+  const unordered = mains.map((_, i) => mains[(7 * i) % mains.length]);
   const missesOfReads = (): number => {
     const before = backend.pageMisses();
     // Backwards, which defeats read-ahead.
@@ -341,7 +342,7 @@ test('prefetch brings the missing leaves in, large values included', () => {
   world.close(backend);
   backend = world.open();
   let isDone = false;
-  backend.prefetchRevisions(mains, new Float64Array(mains.length), mains.length, () => {
+  backend.prefetchRevisions(unordered, new Float64Array(mains.length), mains.length, () => {
     isDone = true;
   });
   assert.equal(backend.pinCount(), 1);

@@ -151,9 +151,15 @@ export interface Backend {
   ): Uint8Array | undefined;
   /**
    * Marks the value that `getRevision` has just returned as worth caching. Returns true if its bytes
-   * never change, so that the caller may keep the view instead of copying it.
+   * never change, so that the caller may keep the view instead of copying it. With the main revision
+   * of a put whose sub-revision is 0, `retained` then finds the value too.
    */
-  retain(value: Uint8Array): boolean;
+  retain(value: Uint8Array, main?: number): boolean;
+  /**
+   * That value, without a search of the tree, while it is cached. Its bytes never change. It may
+   * have been deleted meanwhile, so the caller must know that the revision exists.
+   */
+  retained(main: number): Uint8Array | undefined;
   /** Ascending over revisions [from, end), both as (main, sub); false from visit stops. */
   scanRevisions(
     from: { readonly main: number; readonly sub: number },
@@ -199,8 +205,8 @@ export interface Backend {
   /** Pages that reads have fetched from the file at once so far: what a prefetch is to save. */
   pageMisses(): number;
   /**
-   * Brings the leaf pages of revisions into the cache: pairs (mains[i], subs[i]) ascending, the first
-   * `count` of them. `done` in a later event.
+   * Brings the leaf pages of revisions into the cache: the first `count` pairs (mains[i], subs[i]),
+   * in any order. `done` in a later event.
    */
   prefetchRevisions(mains: Float64Array, subs: Float64Array, count: number, done: () => void): void;
 

@@ -10,6 +10,7 @@ import { batchOf } from './batch.js';
 import { type Database, Opening } from './database.js';
 import { NumberedSearch } from './numbered-search.js';
 import { newFileImage } from './page.js';
+import { Cursor } from './tree.js';
 import { SEED } from '../../../test/harness/run-settings.js';
 
 const SPREADS: Readonly<Record<string, (random: Prng, count: number) => string[]>> = {
@@ -80,6 +81,14 @@ for (const [name, spread] of Object.entries(SPREADS)) {
         if (!found) continue;
         const { bytes, valueAt, valueBytes } = search;
         assert.equal(latin1(bytes, valueAt, valueAt + valueBytes), `value of ${key}`);
+      }
+      if (place.inlineBase >= 0) continue;
+      const { cache } = database;
+      const depth = new Cursor(cache).depthOf(place);
+      for (const key of shuffled(asked, random)) {
+        cache.locate(search.leafOf(place, fromLatin1(key), key.length, depth));
+        const leaf = latin1(cache.bytes, cache.base, cache.base + 4096);
+        assert.ok(leaf.includes(`${key}value of ${key}`), JSON.stringify(key));
       }
     }
   });

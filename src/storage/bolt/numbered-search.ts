@@ -65,10 +65,7 @@ export class NumberedSearch {
 
   /** To exactly this key, of eight bytes or more; false if it is not there. HOT: bolt.ts. */
   find(place: TreePlace, key: Uint8Array, keyBytes: number, isOnePass = false): boolean {
-    this.isOnePass = isOnePass;
-    this.key = key;
-    this.keyBytes = keyBytes;
-    this.wanted = readU64BigEndian(key, 0);
+    this.want(key, keyBytes, isOnePass);
     if (!this.isInLeaf(place)) this.descend(place);
     this.index = this.lastUpTo();
     if (this.index < 0) return false;
@@ -79,6 +76,42 @@ export class NumberedSearch {
     this.valueAt = keyAt + foundBytes;
     this.valueBytes = view.getUint32(at + 12, true);
     return compareKeys(this.bytes, keyAt, foundBytes, key, 0, keyBytes) === 0;
+  }
+
+  /** The leaf that would hold the key, which is not read. The tree has `depth` levels and is not inline. */
+  leafOf(place: TreePlace, key: Uint8Array, keyBytes: number, depth: number): number {
+    this.want(key, keyBytes, false);
+    this.leaveLeaf();
+    let page = place.root;
+    for (let level = 1; level < depth; level++) {
+      this.enter(page);
+      page = this.child();
+    }
+    return page;
+  }
+
+  private want(key: Uint8Array, keyBytes: number, isOnePass: boolean): void {
+    this.isOnePass = isOnePass;
+    this.key = key;
+    this.keyBytes = keyBytes;
+    this.wanted = readU64BigEndian(key, 0);
+  }
+
+  private leaveLeaf(): void {
+    this.place = undefined;
+    this.below = Number.NEGATIVE_INFINITY;
+    this.above = Number.POSITIVE_INFINITY;
+  }
+
+  /** The child of the entered branch that would hold the key. Narrows the bounds to that child. */
+  private child(): number {
+    this.keyField = BRANCH_KEY_FIELD;
+    this.count = pageCount(this.view, this.base);
+    // Keys before the first belong to the first child.
+    const index = Math.max(0, this.lastUpTo());
+    this.below = this.nearestBelow;
+    this.above = this.nearestAbove;
+    return branchChild(this.view, this.base, index);
   }
 
   /** Whether the leaf found last must hold the key: what was written together is read together. */
@@ -92,20 +125,12 @@ export class NumberedSearch {
   }
 
   private descend(place: TreePlace): void {
-    this.place = undefined;
-    this.below = Number.NEGATIVE_INFINITY;
-    this.above = Number.POSITIVE_INFINITY;
+    this.leaveLeaf();
     this.enter(place.root);
     if (place.inlineBase >= 0) this.base += place.inlineBase;
     for (let depth = 0; pageFlags(this.view, this.base) !== FLAG_LEAF; depth++) {
       if (depth === DEPTH_MAX) throw new DamagedFile(`page ${place.root}: the tree is too deep`);
-      this.keyField = BRANCH_KEY_FIELD;
-      this.count = pageCount(this.view, this.base);
-      // Keys before the first belong to the first child.
-      const index = Math.max(0, this.lastUpTo());
-      this.below = this.nearestBelow;
-      this.above = this.nearestAbove;
-      this.enter(branchChild(this.view, this.base, index));
+      this.enter(this.child());
     }
     this.keyField = LEAF_KEY_FIELD;
     this.count = pageCount(this.view, this.base);

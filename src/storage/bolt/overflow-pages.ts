@@ -4,6 +4,9 @@
 // A page first enters a small FIFO. Only one that a client's read asks to retain moves to the large
 // part, so compactions, hashes and commits do not displace what clients read. The large part evicts
 // in scattered order: with FIFO or LRU, repeating a list larger than the cache would never hit.
+//
+// The values of retained pages can also be found by revision. A list reads its values in key order,
+// which is scattered in the file, and each search of the tree waits for about ten cache lines.
 
 import { BIG_PAGES_BYTES_MAX, BIG_PAGES_MAX } from '../../base/limits.js';
 
@@ -16,10 +19,13 @@ export interface OverflowPage {
   readonly view: DataView;
   /** The position among the retained pages; -1 while the page is in the FIFO. */
   position: number;
+  /** The revisions under which values of this page were added. */
+  revisions: readonly number[] | undefined;
 }
 
 export class OverflowPages {
   private readonly byId = new Map<number, OverflowPage>();
+  private readonly values = new Map<number, Uint8Array>();
   private readonly recent = new Set<OverflowPage>();
   private recentBytes = 0;
   private readonly retained: OverflowPage[] = [];
@@ -37,7 +43,7 @@ export class OverflowPages {
       if (fits && this.recent.size < BIG_PAGES_MAX) break;
       this.delete(oldest.id);
     }
-    const page = { id, bytes, view, position: -1 };
+    const page = { id, bytes, view, position: -1, revisions: undefined };
     this.byId.set(id, page);
     this.recent.add(page);
     this.recentBytes += bytes.length;
@@ -57,6 +63,18 @@ export class OverflowPages {
     this.retainedBytes += sizeBytes;
   }
 
+  /** The value that `addValue` was given, while its page is retained. */
+  value(revision: number): Uint8Array | undefined {
+    return this.values.get(revision);
+  }
+
+  /** `value` is a view of the page. Ignored unless the page is retained. */
+  addValue(page: OverflowPage, revision: number, value: Uint8Array): void {
+    if (page.position < 0 || this.values.has(revision)) return;
+    this.values.set(revision, value);
+    page.revisions = page.revisions?.concat(revision) ?? [revision];
+  }
+
   delete(id: number): void {
     const page = this.byId.get(id);
     if (page === undefined) return;
@@ -65,10 +83,12 @@ export class OverflowPages {
       this.recentBytes -= page.bytes.length;
       return;
     }
+    for (const revision of page.revisions ?? []) this.values.delete(revision);
     const last = this.retained[this.retained.length - 1];
     last.position = page.position;
     this.retained[page.position] = last;
     this.retained.pop();
+    page.position = -1;
     this.retainedBytes -= page.bytes.length;
   }
 }

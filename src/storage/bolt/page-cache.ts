@@ -17,6 +17,7 @@ import {
   pageComplaint,
   pageFlags,
   pageOverflow,
+  type PagePlace,
   readU64,
   viewOf,
 } from './page.js';
@@ -87,6 +88,8 @@ export class PageCache {
   private lastMiss = 0;
   private readonly ahead: Uint8Array;
 
+  /** Reused: optimized code gave each new literal an outdated shape, which V8 had to migrate. */
+  private readonly checked: { -readonly [Field in keyof PagePlace]: PagePlace[Field] };
   private window: ScanWindow | undefined = undefined;
   private readonly bigPages = new OverflowPages();
   /** The overflow page that was located last. */
@@ -110,6 +113,7 @@ export class PageCache {
     this.arenaView = viewOf(this.arena);
     this.bytes = this.frames;
     this.view = this.framesView;
+    this.checked = { view: this.view, base: 0, sizeBytes: 0, id: 0, pagesEnd: 0 };
   }
 
   /** Points `bytes`, `view`, `base` at a page. Throws DiskError or DamagedFile. HOT: bolt.ts. */
@@ -138,18 +142,24 @@ export class PageCache {
       this.locate(page);
       return;
     }
-    if (this.window.checkedPage !== page)
-      this.check({ page, view, base, sizeBytes: span * this.pageSizeBytes });
+    if (this.window.checkedPage !== page) this.check(page, view, base, span);
     this.window.checkedPage = page;
     this.pointAt(bytes, view, base);
   }
 
   /** See `Backend.retain`. `bytesMax` bounds the retained pages. */
-  retain(value: Uint8Array, bytesMax: number): boolean {
+  retain(value: Uint8Array, bytesMax: number, revision: number | undefined): boolean {
     const page = this.lastBig;
     if (page === undefined || page.bytes.buffer !== value.buffer) return false;
     this.bigPages.retain(page, bytesMax);
-    return value.length * SHARED_PAGE_FACTOR_MAX >= page.bytes.length;
+    const isShared = value.length * SHARED_PAGE_FACTOR_MAX >= page.bytes.length;
+    if (isShared && revision !== undefined) this.bigPages.addValue(page, revision, value);
+    return isShared;
+  }
+
+  /** See `Backend.retained`. */
+  retained(revision: number): Uint8Array | undefined {
+    return this.bigPages.value(revision);
   }
 
   isHere(page: number): boolean {
@@ -193,7 +203,7 @@ export class PageCache {
       this.fetchBig(page, overflow);
       return;
     }
-    this.check({ page, view, base, sizeBytes: size });
+    this.check(page, view, base, 1);
     if (frame >= 0) this.occupy(frame, page);
     this.pointAt(frame < 0 ? target : this.frames, view, base);
   }
@@ -213,9 +223,7 @@ export class PageCache {
       const isWanted = (this.table[page + i] as number) === 0;
       const base = i * pageSizeBytes;
       if (!isWanted || readU64(view, base) !== page + i || pageOverflow(view, base) > 0) continue;
-      const { pagesEnd } = this;
-      const place = { view, base, sizeBytes: pageSizeBytes, id: page + i, pagesEnd };
-      if (pageComplaint(place) !== undefined) continue;
+      if (this.problemOf(page + i, view, base, 1) !== undefined) continue;
       if (this.checksums?.matches(view, base, page + i) === false) continue;
       const frame = this.victim();
       if (frame < 0) return false;
@@ -245,7 +253,7 @@ export class PageCache {
 
   private acceptBig(page: number, bytes: Uint8Array): OverflowPage {
     const view = viewOf(bytes);
-    this.check({ page, view, base: 0, sizeBytes: bytes.length });
+    this.check(page, view, 0, bytes.length / this.pageSizeBytes);
     return this.bigPages.add(page, bytes, view);
   }
 
@@ -254,31 +262,40 @@ export class PageCache {
     if (count < target.length) throw new DamagedFile(`page ${page}: beyond the end of the file`);
   }
 
-  private check(at: { page: number; view: DataView; base: number; sizeBytes: number }): void {
-    const { page, view, base, sizeBytes } = at;
-    this.checksums?.verify(view, base, page, sizeBytes / this.pageSizeBytes);
-    const complaint = pageComplaint({ view, base, sizeBytes, id: page, pagesEnd: this.pagesEnd });
-    if (complaint !== undefined) throw new DamagedFile(complaint);
+  private check(page: number, view: DataView, base: number, span: number): void {
+    this.checksums?.verify(view, base, page, span);
+    const problem = this.problemOf(page, view, base, span);
+    if (problem !== undefined) throw new DamagedFile(problem);
+  }
+
+  private problemOf(page: number, view: DataView, base: number, span: number): string | undefined {
+    const { checked } = this;
+    checked.view = view;
+    checked.base = base;
+    checked.sizeBytes = span * this.pageSizeBytes;
+    checked.id = page;
+    checked.pagesEnd = this.pagesEnd;
+    return pageComplaint(checked);
   }
 
   /**
    * A page that was read in bulk, while its root was pinned. Ignored if the page came in by another
-   * way. `read` starts at the page and is copied. Returns 0, or the pages needed if it is too short.
+   * way. It is copied from `base` of `read`, whose start `view` shares. Returns 0, or the pages needed
+   * if `read` is too short.
    */
-  accept(page: number, read: Uint8Array): number {
-    if (read.length < this.pageSizeBytes) return 1;
-    const view = viewOf(read);
-    const overflow = pageOverflow(view, 0);
-    const span = overflow + 1;
+  accept(page: number, read: Uint8Array, view: DataView, base: number): number {
+    if (read.length < base + this.pageSizeBytes) return 1;
+    const span = pageOverflow(view, base) + 1;
     this.lastSpan = span;
-    if (read.length < span * this.pageSizeBytes || page + span > this.pagesEnd) return span;
-    const bytes = read.subarray(0, span * this.pageSizeBytes);
+    const end = base + span * this.pageSizeBytes;
+    if (read.length < end || page + span > this.pagesEnd) return span;
     if (this.isHere(page)) return 0;
-    if (overflow > 0) {
+    const bytes = end - base === read.length ? read : read.subarray(base, end);
+    if (span > 1) {
       this.acceptBig(page, new Uint8Array(bytes));
       return 0;
     }
-    this.check({ page, view, base: 0, sizeBytes: bytes.length });
+    this.check(page, view, base, 1);
     const frame = this.victim();
     if (frame < 0) return 0;
     this.frames.set(bytes, frame * this.pageSizeBytes);

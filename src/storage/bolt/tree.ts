@@ -144,36 +144,6 @@ export class Cursor {
     this.settle();
   }
 
-  /**
-   * Page of the leaf that would hold the key, without reading that leaf; 0 for an inline
-   * bucket.
-   */
-  leafPageOf(place: TreePlace, key: Uint8Array, keyBytes: number, depth: number): number {
-    this.count = 0;
-    if (place.inlineBase >= 0) return 0;
-    let page = place.root;
-    for (let level = 1; level < depth; level++) {
-      this.enter(page);
-      this.count = pageCount(this.view, this.base);
-      this.index = branchIndex(this.bytes, this.view, this.base, key, 0, keyBytes);
-      page = branchChild(this.view, this.base, this.index);
-    }
-    return page;
-  }
-
-  /**
-   * Whether a key surely lies in the leaf that `leafPageOf` has just named for one before it: that
-   * is seen from the next leaf's first key, without a way down.
-   */
-  isInSameLeaf(key: Uint8Array, keyBytes: number): boolean {
-    const next = this.index + 1;
-    if (next >= this.count) return false;
-    const { bytes, view } = this;
-    const at = this.base + PAGE_HEADER_BYTES + next * ELEMENT_BYTES;
-    const keyAt = at + view.getUint32(at, true);
-    return compareKeys(bytes, keyAt, view.getUint32(at + 4, true), key, 0, keyBytes) > 0;
-  }
-
   /** Levels of the tree, leaves included. */
   depthOf(place: TreePlace): number {
     this.descend(place, NO_KEY, 0);
