@@ -1,8 +1,9 @@
 // Asks another member every few seconds whether it lives and what time it has.
 //
 // Leases and lock holders suffer when clocks run apart, so a difference of more than a second is
-// told, in whichever direction (3.7.3 misses clocks that are ahead). The answer's way back is taken
-// as half of the smoothed round trip. Source: etcd rafthttp/probing_status.go.
+// told, in whichever direction (3.7.3 misses clocks that are ahead). The peer may have read its clock
+// at any time during the probe, so half of that probe's round trip is allowed in addition.
+// Source: etcd rafthttp/probing_status.go.
 
 import { fromUtf8 } from '../base/bytes.js';
 import {
@@ -91,13 +92,13 @@ export class Prober {
       this.roundTripMs += (tookMs - this.roundTripMs) / (this.roundTripMs === 0 ? 1 : 8);
       this.reportedMs += (tookMs - this.reportedMs) / 8;
       this.remote.figures.roundTrip.observe(this.reportedMs / 1000);
-      this.compare(clock.wallUs() / 1000 - theirsMs - this.roundTripMs / 2);
+      this.compare(clock.wallUs() / 1000 - theirsMs - tookMs / 2, tookMs / 2);
     });
   }
 
   /** Positive: our clock is ahead. */
-  private compare(differenceMs: number): void {
-    if (Math.abs(differenceMs) <= PEER_CLOCK_DIFFERENCE_MS_MAX) this.told = '';
+  private compare(differenceMs: number, errorMs: number): void {
+    if (Math.abs(differenceMs) - errorMs <= PEER_CLOCK_DIFFERENCE_MS_MAX) this.told = '';
     else this.tell('prober found high clock drift', undefined, differenceMs);
   }
 
