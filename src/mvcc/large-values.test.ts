@@ -50,13 +50,15 @@ test('a repeated list neither reads nor copies the values again', () => {
   assert.equal(records().filter(({ buffer }) => buffers.has(buffer)).length, 700);
 });
 
-test('a repeated list of large values does not search the tree', () => {
+test('a repeated list of large values searches the tree only for the first', (t) => {
   const world = new MvccWorld(boltBackends());
   for (let i = 0; i < 300; i++) world.put(`k${i}`, ''.padEnd(5000, `${i} `));
   world.commit();
   const first = world.texts('k', 'l');
-  world.backend.getRevision = () => assert.fail('searched the tree');
-  assert.deepEqual(world.texts('k', 'l'), first);
+  assert.equal(world.backend.retained(2), undefined);
+  world.texts('k', 'l');
+  const searches = t.mock.method(world.backend, 'getRevision');
+  assert.deepEqual([world.texts('k', 'l'), searches.mock.callCount()], [first, 1]);
 });
 
 test('cached values belong to their revisions, through transactions, compactions and evictions', () => {
@@ -78,7 +80,7 @@ test('cached values belong to their revisions, through transactions, compactions
     const revision = world.store.currentRevision;
     const texts = [...model.keys()].sort().map((key) => `${key}=${model.get(key)}`);
     const current = { revision, texts };
-    for (const list of [current, previous, current]) {
+    for (const list of [current, previous, current, current]) {
       const listed = world.texts('k', 'l', { revision: list.revision });
       assert.ok(listed.join() === list.texts.join(), `round ${round}, revision ${list.revision}`);
     }

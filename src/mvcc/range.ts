@@ -259,6 +259,8 @@ export class RangeWork implements Work {
   private readBytes = 0;
   /** Size of the record that was left to the job; 0: none was. */
   private leftBytes = 0;
+  /** Until then no record is looked up by revision, so that lists of small values do not pay for it. */
+  private hasReferenced = false;
 
   constructor(source: RecordSource, request: RangeRequest, view: RangeView, headBytes?: number) {
     this.source = source;
@@ -510,13 +512,15 @@ export class RangeWork implements Work {
       this.writer.addKeyOnly(index, id);
       return 'done';
     }
-    const retained = retainedRecord(source, id, revision);
+    const retained = this.hasReferenced ? retainedRecord(source, id, revision) : undefined;
     if (retained === undefined && !this.mayRead(slice)) return 'fetch';
     const record = retained ?? readRecord(source, id);
     if (!this.isAllowed(record, slice)) return 'again';
-    if (this.request.keysOnly) writeRecord(source, record, 'omitted', this.writer);
-    else if (retained !== undefined) writeRecord(source, record, 'referenced', this.writer);
-    else writeRecord(source, record, retainRecord(source, record), this.writer);
+    let value: ValueForm = 'omitted';
+    if (!this.request.keysOnly)
+      value = retained === undefined ? retainRecord(source, record) : 'referenced';
+    if (value === 'referenced') this.hasReferenced = true;
+    writeRecord(source, record, value, this.writer);
     return 'done';
   }
 

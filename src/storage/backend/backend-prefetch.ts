@@ -49,10 +49,12 @@ export function missingLeaves(
   const key = new Uint8Array(TOMBSTONE_BYTES);
   const missing = new Set<number>();
   const pagesMax = cache.prefetchPagesMax();
+  let last = 0;
   for (let i = 0; i < count && missing.size < pagesMax; i++) {
     const keyBytes = writeRevision(key, 0, mains[i], subs[i], false);
     const page = search.leafOf(place, key, keyBytes, depth);
-    if (!cache.isHere(page)) missing.add(page);
+    if (page !== last && !cache.isHere(page)) missing.add(page);
+    last = page;
   }
   return Array.from(Uint32Array.from(missing).sort());
 }

@@ -152,7 +152,7 @@ export interface Backend {
   /**
    * Marks the value that `getRevision` has just returned as worth caching. Returns true if its bytes
    * never change, so that the caller may keep the view instead of copying it. With the main revision
-   * of a put whose sub-revision is 0, `retained` then finds the value too.
+   * of a put whose sub-revision is 0, `retained` finds the value too, once it is read repeatedly.
    */
   retain(value: Uint8Array, main?: number): boolean;
   /**

@@ -85,8 +85,9 @@ for (const [name, spread] of Object.entries(SPREADS)) {
       if (place.inlineBase >= 0) continue;
       const { cache } = database;
       const depth = new Cursor(cache).depthOf(place);
-      for (const key of shuffled(asked, random)) {
-        cache.locate(search.leafOf(place, fromLatin1(key), key.length, depth));
+      const leaves = new NumberedSearch(cache);
+      for (const key of [...asked, ...asked.toReversed(), ...shuffled(asked, random)]) {
+        cache.locate(leaves.leafOf(place, fromLatin1(key), key.length, depth));
         const leaf = latin1(cache.bytes, cache.base, cache.base + 4096);
         assert.ok(leaf.includes(`${key}value of ${key}`), JSON.stringify(key));
       }

@@ -39,6 +39,9 @@ export class NumberedSearch {
   private count = 0;
   /** Element that the last search ended at. */
   private index = 0;
+  private childIndex = 0;
+  /** The last result of `leafOf`; 0: none. */
+  private leaf = 0;
   private keyField = BRANCH_KEY_FIELD;
 
   private key: Uint8Array = new Uint8Array(0);
@@ -78,16 +81,28 @@ export class NumberedSearch {
     return compareKeys(this.bytes, keyAt, foundBytes, key, 0, keyBytes) === 0;
   }
 
-  /** The leaf that would hold the key, which is not read. The tree has `depth` levels and is not inline. */
+  /**
+   * The leaf that would hold the key, which is not read. The tree has `depth` levels and is not inline.
+   * A search that is used for this serves one tree, in one event-loop iteration, and never calls `find`.
+   */
   leafOf(place: TreePlace, key: Uint8Array, keyBytes: number, depth: number): number {
     this.want(key, keyBytes, false);
+    if (this.leaf !== 0 && this.isInChild()) return this.leaf;
     this.leaveLeaf();
-    let page = place.root;
+    this.leaf = place.root;
     for (let level = 1; level < depth; level++) {
-      this.enter(page);
-      page = this.child();
+      this.enter(this.leaf);
+      this.leaf = this.child();
     }
-    return page;
+    return this.leaf;
+  }
+
+  /** Whether the child that was chosen last must hold the key too. */
+  private isInChild(): boolean {
+    const { wanted, below, above, childIndex } = this;
+    if (below < wanted && wanted < above) return true;
+    if (wanted !== below && wanted !== above) return false;
+    return childIndex + 1 < this.count && this.isUpTo(childIndex) && !this.isUpTo(childIndex + 1);
   }
 
   private want(key: Uint8Array, keyBytes: number, isOnePass: boolean): void {
@@ -108,10 +123,10 @@ export class NumberedSearch {
     this.keyField = BRANCH_KEY_FIELD;
     this.count = pageCount(this.view, this.base);
     // Keys before the first belong to the first child.
-    const index = Math.max(0, this.lastUpTo());
+    this.childIndex = Math.max(0, this.lastUpTo());
     this.below = this.nearestBelow;
     this.above = this.nearestAbove;
-    return branchChild(this.view, this.base, index);
+    return branchChild(this.view, this.base, this.childIndex);
   }
 
   /** Whether the leaf found last must hold the key: what was written together is read together. */

@@ -19,6 +19,8 @@ export interface OverflowPage {
   readonly view: DataView;
   /** The position among the retained pages; -1 while the page is in the FIFO. */
   position: number;
+  /** How often a client has read one of its values. */
+  reads: number;
   /** The revisions under which values of this page were added. */
   revisions: readonly number[] | undefined;
 }
@@ -43,7 +45,7 @@ export class OverflowPages {
       if (fits && this.recent.size < BIG_PAGES_MAX) break;
       this.delete(oldest.id);
     }
-    const page = { id, bytes, view, position: -1, revisions: undefined };
+    const page = { id, bytes, view, position: -1, reads: 0, revisions: undefined };
     this.byId.set(id, page);
     this.recent.add(page);
     this.recentBytes += bytes.length;

@@ -15,6 +15,7 @@ import {
   DamagedFile,
   FLAG_LEAF,
   pageComplaint,
+  pageCount,
   pageFlags,
   pageOverflow,
   type PagePlace,
@@ -153,7 +154,10 @@ export class PageCache {
     if (page === undefined || page.bytes.buffer !== value.buffer) return false;
     this.bigPages.retain(page, bytesMax);
     const isShared = value.length * SHARED_PAGE_FACTOR_MAX >= page.bytes.length;
-    if (isShared && revision !== undefined) this.bigPages.addValue(page, revision, value);
+    // An entry costs memory and time, which a value that is read once does not repay.
+    const isRepeated = ++page.reads > pageCount(page.view, 0);
+    if (isShared && isRepeated && revision !== undefined)
+      this.bigPages.addValue(page, revision, value);
     return isShared;
   }
 
