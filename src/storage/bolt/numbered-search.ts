@@ -39,7 +39,6 @@ export class NumberedSearch {
   private count = 0;
   /** Element that the last search ended at. */
   private index = 0;
-  private childIndex = 0;
   /** The last result of `leafOf`; 0: none. */
   private leaf = 0;
   private keyField = BRANCH_KEY_FIELD;
@@ -68,7 +67,10 @@ export class NumberedSearch {
 
   /** To exactly this key, of eight bytes or more; false if it is not there. HOT: bolt.ts. */
   find(place: TreePlace, key: Uint8Array, keyBytes: number, isOnePass = false): boolean {
-    this.want(key, keyBytes, isOnePass);
+    this.isOnePass = isOnePass;
+    this.key = key;
+    this.keyBytes = keyBytes;
+    this.wanted = readU64BigEndian(key, 0);
     if (!this.isInLeaf(place)) this.descend(place);
     this.index = this.lastUpTo();
     if (this.index < 0) return false;
@@ -84,49 +86,33 @@ export class NumberedSearch {
   /**
    * The leaf that would hold the key, which is not read. The tree has `depth` levels and is not inline.
    * A search that is used for this serves one tree, in one event-loop iteration, and never calls `find`.
+   * It shares no helper with `descend`, because the calls cost warm lists 5 %.
    */
   leafOf(place: TreePlace, key: Uint8Array, keyBytes: number, depth: number): number {
-    this.want(key, keyBytes, false);
+    this.key = key;
+    this.keyBytes = keyBytes;
+    this.wanted = readU64BigEndian(key, 0);
     if (this.leaf !== 0 && this.isInChild()) return this.leaf;
-    this.leaveLeaf();
+    this.below = Number.NEGATIVE_INFINITY;
+    this.above = Number.POSITIVE_INFINITY;
     this.leaf = place.root;
     for (let level = 1; level < depth; level++) {
       this.enter(this.leaf);
-      this.leaf = this.child();
+      this.count = pageCount(this.view, this.base);
+      this.index = Math.max(0, this.lastUpTo());
+      this.below = this.nearestBelow;
+      this.above = this.nearestAbove;
+      this.leaf = branchChild(this.view, this.base, this.index);
     }
     return this.leaf;
   }
 
-  /** Whether the child that was chosen last must hold the key too. */
+  /** Whether the leaf that `leafOf` returned last must hold the key too. */
   private isInChild(): boolean {
-    const { wanted, below, above, childIndex } = this;
+    const { wanted, below, above, index } = this;
     if (below < wanted && wanted < above) return true;
     if (wanted !== below && wanted !== above) return false;
-    return childIndex + 1 < this.count && this.isUpTo(childIndex) && !this.isUpTo(childIndex + 1);
-  }
-
-  private want(key: Uint8Array, keyBytes: number, isOnePass: boolean): void {
-    this.isOnePass = isOnePass;
-    this.key = key;
-    this.keyBytes = keyBytes;
-    this.wanted = readU64BigEndian(key, 0);
-  }
-
-  private leaveLeaf(): void {
-    this.place = undefined;
-    this.below = Number.NEGATIVE_INFINITY;
-    this.above = Number.POSITIVE_INFINITY;
-  }
-
-  /** The child of the entered branch that would hold the key. Narrows the bounds to that child. */
-  private child(): number {
-    this.keyField = BRANCH_KEY_FIELD;
-    this.count = pageCount(this.view, this.base);
-    // Keys before the first belong to the first child.
-    this.childIndex = Math.max(0, this.lastUpTo());
-    this.below = this.nearestBelow;
-    this.above = this.nearestAbove;
-    return branchChild(this.view, this.base, this.childIndex);
+    return index + 1 < this.count && this.isUpTo(index) && !this.isUpTo(index + 1);
   }
 
   /** Whether the leaf found last must hold the key: what was written together is read together. */
@@ -140,12 +126,20 @@ export class NumberedSearch {
   }
 
   private descend(place: TreePlace): void {
-    this.leaveLeaf();
+    this.place = undefined;
+    this.below = Number.NEGATIVE_INFINITY;
+    this.above = Number.POSITIVE_INFINITY;
     this.enter(place.root);
     if (place.inlineBase >= 0) this.base += place.inlineBase;
     for (let depth = 0; pageFlags(this.view, this.base) !== FLAG_LEAF; depth++) {
       if (depth === DEPTH_MAX) throw new DamagedFile(`page ${place.root}: the tree is too deep`);
-      this.enter(this.child());
+      this.keyField = BRANCH_KEY_FIELD;
+      this.count = pageCount(this.view, this.base);
+      // Keys before the first belong to the first child.
+      const index = Math.max(0, this.lastUpTo());
+      this.below = this.nearestBelow;
+      this.above = this.nearestAbove;
+      this.enter(branchChild(this.view, this.base, index));
     }
     this.keyField = LEAF_KEY_FIELD;
     this.count = pageCount(this.view, this.base);
