@@ -59,6 +59,10 @@ test('a repeated list of large values searches the tree only for the first', (t)
   world.texts('k', 'l');
   const searches = t.mock.method(world.backend, 'getRevision');
   assert.deepEqual([world.texts('k', 'l'), searches.mock.callCount()], [first, 1]);
+  // Until an index from a checkpoint is verified, each record is compared with it.
+  world.store.awaitVerification();
+  assert.deepEqual(world.texts('k', 'l'), first);
+  assert.ok(searches.mock.callCount() > 300);
 });
 
 test('cached values belong to their revisions, through transactions, compactions and evictions', () => {

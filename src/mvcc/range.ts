@@ -160,12 +160,12 @@ function retainRecord({ index, backend }: RecordSource, record: Uint8Array): Val
   return backend.retain(record, main) && isLarge ? 'referenced' : 'copied';
 }
 
-/** HOT: bench/sizes. The record that the index has just found, if `retainRecord` kept it by revision. */
-function retainedRecord(source: RecordSource, id: KeyId, at: Revision): Uint8Array | undefined {
-  const { index } = source;
-  if (index.foundSub !== 0 || index.storedBytes(id, at) <= HTTP2_COPIED_BYTES_MAX) return undefined;
-  const record = source.backend.retained(index.foundMain);
-  return record !== undefined && startsWithKey(index, id, record) ? record : undefined;
+/**
+ * HOT: bench/sizes. The record that the index has just found, if `retainRecord` kept it by revision.
+ * `readRecord` has checked it, but an unverified index may name its revision for a second key.
+ */
+function retainedRecord({ index, backend, isUnverified }: RecordSource): Uint8Array | undefined {
+  return index.foundSub === 0 && !isUnverified ? backend.retained(index.foundMain) : undefined;
 }
 
 function writeRecord(
@@ -512,7 +512,7 @@ export class RangeWork implements Work {
       this.writer.addKeyOnly(index, id);
       return 'done';
     }
-    const retained = this.hasReferenced ? retainedRecord(source, id, revision) : undefined;
+    const retained = this.hasReferenced ? retainedRecord(source) : undefined;
     if (retained === undefined && !this.mayRead(slice)) return 'fetch';
     const record = retained ?? readRecord(source, id);
     if (!this.isAllowed(record, slice)) return 'again';

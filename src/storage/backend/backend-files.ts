@@ -7,7 +7,7 @@ import type { DiskError, DiskFile, Timers } from '../../host/host.js';
 import type { Database } from '../bolt/database.js';
 import type { DamagedFile } from '../bolt/page.js';
 import { Pin } from './backend-pin.js';
-import { Prefetch } from './backend-prefetch.js';
+import { Prefetch, type ReadsInFlight } from './backend-prefetch.js';
 import { Reads } from './backend-reads.js';
 import type { ChecksumFile } from './checksum-file.js';
 import { FormerFiles } from './former-files.js';
@@ -27,6 +27,7 @@ export class BackendFiles {
   checksumFile: ChecksumFile | undefined;
   private readonly ports: BackendFilesPorts;
   private readonly former = new FormerFiles();
+  private reading: ReadsInFlight = new Map();
   private isRetired = false;
   private isClosed = false;
 
@@ -61,6 +62,7 @@ export class BackendFiles {
       database: this.database,
       file: this.file,
       pages,
+      reading: this.reading,
       isOver: () => this.isClosed,
       onError: this.ports.onError,
       done: () => {
@@ -75,6 +77,7 @@ export class BackendFiles {
     this.file = file;
     this.database = database;
     this.reads = new Reads(database);
+    this.reading = new Map();
     this.closeUnused();
   }
 

@@ -3,6 +3,9 @@
 // write to 7 ms). Only a page's own header says how long it is, so reads assume that leaves are as
 // long as the previous one, and a longer leaf is read again.
 //
+// Clients often list the same keys at once, so a prefetch waits for a read of the same page that is in
+// flight, and then reads only what is still missing.
+//
 // The root is pinned meanwhile: a commit may free a page under the read, but it is not written
 // again before the read is over, so what arrives is what that root had.
 
@@ -59,10 +62,14 @@ export function missingLeaves(
   return Array.from(Uint32Array.from(missing).sort());
 }
 
+/** The reads of all prefetches of one file, by first page, with the prefetches that wait for each. */
+export type ReadsInFlight = Map<number, (() => void)[]>;
+
 export interface PrefetchTask {
   readonly database: Database;
   readonly file: DiskFile;
   readonly pages: readonly number[];
+  readonly reading: ReadsInFlight;
   /** The file was closed: nobody waits any more. */
   readonly isOver: () => boolean;
   readonly onError: (error: DiskError | DamagedFile) => void;
@@ -92,20 +99,32 @@ export class Prefetch {
   }
 
   private fillPipe(): void {
-    const { pageSizeBytes } = this.task.database;
+    const { database, reading } = this.task;
     while (this.inFlight < READS_IN_FLIGHT_MAX) {
       const run = this.repeats.pop() ?? this.nextRun();
       if (run === undefined) return;
+      if (run.leaves.every((page) => database.cache.isHere(page))) continue;
       this.inFlight++;
-      const sizeBytes = run.count * pageSizeBytes;
-      const buffer = this.takeBuffer(sizeBytes);
-      const target =
-        buffer.bytes.length === sizeBytes ? buffer.bytes : buffer.bytes.subarray(0, sizeBytes);
-      this.task.file.read(target, run.first * pageSizeBytes, (error, bytes) => {
-        this.buffers.push(buffer);
-        this.arrived(run, error, bytes, buffer.view);
-      });
+      const waiting = reading.get(run.first);
+      if (waiting === undefined) this.read(run);
+      else waiting.push(() => this.ended(() => void this.repeats.push(run)));
     }
+  }
+
+  private read(run: PageRun): void {
+    const { database, file, reading } = this.task;
+    const sizeBytes = run.count * database.pageSizeBytes;
+    const buffer = this.takeBuffer(sizeBytes);
+    const target =
+      buffer.bytes.length === sizeBytes ? buffer.bytes : buffer.bytes.subarray(0, sizeBytes);
+    const waiting: (() => void)[] = [];
+    reading.set(run.first, waiting);
+    file.read(target, run.first * database.pageSizeBytes, (error, bytes) => {
+      reading.delete(run.first);
+      this.buffers.push(buffer);
+      this.ended(() => error ?? this.accept(run, bytes, buffer.view));
+      for (const resume of waiting) resume();
+    });
   }
 
   private takeBuffer(sizeBytes: number): ReadBuffer {
@@ -130,16 +149,12 @@ export class Prefetch {
     return { first, count, leaves: pages.slice(from, this.next) };
   }
 
-  private arrived(
-    run: PageRun,
-    error: DiskError | undefined,
-    bytes: Uint8Array,
-    view: DataView,
-  ): void {
+  /** A read has ended. `take` handles its result, unless the prefetch is over. */
+  private ended(take: () => DiskError | DamagedFile | undefined): void {
     this.inFlight--;
     // The other read of the pair: the failure has been told, and the pin dies with the member.
     if (this.hasFailed || this.task.isOver()) return;
-    const failure = error ?? this.accept(run, bytes, view);
+    const failure = take();
     if (failure !== undefined) {
       this.hasFailed = true;
       this.task.onError(failure);

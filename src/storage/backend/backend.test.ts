@@ -463,6 +463,40 @@ test('a retired backend serves its pins, and the last one closes it', () => {
   assert.ok(!isLocked());
 });
 
+test('simultaneous prefetches read each leaf once, and each gets all its leaves', () => {
+  const world = new World();
+  const filled = world.open();
+  for (let i = 1; i <= 400; i++) filled.putRevision(i, 0, false, new Uint8Array(9000));
+  world.close(filled);
+  const positions = [];
+  const open = world.disk.open.bind(world.disk);
+  world.disk.open = (...args) => {
+    const file = open(...args);
+    const read = file.read.bind(file);
+    file.read = (target, position, done) => {
+      positions.push(`${position}+${target.length}`);
+      read(target, position, done);
+    };
+    return file;
+  };
+  const backend = world.open({ cacheBytes: 256 * 4096 });
+  const spread = Array.from({ length: 20 }, (_, at) => 101 + 10 * at);
+  // The run of the last starts at the same page as the others', but is longer.
+  const lists = [spread, spread, spread.slice(5), [101, 102, 103, 104, 105]];
+  const misses = [];
+  positions.length = 0;
+  for (const list of lists) {
+    backend.prefetchRevisions(Float64Array.from(list), new Float64Array(20), list.length, () => {
+      const before = backend.pageMisses();
+      for (const main of list) backend.getRevision(main, 0);
+      misses.push(backend.pageMisses() - before);
+    });
+  }
+  world.time.advance(1000);
+  assert.deepEqual([misses, backend.pinCount()], [[0, 0, 0, 0], 0]);
+  assert.deepEqual(positions, [...new Set(positions)]);
+});
+
 test('a backend may be closed while pages are on their way into the cache', () => {
   const world = new World();
   const filled = world.open();
