@@ -69,22 +69,28 @@ test('a failure removes the file, and is final unless another attempt may succee
   }
 });
 
-test('a page that goes bad after the verification is damage, and a failed read is final', () => {
+test('a page that goes bad after the verification is damage, and a failed read is final', async () => {
+  // With this value, the bucket that the stamp changes has a page of its own.
+  const large = (backend) => backend.put('meta', 'large', Buffer.alloc(3000, 'large'));
+  const database = (await databaseOf(undefined, large)).fill(0, 80, 4096).fill(0, 4096 + 80, 8192);
   const flip = (target) => target.fill(1, 100, 101);
   const fail = () => {
     throw new DiskError('EACCES', 'read', path);
   };
-  for (const [spoil, expected] of [
-    [flip, /^damaged: .*checksum/],
-    [fail, /^final: .*(EACCES|permission)/],
+  for (const [spoil, goodReads, expected] of [
+    [flip, 1, /^damaged: .*checksum/],
+    [fail, 1, /^final: .*(EACCES|permission)/],
+    [fail, 0, /^final: .*(EACCES|permission)/],
   ]) {
     const { world, results } = begin((one) => {
+      one.database = database;
       one.onOpen = (file) => {
+        let reads = 0;
         const readAt = file.readAt.bind(file);
         file.readAt = (target, position) => {
           const count = readAt(target, position);
-          // The verification reads many pages at once.
-          if (target.length === 4096 && position >= 8192) spoil(target);
+          // The first read of that page is the verification.
+          if (Buffer.from(target).includes('largelarge') && ++reads > goodReads) spoil(target);
           return count;
         };
       };
