@@ -2,7 +2,7 @@
 // bytes.
 //
 // A put travels from the client's socket into the log without being encoded again: the envelope is
-// the header (who asks) plus one length-delimited field whose content is the request as it came.
+// the header (who asks) plus one length-delimited field whose content is the canonical request.
 // The receiving end finds header and request in one pass and leaves the request's bytes alone, so
 // that apply decodes them straight from the log.
 //

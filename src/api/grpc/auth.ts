@@ -40,7 +40,7 @@ import { type LogIn, SaslService } from './sasl.js';
 export function authHandlers(server: WriteServer): Handlers<'Auth' | 'Sasl'> {
   const authentication = new Authentication(server);
   const logIn = logInWith(server, authentication);
-  /** Requests that go into the log as they came. */
+  /** Requests that are proposed without further checks. */
   const plain =
     (kind: number): Handler =>
     (call, _request, bytes) =>

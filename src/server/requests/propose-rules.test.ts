@@ -96,7 +96,8 @@ test('queued bytes count until the flush, and again from a repetition until they
     put('probe', { deadlineUs: 1 });
     return responses.pop()?.[1] === Errors.tooManyRequests;
   };
-  const bytes = new Uint8Array(PROPOSALS_WAITING_BYTES_MAX / 4);
+  const value = new Uint8Array(PROPOSALS_WAITING_BYTES_MAX / 4);
+  const bytes = encodePutRequest(newPutRequest({ value }));
   for (let i = 0; i < 4; i++) put('large', { bytes });
   assert.deepEqual([responses.length, isRefused()], [0, true]);
   proposals.flush();

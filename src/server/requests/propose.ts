@@ -1,7 +1,7 @@
 // Requests on their way through raft: from the client's bytes to a proposal, and from the applied
 // entry back to whoever waits.
 //
-// A request gets an id and is wrapped, not re-encoded, into a log entry. All requests of a turn are
+// A request gets an id, and its canonical encoding becomes a log entry. All requests of a turn are
 // proposed together. While no leader is known, or one hands over, they wait here, as etcd's block
 // in Propose: they end with the deadline, not with an error of their own. An answer comes exactly
 // once: from the apply of the entry, from the deadline, or from the stop of the member. A request
@@ -30,6 +30,7 @@ import {
 import { OrderedTable } from '../../base/ordered-table.js';
 import type { Term } from '../../base/units.js';
 import type { ResponseOptions } from '../../mvcc/answers.js';
+import { canonicalRequest } from '../../wire/canonical-request.js';
 import { RequestKind, wrapInternalRaftRequest } from '../../wire/internal-raft-request.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
 import { Admission } from './admission.js';
@@ -149,7 +150,8 @@ export class Proposals {
       username: author.username,
       authRevision: author.authRevision,
     };
-    const entry = wrapInternalRaftRequest(header, request.kind, request.bytes, this.arena);
+    const bytes = canonicalRequest(request.kind, request.bytes);
+    const entry = wrapInternalRaftRequest(header, request.kind, bytes, this.arena);
     if (entry.length > ports.requestBytesMax) {
       answer(Errors.requestTooLarge);
       return;
