@@ -20,8 +20,8 @@ const { values } = parseFlags({
     writers: { type: 'string', default: '64' },
     kubernetes: { type: 'boolean', default: false },
     backup: { type: 'boolean', default: false },
-    /** Another program for the member that leads, without --auto-reclaim. */
-    leader: { type: 'string' },
+    /** Another program for one follower, without --auto-reclaim and with twice the quota. */
+    follower: { type: 'string' },
   },
 });
 const quotaBytes = Number(values['quota-mib']) * 1_048_576;
@@ -33,7 +33,7 @@ const padding = randomBytes(valueBytes / 2).toString('hex');
 type Write = (key: string, value: string, isNew: boolean) => Promise<unknown>;
 
 const folder = dataFolder();
-const cluster = await threeMembersIn(folder, [values.leader ?? OUR_ETCD, OUR_ETCD, OUR_ETCD]);
+const cluster = await threeMembersIn(folder, [OUR_ETCD, values.follower ?? OUR_ETCD, OUR_ETCD]);
 const cleanUps: (() => unknown)[] = [];
 const failures: string[] = [];
 const peakBytes = [0, 0, 0];
@@ -42,7 +42,7 @@ let slowestMs = 0;
 
 async function connect(): Promise<Write> {
   // A request in flight on the member that stops could fail for that reason. Go etcd delays no burst.
-  const endpoints = cluster.endpoints.split(',').slice(values.leader === undefined ? 0 : 1, 2);
+  const endpoints = cluster.endpoints.split(',').slice(0, values.follower === undefined ? 2 : 1);
   if (!values.kubernetes) {
     const client = new Client({ endpoints });
     cleanUps.push(() => client.close());
@@ -100,7 +100,7 @@ function report(seconds: number): void {
 
 try {
   for (const { binary, lastingFlags } of cluster.members) {
-    lastingFlags.push(`--quota-backend-bytes=${quotaBytes}`);
+    lastingFlags.push(`--quota-backend-bytes=${(binary === OUR_ETCD ? 1 : 2) * quotaBytes}`);
     if (binary !== OUR_ETCD) continue;
     lastingFlags.push('--auto-reclaim');
     if (values.backup) lastingFlags.push(`--backup-url=file://${join(folder, 'backup')}`);

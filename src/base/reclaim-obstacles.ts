@@ -18,6 +18,10 @@ export const RECLAIM_OBSTACLES = {
     cause: 'writes arrive faster than history can be discarded, and are delayed',
     remedy: 'Find the client with etcdctl top, or raise --quota-backend-bytes.',
   },
+  leader: {
+    cause: 'the leader keeps more history than fits the quota of this member',
+    remedy: 'Give every member --auto-reclaim and the same --quota-backend-bytes.',
+  },
 } as const;
 
 export type ReclaimObstacle = keyof typeof RECLAIM_OBSTACLES;

@@ -103,7 +103,7 @@ export const MEMBER_OPTIONS = optionRows([
     isExtension: true,
     type: 'bool',
     standard: String(MEMBER_DEFAULTS.autoReclaim),
-    help: 'Discard the oldest history and defragment as the database nears its quota, so that writes fail only if the current keys fill it.',
+    help: 'Discard the oldest history when a write finds the quota full, and defragment, so that writes fail only if the current keys fill it.',
   },
   {
     name: 'auto-defrag-ratio',

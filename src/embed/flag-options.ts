@@ -30,8 +30,8 @@ export interface FlagOptions {
   /** Raise alarms when backend size exceeds the given quota (0 means 2 GiB). Default: `0`. */
   readonly quotaBackendBytes?: number | undefined;
   /**
-   * Discard the oldest history and defragment as the database nears its quota, so that writes fail
-   * only if the current keys fill it. Default: `false`.
+   * Discard the oldest history when a write finds the quota full, and defragment, so that writes
+   * fail only if the current keys fill it. Default: `false`.
    */
   readonly autoReclaim?: boolean | undefined;
   /**

@@ -43,7 +43,11 @@ export class HistorySizes {
     this.liveBytes += inPage(recordBytes) - historyBytes;
     this.openBytes += historyBytes;
     if (this.openBytes < this.stepBytes) return;
-    this.steps.push({ revision, sizeBytes: this.openBytes });
+    // A compaction takes a revision as a whole.
+    const last = this.steps.length - 1;
+    if (last >= 0 && this.steps[last].revision === revision) {
+      this.steps[last] = { revision, sizeBytes: this.steps[last].sizeBytes + this.openBytes };
+    } else this.steps.push({ revision, sizeBytes: this.openBytes });
     this.openBytes = 0;
   }
 

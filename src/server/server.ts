@@ -37,12 +37,11 @@ import type { MemberMetrics } from './metrics/metrics.js';
 import { Availability } from './requests/availability.js';
 import { Counters } from './requests/counters.js';
 import type { Proposal, ProposalCaller } from './requests/propose.js';
-import { effectiveQuotaBytes, hasRoom, tellOfQuota } from './state/quota.js';
+import { effectiveQuotaBytes, tellOfQuota } from './state/quota.js';
 import type { ReadAnswer } from './requests/read.js';
 import { ReadReplica } from './requests/read-replica.js';
 import { Requests } from './requests/requests.js';
 import { ResponseHeaders } from './requests/response-header.js';
-import { SpaceAlarm } from './requests/space-alarm.js';
 import type { Opened } from './state/open-database.js';
 import { closeState, retireState, type State, StateBuilding } from './state/state.js';
 import { Versions } from './membership/versions.js';
@@ -98,7 +97,6 @@ export class Server {
   private readonly headers: ResponseHeaders;
   private readonly quotaBytes: number | undefined;
   private readonly ownRemoval: OwnRemoval;
-  private readonly spaceAlarm: SpaceAlarm;
   private ticker: TimerHandle | undefined;
   private isReady = false;
   private phase: 'new' | 'running' | 'stopping' | 'dead' = 'new';
@@ -132,16 +130,6 @@ export class Server {
     });
     this.adopt(this.state);
     this.administration = this.makeAdministration();
-    this.spaceAlarm = new SpaceAlarm({
-      log,
-      localId: this.localId,
-      quotaBytes: this.quotaBytes,
-      options,
-      clock: host.clock,
-      state: () => this.state,
-      fitsQuota: (costBytes) => this.hasRoomFor(costBytes),
-      write: (request, answer) => this.write(request, answer),
-    });
     this.housekeeping = new Housekeeping(this, {
       paths: booted.paths,
       propose: (request, answer, caller) => this.requests.proposals.submit(request, answer, caller),
@@ -207,7 +195,7 @@ export class Server {
     this.administration.completeJoin(() => {
       this.administration.peerUrls.refresh();
       this.isReady = true;
-      this.spaceAlarm.onReady();
+      this.housekeeping.space.onReady();
       this.replica?.start();
       ready();
     });
@@ -228,7 +216,7 @@ export class Server {
   private stopNow(done: () => void): void {
     this.endWork('stopping');
     this.requests.stop();
-    this.housekeeping.reclaim?.pacer.stop();
+    this.housekeeping.space.pacer?.stop();
     this.leases.stop();
     this.administration.stop();
     const close = (): void => {
@@ -262,7 +250,7 @@ export class Server {
 
   /** Proposes a checked request; `answer` comes once, with what its apply says or a refusal. */
   write(request: Proposal, answer: Answer, caller?: ProposalCaller): void {
-    const queue = this.housekeeping.reclaim?.pacer ?? this.requests.proposals;
+    const queue = this.housekeeping.space.pacer ?? this.requests.proposals;
     if (this.phase === 'running') queue.submit(request, answer, caller);
     else answer(Errors.stopped);
   }
@@ -295,19 +283,17 @@ export class Server {
 
   /** Whether a request of this cost fits the space quota now. */
   hasRoomFor(costBytes: number): boolean {
-    const sizeBytes = this.state.backend.sizeBytes();
-    if (hasRoom({ costBytes, sizeBytes, quotaBytes: this.quotaBytes })) return true;
-    return this.housekeeping.reclaim?.willFit(costBytes) ?? false;
+    return this.housekeeping.space.fits(costBytes);
   }
 
   /** The size of the database file at which writes fail; undefined without a quota. */
   fileBytesMax(): number | undefined {
-    return this.housekeeping.reclaim?.fileBytesMax() ?? this.quotaBytes;
+    return this.housekeeping.space.fileBytesMax();
   }
 
   /** Raises NOSPACE for this member through raft; `then` runs when that is applied or refused. */
   raiseNoSpace(then: () => void): void {
-    this.spaceAlarm.raise(then);
+    this.housekeeping.space.alarm.raise(then);
   }
 
   // -------------------------------------------------------------------------- what it knows
@@ -493,7 +479,7 @@ export class Server {
       applyConfChange: (change) => this.replication.applyConfChange(change),
       ids: this.requests.ids,
       state: () => this.currentState,
-      fitsQuota: (costBytes) => this.hasRoomFor(costBytes),
+      fitsQuota: (costBytes) => this.housekeeping.space.onWrite(costBytes),
       bcryptCost: this.options.bcryptCost,
       isWaiting: (counter) => this.requests.proposals.onCommitted(counter),
       responseOf: (counter) => this.requests.proposals.responseOf(counter),
@@ -576,7 +562,8 @@ export class Server {
     this.currentState = state;
     this.adopt(state);
     this.requests.proposals.onSnapshot();
-    this.housekeeping.reclaim?.onSnapshot();
+    this.housekeeping.space.onSnapshot();
+    for (const id of before.alarms.automaticIds) state.alarms.markAutomatic(id);
     this.watch.moveTo(state.store);
     state.auth.follow(before.auth);
     retireState(before, state);
@@ -642,7 +629,7 @@ export class Server {
     this.requests.reads.onApplied(index);
     this.leaseTime.onApplied(index);
     this.replication.onApplied(index);
-    this.housekeeping.checkPressure();
+    this.housekeeping.space.onApplied();
   }
 
   private tickLater(): void {
@@ -658,8 +645,7 @@ export class Server {
       this.counters.expire(nowUs);
       this.administration.peerUrls.tick(nowUs);
       this.leaseTime.expire(nowUs);
-      this.housekeeping.checkPressure();
-      this.spaceAlarm.tick(this.isLeader());
+      this.housekeeping.space.check();
     });
   }
 

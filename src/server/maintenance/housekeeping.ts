@@ -3,9 +3,7 @@
 
 import { fail } from '../../base/assert.js';
 import { type EtcdError, isEtcdError } from '../../base/errors.js';
-import type { Logger } from '../../base/log.js';
-import type { ClusterId, MemberId, Revision } from '../../base/units.js';
-import type { Host } from '../../host/host.js';
+import type { ClusterId, Revision } from '../../base/units.js';
 import type { AskPeer } from '../../peer/ports.js';
 import {
   AlarmAction,
@@ -15,40 +13,29 @@ import {
   newCompactionRequest,
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import type { Answer } from '../state/applied.js';
 import { AutoCompaction } from './auto-compaction.js';
 import { CorruptionChecks } from './corruption-checks.js';
 import { Defragmentations } from './defragment.js';
-import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
+import { requestTimeoutMs } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import type { ReadAnswer } from '../requests/read.js';
-import type { State } from '../state/state.js';
 import { AutoDefrag } from './auto-defrag.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
-import { AutoReclaim, type AutoReclaimPorts } from '../reclaim/auto-reclaim.js';
-import { effectiveQuotaBytes } from '../state/quota.js';
-import { QuotaPressure } from './quota-pressure.js';
 import { RetentionFile } from './retention-file.js';
 import { Scrub, type ScrubPorts } from './scrub.js';
+import { SpaceControl, type SpaceMember, type SpacePorts } from './space-control.js';
 
 /** The server, as far as this needs it. */
-export interface KeptMember {
-  readonly host: Host;
-  readonly log: Logger;
+export interface KeptMember extends SpaceMember {
   readonly metrics: MemberMetrics;
-  readonly options: MemberOptions;
-  readonly localId: MemberId;
   readonly clusterId: ClusterId;
-  readonly state: State;
-  readonly administration: { readonly implementations: { hasGoEtcd(): boolean } };
-  isLeader(): boolean;
+  isRunning(): boolean;
   read(answer: ReadAnswer): void;
-  write(request: { readonly kind: number; readonly bytes: Uint8Array }, answer: Answer): void;
 }
 
 interface HousekeepingPorts extends Pick<ScrubPorts, 'walExtent'> {
   readonly paths: DataDirPaths;
-  readonly propose: AutoReclaimPorts['propose'];
+  readonly propose: SpacePorts['propose'];
   readonly askPeer: AskPeer;
   /** Begins a new WAL segment, and takes a snapshot once an entry in it is applied. */
   readonly renewLog: (onSegment: () => void) => void;
@@ -57,11 +44,9 @@ interface HousekeepingPorts extends Pick<ScrubPorts, 'walExtent'> {
 export class Housekeeping {
   readonly defragmentations: Defragmentations;
   readonly corruption: CorruptionChecks;
-  readonly reclaim: AutoReclaim | undefined;
-  private readonly pressure: QuotaPressure | undefined;
+  readonly space: SpaceControl;
   private readonly member: KeptMember;
   private readonly compaction: AutoCompaction | undefined;
-  private readonly autoDefrag: AutoDefrag | undefined;
   private readonly scrub: Scrub;
 
   constructor(
@@ -86,12 +71,12 @@ export class Housekeeping {
       intervalMs: options.pageChecksums ? options.scrubIntervalMs : 0,
       replaceWal: () => renewLog(() => this.proposeNothing()),
     });
-    const quotaBytes = effectiveQuotaBytes(options.quotaBackendBytes);
-    if (options.autoReclaim && quotaBytes !== undefined)
-      this.reclaim = this.makeReclaim(quotaBytes, propose);
-    if (options.autoDefragRatio > 0 || this.reclaim !== undefined) {
-      this.autoDefrag = new AutoDefrag(member, this.defragmentations, dbPath, this.reclaim);
-    }
+    this.space = new SpaceControl(member, {
+      propose,
+      autoDefrag: new AutoDefrag(member, this.defragmentations, dbPath),
+      compact: (revision, done) => this.compact(revision, done, true),
+      applyRetention: () => this.compaction?.compactNow(),
+    });
     const isLeader = (): boolean => member.isLeader();
     const gates = options.featureGates;
     this.corruption = new CorruptionChecks({
@@ -110,46 +95,21 @@ export class Housekeeping {
       this.compact(revision, done);
     const file = new RetentionFile({ disk: host.disk, log, memberDir, localId });
     const ports = { clock, timers, log, file, currentRevision, isLeader, compact };
-    if (quotaBytes !== undefined) this.pressure = new QuotaPressure(clock, quotaBytes);
     this.compaction = new AutoCompaction(ports, retention);
   }
 
   start(): void {
     this.corruption.start();
     this.compaction?.start();
-    this.reclaim?.start();
-    this.autoDefrag?.start();
+    this.space.check();
     this.scrub.start();
   }
 
   stop(): void {
     this.corruption.stop();
     this.compaction?.stop();
-    this.reclaim?.stop();
-    this.autoDefrag?.stop();
+    this.space.pacer?.halt();
     this.scrub.stop();
-  }
-
-  /** Applies the configured retention early. Call it after applied entries, and with each tick. */
-  checkPressure(): void {
-    if (this.pressure?.isCompactionDue(this.member.state)) this.compaction?.compactNow();
-  }
-
-  private makeReclaim(quotaBytes: number, propose: AutoReclaimPorts['propose']): AutoReclaim {
-    const { member } = this;
-    return new AutoReclaim({
-      host: member.host,
-      log: member.log,
-      metrics: member.metrics.server,
-      quotaBytes,
-      propose,
-      hasGoMember: () => member.administration.implementations.hasGoEtcd(),
-      state: () => member.state,
-      isLeader: () => member.isLeader(),
-      compact: (revision, done) => this.compact(revision, done),
-      isDefragmenting: () => this.defragmentations.isRunning,
-      hasDiskSpace: () => this.autoDefrag?.hasDiskSpace() === true,
-    });
   }
 
   /** Listing the alarms is an entry without an effect. If it is lost, the next scrub proposes another. */
@@ -158,9 +118,13 @@ export class Housekeeping {
     this.member.write({ kind: RequestKind.alarm, bytes }, () => undefined);
   }
 
-  private compact(revision: Revision, done: (refusal: EtcdError | undefined) => void): void {
+  private compact(
+    revision: Revision,
+    done: (refusal: EtcdError | undefined) => void,
+    endsWithTerm = false,
+  ): void {
     const bytes = encodeCompactionRequest(newCompactionRequest({ revision }));
-    this.member.write({ kind: RequestKind.compaction, bytes }, (outcome) => {
+    this.member.write({ kind: RequestKind.compaction, bytes, endsWithTerm }, (outcome) => {
       if (isEtcdError(outcome)) done(outcome);
       else if (outcome.kind === 'compaction') done(outcome.refusal);
       else fail('a compaction must return a compaction result');

@@ -35,8 +35,6 @@ export function implementationText(id: MemberId): string {
 export class Implementations {
   private readonly ports: ImplementationsPorts;
   private readonly verdicts = new Map<MemberId, Verdict>();
-  /** The connection during which `hasGoEtcd` last asked each member. */
-  private readonly askedSinceUs = new Map<MemberId, number>();
   private waiting: ((areAllEtcdTs: boolean) => void)[] = [];
 
   constructor(ports: ImplementationsPorts) {
@@ -55,18 +53,6 @@ export class Implementations {
     };
     for (const member of unknown) this.ask(member, answered);
     answered();
-  }
-
-  /** What is known now. A connected member that has not been asked yet counts from a later call. */
-  hasGoEtcd(): boolean {
-    const others = this.others();
-    for (const member of others) {
-      const sinceUs = this.ports.activeSinceUs(member.id);
-      if (sinceUs === undefined || this.askedSinceUs.get(member.id) === sinceUs) continue;
-      this.askedSinceUs.set(member.id, sinceUs);
-      this.ask(member, () => undefined);
-    }
-    return others.some(({ id }) => this.verdicts.get(id)?.isEtcdTs === false);
   }
 
   private others(): MemberRecord[] {

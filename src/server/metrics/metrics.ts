@@ -150,7 +150,7 @@ function memberMetrics(registry: Registry) {
     ),
     reclaimObstacle: registry.gauges(
       'etcd_server_reclaim_obstacle',
-      '1 if live-data, pinned, disk-full or write-rate has hindered --auto-reclaim in the last 30 s.',
+      '1 if live-data, pinned, disk-full, write-rate or leader has hindered --auto-reclaim in the last 30 s.',
       ['reason'],
     ),
     promotions: registry.counter(

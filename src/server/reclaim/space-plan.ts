@@ -1,75 +1,301 @@
-// The thresholds of --auto-reclaim, as functions of the database's sizes.
+// Every decision about database space, as a pure function of what one member knows.
+//
+// Retained history goes only when a write finds the leader's quota full, and only the oldest part. While
+// that compaction runs, the file may exceed the quota, and a burst of writes is delayed. The quota only
+// selects a write's response, never its effect, so members may differ in quotas and flags.
 
-import type { Revision } from '../../base/units.js';
+import type { ReclaimObstacle } from '../../base/reclaim-obstacles.js';
+import type { MemberId, Revision } from '../../base/units.js';
+import type { MemberOptions } from '../../config/member-options.js';
 import type { HistoryStep } from '../../mvcc/history-sizes.js';
+import type { AutomaticAlarm } from '../requests/space-alarm.js';
+import { hasRoom } from '../state/quota.js';
 
-/** Live data and history may fill this share of the quota, or half of what the live data leaves. */
-const COMPACTION_SHARE = 0.75;
-/** From the leader's threshold to the quota: where other members compact, and where writes wait. */
-const FOLLOWER_MARK = 0.15;
-const DELAY_MARK = 0.4;
+/** History that is younger is never discarded. */
+export const HISTORY_FLOOR_MS = 1000;
+
+export const QUOTA_SHARES = {
+  /** The precision of history sizes. */
+  step: 1 / 256,
+  /** Writes of this size cause a new plan. */
+  growth: 0.01,
+  /** What must be free for an alarm to end. With --auto-reclaim, only new keys use it up. */
+  reclaimMargin: 0.03,
+  margin: 0.1,
+  /** The least that a defragmentation of partly empty pages must gain. */
+  sparse: 0.05,
+  /** Pinned pages, and the use, that are reported as obstacles. */
+  pinned: 0.15,
+  tight: 0.8,
+  /** From here on, history is measured and the retention does not wait for its timer. */
+  pressure: 0.5,
+  /** If the file cannot exceed the quota, a compaction must begin in time to finish below it. */
+  hardLimit: 0.85,
+  /** A file of this size is worth a defragmentation, and live data of this size no delay. */
+  full: 0.95,
+  delay: 1.1,
+} as const;
+
 /** Of the history that fits. Each compaction reads all live data, so it must be worth that. */
-const DISCARDED_SHARE = 0.3;
-/** Go etcd's file grows during a compaction, and must never reach the quota. So it gets a margin. */
-const GO_HISTORY_SHARE = 0.4;
+const DISCARDED_SHARE = 0.1;
+/** Of the file. It is more than one compaction frees, because new writes soon reuse that. */
+const FREE_SHARE = 0.25;
+/** Of the space that the last compaction has left: the growth that applies the retention again. */
+const REGROWTH_SHARE = 0.25;
+/** From a hard limit to the quota: where writes wait. */
+const HARD_DELAY_SHARE = 0.4;
+/** The file may exceed the quota by the quota, or by this if it is more. */
+const EXCESS_BYTES_MIN = 268_435_456;
+const MARGIN_BYTES_MAX = 16_777_216;
 /** Pages are at least a quarter full. Anything beyond that belongs to leases and users. */
 const OVERHEAD_MAX = 4;
+/** A running compaction will free more, but back-to-back ones must not postpone a defragmentation for ever. */
+const COMPACTION_WAIT_MS = 60_000;
+const ALARM_RETENTION_MS = 10_000;
 
-export interface SpaceUse {
-  readonly quotaBytes: number;
-  /** Of pages, without those that only a snapshot still reads. */
-  readonly usedBytes: number;
+export interface LiveEstimate {
+  /** The use after a compaction of all history. */
+  readonly liveBytes: number;
+  /** Bytes of pages per byte of records. */
+  readonly overhead: number;
+}
+
+export interface ReclaimFacts {
   readonly liveRecordBytes: number;
   readonly history: readonly HistoryStep[];
-  readonly hasGoMember: boolean;
+  /** Undefined until the history is measured. A compaction leaves it as it was. */
+  readonly estimate: LiveEstimate | undefined;
+  /** The overhead after the last defragmentation. */
+  readonly denseOverhead: number;
+  /** Whether the disk could take a defragmentation. */
+  readonly hasDiskSpace: boolean;
+}
+
+export interface SpaceSizes {
+  /** Infinity without a quota. */
+  readonly quotaBytes: number;
+  readonly fileBytes: number;
+  /** Without free pages, and with the open batch. */
+  readonly inUseBytes: number;
+  /** The part of that which waits for a commit or a snapshot to end. */
+  readonly pendingBytes: number;
+  readonly hasAlarm: boolean;
+  /** Undefined without --auto-reclaim. */
+  readonly reclaim: ReclaimFacts | undefined;
+}
+
+export interface SpaceFacts extends SpaceSizes {
+  readonly options: Pick<MemberOptions, 'autoDefragRatio' | 'autoDefragMinBytes'>;
+  readonly isLeader: boolean;
+  /** Whether a put, a transaction or a lease grant was applied since the database last had space. */
+  readonly hasWrite: boolean;
+  readonly isDelaying: boolean;
+  /** The newest revision that is older than the floor. */
+  readonly floorRevision: Revision;
+  /** For how long compactions have run; undefined if none does. */
+  readonly compactingMs: number | undefined;
+  readonly isCompactionPinned: boolean;
+  readonly hasSnapshotPin: boolean;
+  readonly defragmentation: 'ready' | 'resting' | 'running' | 'failed';
+  /** Since the retention was last applied early: the lowest use, and the time. */
+  readonly lowestBytes: number;
+  readonly sinceRetentionMs: number;
+  /** The NOSPACE alarms that no operator is known to have activated. */
+  readonly alarms: readonly AutomaticAlarm[];
+  /** The size of the file when this process last raised an alarm, or Infinity. */
+  readonly alarmedBytes: number;
 }
 
 export interface SpacePlan {
-  /** Bytes of pages per byte of records. */
-  readonly overhead: number;
-  /** The estimated use after a compaction of all history. */
-  readonly liveBytes: number;
-  readonly leaderCompactsAtBytes: number;
-  readonly followerCompactsAtBytes: number;
-  readonly writesWaitAtBytes: number;
+  /** Whether to discard what is older than --auto-compaction-retention now. */
+  readonly appliesRetention: boolean;
+  readonly compact: Revision | undefined;
+  /** Writes are delayed so that they add no more than this. */
+  readonly allowanceBytes: number;
+  readonly defragments: boolean;
+  readonly disarm: readonly MemberId[];
+  /** Whether a write would need a compaction. */
+  readonly isFull: boolean;
+  readonly obstacles: readonly ReclaimObstacle[];
 }
 
-export function planSpace(use: SpaceUse): SpacePlan {
-  const { quotaBytes, usedBytes, liveRecordBytes, history } = use;
-  const historyBytes = history.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-  const overhead = Math.min(OVERHEAD_MAX, usedBytes / (liveRecordBytes + historyBytes));
-  const liveBytes = usedBytes - overhead * historyBytes;
-  const compactBytes = Math.max(COMPACTION_SHARE * quotaBytes, (liveBytes + quotaBytes) / 2);
-  const scale = use.hasGoMember ? GO_HISTORY_SHARE : 1;
-  const mark = (share: number): number =>
-    liveBytes + scale * (compactBytes + share * (quotaBytes - compactBytes) - liveBytes);
+export function planSpace(facts: SpaceFacts): SpacePlan {
+  const isFull = usedBytes(facts) >= limitBytes(facts);
+  const isNeeded = isFull && (facts.hasWrite || facts.alarms.length > 0);
+  const revision = isNeeded ? revisionToCompact(facts) : undefined;
+  const allowanceBytes = delayBytes(facts) - usedBytes(facts);
   return {
-    overhead,
-    liveBytes,
-    leaderCompactsAtBytes: mark(0),
-    followerCompactsAtBytes: mark(FOLLOWER_MARK),
-    writesWaitAtBytes: mark(DELAY_MARK),
+    appliesRetention: isRetentionDue(facts),
+    compact: facts.isLeader ? revision : undefined,
+    allowanceBytes,
+    defragments: isDefragmentationDue(facts),
+    disarm: facts.alarms.filter((alarm) => hasEnded(facts, alarm)).map(({ memberId }) => memberId),
+    isFull,
+    obstacles: obstaclesOf(facts, { isDelayed: allowanceBytes <= 0, revision }),
   };
 }
 
-/** The revision to compact to, or undefined if no compaction is due or none would help. */
-export function revisionToCompact(
-  use: SpaceUse,
-  member: { readonly isLeader: boolean; readonly floorRevision: Revision },
-): Revision | undefined {
-  const { overhead, liveBytes, leaderCompactsAtBytes, followerCompactsAtBytes } = planSpace(use);
-  // A mistyped quota on one member must not cost the cluster its history.
-  if (liveBytes >= use.quotaBytes) return undefined;
-  if (use.usedBytes < (member.isLeader ? leaderCompactsAtBytes : followerCompactsAtBytes))
-    return undefined;
-  const leastBytes = DISCARDED_SHARE * (leaderCompactsAtBytes - liveBytes);
-  const wantedBytes = leastBytes + use.usedBytes - leaderCompactsAtBytes;
+/** Whether a write of this cost fits the quota, with --auto-reclaim once history and free pages are gone. */
+export function fits(sizes: SpaceSizes, costBytes: number): boolean {
+  const { quotaBytes, fileBytes, reclaim } = sizes;
+  if (hasRoom({ costBytes, sizeBytes: fileBytes, quotaBytes })) return true;
+  if (reclaim === undefined) return false;
+  // A full disk does not keep free pages from being reused.
+  const reusesPages = sizes.inUseBytes + costBytes <= Math.min(fileBytes, quotaBytes);
+  if (fileBytes + costBytes >= fileBytesMax(sizes, reusesPages)) return false;
+  if (reclaim.liveRecordBytes + costBytes >= quotaBytes) return false;
+  if (reclaim.estimate !== undefined && reclaim.estimate.liveBytes + costBytes < quotaBytes)
+    return true;
+  // While the outcome is open, an alarm neither begins nor ends.
+  return (reclaim.estimate === undefined || isSparse(sizes)) && !sizes.hasAlarm;
+}
+
+/** The size at which the file is full, whatever it contains. */
+export function fileBytesMax({ quotaBytes, reclaim }: SpaceSizes, reusesPages = false): number {
+  const mayExceed = reusesPages || reclaim?.hasDiskSpace;
+  return mayExceed ? quotaBytes + Math.max(quotaBytes, EXCESS_BYTES_MIN) : quotaBytes;
+}
+
+export function usedBytes({ inUseBytes, pendingBytes }: SpaceSizes): number {
+  return inUseBytes - pendingBytes;
+}
+
+export function estimateLive(sizeBytes: number, reclaim: ReclaimFacts): LiveEstimate {
+  const historyBytes = bytesUpTo(reclaim.history, Infinity);
+  const overhead = Math.min(OVERHEAD_MAX, sizeBytes / (reclaim.liveRecordBytes + historyBytes));
+  return { liveBytes: sizeBytes - overhead * historyBytes, overhead };
+}
+
+function limitBytes({ quotaBytes, reclaim }: SpaceSizes): number {
+  if (reclaim === undefined || reclaim.hasDiskSpace) return quotaBytes;
+  const halfwayBytes = ((reclaim.estimate?.liveBytes ?? 0) + quotaBytes) / 2;
+  return Math.max(QUOTA_SHARES.hardLimit * quotaBytes, halfwayBytes);
+}
+
+function revisionToCompact(facts: SpaceFacts): Revision | undefined {
+  const { reclaim, quotaBytes, floorRevision } = facts;
+  if (reclaim?.estimate === undefined || facts.compactingMs !== undefined) return undefined;
+  const { liveBytes, overhead } = reclaim.estimate;
+  // No write would succeed afterwards, and the quota may be mistyped.
+  if (liveBytes >= quotaBytes) return undefined;
+  const neededBytes = usedBytes(facts) - limitBytes(facts);
+  const batchBytes = DISCARDED_SHARE * (limitBytes(facts) - liveBytes);
   let freedBytes = 0;
   let chosen: Revision | undefined;
-  for (const { revision, sizeBytes } of use.history) {
-    if (freedBytes >= wantedBytes || revision > member.floorRevision) break;
+  for (const { revision, sizeBytes } of reclaim.history) {
+    const nextBytes = freedBytes + overhead * sizeBytes;
+    // One revision, such as a mistaken delete, can hold most of the history.
+    const isEnough = freedBytes > neededBytes && nextBytes > neededBytes + batchBytes;
+    if (isEnough || revision > floorRevision) break;
     chosen = revision;
-    freedBytes += overhead * sizeBytes;
+    freedBytes = nextBytes;
   }
-  return freedBytes >= leastBytes ? chosen : undefined;
+  return freedBytes > Math.min(neededBytes, batchBytes) ? chosen : undefined;
+}
+
+/** The use at which writes wait. */
+function delayBytes(facts: SpaceFacts): number {
+  const { quotaBytes, reclaim } = facts;
+  // Waiting frees nothing if live data fills the quota.
+  if (reclaim?.estimate === undefined) return Infinity;
+  if (reclaim.estimate.liveBytes >= QUOTA_SHARES.full * quotaBytes) return Infinity;
+  const limit = limitBytes(facts);
+  const markBytes = reclaim.hasDiskSpace
+    ? QUOTA_SHARES.delay * quotaBytes
+    : limit + HARD_DELAY_SHARE * (quotaBytes - limit);
+  if (facts.isLeader || !reclaim.hasDiskSpace) return markBytes;
+  // Nor does it free history that the leader chooses to keep.
+  return markBytes + reclaim.estimate.overhead * bytesUpTo(reclaim.history, facts.floorRevision);
+}
+
+/** A compaction reads all live data, so the next one needs new writes first, unless an alarm blocks those. */
+function isRetentionDue(facts: SpaceFacts): boolean {
+  const { quotaBytes, lowestBytes } = facts;
+  if (facts.compactingMs !== undefined) return false;
+  if (facts.hasAlarm && facts.sinceRetentionMs >= ALARM_RETENTION_MS) return true;
+  const growthBytes = Math.max(
+    QUOTA_SHARES.growth * quotaBytes,
+    REGROWTH_SHARE * (quotaBytes - lowestBytes),
+  );
+  const dueBytes = Math.max(QUOTA_SHARES.pressure * quotaBytes, lowestBytes + growthBytes);
+  return facts.inUseBytes >= dueBytes;
+}
+
+function isDefragmentationDue(facts: SpaceFacts): boolean {
+  const { fileBytes, defragmentation, compactingMs = Infinity } = facts;
+  if (!isAutomatic(facts) || defragmentation === 'running' || defragmentation === 'failed')
+    return false;
+  const need = reclaimNeed(facts);
+  if (need === 'urgent') return true;
+  if (compactingMs < COMPACTION_WAIT_MS) return false;
+  if (wouldEndAlarm(facts)) return true;
+  const { autoDefragRatio: ratio, autoDefragMinBytes: leastBytes } = facts.options;
+  const isFragmented =
+    ratio > 0 && fileBytes - facts.inUseBytes >= Math.max(leastBytes, ratio * fileBytes);
+  return defragmentation === 'ready' && (need === 'useful' || isFragmented);
+}
+
+/** By a defragmentation. Another member's alarm counts too, because this one would raise the next. */
+export function wouldEndAlarm(sizes: SpaceSizes): boolean {
+  const safeBytes = (1 - QUOTA_SHARES.margin) * sizes.quotaBytes;
+  return sizes.hasAlarm && sizes.fileBytes > safeBytes && sizes.inUseBytes <= safeBytes;
+}
+
+/** 'urgent' if writes fail, or soon will, without a defragmentation. */
+function reclaimNeed(sizes: SpaceSizes): 'none' | 'useful' | 'urgent' {
+  const { quotaBytes, fileBytes, reclaim } = sizes;
+  if (reclaim?.estimate === undefined || reclaim.liveRecordBytes >= quotaBytes) return 'none';
+  if (isSparse(sizes)) return reclaim.estimate.liveBytes >= quotaBytes ? 'urgent' : 'useful';
+  const hasFreePages = fileBytes - sizes.inUseBytes >= FREE_SHARE * fileBytes;
+  if (fileBytes <= QUOTA_SHARES.full * quotaBytes || !hasFreePages) return 'none';
+  return fileBytes > (quotaBytes + fileBytesMax(sizes)) / 2 ? 'urgent' : 'useful';
+}
+
+/** Compactions leave pages partly empty, and only new writes can repeat that. */
+function isSparse({ quotaBytes, reclaim }: SpaceSizes): boolean {
+  if (reclaim?.estimate === undefined) return false;
+  const { liveBytes, overhead } = reclaim.estimate;
+  const gainBytes = liveBytes * (1 - reclaim.denseOverhead / overhead);
+  return gainBytes > Math.max(QUOTA_SHARES.sparse * quotaBytes, quotaBytes - liveBytes);
+}
+
+/** A member that is still out of space raises its alarm again at the next write. */
+function hasEnded(facts: SpaceFacts, { member }: AutomaticAlarm): boolean {
+  if (member === 'former') return true;
+  if (member === 'connected') return false;
+  const mayEnd =
+    member === 'local'
+      ? isAutomatic(facts) || facts.fileBytes < facts.alarmedBytes
+      : isAutomatic(facts) && facts.isLeader;
+  const share = facts.reclaim ? QUOTA_SHARES.reclaimMargin : QUOTA_SHARES.margin;
+  return mayEnd && fits(facts, Math.min(share * facts.quotaBytes, MARGIN_BYTES_MAX));
+}
+
+function isAutomatic({ reclaim, options }: SpaceFacts): boolean {
+  return reclaim !== undefined || options.autoDefragRatio > 0;
+}
+
+function obstaclesOf(
+  facts: SpaceFacts,
+  planned: { readonly isDelayed: boolean; readonly revision: Revision | undefined },
+): ReclaimObstacle[] {
+  const { quotaBytes, reclaim } = facts;
+  if (reclaim === undefined) return [];
+  const tightBytes = QUOTA_SHARES.tight * quotaBytes;
+  const pinsPages = facts.hasSnapshotPin && facts.pendingBytes > QUOTA_SHARES.pinned * quotaBytes;
+  const isPinned = facts.inUseBytes > tightBytes && (facts.isCompactionPinned || pinsPages);
+  const liveBytes = isSparse(facts) ? undefined : reclaim.estimate?.liveBytes;
+  const isOver = usedBytes(facts) > QUOTA_SHARES.delay * quotaBytes;
+  const present: Record<ReclaimObstacle, boolean> = {
+    'live-data': (liveBytes ?? reclaim.liveRecordBytes) > tightBytes,
+    pinned: isPinned,
+    'disk-full': facts.fileBytes > QUOTA_SHARES.pressure * quotaBytes && !reclaim.hasDiskSpace,
+    'write-rate': facts.isDelaying && planned.isDelayed && !isPinned,
+    leader: isOver && !facts.isLeader && planned.revision !== undefined,
+  };
+  return (Object.keys(present) as ReclaimObstacle[]).filter((reason) => present[reason]);
+}
+
+function bytesUpTo(history: readonly HistoryStep[], newest: Revision): number {
+  return history.reduce((sum, step) => sum + (step.revision <= newest ? step.sizeBytes : 0), 0);
 }

@@ -9,10 +9,18 @@ import { ABANDONED } from '../requests/propose.js';
 import { WritePacer } from './write-pacer.js';
 
 function fixture(allowance) {
-  const f = { time: new VirtualTime(), proposed: '', answers: [], outcomes: [], delays: 0 };
+  const f = {
+    time: new VirtualTime(),
+    proposed: '',
+    answers: [],
+    outcomes: [],
+    delays: 0,
+    polls: 0,
+  };
   f.time.advance(9000);
   f.pacer = new WritePacer({
-    clock: f.time,
+    host: { clock: f.time, timers: f.time },
+    onPoll: () => f.polls++,
     allowanceBytes: () => allowance,
     onDelayed: () => f.delays++,
     propose: ({ bytes }, answer) => {
@@ -31,7 +39,6 @@ function fixture(allowance) {
   };
   f.after = (ms) => {
     f.time.advance(ms);
-    f.pacer.release();
     return f.proposed;
   };
   return f;
@@ -41,12 +48,14 @@ test('writes of keys wait in order for those in flight, and other requests pass'
   const f = fixture(1);
   for (const [i, kind] of ['put', 'deleteRange', 'txn', 'deleteRange', 'compaction'].entries())
     f.submit(kind, `${i}`);
-  assert.equal(f.after(0), '014');
+  assert.equal(f.after(10), '014');
   for (const answer of f.answers) answer('done');
   f.submit('put', '5');
-  assert.deepEqual([f.after(0), f.delays, f.outcomes.length], ['0142', 3, 3]);
+  assert.deepEqual([f.after(10), f.delays, f.outcomes.length], ['0142', 3, 3]);
   assert.equal(f.after(2000), '014235');
-  assert.equal(f.pacer.isDelaying, false);
+  const { polls } = f;
+  f.after(1000);
+  assert.deepEqual([f.pacer.isDelaying, f.polls, polls > 0], [false, polls, true]);
 });
 
 test('a delay ends after two seconds or a third of the timeout, and an abandoned write is dropped', () => {

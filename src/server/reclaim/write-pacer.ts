@@ -1,22 +1,24 @@
-// Delays writes while a burst outruns the compactions, so that the file stays under the quota. That
-// also protects members without --auto-reclaim. It never fails a write: a delay ends early enough for
-// the write's deadline.
+// Delays writes while a burst outruns the compactions, so that the file stays near the quota. It never
+// fails a write: a delay ends early enough for the write's deadline.
 
 import { copyBytes } from '../../base/bytes.js';
 import { Errors } from '../../base/errors.js';
-import type { Clock } from '../../host/host.js';
+import type { Host, TimerHandle } from '../../host/host.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { ABANDONED, type Proposal, type ProposalCaller } from '../requests/propose.js';
 import type { Answer } from '../state/applied.js';
 
 const DELAY_US_MAX = 2_000_000;
+const POLL_MS = 10;
 
 export interface WritePacerPorts {
-  readonly clock: Clock;
+  readonly host: Pick<Host, 'clock' | 'timers'>;
   /** A write passes while this member has fewer bytes in flight. */
   readonly allowanceBytes: () => number;
   readonly propose: (request: Proposal, answer: Answer, caller?: ProposalCaller) => void;
   readonly onDelayed: () => void;
+  /** Precedes each attempt to release the delayed writes. */
+  readonly onPoll: () => void;
 }
 
 interface DelayedWrite {
@@ -31,6 +33,7 @@ export class WritePacer {
   /** In the order of arrival. */
   private readonly delayed = new Set<DelayedWrite>();
   private inFlightBytes = 0;
+  private timer: TimerHandle | undefined;
 
   constructor(ports: WritePacerPorts) {
     this.ports = ports;
@@ -51,26 +54,36 @@ export class WritePacer {
       this.propose(request, answer, caller);
       return;
     }
-    const nowUs = this.ports.clock.monotonicUs();
+    const nowUs = this.ports.host.clock.monotonicUs();
     const untilUs = nowUs + Math.min(DELAY_US_MAX, (deadlineUs - nowUs) / 3);
     this.delayed.add({ request: { ...request, bytes: copyBytes(bytes) }, answer, caller, untilUs });
     this.ports.onDelayed();
+    this.timer ??= this.ports.host.timers.after(POLL_MS, () => this.release());
+  }
+
+  /** Nothing is proposed afterwards. A member that has failed does not respond either. */
+  halt(): void {
+    this.timer?.cancel();
+  }
+
+  stop(): void {
+    this.halt();
+    for (const write of this.delayed) write.answer(Errors.stopped);
+    this.delayed.clear();
   }
 
   /** Proposes the writes that fit now, and those that cannot wait any longer. */
-  release(): void {
-    const nowUs = this.ports.clock.monotonicUs();
+  private release(): void {
+    this.ports.onPoll();
+    const nowUs = this.ports.host.clock.monotonicUs();
     for (const write of [...this.delayed]) {
       if (write.untilUs > nowUs && !this.hasAllowance()) continue;
       this.delayed.delete(write);
       if (write.caller?.isAbandoned?.()) write.answer(ABANDONED);
       else this.propose(write.request, write.answer, write.caller);
     }
-  }
-
-  stop(): void {
-    for (const write of this.delayed) write.answer(Errors.stopped);
-    this.delayed.clear();
+    const { timers } = this.ports.host;
+    this.timer = this.isDelaying ? timers.after(POLL_MS, () => this.release()) : undefined;
   }
 
   private hasAllowance(): boolean {

@@ -16,9 +16,14 @@ import {
   encodeAlarmMember,
 } from '../../wire/gen/etcdserverpb.js';
 
+/** The author of the NOSPACE alarms that a member raises itself. An operator's alarm has none. */
+export const QUOTA_AUTHOR = { username: 'etcd-ts:quota', authRevision: 0 } as const;
+
 export type AlarmStore = Pick<Backend, 'put' | 'delete' | 'scan'>;
 
 export class Alarms {
+  /** The members whose NOSPACE alarms may end by themselves. It is neither stored nor replicated. */
+  readonly automaticIds: Set<MemberId> = new Set();
   private readonly store: AlarmStore;
   /** Encoded AlarmMember (latin1) → the alarm, in the order of the bucket. */
   private readonly raised = new Map<string, AlarmMember>();
@@ -59,12 +64,17 @@ export class Alarms {
     return alarm;
   }
 
+  markAutomatic(memberId: MemberId): void {
+    if (this.has(memberId, AlarmType.nospace)) this.automaticIds.add(memberId);
+  }
+
   /** undefined: it was not raised. */
   deactivate(memberId: MemberId, type: number): AlarmMember | undefined {
     const key = keyOf(memberId, type);
     const before = this.raised.get(key);
     if (before === undefined) return undefined;
     this.raised.delete(key);
+    if (type === AlarmType.nospace) this.automaticIds.delete(memberId);
     this.store.delete('alarm', key);
     return before;
   }

@@ -19,7 +19,7 @@ import {
   SERVER_VERSION,
 } from '../../base/version.js';
 import { encodeConfState } from '../../storage/schema.js';
-import { AlarmAction, type AlarmRequest } from '../../wire/gen/etcdserverpb.js';
+import { AlarmAction, AlarmType, type AlarmRequest } from '../../wire/gen/etcdserverpb.js';
 import type {
   ClusterMemberAttrSetRequest,
   ClusterVersionSetRequest,
@@ -27,6 +27,7 @@ import type {
 } from '../../wire/gen/membershippb.js';
 import type { ConfChange, ConfState } from '../../wire/gen/raftpb.js';
 import { type Applied, DONE, type Outcome } from './applied.js';
+import { QUOTA_AUTHOR } from './alarms.js';
 import type { State } from './state.js';
 
 export function applyConfChange(options: {
@@ -126,14 +127,19 @@ export function applyDowngradeInfo(state: State, request: DowngradeInfoSetReques
 }
 
 /** An unknown action changes nothing and lists nothing (the real server dies of it). */
-export function applyAlarm(state: State, request: AlarmRequest): Outcome {
+export function applyAlarm(state: State, request: AlarmRequest, author?: string): Outcome {
   const { alarms } = state;
   switch (request.action) {
     case AlarmAction.get:
       return { kind: 'alarm', alarms: alarms.list(request.alarm) };
     case AlarmAction.activate: {
       if (request.alarm === 0) return { kind: 'alarm', alarms: [] };
-      return { kind: 'alarm', alarms: [alarms.activate(request.memberId, request.alarm)] };
+      const isNew = !alarms.has(request.memberId, request.alarm);
+      const alarm = alarms.activate(request.memberId, request.alarm);
+      if (request.alarm === AlarmType.nospace && author !== QUOTA_AUTHOR.username)
+        alarms.automaticIds.delete(request.memberId);
+      else if (isNew && author === QUOTA_AUTHOR.username) alarms.markAutomatic(request.memberId);
+      return { kind: 'alarm', alarms: [alarm] };
     }
     case AlarmAction.deactivate: {
       const before = alarms.deactivate(request.memberId, request.alarm);

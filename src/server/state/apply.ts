@@ -379,7 +379,7 @@ export class ApplyLoop {
     } else if (request.leaseCheckpoint !== undefined) {
       done(applyLeaseCheckpoint(this.kv, request.leaseCheckpoint, this.nowUs()));
     } else if (request.alarm !== undefined) {
-      done(applyAlarm(state, request.alarm));
+      done(applyAlarm(state, request.alarm, request.header?.username));
     } else if (request.clusterMemberAttrSet !== undefined) {
       this.ports.onMemberPublished?.();
       done(applyMemberAttributes(state, request.clusterMemberAttrSet));

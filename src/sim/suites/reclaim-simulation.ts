@@ -1,10 +1,12 @@
 // One seed of --auto-reclaim: live data at half the quota is rewritten many times, steadily and in
-// bursts, while one member comes and goes and a client compacts too. No write may fail, the members must
-// keep the history floor and most of what fits, and they must come to rest when the writes end.
+// bursts, while one member comes and goes and a client compacts too. A learner with a lower quota, or a
+// member with a higher one and without the flag, may be present. No write may fail. Only the leader may
+// discard history, when its own quota is full, and only a little. All must come to rest when the writes end.
 
+import type { LogFields } from '../../base/log.js';
 import type { Client } from '../../client/client.js';
 import type { Prng } from '../../host/prng.js';
-import { HISTORY_FLOOR_MS } from '../../server/reclaim/auto-reclaim.js';
+import { HISTORY_FLOOR_MS } from '../../server/reclaim/space-plan.js';
 import { ClientCluster, type ClusterMember } from '../client-cluster.js';
 import type { SimulationResult } from '../simulation.js';
 import { demand } from '../violation.js';
@@ -16,6 +18,9 @@ const PAGE_FILLING_BYTES = 2100;
 const VALUE_SIZES = [700, 1900, PAGE_FILLING_BYTES, 9000, 20_000];
 /** With the key and the metadata. */
 const RECORD_BYTES = 60;
+/** What a database at rest may take, and what a compaction may free beyond the excess, in shares of the quota. */
+const REST_SHARE = 1.35;
+const DISCARDED_SHARE = 0.15;
 const REST_MS = 30_000;
 const RUN_MS_MAX = 3_600_000;
 
@@ -39,6 +44,9 @@ class ReclaimRun {
   private readonly createdMs = new Map<number, number>();
   private readonly defragmentations = new Map<string, number>();
   private lastActionMs = 0;
+  private compactedRevision = 0;
+  /** The members whose quota or flag differs. */
+  private readonly odd = new Set<string>();
 
   constructor(cluster: ClientCluster) {
     this.cluster = cluster;
@@ -55,7 +63,7 @@ class ReclaimRun {
     cluster.onPublished = ({ revision }) => {
       if (!this.createdMs.has(revision)) this.createdMs.set(revision, cluster.nowMs);
     };
-    cluster.onLog = (message, fields, member) => this.check(message, fields.revision, member);
+    cluster.onLog = (message, fields, member) => this.check(message, fields, member);
   }
 
   async script(): Promise<void> {
@@ -65,19 +73,23 @@ class ReclaimRun {
     const endpoints = others.map(({ endpoint }) => endpoint);
     const client = cluster.newClient('client', { endpoints, timeoutMs: 10_000 });
     const hasCompactor = prng.chance(1, 3);
+    await this.addOddMembers(client, restless);
     while (this.writes < 2 * QUOTAS_WRITTEN * this.keysCount) {
       const { currentRevision } = others[0].view ?? { currentRevision: () => 1 };
       const revision = currentRevision();
       if (prng.chance(1, 3)) await this.toggle(restless);
       await this.write(client);
       // As with kube-apiserver's compactor, the revision may be gone already.
-      if (hasCompactor) await client.kv.compact(revision).catch(() => undefined);
+      if (!hasCompactor) continue;
+      await client.kv.compact(revision).catch(() => undefined);
+      this.compactedRevision = Math.max(this.compactedRevision, revision);
     }
     if (!restless.running.isRunning) await this.toggle(restless);
     await cluster.until(() => cluster.nowMs > this.lastActionMs + REST_MS);
     for (const { name, view } of cluster.members) {
       const sizeBytes = view?.backend().sizeBytes() ?? Infinity;
-      demand(sizeBytes < QUOTA_BYTES, `${name} rests with a file of ${sizeBytes} bytes`);
+      const isSmall = this.odd.has(name) || sizeBytes < REST_SHARE * QUOTA_BYTES;
+      demand(isSmall, `${name} rests with a file of ${sizeBytes} bytes`);
       demand(
         view?.currentRevision() === this.writes + 1,
         `${name} has not applied each write once`,
@@ -85,6 +97,30 @@ class ReclaimRun {
     }
     if (!hasCompactor && this.valueBytes !== PAGE_FILLING_BYTES)
       await client.rpc.kv.range({ key: 'k', revision: this.writes });
+    await this.deleteAll(client);
+  }
+
+  private async addOddMembers(client: Client, voter: ClusterMember): Promise<void> {
+    const { cluster, prng } = this;
+    if (prng.chance(1, 2) && this.valueBytes !== PAGE_FILLING_BYTES) {
+      cluster.memberOptions = { ...cluster.memberOptions, quotaBackendBytes: 0.8 * QUOTA_BYTES };
+      await cluster.addLearner(client);
+      this.odd.add(cluster.members[cluster.members.length - 1].name);
+    }
+    if (prng.chance(1, 2)) return;
+    this.odd.add(voter.name);
+    await this.toggle(voter);
+    voter.running.reconfigure({ autoReclaim: false, quotaBackendBytes: 100 * QUOTA_BYTES });
+    await this.toggle(voter);
+  }
+
+  /** A delete needs no space, so it costs no history. */
+  private async deleteAll(client: Client): Promise<void> {
+    const { cluster } = this;
+    const deletedMs = cluster.nowMs;
+    await client.rpc.kv.deleteRange({ key: 'k', rangeEnd: 'l' });
+    await cluster.until(() => cluster.nowMs > deletedMs + 5 * HISTORY_FLOOR_MS);
+    await client.rpc.kv.range({ key: 'k', revision: this.writes + 1 });
   }
 
   private async toggle({ running }: ClusterMember): Promise<void> {
@@ -113,12 +149,25 @@ class ReclaimRun {
     this.lastActionMs = cluster.nowMs;
   }
 
-  private check(message: string, revision: unknown, { name }: ClusterMember): void {
+  /** `usedSize` is as the log rounds it. Records take less than their pages, so the bound is safe. */
+  private checkAmount(name: string, revision: number, usedSize: string): void {
+    demand(usedSize.endsWith(' MB'), `${name} compacted with ${usedSize} in use`);
+    const excessBytes = Number.parseFloat(usedSize) * 1e6 - QUOTA_BYTES;
+    // The first write of each key leaves no history.
+    const count = revision - Math.max(this.compactedRevision, this.keysCount + 1);
+    const isSparing = count * this.valueBytes <= excessBytes + DISCARDED_SHARE * QUOTA_BYTES;
+    demand(isSparing, `${name} discarded ${count} revisions with ${usedSize} in use`);
+    this.compactedRevision = Math.max(this.compactedRevision, revision);
+  }
+
+  private check(message: string, fields: LogFields, { name, view }: ClusterMember): void {
     const { nowMs } = this.cluster;
     demand(!message.includes('raising alarm'), `${name} raised NOSPACE`);
     if (message === '--auto-reclaim compacted the oldest history') {
-      const ageMs = nowMs - (this.createdMs.get(Number(revision)) ?? nowMs);
+      const ageMs = nowMs - (this.createdMs.get(Number(fields.revision)) ?? nowMs);
       demand(ageMs >= HISTORY_FLOOR_MS, `${name} compacted history that was ${ageMs} ms old`);
+      demand(view?.isLeader() === true, `${name} compacted, and is not the leader`);
+      this.checkAmount(name, Number(fields.revision), String(fields['used-size']));
       this.lastActionMs = nowMs;
     } else if (message === 'starting automatic defragmentation') {
       const count = (this.defragmentations.get(name) ?? 0) + 1;

@@ -72,16 +72,48 @@ test('a full cluster recovers after a compaction, whatever the thresholds', () =
   for (const name of ['a', 'b', 'c']) assert.equal(cluster.member(name).put('k', name).kind, 'put');
 });
 
-test("another member's alarm and a CORRUPT alarm stay", () => {
-  const member = written(ON);
-  const { localId } = member.running();
-  const kept = [
-    { memberId: 7n, alarm: AlarmType.nospace },
-    { memberId: localId, alarm: AlarmType.corrupt },
-  ];
-  for (const alarm of [...kept, { memberId: localId, alarm: AlarmType.nospace }]) {
-    member.write(RequestKind.alarm, encodeAlarmRequest({ action: AlarmAction.activate, ...alarm }));
+test('a quorum with space takes writes while the member that raised the alarm is down', () => {
+  for (const quotaBackendBytes of [1e6, 1e8]) {
+    const cluster = startedCluster(['a', 'b', 'c'], { ...ON, quotaBackendBytes });
+    const old = cluster.follower();
+    const { options } = old.running();
+    old.stop();
+    const full = cluster.add(options.name, { ...options, quotaBackendBytes: 9e5 }, old.disk);
+    full.start();
+    const leader = cluster.leader();
+    while (full.put('k', VALUE) !== Errors.noSpace) full.time.advance(200);
+    leader.time.advance(20_000);
+    assert.equal(leader.put('k', 'v'), Errors.noSpace);
+    full.stop();
+    compact(leader);
+    leader.time.advance(5000);
+    assert.equal(leader.put('k', 'v').kind, 'put');
   }
+});
+
+test("an operator's alarms stay, whichever member they name and whether it runs", () => {
+  for (const options of [ON, { autoReclaim: true }]) {
+    const cluster = startedCluster(['a', 'b', 'c'], options);
+    const [leader, follower] = [cluster.leader(), cluster.follower()];
+    const ids = [0n, 7n, ...['a', 'b', 'c'].map((name) => cluster.member(name).running().localId)];
+    for (const memberId of ids) {
+      const alarm = { action: AlarmAction.activate, memberId, alarm: AlarmType.nospace };
+      leader.write(RequestKind.alarm, encodeAlarmRequest(alarm));
+    }
+    assert.equal(follower.put('k', 'v'), Errors.noSpace);
+    leader.time.advance(5000);
+    follower.stop();
+    leader.time.advance(30_000);
+    assert.equal(stateOf(leader).alarms.list(AlarmType.nospace).length, ids.length);
+  }
+});
+
+test('a CORRUPT alarm outlasts the NOSPACE alarm of its member', () => {
+  const member = startedMember({ ...ON, quotaBackendBytes: 1e6 });
+  while (member.put('k', VALUE) !== Errors.noSpace) member.time.advance(200);
+  compact(member);
+  const kept = { memberId: member.running().localId, alarm: AlarmType.corrupt };
+  member.write(RequestKind.alarm, encodeAlarmRequest({ action: AlarmAction.activate, ...kept }));
   member.time.advance(5000);
-  assert.deepEqual(stateOf(member).alarms.list(AlarmType.none), kept);
+  assert.deepEqual(stateOf(member).alarms.list(AlarmType.none), [kept]);
 });

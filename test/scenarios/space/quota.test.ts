@@ -50,22 +50,55 @@ function deleteRange(member, key, rangeEnd) {
   member.write(RequestKind.deleteRange, bytes);
 }
 
-test('--auto-reclaim keeps all history that fits, and then most of what fits', () => {
+test('--auto-reclaim keeps all history that fits, and then nearly all that fits', () => {
   const member = startedMember(ON);
-  rewrite(member, 33, 1);
+  rewrite(member, 44, 1);
   assert.equal(compactedOf(member), -1);
   for (let i = 0; i < 60; i++) {
     rewrite(member, 1, 1);
-    assert.ok(keptOf(member) >= 21 && sizeOf(member) < 1e6, `${keptOf(member)} revisions`);
+    assert.ok(keptOf(member) >= 40 && sizeOf(member) < 1.2e6, `${keptOf(member)} revisions`);
   }
-  assert.equal(logged(member, 'cannot free'), 0);
+  assert.equal(logged(member, 'cannot free') + logged(member, 'automatic defrag'), 0);
+});
+
+test('a mistaken delete can be undone until a write needs its space', () => {
+  const retention = { kind: 'periodic', periodMs: 86_400_000 };
+  for (const keys of [30, 38]) {
+    let member = startedMember({ ...ON, autoDefragRatio: 0.5, retention });
+    rewrite(member, 6, 1);
+    rewrite(member, keys, keys);
+    const before = stateOf(member).store.currentRevision;
+    deleteRange(member, 'k', 'l');
+    member.time.advance(60_000);
+    member = restarted(member, ON);
+    member.put('other', 'write');
+    member.time.advance(60_000);
+    assert.ok(sizeOf(member) > 7.5e5);
+    assert.equal(compactedOf(member), -1);
+    // The older history goes first, although it is far less than a usual compaction.
+    while (compactedOf(member) < 0) rewrite(member, 1, 1);
+    assert.ok(compactedOf(member) < before);
+    rewrite(member, 30, 1);
+    assert.ok(compactedOf(member) > before);
+  }
+});
+
+test('a database over its quota keeps its history until a write arrives', () => {
+  const first = startedMember();
+  rewrite(first, 60, 5);
+  const member = restarted(first, ON);
+  deleteRange(member, 'k', 'l');
+  member.time.advance(60_000);
+  assert.equal(compactedOf(member), -1);
+  rewrite(member, 2);
+  assert.ok(compactedOf(member) > 0 && keptOf(member) > 35);
 });
 
 test('--auto-reclaim recovers a full member, and keeps what fits of its history', () => {
   const full = fill(startedMember(QUOTA), 5);
   assert.match(full.lines.join(), /raising alarm.*--auto-reclaim keeps/);
   const member = restarted(full, ON);
-  assert.ok(!hasAlarm(member) && sizeOf(member) < 8e5 && keptOf(member) > 18);
+  assert.ok(!hasAlarm(member) && keptOf(member) > 35);
   rewrite(member, 50, 5);
 });
 
@@ -81,7 +114,7 @@ test('history has the same size, whether it is counted or read after a restart',
   };
   const counted = sizesOf(first);
   assert.equal(Math.round(counted[0] / 20_050), 10);
-  assert.equal(counted[1].length, 22);
+  assert.equal(counted[1].length, 20);
   assert.deepEqual(sizesOf(restarted(first, ON)), counted);
 });
 
@@ -114,7 +147,7 @@ test('a stalled snapshot is reported, fails no write, and the file shrinks after
   assert.equal(logged(member, '"pinned"'), 1);
   pin.release();
   member.time.advance(15_000);
-  assert.ok(sizeOf(member) < 1e6);
+  assert.ok(sizeOf(member) < 1.1e6);
 });
 
 test('without disk space for a defragmentation, the quota bounds the file', () => {
@@ -129,16 +162,30 @@ test('without disk space for a defragmentation, the quota bounds the file', () =
   rewrite(member, 5);
 });
 
-test('a follower reclaims for a leader that lacks the flag', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], { quotaBackendBytes: 2e6 });
-  cluster.start();
-  const old = cluster.follower();
-  const { options } = old.running();
-  old.stop();
-  const member = cluster.add(options.name, { ...options, ...ON }, old.disk);
-  member.start();
-  rewrite(cluster.leader(), 150);
-  assert.ok(!member.running().isLeader() && compactedOf(cluster.leader()) > 100);
+test('without disk space for a defragmentation, history goes before a write fails', () => {
+  const member = startedMember(ON);
+  member.disk.freeBytes = () => 1e6;
+  rewrite(member, 150, 5);
+  assert.ok(sizeOf(member) < 1e6 && keptOf(member) > 25);
+});
+
+test('a follower with a lower quota neither discards history nor delays writes, and says why', () => {
+  for (const autoReclaim of [false, true]) {
+    const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], {
+      quotaBackendBytes: 1e7,
+      autoReclaim,
+    });
+    cluster.start();
+    const old = cluster.follower();
+    const { options } = old.running();
+    old.stop();
+    const member = cluster.add(options.name, { ...options, ...ON }, old.disk);
+    member.start();
+    rewrite(member, 120, 5);
+    assert.deepEqual([member.running().isLeader(), compactedOf(member)], [false, -1]);
+    assert.equal(member.running().metrics.server.reclaimActions.of('write-delay').value, 0);
+    assert.equal(logged(member, 'the leader keeps more history'), 1);
+  }
 });
 
 test('an alarm ends with a higher quota or none, and can still be disarmed', () => {
