@@ -8,7 +8,7 @@ import { createPrng } from '../../../../src/host/prng.js';
 import { etcdctlAt } from '../../../harness/cluster-processes.js';
 import { eventually } from '../../../harness/eventually.js';
 import { findOracles, OUR_ETCD } from '../../../harness/oracles.js';
-import { GO_34, GO_35, GO_35_EARLY, GO_36, skip } from './old-releases.js';
+import { GO_34, GO_35, GO_35_EARLY, GO_36, GO_36_EARLY, skip } from './old-releases.js';
 import {
   addMember,
   assertRefused,
@@ -30,6 +30,7 @@ const RELEASES = [
   ['3.4', GO_34],
   ['early 3.5', GO_35_EARLY],
   ['3.5', GO_35],
+  ['early 3.6', GO_36_EARLY],
   ['3.6', GO_36],
 ];
 const EVENTS = [

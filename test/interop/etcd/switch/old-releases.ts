@@ -10,6 +10,7 @@ import { findLastRelease } from '../etcd-tests/programs.js';
 export const GO_34 = findDebianEtcd();
 export const GO_35_EARLY = findInteropProgram('etcd-3.5-early');
 export const GO_35 = findInteropProgram('etcd-3.5');
+export const GO_36_EARLY = findInteropProgram('etcd-3.6-early');
 export const GO_36 = findLastRelease();
 export const skip =
   requireTool('go') || requireTool("etcd 3.4 from Debian's etcd-server", GO_34 !== undefined);
