@@ -455,14 +455,18 @@ export function encodeHead(startLine: string, headers: readonly HttpHeader[]): U
   return fromLatin1(`${text}\r\n`);
 }
 
-const CHUNK_END = fromLatin1('\r\n');
+export const CHUNK_END = fromLatin1('\r\n');
 export const LAST_CHUNK = fromLatin1('0\r\n\r\n');
+
+export function chunkLine(sizeBytes: number): string {
+  return `${sizeBytes.toString(16)}\r\n`;
+}
 
 /** A piece of a chunked body. Small ones become one array: one call of the socket, not three. */
 export function chunkOf(...pieces: Uint8Array[]): readonly Uint8Array[] {
   let sizeBytes = 0;
   for (const piece of pieces) sizeBytes += piece.length;
-  const start = `${sizeBytes.toString(16)}\r\n`;
+  const start = chunkLine(sizeBytes);
   if (sizeBytes > HTTP1_COPIED_BYTES_MAX) return [fromLatin1(start), ...pieces, CHUNK_END];
   const chunk = new Uint8Array(start.length + sizeBytes + CHUNK_END.length);
   let at = writeLatin1(start, chunk, 0);

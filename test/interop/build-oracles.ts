@@ -21,5 +21,7 @@ findTestProgram('e2e');
 spawnSync('go', ['tool', '-n', 'pprof']);
 findPythonPackages('etcd3-python');
 findPythonPackages('scramp');
+findPythonPackages('etcd3gw');
 findPythonPackages('patroni');
+findPythonPackages('patroni-4.1.0');
 console.log(`built: etcd, etcdctl, etcdutl, bbolt, tests of etcd, ${folders.join(', ')}`);

@@ -7,7 +7,7 @@
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, type StatusCode } from '../../base/errors.js';
-import { GATEWAY_REQUESTS_PER_TURN } from '../../base/limits.js';
+import { GATEWAY_REQUESTS_PER_TURN, JSON_PIECE_CHARACTERS } from '../../base/limits.js';
 import type { AnswerGate } from '../../rpc/answer-gate.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import { callLocally, type LocalCall, type LocalCallOptions } from '../../rpc/grpc/local-call.js';
@@ -48,6 +48,9 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
 
   /** The message that is being written. */
   private writer: JsonWriter | undefined;
+  /** Measures that message first, if the client needs its size. */
+  private meter: JsonWriter | undefined;
+  private measuredBytes = 0;
   private prefix = '';
   private messageBytes = 0;
   /** What the method says next waits for the client. */
@@ -185,8 +188,16 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     this.writer = new JsonWriter(response, chunks, serverStreaming ? quotedForPages : undefined);
     this.prefix = serverStreaming ? '{"result":' : '';
     this.messageBytes = this.writer.leftBytes;
-    if (this.messageBytes <= UNQUEUED_BYTES_MAX) this.writePiece();
-    else this.onDrain();
+    // JSON is less than 16 times as long as its message, so a short one is a single piece.
+    if (this.messageBytes <= UNQUEUED_BYTES_MAX) {
+      this.writePiece();
+      return;
+    }
+    if (this.client.announce !== undefined) {
+      this.meter = new JsonWriter(response, chunks, quotedForPages);
+      this.measuredBytes = `${this.prefix}}`.length;
+    }
+    this.onDrain();
   }
 
   onStatus(status: GrpcStatus): void {
@@ -208,6 +219,12 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
   private readonly writePiece = (): number => {
     const { client, gate, method, writer } = this;
     if (writer === undefined) return 0;
+    if (!this.measurePiece()) {
+      // The client waits for the member here, and must not be taken for one that does not read.
+      gate.noteProgress(JSON_PIECE_CHARACTERS);
+      this.onDrain();
+      return JSON_PIECE_CHARACTERS;
+    }
     const beforeBytes = writer.leftBytes;
     const text = this.prefix + writer.next();
     this.prefix = '';
@@ -223,6 +240,17 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     else this.wait(true);
     return text.length;
   };
+
+  /** Returns whether the message can be written: its size is announced, or not needed. */
+  private measurePiece(): boolean {
+    const { meter } = this;
+    if (meter === undefined) return true;
+    this.measuredBytes += meter.measureNext();
+    if (!meter.isDone()) return false;
+    this.meter = undefined;
+    this.client.announce?.(this.measuredBytes);
+    return true;
+  }
 
   /** The method's next messages wait until this one is written, and there is room. */
   private wait(isWaiting: boolean): void {
@@ -258,6 +286,7 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
   private close(): void {
     this.isOver = true;
     this.writer = undefined;
+    this.meter = undefined;
     // The connection may keep this call for as long as its client sends the rest of the body.
     this.request = undefined;
     this.values.drop();

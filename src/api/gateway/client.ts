@@ -20,6 +20,8 @@ export interface GatewayClient {
   readonly isOpenEnded: boolean;
   /** Who gets the events; none comes before this returns. */
   receive(events: GatewayClientEvents): void;
+  /** Present if the client needs the size of a message's text before its first piece. */
+  readonly announce?: ((sizeBytes: number) => void) | undefined;
   /** A piece of a message's text. False: much waits to be sent. */
   write(text: string, isLast: boolean): boolean;
   /** Says what is wrong with the call; nothing follows. */
@@ -58,13 +60,19 @@ export function httpStatusOf(code: StatusCode): number {
   return HTTP_STATUSES[code];
 }
 
-/** `isOfStream`: of a call that answers with many messages, once it was made. */
+/**
+ * `isOfStream`: of a call that answers with many messages, once it was made.
+ * The fields of etcd 3.7 come first. The others are those that clients of etcd 3.5 read.
+ */
 export function refusalText(status: GrpcStatus, isOfStream: boolean): string {
   const { code, message, retryAfterMs } = status;
   const details =
     retryAfterMs === undefined
       ? ''
       : `,"details":[{"@type":"${RETRY_INFO}","retryDelay":"${(retryAfterMs / 1000).toFixed(3)}s"}]`;
-  const text = `{"code":${code},"message":${quotedForPages(message)}${details}}`;
-  return isOfStream ? `{"error":${text}}` : text;
+  const quoted = quotedForPages(message);
+  const fields = `"code":${code},"message":${quoted}${details}`;
+  return isOfStream
+    ? `{"error":{${fields},"grpc_code":${code},"http_code":${httpStatusOf(code)}}}`
+    : `{${fields},"error":${quoted}}`;
 }

@@ -1,5 +1,6 @@
 // A client of the gateway over plain HTTP: one request, and its answer whole, or line by line for
-// calls that answer with many messages.
+// calls that answer with many messages. Over HTTP/1.1 each line is one chunk, as with Go etcd,
+// because clients such as Python's etcd3gw parse every chunk as one JSON value.
 
 import { utf8 } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
@@ -21,13 +22,17 @@ const ANSWER_HEADERS: readonly HttpHeader[] = [
 
 export class PlainClient implements GatewayClient {
   readonly isOpenEnded = false;
+  readonly announce: GatewayClient['announce'];
   private readonly exchange: HttpExchange;
   private readonly answersInLines: boolean;
   private hasStarted = false;
+  private isInLine = false;
 
   constructor(exchange: HttpExchange, answersInLines: boolean) {
     this.exchange = exchange;
     this.answersInLines = answersInLines;
+    const hasChunks = answersInLines && exchange.beginChunk !== undefined;
+    this.announce = hasChunks ? (sizeBytes) => this.beginLine(sizeBytes) : undefined;
   }
 
   receive(events: GatewayClientEvents): void {
@@ -48,12 +53,18 @@ export class PlainClient implements GatewayClient {
       return true;
     }
     this.start();
+    this.isInLine = !isLast;
     const hasRoom = exchange.write(utf8(isLast && this.answersInLines ? `${text}\n` : text));
     if (isLast && !this.answersInLines) exchange.end();
     return hasRoom;
   }
 
   refuse(status: GrpcStatus, isOfStream: boolean): void {
+    // An error in the middle of a message would be read as a part of it.
+    if (this.isInLine) {
+      this.cut();
+      return;
+    }
     const text = refusalText(status, isOfStream);
     if (this.hasStarted) {
       this.exchange.write(utf8(`${text}\n`));
@@ -81,6 +92,11 @@ export class PlainClient implements GatewayClient {
 
   resume(): void {
     this.exchange.resume();
+  }
+
+  private beginLine(textBytes: number): void {
+    this.start();
+    this.exchange.beginChunk?.(textBytes + '\n'.length);
   }
 
   private start(): void {

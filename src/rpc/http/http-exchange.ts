@@ -61,6 +61,8 @@ export interface HttpExchange {
   start(status: number, headers: readonly HttpHeader[]): void;
   /** False: much waits to be sent; `onDrain` tells when to go on. The bytes must not change. */
   write(...pieces: Uint8Array[]): boolean;
+  /** HTTP/1 only: the next writes, of exactly this size in all, form one chunk. */
+  beginChunk?(sizeBytes: number): void;
   onDrain(run: () => void): void;
   end(): void;
   /** Cuts the connection (or resets the stream): an answer that cannot be finished. */

@@ -5,9 +5,12 @@
 // chunked on 1.1 and the end of the connection on 1.0; HEAD, 204 and 304 have no body.
 
 import { assert } from '../../base/assert.js';
+import { fromLatin1 } from '../../base/bytes.js';
 import type { Connection, ConnectionEvents, Timers } from '../../host/host.js';
 import { reasonPhrase } from '../../wire/http-text.js';
 import {
+  CHUNK_END,
+  chunkLine,
   chunkOf,
   encodeHead,
   type Http1Head,
@@ -56,6 +59,9 @@ export class Http1Exchange implements HttpExchange {
   private answer: 'none' | 'started' | 'ended' = 'none';
   private added: readonly HttpHeader[] = [];
   private framing: 'length' | 'chunked' | 'close' | 'none' = 'none';
+  /** The rest of the chunk that `beginChunk` announced, and its size line until that is sent. */
+  private chunkLeftBytes = 0;
+  private chunkHead: Uint8Array[] = [];
   private keeps: boolean;
   private wantsContinue: boolean;
   private drainListener: (() => void) | undefined = undefined;
@@ -216,7 +222,22 @@ export class Http1Exchange implements HttpExchange {
   write(...pieces: Uint8Array[]): boolean {
     if (this.answer !== 'started' || this.framing === 'none') return true;
     if (pieces.every(({ length }) => length === 0)) return true;
+    if (this.chunkLeftBytes > 0) return this.continueChunk(pieces);
     return this.owner.write(this.framing === 'chunked' ? chunkOf(...pieces) : pieces);
+  }
+
+  beginChunk(sizeBytes: number): void {
+    if (this.answer !== 'started' || this.framing !== 'chunked') return;
+    assert(this.chunkLeftBytes === 0, 'the previous chunk must be complete');
+    this.chunkLeftBytes = sizeBytes;
+    this.chunkHead = [fromLatin1(chunkLine(sizeBytes))];
+  }
+
+  private continueChunk(pieces: readonly Uint8Array[]): boolean {
+    for (const { length } of pieces) this.chunkLeftBytes -= length;
+    assert(this.chunkLeftBytes >= 0, 'a chunk must not exceed its announced size');
+    const end = this.chunkLeftBytes === 0 ? [CHUNK_END] : [];
+    return this.owner.write([...this.chunkHead.splice(0), ...pieces, ...end]);
   }
 
   onDrain(run: () => void): void {

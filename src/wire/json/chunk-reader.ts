@@ -51,6 +51,19 @@ export class ChunkReader {
     return reader.bytes.subarray(start, reader.at);
   }
 
+  /** Skips the bytes behind a length without joining chunks, and returns that length. */
+  skipBlock(): number {
+    const lengthBytes = this.length();
+    let leftBytes = lengthBytes;
+    while (leftBytes > this.reader.end - this.reader.at && this.next < this.chunks.length) {
+      leftBytes -= this.reader.end - this.reader.at;
+      this.reader.at = this.reader.end;
+      this.look(1);
+    }
+    this.reader.at += leftBytes;
+    return lengthBytes;
+  }
+
   length(): number {
     const reader = this.number();
     reader.varint();

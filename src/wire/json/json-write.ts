@@ -13,6 +13,7 @@ import { EMPTY_BYTES, fromUtf8 } from '../../base/bytes.js';
 import { JSON_PIECE_CHARACTERS } from '../../base/limits.js';
 import { ChunkReader } from './chunk-reader.js';
 import type { FieldDescription, MessageDescription } from '../description.js';
+import { sizeText } from '../utf8.js';
 import { int64Of, uint64Of } from '../varint.js';
 
 /** Bytes whose base64 is a piece of usual size; threes, so that it needs no padding. */
@@ -36,6 +37,8 @@ export class JsonWriter {
   private text = '';
   /** The rest of a value that is longer than a piece. */
   private value: Uint8Array = EMPTY_BYTES;
+  /** While measuring: the size of the base64 that the current piece leaves out. */
+  private omittedBytes: number | undefined;
 
   /** `quote`: `quotedJson`, or what makes strings safe inside of pages. */
   constructor(
@@ -73,6 +76,16 @@ export class JsonWriter {
     const { text } = this;
     this.text = '';
     return text;
+  }
+
+  /**
+   * Like `next`, but returns only the size of the piece in UTF-8. Values are neither encoded nor
+   * copied, so a piece can be much larger. A writer either measures or writes.
+   */
+  measureNext(): number {
+    this.omittedBytes = 0;
+    const text = this.next();
+    return sizeText(text) + this.omittedBytes;
   }
 
   private open(description: MessageDescription, end: number): void {
@@ -127,6 +140,11 @@ export class JsonWriter {
 
   /** '' stands for nothing, here and below. */
   private block(field: FieldDescription): string {
+    if (this.omittedBytes !== undefined && field.type === 'bytes') {
+      const sizeBytes = this.reader.skipBlock();
+      this.omittedBytes += 4 * Math.ceil(sizeBytes / 3);
+      return sizeBytes === 0 ? '' : '""';
+    }
     const bytes = this.reader.block();
     if (bytes.length === 0) return '';
     if (field.type !== 'bytes') return this.quote(fromUtf8(bytes));

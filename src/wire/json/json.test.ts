@@ -213,6 +213,10 @@ function written(
   const pieces: string[] = [];
   while (!writer.isDone()) pieces.push(writer.next());
   assert.equal(writer.leftBytes, 0);
+  const meter = new JsonWriter(description, chunks, quote);
+  let measuredBytes = 0;
+  while (!meter.isDone()) measuredBytes += meter.measureNext();
+  assert.equal(measuredBytes, Buffer.byteLength(pieces.join('')));
   return pieces;
 }
 

@@ -1,5 +1,5 @@
 // Client libraries of others on our server, each used as its users do: etcd's own for Go with all
-// that is built on it, `etcd3` of npm, `etcd3` of PyPI. The programs lie in interop/; each checks
+// that is built on it, `etcd3` of npm, `etcd3` and `etcd3gw` of PyPI. The programs lie in interop/; each checks
 // every answer that it gets. With INTEROP_OURS=interop/bin/etcd they judge the real server, and so
 // themselves.
 
@@ -14,6 +14,7 @@ import { startServer } from '../../harness/built-server.js';
 
 const goProgram = findInteropProgram('clientv3');
 const pythonPackages = findPythonPackages('etcd3-python');
+const gatewayPackages = findPythonPackages('etcd3gw');
 const hasNpmClient = existsSync(join(ROOT, 'node_modules', 'etcd3'));
 
 /** What Kubernetes asks of its etcd: watches tell by themselves how far they are. */
@@ -44,4 +45,11 @@ test('etcd3 of PyPI', { skip: requireTool('pip', pythonPackages !== undefined) }
     },
     steps: 8,
   });
+});
+
+test('etcd3gw of PyPI', { skip: requireTool('pip', gatewayPackages !== undefined) }, async (t) => {
+  const member = await startServer(t);
+  const args = [join(ROOT, 'interop', 'etcd3gw', 'main.py'), String(member.clientPort)];
+  const env = { PYTHONPATH: gatewayPackages ?? '' };
+  await runBeside(member, { name: 'etcd3gw', command: 'python3', args, env, steps: 4 });
 });

@@ -76,10 +76,14 @@ const HEADERS = [
 const OWN_NUMBERS =
   /"(raft_?[tT]erm|raftIndex|raftAppliedIndex|dbSize|dbSizeInUse|TTL|hash)":"?\d+"?/g;
 const TEXT_OR_BLANKS = /("(?:[^"\\]|\\.)*")|\s+/g;
+/** The fields that etcd-ts adds to an error for the clients of etcd 3.5. They repeat the others. */
+const MESSAGE_AS_ERROR = /("message":("(?:[^"\\]|\\.)*")),"error":\2/g;
+const STREAM_CODES = /,"grpc_code":\d+,"http_code":\d+/g;
 
 function comparable(answer: Answer, { names }: Side): string {
   const headers = HEADERS.filter((name) => answer.headers[name] !== undefined);
   let body = answer.body.replaceAll('\u00a0', ' ');
+  body = body.replace(MESSAGE_AS_ERROR, '$1').replace(STREAM_CODES, '');
   for (const [text, name] of names) body = body.replaceAll(text, name);
   // Their JSON has blanks behind commas, or none: each build has its way.
   body = body.replace(
