@@ -1,7 +1,9 @@
 // From the global flags to a client: endpoints, TLS, and who is asking.
 
 import { readFileSync } from 'node:fs';
+import { rethrow } from '../../base/assert.js';
 import { encryptedKeyError } from '../../base/pem.js';
+import { createNodeHost } from '../../host/node/node-host.js';
 import { TlsContexts } from '../../host/node/tls/tls-contexts.js';
 import { pairComplaint } from '../../rpc/tls/tls-files.js';
 import { Client } from '../../client/client.js';
@@ -13,6 +15,7 @@ import type { FlagValues } from '../command/flag-set.js';
 import { quote, systemWords } from '../command/go-text.js';
 import type { FlagSide, CommandContext } from './command-context.js';
 import { askPassword } from './password.js';
+import { proxyTunnels } from './proxy-tunnels.js';
 
 /** As etcd's client: a little more than the server takes by default. */
 const SEND_BYTES_MAX = 2_097_152;
@@ -33,8 +36,10 @@ export async function createClient(
   const tls = explicitTlsOf(flags, side);
   if (certsDir !== undefined) requireTls(flags, side, endpoints);
   const account = withMechanism(await accountOf(call, side), flags, side);
+  const openTunnel = proxyTunnels(call.surroundings.environment);
   return new Client({
     endpoints,
+    host: openTunnel && createNodeHost({ onFatal: rethrow, openTunnel }),
     ...(tls === undefined ? {} : { tls }),
     ...(certsDir === undefined ? {} : { certsDir }),
     ...(account === undefined ? {} : { account }),

@@ -74,6 +74,7 @@ function isDrop(error: ConnectionFailure['error']): boolean {
 function adviceOf({ endpoint, error, isCut }: ConnectionFailure, names: SettingNames): string {
   const { endpoints, ca, pair } = names;
   const message = error?.message ?? '';
+  if (error?.code === 'EPROXY') return 'check HTTPS_PROXY, or list the host in NO_PROXY';
   const isDropped = isDrop(error);
   if (!isDropped && error?.code !== 'EPROTO')
     return `check that etcd runs there, or set ${endpoints}`;

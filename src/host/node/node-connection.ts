@@ -70,12 +70,13 @@ export class NodeConnection implements Connection, Reader {
   private done: (() => void) | undefined = undefined;
   private written: (error?: Error | null) => void = () => undefined;
 
-  constructor(socket: Socket, ports: ConnectionPorts, path: string | undefined) {
+  /** `remote` is given for a tunnel, whose socket knows only the address of the proxy. */
+  constructor(socket: Socket, ports: ConnectionPorts, path: string | undefined, remote?: Address) {
     this.socket = socket;
     this.ports = ports;
     this.border = ports.border;
     this.local = addressOf(path, socket.localAddress, socket.localPort);
-    this.remote = addressOf(path, socket.remoteAddress, socket.remotePort);
+    this.remote = remote ?? addressOf(path, socket.remoteAddress, socket.remotePort);
     socket.on('error', this.onSocketError);
     socket.on('close', this.onSocketClose);
   }

@@ -3,7 +3,7 @@
 import { connect, isIP, type NetConnectOpts, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
-import type { Address, ConnectOptions, TlsClientOptions } from '../host.js';
+import type { Address, ConnectOptions, NetworkError, TlsClientOptions } from '../host.js';
 import { withZoneName } from './address-zone.js';
 import { socketLookup } from './dns/host-lookup.js';
 import { reusedReads } from './reused-reads.js';
@@ -23,21 +23,35 @@ export interface SecureCall {
   readonly context: TlsContext;
 }
 
-/** There is a handshake if the caller has to verify the server. */
+export type TunnelDone = (error: NetworkError | undefined) => void;
+
+/**
+ * Returns a socket that leads to `address` through a proxy once `done` reports success, or
+ * undefined if the address is dialed directly.
+ */
+export type OpenTunnel = (
+  address: Address,
+  timeoutMs: number,
+  done: TunnelDone,
+) => Socket | undefined;
+
+/** There is a handshake if the caller has to verify the server. `tunnel` is already connected. */
 export function dial(
   address: Address,
   { localHost, isBulk }: ConnectOptions,
   call: SecureCall | undefined,
+  tunnel?: Socket,
 ): { socket: Socket; handshake?: Handshake } {
   const isVerified = call?.tls.skipVerification !== true;
-  const onread = isBulk && !mustRecord() ? reusedReads(() => socket) : undefined;
-  const socket: Socket = openSocket(address, localHost, (options) => {
+  const onread = isBulk && !tunnel && !mustRecord() ? reusedReads(() => socket) : undefined;
+  const open = (options: NetConnectOpts): Socket => {
     if (onread === undefined) return connect(options).pause();
     // Node honours `onread` only if TLS dials by itself. A pause would then stop the handshake.
     const bulk = { ...options, onread };
     if (call === undefined) return connect(bulk).pause();
     return connectTls({ ...bulk, ...tlsOptions(call) }).setNoDelay();
-  });
+  };
+  const socket: Socket = tunnel ?? openSocket(address, localHost, open);
   if (call === undefined) return { socket };
   if (onread !== undefined)
     return isVerified ? { socket, handshake: nativeHandshake(socket as TLSSocket) } : { socket };

@@ -10,6 +10,7 @@ import { createJobs } from '../jobs.js';
 import { createNodeTimers, nodeClock } from './node-clock.js';
 import { nodeCompression } from './node-compression.js';
 import { createNodeCrypto } from './node-crypto.js';
+import type { OpenTunnel } from './node-dial.js';
 import { NodeDisk } from './node-disk.js';
 import { nodeLimits } from './node-limits.js';
 import { createNodeNetwork, type NodeNetwork } from './node-network.js';
@@ -38,12 +39,17 @@ export interface NodeHostOptions {
    */
   readonly onFatal: (error: unknown) => void;
   readonly reusesPorts?: boolean;
+  readonly openTunnel?: OpenTunnel | undefined;
 }
 
-export function createNodeHost({ onFatal, reusesPorts = false }: NodeHostOptions): NodeHost {
+export function createNodeHost({
+  onFatal,
+  reusesPorts = false,
+  openTunnel,
+}: NodeHostOptions): NodeHost {
   const border = createBorder(onFatal);
   const timers = createNodeTimers(border);
-  const network = createNodeNetwork(border, { reusesPorts });
+  const network = createNodeNetwork(border, { reusesPorts, openTunnel });
   const disk = process.platform === 'win32' ? new WindowsDisk(border) : new NodeDisk(border);
   const passwords = createNodePasswords(border);
   let random: Host['random'] | undefined;

@@ -27,7 +27,7 @@ import {
   type TlsServerOptions,
 } from '../host.js';
 import { type ConnectionPorts, NodeConnection, networkErrorOf } from './node-connection.js';
-import { dial, KEEP_ALIVE_MS, type SecureCall } from './node-dial.js';
+import { dial, KEEP_ALIVE_MS, type OpenTunnel, type SecureCall } from './node-dial.js';
 import { ReadingTurns } from './reading-turns.js';
 import { TlsContexts } from './tls/tls-contexts.js';
 import { tlsError } from './tls/tls-words.js';
@@ -60,6 +60,7 @@ export function createNodeNetwork(
 export interface NetworkOptions {
   /** Other processes may listen on the same ports (SO_REUSEPORT). */
   readonly reusesPorts: boolean;
+  readonly openTunnel?: OpenTunnel | undefined;
 }
 
 /** Older Nodes ignore the option, and libuv rejects it on macOS and Windows. */
@@ -95,9 +96,11 @@ export class NodeNetwork implements Network {
   private socketsMax = Number.POSITIVE_INFINITY;
   /** Newer than the types. */
   private readonly shared: { readonly reusePort?: true };
+  private readonly openTunnel: OpenTunnel | undefined;
 
-  constructor(border: Border, { reusesPorts }: NetworkOptions) {
+  constructor(border: Border, { reusesPorts, openTunnel }: NetworkOptions) {
     this.border = border;
+    this.openTunnel = openTunnel;
     this.ports = {
       border,
       turns: new ReadingTurns(),
@@ -196,9 +199,24 @@ export class NodeNetwork implements Network {
   }
 
   connect(address: Address, options: ConnectOptions, done: ConnectDone): void {
+    const tunnel: Socket | undefined = this.openTunnel?.(address, options.timeoutMs, (error) => {
+      if (error === undefined) this.establish(address, options, done, tunnel);
+      else this.border.run2(done, error, undefined);
+    });
+    if (tunnel === undefined) this.establish(address, options, done);
+    else this.keep(tunnel);
+  }
+
+  private establish(
+    address: Address,
+    options: ConnectOptions,
+    done: ConnectDone,
+    tunnel?: Socket,
+  ): void {
     const { tls } = options;
     const context = tls && this.contexts.of(tls);
     if (context instanceof NetworkError) {
+      tunnel?.destroy();
       setImmediate(() => this.border.run2(done, context, undefined));
       return;
     }
@@ -208,8 +226,8 @@ export class NodeNetwork implements Network {
       return;
     }
     const call = tls && context && { address, tls, context };
-    const { socket, handshake } = dial(address, options, call);
-    this.keep(socket);
+    const { socket, handshake } = dial(address, options, call, tunnel);
+    if (socket !== tunnel) this.keep(socket);
     // Connected, failed, timed out: whichever comes first is the answer.
     let isDone = false;
     const finish = (error: NetworkError | undefined) => {
@@ -225,7 +243,7 @@ export class NodeNetwork implements Network {
         return;
       }
       const path = address.kind === 'unix' ? address.path : undefined;
-      const connection = new NodeConnection(socket, this.ports, path);
+      const connection = new NodeConnection(socket, this.ports, path, tunnel && address);
       if (tls !== undefined && handshake !== undefined) connection.register(tls);
       this.border.run2(done, undefined, connection);
     };
@@ -242,6 +260,7 @@ export class NodeNetwork implements Network {
       const error = call && handshake && serverError(this.ports.peers, handshake, call);
       finish(error === undefined ? undefined : tlsError(error));
     });
+    if (socket === tunnel) finish(undefined);
   }
 
   resolve(kind: 'address' | 'srv' | 'ptr', name: string, done: ResolveDone): void {

@@ -1,5 +1,6 @@
 // Reads the certificates that members present, and etcdctl's own.
 
+import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { CERTS_DIR_FILES } from '../../../base/certs-dir.js';
 import { certificatesIn } from '../../../base/pem.js';
@@ -12,6 +13,7 @@ import { certificatesInUse } from '../../../rpc/tls/certificates-in-use.js';
 import { isAutoTls, nameComplaint, parseCertificate } from '../../../wire/x509/x509.js';
 import { tlsOf } from '../connect.js';
 import type { Invocation } from '../invocation.js';
+import { proxyTunnels } from '../proxy-tunnels.js';
 
 /** A URL, with its member and the flag for the certificate that it serves. */
 type Place = Pick<CertificateFacts, 'source' | 'flag' | 'member'>;
@@ -27,7 +29,7 @@ export async function inspectCertificates(
   const inspect = async (place: Place): Promise<CertificateFacts[]> => {
     const endpoint = parseEndpoint(place.source, tls);
     if (endpoint?.tls === undefined) return [];
-    const presented = await presentedAt(endpoint, call.flags.durationMs('dial-timeout'));
+    const presented = await chainAt(call, endpoint);
     if (place.flag === '--cert-file') chains.push(presented);
     const [leaf, ...issuers] = effectiveChain({ presented, trusted });
     if (leaf === undefined) return [{ ...place, expiresMs: undefined }];
@@ -61,16 +63,31 @@ function hostErrorOf({ der }: ChainLink, { address }: Endpoint): string | undefi
   return isOfDomain ? undefined : nameComplaint(names, address.host);
 }
 
+function chainAt({ flags, surroundings }: Invocation, endpoint: Endpoint): Promise<Chain> {
+  const timeoutMs = flags.durationMs('dial-timeout');
+  const openTunnel = proxyTunnels(surroundings.environment);
+  return new Promise((resolve) => {
+    const tunnel: Socket | undefined = openTunnel?.(endpoint.address, timeoutMs, (error) =>
+      resolve(error === undefined ? presentedAt(endpoint, timeoutMs, tunnel) : []),
+    );
+    if (tunnel === undefined) resolve(presentedAt(endpoint, timeoutMs));
+  });
+}
+
 /**
  * Verifies nothing, because an expired certificate must be readable too, and so sends no secret. With
  * TLS 1.3 the handshake completes here even if the server then demands a client certificate.
  */
-function presentedAt({ address, tls }: Endpoint, timeoutMs: number): Promise<Chain> {
+function presentedAt(
+  { address, tls }: Endpoint,
+  timeoutMs: number,
+  tunnel?: Socket,
+): Promise<Chain> {
   return new Promise((resolve) => {
     // Node never returns from a cycle of cross-signed CAs, which NODE_EXTRA_CA_CERTS may hold.
     const unverified = { ca: [], rejectUnauthorized: false };
     const { socket, intermediates } = nativeHandshake(
-      connect({ ...address, servername: tls?.serverName, ...unverified }),
+      connect({ ...address, socket: tunnel, servername: tls?.serverName, ...unverified }),
     );
     const finish = (): void => {
       resolve([]);

@@ -13,6 +13,7 @@ import type { Member, StatusResponse } from '../../../wire/gen/etcdserverpb.js';
 import { tlsOf } from '../connect.js';
 import { explain } from '../explain.js';
 import type { Invocation } from '../invocation.js';
+import { proxyTunnels } from '../proxy-tunnels.js';
 
 export interface Probe {
   readonly endpoint: string;
@@ -106,7 +107,8 @@ export function fetchText(
   if (endpoint === undefined) return Promise.resolve(new Error('invalid URL'));
   const { address, authority, tls } = endpoint;
   return new Promise((resolve, reject) => {
-    const host = createNodeHost({ onFatal: reject });
+    const openTunnel = proxyTunnels(call.surroundings.environment);
+    const host = createNodeHost({ onFatal: reject, openTunnel });
     const http = new HttpClient({
       ...host,
       connectTimeoutMs: call.flags.durationMs('dial-timeout'),
