@@ -199,6 +199,7 @@ export const UNSAFE_OPTIONS = optionRows([
     name: 'unsafe-no-lock',
     type: 'bool',
     standard: String(MEMBER_DEFAULTS.unsafeNoLock),
+    isExtension: true,
     help: 'Start even if file locking is unavailable for the database file.',
   },
 ]);

@@ -19,7 +19,16 @@ const CASES: readonly (readonly [string, string, Retention | string | undefined]
   ['periodic', '30m', { kind: 'periodic', periodMs: 1_800_000 }],
   ['revision', '0', undefined],
   ['revision', '1000', { kind: 'revision', revisions: 1000 }],
-  ['revision', '10m', '--auto-compaction-retention=10m is invalid for the compaction mode'],
+  [
+    'revision',
+    '10m',
+    '--auto-compaction-retention=10m is invalid for the compaction mode revision, which takes a number of revisions, such as 10000; to keep 10m of history, set --auto-compaction-mode=periodic. Go etcd counts the nanoseconds as revisions, and so keeps all history in practice; for that, set the retention to 0',
+  ],
+  [
+    'periodic',
+    '-1h',
+    '--auto-compaction-retention=-1h is invalid for the compaction mode; it must not be negative',
+  ],
   ['periodic', 'abc', 'error parsing CompactionRetention: time: invalid duration "abc"'],
   ['periodic', '', undefined],
   ['periodic', MANY, `error parsing CompactionRetention: time: invalid duration "${MANY}"`],

@@ -26,10 +26,10 @@ export function retentionComplaint(read: OptionReader): string | undefined {
     return `error parsing CompactionRetention: time: ${reason} ${quoted}`;
   }
   // etcd takes the nanoseconds of a duration for a count of revisions, and a negative one as it is.
-  const isUsable = read.text('auto-compaction-mode') === 'periodic' && durationMs >= 0;
-  return isUsable
-    ? undefined
-    : `--auto-compaction-retention=${text} is invalid for the compaction mode`;
+  const error = `--auto-compaction-retention=${text} is invalid for the compaction mode`;
+  if (durationMs < 0) return `${error}; it must not be negative`;
+  if (read.text('auto-compaction-mode') === 'periodic') return undefined;
+  return `${error} revision, which takes a number of revisions, such as 10000; to keep ${text} of history, set --auto-compaction-mode=periodic. Go etcd counts the nanoseconds as revisions, and so keeps all history in practice; for that, set the retention to 0`;
 }
 
 /** undefined: all history is kept. */

@@ -5,6 +5,7 @@
 // spf13/cobra command.go.
 
 import type { AnyRow, CommandRow } from './command-row.js';
+import { editDistance } from './edit-distance.js';
 import { type FlagRow, flag } from './flag-row.js';
 import { quote } from './go-text.js';
 
@@ -125,18 +126,4 @@ function isSimilar({ name, isExtension }: AnyRow, typed: string): boolean {
     isExtension ? name.length >> 1 : name.length - 1,
   );
   return name.startsWith(typed) || editDistance(name, typed) <= distanceMax;
-}
-
-/** Levenshtein's: insertions, deletions and replacements of one character. */
-function editDistance(a: string, b: string): number {
-  let previous = Array.from({ length: b.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= a.length; i++) {
-    const row = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const replaced = (previous[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      row.push(Math.min(replaced, (previous[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1));
-    }
-    previous = row;
-  }
-  return previous[b.length] ?? 0;
 }

@@ -11,6 +11,7 @@ import type { OptionRow, OptionType } from '../../config/option-row.js';
 import { OPTIONS } from '../../config/options.js';
 import { parseDurationMs } from '../../config/flag-values.js';
 import { expectedSyntax, valueComplaint } from '../../config/option-values.js';
+import { valueAdvice } from '../../config/value-advice.js';
 import type { YamlResult } from './yaml-text.js';
 
 export type ConfigFileResult =
@@ -20,7 +21,7 @@ export type ConfigFileResult =
       /** Keys that name no option, as they were written. */
       readonly unknown: readonly string[];
     }
-  | { readonly kind: 'complaint'; readonly complaint: string }
+  | { readonly kind: 'complaint'; readonly complaint: string; readonly hint?: string }
   /** etcd prints this one by itself, outside of the log. */
   | { readonly kind: 'urls'; readonly complaint: string };
 
@@ -96,6 +97,7 @@ export function readConfig(parsed: YamlResult): ConfigFileResult {
   if (reading.complaint !== undefined) {
     return complain(
       `error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${reading.complaint}`,
+      reading.hint,
     );
   }
   const { values, unknown } = reading;
@@ -111,8 +113,8 @@ export function readConfig(parsed: YamlResult): ConfigFileResult {
   return { kind: 'values', values, unknown };
 }
 
-function complain(complaint: string): ConfigFileResult {
-  return { kind: 'complaint', complaint };
+function complain(complaint: string, hint?: string): ConfigFileResult {
+  return { kind: 'complaint', complaint, ...(hint !== undefined && { hint }) };
 }
 
 type Mapping = Readonly<Record<string, unknown>>;
@@ -126,6 +128,8 @@ class Reading {
   readonly unknown: string[] = [];
   /** The first: `string into Go struct field … of type uint`. */
   complaint: string | undefined;
+  /** What to type instead of the value in `complaint`. */
+  hint: string | undefined;
   /** The first invalid value of an option that Go etcd lacks. */
   extensionError: string | undefined;
 
@@ -151,8 +155,9 @@ class Reading {
     // Go leaves a field as it is for a null.
     if (value === null) return;
     const goType = LISTS_IN_FILE.has(row.name) ? '[]string' : (GO_TYPES[row.type] ?? STRING);
-    const text = textOf(value, goType);
+    const text = isRetentionCount(row, value) ? String(value) : textOf(value, goType);
     if (text === undefined) {
+      if (this.complaint === undefined) this.hint = adviceOf(row, value, goType);
       const item = Array.isArray(value) && goType === '[]string' ? firstForeign(value) : undefined;
       const expected = expectedSyntax(row);
       if (expected !== undefined) this.extensionError ??= `invalid value for ${place}: ${expected}`;
@@ -169,6 +174,19 @@ class Reading {
     const kind = isNumber(value) && wantsNumber ? `number ${Number(value)}` : kindOf(value);
     this.refuse(`${kind} into Go struct field ${struct}.${part}.${place} of type ${goType}`);
   }
+}
+
+/** Go etcd wants quotes around this number, unlike any other. */
+function isRetentionCount({ name }: OptionRow, value: unknown): boolean {
+  return name === 'auto-compaction-retention' && isWhole(value, 'uint32');
+}
+
+function adviceOf(row: OptionRow, value: unknown, goType: string): string | undefined {
+  if (typeof value === 'object') return undefined;
+  if (isText(goType)) return `${row.name}: put the value in quotes`;
+  const isQuoted = typeof value === 'string' && valueComplaint(row, value) === undefined;
+  if (isQuoted && goType !== '[]string') return `${row.name}: write the value without quotes`;
+  return valueAdvice(row, String(value));
 }
 
 function isText(goType: string): boolean {

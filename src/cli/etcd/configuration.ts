@@ -14,7 +14,8 @@ import { readEnvironment, type Variables, variableOf } from './environment.js';
 import { booleanHint, type FlagRefusal, parseFlags } from './flags.js';
 import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js';
 import { OptionReader } from '../../config/option-reader.js';
-import { explainRemoved } from './removed-options.js';
+import { optionsFromVariables, variableAdvice, withVariableAdvice } from './added-variables.js';
+import { unknownOptionAdvice } from './option-advice.js';
 import { maskArguments } from '../command/secrets.js';
 import { causeOf, withHint } from './start-hints.js';
 import type { ServerLog } from '../log/server-log.js';
@@ -55,6 +56,8 @@ export interface ProgramSettings {
   readonly tracing: TracingSettings | undefined;
   /** Whoever reaches the member may see profiles of the process. */
   readonly hasProfiles: boolean;
+  /** The options that Go etcd lacks and that variables have set. A failed start names them. */
+  readonly fromVariables: readonly string[];
 }
 
 export async function configure(around: Surroundings): Promise<Configuration> {
@@ -76,8 +79,11 @@ export async function configure(around: Surroundings): Promise<Configuration> {
   if (path !== undefined && path !== '') return fromFile(around, early, { path, flags: values });
   const environment = readEnvironment(values, around.environment, early);
   if (environment.kind === 'conflict') return { kind: 'end', exitCode: 1 };
-  if (environment.kind === 'complaint') return refuse(around, early, environment.complaint);
-  return decide(around, early, new OptionReader(environment.values));
+  const fromVariables = optionsFromVariables(values, around.environment);
+  if (environment.kind === 'values')
+    return decide(around, early, new OptionReader(environment.values), { fromVariables });
+  const error = withVariableAdvice(environment.complaint, fromVariables);
+  return refuse(around, early, error, environment.hint);
 }
 
 function misused(around: Surroundings, refusal: FlagRefusal): Configuration {
@@ -93,6 +99,9 @@ function misused(around: Surroundings, refusal: FlagRefusal): Configuration {
 
 const LIST_HINT =
   'write a list without spaces, as in --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380';
+
+/** The options that `certsDirDefaults` validates. */
+const EXPANDED = ['certs-dir', 'advertise-address', 'join', 'join-certs-dir'];
 
 /** Flags that have no key, and count beside a file. */
 const BESIDE_FILE = ['raft-read-timeout', 'raft-write-timeout'];
@@ -110,7 +119,7 @@ async function fromFile(
   }
   const { parseYaml } = await loadYaml();
   const config = readConfig(parseYaml(file.text));
-  if (config.kind === 'complaint') return refuse(around, early, config.complaint);
+  if (config.kind === 'complaint') return refuse(around, early, config.complaint, config.hint);
   if (config.kind === 'urls') {
     around.complain(`${config.complaint}\n`);
     return { kind: 'end', exitCode: 1 };
@@ -120,19 +129,42 @@ async function fromFile(
   const wantsTls = flags.has('certs-dir') || around.environment[variableOf('certs-dir')];
   if (wantsTls && !values.has('certs-dir')) {
     const error = `--certs-dir and ETCD_CERTS_DIR have no effect beside a configuration file; set certs-dir in ${path}`;
-    return refuse(around, early, error);
+    const fromVariables = optionsFromVariables(flags, around.environment);
+    return refuse(around, early, withVariableAdvice(error, fromVariables));
   }
-  return decide(around, early, new OptionReader(values, true), (log) => {
+  const loaded = (log: Logger): void => {
     log.info(
       'loaded server configuration, other configuration command line flags and environment variables will be ignored if provided',
       { path },
     );
+    const ignored = ignoredBesideFile(flags, around.environment);
+    if (ignored.length > 0) {
+      const warning = `ignoring ${ignored.join(', ')} beside the configuration file; move each setting into the file, or remove it`;
+      log.warn(warning, { path });
+    }
     for (const key of config.unknown) {
       log.warn('unknown key in the configuration file', { key });
-      const hint = explainRemoved(key);
+      const hint = unknownOptionAdvice(key, keyOf);
       if (hint !== undefined) log.warn(hint, { key });
     }
-  });
+  };
+  return decide(around, early, new OptionReader(values, true), { loaded });
+}
+
+function keyOf(option: string): string {
+  return OPTIONS.find(({ name }) => name === option)?.inFile || option;
+}
+
+function ignoredBesideFile(flags: ReadonlyMap<string, string>, variables: Variables): string[] {
+  const names = OPTIONS.map(({ name }) => name).filter(
+    (name) => name !== 'config-file' && name !== 'version',
+  );
+  return [
+    ...names
+      .filter((name) => flags.has(name) && !BESIDE_FILE.includes(name))
+      .map((name) => `--${name}`),
+    ...names.map(variableOf).filter((variable) => variables[variable]),
+  ];
 }
 
 /** A program of its own in the build: only those with a file load a parser. */
@@ -140,14 +172,25 @@ async function loadYaml(): Promise<typeof import('./yaml-text.js')> {
   return import('./yaml-text.js');
 }
 
+interface Source {
+  /** Logs what was found in the configuration file. */
+  readonly loaded?: (log: Logger) => void;
+  readonly fromVariables?: readonly string[];
+}
+
 function decide(
   around: Surroundings,
   early: Logger,
   given: OptionReader,
-  loaded: (log: Logger) => void = () => undefined,
+  { loaded, fromVariables = [] }: Source,
 ): Configuration {
   const defaults = certsDirDefaults(given);
-  if (typeof defaults === 'string') return refuse(around, early, defaults);
+  if (typeof defaults === 'string') {
+    // These options stand for other flags, so an error can name any of those.
+    const causes = fromVariables.filter((name) => EXPANDED.includes(name));
+    const error = causes.length === 0 ? defaults : `${defaults}; ${variableAdvice(causes)}`;
+    return refuse(around, early, error);
+  }
   const read = defaults.reduce((all, [name, value]) => all.with(name, value), given);
   if (read.text('discovery-fallback') === 'proxy') {
     const words = `v2 proxy is deprecated, and --discovery-fallback can't be configured as "proxy"`;
@@ -166,18 +209,22 @@ function decide(
   const complaint = settingsComplaint(read, log);
   // etcd forgets what it read of a file that it refuses.
   if (complaint === undefined || !read.isFile) {
-    loaded(log);
+    loaded?.(log);
     warnOfOldOptions(read, log);
   }
-  if (complaint !== undefined) return refuse(around, log, complaint);
+  if (complaint !== undefined)
+    return refuse(around, log, withVariableAdvice(complaint, fromVariables));
   log.info('Running: ', { args: maskArguments(around.args) });
   // What etcd finds out when it starts is told in the words for a failed start.
   const settings =
     startComplaint(read, log) ?? settle(directory ? read.with('data-dir', directory.path) : read);
   if (typeof settings !== 'string') {
-    return { kind: 'start', settings, program: programSettings(read), log };
+    return { kind: 'start', settings, program: programSettings(read, fromVariables), log };
   }
-  log.fatal(`failed to start: ${causeOf(settings)}`, withHint(settings));
+  log.fatal(
+    `failed to start: ${causeOf(settings)}`,
+    withHint(withVariableAdvice(settings, fromVariables)),
+  );
   return { kind: 'end', exitCode: 1 };
 }
 
@@ -200,8 +247,9 @@ function missedDataDirectory(around: Surroundings, read: OptionReader): string |
   return `data directory ${quote(given)} has no data, but ${quote(meant)} does; remove the stray characters from --data-dir or --name`;
 }
 
-function programSettings(read: OptionReader): ProgramSettings {
+function programSettings(read: OptionReader, fromVariables: readonly string[]): ProgramSettings {
   return {
+    fromVariables,
     audit: auditSettings(read),
     tracing: tracingSettings(read),
     hasProfiles: read.boolean('enable-pprof') || read.text('log-level') === 'debug',

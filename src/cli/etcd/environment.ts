@@ -7,7 +7,8 @@ import type { Logger } from '../../base/log.js';
 import { IGNORED_OPTIONS, OPTIONS } from '../../config/options.js';
 import { quote } from '../command/go-text.js';
 import { valueComplaint } from '../../config/option-values.js';
-import { explainRemoved } from './removed-options.js';
+import { valueAdvice } from '../../config/value-advice.js';
+import { unknownOptionAdvice } from './option-advice.js';
 import { maskValue } from '../command/secrets.js';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -22,7 +23,7 @@ export function variableOf(option: string): string {
 
 export type EnvironmentResult =
   | { readonly kind: 'values'; readonly values: ReadonlyMap<string, string> }
-  | { readonly kind: 'complaint'; readonly complaint: string }
+  | { readonly kind: 'complaint'; readonly complaint: string; readonly hint: string | undefined }
   /** Told already. */
   | { readonly kind: 'conflict' };
 
@@ -38,10 +39,11 @@ export function readEnvironment(
   }
   const values = new Map(given);
   const seen = new Set([VERSION]);
-  const ignored = IGNORED_OPTIONS.map((name) => ({ name, type: 'string' as const }));
+  const ignored = IGNORED_OPTIONS.map((name) => ({ name, type: 'string' as const, standard: '' }));
   // In the order of names, as etcd looks for them; of several complaints it tells the last.
   const rows = [...OPTIONS, ...ignored].sort((a, b) => (a.name < b.name ? -1 : 1));
   let complaint: string | undefined;
+  let hint: string | undefined;
   for (const row of rows) {
     const name = variableOf(row.name);
     const value = variables[name] ?? '';
@@ -49,8 +51,10 @@ export function readEnvironment(
     if (value === '' || name === VERSION || given.has(row.name)) continue;
     seen.add(name);
     const wrong = valueComplaint(row, value);
-    if (wrong !== undefined) complaint = `invalid value ${quote(value)} for ${name}: ${wrong}`;
-    else {
+    if (wrong !== undefined) {
+      complaint = `invalid value ${quote(value)} for ${name}: ${wrong}`;
+      hint = valueAdvice(row, value);
+    } else {
       values.set(row.name, value);
       log.info('recognized and used environment variable', {
         'variable-name': name,
@@ -59,7 +63,9 @@ export function readEnvironment(
     }
   }
   if (isShadowed(given, variables, seen, log)) return { kind: 'conflict' };
-  return complaint === undefined ? { kind: 'values', values } : { kind: 'complaint', complaint };
+  return complaint === undefined
+    ? { kind: 'values', values }
+    : { kind: 'complaint', complaint, hint };
 }
 
 /** Tells of the variables that mean nothing, up to the first that a flag has replaced. */
@@ -82,7 +88,7 @@ function isShadowed(
     log.warn('unrecognized environment variable', {
       'environment-variable': `${name}=${maskValue(name, value ?? '')}`,
     });
-    const hint = explainRemoved(name.slice(PREFIX.length).toLowerCase().replaceAll('_', '-'));
+    const hint = unknownOptionAdvice(name.slice(PREFIX.length), variableOf);
     if (hint !== undefined) log.warn(hint, { 'environment-variable': name });
   }
   return false;

@@ -13,6 +13,7 @@ import { createNodeHost } from '../../host/node/node-host.js';
 import { sampleServerProcess } from '../../host/node/node-process.js';
 import type { Tracing } from '../../rpc/call-trace.js';
 import { endBy } from '../command/signals.js';
+import { withVariableAdvice } from './added-variables.js';
 import { readFile } from './config-file.js';
 import { type Configuration, configure } from './configuration.js';
 import { InitDaemon } from '../command/init-daemon.js';
@@ -51,7 +52,7 @@ function serve(start: Start): void {
   tuneV8(settings.member.memoryLimitBytes);
   logStart(log, settings);
   const initDaemon = new InitDaemon(log);
-  const audit = program.audit && openAudit(log, program.audit);
+  const audit = program.audit && openAudit(start, program.audit);
   const running: Running = { audit, initDaemon, stop: (done) => done() };
   onSignals(log, settings, running);
   startMember(start, running);
@@ -87,8 +88,9 @@ function startMember(start: Start, running: Running): void {
       initDaemon.ready();
     },
     failed: (message, isFlagError) => {
+      const error = withVariableAdvice(message, program.fromVariables);
       log.fatal(isFlagError ? 'failed to verify flags' : `failed to start: ${causeOf(message)}`, {
-        ...withHint(withPermissionAdvice(message, settings.member.dataDir)),
+        ...withHint(withPermissionAdvice(error, settings.member.dataDir)),
       });
       process.exit(1);
     },
@@ -122,11 +124,12 @@ function asError(thrown: unknown): Error {
   return thrown instanceof Error ? thrown : new Error(String(thrown));
 }
 
-function openAudit(log: ServerLog, settings: AuditSettings): AuditFile {
+function openAudit({ log, program }: Start, settings: AuditSettings): AuditFile {
   try {
     return new AuditFile(settings);
   } catch (error) {
-    log.fatal('cannot open --audit-log', { error: asError(error).message });
+    const message = withVariableAdvice('cannot open --audit-log', program.fromVariables);
+    log.fatal(message, { error: asError(error).message });
     return process.exit(1);
   }
 }

@@ -24,13 +24,21 @@ test('forms of a flag', () => {
 });
 
 test('misuse is told in the words of Go', () => {
-  const rows: [string[], string][] = [
+  const rows: [string[], string, string?][] = [
     [['--foo'], 'flag provided but not defined: -foo'],
     [['---name=x'], 'bad flag syntax: ---name=x'],
     [['--=x'], 'bad flag syntax: --=x'],
     [['--name'], 'flag needs an argument: -name'],
-    [['--heartbeat-interval=abc'], 'invalid value "abc" for flag -heartbeat-interval: parse error'],
-    [['--pre-vote=maybe'], 'invalid boolean value "maybe" for -pre-vote: parse error'],
+    [
+      ['--heartbeat-interval=abc'],
+      'invalid value "abc" for flag -heartbeat-interval: parse error',
+      '--heartbeat-interval: give a number of milliseconds without a unit, such as 100',
+    ],
+    [
+      ['--pre-vote=maybe'],
+      'invalid boolean value "maybe" for -pre-vote: parse error',
+      '--pre-vote: give true or false',
+    ],
     [
       ['--initial-cluster-state', 'foo'],
       'invalid value "foo" for flag -initial-cluster-state: invalid value',
@@ -38,10 +46,11 @@ test('misuse is told in the words of Go', () => {
     [
       ['--max-txn-ops=18446744073709551616'],
       'invalid value "18446744073709551616" for flag -max-txn-ops: value out of range',
+      '--max-txn-ops: give a whole number, such as 128',
     ],
   ];
-  for (const [args, message] of rows) {
-    assert.deepEqual(parseFlags(args).refusal, { kind: 'misuse', message });
+  for (const [args, message, hint] of rows) {
+    assert.deepEqual(parseFlags(args).refusal, { kind: 'misuse', message, ...(hint && { hint }) });
   }
 });
 

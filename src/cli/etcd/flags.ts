@@ -5,11 +5,12 @@
 // Source: Go flag package; etcd server/etcdmain/config.go.
 
 import { isBoolean } from '../../config/flag-values.js';
-import { isNearName, type OptionRow } from '../../config/option-row.js';
+import type { OptionRow } from '../../config/option-row.js';
 import { IGNORED_OPTIONS, OPTIONS } from '../../config/options.js';
 import { quote } from '../command/go-text.js';
 import { valueComplaint } from '../../config/option-values.js';
-import { explainRemoved } from './removed-options.js';
+import { valueAdvice } from '../../config/value-advice.js';
+import { unknownOptionAdvice } from './option-advice.js';
 
 /** What was said, by option name; options that nobody mentioned are absent. */
 export interface GivenOptions {
@@ -52,20 +53,15 @@ export function parseFlags(args: readonly string[]): FlagResult {
 }
 
 /** Go stops at the first unknown flag. Naming all removed ones saves a failed start for each. */
-function withFlagHints(
-  { refusal, invalidValueOf }: RefusedFlag,
-  args: readonly string[],
-): FlagResult {
+function withFlagHints({ refusal, valueHint }: RefusedFlag, args: readonly string[]): FlagResult {
   const names = new Set(args.flatMap((arg) => /^--?(\w[\w-]*)(?:=|$)/.exec(arg)?.[1] ?? []));
   const lines = [...names].flatMap((name) => {
     if (BY_NAME.has(name) || IGNORED.has(name)) return [];
-    const near = OPTIONS.find((row) => isNearName(row.name, name));
-    const advice = explainRemoved(name) ?? (near && `did you mean --${near.name}?`);
+    const advice = unknownOptionAdvice(name, (option) => `--${option}`);
     return advice === undefined ? [] : [`--${name}: ${advice}`];
   });
   if (refusal.kind === 'help') return { refusal };
-  if (invalidValueOf === 'snapshot-interval')
-    lines.unshift('--snapshot-interval: give a number of seconds, such as 300');
+  if (valueHint !== undefined) lines.unshift(valueHint);
   if (lines.length === 0) return { refusal };
   return { refusal: { ...refusal, hint: lines.join('\n') } };
 }
@@ -90,8 +86,8 @@ function add(
 
 interface RefusedFlag {
   readonly refusal: FlagRefusal;
-  /** The name of the flag, if its value is the reason. */
-  readonly invalidValueOf?: string;
+  /** What to type, if the flag's value is the reason. */
+  readonly valueHint?: string | undefined;
 }
 
 type OneFlag =
@@ -124,12 +120,13 @@ function checked(
 ): OneFlag {
   const complaint = valueComplaint(row, value);
   if (complaint === undefined) return { name, value, consumed };
+  const known = BY_NAME.get(name);
   // Go's flag package leaves the word "flag" out where the value is a boolean.
   const what = row.type === 'bool' ? 'boolean value' : 'value';
   const flag = row.type === 'bool' ? `-${name}` : `flag -${name}`;
   return {
     ...misuse(`invalid ${what} ${quote(value)} for ${flag}: ${complaint}`),
-    invalidValueOf: name,
+    valueHint: known && valueAdvice(known, value),
   };
 }
 
