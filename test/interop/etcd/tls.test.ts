@@ -216,7 +216,9 @@ async function askGateway(world: World, url: string, who: string): Promise<strin
   const own = ['--cert', pair.cert, '--key', pair.key, '--cacert', world.ca];
   const show = ['-s', '-w', '%{http_code}', '-d', '{"key":"YQ=="}'];
   const { stdout } = await execute('curl', [...show, ...own, `${url}/v3/kv/range`]);
-  return `${stdout.slice(-3)} ${stdout.slice(0, -3).replaceAll(', "', ',"')}`;
+  // etcd-ts repeats the message as `error`, for the clients of etcd 3.5.
+  const body = stdout.slice(0, -3).replace(/("message":("[^"]*")),"error":\2/, '$1');
+  return `${stdout.slice(-3)} ${body.replaceAll(', "', ',"')}`;
 }
 
 test('what is wrong with certificates ends the start with the same words', { skip }, async (t) => {
