@@ -218,6 +218,8 @@ export interface Disk {
   open(path: string, options: OpenOptions): DiskFile;
   /** Opens and closes a file in the background, to find out whether its volume responds. */
   probe?(path: string, done: DiskDone): void;
+  /** Creates an empty file in the background. On a frozen volume, creating it with `open` blocks. */
+  create?(path: string, done: DiskDone): void;
   /** undefined if nothing is there. */
   stat(path: string): FileStat | undefined;
   /** What may still be written to the file system of this path. Infinity if unknown, as on ramfs or FUSE. */

@@ -143,9 +143,17 @@ export class NodeDisk implements Disk {
   }
 
   probe(path: string, done: DiskDone): void {
-    this.calls.begin();
     // Without O_NONBLOCK, a named pipe would wait for a writer.
-    open(path, constants.O_RDONLY | constants.O_NONBLOCK, (error, descriptor) => {
+    this.openAndClose(path, constants.O_RDONLY | constants.O_NONBLOCK, done);
+  }
+
+  create(path: string, done: DiskDone): void {
+    this.openAndClose(path, MODE_FLAGS['create-new'], done);
+  }
+
+  private openAndClose(path: string, flags: number, done: DiskDone): void {
+    this.calls.begin();
+    open(path, flags, PERMISSIONS_DEFAULT, (error, descriptor) => {
       if (error) this.answer(done, error, 'open', path);
       else close(descriptor, (failure) => this.answer(done, failure, 'close', path));
     });

@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DiskError } from '../../host/host.js';
 import { createPrng } from '../../host/prng.js';
 import { PATH, World } from '../../../test/doubles/backend-world.js';
 import type { Backend, BucketName } from './backend.js';
@@ -219,4 +220,22 @@ test('a member that stops, or gets another database, ends it and leaves no file'
   }
   assert.deepEqual(ends, new Set(['defragmentation was aborted', undefined]));
   assert.deepEqual(world.fatal, []);
+});
+
+test('on a frozen volume, it waits for its file in the background', () => {
+  for (const error of [undefined, new DiskError('ENOSPC', 'open', PLACE.temporaryPath)]) {
+    const { world, backend, writer } = written(4);
+    const { disk, time } = world;
+    const created = [];
+    disk.create = (_path, done) => created.push(done);
+    const complaints = [];
+    backend.defragment(PLACE, (complaint) => complaints.push(complaint));
+    time.advance(1000);
+    assert.deepEqual([disk.list('/data'), created.length], [['db'], 1]);
+    if (error === undefined) disk.open(PLACE.temporaryPath, { mode: 'create-new' }).close();
+    created[0](error);
+    time.runUntil(() => complaints.length > 0);
+    assert.deepEqual([complaints, disk.list('/data')], [[error?.message], ['db']]);
+    assert.deepEqual(contentOf(backend), writer.content);
+  }
 });

@@ -75,16 +75,26 @@ export class Defragmentation {
         this.end(`no space left: ${neededBytes} bytes are needed, ${freeBytes} are free`);
         return;
       }
-      const file = disk.open(place.temporaryPath, { mode: 'create-new' });
-      this.file = file;
-      const image = newFileImage(present.pageSizeBytes);
-      const written = this.then(() => this.open(file));
-      // The lock goes with the file to its place; where there is none the old one has none either.
-      disk.lock(
-        file,
-        this.then(() => file.writeAt(image, 0, written)),
-      );
+      if (disk.create === undefined) this.initialize('create-new');
+      else
+        disk.create(place.temporaryPath, (error) => {
+          if (error === undefined) this.guarded(() => this.initialize('read-write'));
+          else this.end(error.message);
+        });
     });
+  }
+
+  private initialize(mode: 'create-new' | 'read-write'): void {
+    const { host, place, present } = this.ports;
+    const file = host.disk.open(place.temporaryPath, { mode });
+    this.file = file;
+    const image = newFileImage(present.pageSizeBytes);
+    const written = this.then(() => this.open(file));
+    // The lock goes with the file to its place; where there is none the old one has none either.
+    host.disk.lock(
+      file,
+      this.then(() => file.writeAt(image, 0, written)),
+    );
   }
 
   /** Ends it as soon as that is safe; `done` then. It may be in place by then. */
