@@ -15,6 +15,7 @@ import {
   type LeaseKeepAliveResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { type CallPort, decodeFor, type Tried } from '../calls/call-port.js';
+import type { ClientStatus } from '../calls/etcd-error.js';
 import { backoffMs, isTransient } from '../calls/transient.js';
 
 /** A renewal is also sent to the next endpoint after this time, unless a tenth of the TTL is shorter. */
@@ -26,6 +27,12 @@ const PATH = '/etcdserverpb.Lease/LeaseKeepAlive';
 const EXPIRED: GrpcStatus = {
   code: Code.notFound,
   message: 'etcdserver: requested lease not found',
+};
+/** No server has reported this, and the lease may still exist. */
+export const NOT_RENEWED: ClientStatus = {
+  code: Code.notFound,
+  reason: 'leaseNotFound',
+  message: 'etcdclient: the lease could not be renewed within its TTL, and may have expired',
 };
 
 interface Attempt {
@@ -113,7 +120,7 @@ export class Renewal {
 
   private renew(): void {
     if (this.nowUs >= this.safeUntilUs) {
-      this.lose(EXPIRED);
+      this.lose(NOT_RENEWED);
       return;
     }
     const [first, second] = this.attempts;

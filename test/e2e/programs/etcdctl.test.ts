@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../harness/eventually.js';
 import { ROOT } from '../../harness/oracles.js';
 import { startServer } from '../../harness/built-server.js';
@@ -135,6 +136,20 @@ test('who waits for a lock and is told to stop leaves the line', async (t) => {
   assert.equal(await holder.exit(), 0);
   assert.equal(await inLine(), '0');
   assert.equal(await printed(t, server, 'lease list'), 'found 0 leases\n');
+});
+
+test('a waiter for a lock queues again after an outage that outlasts its lease', async (t) => {
+  const server = await startServer(t);
+  const count = (): Promise<string> => printed(t, server, 'get l/ --prefix --count-only -w fields');
+  await printed(t, server, 'put l/holder v');
+  const waiting = new Etcdctl(t, server, 'lock --ttl=2 l');
+  while (!(await count()).includes('"Count" : 2'));
+  await server.kill9();
+  await pause(2500);
+  await server.start();
+  await printed(t, server, 'del l/holder');
+  await waiting.untilPrinted(/^l\//);
+  assert.equal(waiting.stderr, '');
 });
 
 test('input keeps its bytes, and incomplete input is explained', async (t) => {

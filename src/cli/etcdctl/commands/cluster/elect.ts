@@ -4,6 +4,7 @@ import type { Client } from '../../../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { type Invocation, UNLIMITED } from '../../invocation.js';
 import { aborted, untilSignal } from '../../../command/signals.js';
+import { requeue } from './requeue.js';
 
 export async function elect(call: Invocation): Promise<void> {
   const [name, proposal, ...more] = call.operands;
@@ -36,15 +37,17 @@ async function campaign(
   { name, proposal }: { readonly name: string; readonly proposal: string },
 ): Promise<void> {
   const asked = untilSignal();
-  const session = await client.openSession(UNLIMITED);
-  const election = client.election(name);
+  const { session, leadership } = await requeue(asked, async () => {
+    const session = await client.openSession({ ...UNLIMITED, signal: asked });
+    try {
+      const leadership = await client.election(name).campaign(session, proposal, { signal: asked });
+      return { session, leadership };
+    } catch (error) {
+      await session.close().catch(() => undefined);
+      throw error;
+    }
+  });
   try {
-    const leadership = await election
-      .campaign(session, proposal, { signal: asked })
-      .catch((error: unknown) => {
-        if (asked.aborted) throw new Failure(ExitCode.error, 'context canceled');
-        throw error;
-      });
     const response = await client.rpc.kv.range({ key: leadership.key }, UNLIMITED);
     call.print('get', { response, valuesOnly: false });
     await aborted(asked, leadership.signal);

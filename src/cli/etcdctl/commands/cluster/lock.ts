@@ -10,6 +10,7 @@ import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { type Invocation, UNLIMITED } from '../../invocation.js';
 import { runProgram } from '../program.js';
 import { aborted, untilSignal } from '../../../command/signals.js';
+import { requeue } from './requeue.js';
 
 /** What etcd takes where --ttl says nothing sensible. */
 const TTL_SECONDS = 60;
@@ -23,10 +24,7 @@ export async function lock(call: Invocation): Promise<void> {
   const asked = untilSignal();
   const ttl = call.flags.integer('ttl');
   const options = { ...UNLIMITED, signal: asked, ttlSeconds: ttl > 0 ? ttl : TTL_SECONDS };
-  const held = await client.lock(name, options).catch((error: unknown) => {
-    if (asked.aborted) throw new Failure(ExitCode.error, 'context canceled');
-    throw error;
-  });
+  const held = await requeue(asked, () => client.lock(name, options));
   if (program.length > 0) {
     await runUnder(call, held, program);
     return;
