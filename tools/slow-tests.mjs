@@ -61,6 +61,8 @@ const SLOW_TESTS = new Set([
   'test/simulation/failover',
   'test/simulation/repair',
   'test/simulation/half-alive',
+  'test/simulation/harm',
+  'test/simulation/stalled-member',
   'test/simulation/peer-connections',
   'test/simulation/leases',
   'test/simulation/migration-continuity',

@@ -8,7 +8,7 @@
 // succeeds or fails as a whole.
 // Source: etcd server/embed/{etcd,serve}.go.
 
-import { Errors } from '../base/errors.js';
+import { Errors, STALLED_MEMBER } from '../base/errors.js';
 import {
   CONNECTIONS_RESERVED,
   GRPC_OVERHEAD_BYTES,
@@ -279,6 +279,9 @@ export class Listener {
     server.availability.observer = {
       onChanged: (error) => {
         if (!this.isStopping) this.services?.onAvailability(error);
+        for (const port of this.clientPorts)
+          if (error === STALLED_MEMBER) port.holdHttp2();
+          else port.release();
       },
       disconnect: (error) => {
         // Behind a load balancer, only a new connection reaches another member.
@@ -388,6 +391,10 @@ export class Listener {
     else if (!this.options.handleRaft(exchange)) this.routes.peer.answer(exchange);
   }
 
+  private holdsHttp2(): boolean {
+    return this.hold !== undefined || this.server?.availability.error === STALLED_MEMBER;
+  }
+
   private isServing(): boolean {
     return this.server?.isRunning() === true;
   }
@@ -426,8 +433,8 @@ export class Listener {
     const server = { credentials, alpn, checksAddress };
     return {
       ...securePort({ ...server, log, clock: host.clock, endpoint: 'client' }),
-      // HTTP/2 waits for the start, so browsers and probes, which offer both, get HTTP/1.1 until then.
-      options: () => credentials.server(this.hold ? alpn.toReversed() : alpn),
+      // HTTP/2 may be held, so browsers and probes, which offer both, get HTTP/1.1 meanwhile.
+      options: () => credentials.server(this.holdsHttp2() ? alpn.toReversed() : alpn),
     };
   }
 

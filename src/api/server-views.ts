@@ -34,7 +34,7 @@ export interface MemberView {
   readonly lead: MemberId;
   readonly appliedIndex: Index;
   readonly replica: Pick<ReadReplica, 'isServing' | 'lagMs'> | undefined;
-  readonly availability: Pick<Availability, 'error' | 'observer'>;
+  readonly availability: Pick<Availability, 'error' | 'readinessError' | 'observer'>;
   isRunning(): boolean;
   /** No leader is known, and no short election is about to give one. */
   isLeaderless(): boolean;

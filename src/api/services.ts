@@ -2,7 +2,7 @@
 //
 //   request budget → observers → interceptor → access → tenant → backpressure → decoding → handler
 
-import { type EtcdError, STALLED_MEMBER } from '../base/errors.js';
+import type { EtcdError } from '../base/errors.js';
 import type { StartSpan } from '../rpc/call-trace.js';
 import type { GrpcMethods, GrpcObserver } from '../rpc/server-call.js';
 import type { AuditLog } from './grpc/audit-log.js';
@@ -75,7 +75,6 @@ export function registerMethods(
     begin: () => health.setServing(true, ''),
     onAvailability: (error) => {
       health.setServing(error === undefined, error?.message ?? '');
-      if (error === STALLED_MEMBER) inProcess.handOver();
     },
     stop: () => {
       health.setServing(false, 'the member is stopping');

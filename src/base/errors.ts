@@ -75,7 +75,7 @@ export const STALLED_MEMBER: EtcdError = etcdError(
   "etcdserver: this member's disk is stalled; use another endpoint",
 );
 
-/** The same for clientv3, which repeats a write after this message, also with a single endpoint. */
+/** The same from members of release 0.5.0, for writes that come through a Go client. */
 export const NO_CONNECTION: EtcdError = etcdError(
   Code.unavailable,
   'there is no connection available',

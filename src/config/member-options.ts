@@ -81,6 +81,7 @@ export interface MemberOptions extends MemoryBudgets {
   readonly electionTimeoutMs: number;
   readonly preVote: boolean;
   readonly fastFailover: boolean;
+  readonly turnsClientsAway: boolean;
   readonly pageChecksums: boolean;
   /** 0: no scrub. */
   readonly scrubIntervalMs: number;
@@ -177,6 +178,7 @@ export const MEMBER_DEFAULTS = {
   electionTimeoutMs: 1000,
   preVote: true,
   fastFailover: true,
+  turnsClientsAway: false,
   pageChecksums: true,
   scrubIntervalMs: 6 * 3_600_000,
   autoRepair: false,

@@ -174,6 +174,13 @@ export const CLUSTER_OPTIONS = optionRows([
     help: 'Hide a failed process, disk or link from clients: elect at once when the leader exits, repeat lost proposals, do not wait for a slow local WAL, and move a badly connected leader.',
   },
   {
+    name: 'turn-clients-away',
+    isExtension: true,
+    type: 'bool',
+    standard: String(MEMBER_DEFAULTS.turnsClientsAway),
+    help: "Move clients to the other members while this member's disk hangs. Set it only if every client has several endpoints. It needs --fast-failover.",
+  },
+  {
     name: 'restore-check',
     isExtension: true,
     type: 'bool',

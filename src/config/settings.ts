@@ -77,6 +77,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     electionTimeoutMs: read.integer('election-timeout'),
     preVote: read.boolean('pre-vote'),
     fastFailover: read.boolean('fast-failover'),
+    turnsClientsAway: read.boolean('turn-clients-away'),
     checksRestore: read.boolean('restore-check'),
     learnersMax: read.integer('max-learners'),
     peerReadTimeoutMs: Math.max(PEER_STREAM_SILENCE_MS, read.durationMs('raft-read-timeout')),

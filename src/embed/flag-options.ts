@@ -155,6 +155,11 @@ export interface FlagOptions {
    */
   readonly fastFailover?: boolean | undefined;
   /**
+   * Move clients to the other members while this member's disk hangs. Set it only if every client
+   * has several endpoints. It needs --fast-failover. Default: `false`.
+   */
+  readonly turnClientsAway?: boolean | undefined;
+  /**
    * After a restore, connect only to members that were restored from the same data, and stop if
    * those cannot be a majority. Default: `true`.
    */

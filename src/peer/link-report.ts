@@ -24,7 +24,7 @@ export interface LinkReport {
   readonly lostTerm: Term;
   /** The term for which an operator has made the recipient the leader, or 0. */
   readonly chosenTerm: Term;
-  /** 1 if the sender has a fault of its own and should not lead; STALLED if it also turns its clients away. */
+  /** 1 if the sender has a fault of its own and should not lead; STALLED if it also fails its readiness checks. */
   readonly impaired: number;
   /** The voters that the sender currently reaches in both directions. */
   readonly roundTripsUs: ReadonlyMap<MemberId, number>;

@@ -42,7 +42,9 @@ function followerTable(): (Handler | undefined)[] {
 /** AppendEntries: an answer of where we are, or a hint of where our logs may agree. */
 export function handleAppend(core: Core, append: Message): undefined {
   const { log } = core;
-  if (append.index < log.committed) {
+  // Applying ahead needs the new entries now: the acknowledgement would wait for the disk.
+  const hasNews = log.appliesAhead && append.index + append.entries.length > log.committed;
+  if (append.index < log.committed && !(hasNews && log.matches(append.logTerm, append.index))) {
     // An old append: what it brings is committed here, and cannot differ.
     acknowledge(core, append.from, log.committed);
     return undefined;
@@ -71,6 +73,12 @@ export function handleHeartbeat(core: Core, heartbeat: Message): undefined {
   core.log.commitTo(heartbeat.commit);
   const answer = message(Kind.heartbeatResp, heartbeat.from);
   answer.context = heartbeat.context;
+  const { appliesAhead, unstable, committed } = core.log;
+  if (appliesAhead && unstable.offset <= core.log.lastIndex()) {
+    // Acknowledgements wait for the disk, so this shows the leader where to continue. It promises nothing.
+    answer.presence = Presence.commit;
+    answer.commit = committed;
+  }
   core.send(answer);
   return undefined;
 }

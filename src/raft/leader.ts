@@ -160,6 +160,9 @@ function takeRefusal(core: Core, answer: Message, progress: Progress): void {
 function takeHeartbeatAnswer(core: Core, answer: Message, progress: Progress): void {
   progress.recentActive = true;
   progress.appendsPaused = false;
+  // Committed entries are the same in every log, so the member needs no probe up to there.
+  progress.reportedCommit = core.log.term(answer.commit) === undefined ? 0 : answer.commit;
+  if (progress.state === 'StateProbe' && progress.reportedCommit > 0) progress.becomeReplicate();
   // Also with a full window: an empty append finds out whether messages were lost.
   if (progress.match < core.log.lastIndex() || progress.state === 'StateProbe') {
     sendAppend(core, progress);

@@ -101,6 +101,8 @@ export class Progress {
   next: number;
   /** Newest commit index that was sent: an append may be due only to raise it. */
   sentCommit = 0;
+  /** The commit index of a member whose log writes are pending, or 0. It has those entries in memory. */
+  reportedCommit = 0;
   state: ProgressState = 'StateProbe';
   /** Index of the snapshot under way; 0 when none. */
   pendingSnapshot = 0;
@@ -131,6 +133,7 @@ export class Progress {
   copy(): Progress {
     const copy = new Progress(this.id, this, this.inflights);
     copy.sentCommit = this.sentCommit;
+    copy.reportedCommit = this.reportedCommit;
     copy.state = this.state;
     copy.pendingSnapshot = this.pendingSnapshot;
     copy.appendsPaused = this.appendsPaused;
@@ -142,7 +145,7 @@ export class Progress {
   becomeProbe(): void {
     const past = this.state === 'StateSnapshot' ? this.pendingSnapshot : 0;
     this.enter('StateProbe');
-    this.next = Math.max(this.match, past) + 1;
+    this.next = Math.max(this.match, past, this.reportedCommit) + 1;
     this.sentCommit = Math.min(this.sentCommit, this.next - 1);
     this.assertOrder();
   }
@@ -150,7 +153,7 @@ export class Progress {
   /** The match is certain: from here on appends follow each other without waiting. */
   becomeReplicate(): void {
     this.enter('StateReplicate');
-    this.next = this.match + 1;
+    this.next = Math.max(this.match, this.reportedCommit) + 1;
   }
 
   /** What the member needs is compacted: nothing is sent until it has the snapshot. */

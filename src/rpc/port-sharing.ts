@@ -81,6 +81,8 @@ export interface Port {
   release(): void;
   /** A held port begins to serve HTTP/1. */
   releaseHttp1(): void;
+  /** New HTTP/2 connections wait until `release`. */
+  holdHttp2(): void;
   /** Accepts no more; open connections go on. */
   close(done?: () => void): void;
   connectionsCount(): number;
@@ -152,6 +154,10 @@ class SharedPort implements Port {
     if (!this.isHeld) return;
     this.isHeld = false;
     for (const sniffer of [...this.sniffers]) sniffer.begin();
+  }
+
+  holdHttp2(): void {
+    this.heldHttp2 ??= new Map();
   }
 
   close(done?: () => void): void {

@@ -88,6 +88,8 @@ export interface ServerCall {
   isOver(): boolean;
   /** No client awaits its result, although a local caller may still need it to clean up. */
   isAbandoned?(): boolean;
+  /** Its proposal has timed out, and may still be applied. Returns true to keep waiting for that. */
+  onOverdue?(error: EtcdError): boolean;
   /**
    * One listener, the last one counts. Called once, if the call ends otherwise than by our answer.
    * On 'deadline' the listener may still `finish` in its own words; if it does not, the answer is

@@ -122,11 +122,10 @@ export class Server {
     this.apply = this.makeApply();
     this.replication = this.makeReplicatedLog();
     this.availability = new Availability({
-      electionTicks: electionTicks(options),
+      options,
+      actions: this.actions,
       replica: this.replica,
       storage: this.replication.storageHealth,
-      reads: this.requests.reads,
-      proposals: this.requests.proposals,
     });
     this.adopt(this.state);
     this.administration = this.makeAdministration();
@@ -412,10 +411,7 @@ export class Server {
       readIndex: (context) => this.replication.readIndex(context),
       admitRound: (reads) => this.replica?.admitRound(reads) ?? true,
       committedIndex: () => this.replication.committedIndex,
-      takesProposals: () =>
-        this.replication.takesProposals() &&
-        !this.ownRemoval.isReportedByPeer &&
-        !this.replication.storageHealth.holdsProposals(),
+      takesProposals: () => this.replication.takesProposals() && !this.ownRemoval.isReportedByPeer,
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),
       appliedIndex: () => this.apply.appliedIndex,
       scheduleTurn: () => this.replication.scheduleTurn(),
@@ -459,6 +455,7 @@ export class Server {
       isAuthEnabled: () => this.state.auth.isEnabled,
       raft: this.replication.control,
       isStalled: (id) => this.replication.failover?.isStalled(id) ?? false,
+      isHealthy: (id) => this.replication.isHealthy(id),
       onChosen: (id) => this.replication.failover?.onChosen(id),
       membership: () => this.state.membership,
       proposals: this.requests.proposals,

@@ -10,6 +10,7 @@ import { simulateDamage } from './suites/damage-simulation.js';
 import { simulateDisasters } from './suites/disaster-simulation.js';
 import { simulateFailover } from './suites/failover-simulation.js';
 import { simulateFalseAlarms } from './suites/false-alarm-simulation.js';
+import { simulateHarm } from './suites/harm-simulation.js';
 import { simulateLeases } from './suites/lease-simulation.js';
 import { simulateMigration } from './suites/migration-simulation.js';
 import { simulateReclaim } from './suites/reclaim-simulation.js';
@@ -68,7 +69,14 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     about: 'one failed process, machine, disk or link, which clients must not notice',
     run: simulateFailover,
   },
-  '--stalls': { about: 'hung disks, whose clients must move to other members', run: simulateStall },
+  '--stalls': {
+    about: 'hung disks, which clients with all endpoints must not notice',
+    run: simulateStall,
+  },
+  '--harm': {
+    about: 'one fault with and without --fast-failover, which must do no more harm',
+    run: simulateHarm,
+  },
   '--false-alarms': {
     about: 'ten minutes of loss, pauses or delays, on which fast failover must not act',
     run: simulateFalseAlarms,

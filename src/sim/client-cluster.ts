@@ -38,6 +38,7 @@ const MICROTASK_ROUNDS = 24;
 const WAIT_MS_MAX = 120_000;
 /** Three of these exceed what a member applies ahead of its WAL. */
 const BLOCKING_VALUE_BYTES = 1_450_000;
+const OPEN_BATCH_BYTES = 8 * 1_048_576;
 const BLOCKING_MS = 1000;
 const FIRST_CLIENT_NUMBER = 100;
 
@@ -303,6 +304,7 @@ export class ClientCluster {
         walSegmentBytes: 131_072,
         pageCacheBytes: 262_144,
         strictReconfigCheck: false,
+        openBatchBytes: OPEN_BATCH_BYTES,
         ...this.memberOptions,
       },
       diskFaults: NO_DISK_FAULTS,

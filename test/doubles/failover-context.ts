@@ -41,8 +41,7 @@ export function failoverContext({ voters = 3, lead = 2n, ...settings } = {}) {
     actions: { record: (action, evidence) => recorded.push({ action, ...evidence }) },
     heartbeatMs: 100,
     electionTicks: 10,
-    turnsClientsAway: () => false,
-    hidesWalLag: () => false,
+    isUnready: () => false,
     scheduleTurn: () => calls.push('turn'),
     ...settings,
   };

@@ -235,26 +235,30 @@ scenario('an early election does not shorten a lease', 3, async (cluster) => {
   assert.equal(await client.kv.get('k'), undefined);
 });
 
-scenario('a member stops applying ahead of a WAL that hangs', 3, async (cluster) => {
-  const member = cluster.follower();
-  const client = clientOf(cluster, member);
-  await cluster.sleep(1000);
-  const stored = member.view.durableConsistentIndex();
-  cluster.inject(member, 'hung WAL', 20_000);
-  await client.kv.put('k', 'ahead');
-  await cluster.sleep(4200);
-  await clientOf(cluster, cluster.leader()).kv.put('k', 'waits');
-  await cluster.sleep(1000);
-  assert.equal(member.view.currentRevision(), 2);
-  assert.equal(member.view.durableConsistentIndex(), stored);
+scenario(
+  'a member applies a bounded number of bytes ahead of a WAL that hangs',
+  3,
+  async (cluster) => {
+    const member = cluster.follower();
+    const client = clientOf(cluster, member);
+    await cluster.sleep(1000);
+    const stored = member.view.durableConsistentIndex();
+    cluster.inject(member, 'hung WAL', 20_000);
+    await client.kv.put('k', 'ahead');
+    await cluster.blockApply(member, clientOf(cluster, cluster.leader()), 20_000);
+    await clientOf(cluster, cluster.leader()).kv.put('k', 'waits');
+    await cluster.sleep(1000);
+    assert.equal(member.view.currentRevision(), 2);
+    assert.equal(member.view.durableConsistentIndex(), stored);
 
-  const metrics = new Metrics(member.view.metricsPage());
-  assert.equal(metrics.value('etcd_server_wal_lag_entries'), 2);
-  const atMs = 1000 * metrics.value('etcd_server_failover_last_action_timestamp_seconds');
-  const findings = (nowMs) => failover({ nowMs, members: [{ id: 'a', name: 'a', metrics }] });
-  assert.match(findings(atMs + 110_000)[1].message, /"wal-slow" within the last 2 min/);
-  assert.deepEqual(findings(atMs + 7_200_000), []);
-});
+    const metrics = new Metrics(member.view.metricsPage());
+    assert.equal(metrics.value('etcd_server_wal_lag_entries'), 5);
+    const atMs = 1000 * metrics.value('etcd_server_failover_last_action_timestamp_seconds');
+    const findings = (nowMs) => failover({ nowMs, members: [{ id: 'a', name: 'a', metrics }] });
+    assert.match(findings(atMs + 110_000).at(-1).message, /"wal-slow" within the last 2 min/);
+    assert.deepEqual(findings(atMs + 7_200_000), []);
+  },
+);
 
 scenario('a member applies at most a few MiB ahead of its WAL', 3, async (cluster) => {
   const [leader, member] = [cluster.leader(), cluster.follower()];

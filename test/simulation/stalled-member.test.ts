@@ -6,6 +6,8 @@ import { fromUtf8, utf8 } from '../../src/base/bytes.js';
 import { HttpClient } from '../../src/rpc/http/http-client.js';
 import { ClientCluster } from '../../src/sim/client-cluster.js';
 import { simulateStall } from '../../src/sim/suites/stall-simulation.js';
+import { RoundRobinClient } from '../../src/sim/workloads/round-robin-client.js';
+import { kvMethods } from '../../src/wire/gen/methods.js';
 import { SEED } from '../harness/run-settings.js';
 import { scenario, times } from './client-scenario.js';
 
@@ -38,68 +40,97 @@ function http(cluster, target, method = 'GET') {
   );
 }
 
-test('round-robin clients leave one stalled member, and never a slow cluster', async () => {
+test('round-robin clients get past one stalled member, and never leave a slow cluster', async () => {
   for (let seed = SEED; seed < SEED + 8; seed++)
     assert.equal((await simulateStall({ seed })).failure, undefined, `seed ${seed}`);
 });
 
-scenario('a stalled member is not ready, but can be diagnosed', 3, async (cluster) => {
-  const { kv, rpc } = clientOf(cluster, cluster.follower());
-  await stall(cluster, 20_000);
+/** Like `scenario`, with these options on all members. */
+function scenarioWith(name, memberOptions, script) {
+  test(name, () => {
+    const cluster = new ClientCluster(1);
+    cluster.memberOptions = memberOptions;
+    return cluster.run(() => cluster.start(3).then(() => script(cluster)));
+  });
+}
+
+scenario('a stalled member is not ready, and serves from memory', 3, async (cluster) => {
+  const { kv } = clientOf(cluster, cluster.follower());
+  await stall(cluster, 20_000, 10_000);
   assert.match(await http(cluster, '/readyz'), /^503 .*disk is stalled/s);
   assert.match(await http(cluster, '/livez'), /^200/);
   assert.match(await http(cluster, '/metrics'), /storage_stalled\{part="wal"\} 1/);
-  assert.match(await http(cluster, '/v3/maintenance/status', 'POST'), /^200/);
-  for (const path of ['/v3/kv/txn', '/v3beta/lease/grant', '/v2/keys/a'])
-    assert.equal(await http(cluster, path, 'POST'), 'closed');
-  await assert.rejects(kv.put('k', 'lost'), /disk is stalled/);
-  await assert.rejects(rpc.maintenance.snapshot({}).next(), /disk is stalled/);
-  await cluster.sleep(17_000);
+  assert.match(await http(cluster, '/v3/kv/txn', 'POST'), /^200/);
+  await kv.put('k', 'w', { timeoutMs: 100 });
+  assert.equal((await kv.get('k', { timeoutMs: 100 })).text, 'w');
+  await cluster.sleep(11_000);
   assert.match(await http(cluster, '/readyz'), /^200/);
   assert.doesNotMatch(await http(cluster, '/metrics'), /storage_stalled/);
-  assert.equal((await kv.get('k')).text, 'v');
 });
 
-scenario('a client without another endpoint outlasts a short stall', 3, async (cluster) => {
-  await stall(cluster, 5500);
-  assert.equal((await clientOf(cluster, cluster.follower()).kv.put('k', 'w')).revision, 3);
-});
-
-scenario('serializable reads work again when the others lose their quorum', 3, async (cluster) => {
-  const { kv } = clientOf(cluster, cluster.follower());
-  await stall(cluster, 60_000);
-  await assert.rejects(kv.get('k', { serializable: true }), /disk is stalled/);
-  cluster.leader().running.crash();
-  await cluster.sleep(4000);
-  assert.equal((await kv.get('k', { serializable: true })).text, 'v');
-});
-
-scenario('a waiting read ends when the member turns its clients away', 3, async (cluster) => {
+scenario('a member that cannot apply refuses nothing', 3, async (cluster) => {
   const writer = clientOf(cluster, cluster.leader());
-  await cluster.blockApply(cluster.follower(), writer, 60_000);
   await writer.kv.put('k', 'v');
+  await cluster.blockApply(cluster.follower(), writer, 10_000);
+  await cluster.sleep(5000);
+  const { kv, rpc } = clientOf(cluster, cluster.follower());
+  assert.equal((await kv.get('k', { serializable: true, timeoutMs: 100 })).text, 'v');
   const startMs = cluster.nowMs;
-  await assert.rejects(clientOf(cluster, cluster.follower()).kv.get('k'), /disk is stalled/);
-  assert.ok(cluster.nowMs - startMs < 6500);
+  await Promise.all([kv.put('k', 'w'), rpc.kv.txn({ success: [{ requestRange: { key: 'k' } }] })]);
+  assert.ok(cluster.nowMs - startMs > 4000);
 });
 
-scenario('a waiting Lock call ends, and keeps its place for the retry', 3, async (cluster) => {
-  const healthy = clientOf(cluster, cluster.leader());
-  const request = async () => ({ name: 'job', lease: (await healthy.grantLease(100)).id });
-  const [first, second] = [await request(), await request()];
-  const { key } = await healthy.rpc.lock.lock(first);
-  const ended = assert.rejects(
-    clientOf(cluster, cluster.follower()).rpc.lock.lock(second),
-    /still in the wait queue; repeat the call .* or revoke the lease/,
-  );
-  await cluster.sleep(500);
-  await stall(cluster, 10_000);
-  await ended;
-  await healthy.rpc.lock.unlock({ key });
-  const won = await healthy.rpc.lock.lock(second);
-  await cluster.sleep(10_000);
-  assert.equal((await healthy.kv.get(won.key)).createRevision, 3);
+scenarioWith('a former leader serves 5,000 more writes from memory', {}, async (cluster) => {
+  const stalled = cluster.leader();
+  const { kv } = clientOf(cluster, stalled);
+  cluster.inject(stalled, 'hung disk', 100_000);
+  await kv.put('k', 'v');
+  await cluster.sleep(1500);
+  assert.notEqual(cluster.leader(), stalled);
+  cluster.diskLatencyUsMax = 100;
+  for (let i = 0; i < 5000; i++) await kv.put('k', 'v', { timeoutMs: 1000 });
 });
+
+scenarioWith(
+  '--turn-clients-away moves a client with one GOAWAY',
+  { turnsClientsAway: true },
+  async (cluster) => {
+    const { name } = cluster.follower();
+    const [all, idle, single] = [cluster.members.map((one) => one.name), [name], [name]].map(
+      (names, i) => new RoundRobinClient(cluster.newHost(`go${i}`), names, { timeoutMs: 30_000 }),
+    );
+    const txn = (client) =>
+      new Promise((resolve) => client.call(kvMethods.txn, {}, ({ code }) => resolve(code)));
+    await cluster.blockApply(cluster.follower(), clientOf(cluster, cluster.leader()), 15_000);
+    await cluster.sleep(4000);
+    const startMs = cluster.nowMs;
+    assert.deepEqual(await times(6, () => txn(all)), [0, 0, 0, 0, 0, 0]);
+    assert.ok(cluster.nowMs - startMs < 500);
+    for (const path of ['/v3/kv/txn', '/v3beta/lease/grant', '/v2/keys/a'])
+      assert.equal(await http(cluster, path, 'POST'), 'closed');
+    for (const path of ['/v3/maintenance/status', '/v3/lease/keepalive'])
+      assert.match(await http(cluster, path, 'POST'), /^200/);
+    assert.equal(await txn(single), 0);
+    assert.deepEqual([all.dials, idle.dials], [4, 2]);
+  },
+);
+
+for (const fastFailover of [true, false])
+  for (const position of [0, 1])
+    scenarioWith(
+      `a leader that stops passes over stalled follower ${position}, fast failover ${fastFailover}`,
+      { fastFailover },
+      async (cluster) => {
+        const leader = cluster.leader();
+        const followers = cluster.members.filter((one) => one !== leader);
+        cluster.inject(followers[position], 'hung WAL', 4000);
+        await clientOf(cluster, leader).kv.put('k', 'v');
+        await cluster.sleep(2000);
+        leader.running.stop();
+        await cluster.sleep(500);
+        assert.equal(followers[1 - position].view.isLeader(), true);
+      },
+    );
 
 scenario('a lease that is renewed only through the stalled member survives', 3, async (cluster) => {
   const session = await clientOf(cluster, cluster.follower()).openSession({ ttlSeconds: 3 });

@@ -35,6 +35,11 @@ export const SESSION_BUGS: readonly Bug[] = [
         find: 'this.storageStall.tick();',
         replace: '',
       },
+      {
+        file: 'src/server/replication/replicated-log.ts',
+        find: 'isEnabled: ports.options.fastFailover,',
+        replace: 'isEnabled: false,',
+      },
     ],
     says: /^session (lost|not opened)/,
   },

@@ -136,7 +136,7 @@ function keepVerified(server: MemberView, call: ServerCall): void {
   });
 }
 
-export function tokenOf(call: Caller): string | undefined {
+function tokenOf(call: Caller): string | undefined {
   const token = call.metadata('token') ?? call.metadata('authorization');
   return token?.startsWith(BEARER) === true ? token.slice(BEARER.length) : token;
 }

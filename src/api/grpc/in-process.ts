@@ -5,8 +5,9 @@
 // interceptor nor observer. They end with the outer call, and it ends with the server.
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { Code, Errors, type EtcdError, etcdError } from '../../base/errors.js';
+import { Code, Errors, type EtcdError } from '../../base/errors.js';
 import type { CallPort, Target, UnaryDone } from '../../client/calls/call-port.js';
+import { backoffMs, isTransient } from '../../client/calls/transient.js';
 import type { Host } from '../../host/host.js';
 import type { CallTrace, SpanAttributes } from '../../rpc/call-trace.js';
 import type {
@@ -28,15 +29,11 @@ import { IDENTITY_FIELDS } from './callers.js';
 /** In-process messages have no length of their own: the outer request was measured. */
 const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
 const NO_KEEPALIVE = { minTimeMs: 0, intervalMs: 0, timeoutMs: 0 };
-const STILL_QUEUED = etcdError(
-  Code.unavailable,
-  "etcdserver: this member's disk is stalled, and the key is still in the wait queue; repeat the call at another endpoint, or revoke the lease",
-);
+/** Request timeouts for which the outcome of a write is awaited: ten minutes by default. */
+const OVERDUE_TIMEOUTS_MAX = 86;
 
 interface WaitingWork {
   cancel(): void;
-  /** Like `cancel`, but without any cleanup. */
-  detach?(): void;
 }
 
 export class InProcess {
@@ -69,7 +66,7 @@ export class InProcess {
     this.innerPeers.add(peer);
     const isAbandoned = (): boolean => outer.isAbandoned?.() || this.cancelled.has(outer);
     const options = { peer, authority, metadata, trace, isAbandoned, account: outer.origin };
-    return new InProcessPort(this.host, this.methods, options);
+    return new InProcessPort(this.host, this.methods, options, (error) => this.fail(outer, error));
   }
 
   /** Whether a call was made through `portOf`. */
@@ -94,20 +91,16 @@ export class InProcess {
     else outer.fail({ ...answer, kind: 'etcd-error' });
   }
 
-  /** A cleanup from here could arrive late, and delete the key of the client's retry at another member. */
-  handOver(): void {
-    for (const [outer, work] of [...this.waiting]) {
-      if (work.detach === undefined) continue;
-      work.detach();
-      this.end(outer, STILL_QUEUED);
-    }
+  /** Fails an outer call that still waits, and cancels its work. */
+  private fail(outer: ServerCall, error: EtcdError): void {
+    const work = this.waiting.get(outer);
+    if (work === undefined) return;
+    work.cancel();
+    this.end(outer, error);
   }
 
   stop(): void {
-    for (const [outer, work] of [...this.waiting]) {
-      work.cancel();
-      this.end(outer, Errors.stopped);
-    }
+    for (const outer of [...this.waiting.keys()]) this.fail(outer, Errors.stopped);
   }
 }
 
@@ -115,16 +108,52 @@ class InProcessPort implements CallPort {
   readonly host: Host;
   private readonly methods: GrpcServer;
   private readonly options: LocalCallOptions;
+  private readonly failOuter: (error: EtcdError) => void;
 
-  constructor(host: Host, methods: GrpcServer, options: LocalCallOptions) {
+  constructor(
+    host: Host,
+    methods: GrpcServer,
+    options: LocalCallOptions,
+    failOuter: (error: EtcdError) => void,
+  ) {
+    this.failOuter = failOuter;
     this.host = host;
     this.methods = methods;
     this.options = options;
   }
 
   unary(target: Target, request: Uint8Array, _options: CallOptions, done: UnaryDone): ClientCall {
+    if (target.isCleanup) return this.cleanUp(target.path, request, done);
+    if (!target.awaitsOutcome) return this.send(target.path, request, this.options, done);
+    let timeouts = 0;
+    const onOverdue = (error: EtcdError): boolean => {
+      this.failOuter(error);
+      return ++timeouts <= OVERDUE_TIMEOUTS_MAX;
+    };
+    return this.send(target.path, request, { ...this.options, onOverdue }, done);
+  }
+
+  /** A cleanup cannot be cancelled. It ends with a response, a permanent error or the member. */
+  private cleanUp(path: string, request: Uint8Array, done: UnaryDone, failures = 0): ClientCall {
+    this.send(path, request, { ...this.options, isAbandoned: undefined }, (status, answer) => {
+      const isFinal = status.code === Code.ok || status.message === Errors.stopped.message;
+      if (isFinal || !isTransient(this, status)) done(status, answer);
+      else
+        this.host.timers.after(backoffMs(failures), () =>
+          this.cleanUp(path, request, done, failures + 1),
+        );
+    });
+    return { cancel: () => undefined };
+  }
+
+  private send(
+    path: string,
+    request: Uint8Array,
+    options: LocalCallOptions,
+    done: UnaryDone,
+  ): ClientCall {
     let answer: Uint8Array = EMPTY_BYTES;
-    const call = this.open(target.path, {
+    const call = this.open(path, options, {
       onMessage: (message) => {
         answer = message;
       },
@@ -136,7 +165,7 @@ class InProcessPort implements CallPort {
   }
 
   stream(path: string, _options: CallOptions, events: ClientStreamEvents): ClientStream {
-    const call = this.open(path, events);
+    const call = this.open(path, this.options, events);
     return {
       send: (message) => {
         call.send(message);
@@ -154,10 +183,8 @@ class InProcessPort implements CallPort {
     return false;
   }
 
-  private open(path: string, events: LocalCallEvents) {
-    const { trace, isAbandoned } = this.options;
-    // A call that starts after the client has left cleans up, and must survive a leader change.
-    const own = isAbandoned?.() ? { ...this.options, isAbandoned: undefined } : this.options;
+  private open(path: string, own: LocalCallOptions, events: LocalCallEvents) {
+    const { trace } = own;
     if (trace === undefined) return callLocally(this.methods, path, own, events);
     const inner = new InnerTrace(trace);
     const onStatus = (status: GrpcStatus): void => {

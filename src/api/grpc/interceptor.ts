@@ -10,7 +10,7 @@
 // election ends none. Source: etcd server/etcdserver/api/v3rpc/{interceptor,util}.go.
 
 import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
-import { type EtcdError, Errors } from '../../base/errors.js';
+import { type EtcdError, Errors, STALE_REPLICA } from '../../base/errors.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { CallKind, RunningCall } from '../../rpc/server-call.js';
@@ -18,7 +18,7 @@ import { electionTicks } from '../../config/member-options.js';
 import { isUtf8 as isUtf8Bytes, ProtobufError } from '../../wire/protobuf.js';
 import { recordOf } from '../methods/records.js';
 import { EndlessStreams } from './endless-streams.js';
-import { staysOpen, turnAway } from './turn-away.js';
+import { rejectOnStaleReplica, staysOpen } from './turn-away.js';
 import type { MemberView } from '../server-views.js';
 
 /** What a client that does not tell its version is counted as. */
@@ -51,9 +51,8 @@ export class Interceptor {
   check(call: RunningCall, kind: CallKind, request: Uint8Array | undefined): EtcdError | undefined {
     const { server } = this;
     if (kind === 'stream' && this.isStopped) return Errors.stopped;
-    const cause = server.availability.error;
-    if (cause !== undefined) {
-      const error = turnAway(call, kind, cause, request);
+    if (server.availability.error === STALE_REPLICA) {
+      const error = rejectOnStaleReplica(call, kind);
       if (error !== undefined) return error;
     } else if (
       server.replica === undefined &&

@@ -3,25 +3,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { STALE_REPLICA, STALLED_MEMBER } from '../../base/errors.js';
-import { hangsUp, staysOpen, turnAway } from './turn-away.js';
+import { hangsUp, rejectOnStaleReplica, staysOpen } from './turn-away.js';
 
-const GO = { 'user-agent': 'grpc-go/1.70.0' };
-
-test('gRPC calls', () => {
+test('gRPC calls on a stale replica', () => {
   for (const [method, kind, metadata, expected] of [
-    ['etcdserverpb.KV/Put', 'unary', GO, /no connection available,.*for learner/],
-    ['etcdserverpb.KV/Put', 'unary', {}, /stalled.*,.*for learner/],
-    ['etcdserverpb.KV/Range', 'unary', GO, /stalled.*,.*cut off/],
-    ['etcdserverpb.Watch/Watch', 'stream', { ...GO, hasleader: 'true' }, /stalled.*,.*no leader/],
-    ['etcdserverpb.Lease/LeaseKeepAlive', 'stream', GO, /^,.*cut off/],
-    ['etcdserverpb.Lease/LeaseKeepAlive', 'stream', { token: 't' }, /stalled.*,.*cut off/],
-    ['etcdserverpb.Maintenance/Snapshot', 'stream', GO, /stalled.*,$/],
-    ['etcdserverpb.Maintenance/Status', 'unary', { token: 't' }, /^,$/],
-    ['grpc.health.v1.Health/Watch', 'stream', GO, /^,$/],
+    ['etcdserverpb.KV/Put', 'unary', {}, /for learner/],
+    ['etcdserverpb.KV/Range', 'unary', {}, /cut off/],
+    ['etcdserverpb.Watch/Watch', 'stream', { hasleader: 'true' }, /no leader/],
+    ['etcdserverpb.Lease/LeaseKeepAlive', 'stream', {}, /cut off/],
+    ['etcdserverpb.Maintenance/Snapshot', 'stream', {}, /^served$/],
+    ['etcdserverpb.Maintenance/Status', 'unary', {}, /^served$/],
+    ['grpc.health.v1.Health/Watch', 'stream', {}, /^served$/],
   ]) {
     const call = { path: `/${method}`, metadata: (name) => metadata[name] };
-    const errors = [STALLED_MEMBER, STALE_REPLICA].map((cause) => turnAway(call, kind, cause));
-    assert.match(errors.map((error) => error?.message).join(), expected);
+    assert.match(rejectOnStaleReplica(call, kind)?.message ?? 'served', expected);
   }
 });
 
@@ -29,15 +24,13 @@ test('a health watch stays open', () => {
   assert.ok(staysOpen({ path: '/grpc.health.v1.Health/Watch' }, STALE_REPLICA));
 });
 
-test('only a linearizable member list is rejected', () => {
-  const errors = [
-    ['Cluster/MemberList', []],
-    ['Cluster/MemberList', [8, 1]],
-    ['Maintenance/Status', [8, 1]],
-  ].map(([method, bytes]) =>
-    turnAway({ path: `/etcdserverpb.${method}` }, 'unary', STALLED_MEMBER, bytes),
+test('lease renewals stay open only on a stalled voter', () => {
+  const call = { path: '/etcdserverpb.Lease/LeaseKeepAlive' };
+  assert.deepEqual(
+    [staysOpen(call, STALLED_MEMBER), staysOpen(call, STALE_REPLICA)],
+    [true, false],
   );
-  assert.deepEqual(errors, [undefined, STALLED_MEMBER, undefined]);
+  assert.equal(staysOpen({ path: '/etcdserverpb.Watch/Watch' }, STALLED_MEMBER), false);
 });
 
 test('HTTP requests', () => {

@@ -82,11 +82,6 @@ class Waiting {
     this.place.leave();
   }
 
-  detach(): void {
-    this.renewal?.stop();
-    this.place.detach();
-  }
-
   private keepAlive(): void {
     const { lease: id, port } = this;
     this.renewal ??= new Renewal(

@@ -205,8 +205,8 @@ function readWithOthers(
     done(server.lead === 0n ? Errors.noLeader : STARTING);
     return;
   }
-  if (server.availability.error !== undefined) {
-    done(server.availability.error);
+  if (server.availability.readinessError !== undefined) {
+    done(server.availability.readinessError);
     return;
   }
   server.read((refusal) => {

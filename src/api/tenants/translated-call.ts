@@ -193,6 +193,10 @@ export class TranslatedCall implements ServerCall {
     return this.call.isAbandoned?.() === true;
   }
 
+  onOverdue(error: EtcdError): boolean {
+    return this.call.onOverdue?.(error) === true;
+  }
+
   onDrain(run: () => void): void {
     this.call.onDrain(run);
   }

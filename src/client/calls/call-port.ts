@@ -23,6 +23,10 @@ export interface Target {
   readonly isQuick?: boolean;
   /** The caller retries by itself: on an unhealthy endpoint the call fails with Unavailable. */
   readonly failsFast?: boolean;
+  /** Inside a member: a timeout ends the outer call, and this one still reports its outcome. */
+  readonly awaitsOutcome?: boolean;
+  /** Inside a member: the call outlives the outer one, and is repeated after transient errors. */
+  readonly isCleanup?: boolean;
 }
 
 /** The endpoints that earlier attempts have used. The next attempt prefers another, and adds it. */

@@ -7,6 +7,11 @@
 //
 // After each wait the own key is looked at again: its lease may have ended meanwhile (etcd's own
 // election forgets that). Joining may be repeated, since it makes the key only where there is none.
+//
+// Calls of the Lock and Election services with one lease share the key, and may run on different members.
+// A cleanup can be delayed without limit, so the key belongs to the call that wrote it last: a call that
+// finds the key writes it again, and only the owner may win or delete it. A call that takes over a key
+// at the head never deletes it, because an earlier call may have won.
 // Source: etcd client/v3/concurrency, whose keys and order these are.
 
 import { bytesEqual } from '../../base/bytes.js';
@@ -26,6 +31,7 @@ import {
   type RangeResponse,
   type RequestOp,
   type ResponseHeader,
+  type TxnRequest,
   type TxnResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import type { KeyValue } from '../../wire/gen/mvccpb.js';
@@ -39,8 +45,10 @@ import { watchOnce } from './next-event.js';
 
 const TXN: Target = { path: '/etcdserverpb.KV/Txn', isRepeatable: true };
 /** Repeated here rather than by the connection, to report each attempt of unknown outcome. */
-const JOIN: Target = { path: TXN.path, isRepeatable: false, failsFast: true };
+const JOIN: Target = { path: TXN.path, isRepeatable: false, failsFast: true, awaitsOutcome: true };
+const CLEANUP: Target = { ...TXN, isCleanup: true };
 const CREATE_REVISION = 1;
+const MOD_REVISION = 2;
 const SORT_BY_CREATION = 2;
 const ASCEND = 1;
 const DESCEND = 2;
@@ -127,6 +135,13 @@ export function removeKey(
   persist(port, (end) => guarded(port, place, removal(place.key), {}, end), done);
 }
 
+function ifUnchanged(key: string, modRevision: number, success: RequestOp[]): TxnRequest {
+  return newTxnRequest({
+    compare: [newCompare({ key, target: MOD_REVISION, modRevision })],
+    success,
+  });
+}
+
 export function keyOf({ key, prefix, lease }: LineOptions): string {
   // As Go prints a signed number: a negative lease has its minus.
   return key ?? prefix + lease.toString(16);
@@ -143,7 +158,10 @@ export class PlaceInLine {
   private pending: { cancel(): void } | undefined = undefined;
   private ownKeyWatch: ClientCall | undefined = undefined;
   private isRemoved = false;
-  private keepsKey = false;
+  /** In-process: the mod revision of this call's last write of the key, or 0. */
+  private ownedRevision = 0;
+  /** Only the response to the write in flight shows which key to remove. */
+  private isWriting = false;
   private onRemoved: (() => void) | undefined = undefined;
 
   constructor(port: CallPort, options: LineOptions, events: LineEvents) {
@@ -160,14 +178,7 @@ export class PlaceInLine {
     else this.onRemoved = done;
     if (this.isOver) return;
     this.stop();
-    // While it joins, only the answer can tell which key is ours to remove.
-    if (this.revision !== 0) this.remove();
-  }
-
-  /** Ends without further events, and keeps the key. */
-  detach(): void {
-    this.keepsKey = true;
-    this.stop();
+    this.remove();
   }
 
   private stop(): void {
@@ -177,17 +188,21 @@ export class PlaceInLine {
   }
 
   private remove(): void {
-    const { key, revision } = this;
+    if (this.isWriting) return;
+    const { port, key, revision, ownedRevision } = this;
     const done = (): void => {
       this.isRemoved = true;
       this.onRemoved?.();
     };
-    if (revision === 0 || this.keepsKey) done();
-    else removeKey(this.port, { key, revision }, done);
+    if (ownedRevision !== 0) {
+      const bytes = encodeTxnRequest(ifUnchanged(key, ownedRevision, [removal(key)]));
+      callWith(port, CLEANUP, bytes, {}, decodeTxnResponse, done);
+    } else if (revision === 0 || this.options.isInProcess) done();
+    else removeKey(port, { key, revision }, done);
   }
 
   private join(): void {
-    const { lease, value, prefix, call } = this.options;
+    const { lease, value, prefix } = this.options;
     const { key } = this;
     const head = newRequestOp({ requestRange: headRequest(prefix) });
     const queue = this.options.isInProcess
@@ -198,8 +213,15 @@ export class PlaceInLine {
       success: [newRequestOp({ requestPut: newPutRequest({ key, value, lease }) }), queue],
       failure: [newRequestOp({ requestRange: newRangeRequest({ key }) }), head],
     });
+    this.write(request, (answer) => this.onJoined(answer));
+  }
+
+  /** `use` also runs after `leave`. */
+  private write(request: TxnRequest, use: (answer: TxnResponse) => void): void {
     const { port } = this;
+    const { call } = this.options;
     const bytes = encodeTxnRequest(request);
+    this.isWriting = true;
     persist<TxnResponse>(
       port,
       (end) =>
@@ -207,25 +229,31 @@ export class PlaceInLine {
           if (answer === undefined && isTransient(port, status)) this.events.onUncertain?.();
           end(this.isOver ? EXPIRED : status, answer);
         }),
-      (status, answer) => this.onJoined(status, answer),
+      (status, answer) => {
+        this.isWriting = false;
+        if (answer !== undefined) use(answer);
+        else if (this.isOver) this.remove();
+        else this.end(status, undefined);
+      },
     );
   }
 
-  private onJoined(status: GrpcStatus, answer: TxnResponse | undefined): void {
-    if (answer === undefined) {
-      if (this.isOver) this.remove();
-      else this.end(status, undefined);
-      return;
-    }
+  private onJoined(answer: TxnResponse): void {
+    const { isInProcess } = this.options;
     const [own, queue] = answer.responses;
     const before = own?.responseRange?.kvs[0];
     this.joined = answer.header;
     this.revision = before?.createRevision ?? answer.header?.revision ?? 0;
+    if (isInProcess && answer.succeeded) this.ownedRevision = this.revision;
     if (this.isOver) {
       this.remove();
       return;
     }
-    if (answer.succeeded && this.options.isInProcess) {
+    if (isInProcess && before !== undefined) {
+      this.takeOver(before);
+      return;
+    }
+    if (isInProcess) {
       // A new key is the last in the queue, so the transaction has already read those before it.
       const ahead = this.keysAhead(queue?.responseRange?.kvs ?? []);
       if (ahead.length < (this.options.capacity ?? 1)) this.win(answer.header);
@@ -238,6 +266,25 @@ export class PlaceInLine {
     const isOld = before !== undefined && !bytesEqual(before.value, this.options.value);
     if (this.options.replacesValue && isOld) this.replaceValue(goOn);
     else goOn();
+  }
+
+  /** Writes the key of another call, so that the cleanup of that call has no effect. */
+  private takeOver({ key, modRevision }: KeyValue): void {
+    const { lease, value, prefix, replacesValue } = this.options;
+    const put = newPutRequest({
+      key,
+      lease,
+      ...(replacesValue ? { value } : { ignoreValue: true }),
+    });
+    const operations = [{ requestPut: put }, { requestRange: headRequest(prefix) }];
+    this.write(ifUnchanged(key, modRevision, operations.map(newRequestOp)), (answer) => {
+      const isHead = answer.responses[1]?.responseRange?.kvs[0]?.createRevision === this.revision;
+      this.ownedRevision = answer.succeeded && !isHead ? (answer.header?.revision ?? 0) : 0;
+      if (this.isOver) this.remove();
+      else if (!answer.succeeded) this.join();
+      else if (isHead) this.win(answer.header);
+      else this.wait();
+    });
   }
 
   private replaceValue(goOn: () => void): void {
@@ -260,7 +307,7 @@ export class PlaceInLine {
       if (ahead.length < capacity) {
         // Other keys of the own key's revision may have filled the limit.
         if (kvs.length > ahead.length + 1) this.wait(this.revision - 1);
-        else if (kvs.length > ahead.length && kvs[0].key === this.key) this.win(header);
+        else if (kvs.length > ahead.length && kvs[0].key === this.key) this.onHead(kvs[0], header);
         else this.checkOwn();
         return;
       }
@@ -316,7 +363,7 @@ export class PlaceInLine {
 
   private checkOwn(): void {
     this.read(newRangeRequest({ key: this.key }), ({ kvs, header }) => {
-      if (kvs[0]?.createRevision === this.revision) this.win(header);
+      if (kvs[0]?.createRevision === this.revision) this.onHead(kvs[0], header);
       else this.end(EXPIRED, undefined);
     });
   }
@@ -326,6 +373,11 @@ export class PlaceInLine {
       if (answer === undefined) this.end(status, undefined);
       else use(answer);
     });
+  }
+
+  private onHead(own: KeyValue, header: ResponseHeader | undefined): void {
+    if (this.options.isInProcess && own.modRevision !== this.ownedRevision) this.takeOver(own);
+    else this.win(header);
   }
 
   private win(won: ResponseHeader | undefined): void {

@@ -7,7 +7,7 @@
 
 import { concatBytes } from '../../base/bytes.js';
 import { type CostAccount, charge, REQUEST_UNITS } from '../../base/cost.js';
-import { Code } from '../../base/errors.js';
+import { Code, type EtcdError } from '../../base/errors.js';
 import { STREAM_OUTPUT_HIGH_BYTES, STREAM_OUTPUT_LOW_BYTES } from '../../base/limits.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { DEADLINE_EXCEEDED, unknownMethod } from '../../wire/grpc-request.js';
@@ -40,6 +40,8 @@ export interface LocalCallOptions {
   readonly isContinuation?: boolean;
   /** See `ServerCall.isAbandoned`. */
   readonly isAbandoned?: (() => boolean) | undefined;
+  /** See `ServerCall.onOverdue`. */
+  readonly onOverdue?: ((error: EtcdError) => boolean) | undefined;
   /** The call was rejected before the server's observer, and so the audit log, could see it. */
   readonly onRejected?: (status: GrpcStatus) => void;
 }
@@ -280,6 +282,10 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
 
   override isAbandoned(): boolean {
     return this.over || this.options.isAbandoned?.() === true;
+  }
+
+  onOverdue(error: EtcdError): boolean {
+    return this.options.onOverdue?.(error) === true;
   }
 
   get isContinuation(): boolean {

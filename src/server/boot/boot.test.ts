@@ -348,7 +348,7 @@ test('Raft gets the flags of the member', () => {
       ...{ electionTicks: 5, heartbeatTicks: 1, committedFrom: 'durable', checkQuorum: true },
       ...{ preVote: isOn, bindsProposals: isOn, readsSkipLearners: isOn },
       ...{ readsCountSender: true, skipsCommitAcks: true, probeBytesMax: 1024 },
-      ...{ messageBytesMax: 2 ** 20, inflightMessagesMax: 4096, inflightBytesMax: 2 ** 29 },
+      ...{ messageBytesMax: 2 ** 20, inflightMessagesMax: 32_768, inflightBytesMax: 2 ** 29 },
     });
   }
 });

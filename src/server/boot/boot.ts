@@ -462,7 +462,8 @@ class Boot {
       committedFrom: 'durable',
       messageBytesMax: 1_048_576,
       // A follower with a slow disk acknowledges late, and still needs each entry at once.
-      inflightMessagesMax: 4096,
+      // A follower whose WAL hangs acknowledges nothing, and still applies what it receives.
+      inflightMessagesMax: 32_768,
       inflightBytesMax: 512 * 1_048_576,
       checkQuorum: true,
       preVote: member.preVote,

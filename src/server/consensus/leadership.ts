@@ -12,8 +12,9 @@ import type { Membership } from '../../cluster/membership.js';
 import type { TimerHandle, Timers } from '../../host/host.js';
 import type { Raft } from '../../raft/raft.js';
 import { type Answer, DONE } from '../state/applied.js';
+import { chooseSuccessor, type SuccessorPorts } from './successor.js';
 
-export interface LeadershipPorts {
+export interface LeadershipPorts extends SuccessorPorts {
   readonly timers: Timers;
   readonly log: Logger;
   /** How long a member that stops waits for its successor. */
@@ -21,11 +22,9 @@ export interface LeadershipPorts {
   /** So soon everybody has heard of a new leader. */
   readonly heartbeatMs: number;
   readonly membership: () => Membership;
-  readonly raft: Pick<Raft, 'transferLeadership'>;
+  readonly raft: Pick<Raft, 'transferLeadership'> & SuccessorPorts['raft'];
   /** 0n: nobody is known to lead. */
   readonly lead: () => MemberId;
-  /** As the transport's. */
-  readonly activeSinceUs: (id: MemberId) => number | undefined;
   /** An operator wants this member to lead. */
   readonly onChosen: (id: MemberId) => void;
   readonly scheduleTurn: () => void;
@@ -114,7 +113,7 @@ export class Leadership {
 }
 
 /**
- * The search for a successor: of the voters that answer, the one that has done so longest.
+ * The search for a successor.
  *
  * The others may be stopping as well. So it is looked every heartbeat whether the successor is
  * still there; if not, the next one is asked, and when nobody is left there is nothing to wait for.
@@ -140,7 +139,7 @@ class Handover {
   askNext(): void {
     const { membership, lead } = this.ports;
     const leader = lead();
-    const successor = this.longestActive();
+    const successor = chooseSuccessor(this.ports);
     // The last one asked may have stood, and gone: then nobody leads, or a third one does.
     if (leader !== membership().localId) this.end(leader === 0n ? Errors.unhealthy : undefined);
     else if (successor === undefined) this.end(Errors.unhealthy);
@@ -180,17 +179,5 @@ class Handover {
     const id = hex(membership().localId);
     log.warn('leadership transfer failed', { 'local-member-id': id, error: error.message });
     this.done();
-  }
-
-  private longestActive(): MemberId | undefined {
-    const { activeSinceUs, membership } = this.ports;
-    const { voters } = membership().configuration();
-    let longest: { readonly id: MemberId; readonly sinceUs: number } | undefined;
-    for (const id of voters) {
-      const sinceUs = id === membership().localId ? undefined : activeSinceUs(id);
-      if (sinceUs === undefined || sinceUs >= (longest?.sinceUs ?? Infinity)) continue;
-      longest = { id, sinceUs };
-    }
-    return longest?.id;
   }
 }

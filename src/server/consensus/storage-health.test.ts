@@ -1,10 +1,11 @@
-// When a member turns its clients away, tick by tick. An election timeout is ten ticks.
+// When a member reports its disk and becomes unready, tick by tick. An election timeout is ten ticks.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../base/errors.js';
 import { silentLogger } from '../../base/log.js';
 import { Registry } from '../../base/metrics.js';
+import { StorageDelays } from './storage-delays.js';
 import { StorageHealth } from './storage-health.js';
 
 function fixture(voters = [1n, 2n, 3n]) {
@@ -16,11 +17,14 @@ function fixture(voters = [1n, 2n, 3n]) {
   };
   const gauge = new Registry().gauges('stalled', '', ['part']);
   const f = { raft, isFull: false, down: [], reads: [], actions: 0 };
-  f.health = new StorageHealth({
-    ...{ raft, gauge, log: silentLogger, electionTicks: 10 },
-    actions: { record: () => f.actions++ },
+  const delays = new StorageDelays({
+    ...{ raft, electionTicks: 10 },
     isBackendFull: () => f.isFull,
     savedIndex: () => f.savedIndex ?? Infinity,
+  });
+  f.health = new StorageHealth({
+    ...{ raft, gauge, delays, log: silentLogger, electionTicks: 10 },
+    actions: { record: () => f.actions++ },
     canServe: (id) => !f.down.includes(id),
     read: (answer) => f.reads.push(answer),
   });
@@ -29,13 +33,14 @@ function fixture(voters = [1n, 2n, 3n]) {
       .series()
       .map(({ values, value }) => `${values}=${value.value}`)
       .join();
-  /** Returns the tick at which `turnsClientsAway` changed. */
+  /** Returns the tick at which `isUnready` changed. */
   f.run = (ticks, indexesAt) => {
-    const before = f.health.turnsClientsAway;
+    const before = f.health.isUnready;
     for (let tick = 1; tick <= ticks; tick++) {
       [raft.lastIndex, raft.committedIndex, raft.stableIndex, raft.appliedIndex] = indexesAt(tick);
+      delays.tick();
       f.health.tick();
-      if (f.health.turnsClientsAway !== before) return tick;
+      if (f.health.isUnready !== before) return tick;
     }
     return undefined;
   };
@@ -53,7 +58,7 @@ for (const [name, [indexesAt, tick, stalled]] of Object.entries({
   'a hung WAL without a commit': [() => [6, 5, 5, 5], undefined, 'wal=1'],
   'a slow WAL that is hidden': [(t) => [t + 40, t + 40, t + 5, t + 40], undefined, ''],
   'entries that wait a timeout': [(t) => [t + 16, t + 16, t + 5, t + 5], 36, 'wal=1'],
-  'a WAL that falls behind': [(t) => [t + 40, t + 40, t + 5, Math.min(t, 20) + 40], 37, 'wal=1'],
+  'a WAL that falls behind': [(t) => [t + 40, t + 40, t + 5, Math.min(t, 20) + 40], 56, 'wal=1'],
   'entries that wait less': [(t) => [t + 15, t + 15, t + 5, t + 5], undefined, ''],
   'entries that wait for the CPU': [(t) => [t + 5, t + 5, t + 5, 5], undefined, ''],
   'a quorum that is slow too': [(t) => [t + 90, Math.max(5, t + 49), 5, 5], undefined, 'wal=1'],
@@ -62,10 +67,7 @@ for (const [name, [indexesAt, tick, stalled]] of Object.entries({
   test(`${name}: ${tick ?? 'no'} ticks`, () => {
     const f = fixture();
     if (name.includes('slow too')) f.run(45, (t) => [t + 45, t + 4, t + 45, t + 4]);
-    assert.deepEqual(
-      [f.run(100, indexesAt), f.stalled(), f.actions],
-      [tick, stalled, tick ? 1 : 0],
-    );
+    assert.deepEqual([f.run(100, indexesAt), f.stalled()], [tick, stalled]);
     assert.equal(f.health.isDelayed, stalled !== '');
   });
 }
@@ -104,14 +106,14 @@ test('it serves again after a quick linearizable read', () => {
   const f = fixture();
   f.run(100, hung);
   f.run(100, hung);
-  assert.deepEqual([f.reads.length, f.actions], [0, 1]);
+  assert.equal(f.reads.length, 0);
   for (const [ticks, error] of [[7], [1, Errors.timeout], [6]]) {
     f.run(ticks, idle);
-    assert.deepEqual([f.health.turnsClientsAway, f.stalled(), f.reads.length], [true, 'wal=1', 1]);
+    assert.deepEqual([f.health.isUnready, f.stalled(), f.reads.length], [true, 'wal=1', 1]);
     f.reads.pop()(error);
   }
   f.run(1, idle);
-  assert.deepEqual([f.health.turnsClientsAway, f.stalled()], [false, '']);
+  assert.deepEqual([f.health.isUnready, f.stalled()], [false, '']);
 });
 
 test('a delay is no stall yet, also after a long time with a hidden or a prompt WAL', () => {
@@ -127,7 +129,7 @@ test('a delay is no stall yet, also after a long time with a hidden or a prompt 
   }
 });
 
-test('a database commit that hangs for ten timeouts is reported, and turns no client away', () => {
+test('a database commit that hangs for ten timeouts is reported, and the member stays ready', () => {
   const f = Object.assign(fixture(), { savedIndex: 5 });
   assert.deepEqual(
     [f.run(100, idle), f.stalled(), f.run(1, idle), f.stalled()],
@@ -135,21 +137,14 @@ test('a database commit that hangs for ten timeouts is reported, and turns no cl
   );
 });
 
-test('proposals wait while the WAL hangs and their results could not be applied', () => {
-  const blocked = () => [6, 6, 5, 5];
-  for (const [ticks, indexesAt, changes, down, holds] of [
-    [20, hung, {}, [], false],
-    [9, hung, { term: 3 }, [], false],
-    [10, hung, { term: 3 }, [], true],
-    [20, blocked, {}, [], true],
-    [20, blocked, { lead: 1n }, [], false],
-    [20, blocked, {}, [3n], false],
+test('a hidden slow write is reported once in 60 election timeouts', () => {
+  for (const [indexesAt, counts] of [
+    [hung, [0, 1, 1, 2]],
+    [() => [6, 6, 5, 5], [0, 0, 0, 0]],
+    [(t) => [t + 40, t + 40, t + 5, t + 40], [0, 0, 0, 0]],
   ]) {
-    const f = Object.assign(fixture(), { down });
-    f.raft.term = 2;
-    f.run(1, () => [5, 5, 5, 5]);
-    Object.assign(f.raft, changes);
-    f.run(ticks, indexesAt);
-    assert.equal(f.health.holdsProposals(), holds);
+    const f = fixture([1n, 2n]);
+    const after = (ticks) => f.run(ticks, indexesAt) ?? f.actions;
+    assert.deepEqual([2, 1, 599, 1].map(after), counts);
   }
 });

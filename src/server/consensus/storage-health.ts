@@ -1,28 +1,29 @@
-// Whether this member's disk keeps it from serving, and whether its clients are better off elsewhere.
+// Reports this member's disk as slow or stalled, and decides whether clients are better off elsewhere.
 //
 // The storage is stalled when a WAL write hangs, or when committed entries keep waiting for the WAL or
-// for a database commit. Clients are turned away only on evidence that other members can serve: a quorum
+// for a database commit. The member is unready only on evidence that other members can serve: a quorum
 // of them is connected and reports no such fault, and has committed entries much faster than this member
-// stores them. Time is counted in ticks, which a starved process does not receive.
+// stores them.
 
 import type { Logger } from '../../base/log.js';
 import type { Family, Scalar } from '../../base/metrics.js';
-import type { Index, MemberId, Term } from '../../base/units.js';
+import type { MemberId } from '../../base/units.js';
 import type { Raft } from '../../raft/raft.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
 import type { ReadAnswer } from '../requests/read.js';
+import type { StorageDelays } from './storage-delays.js';
 
-/** In election timeouts: a delay of one, for this much longer, is a stall. Applying ahead lasts longer. */
+/** In election timeouts: a delay of one, for this much longer, is a stall. */
 const STALL_TIMEOUTS = 2.5;
 /** The stall must have lasted this many times the quorum's slowest recent commit. */
 const SLOWER_FACTOR = 3;
-/** Ticks that the slowest commit loses with each tick. */
-const COMMIT_DECAY = 0.1;
 /** In election timeouts: busy peers may be late with their reports for this long. */
 const DOUBT_TIMEOUTS = 2;
 /** In election timeouts. A hung database commit is reported long before it blocks the apply loop. */
 const COMMIT_TIMEOUTS = 10;
-const SAMPLES_MAX = 1000;
+/** A hidden write that spans this many ticks is reported, at most once in REPORT_TIMEOUTS. */
+const SLOW_TICKS = 2;
+const REPORT_TIMEOUTS = 60;
 
 export interface StorageHealthPorts {
   readonly raft: Raft;
@@ -30,33 +31,19 @@ export interface StorageHealthPorts {
   readonly actions: FailoverActions;
   readonly gauge: Family<Scalar>;
   readonly electionTicks: number;
-  /** Whether the apply loop has to wait for a database commit. */
-  readonly isBackendFull: () => boolean;
-  /** The applied index, or the database's durable one while a commit is being written. */
-  readonly savedIndex: () => Index;
+  readonly delays: StorageDelays;
   readonly canServe: (peer: MemberId) => boolean;
   readonly read: (answer: ReadAnswer) => void;
 }
 
 export class StorageHealth {
-  turnsClientsAway = false;
+  isUnready = false;
   private readonly ports: StorageHealthPorts;
-  private readonly uncommitted = new IndexDelay();
-  private readonly unstored = new IndexDelay();
   private ticks = 0;
-  private stableIndex: Index = 0;
-  private writeTicks = 0;
-  private writeTerm: Term | undefined;
-  private othersServedTick = 0;
-  private readonly unsaved = new IndexDelay();
   private delayedTicks = 0;
-  private laggingTicks = 0;
-  private isBlocking = false;
-  private committedIndex: Index = 0;
   private leaderlessTicks = 0;
-  private waitingTicks = 0;
-  private slowestCommitTicks = 0;
-  private backendFullUntilTick = 0;
+  private othersServedTick = 0;
+  private quietUntilTick = 0;
   private isProbing = false;
 
   constructor(ports: StorageHealthPorts) {
@@ -67,84 +54,61 @@ export class StorageHealth {
     return this.delayedTicks > 0;
   }
 
-  /**
-   * HOT. A write that is forwarded now would be applied by the others, and time out here. That includes
-   * any new term, whose leader sends no further entries until this member has stored its first.
-   */
-  holdsProposals(): boolean {
-    const { raft, electionTicks } = this.ports;
-    if (this.writeTicks < electionTicks || raft.lead === raft.id) return false;
-    return (this.isBlocking || raft.term !== this.writeTerm) && this.canOthersServe();
+  tick(): void {
+    const { raft, electionTicks, gauge, delays } = this.ports;
+    const part = this.delayedPart();
+    this.ticks++;
+    this.delayedTicks = part === undefined ? 0 : this.delayedTicks + 1;
+    this.leaderlessTicks = raft.lead === 0n ? this.leaderlessTicks + 1 : 0;
+    const isStalled = this.delayedTicks > STALL_TIMEOUTS * electionTicks;
+    if (part !== undefined && isStalled) gauge.of(part).value = 1;
+    else if (delays.unsavedTicks >= COMMIT_TIMEOUTS * electionTicks) gauge.of('database').value = 1;
+    else if (!this.isUnready) gauge.clear();
+    this.reportSlowWal();
+    if (this.isUnready) this.checkRecovery();
+    else if (isStalled) this.checkOthers();
   }
 
-  tick(): void {
-    const { raft, electionTicks, gauge } = this.ports;
-    this.ticks++;
-    this.measureQuorum();
-    const part = this.delayedPart();
-    this.delayedTicks = part === undefined ? 0 : this.delayedTicks + 1;
-    // A WAL that falls further and further behind has been hidden for a while before it delays anyone.
-    const isOverrun = this.isBlocking && this.laggingTicks > (STALL_TIMEOUTS + 1) * electionTicks;
-    const isStalled = isOverrun || this.delayedTicks > STALL_TIMEOUTS * electionTicks;
-    const commitTicks = this.unsaved.update(this.ticks, {
-      lastIndex: raft.appliedIndex,
-      doneIndex: this.ports.savedIndex(),
+  private delayedPart(): 'wal' | 'database' | undefined {
+    const { delays, electionTicks } = this.ports;
+    if (delays.writeTicks >= electionTicks) return 'wal';
+    if (delays.blockedTicks < electionTicks) return undefined;
+    return delays.isBackendFull ? 'database' : 'wal';
+  }
+
+  private reportSlowWal(): void {
+    const { raft, delays, actions, electionTicks } = this.ports;
+    const isHidden = raft.appliedIndex > raft.stableIndex;
+    const isSlow = Math.min(delays.writeTicks, delays.lagTicks) >= SLOW_TICKS;
+    if (!isHidden || !isSlow || this.ticks < this.quietUntilTick) return;
+    this.quietUntilTick = this.ticks + REPORT_TIMEOUTS * electionTicks;
+    actions.record('wal-slow', {
+      'applied-index': raft.appliedIndex,
+      'wal-index': raft.stableIndex,
     });
-    if (part !== undefined && isStalled) gauge.of(part).value = 1;
-    else if (commitTicks >= COMMIT_TIMEOUTS * electionTicks) gauge.of('database').value = 1;
-    else if (!this.turnsClientsAway) gauge.clear();
-    if (this.turnsClientsAway) {
-      if (this.canOthersServe()) this.othersServedTick = this.ticks;
-      if (this.ticks - this.othersServedTick >= DOUBT_TIMEOUTS * electionTicks)
-        this.resume('the other members have no healthy quorum');
-      else if (part === undefined) this.probe();
-      return;
-    }
+  }
+
+  private checkOthers(): void {
+    const { raft, delays, log } = this.ports;
     const isOutrun =
       raft.committedIndex > Math.min(raft.stableIndex, raft.appliedIndex) &&
-      this.delayedTicks > SLOWER_FACTOR * this.slowestCommitTicks;
-    if (!isStalled || !isOutrun || !this.canOthersServe()) return;
-    this.turnsClientsAway = true;
+      this.delayedTicks > SLOWER_FACTOR * delays.quorumTicks;
+    if (!isOutrun || !this.canOthersServe()) return;
+    this.isUnready = true;
     this.othersServedTick = this.ticks;
-    this.ports.actions.record('clients-turned-away', {
-      stalled: part,
+    log.warn('failing the readiness checks because the storage is stalled; check the disk', {
+      stalled: this.delayedPart(),
       'committed-index': raft.committedIndex,
       'wal-index': raft.stableIndex,
       'applied-index': raft.appliedIndex,
     });
   }
 
-  /** Only a finished commit counts, because a leader stops informing a member that hangs. */
-  private measureQuorum(): void {
-    const { lead, lastIndex, committedIndex } = this.ports.raft;
-    this.leaderlessTicks = lead === 0n ? this.leaderlessTicks + 1 : 0;
-    const waitingTicks = this.uncommitted.update(this.ticks, {
-      lastIndex,
-      doneIndex: committedIndex,
-    });
-    const tookTicks = waitingTicks <= this.waitingTicks ? this.waitingTicks : 0;
-    this.waitingTicks = waitingTicks;
-    this.slowestCommitTicks = Math.max(tookTicks, this.slowestCommitTicks - COMMIT_DECAY);
-  }
-
-  private delayedPart(): 'wal' | 'database' | undefined {
-    const { raft, electionTicks, isBackendFull } = this.ports;
-    const { lastIndex, committedIndex, stableIndex, appliedIndex } = raft;
-    const isWriting = lastIndex > stableIndex && stableIndex === this.stableIndex;
-    this.writeTicks = isWriting ? this.writeTicks + 1 : 0;
-    if (!isWriting) this.writeTerm = raft.term;
-    this.stableIndex = stableIndex;
-    this.laggingTicks = stableIndex < this.committedIndex ? this.laggingTicks + 1 : 0;
-    this.committedIndex = committedIndex;
-    if (isBackendFull()) this.backendFullUntilTick = this.ticks + electionTicks;
-    const isFull = this.ticks < this.backendFullUntilTick;
-    // An entry that the WAL has, and that waits only for the CPU, is no fault of the disk.
-    const doneIndex = isFull ? appliedIndex : Math.max(stableIndex, appliedIndex);
-    const waitTicks = this.unstored.update(this.ticks, { lastIndex: committedIndex, doneIndex });
-    this.isBlocking = waitTicks >= electionTicks;
-    if (this.writeTicks >= electionTicks) return 'wal';
-    if (!this.isBlocking) return undefined;
-    return isFull ? 'database' : 'wal';
+  private checkRecovery(): void {
+    if (this.canOthersServe()) this.othersServedTick = this.ticks;
+    if (this.ticks - this.othersServedTick >= DOUBT_TIMEOUTS * this.ports.electionTicks)
+      this.resume('the other members have no healthy quorum');
+    else if (!this.isDelayed) this.probe();
   }
 
   private canOthersServe(): boolean {
@@ -157,32 +121,18 @@ export class StorageHealth {
   /** The leader may have withheld entries meanwhile. A quick linearizable read proves that it has not. */
   private probe(): void {
     if (this.isProbing) return;
+    const { electionTicks, delays, read } = this.ports;
     this.isProbing = true;
-    const dueTick =
-      this.ticks + this.ports.electionTicks / 2 + SLOWER_FACTOR * this.slowestCommitTicks;
-    this.ports.read((error) => {
+    const dueTick = this.ticks + electionTicks / 2 + SLOWER_FACTOR * delays.quorumTicks;
+    read((error) => {
       this.isProbing = false;
-      if (error === undefined && this.ticks <= dueTick && this.turnsClientsAway)
+      if (error === undefined && this.ticks <= dueTick && this.isUnready)
         this.resume('this member has caught up');
     });
   }
 
   private resume(reason: string): void {
-    this.turnsClientsAway = false;
-    this.ports.log.info(`serving clients again because ${reason}`);
-  }
-}
-
-/** How long the oldest entry has waited for one stage. */
-class IndexDelay {
-  private readonly samples: { readonly tick: number; readonly index: Index }[] = [];
-
-  update(tick: number, { lastIndex, doneIndex }: Record<'lastIndex' | 'doneIndex', Index>): number {
-    const samples = this.samples;
-    if (samples.length < SAMPLES_MAX) samples.push({ tick, index: lastIndex });
-    // A new leader may have truncated the log.
-    while (samples.length > 0 && Math.min(samples[0].index, lastIndex) <= doneIndex)
-      samples.shift();
-    return tick - (samples[0]?.tick ?? tick);
+    this.isUnready = false;
+    this.ports.log.info(`passing the readiness checks again because ${reason}`);
   }
 }

@@ -1,42 +1,46 @@
-// Moves the leadership away from a member whose disk hangs.
+// Moves the leadership away from a member whose disk hangs or cannot keep up.
 //
 // Storage writes are asynchronous, so such a leader keeps sending heartbeats and its followers keep
-// committing, but it soon applies nothing and cannot renew new leases. Go etcd blocks in the write
+// committing, but in the end it applies nothing and cannot renew new leases. Go etcd blocks in the write
 // instead, and loses the leadership by an election timeout.
 //
-// A slow disk must not cause repeated elections. So a WAL write counts as stalled only while a
-// quorum of other members has stored the entries, any progress restarts the count, and each transfer
-// doubles the wait for the next. Time is counted in ticks, which a starved process does not receive.
+// A slow disk must not cause repeated elections. So a WAL counts only while a quorum of other members
+// has stored the entries, and each transfer doubles the wait for the next.
 
-import { hex, type Index, type MemberId } from '../../base/units.js';
+import { hex, type MemberId } from '../../base/units.js';
 import type { Raft } from '../../raft/raft.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
+import type { StorageDelays } from './storage-delays.js';
+import { chooseSuccessor, type SuccessorPorts } from './successor.js';
 
-type Cause = 'wal-stalled' | 'database-stalled';
+type Cause = 'wal-stalled' | 'database-stalled' | 'wal-behind';
 
 /** A leader tolerates a stalled database commit this many times longer than a stalled WAL write. */
 const STALL_BACKEND_FACTOR = 3;
-/** The most election timeouts that a leader tolerates a stalled WAL write, after repeated stalls. */
+/** The most election timeouts that a leader tolerates a stalled WAL write, and a WAL that is behind. */
 const STALL_BACKOFF_MAX = 4;
-/** Election timeouts without a stall after which the tolerance returns to one. */
-const STALL_BACKOFF_RESET_TIMEOUTS = 300;
+const BEHIND_BACKOFF_MAX = 256;
+/** Election timeouts without a delay after which the tolerance returns to one. */
+const BACKOFF_RESET_TIMEOUTS = 300;
+/** A WAL is behind if it lags by an election timeout, this many commits of a quorum, and these bytes. */
+const BEHIND_FACTOR = 5;
+const BEHIND_BYTES = 4 * 1_048_576;
 
-export interface StorageStallPorts {
+export interface StorageStallPorts extends SuccessorPorts {
   readonly raft: Raft;
   readonly actions: FailoverActions;
   readonly electionTicks: number;
-  /** Whether the apply loop has to wait for a database commit. */
-  readonly isBackendFull: () => boolean;
+  readonly delays: StorageDelays;
+  /** The WAL's backlog; 0 if a WAL that makes progress is no reason to hand over. */
+  readonly backlogBytes: () => number;
 }
 
 export class StorageStall {
   private readonly ports: StorageStallPorts;
-  private storedIndex: Index = 0;
-  private stalledTicks = 0;
-  /** Ticks since a stall last exceeded an election timeout. */
+  private behindTicks = 0;
   private calmTicks = 0;
   private backoff = 1;
-  /** The transferees of the current stall. */
+  /** The transferees of the current attempt to hand over. */
   private readonly tried = new Set<MemberId>();
 
   constructor(ports: StorageStallPorts) {
@@ -44,50 +48,47 @@ export class StorageStall {
   }
 
   tick(): void {
-    const { raft, electionTicks } = this.ports;
-    const cause = this.cause();
-    if (cause === undefined || this.progress() !== this.storedIndex) this.endStall();
-    else this.stalledTicks++;
-    this.calmTicks = this.stalledTicks < electionTicks ? this.calmTicks + 1 : 0;
-    if (this.calmTicks > STALL_BACKOFF_RESET_TIMEOUTS * electionTicks) this.backoff = 1;
-    if (cause === undefined || raft.leadTransferee !== 0n) return;
-    const timeouts = this.backoff * (cause === 'database-stalled' ? STALL_BACKEND_FACTOR : 1);
-    if (this.stalledTicks >= timeouts * electionTicks) this.transfer(cause);
+    const { raft, electionTicks, delays } = this.ports;
+    const isLeader = raft.role === 'StateLeader';
+    const isBehind = delays.lagTicks >= Math.max(electionTicks, BEHIND_FACTOR * delays.quorumTicks);
+    this.behindTicks = isLeader && isBehind ? this.behindTicks + 1 : 0;
+    const isCalm = !isLeader || Math.max(delays.lagTicks, delays.blockedTicks) < electionTicks;
+    this.calmTicks = isCalm ? this.calmTicks + 1 : 0;
+    if (this.calmTicks > BACKOFF_RESET_TIMEOUTS * electionTicks) this.backoff = 1;
+    const cause = isLeader ? this.cause() : undefined;
+    if (cause === undefined) this.endAttempt();
+    else if (raft.leadTransferee === 0n) this.transfer(cause);
   }
 
   private cause(): Cause | undefined {
-    const { raft, isBackendFull } = this.ports;
-    if (raft.role !== 'StateLeader' || this.progress() >= raft.committedIndex) return undefined;
-    if (raft.stableIndex <= raft.appliedIndex) return 'wal-stalled';
-    return isBackendFull() ? 'database-stalled' : undefined;
+    const { electionTicks, delays, backlogBytes } = this.ports;
+    const stallTicks = Math.min(this.backoff, STALL_BACKOFF_MAX) * electionTicks;
+    if (Math.min(delays.writeTicks, delays.lagTicks) >= stallTicks) return 'wal-stalled';
+    const databaseTicks = Math.min(delays.blockedTicks, delays.unsavedTicks);
+    if (delays.isBackendFull && databaseTicks >= STALL_BACKEND_FACTOR * stallTicks)
+      return 'database-stalled';
+    const isBehind = this.behindTicks >= this.backoff * electionTicks;
+    return isBehind && backlogBytes() >= BEHIND_BYTES ? 'wal-behind' : undefined;
   }
 
-  private progress(): Index {
-    return Math.min(this.ports.raft.appliedIndex, this.ports.raft.stableIndex);
-  }
-
-  private endStall(): void {
-    this.storedIndex = this.progress();
-    this.stalledTicks = 0;
-    if (this.tried.size === 0) return;
-    this.backoff = Math.min(2 * this.backoff, STALL_BACKOFF_MAX);
+  private endAttempt(): void {
+    if (this.tried.size > 0) this.backoff = Math.min(2 * this.backoff, BEHIND_BACKOFF_MAX);
     this.tried.clear();
   }
 
   private transfer(cause: Cause): void {
-    const { raft, actions } = this.ports;
-    const candidates = raft.members.filter(
-      ({ id, match, recentActive }) =>
-        id !== raft.id && raft.isVoter(id) && recentActive && match >= raft.committedIndex,
-    );
-    const transferee = candidates.find(({ id }) => !this.tried.has(id)) ?? candidates[0];
-    if (transferee === undefined) return;
-    if (this.tried.has(transferee.id)) this.tried.clear();
-    this.tried.add(transferee.id);
+    const { raft, actions, isHealthy } = this.ports;
+    const transferee = chooseSuccessor(this.ports, this.tried);
+    if (transferee === undefined || (cause === 'wal-behind' && !isHealthy(transferee))) return;
+    if (this.tried.has(transferee)) this.tried.clear();
+    this.tried.add(transferee);
+    this.behindTicks = 0;
     actions.record(cause, {
       'local-member-id': hex(raft.id),
-      'transferee-member-id': hex(transferee.id),
+      'transferee-member-id': hex(transferee),
+      'commit-index': raft.committedIndex,
+      'wal-index': raft.stableIndex,
     });
-    raft.transferLeadership(transferee.id);
+    raft.transferLeadership(transferee);
   }
 }

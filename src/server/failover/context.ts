@@ -12,9 +12,8 @@ export interface FailoverContext {
   readonly actions: FailoverActions;
   readonly heartbeatMs: number;
   readonly electionTicks: number;
-  /** Whether this member still applies entries ahead of its WAL. */
-  readonly hidesWalLag: () => boolean;
-  readonly turnsClientsAway: () => boolean;
+  /** Whether this member fails its readiness checks because of its disk. */
+  readonly isUnready: () => boolean;
   readonly scheduleTurn: () => void;
 }
 

@@ -234,49 +234,6 @@ for (const isStopped of [false, true])
     assert.deepEqual(reported('lostTerm'), isStopped ? [] : [TERM, TERM]);
   });
 
-/** Appends an entry per tick, which the leader stores 10 ticks later. Returns the ticks with an action. */
-function lagBehind({ raft, tick, recorded }, peers = HEALTHY) {
-  const ticks = [];
-  for (let at = 0; at < 50; at++) {
-    raft.committedIndex = ++raft.lastIndex;
-    raft.stableIndex = raft.lastIndex - 10;
-    for (const member of raft.members) member.match++;
-    tick(peers);
-    if (recorded.splice(0).length > 0) ticks.push(at);
-  }
-  return ticks;
-}
-
-test('a leader stays while it hides that its WAL is behind', () => {
-  assert.deepEqual(lagBehind(start({ lead: 1n, hidesWalLag: () => true })), []);
-});
-
-test('a leader whose WAL is behind transfers, and doubles its patience for 600 election timeouts', () => {
-  const member = start({ lead: 1n });
-  assert.deepEqual(lagBehind(member), [20, 41]);
-  member.raft.stableIndex = member.raft.lastIndex;
-  member.untilAction({}, 6000);
-  assert.deepEqual(lagBehind(member), [20, 41]);
-});
-
-for (const [name, prepare, successor, peers] of [
-  ['a voter without link reports can take over', () => {}, 2, {}],
-  ['an impaired voter is passed over', () => {}, 3, { 2: { impaired: 1 } }],
-  ['no impaired voter takes over', () => {}, undefined, { 2: { impaired: 1 }, 3: { impaired: 1 } }],
-  ['a voter that is behind is passed over', (raft) => raft.members[1].match--, 3],
-  ['a learner is passed over', (raft) => raft.members.unshift({ id: 9n, match: 100 }), 2],
-  ['a transfer in flight is not replaced', (raft) => Object.assign(raft, { leadTransferee: 3n })],
-  ['a former leader does nothing', (raft) => Object.assign(raft, { lead: 2n })],
-]) {
-  test(`with a WAL that is behind, ${name}`, () => {
-    const member = start({ lead: 1n });
-    member.tick();
-    prepare(member.raft);
-    lagBehind(member, peers);
-    assert.equal(member.calls[0], successor && `transfer to ${successor}`);
-  });
-}
-
 test('with a report only every second, the first evidence of blocked appends is enough', () => {
   assert.equal(start({ lead: 1n, heartbeatMs: 1000 }).untilAction(BLOCKED), 15);
 });
@@ -312,9 +269,9 @@ test('a connected voter can serve, unless its reports say otherwise or have stop
   }
 });
 
-test('a voter that turns its clients away reports that as more than a fault', () => {
+test('an unready voter reports that as more than a fault', () => {
   const { context, failover, tick, reported } = start();
-  context.turnsClientsAway = () => true;
+  context.isUnready = () => true;
   for (let i = 0; i < 5; i++) tick({ 2: { impaired: 2 }, 3: { impaired: 1 } });
   assert.deepEqual(
     [reported('impaired'), failover.isStalled(2n), failover.isStalled(3n)],

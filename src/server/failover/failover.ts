@@ -1,4 +1,4 @@
-// Fast failover: replaces a leader that is gone, badly connected or behind with its WAL. It only starts
+// Fast failover: replaces a leader that is gone or badly connected. It only starts
 // ordinary Raft elections and transfers, so a wrong decision costs a leader change and never safety.
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
@@ -10,7 +10,6 @@ import { LeaderExit } from './leader-exit.js';
 import { LeaderSilence } from './leader-silence.js';
 import { Links } from './links.js';
 import { Placement, type Reason } from './placement.js';
-import { WalLag } from './wal-lag.js';
 
 /** With fewer voters, no quorum exists without the leader. */
 const VOTERS_MIN = 3;
@@ -27,9 +26,7 @@ export class Failover {
   private readonly exit: LeaderExit;
   private readonly silence: LeaderSilence;
   private readonly reportTicks: number;
-  private leading:
-    | { readonly term: Term; readonly placement: Placement; readonly walLag: WalLag }
-    | undefined;
+  private leading: { readonly term: Term; readonly placement: Placement } | undefined;
   /** The last operator's choice that this member has passed on. */
   private choice = { id: 0n, term: 0 };
   /** The last term that a leader has asked this member to campaign for. */
@@ -77,10 +74,7 @@ export class Failover {
     this.lagsUs[this.ticks++ % electionTicks] = nowUs - this.tickedUs - heartbeatMs * 1000;
     this.tickedUs = nowUs;
     this.placement()?.tick();
-    if (this.isActive()) {
-      this.silence.tick();
-      this.checkWal();
-    }
+    if (this.isActive()) this.silence.tick();
     this.reportTakeover();
     if (this.ticks === this.backoffUntilTick) this.backoff = 1;
     if (this.ticks % this.reportTicks === 0) this.report();
@@ -121,25 +115,6 @@ export class Failover {
     this.exit.onNotice({ id, term, lastIndex, silentSinceUs });
   }
 
-  private checkWal(): void {
-    const { raft, hidesWalLag } = this.context;
-    if (raft.role !== 'StateLeader' || this.leading === undefined) return;
-    const { walLag } = this.leading;
-    if (walLag.tick() < this.backoff || hidesWalLag() || raft.leadTransferee !== 0n) return;
-    const successor = raft.members.find(
-      ({ id, match }) =>
-        id !== raft.id &&
-        raft.isVoter(id) &&
-        match >= raft.committedIndex &&
-        !this.links.working(id)?.report.impaired,
-    );
-    if (successor === undefined) return;
-    walLag.restart();
-    this.backoffUntilTick = this.calmTick();
-    const evidence = { 'commit-index': raft.committedIndex, 'wal-index': raft.stableIndex };
-    this.transfer(successor.id, { action: 'wal-behind', evidence });
-  }
-
   /** An ordinary election is hidden from clients too, so the operator has to learn of it. */
   private reportTakeover(): void {
     const { raft, actions } = this.context;
@@ -163,7 +138,6 @@ export class Failover {
       this.leading = {
         term,
         placement: new Placement(this.context, this.links, term === this.handedTerm),
-        walLag: new WalLag(this.context),
       };
     return this.leading.placement;
   }
@@ -171,7 +145,7 @@ export class Failover {
   private report(lostTerm: Term = 0): void {
     if (!this.isActive()) return;
     const hasFault = this.ticks < this.impairedUntilTick || this.isStorageBehind();
-    const impaired = this.context.turnsClientsAway() ? STALLED : Number(hasFault);
+    const impaired = this.context.isUnready() ? STALLED : Number(hasFault);
     const { id, term } = this.choice;
     this.links.broadcast((to) => ({ lostTerm, impaired, chosenTerm: to === id ? term : 0 }));
   }
@@ -196,7 +170,7 @@ export class Failover {
     this.transfer(id, reason);
   }
 
-  private transfer(to: MemberId, { action, evidence }: Omit<Reason, 'patience'>): void {
+  private transfer(to: MemberId, { action, evidence }: Reason): void {
     const { raft, transport, actions, scheduleTurn } = this.context;
     actions.record(action, { 'transferee-member-id': hex(to), ...evidence });
     this.backoff = Math.min(2 * this.backoff, BACKOFF_MAX);

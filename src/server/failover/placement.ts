@@ -31,7 +31,7 @@ const RARE_REPORTS_MS = 1000;
 const PROBATION = 15;
 
 export interface Reason {
-  readonly action: 'link-broken' | 'appends-blocked' | 'links-slow' | 'wal-behind';
+  readonly action: 'link-broken' | 'appends-blocked' | 'links-slow';
   readonly patience: number;
   readonly evidence: LogFields;
 }

@@ -41,6 +41,7 @@ export interface AdministrationPorts {
   readonly appliedIndex: () => Index;
   readonly transport: () => PeerTransport;
   readonly isStalled: (id: MemberId) => boolean;
+  readonly isHealthy: LeadershipPorts['isHealthy'];
   readonly askLeader: AskLeader;
   readonly askPeer: AskPeer;
   readonly isAuthEnabled: () => boolean;

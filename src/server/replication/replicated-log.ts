@@ -4,7 +4,7 @@
 // entries (through the apply loop), leader changes and, after a snapshot, a new state.
 
 import { fail } from '../../base/assert.js';
-import { APPLY_BACKLOG_ENTRIES_MAX } from '../../base/limits.js';
+import { APPLY_BACKLOG_ENTRIES_MAX, OPEN_BATCH_BYTES_MAX } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import { Refusal } from '../../base/refusal.js';
 import type { Index, MemberId, Term } from '../../base/units.js';
@@ -25,6 +25,7 @@ import { FirstElection } from '../consensus/first-election.js';
 import { admitMessage } from '../consensus/foreign-history.js';
 import { ForeignPeer } from '../consensus/foreign-peer.js';
 import { Peers } from '../consensus/peers.js';
+import { StorageDelays } from '../consensus/storage-delays.js';
 import { StorageHealth, type StorageHealthPorts } from '../consensus/storage-health.js';
 import { StorageStall } from '../consensus/storage-stall.js';
 import { Failover } from '../failover/failover.js';
@@ -84,6 +85,7 @@ export class ReplicatedLog {
   private readonly driver: Driver;
   private readonly firstElection: FirstElection;
   private readonly foreignPeer: ForeignPeer;
+  private readonly storageDelays: StorageDelays;
   private readonly storageStall: StorageStall;
   /** The leader that `onLeader` last reported. */
   private lead = NO_MEMBER;
@@ -97,8 +99,10 @@ export class ReplicatedLog {
     ports.apply.startAt(snapshotIndex, { index, term: raftLog.term(index) ?? 0 });
     const shared = { raft, actions: ports.actions, electionTicks: electionTicks(ports.options) };
     this.ahead = new ApplyAhead({
-      ...shared,
+      raft,
       isEnabled: ports.options.fastFailover,
+      // The entries also fill the open batch, and the driver stops at a WAL backlog of that size.
+      backlogBytesMax: (ports.options.openBatchBytes ?? OPEN_BATCH_BYTES_MAX) / 2,
       backlogBytes: () => ports.booted.wal.backlogBytes(),
       databaseIndex: () => ports.state().backend.durableConsistentIndex(),
     });
@@ -118,19 +122,26 @@ export class ReplicatedLog {
       gauge: ports.booted.metrics.server.foreignPeer,
       electionTimeoutMs: ports.options.electionTimeoutMs,
     });
-    this.storageStall = new StorageStall({
+    this.storageDelays = new StorageDelays({
       ...shared,
-      isBackendFull: () => ports.state().backend.isOverfull(),
-    });
-    this.storageHealth = new StorageHealth({
-      ...shared,
-      log: ports.log,
-      gauge: ports.booted.metrics.server.storageStalled,
       isBackendFull: () => ports.state().backend.isOverfull(),
       savedIndex: () => {
         const { backend } = ports.state();
         return backend.isCommitting() ? backend.durableConsistentIndex() : raft.appliedIndex;
       },
+    });
+    this.storageStall = new StorageStall({
+      ...shared,
+      delays: this.storageDelays,
+      backlogBytes: () => (ports.options.fastFailover ? ports.booted.wal.backlogBytes() : 0),
+      activeSinceUs: (id) => this.transport.activeSinceUs(id),
+      isHealthy: (id) => this.isHealthy(id),
+    });
+    this.storageHealth = new StorageHealth({
+      ...shared,
+      delays: this.storageDelays,
+      log: ports.log,
+      gauge: ports.booted.metrics.server.storageStalled,
       canServe: (id) => this.failover?.canServe(id) ?? false,
       read: ports.read,
     });
@@ -157,6 +168,11 @@ export class ReplicatedLog {
 
   get control(): RaftControl {
     return this.raft;
+  }
+
+  /** Without link reports, every voter counts as healthy. */
+  isHealthy(id: MemberId): boolean {
+    return this.failover?.canServe(id) ?? true;
   }
 
   walExtent(): WalExtent {
@@ -205,8 +221,8 @@ export class ReplicatedLog {
   }
 
   tick(): void {
+    this.storageDelays.tick();
     this.storageStall.tick();
-    this.ahead.tick();
     this.storageHealth.tick();
     const { committedIndex, stableIndex } = this.raft;
     this.ports.booted.metrics.server.walLag.value = Math.max(0, committedIndex - stableIndex);
@@ -302,18 +318,16 @@ export class ReplicatedLog {
   }
 
   private makeFailover(): Failover {
-    const { raft, transport, ahead } = this;
+    const { raft, transport } = this;
     const { host, options, actions, state } = this.ports;
     const context = {
       ...{ host, raft, transport, actions },
       heartbeatMs: options.heartbeatIntervalMs,
       electionTicks: electionTicks(options),
-      turnsClientsAway: () => this.storageHealth.turnsClientsAway,
-      hidesWalLag: () => this.ahead.isAllowed(),
+      isUnready: () => this.storageHealth.isUnready,
       scheduleTurn: () => this.scheduleTurn(),
     };
     const isStorageBehind = (): boolean =>
-      ahead.isStalled ||
       this.storageHealth.isDelayed ||
       state().backend.isOverfull() ||
       raft.committedIndex - raft.appliedIndex > APPLY_BACKLOG_ENTRIES_MAX;

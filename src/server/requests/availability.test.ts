@@ -5,13 +5,12 @@ import { test } from 'node:test';
 import { STALE_REPLICA, STALLED_MEMBER } from '../../base/errors.js';
 import { Availability } from './availability.js';
 
-test('a change is reported once, and clients are disconnected twice per election timeout', () => {
-  const [replica, storage] = [{ isServing: true }, { turnsClientsAway: false }];
+function fixture(turnsClientsAway) {
+  const [replica, storage] = [{ isServing: true }, { isUnready: false }];
   const events = [];
-  let rejections = 0;
-  const proposals = { rejectQueued: () => rejections++ };
-  const reads = { failAll: () => events.push('reads') };
-  const availability = new Availability({ electionTicks: 10, replica, storage, reads, proposals });
+  const options = { turnsClientsAway, electionTimeoutMs: 1000, heartbeatIntervalMs: 100 };
+  const actions = { record: (action) => events.push(action) };
+  const availability = new Availability({ options, actions, replica, storage });
   availability.observer = {
     onChanged: (error) => events.push(error),
     disconnect: () => events.push('cut'),
@@ -20,12 +19,26 @@ test('a change is reported once, and clients are disconnected twice per election
     for (let i = 0; i < ticks; i++) availability.tick();
     return events.splice(0);
   };
+  return { replica, storage, availability, after };
+}
+
+test('a stalled member disconnects its clients once, and a stale replica twice per election timeout', () => {
+  const { replica, storage, availability, after } = fixture(true);
   assert.deepEqual(after(20), []);
-  storage.turnsClientsAway = true;
-  assert.deepEqual([1, 4, 1].map(after), [[STALLED_MEMBER, 'reads', 'cut'], [], ['cut']]);
-  storage.turnsClientsAway = false;
+  storage.isUnready = true;
+  assert.deepEqual([1, 100].map(after), [[STALLED_MEMBER, 'clients-turned-away', 'cut'], []]);
+  storage.isUnready = false;
   assert.deepEqual(after(20), [undefined]);
   replica.isServing = false;
-  assert.deepEqual(after(1), [STALE_REPLICA, 'cut']);
-  assert.equal(rejections, 6);
+  assert.deepEqual([1, 4, 1].map(after), [[STALE_REPLICA, 'cut'], [], ['cut']]);
+  assert.equal(availability.readinessError, STALE_REPLICA);
+});
+
+test('by default, a stalled member is only unready', () => {
+  const { storage, availability, after } = fixture(false);
+  storage.isUnready = true;
+  assert.deepEqual(
+    [after(20), availability.error, availability.readinessError],
+    [[], undefined, STALLED_MEMBER],
+  );
 });

@@ -1,27 +1,23 @@
 // Whether this member serves clients, or turns them away to the others. The health checks and every
 // entry point of the API read this one state.
+//
+// A member cannot tell whether a client has another endpoint. So one with stalled storage only fails its
+// readiness checks, unless --turn-clients-away declares that all clients have one.
 
-import {
-  type EtcdError,
-  Errors,
-  NO_CONNECTION,
-  STALE_REPLICA,
-  STALLED_MEMBER,
-} from '../../base/errors.js';
-import type { Proposals } from './propose.js';
-import type { LinearizableReads } from './read.js';
+import { type EtcdError, STALE_REPLICA, STALLED_MEMBER } from '../../base/errors.js';
+import { electionTicks, type MemberOptions } from '../../config/member-options.js';
+import type { FailoverActions } from '../metrics/failover-actions.js';
 
 export interface AvailabilityPorts {
-  readonly electionTicks: number;
+  readonly options: MemberOptions;
+  readonly actions: FailoverActions;
   readonly replica: { readonly isServing: boolean } | undefined;
-  readonly storage: { readonly turnsClientsAway: boolean };
-  readonly proposals: Pick<Proposals, 'rejectQueued'>;
-  readonly reads: Pick<LinearizableReads, 'failAll'>;
+  readonly storage: { readonly isUnready: boolean };
 }
 
 interface AvailabilityObserver {
   onChanged(error: EtcdError | undefined): void;
-  /** Called when clients start to be turned away, and then twice per election timeout. */
+  /** Called when clients start to be turned away, and on a stale replica twice per election timeout. */
   disconnect(error: EtcdError): void;
 }
 
@@ -37,9 +33,14 @@ export class Availability {
 
   /** HOT: bench/load. Why clients are turned away; undefined if they are served. */
   get error(): EtcdError | undefined {
-    const { replica, storage } = this.ports;
+    const { replica, storage, options } = this.ports;
     if (replica?.isServing === false) return STALE_REPLICA;
-    return storage.turnsClientsAway ? STALLED_MEMBER : undefined;
+    return storage.isUnready && options.turnsClientsAway ? STALLED_MEMBER : undefined;
+  }
+
+  /** Why a load balancer should prefer other members. */
+  get readinessError(): EtcdError | undefined {
+    return this.ports.storage.isUnready ? STALLED_MEMBER : this.error;
   }
 
   tick(): void {
@@ -48,12 +49,10 @@ export class Availability {
       this.reported = error;
       this.ticksLeft = 0;
       this.observer?.onChanged(error);
-      // Not STALLED_MEMBER, because a read may belong to a request that has had an effect.
-      if (error === STALLED_MEMBER) this.ports.reads.failAll(Errors.timeout);
+      if (error === STALLED_MEMBER) this.ports.actions.record('clients-turned-away', {});
     }
-    if (error === STALLED_MEMBER) this.ports.proposals.rejectQueued(NO_CONNECTION);
     if (error === undefined || --this.ticksLeft > 0) return;
-    this.ticksLeft = this.ports.electionTicks / 2;
+    this.ticksLeft = error === STALE_REPLICA ? electionTicks(this.ports.options) / 2 : Infinity;
     this.observer?.disconnect(error);
   }
 }

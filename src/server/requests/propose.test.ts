@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { proposalUnits } from '../../base/cost.js';
-import { Errors, NO_CONNECTION } from '../../base/errors.js';
+import { Errors } from '../../base/errors.js';
 import { PROPOSAL_LOST_AFTER_MS } from '../../base/limits.js';
 import {
   decodeInternalRaftRequest,
@@ -214,17 +214,19 @@ function putFor(f, name, caller) {
   f.proposals.submit({ kind: RequestKind.put, bytes }, answer, caller);
 }
 
-test('rejectQueued ends only the requests of clients that are in no log', () => {
+test('a caller may wait for another timeout, unless its request is in no log', () => {
   const f = new Fixture();
-  putFor(f, 'proposed', {});
+  const overdue = [];
+  const caller = { onOverdue: (error) => overdue.push(error) === 1 };
+  putFor(f, 'proposed', caller);
   f.proposals.flush();
-  putFor(f, 'queued', {});
-  f.put('internal');
-  f.proposals.rejectQueued(NO_CONNECTION);
-  assert.deepEqual(f.answers, [['queued', NO_CONNECTION]]);
-  f.proposals.flush();
-  const keys = f.batches[1].map((entry) => decodeInternalRaftRequest(entry).put.key);
-  assert.deepEqual(keys, ['internal']);
+  putFor(f, 'queued', caller);
+  const endedAt = (nowUs) => {
+    f.proposals.expire(nowUs);
+    return f.answers.splice(0).map(([name]) => name);
+  };
+  assert.deepEqual([7e6, 14e6 - 1, 14e6].map(endedAt), [['queued'], [], ['proposed']]);
+  assert.deepEqual(overdue, [Errors.timeout, Errors.timeout]);
 });
 
 test('the caller is charged for its entry and for applying it', () => {

@@ -46,6 +46,8 @@ export const ABANDONED = etcdError(Code.canceled, 'context canceled');
 export interface ProposalCaller {
   readonly origin?: CostAccount | undefined;
   isAbandoned?(): boolean;
+  /** Returns true to wait for another request timeout. */
+  onOverdue?(error: EtcdError): boolean;
 }
 
 export interface Proposal {
@@ -290,16 +292,11 @@ export class Proposals {
     this.admission.tick(nowUs, this.waiters.size);
     for (const waiter of this.waiters.all()) {
       if (waiter.deadlineUs > nowUs) continue;
-      const { proposed, sinceUs } = waiter;
-      this.lose(waiter, proposed ? this.ports.timeoutError(sinceUs) : DEADLINE_EXCEEDED);
+      const { proposed, sinceUs, caller } = waiter;
+      const error = proposed ? this.ports.timeoutError(sinceUs) : DEADLINE_EXCEEDED;
+      if (proposed && caller?.onOverdue?.(error)) waiter.deadlineUs += this.ports.timeoutMs * 1000;
+      else this.lose(waiter, error);
     }
-    this.pruneQueue();
-  }
-
-  /** Ends the requests of clients that are in no log, so that they can be sent to another member. */
-  rejectQueued(error: EtcdError): void {
-    for (const waiter of [...this.queuedWaiters])
-      if (waiter.caller !== undefined) this.lose(waiter, error);
     this.pruneQueue();
   }
 

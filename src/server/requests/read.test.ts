@@ -138,7 +138,7 @@ test('an unknown or malformed context confirms nothing', () => {
   assert.deepEqual(f.answers, []);
 });
 
-test('failAll ends confirmed, asked and waiting reads once, and later reads work', () => {
+test('stop ends confirmed, asked and waiting reads once', () => {
   const f = new Fixture();
   f.request('confirmed');
   f.reads.flush();
@@ -146,13 +146,13 @@ test('failAll ends confirmed, asked and waiting reads once, and later reads work
   f.request('asked');
   f.reads.flush();
   f.request('waiting');
-  f.reads.failAll(Errors.timeout);
+  f.reads.stop();
   f.request('later');
   f.reads.stop();
   assert.deepEqual(f.answers, [
-    ['confirmed', Errors.timeout],
-    ['asked', Errors.timeout],
-    ['waiting', Errors.timeout],
+    ['confirmed', Errors.stopped],
+    ['asked', Errors.stopped],
+    ['waiting', Errors.stopped],
     ['later', Errors.stopped],
   ]);
 });

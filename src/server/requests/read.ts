@@ -154,16 +154,12 @@ export class LinearizableReads {
 
   /** The member stops: everyone is told. */
   stop(): void {
-    this.failAll(Errors.stopped);
-  }
-
-  failAll(error: EtcdError): void {
     const rounds = [...this.confirmed, ...this.asking.splice(0)];
     const waiting = this.waiting;
     this.confirmed = [];
     this.waiting = [];
-    for (const round of rounds) finish(round, error);
-    for (const answer of waiting) answer(error);
+    for (const round of rounds) finish(round, Errors.stopped);
+    for (const answer of waiting) answer(Errors.stopped);
   }
 
   private ask(round: Round, nowUs: number): void {

@@ -4,6 +4,7 @@
 
 import { Code } from '../../base/errors.js';
 import type { Prng } from '../../host/prng.js';
+import { kvMethods } from '../../wire/gen/methods.js';
 import { ClientCluster } from '../client-cluster.js';
 import type { SimulationResult } from '../simulation.js';
 import { demand } from '../violation.js';
@@ -34,12 +35,15 @@ async function run(cluster: ClientCluster, scope: Scope): Promise<void> {
   const prng = cluster.world.streams.process;
   const isHidden = scope === 'a follower' || scope === 'the leader';
   cluster.diskLatencyUsMax = 4000;
-  if (prng.chance(2, 3)) cluster.memberOptions = { openBatchBytes: BATCH_BYTES };
+  // A member that runs out of memory for the entries hides its stall only by turning clients away.
+  if (prng.chance(2, 3))
+    cluster.memberOptions = { openBatchBytes: BATCH_BYTES, turnsClientsAway: true };
   cluster.onLog = (_, { action }, { name }) =>
     demand(isHidden || action !== 'clients-turned-away', `${name} turned its clients away`);
   await cluster.start(prng.chance(1, 3) ? 5 : 3);
   const names = cluster.members.map(({ name }) => name);
   const client = new RoundRobinClient(cluster.newHost('client'), names);
+  await cluster.sleep(INTERVAL_MS);
   const watches = names.map(() => client.watch('key'));
   await cluster.sleep(prng.between(1000, 1500));
   inject(cluster, scope, prng);
@@ -48,7 +52,7 @@ async function run(cluster: ClientCluster, scope: Scope): Promise<void> {
     const mustWork = isHidden && atMs >= MOVE_MS;
     const due = mustWork ? counts.acknowledged : 0;
     counts.sent++;
-    client.put('key', VALUE, ({ code, message }) => {
+    client.call(kvMethods.put, { key: 'key', value: VALUE }, ({ code, message }) => {
       demand(code === Code.ok || !mustWork, `a put at ${atMs} ms failed: ${message}`);
       counts.acknowledged += Number(code === Code.ok);
     });

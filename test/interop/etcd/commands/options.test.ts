@@ -148,7 +148,7 @@ test('mistakes are told as the real etcd tells them', options, async () => {
         'restore-check',
         'scrub-interval',
       ].includes(option.name) &&
-      option.name !== 'traffic-accounting' &&
+      !['traffic-accounting', 'turn-clients-away'].includes(option.name) &&
       ![...LOGIN_OPTIONS, ...SCALING_OPTIONS, ...BACKUP_OPTIONS].includes(option) &&
       !['discard-v2-keys', 'discovery', 'enable-v2', 'fast-failover', 'snapshot-interval'].includes(
         option.name,

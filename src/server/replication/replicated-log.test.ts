@@ -1,10 +1,12 @@
-// The messages and the latency of one client that writes key after key. A message takes 1 ms.
+// The wiring of commit notices and disk measurements, in whole members on virtual time. In
+// `startedCluster`, a message takes 1 ms.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HOLD_MS } from '../../src/server/consensus/commit-notices.js';
-import { MessageType } from '../../src/wire/gen/raftpb.js';
-import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
+import { HOLD_MS } from '../consensus/commit-notices.js';
+import { ClientCluster } from '../../sim/client-cluster.js';
+import { MessageType } from '../../wire/gen/raftpb.js';
+import { startedCluster } from '../../../test/harness/virtual/cluster-on-virtual-time.js';
 
 /** They fit between two heartbeats, after which the leader probes a follower that lacks an entry. */
 const PUTS = 15;
@@ -90,3 +92,30 @@ test('a read on a follower takes one round trip, also while a commit is held', (
     );
   }
 });
+
+test('a leader that stops sends the commit that it holds', () => {
+  const { writer, commits } = writing((all) => all.leader());
+  writer.put('k', 'last');
+  writer.running().fail(new Error('stopped by the test'));
+  assert.equal(commits.length, 2);
+});
+
+for (const [fault, memberOptions, expected] of [
+  ['hung WAL', {}, ['wal-slow', 'wal-stalled']],
+  ['hung WAL', { fastFailover: false }, ['wal-stalled']],
+  ['hung database', { openBatchBytes: 100 }, ['database-stalled']],
+])
+  test(`a leader with a ${fault} and ${JSON.stringify(memberOptions)} reports ${expected}`, () => {
+    const cluster = Object.assign(new ClientCluster(1), { memberOptions, diskLatencyUsMax: 4000 });
+    return cluster.run(async () => {
+      await cluster.start(3);
+      const [leader, actions] = [cluster.leader(), []];
+      const { kv } = cluster.newClient('client', { endpoints: cluster.follower().endpoint });
+      cluster.onLog = (_message, { action }, member) =>
+        action && member === leader && actions.push(action);
+      cluster.inject(leader, fault, 60_000);
+      for (let i = 0; i < 20; i++)
+        await kv.put('k', 'v'.repeat(200)).then(() => cluster.sleep(250));
+      assert.deepEqual([actions, cluster.leader() === leader], [expected, false]);
+    });
+  });
