@@ -73,6 +73,10 @@ export class AnswerBudget {
     return this.unsentBytes < bytesMax && bytes?.fits(0) !== false && parent?.hasRoom() !== false;
   }
 
+  freeBytes(): number {
+    return this.options.bytesMax - this.unsentBytes;
+  }
+
   /** Whether one more answer of unknown size may be begun. */
   hasPlace(): boolean {
     const { places, parent } = this.options;

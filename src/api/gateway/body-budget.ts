@@ -12,7 +12,7 @@ export interface BodyHolder {
 }
 
 export class BodyBudget {
-  private readonly bytesMax: number;
+  readonly bytesMax: number;
   /** In the order in which they began. */
   private readonly holders = new Map<BodyHolder, number>();
   private heldBytes = 0;

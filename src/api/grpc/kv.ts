@@ -277,7 +277,8 @@ class KvService {
 
   /** A write whose answer may be large: nothing is proposed before there is room for it. */
   private proposeForValues(kind: number, call: ServerCall, bytes: Uint8Array): void {
-    if (call.reserve('write')) this.propose(kind, call, bytes, responseOfWrite(call));
+    if (call.reserve('write'))
+      this.propose(kind, call, bytes, responseOfWrite(call, this.server.options));
     else call.whenRoom(() => this.proposeForValues(kind, call, bytes));
   }
 
@@ -311,7 +312,7 @@ class KvService {
       case 'delete-range':
         return encodeDeleteRangeResponse(outcome, this.server.header(outcome.revision), this.arena);
       case 'txn':
-        if (outcome.isDiscarded) return discardedError(outcome);
+        if (outcome.isDiscarded) return discardedError(outcome, this.server.options);
         return encodeTxnResponse(outcome, this.server.header(outcome.revision), this.arena);
       default:
         return fail('a key-value request must return a key-value result');

@@ -2,15 +2,20 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { memoryBudgets } from '../../config/memory-budgets.js';
 import { LargeReads, responseOfWrite } from './large-responses.js';
 
 const MIB = 1_048_576;
 
-function start(unreadResponsesBytes = 64 * MIB) {
+function start(unreadResponsesBytes = 64 * MIB, memoryLimitBytes = Infinity) {
   const due = [];
   const events = [];
   const host = { timers: { after: (_, run) => due.push(run) } };
-  const reads = new LargeReads({ host, options: { unreadResponsesBytes }, isRunning: () => true });
+  const reads = new LargeReads({
+    host,
+    options: { unreadResponsesBytes, memoryLimitBytes },
+    isRunning: () => true,
+  });
   const open = (name = '') => {
     const call = {
       acceptsTail: true,
@@ -109,10 +114,28 @@ test('the turn passes over calls that have ended, and is free after the last one
 
 test("a write's response shares its limit with the unread ones, but gets 4 MiB", () => {
   const allows = (mib, backlogMib, isOver = false) =>
-    responseOfWrite({ isOver: () => isOver, backlogBytes: () => backlogMib * MIB }).allows(
-      mib * MIB,
-      MIB,
-    );
+    responseOfWrite(
+      { isOver: () => isOver, backlogBytes: () => backlogMib * MIB },
+      memoryBudgets(Infinity),
+    ).allows(mib * MIB, MIB);
   assert.ok(allows(4, Infinity) && allows(57, 200));
   assert.ok(!allows(58, 200) && !allows(5, 0, true));
+});
+
+test('under a memory limit, a transaction is refused well within it', () => {
+  const budgets = memoryBudgets(256 * MIB);
+  const { open, events } = start(budgets.unreadResponsesBytes, budgets.memoryLimitBytes);
+  const read = open().attempt;
+  const write = responseOfWrite({ isOver: () => false }, budgets);
+  for (const [totalMib, largestMib, isAllowed] of [
+    [65, 1, true],
+    [140, 139, true],
+    [128, 100, true],
+    [129, 100, false],
+    [66, 1, false],
+  ])
+    for (const { allows } of [write, read])
+      assert.equal(allows(totalMib * MIB, largestMib * MIB), isAllowed, `${totalMib}`);
+  read.retryOrFail();
+  assert.match(events.join(), /exceeds 64 MiB/);
 });

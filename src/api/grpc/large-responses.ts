@@ -1,7 +1,7 @@
 // Bounds the responses that are being built. Above all, the operations of a transaction can read the
 // same records thousands of times.
 //
-// - No Txn response exceeds TXN_RESPONSE_BYTES_MAX plus its largest operation.
+// - No Txn response exceeds `txnBytesMax` plus its largest operation.
 // - Reads run side by side, and a response counts as unread only once it is complete. So those in
 //   progress share an eighth of that budget, and only one at a time may exceed it or RANGE_HEAD_BYTES.
 //   The others discard their work, once, and start again one after the other as the budget allows.
@@ -28,28 +28,44 @@ const IN_PROGRESS_SHARE = 1 / 8;
 /** That part is divided among the heads of this many ranges. Further ones get small heads. */
 const FULL_HEADS_MAX = 8;
 
-const LIMIT = `${TXN_RESPONSE_BYTES_MAX / 1_048_576} MiB`;
 const ADVICE = 'read the keys with separate Range requests';
 
-const TOO_LARGE = etcdError(
-  Code.resourceExhausted,
-  `etcdserver: the txn response exceeds ${LIMIT}; ${ADVICE}`,
-);
+type Budgets = Pick<MemberView['options'], 'unreadResponsesBytes' | 'memoryLimitBytes'>;
 
-export function responseOfWrite(call: ServerCall): ResponseOptions {
+function txnBytesMax({ unreadResponsesBytes }: Budgets): number {
+  return Math.min(TXN_RESPONSE_BYTES_MAX, unreadResponsesBytes);
+}
+
+function limitText(budgets: Budgets): string {
+  return `${Math.floor(txnBytesMax(budgets) / 1_048_576)} MiB`;
+}
+
+/** Beside other operations, even the largest must not take the response past half of the memory. */
+function isOverLimit(budgets: Budgets, totalBytes: number, largestBytes: number): boolean {
+  const otherBytes = totalBytes - largestBytes;
+  if (otherBytes > txnBytesMax(budgets)) return true;
+  return otherBytes > TXN_RESPONSE_GRANTED_BYTES && totalBytes > budgets.memoryLimitBytes / 2;
+}
+
+export function responseOfWrite(call: ServerCall, budgets: Budgets): ResponseOptions {
   const allows = (totalBytes: number, largestBytes: number): boolean =>
     totalBytes <= TXN_RESPONSE_GRANTED_BYTES ||
     (!call.isOver() &&
-      totalBytes - largestBytes + (call.backlogBytes?.() ?? 0) <= TXN_RESPONSE_BYTES_MAX);
+      !isOverLimit(budgets, totalBytes + (call.backlogBytes?.() ?? 0), largestBytes));
   return { space: call.space, allows };
 }
 
-export function discardedError({ revision, succeeded }: TxnResult): EtcdError {
+export function discardedError({ revision, succeeded }: TxnResult, budgets: Budgets): EtcdError {
   return etcdError(
     Code.resourceExhausted,
     `etcdserver: the txn was applied (revision ${revision}, succeeded ${succeeded}), but its ` +
-      `response and the unread responses before it exceed ${LIMIT}; do not repeat it, ${ADVICE}`,
+      `response and the unread responses before it exceed ${limitText(budgets)}; do not repeat it, ${ADVICE}`,
   );
+}
+
+function tooLargeError(budgets: Budgets): EtcdError {
+  const message = `etcdserver: the txn response exceeds ${limitText(budgets)}; ${ADVICE}`;
+  return etcdError(Code.resourceExhausted, message);
 }
 
 /** One attempt at a read. */
@@ -96,11 +112,11 @@ export class LargeReads {
       space: call.space,
       account: call.origin,
       allows: (totalBytes, largestBytes) => {
-        isTooLarge = totalBytes - largestBytes > TXN_RESPONSE_BYTES_MAX;
+        isTooLarge = isOverLimit(this.server.options, totalBytes, largestBytes);
         return !isTooLarge && this.mayHold(call, totalBytes);
       },
       retryOrFail: () => {
-        if (isTooLarge) return call.fail(TOO_LARGE);
+        if (isTooLarge) return call.fail(tooLargeError(this.server.options));
         this.deferred.add(call);
         // Other reads need its place, because it may wait for as long as its client does not read.
         call.release?.();

@@ -209,8 +209,10 @@ export class V2Call implements BodyHolder {
     exchange.start(status, headers);
     this.sending = { line, done: () => this.finish() };
     if (exchange.write(piece)) ports.output.add(this.sendPiece);
-    // The response to a write cannot wait for the budget, so past it the oldest ones are dropped.
-    const isOverBudget = !gate.hasRoom(heldBytes);
+    // The response to a write cannot wait for the budget, so at its end the oldest ones are dropped.
+    const isWrite = exchange.method !== 'GET' && exchange.method !== 'HEAD';
+    const isNearEnd = ports.grpc.httpBudget.freeBytes() < ports.bodies.bytesMax + heldBytes;
+    const isOverBudget = !gate.hasRoom(heldBytes) || (isWrite && isNearEnd);
     gate.count(heldBytes);
     ports.bodies.hold(this, isOverBudget ? heldBytes : 0);
   }

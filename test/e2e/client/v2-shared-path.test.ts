@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { BodyBudget } from '../../../src/api/gateway/body-budget.js';
 import { V2Call } from '../../../src/api/v2/v2-call.js';
 import { V2Leases } from '../../../src/api/v2/v2-leases.js';
 import { V2Write } from '../../../src/api/v2/v2-write.js';
@@ -281,4 +282,33 @@ test('an HTTP client that the budget disconnects is logged', async (t) => {
   spy.mock.calls.at(-1).result.cut();
   await until(() => socket.destroyed);
   assert.ok(JSON.stringify(lines).includes(logged));
+});
+
+test('an error quotes only the start of a large value', async () => {
+  await using etcd = await startEtcd({ enableV2: true });
+  const ask = asker(etcd.endpoints[0]);
+  await ask('PUT', '/keys/a', `value=${'€'.repeat(400_000)}`);
+  const { status, cause } = await ask('PUT', '/keys/a?prevIndex=1', 'prevValue=other');
+  assert.equal(status, 412);
+  assert.match(cause, /^\[other != €{1365}\.\.\.\] \[1 != \d+\]$/);
+});
+
+test('unread responses to writes stay within the budget', async (t) => {
+  const spy = t.mock.method(GrpcServer.prototype, 'openGate');
+  const held = t.mock.method(BodyBudget.prototype, 'hold');
+  await using etcd = await startEtcd({ enableV2: true });
+  const ask = asker(etcd.endpoints[0]);
+  await ask('PUT', '/keys/a', `value=${'v'.repeat(1_000_000)}`);
+  const { httpBudget } = spy.mock.calls[0].this;
+  const isDroppable = async (method) => {
+    held.mock.resetCalls();
+    await ask(method, method === 'GET' ? '/keys/a' : '/keys/a?refresh=true&ttl=99');
+    return held.mock.calls.some((call) => call.arguments[1] >= 1_000_000);
+  };
+  assert.equal(await isDroppable('PUT'), false);
+  // Responses that may be dropped take up to that much.
+  const usedBytes = httpBudget.options.bytesMax - held.mock.calls[0].this.bytesMax;
+  httpBudget.count(usedBytes);
+  assert.deepEqual([await isDroppable('PUT'), await isDroppable('GET')], [true, false]);
+  httpBudget.count(-usedBytes);
 });
