@@ -40,6 +40,7 @@ const NOTES: Readonly<Record<string, string>> = {
   etcd_server_read_replica_lag_seconds: 'Only with `--read-replica`; not in Go etcd.',
   etcd_server_certificate_expiry_timestamp_seconds: 'Not in Go etcd.',
   etcd_server_certificate_renewal_due_timestamp_seconds: 'Not in Go etcd.',
+  etcd_server_certificate_revocation_list_timestamp_seconds: 'Not in Go etcd.',
   etcd_server_revoked_certificates: 'Not in Go etcd.',
   etcd_server_trust_file_error: 'Not in Go etcd.',
   etcd_server_listener: 'Not in Go etcd.',

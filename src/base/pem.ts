@@ -37,6 +37,11 @@ export function hasDamagedPemBlock(text: string): boolean {
   return starts.length > decodePem(text).length;
 }
 
+/** Whether the text ends within a BEGIN line. */
+export function isCutPem(text: string): boolean {
+  return /\n-{1,5}(B|BE|BEG|BEGI|BEGIN( [A-Z0-9 ]*)?)?$/.test(text.replaceAll('\0', ''));
+}
+
 export function encodePem({ label, bytes }: PemBlock): string {
   const digits = encodeBase64(bytes, 'standard');
   const lines: string[] = [];

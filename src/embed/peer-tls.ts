@@ -34,7 +34,7 @@ export class PeerTls {
     this.ports = ports;
     this.options = options;
     this.domain = trustedCaPath === '' ? domain : undefined;
-    this.credentials = new TlsCredentials(ports, options);
+    this.credentials = new TlsCredentials(ports, { ...options, isPeerSide: true });
     const { credentials } = this;
     const server = { credentials, alpn: SERVER_ALPN, checksAddress };
     this.port = securePort({ ...server, log, clock: ports.host.clock, endpoint: 'peer' });

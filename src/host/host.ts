@@ -167,6 +167,8 @@ export interface FileStat {
   readonly permissions: number;
   /** Disk space taken, for sparse files. */
   readonly allocatedBytes: number;
+  /** Changes when the file is replaced or written, as far as its times show that. Absent if unknown. */
+  readonly version?: string;
 }
 
 export type DiskDone = (error: DiskError | undefined) => void;

@@ -83,7 +83,7 @@ describe('advice on hosts', { concurrency: 3 }, () => {
     const { operator, members } = world;
     const authority = new Authority(operator.folder);
     const subject = { subject: '/CN=etcd', extensions: ['subjectAltName=IP:127.0.0.1'] };
-    const { cert, key } = authority.issue('old', subject);
+    const { cert, key } = authority.issue('old', { ...subject, isDue: true });
     const url = `https://127.0.0.1:${await freePort()}`;
     await members[0].stop();
     await members[0].start([

@@ -68,11 +68,16 @@ export function issue(subject: Party, issuer: Party, fields: Fields = {}): Uint8
   ]);
 }
 
-export function revoke(issuer: Party, serials: readonly number[]): Uint8Array {
-  const date = time('200101000000Z');
+export function revoke(
+  issuer: Party,
+  serials: readonly number[],
+  { issued = '200101000000Z', extensions = [] as Uint8Array[] } = {},
+): Uint8Array {
+  const date = time(issued);
   return signed(issuer, {}, (algorithm) => [
     ...[bytes(DerTag.integer, 1), algorithm, issuer.name, date],
     sequence(...serials.map((serial) => sequence(bytes(DerTag.integer, serial), date))),
+    ...(extensions.length === 0 ? [] : [encodeDer(0xa0, sequence(...extensions))]),
   ]);
 }
 

@@ -9,6 +9,8 @@ export interface Subject {
   /** `/CN=alice` */
   readonly subject: string;
   readonly extensions?: readonly string[];
+  /** It began years ago, so its 30 days are the end of its lifetime. */
+  readonly isDue?: boolean;
   readonly hasExpired?: boolean;
 }
 
@@ -18,7 +20,8 @@ export interface KeptPair {
 }
 
 const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
-const PAST = ['-startdate', '20200101000000Z', '-enddate', '20200102000000Z'];
+const OLD_START = ['-startdate', '20200101000000Z'];
+const PAST = [...OLD_START, '-enddate', '20200102000000Z'];
 const CONFIG = `[ca]
 default_ca = own
 [own]
@@ -58,7 +61,10 @@ export class Authority {
   }
 
   /** Signs `name.pem` with `name.key`. */
-  issue(name: string, { subject, extensions = [], hasExpired = false }: Subject): KeptPair {
+  issue(
+    name: string,
+    { subject, extensions = [], hasExpired = false, isDue = false }: Subject,
+  ): KeptPair {
     const [cert, key] = [`${name}.pem`, `${name}.key`];
     const added = extensions.flatMap((extension) => ['-addext', extension]);
     const request = `${name}.csr`;
@@ -74,7 +80,7 @@ export class Authority {
       '-out',
       request,
     );
-    const dates = hasExpired ? PAST : [];
+    const dates = hasExpired ? PAST : isDue ? OLD_START : [];
     this.ca('-batch', '-notext', ...dates, '-in', request, '-out', cert);
     return { cert: join(this.folder, cert), key: join(this.folder, key) };
   }

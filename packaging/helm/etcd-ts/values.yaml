@@ -55,6 +55,8 @@ autoRepair: false
 tls:
   serverSecret: ''
   peerSecret: ''
+  # A secret with the revocation lists: ca.crl for serverSecret, and peer-ca.crl for peerSecret.
+  crlSecret: ''
 
 auth:
   # A secret with the username and password of a root user, which new members need once auth is enabled.

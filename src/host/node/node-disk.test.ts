@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createBorder } from './border.js';
 import { DiskError } from '../host.js';
-import { NodeDisk } from './node-disk.js';
+import { NodeDisk, freeBytesOf } from './node-disk.js';
 import { NodeFile } from './node-file.js';
 
 function withDisk(run: (disk: NodeDisk, root: string, fatal: () => unknown) => unknown) {
@@ -130,3 +130,9 @@ test(
       assert.equal(disk.freeBytes(path), Infinity);
   }),
 );
+
+test('free space counts fragments, and is unknown where their size is', () => {
+  const virtiofs = { type: 0x65735546, bsize: 1_048_576, blocks: 100, bavail: 10 };
+  const volumes = [virtiofs, { ...virtiofs, frsize: 4096 }, { ...virtiofs, type: 0x6969 }];
+  assert.deepEqual(volumes.map(freeBytesOf), [Infinity, 40_960, 10_485_760]);
+});

@@ -99,6 +99,7 @@ export class NodeDisk implements Disk {
         sizeBytes: stat.isFile() ? stat.size : 0,
         permissions: stat.mode & PERMISSION_BITS,
         allocatedBytes: stat.isFile() ? stat.blocks * STAT_BLOCK_BYTES : 0,
+        version: `${stat.dev} ${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}`,
       };
     } catch (error) {
       const { code } = toDiskError(error, 'stat', path);
@@ -109,8 +110,7 @@ export class NodeDisk implements Disk {
 
   freeBytes(path: string): number {
     try {
-      const { blocks, bavail, bsize } = statfsSync(path);
-      if (blocks * bsize > 0) return bavail * bsize;
+      return freeBytesOf(statfsSync(path));
     } catch {
       // The write that follows reports a path that is wrong, or a volume that is full.
     }
@@ -241,4 +241,15 @@ function makeOne(path: string): void {
 function kindOf(stat: Stats): FileStat['kind'] {
   if (stat.isFile()) return 'file';
   return stat.isDirectory() ? 'directory' : 'other';
+}
+
+/** The statfs type of FUSE, which virtiofs has too. */
+const FUSE_TYPE = 0x65735546;
+
+/** Blocks are counted in `frsize`, which older Node.js versions omit. With FUSE, `bsize` can be anything else. */
+export function freeBytesOf(
+  volume: Record<'type' | 'bsize' | 'blocks' | 'bavail', number> & { readonly frsize?: number },
+): number {
+  const blockBytes = volume.frsize ?? (volume.type === FUSE_TYPE ? 0 : volume.bsize);
+  return volume.blocks * blockBytes > 0 ? volume.bavail * blockBytes : Number.POSITIVE_INFINITY;
 }

@@ -2,9 +2,10 @@
 
 import { SHARED_CA } from '../../base/certs-dir.js';
 import type { Logger } from '../../base/log.js';
-import { certificatesIn } from '../../base/pem.js';
+import { certificatesIn, hasDamagedPemBlock } from '../../base/pem.js';
 import type { Host } from '../../host/host.js';
-import { type FileText, readAuthorities } from './tls-files.js';
+import { subjectsOf } from './revocation.js';
+import { type FileText, parseAuthorities, readAuthorities, WatchedFile } from './tls-files.js';
 
 export interface OtherSide {
   readonly side: 'client' | 'peer';
@@ -13,18 +14,24 @@ export interface OtherSide {
   readonly certPaths: readonly string[];
 }
 
+interface CaText extends FileText {
+  readonly subjects: ReadonlySet<string>;
+  readonly hasDamagedBlock: boolean;
+}
+
 interface CaPorts {
-  readonly host: Pick<Host, 'disk' | 'crypto'>;
+  readonly host: Pick<Host, 'disk' | 'crypto' | 'clock'>;
   readonly log: Logger;
 }
 
 export class CaFile {
   private readonly ports: CaPorts;
   private readonly path: string;
+  private readonly file: WatchedFile<CaText>;
   private other: OtherSide | undefined;
   /** The last that could be read. */
   private otherPem: string | undefined;
-  private accepted: FileText | undefined;
+  private accepted: CaText | undefined;
   /** Both CA files, while they overlap. */
   private rejected: string | undefined;
 
@@ -32,13 +39,18 @@ export class CaFile {
     this.ports = ports;
     this.path = path;
     this.other = other;
+    this.file = new WatchedFile(ports.host, path, (text) => {
+      const file = parseAuthorities(text, path);
+      if (typeof file === 'string') return file;
+      const subjects = subjectsOf(certificatesIn(text));
+      return { text, subjects, hasDamagedBlock: hasDamagedPemBlock(text) };
+    });
   }
 
   /** A string is the error. Undefined if no file is set. */
   read(): FileText | string | undefined {
-    const { path } = this;
-    if (path === '') return undefined;
-    const file = readAuthorities(this.ports.host.disk, path, this.accepted);
+    if (this.path === '') return undefined;
+    const file = this.file.read();
     if (typeof file === 'string') return file;
     if (this.other && file.text !== this.accepted?.text && this.rejects(file, this.other))
       return this.accepted;
@@ -48,13 +60,14 @@ export class CaFile {
   }
 
   /** From the last version that could be used. */
-  certificates(): Uint8Array[] {
+  subjects(): ReadonlySet<string> {
     this.read();
-    return certificatesIn(this.accepted?.text);
+    return this.accepted?.subjects ?? new Set();
   }
 
   hasError(): boolean {
-    return typeof this.read() === 'string' || this.rejected !== undefined;
+    if (typeof this.read() === 'string' || this.rejected !== undefined) return true;
+    return this.accepted?.hasDamagedBlock ?? false;
   }
 
   private rejects({ text }: FileText, { side, caPath, certPaths }: OtherSide): boolean {

@@ -1,9 +1,9 @@
 // Decides when the renewal of a certificate is due, and from then on logs a warning every day.
 //
-// A certificate does not show whether anything renews it. So a short one is due at once, until this
-// process has seen its file renewed in time. Each successor is then due in its last quarter.
+// It is due in the last quarter of its lifetime. `etcdutl certs renew` keeps the start of a certificate,
+// so after a renewal that this process has seen, the lifetime counts from then.
 
-import { CERTIFICATE_WARNING_DAYS } from '../../base/limits.js';
+import { renewalNoticeSeconds } from '../../base/certs-dir.js';
 import type { Logger } from '../../base/log.js';
 import type { ChainLink, Clock } from '../../host/host.js';
 import { jsonTime } from '../../wire/http-text.js';
@@ -29,8 +29,6 @@ interface Known {
 }
 
 const DAY_SECONDS = 86_400;
-/** cert-manager and ACME clients renew when a third is left. */
-const DUE_SHARE = 1 / 4;
 
 export class CertificateAge {
   private readonly ports: AgePorts;
@@ -70,16 +68,16 @@ export class CertificateAge {
 
 /** In seconds. */
 function noticeOf(
-  { flag, kind, endSeconds }: UsedCertificate,
+  { flag, kind, startSeconds, endSeconds }: UsedCertificate,
   previous: UsedCertificate | undefined,
   nowSeconds: number,
 ): number {
-  const usual = CERTIFICATE_WARNING_DAYS * DAY_SECONDS;
+  const usual = renewalNoticeSeconds(endSeconds - startSeconds);
   if (flag === 'auto-tls') return 0;
   // The CA in use also changes without a renewal, when the last client of another CA leaves.
   if (previous === undefined || kind === 'ca') return usual;
   const isRenewed = nowSeconds < previous.endSeconds && previous.endSeconds < endSeconds;
-  return isRenewed ? Math.min(usual, Math.floor((endSeconds - nowSeconds) * DUE_SHARE)) : usual;
+  return isRenewed ? Math.min(usual, renewalNoticeSeconds(endSeconds - nowSeconds)) : usual;
 }
 
 function warningOf(expiry: CertificateExpiry, nowSeconds: number): string | undefined {

@@ -2,6 +2,7 @@
 
 import { certificatesIn } from '../../base/pem.js';
 import type { ChainLink, Crypto } from '../../host/host.js';
+import { CaSet } from './ca-set.js';
 
 type Chains = readonly (readonly Uint8Array[])[];
 
@@ -19,16 +20,15 @@ export function certificatesInUse(
   { certificatePem, caPem }: TlsTexts,
   remoteChains: Chains,
 ): ChainLink[] {
-  const trusted = certificatesIn(caPem);
-  const chainOf = (presented: readonly Uint8Array[]): ChainLink[] =>
-    crypto.effectiveChain({ presented, trusted });
+  const cas = new CaSet(crypto, caPem);
+  const chainOf = (presented: readonly Uint8Array[]): ChainLink[] => cas.chainOf(presented);
   const own = chainOf(certificatesIn(certificatePem)).sort(byEnd);
   const [used] = [...own, ...remoteChains.flatMap(chainOf)]
     .filter(({ isTrusted }) => isTrusted)
     .sort(byEnd);
   const alone = (der: Uint8Array): ChainLink[] =>
     crypto.effectiveChain({ presented: [der], trusted: [der] });
-  const ca = used ?? trusted.flatMap(alone).sort(byEnd).at(-1);
+  const ca = used ?? cas.certificates.flatMap(alone).sort(byEnd).at(-1);
   const first = (kind: string): ChainLink | undefined => own.find((link) => link.kind === kind);
   const links = [first('leaf'), first('intermediate'), ca && { ...ca, kind: 'ca' as const }];
   return links.filter((link) => link !== undefined);

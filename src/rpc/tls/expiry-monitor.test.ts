@@ -24,7 +24,7 @@ const [root, other, middle, holder] = ['root', 'other', 'middle', 'leaf'].map((n
 function setUp(options = {}) {
   const world = new World();
   const startMs = world.time.wallUs() / 1000;
-  const until = (days, subject, issuer = subject, from = -1) =>
+  const until = (days, subject, issuer = subject, from = -200) =>
     issue(subject, issuer, {
       extensions: [CA],
       notBefore: inDays(from, startMs),
@@ -103,7 +103,7 @@ test('an idle member warns daily, and at once when the certificate has expired',
   assert.deepEqual(logged(2), []);
 });
 
-test('a short certificate is due in its last quarter once it has been renewed in time', () => {
+test('a certificate that keeps its start is due in its last quarter once it has been renewed in time', () => {
   const { world, until, write, days } = setUp();
   for (const [today, end, due] of [
     [0, 4, -26],
@@ -121,11 +121,25 @@ test('a short certificate is due in its last quarter once it has been renewed in
   }
 });
 
+test('a certificate is due in the last quarter of its lifetime, also after a restart', () => {
+  for (const [start, end, due] of [
+    [0, 1, 0.75],
+    [-2, 2, 1],
+    [-1, 89, 66.5],
+    [-1, 365, 335],
+  ]) {
+    const { world, until, write, days } = setUp();
+    write('/server.pem', until(end, holder, root, start));
+    assert.equal(days('due'), `cert leaf ${due}, trusted-ca ca 870`);
+    assert.deepEqual(world.lines, []);
+  }
+});
+
 test('a certificate is valid from its first second to its last', () => {
   const { world, credentials } = setUp();
   for (const [day, expected] of [
-    [-2, /or replace the file/],
-    [-1, /^$/],
+    [-201, /or replace the file/],
+    [-200, /^$/],
     [100, /soon/],
   ]) {
     world.skewDays = day;

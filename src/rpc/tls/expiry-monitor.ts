@@ -25,8 +25,18 @@ const METRICS = [
     'When the member starts to warn that a certificate in use expires.',
   ],
 ] as const;
-const REVOKED_HELP =
-  'The number of certificates of trusted CAs that the member rejects as revoked.';
+const CRL_METRICS = [
+  [
+    'revokedCount',
+    'etcd_server_revoked_certificates',
+    'The number of certificates of trusted CAs that the member rejects as revoked.',
+  ],
+  [
+    'issuedSeconds',
+    'etcd_server_certificate_revocation_list_timestamp_seconds',
+    'When the newest CRL in force was issued, or 0 if the member has none.',
+  ],
+] as const;
 const ERROR_HELP =
   '1 if a CA file or CRL is unusable or appears to be the wrong file. The log has the reason.';
 
@@ -77,10 +87,12 @@ export class ExpiryMonitor {
       });
     }
     const crlFlag = (prefix: string): string => `${prefix || 'client-'}crl-file`;
-    registry.sampledGauges('etcd_server_revoked_certificates', REVOKED_HELP, ['flag'], (family) => {
-      for (const { prefix, trust } of read())
-        if (trust !== undefined) family.of(crlFlag(prefix)).value = trust.revokedCount;
-    });
+    for (const [field, name, help] of CRL_METRICS) {
+      registry.sampledGauges(name, help, ['flag'], (family) => {
+        for (const { prefix, trust } of read())
+          if (trust !== undefined) family.of(crlFlag(prefix)).value = trust[field];
+      });
+    }
     registry.sampledGauges('etcd_server_trust_file_error', ERROR_HELP, ['flag'], (family) => {
       for (const { prefix, trust } of read()) {
         if (trust === undefined) continue;

@@ -84,12 +84,12 @@ test('a slow review yields between connections, and no timer outlives them', () 
   const { world, sessions, open, after } = setUp();
   let [nowUs, reads] = [0, 0];
   world.clock.monotonicUs = () => (nowUs += 5000);
-  const stat = world.disk.stat.bind(world.disk);
-  world.disk.stat = (path) => {
-    if (path === '/ca.crl') reads += 1;
-    return stat(path);
-  };
   world.write('/ca.crl', crl);
+  const openFile = world.disk.open.bind(world.disk);
+  world.disk.open = (path, options) => {
+    if (path === '/ca.crl') reads += 1;
+    return openFile(path, options);
+  };
   assert.deepEqual([after(1.5), reads], ['retire 1', 3]);
   for (const session of open) sessions.delete(session);
   assert.deepEqual([after(9), reads], ['', 3]);

@@ -4,16 +4,18 @@
 //   still connected keep a cluster with expired certificates running.
 // - A CA file counts only when it is complete and has stopped changing. Half a CRL revokes less, not more.
 // - A CA file that stops verifying the own certificate is probably the wrong file, and ends none.
+// - Removing a CA ends no connection between members. The other member may not have the new files yet,
+//   and could then not connect again.
 // - A connection gets time to finish its requests, so that the last step of a CA rotation fails none.
 
 import { latin1 } from '../../base/bytes.js';
 import type { Logger } from '../../base/log.js';
-import { certificatesIn, hasDamagedPemBlock } from '../../base/pem.js';
+import { hasDamagedPemBlock, isCutPem } from '../../base/pem.js';
 import { ThrottledLog } from '../../base/throttled-log.js';
 import type { Host, TimerHandle, TlsSession, TlsSessions } from '../../host/host.js';
 import { hostAndPort } from '../../wire/ip-address.js';
-import { revocationError } from './revocation.js';
-import type { Revoked } from './tls-files.js';
+import { CaSet } from './ca-set.js';
+import { type Revoked, revocationError } from './revocation.js';
 import type { VolumeProbe } from './volume-probe.js';
 
 /** A file that is not set, or cannot be used, is undefined. */
@@ -27,6 +29,7 @@ interface ReviewPorts {
   readonly log: Logger;
   readonly volume: VolumeProbe;
   readonly caPath: string;
+  readonly isPeerSide: boolean;
   readonly readOwnChain: () => Chain;
   readonly readTrust: () => Trust;
 }
@@ -36,13 +39,11 @@ type Chain = readonly Uint8Array[];
 const INTERVAL_MS = 1000;
 const SETTLE_US = 2_000_000;
 const REVOKED_GRACE_MS = 2000;
-/** Longer, because the peers reconnect at the same time, which delays requests. */
+/** Longer, because many clients reconnect at the same time, which delays requests. */
 const ROTATED_GRACE_MS = 5000;
 const SLICE_US = 4000;
 const CA_USE_US = 86_400_000_000;
 const CAS_MAX = 64;
-/** The start of a BEGIN line at the end of a file. */
-const CUT_HEADER = /\n-{1,5}[BEGIN]*$/;
 
 export class SessionReview implements TlsSessions {
   private readonly ports: ReviewPorts;
@@ -57,6 +58,8 @@ export class SessionReview implements TlsSessions {
     | undefined;
   /** The CA file in spite of which connections stay open. */
   private doubted: string | undefined;
+  /** The versions of the CA file that are being compared. */
+  private readonly caSets = new Map<Trust['caPem'], CaSet>();
   /** Runs only while a connection is open. */
   private timer: TimerHandle | undefined;
 
@@ -84,6 +87,7 @@ export class SessionReview implements TlsSessions {
     this.timer = undefined;
     this.seen = undefined;
     this.doubted = undefined;
+    this.caSets.clear();
   }
 
   doubtsCaFile(): boolean {
@@ -127,11 +131,22 @@ export class SessionReview implements TlsSessions {
       const { chain } = session.certificate;
       const revocation = revoked && revocationError(chain, revoked);
       if (revocation !== undefined) this.end(session, revocation, REVOKED_GRACE_MS);
-      else if (caPem !== checked.caPem && !this.isTrusted(chain, caPem))
-        this.end(session, 'its CA is not in the CA file', ROTATED_GRACE_MS);
+      else if (caPem !== checked.caPem && !this.isTrusted(chain, caPem)) this.onCaRemoved(session);
       if (clock.monotonicUs() - startUs > SLICE_US) return false;
     }
+    if (spared.length === 0) this.caSets.clear();
     return true;
+  }
+
+  private onCaRemoved(session: TlsSession): void {
+    if (!this.ports.isPeerSide) {
+      this.end(session, 'its CA is not in the CA file', ROTATED_GRACE_MS);
+      return;
+    }
+    const { commonName } = session.certificate;
+    const message =
+      'keeping a peer connection whose CA is no longer in the CA file; to end it, revoke its certificate or restart this member';
+    this.log.write({ message, source: commonName }, () => ({ 'common-name': commonName }));
   }
 
   /** The earlier CA files of open connections that verify the own certificate, if `caPem` does not. */
@@ -154,16 +169,19 @@ export class SessionReview implements TlsSessions {
 
   private settle(caPem: string | undefined): string | undefined {
     const nowUs = this.ports.host.clock.monotonicUs();
-    if (this.seen === undefined || this.seen.caPem !== caPem) this.seen = { caPem, sinceUs: nowUs };
+    if (this.seen === undefined || this.seen.caPem !== caPem) {
+      this.seen = { caPem, sinceUs: nowUs };
+      this.caSets.clear();
+    }
     if (caPem === undefined || nowUs - this.seen.sinceUs < SETTLE_US) return undefined;
-    this.seen.isCut ??= hasDamagedPemBlock(caPem) || CUT_HEADER.test(caPem.replaceAll('\0', ''));
+    this.seen.isCut ??= hasDamagedPemBlock(caPem) || isCutPem(caPem);
     return this.seen.isCut ? undefined : caPem;
   }
 
   private isTrusted(presented: Chain, caPem: string | undefined): boolean {
-    const { crypto } = this.ports.host;
-    const chain = crypto.effectiveChain({ presented, trusted: certificatesIn(caPem) });
-    return chain.some(({ isTrusted }) => isTrusted);
+    const cas = this.caSets.get(caPem) ?? new CaSet(this.ports.host.crypto, caPem);
+    this.caSets.set(caPem, cas);
+    return cas.verifies(presented);
   }
 
   private end(session: TlsSession, error: string, graceMs: number): void {

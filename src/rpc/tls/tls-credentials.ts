@@ -22,7 +22,7 @@ import { CertificateAge, type CertificateExpiry, type UsedCertificate } from './
 import { CertificatesInUse } from './certificates-in-use.js';
 import { CaFile, type OtherSide } from './ca-file.js';
 import { CrlFile, type CrlState } from './crl-file.js';
-import { revocationError } from './revocation.js';
+import { revocationError, subjectsOf } from './revocation.js';
 import { SessionReview, type Trust } from './session-review.js';
 import { judgeClientAddress } from './client-address.js';
 import { SelfSigned, type SelfSignedOptions } from './self-signed.js';
@@ -46,8 +46,10 @@ export interface TlsFileOptions {
   /** Whoever calls must have one in any case. */
   readonly requiresClientCertificate: boolean;
   readonly crlPath: string;
-  /** The CRL is that of a --certs-dir: it need not exist, and a reload only adds revocations. */
+  /** The CRL is that of a --certs-dir: it need not exist, and an older one takes no revocation back. */
   readonly isCrlOptional?: boolean;
+  /** Its connections outlive the removal of their CA. */
+  readonly isPeerSide?: boolean;
   /** Whose certificates are let in, if any are listed; on both sides of a call. */
   readonly allowedCommonNames: readonly string[];
   readonly allowedHostnames: readonly string[];
@@ -98,11 +100,12 @@ export class TlsCredentials {
     const { host, log } = ports;
     this.cas = new CaFile(ports, options.trustedCaPath, options.separateFrom);
     const readOwnChain = (): Uint8Array[] => this.readOwnChain();
-    const readCas = (): Uint8Array[] => [...this.cas.certificates(), ...readOwnChain().slice(1)];
+    const readCas = (): Set<string> =>
+      new Set([...this.cas.subjects(), ...subjectsOf(readOwnChain().slice(1))]);
     this.crl =
       crlPath === ''
         ? undefined
-        : new CrlFile({ disk: host.disk, log, readCas }, crlPath, options.isCrlOptional);
+        : new CrlFile({ host, log, readCas }, crlPath, options.isCrlOptional);
     this.inUse = new CertificatesInUse(host.crypto);
     const { certPath, keyPath } = this.selfSigned?.paths ?? options;
     this.volume = new VolumeProbe(host.disk, [
@@ -118,6 +121,7 @@ export class TlsCredentials {
       host,
       log,
       caPath: options.trustedCaPath,
+      isPeerSide: options.isPeerSide ?? false,
       readOwnChain,
       readTrust: () => this.readTrust(),
     });
@@ -192,7 +196,7 @@ export class TlsCredentials {
 
   /** Of the CA file and the CRL as they are now. Logs what is wrong with them. */
   checkTrust(): CrlState & { readonly hasCaError: boolean } {
-    const crl = this.crl?.check() ?? { revokedCount: 0, hasCrlError: false };
+    const crl = this.crl?.check() ?? { revokedCount: 0, issuedSeconds: 0, hasCrlError: false };
     return { ...crl, hasCaError: this.cas.hasError() || this.sessions.doubtsCaFile() };
   }
 

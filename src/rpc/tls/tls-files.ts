@@ -2,16 +2,15 @@
 // before OpenSSL takes them in, which passes over what it does not understand. What is wrong is
 // said in the words of Go. Source: Go crypto/tls (X509KeyPair).
 
-import { fromLatin1, latin1 } from '../../base/bytes.js';
+import { latin1 } from '../../base/bytes.js';
 import { TLS_FILE_BYTES_MAX } from '../../base/limits.js';
 import { decodePem, encryptedKeyError } from '../../base/pem.js';
 import { systemWords } from '../../base/system-words.js';
-import { type Disk, DiskError } from '../../host/host.js';
-import {
-  parseCertificate,
-  parseRevocationList,
-  revocationListIssuer,
-} from '../../wire/x509/x509.js';
+import { type Disk, DiskError, type Host } from '../../host/host.js';
+import { parseCertificate } from '../../wire/x509/x509.js';
+
+/** Two writes within this time can leave a file with the same metadata. */
+const FILE_TIME_STEP_US = 2_000_000;
 
 /** What a file holds, one character a byte. */
 export interface FileText {
@@ -88,61 +87,56 @@ export function pairComplaint(certificatePem: string, keyPem: string): string | 
 }
 
 /** Of a file without any certificate nobody could ever be trusted. */
-export function readAuthorities(disk: Disk, path: string, known?: FileText): FileText | string {
-  const file = readText(disk, path);
-  if (typeof file === 'string') return file;
-  // The same string object also makes later comparisons immediate.
-  if (file.text === known?.text) return known;
-  const certificates = decodePem(file.text).filter(({ label }) => label === 'CERTIFICATE');
+export function parseAuthorities(text: string, path: string): FileText | string {
+  const certificates = decodePem(text).filter(({ label }) => label === 'CERTIFICATE');
   if (certificates.length === 0) return `${path} contains no certificate`;
   const isSound = certificates.every(({ bytes }) => parseCertificate(bytes) !== undefined);
-  return isSound ? file : `x509: malformed certificate in ${path}`;
+  return isSound ? { text } : `x509: malformed certificate in ${path}`;
 }
 
-/** Revoked serials by issuer. A serial is unique only within its CA. */
-export type Revoked = ReadonlyMap<string, ReadonlySet<string>>;
+export function readAuthorities(disk: Disk, path: string): FileText | string {
+  const file = readText(disk, path);
+  return typeof file === 'string' ? file : parseAuthorities(file.text, path);
+}
 
-const NONE: Revoked = new Map();
-
-/** Serials that were revoked. The file is DER, which is all that etcd reads, or PEM. */
-export class RevocationList {
-  private readonly disk: Disk;
+/** A file that is read only when its metadata has changed, and parsed only when its text has. */
+export class WatchedFile<Parsed extends object> {
+  private readonly host: Pick<Host, 'disk' | 'clock'>;
   private readonly path: string;
-  private readonly isOptional: boolean;
-  private known: { readonly text: string; readonly serials: Revoked } | undefined;
+  private readonly parse: (text: string) => Parsed | string;
+  private known: { readonly text: string; readonly parsed: Parsed | string } | undefined;
+  private seen: { readonly version: string; readonly atUs: number; isSettled: boolean } | undefined;
 
-  constructor(disk: Disk, path: string, isOptional = false) {
-    this.isOptional = isOptional;
-    this.disk = disk;
+  constructor(
+    host: Pick<Host, 'disk' | 'clock'>,
+    path: string,
+    parse: (text: string) => Parsed | string,
+  ) {
+    this.host = host;
     this.path = path;
+    this.parse = parse;
   }
 
-  /** As the file is now; a text says why nobody can be told apart. */
-  read(): Revoked | string {
-    const file = readText(this.disk, this.path);
-    if (typeof file === 'string') {
-      const isAbsent = file.endsWith(systemWords('ENOENT', ''));
-      return this.isOptional && isAbsent ? NONE : file;
+  /** The same object while the text is unchanged. A string is the error. */
+  read(): Parsed | string {
+    const version = this.version();
+    const nowUs = this.host.clock.monotonicUs();
+    if (version !== this.seen?.version)
+      this.seen = version === undefined ? undefined : { version, atUs: nowUs, isSettled: false };
+    if (this.seen?.isSettled && this.known !== undefined) return this.known.parsed;
+    const file = readText(this.host.disk, this.path);
+    if (typeof file === 'string') return file;
+    if (this.known?.text !== file.text) this.known = { ...file, parsed: this.parse(file.text) };
+    if (this.seen !== undefined) this.seen.isSettled = nowUs - this.seen.atUs >= FILE_TIME_STEP_US;
+    return this.known.parsed;
+  }
+
+  private version(): string | undefined {
+    try {
+      return this.host.disk.stat(this.path)?.version;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return undefined;
     }
-    if (this.known?.text === file.text) return this.known.serials;
-    const serials = parseRevoked(file.text);
-    if (serials === undefined) return `x509: malformed crl in ${this.path}`;
-    this.known = { text: file.text, serials };
-    return serials;
   }
-}
-
-/** `text` is DER or PEM, one character a byte. */
-export function parseRevoked(text: string): Revoked | undefined {
-  // A PEM file may have one list per CA, and certificates between them.
-  const blocks = decodePem(text).filter(({ label }) => label.endsWith('CRL'));
-  const lists = blocks.length > 0 ? blocks.map(({ bytes }) => bytes) : [fromLatin1(text)];
-  const serials = new Map<string, ReadonlySet<string>>();
-  for (const bytes of lists) {
-    const list = parseRevocationList(bytes);
-    if (list === undefined) return undefined;
-    const issuer = revocationListIssuer(bytes);
-    serials.set(issuer, new Set([...(serials.get(issuer) ?? []), ...list]));
-  }
-  return serials;
 }

@@ -30,6 +30,7 @@ export interface IssuedCertificate extends OwnCertificate {
 export const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 const ECDSA_SHA256 = sequence(encodeObjectId('1.2.840.10045.4.3.2'));
+const CRL_NUMBER_BYTES = 20;
 const UTF8_STRING = 0x0c;
 /** Bit strings, which start with their number of unused bits. */
 const DIGITAL_SIGNATURE = Uint8Array.of(7, 0b1000_0000);
@@ -52,14 +53,17 @@ export function encodeIssuedCertificate(
 export interface IssuedCrl
   extends Pick<IssuedCertificate, 'issuer' | 'issuerKeyId' | 'fromSeconds' | 'untilSeconds'> {
   readonly entries: readonly { readonly serial: Uint8Array; readonly revokedSeconds: number }[];
+  readonly number: bigint;
 }
 
-/** Version 2, the only one that Go parses. Entries are never removed, so their count is the CRL number. */
+/** Version 2, the only one that Go parses. */
 export function encodeCrl(crl: IssuedCrl, sign: (unsigned: Uint8Array) => Uint8Array): Uint8Array {
   const entries = crl.entries.map(({ serial, revokedSeconds }) =>
     sequence(encodeDerInteger(serial), encodeTime(revokedSeconds)),
   );
-  const number = Uint8Array.from([24, 16, 8, 0], (shift) => entries.length >>> shift);
+  const number = Uint8Array.from({ length: CRL_NUMBER_BYTES }, (_, at) =>
+    Number(BigInt.asUintN(8, crl.number >> BigInt(8 * (CRL_NUMBER_BYTES - 1 - at)))),
+  );
   const extensions = sequence(
     encodeExtension('2.5.29.35', sequence(encodeDer(0x80, crl.issuerKeyId))),
     encodeExtension('2.5.29.20', encodeDerInteger(number)),

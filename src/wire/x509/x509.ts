@@ -32,6 +32,8 @@ export interface CertificateNames {
 
 const VERSION = 0xa0;
 const EXTENSIONS = 0xa3;
+const CRL_EXTENSIONS = 0xa0;
+const INDIRECT_CRL = 0x84;
 const DNS_NAME = 0x82;
 const IP_ADDRESS = 0x87;
 const ALTERNATIVE_NAMES = latin1(encodeObjectId('2.5.29.17').subarray(2));
@@ -96,10 +98,39 @@ export function parseRevocationList(bytes: Uint8Array): ReadonlySet<string> | un
   return known.length === serials.length ? new Set(known.map(serialText)) : undefined;
 }
 
-/** The CA that issued a revocation list, as `CertificateNames` has it. */
-export function revocationListIssuer(bytes: Uint8Array): string {
+export interface RevocationListHeader {
+  /** As `CertificateNames` has it. */
+  readonly issuer: string;
+  readonly issuedSeconds: number;
+  readonly number: bigint | undefined;
+  /** It has only the changes since a complete list. */
+  readonly isDelta: boolean;
+  /** Its entries may belong to other CAs. */
+  readonly isIndirect: boolean;
+}
+
+/** Of a list that `parseRevocationList` accepts. */
+export function parseRevocationListHeader(bytes: Uint8Array): RevocationListHeader {
   // The issuer follows the optional version and the signature algorithm.
-  return comparableName(fieldsOfSigned(bytes)?.filter(({ tag }) => tag !== DerTag.integer)[1]);
+  const fields = fieldsOfSigned(bytes)?.filter(({ tag }) => tag !== DerTag.integer) ?? [];
+  const last = fields.at(-1);
+  const extensions = last?.tag === CRL_EXTENSIONS ? itemsOf(parseDer(last.contents)?.[0]) : [];
+  const extension = (dotted: string): DerValue | undefined => {
+    const id = latin1(encodeObjectId(dotted).subarray(2));
+    const parts = extensions
+      ?.map(itemsOf)
+      .find((one) => one?.[0] && latin1(one[0].contents) === id);
+    return parts && parseDer(parts[parts.length - 1].contents)?.[0];
+  };
+  const number = extension('2.5.29.20');
+  const scope = itemsOf(extension('2.5.29.28')) ?? [];
+  return {
+    issuer: comparableName(fields[1]),
+    issuedSeconds: parseDerTime(fields[2]) ?? 0,
+    number: number && BigInt(`0x0${serialText(number)}`),
+    isDelta: extension('2.5.29.27') !== undefined,
+    isIndirect: scope.some(({ tag, contents }) => tag === INDIRECT_CRL && contents[0] !== 0),
+  };
 }
 
 /** Certificates and revocation lists are a value, how it was signed, and the signature. */

@@ -11,6 +11,7 @@ import { newMember } from '../../harness/built-server.js';
 import { clockShift, Pki } from '../../harness/certs-command.js';
 import { EtcdctlProcess } from '../../harness/etcdctl-process.js';
 import { eventually } from '../../harness/eventually.js';
+import { freePort } from '../../harness/free-port.js';
 import { openClient } from '../../harness/open-client.js';
 
 async function serve(t, pki) {
@@ -19,26 +20,27 @@ async function serve(t, pki) {
   return member.endpoints[0];
 }
 
+const VERSION_REQUEST = 'GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n';
+
+async function openConnection(t, pair, url) {
+  const [cert, key] = ['crt', 'key'].map((kind) => fs.readFileSync(`${pair}.${kind}`));
+  const { port } = new URL(url);
+  const socket = connect({ host: '127.0.0.1', port, cert, key, rejectUnauthorized: false });
+  t.after(() => socket.destroy());
+  socket.write(VERSION_REQUEST);
+  await once(socket, 'data');
+  return socket;
+}
+
 describe('the life of certificates', { concurrency: true, timeout: 120_000 }, () => {
   test('a revocation ends the open connections of an earlier copy, and no other', async (t) => {
     const pki = new Pki(t, 'm1=127.0.0.1');
     const url = await serve(t, pki);
-    const [revoked, other] = ['clients/root/client', 'members/m1/server'].map((name) => {
-      const [cert, key] = ['crt', 'key'].map((kind) =>
-        fs.readFileSync(pki.path(`${name}.${kind}`)),
-      );
-      const socket = connect({
-        host: '127.0.0.1',
-        port: new URL(url).port,
-        cert,
-        key,
-        rejectUnauthorized: false,
-      });
-      t.after(() => socket.destroy());
-      socket.write('GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n');
-      return socket;
-    });
-    await Promise.all([once(revoked, 'data'), once(other, 'data')]);
+    const [revoked, other] = await Promise.all(
+      ['clients/root/client', 'members/m1/server'].map((name) =>
+        openConnection(t, pki.path(name), url),
+      ),
+    );
     fs.cpSync(pki.path('clients/root'), pki.path('copy'), { recursive: true });
     const client = openClient(t, { endpoints: url, certsDir: pki.path('copy') });
     await client.kv.put('a', 'b');
@@ -47,6 +49,30 @@ describe('the life of certificates', { concurrency: true, timeout: 120_000 }, ()
     await once(revoked, 'close');
     await assert.rejects(client.kv.get('a', { timeoutMs: 300 }), /deadline/);
     assert.equal(other.closed, false);
+  });
+
+  test('replacing CAs, certificates and keys together ends client connections, but no peer connection', async (t) => {
+    const [pki, next] = [0, 1].map(() => new Pki(t, 'm1=127.0.0.1'));
+    const member = newMember(t, { name: 'm1' });
+    await member.choosePorts();
+    const peerUrl = member.peerUrl.replace('http', 'https');
+    const other = `https://127.0.0.1:${await freePort()}`;
+    await member.start([
+      `--certs-dir=${pki.path('members/m1')}`,
+      `--listen-client-urls=${member.clientUrl},${other}`,
+      `--listen-peer-urls=${peerUrl}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+      `--initial-cluster=m1=${peerUrl}`,
+    ]);
+    const [client, peer] = await Promise.all([
+      openConnection(t, pki.path('members/m1/server'), other),
+      openConnection(t, pki.path('members/m1/peer'), peerUrl),
+    ]);
+    fs.cpSync(next.path('members/m1'), pki.path('members/m1'), { recursive: true });
+    await once(client, 'close');
+    await member.untilLogged(/keeping a peer connection/, 30_000);
+    peer.write(VERSION_REQUEST);
+    await once(peer, 'data');
   });
 
   test('clients report their own expired, early or mismatched certificate', async (t) => {
@@ -91,7 +117,7 @@ describe('the life of certificates', { concurrency: true, timeout: 120_000 }, ()
   });
 
   test("doctor reports the peer CA's expiry, and the certificate of another host", async (t) => {
-    const pki = new Pki(t, 'm1=127.0.0.1 --ca-days 1');
+    const pki = new Pki(t, 'm1=127.0.0.1 --ca-days 1', clockShift(-0.8));
     const member = newMember(t, { name: 'm1' });
     await member.choosePorts();
     const peerUrl = member.peerUrl.replace('http://127.0.0.1', 'https://127.0.0.2');
@@ -111,7 +137,7 @@ describe('the life of certificates', { concurrency: true, timeout: 120_000 }, ()
     );
     assert.match(
       found.map(({ message }) => message).join('\n'),
-      /^Member m1 .* another host .* not 127.0.0.2.\nThe certificate .* expires.*\nA CA certificate .* expires.*$/,
+      /^Member m1 .* another host .* not 127.0.0.2.\nThe certificate .* expires.*\nA CA certificate .* expires.*\nNo certificate revocation list is in force on the peer port of m1.$/,
     );
   });
 });

@@ -7,7 +7,7 @@
 {{- $host := printf "$(POD_NAME).%s" (include "etcd-ts.domain" $) }}
 {{- $restore := eq $role "voter" | ternary ($values.restore | default dict) dict }}
 {{- $backup := and (eq $role "voter") (not (empty (or $values.backup.url $restore.enabled))) | ternary $values.backup dict }}
-{{- $secrets := dict "server-tls" $values.tls.serverSecret "peer-tls" $values.tls.peerSecret "backup-key" $backup.keySecret }}
+{{- $secrets := dict "server-tls" $values.tls.serverSecret "peer-tls" $values.tls.peerSecret "crl" $values.tls.crlSecret "backup-key" $backup.keySecret }}
 {{- $selector := printf "%s\napp.kubernetes.io/component: %s" (include "etcd-ts.selector" $) $role }}
 {{- $member := dict "root" $ "role" $role "group" $group "host" $host "backup" $backup "secrets" $secrets -}}
 metadata:
@@ -112,12 +112,18 @@ spec:
         - --key-file=/etc/etcd/server-tls/tls.key
         - --trusted-ca-file=/etc/etcd/server-tls/ca.crt
         - --client-cert-auth
+        {{- if $values.tls.crlSecret }}
+        - --client-crl-file=/etc/etcd/crl/ca.crl
+        {{- end }}
         {{- end }}
         {{- if $values.tls.peerSecret }}
         - --peer-cert-file=/etc/etcd/peer-tls/tls.crt
         - --peer-key-file=/etc/etcd/peer-tls/tls.key
         - --peer-trusted-ca-file=/etc/etcd/peer-tls/ca.crt
         - --peer-client-cert-auth
+        {{- if $values.tls.crlSecret }}
+        - --peer-crl-file=/etc/etcd/crl/peer-ca.crl
+        {{- end }}
         # A new pod's address is not yet in DNS, so check the certificate's name instead.
         - --peer-skip-client-san-verification
         - --peer-cert-allowed-hostname={{ $host }}

@@ -123,12 +123,12 @@ export function issue(ca: Authority, identity: Identity, validity: Validity): X5
 /** In DER. It needs no update for as long as the CA is valid. */
 export function issueCrl(
   { certificate, privateKey }: Authority,
-  entries: IssuedCrl['entries'],
+  contents: Pick<IssuedCrl, 'entries' | 'number'>,
 ): Uint8Array {
   const issuer = { issuer: subjectOf(certificate), issuerKeyId: idOf(certificate.publicKey) };
   const { untilSeconds } = validityOf(certificate);
   const fromSeconds = Math.min(nowSeconds(), untilSeconds);
-  return encodeCrl({ ...issuer, fromSeconds, untilSeconds, entries }, signerOf(privateKey));
+  return encodeCrl({ ...issuer, fromSeconds, untilSeconds, ...contents }, signerOf(privateKey));
 }
 
 /** As in the server's log. */

@@ -15,7 +15,7 @@ import {
   pemOf,
 } from '../../../../test/doubles/certificate-builder.js';
 import { temporaryFolder } from '../../../../test/harness/folders.js';
-import { parseRevocationList } from '../../../wire/x509/x509.js';
+import { parseRevocationList, parseRevocationListHeader } from '../../../wire/x509/x509.js';
 import { isRevokedIn } from './crl-files.js';
 import { Ledger } from './ledger.js';
 import { CERTS } from './rows.js';
@@ -169,7 +169,7 @@ test('a revocation includes one that another command records meanwhile', async (
   assert.ok(isRevoked(read(ROOT)));
 });
 
-test('a damaged record or CRL is named, and deleting it helps', async (t) => {
+test('a damaged record is named, and deleting it helps', async (t) => {
   const { dir, run, read, remove, isRevoked } = await setUp(t);
   const record = `issued/${read(ROOT).serialNumber.toLowerCase()}.json`;
   const good = JSON.parse(fs.readFileSync(`${dir}/${record}`));
@@ -178,7 +178,6 @@ test('a damaged record or CRL is named, and deleting it helps', async (t) => {
   for (const [file, text] of [
     ...changes.map((change) => [record, JSON.stringify({ ...good, ...change })]),
     [record, '{'],
-    ['ca/ca.crl', ''],
   ]) {
     fs.writeFileSync(`${dir}/${file}`, text);
     assert.match(await run('revoke root'), new RegExp(`Error: .*${file} is not .*delete it`));
@@ -240,4 +239,56 @@ test('the list does not pass a directory whose certificate has another name', as
   const flags = { dir: `${dir}/clients/root` };
   assert.doesNotMatch(await run('list', flags), /Error/);
   assert.match(await run('list', { ...flags, 'min-days': 400 }), /tls.crt.*expires soon/);
+});
+
+test('a revocation covers every name, and none if one is unknown', async (t) => {
+  const { run, read, isRevoked } = await setUp(t);
+  await run('add-client a b c');
+  const revoked = () => [...'abc'].map((name) => isRevoked(read(`clients/${name}/client`)));
+  assert.match(await run('revoke a typo'), /no certificate of "typo"/);
+  assert.deepEqual(revoked(), [false, false, false]);
+  await run('revoke a b');
+  assert.deepEqual(revoked(), [true, true, false]);
+});
+
+test('every command restores the CRLs without revoking a replaced key, and their numbers rise', async (t) => {
+  const { dir, run, read, remove, isRevoked } = await setUp(t);
+  const paths = ['ca', 'members/m1'].map((folder) => `${dir}/${folder}/ca.crl`);
+  const numbers = () =>
+    paths.map((path) => parseRevocationListHeader(fs.readFileSync(path)).number);
+  const old = read('members/m1/server');
+  await run('revoke m1');
+  remove('members/m1');
+  await run('add-member m1=10.0.0.1');
+  const first = fs.readFileSync(paths[0]);
+  for (const [line, flags, number] of [
+    ['renew', {}, 1n],
+    ['add-client a', {}, 1n],
+    ['revoke a', {}, 2n],
+    ['renew', { ca: true }, 4n],
+    ['add-member m2=10.0.0.2', {}, 4n],
+  ]) {
+    for (const path of paths) fs.writeFileSync(path, 'damaged');
+    assert.match(await run('list'), /ca.crl is not a valid CRL; run "etcdutl certs renew".*Error/s);
+    assert.match(await run(line, flags), /^Warning: .*ca.crl was damaged/);
+    assert.deepEqual(numbers(), [number, number]);
+    assert.ok(isRevoked(old) && !isRevoked(read('members/m1/server')));
+    assert.doesNotMatch(await run('list'), /Warning|Error/);
+  }
+  fs.writeFileSync(paths[1], first);
+  assert.match(await run('list'), /m1.ca.crl lacks a recorded revocation/);
+  await run('renew');
+  assert.deepEqual(numbers(), [4n, 4n]);
+  remove('issued');
+  await run('revoke root');
+  assert.deepEqual(numbers(), [5n, 5n]);
+});
+
+test('a damaged CRL without a record stays, and stops a renewal', async (t) => {
+  const { dir, run, remove } = await setUp(t);
+  fs.writeFileSync(`${dir}/ca/ca.crl`, 'damaged');
+  assert.match(await run('renew'), /^Warning: .*or delete it\nError: .*nothing was renewed/);
+  assert.equal(`${fs.readFileSync(`${dir}/ca/ca.crl`)}`, 'damaged');
+  remove('ca/ca.crl');
+  assert.match(await run('renew'), /^Renewed/);
 });

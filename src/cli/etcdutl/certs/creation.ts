@@ -1,5 +1,5 @@
 // `certs init`, `add-member` and `add-client`. They validate everything before the first write, and
-// never replace a file.
+// replace no file except an outdated CRL.
 
 import type { KeyObject } from 'node:crypto';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ import {
   newKeyPair,
   readAuthority,
 } from './authority.js';
-import { crlForNewMember } from './crl-files.js';
+import { crlForNewMember, refreshCrls } from './crl-files.js';
 import { createDirectory, type Holder, holderOf, namesIn, rootOf } from './files.js';
 import { Ledger, newRecord } from './ledger.js';
 import { isRevoked } from './renewal.js';
@@ -86,6 +86,7 @@ function create(
 ): void {
   const root = rootOf(call.flags);
   for (const ca of cas) checkAuthority(ca, validity, call.errors);
+  refreshCrls(root, cas, call.errors);
   for (const { name, directory, roles, hosts, user } of requests) {
     const files = new Map<string, string | Uint8Array>();
     for (const role of roles) {
@@ -95,7 +96,7 @@ function create(
       const usage = role === 'client' ? 'client' : 'member';
       const certificate = issue(ca, { usage, subject, hosts, publicKey }, validity);
       new Ledger(root).add(newRecord(certificate, role, call.flags.integer('days')));
-      const crl = role === 'client' ? undefined : crlForNewMember(root, ca);
+      const crl = role === 'client' ? undefined : crlForNewMember(root, cas, ca);
       if (crl !== undefined) files.set(CERTS_DIR_CRLS[ca.file], crl);
       files.set(ca.file, ca.certificate.toString());
       files.set(CERTS_DIR_FILES[role].cert, certificate.toString());

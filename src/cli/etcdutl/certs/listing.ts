@@ -16,8 +16,9 @@ import type { CallParts } from '../../command/execution.js';
 import { ExitCode, Failure } from '../../command/failure.js';
 import type { Outputs } from '../../command/output.js';
 import { CA_FILES, type CaFile, hostsOf, subjectOf } from './authority.js';
-import { crlWarning, isRevokedIn } from './crl-files.js';
+import { crlWarning, isCrlDamaged, isRevokedIn } from './crl-files.js';
 import { type Holder, holdersIn, namesIn, readCertificates, readText, rootOf } from './files.js';
+import { type Issued, Ledger } from './ledger.js';
 import { DAY_SECONDS, nowSeconds, timeText, validityError, validityOf } from './validity.js';
 
 interface Row {
@@ -52,6 +53,10 @@ export async function list({ flags, out, errors }: CallParts & Outputs): Promise
   const { length } = rows.filter(({ status }) => !accepted.includes(status));
   if (length > 0)
     throw new Failure(ExitCode.error, `${length} of ${rows.length} certificates need attention`);
+  if (
+    CA_FILES.some((ca) => isCrlDamaged(namesIn(root).includes('ca') ? join(root, 'ca') : root, ca))
+  )
+    throw new Failure(ExitCode.error, 'a CRL is damaged, so a certificate may be revoked');
 }
 
 function rowsIn(root: string): Row[] {
@@ -63,7 +68,7 @@ function rowsIn(root: string): Row[] {
     ...CA_FILES.filter((file) => names.includes(file)).map((file) => caRow(root, file)),
     ...(own.length === 0 && home === root ? otherRows(root) : []),
     ...[{ directory: root, roles: own }, ...holdersIn(root)].flatMap((holder) =>
-      holder.roles.map((role) => leafRow(holder, role, home)),
+      holder.roles.map((role) => leafRow(holder, role, { root, home })),
     ),
   ];
 }
@@ -86,13 +91,26 @@ function otherRows(directory: string): Row[] {
 }
 
 function crlWarnings(root: string): string[] {
-  const directories = [root, join(root, 'ca'), ...holdersIn(root).map((one) => one.directory)];
-  return directories.flatMap((one) =>
-    [CERTS_DIR_FILES.server, CERTS_DIR_FILES.peer].flatMap(
-      ({ ca, cert }) =>
-        crlWarning(one, ca, [...dersIn(one, ca), ...dersIn(one, cert).slice(1)]) ?? [],
-    ),
-  );
+  const holders = holdersIn(root);
+  const members = holders.filter(({ roles }) => roles.includes('server'));
+  const derived = [join(root, 'ca'), ...members.map((one) => one.directory)];
+  const directories = [root, join(root, 'ca'), ...holders.map((one) => one.directory)];
+  const warnings: string[] = [];
+  let records: Issued[] = [];
+  try {
+    records = new Ledger(root).all();
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    warnings.push(error.message);
+  }
+  for (const one of directories) {
+    for (const { ca, cert } of [CERTS_DIR_FILES.server, CERTS_DIR_FILES.peer]) {
+      const cas = [...dersIn(one, ca), ...dersIn(one, cert).slice(1)];
+      const warning = crlWarning(one, ca, cas, derived.includes(one) ? records : []);
+      if (warning !== undefined) warnings.push(warning);
+    }
+  }
+  return warnings;
 }
 
 function caRow(directory: string, name: CaFile): Row {
@@ -111,18 +129,20 @@ function caRow(directory: string, name: CaFile): Row {
 function leafRow(
   { directory }: Pick<Holder, 'directory'>,
   role: CertificateRole,
-  crlDirectory: string,
+  { root, home }: Record<'root' | 'home', string>,
 ): Row {
   const { ca, cert, key } = CERTS_DIR_FILES[role];
   return rowOf(join(directory, cert), () => {
     const chain = readCertificates(directory, cert);
     const presented = chain.map(({ raw }) => raw);
     const links = effectiveChain({ presented, trusted: dersIn(directory, ca) });
-    const status = isRevokedIn(crlDirectory, ca, chain)
-      ? 'revoked'
-      : (validityError(chain[0]) ??
-        chainError(chain, directory, role) ??
-        keyError(chain[0], directory, key));
+    const { revokedSeconds } = new Ledger(root).recordOf(chain[0], role);
+    const status =
+      revokedSeconds !== undefined || isRevokedIn(home, ca, chain)
+        ? 'revoked'
+        : (validityError(chain[0]) ??
+          chainError(chain, directory, role) ??
+          keyError(chain[0], directory, key));
     return { ...describe(chain[0], links), status: status ?? 'ok' };
   });
 }

@@ -20,7 +20,7 @@ import {
   issue,
   readAuthority,
 } from './authority.js';
-import { isRevokedIn } from './crl-files.js';
+import { isCrlDamaged, isRevokedIn, refreshCrls } from './crl-files.js';
 import { type Holder, holdersIn, readCertificates, replaceFile, rootOf } from './files.js';
 import { type Issued, Ledger, newRecord } from './ledger.js';
 import { expiryText, newValidity, renewedValidity, type Validity } from './validity.js';
@@ -47,9 +47,16 @@ export async function renew({ flags, operands, out, errors }: CallParts & Output
     throw badArguments('--ca takes no names, because every member and client needs the new CA');
   if (flags.isGiven('days')) newValidity(flags, 'days');
   const plan: Plan = { flags, ledger: new Ledger(root), records: [], validities: [] };
-  const cas = CA_FILES.map((file) => readAuthority(root, file)).map((ca) =>
-    extendsCas ? extension(ca, plan) : ca,
-  );
+  const stored = CA_FILES.map((file) => readAuthority(root, file));
+  // This precedes the plan, so that no revoked certificate is renewed because a CRL is lost.
+  refreshCrls(root, stored, errors);
+  const damaged = CA_FILES.find((file) => isCrlDamaged(join(root, 'ca'), file));
+  if (damaged !== undefined)
+    throw new Failure(
+      ExitCode.error,
+      `the CRL of ${damaged} is damaged, so nothing was renewed; follow the warning above`,
+    );
+  const cas = stored.map((ca) => (extendsCas ? extension(ca, plan) : ca));
   const replacements = cas.flatMap((ca) => caUpdate(ca, join(root, 'ca')));
   for (const holder of select(root, operands)) {
     const { directory, roles } = holder;
@@ -71,6 +78,7 @@ export async function renew({ flags, operands, out, errors }: CallParts & Output
     replaceFile(path, pem);
     out.line(`Renewed ${path} until ${expiryText(renewed)}`);
   }
+  if (extendsCas) refreshCrls(root, cas, errors);
 }
 
 function extension(ca: Authority, { flags, ledger, records }: Plan): Authority {

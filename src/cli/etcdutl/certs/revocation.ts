@@ -9,8 +9,8 @@ import type { CallParts } from '../../command/execution.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
 import type { Output, Outputs } from '../../command/output.js';
 import { type Authority, authorityFor, CA_FILES, readAuthority } from './authority.js';
-import { currentCrl } from './crl-files.js';
-import { holdersIn, readCertificates, replaceFile, rootOf } from './files.js';
+import { publishCrls } from './crl-files.js';
+import { holdersIn, readCertificates, rootOf } from './files.js';
 import { type Issued, Ledger } from './ledger.js';
 import { nowSeconds } from './validity.js';
 
@@ -32,7 +32,7 @@ export async function revoke({ flags, operands, out, errors }: CallParts & Outpu
   const isOld = known.some(({ role, isAdopted }) => role === 'ca' && isAdopted);
   const selections = operands.map((operand) => select(known, operand, root));
   for (const record of selections.flat()) ledger.store({ revokedSeconds: nowSeconds(), ...record });
-  publishCrls(root, cas);
+  publishCrls(root, cas, { errors, isRevoking: true });
   for (const records of selections) {
     for (const record of records)
       out.line(`Revoked the ${record.role} certificate ${record.serial} of ${record.name}`);
@@ -93,22 +93,6 @@ function select(known: readonly Issued[], operand: string, root: string): Issued
 
 function folderOf({ role, name }: Issued): string {
   return `${role === 'client' ? 'clients' : 'members'}/${name}`;
-}
-
-/** Repeats if a concurrent command has revoked more, because it may have replaced that one's CRLs. */
-function publishCrls(root: string, cas: readonly Authority[]): void {
-  const members = holdersIn(root).filter(({ roles }) => roles.includes('server'));
-  const directories = [join(root, 'ca'), ...members.map(({ directory }) => directory)];
-  const read = (): Issued[] => new Ledger(root).all().filter((one) => one.revokedSeconds);
-  let records: Issued[];
-  do {
-    records = read();
-    for (const ca of cas) {
-      const crl = currentCrl(ca, records, directories);
-      for (const directory of directories)
-        replaceFile(join(directory, CERTS_DIR_CRLS[ca.file]), crl);
-    }
-  } while (read().length > records.length);
 }
 
 function gapWarning(root: string, record: Issued): string {

@@ -25,6 +25,19 @@ const revoking = (member, count) => ({
   ...member,
   metrics: new Metrics(`etcd_server_revoked_certificates{flag="client-crl-file"} ${count}`),
 });
+const listing = (member, seconds, count, error = 0) => ({
+  ...member,
+  endpoint: `https://${member.id}`,
+  peerUrls: [],
+  metrics: new Metrics(
+    [
+      `etcd_server_certificate_expiry_timestamp_seconds{flag="trusted-ca-file",kind="ca"} ${99 * DAY}`,
+      `etcd_server_certificate_revocation_list_timestamp_seconds{flag="client-crl-file"} ${seconds}`,
+      `etcd_server_revoked_certificates{flag="client-crl-file"} ${count}`,
+      `etcd_server_trust_file_error{flag="client-crl-file"} ${error}`,
+    ].join('\n'),
+  ),
+});
 const renewed = reporting('cert-file', 'leaf', 2, 1);
 const short = { ...seen, expiresMs: 2e3 * DAY };
 const wrong = { ...seen, hostError: 'not a' };
@@ -35,13 +48,13 @@ for (const [name, members, inspected, expected] of [
     'a peer CA',
     [reporting('peer-trusted-ca-file', 'ca', 8, -22)],
     undefined,
-    /^warning a A CA certificate of https:..a:2380 expires at 1970-01-09.*renew --ca.*--peer-trusted-ca-file.*$/,
+    /^warning a A CA certificate of https:..a:2380 expires at 1970-01-09.*renew --ca.*--peer-trusted-ca-file.*\ninfo .*whether revoked.*$/,
   ],
   [
     'an intermediate',
     [reporting('cert-file', 'intermediate', -1, -31)],
     [],
-    /^critical a An intermediate certificate of member a expired.*renew".*$/,
+    /^critical a An intermediate certificate of member a expired.*renew".*\ninfo .*whether revoked.*$/,
   ],
   ['a short certificate that gets renewed', [renewed, b], [short], /^ok/],
   ['the same on a Go member', [renewed, b], [{ ...short, member: 'b' }], /^critical b/],
@@ -53,8 +66,45 @@ for (const [name, members, inspected, expected] of [
     [{ source: 'ca.crt', kind: 'ca', expiresMs: 1 }],
     /^critical undefined The certificate of ca.crt/,
   ],
-  ['a missed CRL', [revoking(a, 2), revoking(b, 1)], [seen], /^warning b .*1 revoked.*ca.crl.*$/],
-  ['a CRL beside a Go member', [revoking(a, 2), b], [seen], /^ok/],
+  [
+    'a missed CRL',
+    [revoking(a, 2), revoking(b, 1)],
+    [seen],
+    /^warning b .*1 revoked.*ca.crl.*\ninfo [^\n]*$/,
+  ],
+  [
+    'a CRL beside a Go member',
+    [revoking(a, 2), b],
+    [seen],
+    /^ok.*\ninfo .*Not checked: whether revoked .* by a.*b\./,
+  ],
+  ['the same CRL', [listing(a, 5, 2), listing(b, 5, 2)], [], /^ok.*$/],
+  [
+    'no CRL',
+    [listing(a, 0, 0), listing(b, 0, 0)],
+    [],
+    /\ninfo .*No cert.* client port of a.*b\..*--client-crl-file/,
+  ],
+  [
+    'a CRL on only one member',
+    [listing(a, 5, 2), listing(b, 0, 0)],
+    [],
+    /^warning b .*neither flag/,
+  ],
+  ['a newer and shorter CRL', [listing(a, 5, 2), listing(b, 6, 1)], [], /^warning a .*knows 2.*$/],
+  [
+    'a newer CRL that lacks entries',
+    [listing(a, 5, 2), listing(b, 6, 2, 1)],
+    [],
+    /^warning b .*wrong.*$/,
+  ],
+  ['a one-day certificate', [a], [{ ...seen, startsMs: 0, expiresMs: 1e3 * DAY }], /^ok/],
+  [
+    'the same near its end',
+    [a],
+    [{ ...seen, startsMs: -4e3 * DAY, expiresMs: 1e3 * DAY }],
+    /^critical/,
+  ],
   [
     'a wrong file',
     [{ ...a, metrics: new Metrics('etcd_server_trust_file_error{flag="peer-crl-file"} 1') }],
@@ -79,7 +129,7 @@ for (const [name, members, inspected, expected] of [
     'a peer certificate of another host',
     [b, a],
     [wrong],
-    /^critical a Member a .*another host.*--peer-key-file.*on member a$/,
+    /^critical a Member a .*another host.*--peer-key-file.*on member a\ninfo .*whether revoked.*$/,
   ],
   ['the same on a single member', [a], [wrong], /^ok/],
   [

@@ -1,7 +1,7 @@
 // The check of `diagnose` for certificates that expire, are not valid yet, or belong to another host,
 // and for wrong CA files and CRLs.
 
-import { CERTIFICATE_WARNING_DAYS } from '../../../base/limits.js';
+import { renewalNoticeSeconds } from '../../../base/certs-dir.js';
 import { jsonTime } from '../../../wire/http-text.js';
 import type { CertificateFacts, ClusterFacts, MemberFacts, Observation } from './facts.js';
 import type { Metrics } from './metrics-text.js';
@@ -13,6 +13,7 @@ type Reported = Required<Pick<CertificateFacts, 'flag' | 'kind' | 'dueMs'>> & {
 
 const DAY_MS = 86_400_000;
 const CRITICAL_DAYS = 7;
+const CRL_TIME = 'certificate_revocation_list_timestamp_seconds';
 const COPY = 'cp NEW_CERTIFICATE FILE';
 const TRUST_FILES = [
   ['trusted-ca-file', 'ca.crt'],
@@ -47,7 +48,7 @@ export function certificates({
   const silent = members.filter((one) => factsOf(one).length === 0);
   if (inspected === undefined && silent.length > 0)
     problems.push(...notChecked(`run etcdctl doctor for the certificates of ${namesOf(silent)}`));
-  return orPassed(problems, 'No certificate is due for renewal.');
+  return [...orPassed(problems, 'No certificate is due for renewal.'), ...unrevoking(members)];
 }
 
 /** The first to expire comes first. Empty for Go etcd, and for etcd-ts before 0.5.0. */
@@ -63,10 +64,10 @@ export function reportedCertificates(metrics: Metrics | undefined): Reported[] {
 }
 
 export function expirySeverity(
-  { expiresMs, dueMs }: { readonly expiresMs: number; readonly dueMs?: number | undefined },
+  { expiresMs, dueMs }: { readonly expiresMs: number; readonly dueMs: number },
   nowMs: number,
 ): 'ok' | 'warning' | 'critical' {
-  if (nowMs < (dueMs ?? expiresMs - CERTIFICATE_WARNING_DAYS * DAY_MS)) return 'ok';
+  if (nowMs < dueMs) return 'ok';
   return expiresMs - nowMs > CRITICAL_DAYS * DAY_MS ? 'warning' : 'critical';
 }
 
@@ -84,8 +85,10 @@ function subjectOf({ kind = 'leaf', source, member }: CertificateFacts): string 
 }
 
 function expiry(facts: CertificateFacts, nowMs: number): Observation[] {
-  const { source, kind, expiresMs, dueMs, member } = facts;
+  const { source, kind, expiresMs, startsMs = -Infinity, member } = facts;
   if (expiresMs === undefined) return notChecked(`cannot read the certificate of ${source}`);
+  const dueMs =
+    facts.dueMs ?? expiresMs - 1000 * renewalNoticeSeconds((expiresMs - startsMs) / 1000);
   const severity = expirySeverity({ expiresMs, dueMs }, nowMs);
   if (severity === 'ok') return [];
   const when = `${expiresMs < nowMs ? 'expired' : 'expires'} at ${jsonTime(expiresMs * 1000)}`;
@@ -137,25 +140,73 @@ function fileOf({ flag, source }: CertificateFacts): string {
   return flag === '--certs-dir' ? source : `the file that ${flag} names`;
 }
 
+function gauge({ metrics }: MemberFacts, name: string, flag: string): number | undefined {
+  return metrics?.samples(`etcd_server_${name}`).find(({ labels }) => labels.flag === flag)?.value;
+}
+
+/** The count of the newest CRL that is in order. A newer one may be shorter. */
+function currentCount(members: readonly MemberFacts[], flag: string): number {
+  const lists = members
+    .filter((one) => gauge(one, CRL_TIME, flag) !== 0)
+    .map((one) => ({
+      count: gauge(one, 'revoked_certificates', flag) ?? 0,
+      // Release 0.5.0 reports no time, and a member with an error may know more than its file.
+      seconds: gauge(one, 'trust_file_error', flag) ? undefined : gauge(one, CRL_TIME, flag),
+    }));
+  const newest = Math.max(...lists.map(({ seconds = 0 }) => seconds));
+  const current = lists.filter(({ seconds = newest }) => seconds === newest);
+  return Math.max(0, ...current.map(({ count }) => count));
+}
+
 function trustFiles(member: MemberFacts, members: readonly MemberFacts[]): Observation[] {
   return TRUST_FILES.flatMap(([flag, file]): Observation[] => {
-    const gauge = ({ metrics }: MemberFacts, name: string): number | undefined =>
-      metrics?.samples(`etcd_server_${name}`).find(({ labels }) => labels.flag === flag)?.value;
-    const countMax = Math.max(...members.map((one) => gauge(one, 'revoked_certificates') ?? 0));
-    const count = gauge(member, 'revoked_certificates') ?? countMax;
-    const hasError = gauge(member, 'trust_file_error') === 1;
-    if (!hasError && count === countMax) return [];
+    const current = currentCount(members, flag);
+    const count = gauge(member, 'revoked_certificates', flag) ?? current;
+    const hasError = gauge(member, 'trust_file_error', flag) === 1;
+    if (!hasError && count === current) return [];
     const problem = hasError
       ? `has a wrong or unusable certificate ${file.endsWith('.crl') ? 'revocation list' : 'authority file'}; its log has the reason`
-      : `knows ${count} revoked certificates, but another member knows ${countMax}`;
+      : `knows ${count} revoked certificates, but another member knows ${current}`;
+    const restart = count === 0 && !hasError ? ' If it has neither flag, restart it with one' : '';
     return [
       {
         severity: 'warning',
         member: member.id,
         message: `${labelOf(member)} ${problem}.`,
-        fix: `Replace ${file} in its --certs-dir, or the file that --${flag} names, with the current one:`,
+        fix: `Replace ${file} in its --certs-dir, or the file that --${flag} names, with the current one${restart && `.${restart}`}:`,
         commands: [`cp CURRENT_FILE FILE  # on member ${member.name || member.id}`],
       },
     ];
   });
+}
+
+/** Doctor cannot know whether a certificate was revoked, so these findings are only advice. */
+function unrevoking(members: readonly MemberFacts[]): Observation[] {
+  const sides = (['client', 'peer'] as const).map((side) => {
+    const flag = `${side}-crl-file`;
+    const urlOf = (one: MemberFacts) => (side === 'peer' ? one.peerUrls?.[0] : one.endpoint);
+    const caFlag = side === 'peer' ? '--peer-trusted-ca-file' : '--trusted-ca-file';
+    const hasCa = (one: MemberFacts): boolean => factsOf(one).some(({ flag }) => flag === caFlag);
+    const isUnknown = (one: MemberFacts): boolean =>
+      gauge(one, CRL_TIME, flag) === undefined && !gauge(one, 'revoked_certificates', flag);
+    return {
+      side,
+      lacking: members.filter((one) => gauge(one, CRL_TIME, flag) === 0 && hasCa(one)),
+      unknown: members.filter((one) => urlOf(one)?.startsWith('https') && isUnknown(one)),
+    };
+  });
+  const lacking = sides.filter((one) => one.lacking.length > 0);
+  const unknown = members.filter((one) => sides.some((side) => side.unknown.includes(one)));
+  const places = lacking.map((one) => `the ${one.side} port of ${namesOf(one.lacking)}`);
+  const finding = {
+    severity: 'info',
+    message: `No certificate revocation list is in force on ${places.join(', or on ')}.`,
+    fix: 'If you have revoked a certificate, copy the CRLs into --certs-dir, or restart with --client-crl-file and --peer-crl-file.',
+  } as const;
+  return [
+    ...(lacking.length > 0 ? [finding] : []),
+    ...(unknown.length > 0
+      ? notChecked(`whether revoked certificates are rejected by ${namesOf(unknown)}`)
+      : []),
+  ];
 }

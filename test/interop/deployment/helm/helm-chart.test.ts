@@ -331,3 +331,19 @@ function scrapeConfigOf({ podMetricsEndpoints: [{ relabelings }] }: Manifest): M
     })),
   };
 }
+
+test('a CRL secret is mounted, and applies to each port with TLS', { skip }, async () => {
+  const flags = async (values) => {
+    const text = JSON.stringify(await voters(values));
+    return text.match(/--\w+-crl-file=[^"]+|"mountPath":"[^"]*crl"|"secretName":"lists"/g)?.sort();
+  };
+  assert.equal(await flags(EVERYTHING[0]), undefined);
+  const both = await flags(`${EVERYTHING[0]},tls.crlSecret=lists`);
+  assert.deepEqual(both, [
+    '"mountPath":"/etc/etcd/crl"',
+    '"secretName":"lists"',
+    '--client-crl-file=/etc/etcd/crl/ca.crl',
+    '--peer-crl-file=/etc/etcd/crl/peer-ca.crl',
+  ]);
+  assert.deepEqual(await flags('tls.serverSecret=server,tls.crlSecret=lists'), both.slice(0, 3));
+});

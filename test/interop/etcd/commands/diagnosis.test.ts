@@ -127,7 +127,7 @@ test('doctor reads metrics and certificates behind mutual TLS', async (t) => {
   const folder = temporaryFolder(t, 'doctor-tls');
   const authority = new Authority(folder);
   const subject = { subject: '/CN=etcd', extensions: ['subjectAltName=IP:127.0.0.1'] };
-  const valid = authority.issue('valid', subject);
+  const valid = authority.issue('valid', { ...subject, isDue: true });
   const expired = authority.issue('expired', { ...subject, hasExpired: true });
   const member = newMember(t, { dataDir: join(folder, 'data'), peerScheme: 'https' });
   await member.choosePorts();
