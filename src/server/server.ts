@@ -68,6 +68,16 @@ export interface ServerPorts {
   readonly onRemoved: () => void;
 }
 
+/** The steps of one part of a member. Each step runs for all parts, in the order of `makeParts`. */
+interface Part {
+  start?(ready: () => void): void;
+  tick?(nowUs: number): void;
+  /** Ends its background work, also after a fatal error. */
+  stop?(): void;
+  /** After a graceful `stop` of all parts: fails the requests that still wait. */
+  drain?(): void;
+}
+
 export class Server {
   readonly options: MemberOptions;
   /** Replaced as a whole by a received snapshot: nobody keeps it, or a part of it, over a turn. */
@@ -97,6 +107,18 @@ export class Server {
   private readonly headers: ResponseHeaders;
   private readonly quotaBytes: number | undefined;
   private readonly ownRemoval: OwnRemoval;
+  private readonly parts: readonly Part[];
+  /** What most parts need to know about the member. */
+  private readonly shared = {
+    state: () => this.currentState,
+    lead: () => this.lead,
+    isLeader: () => this.isLeader(),
+    committedIndex: () => this.replication.committedIndex,
+    appliedIndex: () => this.apply.appliedIndex,
+    nowUs: () => this.host.clock.monotonicUs(),
+    read: (answer: ReadAnswer) => this.read(answer),
+    scheduleTurn: () => this.replication.scheduleTurn(),
+  };
   private ticker: TimerHandle | undefined;
   private isReady = false;
   private phase: 'new' | 'running' | 'stopping' | 'dead' = 'new';
@@ -138,24 +160,23 @@ export class Server {
     });
     this.donor = new Donor(this, booted.raftLog);
     this.versions = new Versions({
+      ...this.shared,
       clock: host.clock,
       timers: host.timers,
       log,
       options,
-      state: () => this.currentState,
       proposals: this.requests.proposals,
-      isLeader: () => this.isLeader(),
-      lead: () => this.lead,
       askPeer: ports.askPeer,
     });
     this.leaseTime = this.makeLeaseTime();
     this.ownRemoval = new OwnRemoval({
+      ...this.shared,
       timers: host.timers,
       isRunning: () => this.isRunning(),
-      isLeader: () => this.isLeader(),
       isApplied: () => this.state.membership.isRemoved(this.localId),
       leave: () => this.leave(),
     });
+    this.parts = this.makeParts();
   }
 
   /** `ready` runs once the member is known to the cluster: then clients may be answered. */
@@ -170,24 +191,16 @@ export class Server {
       ...(version !== undefined && { 'cluster-id': hex(this.booted.clusterId) }),
       'cluster-version': version ?? 'to_be_decided',
     });
-    this.booted.restoreCheck?.attach({
-      state: () => this.currentState,
-      read: (answer) => this.read(answer),
-      lead: () => this.lead,
-      onChanged: () => this.replication.onMembersChanged(),
-      onRefused: (error) => this.fail(error),
-    });
-    this.replication.connect();
-    this.leaseTime.start();
-    this.housekeeping.start();
+    for (const part of this.parts) part.start?.(ready);
+  }
+
+  private publish(ready: () => void): void {
     this.versions.start(() => {
       if (this.phase !== 'running') return;
       const { restoreCheck } = this.booted;
       if (restoreCheck === undefined) this.completeStart(ready);
       else restoreCheck.whenConfirmed(() => this.completeStart(ready));
     });
-    this.tickLater();
-    this.replication.start();
   }
 
   private completeStart(ready: () => void): void {
@@ -214,10 +227,7 @@ export class Server {
 
   private stopNow(done: () => void): void {
     this.endWork('stopping');
-    this.requests.stop();
-    this.housekeeping.space.pacer?.stop();
-    this.leases.stop();
-    this.administration.stop();
+    for (const part of this.parts) part.drain?.();
     const close = (): void => {
       closeState(this.state);
       this.state.backend.close(done);
@@ -400,8 +410,60 @@ export class Server {
 
   // ------------------------------------------------------------------------------- inside
 
+  private makeParts(): Part[] {
+    const { replication, requests, administration, leaseTime, housekeeping, booted } = this;
+    const { restoreCheck } = booted;
+    return [
+      {
+        start: () =>
+          restoreCheck?.attach({
+            ...this.shared,
+            onChanged: () => replication.onMembersChanged(),
+            onRefused: (error) => this.fail(error),
+          }),
+        stop: () => restoreCheck?.stop(),
+      },
+      {
+        start: () => replication.connect(),
+        tick: () => replication.tick(),
+        stop: () => replication.stop(),
+      },
+      { stop: () => this.watch.close() },
+      { stop: () => this.apply.stop() },
+      { tick: (nowUs) => this.leader.onTick(nowUs) },
+      { tick: (nowUs) => requests.expire(nowUs), drain: () => requests.stop() },
+      { tick: (nowUs) => this.replica?.tick(nowUs) },
+      { tick: () => this.isReady && this.availability.tick() },
+      { tick: (nowUs) => this.counters.expire(nowUs) },
+      {
+        tick: (nowUs) => administration.peerUrls.tick(nowUs),
+        stop: () => administration.cancelJoin(),
+        drain: () => administration.stop(),
+      },
+      {
+        start: () => leaseTime.start(),
+        tick: (nowUs) => leaseTime.expire(nowUs),
+        stop: () => leaseTime.stop(),
+        drain: () => this.leases.stop(),
+      },
+      {
+        start: () => housekeeping.start(),
+        tick: () => housekeeping.space.check(),
+        stop: () => housekeeping.stop(),
+        drain: () => housekeeping.space.pacer?.stop(),
+      },
+      { stop: () => this.donor.stop() },
+      { start: (ready) => this.publish(ready), stop: () => this.versions.stop() },
+      { stop: () => booted.tokens.stop() },
+      { start: () => this.tickLater(), stop: () => this.ticker?.cancel() },
+      // The log is replayed only when every part is ready for its entries.
+      { start: () => replication.start() },
+    ];
+  }
+
   private makeRequests(): Requests {
     return new Requests({
+      ...this.shared,
       ...this.ports,
       metrics: this.metrics,
       localId: this.localId,
@@ -410,11 +472,8 @@ export class Server {
       propose: (entries) => this.replication.propose(entries),
       readIndex: (context) => this.replication.readIndex(context),
       admitRound: (reads) => this.replica?.admitRound(reads) ?? true,
-      committedIndex: () => this.replication.committedIndex,
       takesProposals: () => this.replication.takesProposals() && !this.ownRemoval.isReportedByPeer,
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),
-      appliedIndex: () => this.apply.appliedIndex,
-      scheduleTurn: () => this.replication.scheduleTurn(),
     });
   }
 
@@ -422,25 +481,23 @@ export class Server {
     const { readReplica } = this.options;
     if (readReplica === undefined) return undefined;
     return new ReadReplica({
+      ...this.shared,
       ...this.ports,
       options: readReplica,
       isVoter: () => this.state.membership.isLocalVoter(),
-      read: (answer) => this.read(answer),
-      scheduleTurn: () => this.replication.scheduleTurn(),
     });
   }
 
   private makeLeaderView(): LeaderView {
-    const { host, log, options } = this.ports;
+    const { log, options } = this.ports;
     return new LeaderView({
+      ...this.shared,
       localId: this.localId,
       ...{ log, metrics: this.metrics.server },
-      nowUs: () => host.clock.monotonicUs(),
       heartbeatMs: options.heartbeatIntervalMs,
       electionTimeoutMs: electionTicks(options) * options.heartbeatIntervalMs,
       preVote: options.preVote,
       hasLeaderExited: () => (this.replication.failover?.earlyUs ?? 0) > 0,
-      read: (answer) => this.read(answer),
       memberIds: () => this.state.membership.members().map((member) => member.id),
       activeSinceUs: (id) => this.replication.transport.activeSinceUs(id),
     });
@@ -448,6 +505,7 @@ export class Server {
 
   private makeAdministration(): Administration {
     return new Administration({
+      ...this.shared,
       ...this.ports,
       metrics: this.metrics.server,
       ids: this.requests.ids,
@@ -459,23 +517,19 @@ export class Server {
       onChosen: (id) => this.replication.failover?.onChosen(id),
       membership: () => this.state.membership,
       proposals: this.requests.proposals,
-      read: (answer) => this.read(answer),
-      lead: () => this.lead,
-      appliedIndex: () => this.apply.appliedIndex,
       transport: () => this.replication.transport,
-      scheduleTurn: () => this.replication.scheduleTurn(),
     });
   }
 
   private makeApply(): ApplyLoop {
     return new ApplyLoop({
+      ...this.shared,
       host: this.ports.host,
       log: this.ports.log,
       metrics: this.metrics.server,
       slowMs: this.options.warningApplyMs,
       applyConfChange: (change) => this.replication.applyConfChange(change),
       ids: this.requests.ids,
-      state: () => this.currentState,
       fitsQuota: (costBytes) => this.housekeeping.space.onWrite(costBytes),
       bcryptCost: this.options.bcryptCost,
       isWaiting: (counter) => this.requests.proposals.onCommitted(counter),
@@ -510,12 +564,12 @@ export class Server {
     const { host, log, options } = this.ports;
     const timeoutMs = requestTimeoutMs(options);
     return new LeaseTime({
+      ...this.shared,
       host,
       log,
       metrics: this.metrics.leases,
       graceMs: electionTicks(options) * options.heartbeatIntervalMs,
       retryMs: timeoutMs,
-      nowUs: () => host.clock.monotonicUs(),
       timeoutMs,
       lessor: () => this.currentState.lessor,
       author: () => this.currentState.auth.root(),
@@ -523,11 +577,8 @@ export class Server {
       hasLeader: () => this.lead !== NOBODY,
       otherLeads: () => this.lead !== NOBODY && !this.isLeader(),
       askLeader: this.askLeader,
-      committedIndex: () => this.replication.committedIndex,
-      appliedIndex: () => this.apply.appliedIndex,
       confirmLeadership: (done) => this.leader.confirm(done),
       mayDecide: () => this.replication.isActiveLeader(),
-      scheduleTurn: () => this.replication.scheduleTurn(),
       renewsFast: options.featureGates.FastLeaseKeepAlive,
     });
   }
@@ -569,12 +620,11 @@ export class Server {
 
   private makeReplicatedLog(): ReplicatedLog {
     return new ReplicatedLog({
+      ...this.shared,
       ...this.ports,
       booted: this.booted,
       actions: this.actions,
       apply: this.apply,
-      state: () => this.currentState,
-      read: (answer) => this.read(answer),
       hasWatchers: () => this.watch.watchersCount > 0,
       build: (opened) => this.buildState(opened),
       takeOver: (state) => this.takeOver(state),
@@ -633,31 +683,12 @@ export class Server {
     const { host, options } = this.ports;
     this.ticker = host.timers.after(options.heartbeatIntervalMs, () => {
       this.tickLater();
-      this.replication.tick();
-      const nowUs = host.clock.monotonicUs();
-      this.leader.onTick(nowUs);
-      this.requests.expire(nowUs);
-      this.replica?.tick(nowUs);
-      if (this.isReady) this.availability.tick();
-      this.counters.expire(nowUs);
-      this.administration.peerUrls.tick(nowUs);
-      this.leaseTime.expire(nowUs);
-      this.housekeeping.space.check();
+      for (const part of this.parts) part.tick?.(host.clock.monotonicUs());
     });
   }
 
   private endWork(phase: 'stopping' | 'dead'): void {
     this.phase = phase;
-    this.ticker?.cancel();
-    this.replication.stop();
-    this.watch.close();
-    this.apply.stop();
-    this.housekeeping.stop();
-    this.donor.stop();
-    this.booted.restoreCheck?.stop();
-    this.versions.stop();
-    this.administration.cancelJoin();
-    this.leaseTime.stop();
-    this.booted.tokens.stop();
+    for (const part of this.parts) part.stop?.();
   }
 }

@@ -88,8 +88,8 @@ const MEMBER_BUGS: readonly Bug[] = [
       { file: 'src/server/leases/lease-keeper.ts', find: MONOTONIC, replace: WALL, times: 3 },
       {
         file: 'src/server/server.ts',
-        find: `nowUs: () => host.${MONOTONIC},\n      timeoutMs,\n`,
-        replace: `nowUs: () => host.${WALL},\n      timeoutMs,\n`,
+        find: 'retryMs: timeoutMs,\n',
+        replace: `retryMs: timeoutMs,\n      nowUs: () => host.${WALL},\n`,
       },
     ],
     says: /^lease .*(: early|: late|is still there)$/,
