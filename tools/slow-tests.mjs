@@ -26,6 +26,7 @@ const SLOW_TESTS = new Set([
   'test/e2e/programs/init-daemon',
   'test/e2e/programs/command-line',
   'test/e2e/programs/etcdctl',
+  'test/e2e/programs/etcdctl-proxy',
   'test/e2e/programs/explanations',
   'test/e2e/programs/key-reading',
   'test/e2e/storage/failing-disk',
