@@ -70,6 +70,8 @@ test('a misspelt name gets the nearest option', async () => {
     ['data_dir', 'data-dir'],
     ['auto-repiar', 'auto-repair'],
     ['nane', 'name'],
+    ['data-dirxy', 'data-dir'],
+    ['initialAdvertisePeerUrls', 'initial-advertise-peer-urls'],
     ['listen-clent-urls', 'listen-client-urls'],
     ['peer-crt-file', 'peer-cert-file'],
     ['peer-crl-fil', 'peer-crl-file'],
