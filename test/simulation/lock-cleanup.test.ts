@@ -43,20 +43,35 @@ for (const [service, acquire] of Object.entries(SERVICES)) {
       },
     );
 
-  scenario(`${service}: one holder after a stall of the leader's disk`, 3, async (cluster) => {
-    const [stalled, other] = [cluster.leader(), cluster.follower()].map((one) =>
-      clientOf(cluster, one),
+  for (const [durationMs, isRepeated] of [
+    [3000, true],
+    [6000, false],
+  ])
+    scenario(
+      `${service}: a waiter times out while the leader's disk stalls for ${durationMs} ms`,
+      3,
+      async (cluster) => {
+        const [stalled, other] = [cluster.leader(), cluster.follower()].map((one) =>
+          clientOf(cluster, one),
+        );
+        const [first, second] = [await leaseOf(other), await leaseOf(other)];
+        await acquire(other, first);
+        const failed = assert.rejects(acquire(stalled, second, { timeoutMs: 2000 }), /deadline/i);
+        await cluster.sleep(100);
+        cluster.inject(cluster.leader(), 'hung disk', durationMs);
+        await other.kv.put('k', 'v');
+        await failed;
+        await other.revokeLease(first);
+        if (isRepeated) await acquire(other, second);
+        await cluster.sleep(durationMs);
+        assert.deepEqual(
+          (await keysOf(other)).map(({ lease }) => lease),
+          isRepeated ? [second] : [],
+        );
+      },
     );
-    const lease = await leaseOf(other);
-    await cluster.blockApply(cluster.leader(), other, 3000);
-    await assert.rejects(acquire(stalled, lease, { timeoutMs: 1000 }), /deadline/i);
-    await acquire(other, lease);
-    await cluster.sleep(5000);
-    await assert.rejects(acquire(other, await leaseOf(other), { timeoutMs: 1000 }), /deadline/i);
-  });
 
   for (const [durationMs, timeoutMs] of [
-    [6000, 1000],
     [12_000, 1000],
     [20_000, 60_000],
   ])
