@@ -6,6 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { COVERING_SEEDS, Report } from './report.js';
 import { runSeed, type SeedOptions, type SeedResult } from './seed.js';
+import { CASES } from './states/cases.js';
+import { runCase } from './states/run-case.js';
 
 const USAGE = `Usage: npm run drill -- [--from SEED] [--seeds N] [OPTIONS]
 
@@ -15,6 +17,8 @@ const USAGE = `Usage: npm run drill -- [--from SEED] [--seeds N] [OPTIONS]
   --jobs N              seeds at a time (default: one per core)
   --site virtual|real   use only this site, and skip the seeds that it cannot run
   --shrink-seconds N    the time for shortening each failure (default: 60)
+  --states              run the cases of the state search, by default all; a seed is a case's number
+  --checkout DIR        with --states, run the programs of another checkout
   --strict              fail on known faults too
   --trace               print each command as it runs, and the members' logs after a violation`;
 
@@ -27,14 +31,15 @@ interface Settings extends SeedOptions {
   readonly seeds: number;
   readonly seconds: number;
   readonly jobs: number;
+  readonly isStates: boolean;
+  readonly checkout: string | undefined;
 }
 
 function parseSettings(): Settings {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
   const numbers = { from: text, seeds: text, seconds: text, jobs: text, 'shrink-seconds': text };
-  const { values } = parseArgs({
-    options: { ...numbers, site: text, strict: flag, trace: flag, help: flag },
-  });
+  const flags = { states: flag, strict: flag, trace: flag, help: flag };
+  const { values } = parseArgs({ options: { ...numbers, ...flags, site: text, checkout: text } });
   if (values.help) exit(USAGE, 0);
   const number = (name: keyof typeof numbers, fallback: number, min = 1): number => {
     const given = values[name];
@@ -45,9 +50,16 @@ function parseSettings(): Settings {
   const { site } = values;
   if (site !== undefined && site !== 'virtual' && site !== 'real')
     throw new Error(`--site must be virtual or real, not "${site}"`);
+  const isStates = values.states === true;
+  const from = number('from', isStates ? 0 : 1, 0);
+  if (isStates && from >= CASES.length) throw new Error(`there are only ${CASES.length} cases`);
+  const isOpenEnded = values.seconds !== undefined || (isStates && values.from === undefined);
+  const seeds = number('seeds', isOpenEnded ? Infinity : 1);
   return {
-    from: number('from', 1, 0),
-    seeds: number('seeds', values.seconds ? Infinity : 1),
+    from,
+    seeds: isStates ? Math.min(seeds, CASES.length - from) : seeds,
+    isStates,
+    checkout: values.checkout,
     seconds: number('seconds', Infinity),
     jobs: values.trace ? 1 : number('jobs', availableParallelism()),
     shrinkSeconds: number('shrink-seconds', 60, 0),
@@ -65,7 +77,7 @@ function exit(message: string, code: number): never {
 
 async function runBlock(settings: Settings): Promise<void> {
   const startMs = performance.now();
-  const report = new Report();
+  const report = new Report(settings.isStates ? [] : undefined);
   let [seeds, failures] = [0, 0];
   const onResult = (
     seed: number,
@@ -76,7 +88,8 @@ async function runBlock(settings: Settings): Promise<void> {
     if (excuse !== undefined) console.log(`seed ${seed}: ${excuse}`);
     if (failure === undefined) return;
     failures++;
-    const flags = [settings.site && `--site ${settings.site}`, settings.isStrict && '--strict'];
+    const { site, isStrict, isStates } = settings;
+    const flags = [site && `--site ${site}`, isStrict && '--strict', isStates && '--states'];
     const replay = [`npm run drill -- --from ${seed}`, ...flags, '--trace'].filter(Boolean);
     console.log(`FAILED: seed ${seed}: ${failure.split('\n')[0]} (${replay.join(' ')})`);
     for (const line of reproduction) console.log(`    ${line}`);
@@ -135,7 +148,8 @@ async function runInChild(
 
 function serve(settings: Settings): void {
   process.on('message', async (seed: number) => {
-    const result = await runSeed(seed, settings).catch((error: Error) => ({
+    const run = settings.isStates ? runCase : runSeed;
+    const result = await run(seed, settings).catch((error: Error) => ({
       counts: new Map(),
       failure: `the drill failed: ${error.message}`,
       reproduction: error.stack?.split('\n'),

@@ -16,7 +16,11 @@ const REQUIRED: readonly string[] = [
 
 export class Report {
   /** By "GROUP: NAME". */
-  private readonly counts = new Map(REQUIRED.map((name) => [name, 0]));
+  private readonly counts: Map<string, number>;
+
+  constructor(required = REQUIRED) {
+    this.counts = new Map(required.map((name) => [name, 0]));
+  }
 
   add(counts: ReadonlyMap<string, number>): void {
     for (const [name, count] of counts) this.counts.set(name, (this.counts.get(name) ?? 0) + count);

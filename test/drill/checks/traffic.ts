@@ -1,6 +1,7 @@
 // The drill's clients: writers that fill the ledger, and the reads that check rules 1 and 2.
 
 import { fromUtf8, utf8 } from '../../../src/base/bytes.js';
+import type { Client } from '../../../src/client/client.js';
 import type { Host } from '../operator/host.js';
 import type { World } from '../operator/world.js';
 import { enforce } from '../violation.js';
@@ -44,18 +45,27 @@ export async function write(world: World, host: Host): Promise<string | undefine
   return key;
 }
 
-export async function read(
-  world: World,
-  host: Host,
-  how: { readonly marker?: string; readonly serializable?: boolean } = {},
+interface Reading {
+  readonly marker?: string | undefined;
+  readonly serializable?: boolean;
+}
+
+export function read(world: World, host: Host, how: Reading = {}): Promise<View | undefined> {
+  return viewOf(world.clientOf(host), host.name, how);
+}
+
+export async function viewOf(
+  client: Client,
+  host: string,
+  how: Reading,
 ): Promise<View | undefined> {
   const request = { ...KEYS, serializable: how.serializable ?? false };
-  const range = world.clientOf(host).rpc.kv.range(request, CALL);
+  const range = client.rpc.kv.range(request, CALL);
   const response = await range.catch(() => undefined);
   if (response?.header === undefined) return undefined;
   const { header, kvs } = response;
   return {
-    host: host.name,
+    host,
     clusterId: header.clusterId.toString(16),
     revision: header.revision,
     marker: how.marker,

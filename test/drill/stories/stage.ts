@@ -34,7 +34,7 @@ export class Host {
   }
 
   get log() {
-    return this.process.stderr;
+    return this.process?.stderr ?? '';
   }
 
   get isServing() {

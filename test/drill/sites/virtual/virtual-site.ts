@@ -29,12 +29,13 @@ type Releases = Readonly<Partial<Record<Release, () => Programs>>>;
 let loading: Promise<Releases> | undefined;
 let active: Scheduler | undefined;
 
-export async function virtualSite(seed: number): Promise<Site> {
-  loading ??= loadReleases();
+/** The `checkout` of a process's first call supplies the current release. */
+export async function virtualSite(seed: number, checkout = ROOT): Promise<Site> {
+  loading ??= loadReleases(checkout);
   return new VirtualSite(seed, await loading);
 }
 
-async function loadReleases(): Promise<Releases> {
+async function loadReleases(checkout: string): Promise<Releases> {
   const substitutes = substitutesFor(() => {
     const running = active?.running;
     if (running instanceof VirtualProcess) return running;
@@ -42,7 +43,7 @@ async function loadReleases(): Promise<Releases> {
   });
   const previous = previousRelease();
   return {
-    current: await loadPrograms(ROOT, substitutes),
+    current: await loadPrograms(checkout, substitutes),
     ...(previous !== undefined && { '0.4.0': await loadPrograms(previous, substitutes) }),
   };
 }

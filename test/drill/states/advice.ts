@@ -1,0 +1,156 @@
+// The operator of the state search, who wants the newest data on all members, and knows only what doctor,
+// the members' logs and DISASTER_RECOVERY.md say.
+
+import type { Finding } from '../../../src/client/admin/doctor/facts.js';
+import type { View } from '../checks/rules.js';
+import type { Host } from '../stories/stage.js';
+import { enforce } from '../violation.js';
+import type { Members } from './members.js';
+
+export interface Situation {
+  readonly views: readonly View[];
+  /** The members whose directories had the newest data. */
+  readonly keepers: readonly Host[];
+  readonly isWhole: (view: View) => boolean;
+  /** All members serve one history. */
+  readonly isOne: boolean;
+}
+
+const REPLACE = /--join-replace|aside before it runs as a new member|aside and start with --join/;
+const WARNS_OF_LOSS = /newer|writes that/;
+
+export class Operator {
+  lastAdvice = '';
+  private readonly members: Members;
+  private readonly trace: ((line: string) => void) | undefined;
+  private readonly moved = new Set<Host>();
+
+  constructor(members: Members, trace: ((line: string) => void) | undefined) {
+    this.members = members;
+    this.trace = trace;
+  }
+
+  /** Takes one step towards a healthy cluster. */
+  async follow(situation: Situation): Promise<void> {
+    const { hosts, running } = this.members;
+    const findings = await this.doctor(situation);
+    const exited = hosts.filter((host) => !running.includes(host));
+    const keepers = situation.keepers.filter((host) => !this.moved.has(host));
+    const leaders = hosts.filter(({ name }) =>
+      situation.views.some((view) => view.host === name && view.marker && situation.isWhole(view)),
+    );
+    const offers = findings.filter(
+      ({ check, commands }) => /consistency|recovery|endpoints/.test(check) && commands,
+    );
+    this.lastAdvice = [...findings.map(textOf), ...exited.map(lastWords)].join(' | ');
+    this.trace?.(this.lastAdvice);
+    const isSafe = (finding: Finding): boolean =>
+      leaders.length > 0
+        ? leaders.every((host) => !moves(finding, host))
+        : keepers.some((host) => !moves(finding, host) && running.includes(host));
+    const acting = offers.filter((finding) => hosts.some((host) => moves(finding, host)));
+    for (const finding of acting.filter((one) => !isSafe(one)))
+      if (keepers.some((host) => moves(finding, host))) this.expectWarning(textOf(finding));
+    const chosen = acting.find(isSafe);
+    const restartable = exited.filter((host) => /Remove the flag\. To/.test(lastWords(host)));
+    if (restartable.length > 0) for (const host of restartable) host.start();
+    else if (chosen !== undefined) await this.runCommands(chosen.commands ?? []);
+    else if (leaders.length > 0) await this.replace(leaders, findings);
+    else await this.continueFrom(keepers, findings);
+  }
+
+  /** Rule 3. */
+  private async doctor({ isOne }: Situation): Promise<Finding[]> {
+    const { hosts } = this.members;
+    const endpoints = hosts.map(({ clientUrl }) => clientUrl);
+    const flags = `--endpoints=${endpoints} --dial-timeout=1s --command-timeout=1s`;
+    const { code, output } = await hosts[0].attempt(`etcdctl doctor -w json ${flags}`);
+    if (code === 0 && !isOne)
+      enforce({ rule: 3, kind: 'passed', detail: 'doctor exits with 0', hosts: [] });
+    const report = output.split('\n').find((line) => line.startsWith('{"')) ?? '{"findings":[]}';
+    return JSON.parse(report).findings.filter(
+      ({ severity, check }: Finding) => /warning|critical/.test(severity) || check === 'recovery',
+    );
+  }
+
+  /** "Replace a member", for one that has exited or that doctor reports. */
+  private async replace(leaders: readonly Host[], findings: readonly Finding[]): Promise<void> {
+    const { members } = this;
+    for (const host of members.hosts.filter((one) => !leaders.includes(one))) {
+      const isReported = findings.some((finding) => isNamed(textOf(finding), host));
+      if (members.running.includes(host) && !isReported) continue;
+      await this.moveAside(host);
+      const role = members.voters.includes(host) ? '' : '--read-replica';
+      host.start(`--join=${leaders.map(({ clientUrl }) => clientUrl)} --join-replace ${role}`);
+      return;
+    }
+  }
+
+  /** "Continue from one member", which some message must have offered, beside the loss of its alternative. */
+  private async continueFrom(keepers: readonly Host[], findings: Finding[]): Promise<void> {
+    const { hosts, running, stage } = this.members;
+    const [best] = keepers;
+    if (best === undefined) return;
+    const exits = keepers.filter((host) => !running.includes(host)).map(lastWords);
+    for (const text of exits) if (REPLACE.test(text)) this.expectWarning(text);
+    const said = [...hosts.map(lastWords), ...findings.map(textOf)].join();
+    if (!/--force-new-cluster|DISASTER_RECOVERY/.test(said)) return;
+    this.trace?.(`continue from ${best.name}`);
+    await stage.stop(running);
+    for (const file of ['forced', 'start-refused']) best.machine.remove(`data/member/${file}`);
+    best.start('--force-new-cluster');
+    for (const host of hosts.filter((one) => one !== best)) {
+      await this.moveAside(host);
+      host.start(`--join=${best.clientUrl}`);
+    }
+  }
+
+  private async runCommands(lines: readonly string[]): Promise<void> {
+    const { hosts, stage } = this.members;
+    for (const line of lines) {
+      this.trace?.(`$ ${line}`);
+      const host = hosts.find((one) => isOn(line, one)) ?? hosts[0];
+      const command = line.split('  # ')[0].replaceAll("'", '').replaceAll('DATA_DIR', 'data');
+      const [program, ...args] = command.split(' ');
+      if (command === 'systemctl stop etcd') await host.stop();
+      else if (program === 'mv') await this.moveAside(host);
+      else if (program === 'rm') host.machine.remove(args[1]);
+      else if (program === 'etcd') host.start(args.slice(1).join(' '));
+      else if (program === 'sleep') await stage.site.sleep(Number(args[0]) * 1000);
+      else if (program === 'etcdctl') await host.attempt(command);
+    }
+  }
+
+  private async moveAside(host: Host): Promise<void> {
+    if (this.members.running.includes(host)) await host.stop();
+    if (host.machine.list('data').length > 0) host.moveAside();
+    this.moved.add(host);
+  }
+
+  /** The second half of rule 2. */
+  private expectWarning(advice: string): void {
+    if (!WARNS_OF_LOSS.test(advice))
+      enforce({ rule: 2, kind: 'advice without a warning', detail: advice, hosts: [] });
+  }
+}
+
+function isOn(command: string, { name }: Host): boolean {
+  return command.endsWith(`# on member ${name}`);
+}
+
+function isNamed(text: string, { name, clientUrl }: Host): boolean {
+  return text.includes(`ember ${name} `) || text.includes(clientUrl);
+}
+
+function moves({ commands = [] }: Finding, host: Host): boolean {
+  return commands.some((line) => line.startsWith('mv ') && isOn(line, host));
+}
+
+function textOf({ message, fix = '' }: Finding): string {
+  return `${message} ${fix}`;
+}
+
+function lastWords({ log }: Host): string {
+  const lines = log.split('\n').filter((line) => /"level":"(fatal|error)"|"hint"/.test(line));
+  return lines.slice(-3).join();
+}

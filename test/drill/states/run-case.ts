@@ -1,0 +1,180 @@
+// Runs one case of the state search, and checks its four rules.
+
+import { checkAgreement, type View } from '../checks/rules.js';
+import type { SeedResult } from '../seed.js';
+import { virtualSite } from '../sites/virtual/virtual-site.js';
+import { type Host, play } from '../stories/stage.js';
+import { enforce, Violated } from '../violation.js';
+import { Operator } from './advice.js';
+import { CASES, type Case, describeCase } from './cases.js';
+import { type Directories, makeDirectories } from './directories.js';
+import { type Ledger, Members, writeDirectory } from './members.js';
+
+export interface CaseOptions {
+  /** Runs the programs of this checkout instead. */
+  readonly checkout?: string | undefined;
+  readonly trace?: ((line: string) => void) | undefined;
+}
+
+const DATABASE = 'member/snap/db';
+/** Request IDs come from the clock, which must not repeat the times of the stored directories. */
+const CLOCK_OFFSET_MS = 600_000;
+/** Enough for --force-new-cluster to look for a quorum, or for several elections. */
+const START_MS = 5000;
+const JOIN_MS = 15_000;
+const ROUNDS_MAX = 6;
+
+const made = new Map<string, Directories>();
+
+export async function runCase(index: number, options: CaseOptions = {}): Promise<SeedResult> {
+  const one = CASES[index];
+  const { topology, wasReplaced, isCompacted } = one;
+  const name = [topology, wasReplaced, isCompacted].join();
+  const directories =
+    made.get(name) ?? (await makeDirectories(await virtualSite(1, options.checkout), one));
+  made.set(name, directories);
+  options.trace?.(describeCase(one));
+  let result: SeedResult = { counts: new Map() };
+  await play(await virtualSite(index, options.checkout), async (stage) => {
+    const run = new Run(new Members(stage, one, 'later'), one, directories, options);
+    try {
+      result = { counts: new Map([[`outcome: ${await run.run()}`, 1]]) };
+    } catch (error) {
+      if (!(error instanceof Violated)) throw error;
+      result = { ...result, failure: `${error.message} [${describeCase(one)}]` };
+    }
+    for (const { name, process } of run.members.hosts)
+      for (const line of process?.stderr.split('\n') ?? [])
+        if (!line.includes('"level":"info"')) options.trace?.(`${name} log: ${line}`);
+  });
+  return result;
+}
+
+class Run {
+  readonly members: Members;
+  private readonly one: Case;
+  private readonly directories: Directories;
+  private readonly operator: Operator;
+
+  constructor(members: Members, one: Case, directories: Directories, { trace }: CaseOptions) {
+    this.members = members;
+    this.one = one;
+    this.directories = directories;
+    this.operator = new Operator(members, trace);
+  }
+
+  /** Returns how the cluster came to serve the newest data. */
+  async run(): Promise<string> {
+    const { members, one, operator } = this;
+    const { hosts, stage } = members;
+    await stage.site.sleep(CLOCK_OFFSET_MS);
+    const ledgers = await this.prepare();
+    const existing = new Map(ledgers.flatMap((ledger) => [...ledger]));
+    const newest = ledgers.reduce((best, ledger) => (ledger.size > best.size ? ledger : best));
+    const keepers = hosts.filter((_, at) => ledgers[at] === newest);
+    const late = one.late.map((at) => hosts[at]);
+
+    await this.start(hosts.filter((host) => !late.includes(host)));
+    if (late.length > 0) {
+      const views = await this.observe();
+      const writer = hosts.find(({ name }) => views.some((view) => view.host === name));
+      if (writer) await members.writeMany(writer, one.isLonger ? 2 * existing.size + 20 : 2);
+      await stage.site.sleep(300);
+      await this.start(late);
+    }
+    let views = await this.observe();
+    await this.checkKept(new Map([...existing, ...members.ledger]), views);
+
+    for (let round = 0; ; round++) {
+      const isWhole = (view: View): boolean => lacking(newest, view).length === 0;
+      const isOne = views.length === hosts.length && isOneHistory(views);
+      if (isOne && views.every(isWhole)) return round === 0 ? 'served' : 'served after advice';
+      if (round === ROUNDS_MAX) enforce(violation(4, 'stuck', operator.lastAdvice));
+      await operator.follow({ views, keepers, isWhole, isOne });
+      await this.settle(JOIN_MS);
+      views = await this.observe();
+    }
+  }
+
+  /** Returns the acknowledged writes that each member's directory has. */
+  private async prepare(): Promise<Ledger[]> {
+    const { members, one, directories } = this;
+    const { hosts, stage } = members;
+    const current = directories.get('current');
+    if (current !== undefined && one.members.some(({ isRunning }) => isRunning)) {
+      for (const [at, host] of hosts.entries()) writeDirectory(host, current.directories[at]);
+      for (const host of hosts) host.start(members.flagsOf(host, 'usual'));
+      await stage.serving(hosts);
+      await stage.site.sleep(300);
+      await stage.stop(hosts.filter((_, at) => !one.members[at].isRunning));
+    }
+    return one.members.map(({ files, database, isRunning }, at) => {
+      const stored = files && directories.get(files);
+      const directory = new Map(stored?.directories[at]);
+      const replacement = database && directories.get(database)?.directories[at].get(DATABASE);
+      if (replacement) directory.set(DATABASE, replacement);
+      // A member that has run beside the running ones keeps what it has written since.
+      const isInPlace = isRunning || (files === 'current' && !database && hosts[at].process);
+      if (!isInPlace) writeDirectory(hosts[at], directory);
+      return stored && !database ? stored.ledger : new Map();
+    });
+  }
+
+  private async start(hosts: readonly Host[]): Promise<void> {
+    const { members, one } = this;
+    for (const host of hosts) {
+      const { start, isRunning } = one.members[members.hosts.indexOf(host)];
+      if (!isRunning) host.start(members.flagsOf(host, start));
+    }
+    await this.settle(START_MS);
+  }
+
+  /** A member that has just become ready may not have met the others yet. */
+  private async settle(timeoutMs: number): Promise<void> {
+    const { members } = this;
+    const { site } = members.stage;
+    const endMs = site.nowMs() + timeoutMs;
+    while (site.nowMs() < endMs && members.running.some(({ isServing }) => !isServing))
+      await site.sleep(100);
+    await site.sleep(500);
+  }
+
+  /** Rule 1. */
+  private async observe(): Promise<View[]> {
+    const views = await this.members.views();
+    enforce(checkAgreement(views));
+    return views;
+  }
+
+  /** Rule 2: every write is served at its revision, or is still in a member's database. */
+  private async checkKept(ledger: Ledger, views: readonly View[]): Promise<void> {
+    let missing = [...ledger].filter(([key, revision]) =>
+      views.every(({ modRevisions }) => modRevisions.get(key) !== revision),
+    );
+    for (const host of this.members.hosts) {
+      if (missing.length === 0) return;
+      const database = host.machine.read(`data/${DATABASE}`);
+      if (database === undefined) continue;
+      host.machine.write('copy.db', database);
+      const { output } = await host.attempt('etcdutl get copy.db key/ --prefix -w json');
+      const { kvs = [] } = output.startsWith('{') ? JSON.parse(output) : {};
+      const found = new Map(kvs.map((kv) => [atob(kv.key), kv.mod_revision]));
+      missing = missing.filter(([key, revision]) => found.get(key) !== revision);
+    }
+    if (missing.length > 0)
+      enforce(violation(2, 'lost', `no member has ${missing.length} writes, such as ${missing[0]}`));
+  }
+}
+
+function lacking(ledger: Ledger, { modRevisions }: View): string[] {
+  return [...ledger.keys()].filter((key) => modRevisions.get(key) !== ledger.get(key));
+}
+
+function isOneHistory(views: readonly View[]): boolean {
+  const markers = views.map(({ marker }) => marker);
+  return views.every(({ data }) => markers.every((key) => key !== undefined && data.has(key)));
+}
+
+function violation(rule: 2 | 4, kind: string, detail: string) {
+  return { rule, kind, detail, hosts: [] };
+}
