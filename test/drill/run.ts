@@ -39,7 +39,7 @@ export function runPlan(site: Site, plan: Plan, options: RunOptions = {}): Promi
         const situation = situationOf(world);
         world.outages = [];
         await withTraffic(world, () => runStep(world, step, step === plan.steps.at(-1)));
-        outcomes.push({ situation, outages: world.outages });
+        outcomes.push({ situation, outages: world.outages, damaged: [...world.damaged] });
       }
     } catch (error) {
       if (!(error instanceof NotPortable)) traceLogs(world);

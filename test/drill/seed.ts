@@ -1,6 +1,6 @@
 // Runs one seed: chooses the site, compares with the reference releases, and shrinks a failure.
 
-import { DELIBERATE_OUTAGES, EXCEPTIONS, findSignature } from './checks/exceptions.js';
+import { EXCEPTIONS, findSignature, isDeliberate } from './checks/exceptions.js';
 import { KNOWN_FAULTS } from './checks/known-faults.js';
 import { checkReference } from './checks/rules.js';
 import { capabilitiesOf, describePlan, drawPlan, type Plan } from './plan.js';
@@ -84,9 +84,9 @@ async function check(plan: Plan, options: SeedOptions): Promise<Result | undefin
   const ours = await runPlan(site, plan, { trace: options.trace });
   const counts = new Map(ours.counts).set(`seeds: ${site.kind}`, 1);
   for (const release of ours.violation ? [] : options.references) {
-    const outcomes = ours.outcomes.map(({ situation, outages }) => ({
+    const outcomes = ours.outcomes.map(({ situation, outages, damaged = [] }) => ({
       situation,
-      outages: outages.filter((outage) => !isDeliberate(release, outage)),
+      outages: outages.filter((outage) => !isDeliberate(release, outage, damaged)),
     }));
     const last = outcomes.findLastIndex(({ outages }) => outages.length > 0);
     if (last < 0) continue;
@@ -107,10 +107,6 @@ async function check(plan: Plan, options: SeedOptions): Promise<Result | undefin
     if (violation !== undefined) return { ...ours, counts, violation };
   }
   return { ...ours, counts };
-}
-
-function isDeliberate(release: string, outage: string): boolean {
-  return DELIBERATE_OUTAGES.some((row) => row.release === release && row.outage.test(outage));
 }
 
 async function openSite(

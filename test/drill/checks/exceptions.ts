@@ -51,23 +51,35 @@ export const EXCEPTIONS: readonly Signature[] = [
 ];
 
 /** Rule 4: refusals that are deliberate, although a reference may keep serving. */
-export const DELIBERATE_OUTAGES: readonly {
+const DELIBERATE_OUTAGES: readonly {
   readonly outage: RegExp;
   readonly release: 'go' | '0.4.0';
+  /** The drill must have damaged the member that exits. */
+  readonly needsDamage: boolean;
   readonly reason: string;
 }[] = [
   {
     outage: /the data directory is damaged/,
     release: 'go',
+    needsDamage: true,
     reason: 'Go etcd has no page checksums, and serves a damaged database until it reads the page.',
   },
   {
     outage: /db is corrupt: page \d+: checksum mismatch.*start this one with --auto-repair/,
     release: '0.4.0',
+    needsDamage: true,
     reason:
       'The drill has damaged that page. 0.4.0 refuses it too, unless its other advice led the operator to salvage or accept it before a start.',
   },
 ];
+
+/** `damaged` are the names of the members whose files the drill has damaged so far. */
+export function isDeliberate(release: string, outage: string, damaged: readonly string[]): boolean {
+  const isDamaged = damaged.some((name) => outage.startsWith(`${name} `));
+  return DELIBERATE_OUTAGES.some(
+    (row) => row.release === release && row.outage.test(outage) && (isDamaged || !row.needsDamage),
+  );
+}
 
 export function findSignature(
   table: readonly Signature[],

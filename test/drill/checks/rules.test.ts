@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isDeliberate } from './exceptions.js';
 import { findSignature } from './exceptions.js';
 import {
   checkAgreement,
@@ -75,4 +76,10 @@ test('a signature needs its violation and all of its facts', () => {
   assert.equal(findSignature([row], 'rule 1, split', ['b', 'a']), row);
   assert.equal(findSignature([row], 'rule 1, split', ['a']), undefined);
   assert.equal(findSignature([row], 'rule 2, lost', ['a', 'b']), undefined);
+});
+
+test('rule 4 excuses a damage alarm only on a member that the drill has damaged', () => {
+  const outage = 'm1 exits: the data directory is damaged';
+  const excused = [['m1'], ['m2'], []].map((damaged) => isDeliberate('go', outage, damaged));
+  assert.deepEqual(excused, [true, false, false]);
 });

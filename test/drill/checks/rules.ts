@@ -80,6 +80,8 @@ export interface StepOutcome {
   readonly situation: string;
   /** Each member that exited or did not serve, with the reason. */
   readonly outages: readonly string[];
+  /** The members whose files the drill has damaged so far. */
+  readonly damaged?: readonly string[];
 }
 
 /** Rule 4. `theirs` has only the steps after which the reference served correct data. */

@@ -36,6 +36,8 @@ export class World {
   readonly transcript: string[] = [];
   /** What happened so far, for the signatures of known faults and exceptions. */
   readonly facts = new Set<string>();
+  /** The names of the members whose files the drill has damaged. */
+  readonly damaged = new Set<string>();
   readonly counts = new Map<string, number>();
   readonly snapshots: File[] = [];
   /** For a restore of all members, the commands that bring each one into its history. */

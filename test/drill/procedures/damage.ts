@@ -72,6 +72,7 @@ async function damageMember(
     const damaged = String.fromCharCode(value.charCodeAt(0) ^ mask) + value.slice(1);
     world.record(host, `LC_ALL=C sed -i s/${value}/${damaged}/g ${path}`);
     host.machine.write(path, bytes);
+    world.damaged.add(host.name);
     if (world.has('service-user')) host.machine.giveToServiceUser(path);
   }
   return { host, key, value };
