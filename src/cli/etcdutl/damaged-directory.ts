@@ -9,7 +9,7 @@ import { type DataDirPaths, dataDirPaths } from '../../storage/datadir.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import { Progress } from '../command/progress.js';
 import type { Call } from './call.js';
-import { newHost, openForReading } from './database-file.js';
+import { newMemberHost, openForReading } from './database-file.js';
 
 /** Without a terminal, progress is a line at this interval. */
 const LINE_INTERVAL_MS = 10_000;
@@ -30,8 +30,8 @@ export async function withLock<Result>(
   action: string,
   use: (database: DiskFile | undefined, host: Host) => Promise<Result>,
 ): Promise<Result> {
-  const host = newHost();
-  const path = pathsOf(call).dbPath;
+  const { dataDir, walDir, dbPath: path } = pathsOf(call);
+  const host = newMemberHost(dataDir, walDir);
   const inUse = (error: unknown): never => {
     if (!(error instanceof Failure)) throw error;
     throw new Failure(ExitCode.error, `cannot ${action}: ${path} is in use; stop the member first`);
@@ -62,7 +62,13 @@ export function examineOffline(
     lockWaitMs: 1000,
     onFatal,
   } as const;
-  const ports = { host: newHost(), log: silentLogger, paths, member, database };
+  const ports = {
+    host: newMemberHost(paths.dataDir, paths.walDir),
+    log: silentLogger,
+    paths,
+    member,
+    database,
+  };
   return new Promise((resolve) => examine(ports, depth, resolve));
 }
 

@@ -36,6 +36,11 @@ export function newHost(onFatal: (error: unknown) => void = rethrow): Host {
   return createNodeHost({ onFatal });
 }
 
+/** For a command that writes to a member's directories, which may belong to another user. */
+export function newMemberHost(...directories: string[]): Host {
+  return createNodeHost({ onFatal: rethrow, keepsOwnersIn: directories });
+}
+
 function rethrow(error: unknown): never {
   throw error;
 }

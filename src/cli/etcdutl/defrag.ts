@@ -5,7 +5,13 @@ import { dataDirPaths } from '../../storage/datadir.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import { Progress } from '../command/progress.js';
 import type { Call } from './call.js';
-import { assertExists, fileWords, loggerOf, newHost, openForWriting } from './database-file.js';
+import {
+  assertExists,
+  fileWords,
+  loggerOf,
+  newMemberHost,
+  openForWriting,
+} from './database-file.js';
 
 export async function defrag(call: Call): Promise<void> {
   const dataDir = call.flags.text('data-dir');
@@ -20,7 +26,7 @@ export async function defrag(call: Call): Promise<void> {
 }
 
 async function defragmented(call: Call, dataDir: string): Promise<string | undefined> {
-  const host = newHost();
+  const host = newMemberHost(dataDir);
   const { dbPath } = dataDirPaths({ dataDir, walDir: '' });
   assertExists(host, dbPath);
   const backend = await openForWriting(call, host, dbPath);

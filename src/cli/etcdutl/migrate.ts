@@ -17,7 +17,7 @@ import { replayWal } from '../../storage/wal/wal-replay.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import { parseInteger } from '../command/go-text.js';
 import type { Call } from './call.js';
-import { assertExists, loggerOf, newHost, openForWriting } from './database-file.js';
+import { assertExists, loggerOf, newMemberHost, openForWriting } from './database-file.js';
 import { ProtobufError } from '../../wire/protobuf.js';
 
 /** The first version that writes its own down, and the oldest that can be told from others. */
@@ -28,7 +28,7 @@ export async function migrate(call: Call): Promise<void> {
   const { flags } = call;
   const target = targetOf(flags.text('target-version'));
   const paths = dataDirPaths({ dataDir: flags.text('data-dir'), walDir: '' });
-  const host = newHost();
+  const host = newMemberHost(paths.dataDir);
   assertExists(host, paths.dbPath);
   const log = loggerOf(call);
   const backend = await openForWriting(call, host, paths.dbPath);

@@ -27,7 +27,7 @@ import { badArguments, ExitCode, Failure, onlyOperand } from '../command/failure
 import type { FlagValues } from '../command/flag-set.js';
 import { Progress } from '../command/progress.js';
 import type { Call } from './call.js';
-import { diskWords, loggerOf, newHost } from './database-file.js';
+import { diskWords, loggerOf, newMemberHost } from './database-file.js';
 import { isVerificationWanted, verifyMember } from './verification.js';
 
 export async function restore(call: Call): Promise<void> {
@@ -49,7 +49,7 @@ export async function restoreFrom(
   if (bumpRevision > 0 !== flags.boolean('mark-compacted')) {
     throw badArguments('--mark-compacted required if --revision-bump > 0');
   }
-  const host = newHost();
+  const host = newMemberHost(call.flags.text('data-dir'), call.flags.text('wal-dir'));
   const log = loggerOf(call);
   const founding = await foundingOf(host, log, flags);
   const options = {

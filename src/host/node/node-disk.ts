@@ -40,6 +40,7 @@ import {
   type OpenOptions,
 } from '../host.js';
 import { SyncAfterWrite } from '../sync-after-write.js';
+import { KeptOwners } from './owners/kept-owners.js';
 import { NodeFile } from './node-file.js';
 import { lockDescriptor, lockDescriptorNow } from './node-lock.js';
 
@@ -66,9 +67,11 @@ export class NodeDisk implements Disk {
   protected readonly border: Border;
   protected readonly calls = new DiskCalls();
   private readonly buffers = new AlignedBuffers();
+  private readonly owners: KeptOwners;
 
-  constructor(border: Border) {
+  constructor(border: Border, keepsOwnersIn: readonly string[] = []) {
     this.border = border;
+    this.owners = new KeptOwners(keepsOwnersIn);
   }
 
   open(path: string, options: OpenOptions): DiskFile {
@@ -79,7 +82,10 @@ export class NodeDisk implements Disk {
   protected openFile(path: string, options: OpenOptions): NodeFile {
     const flags = MODE_FLAGS[options.mode] | (options.dsync === true ? constants.O_DSYNC : 0);
     const permissions = options.permissions ?? PERMISSIONS_DEFAULT;
+    const isNew =
+      options.mode.startsWith('create') && this.owners.covers(path) && !existsSync(path);
     const fd = atOnce('open', path, () => openSync(path, flags, permissions));
+    if (isNew) this.owners.onCreated(path);
     const stat = atOnce('fstat', path, () => fstatSync(fd));
     // Reading a directory opens without complaint; every later call would fail in its own words.
     if (stat.isDirectory()) {
@@ -133,12 +139,19 @@ export class NodeDisk implements Disk {
     if (this.stat(at)?.kind !== 'directory') throw new DiskError('ENOTDIR', 'mkdir', path);
     for (const directory of missing.reverse()) {
       makeOne(directory);
+      this.owners.onCreated(directory);
       this.syncDirectoryNow(dirname(directory));
     }
   }
 
   rename(from: string, to: string, done: DiskDone): void {
     this.calls.begin();
+    try {
+      this.owners.beforeRename(from, to);
+    } catch (error) {
+      setImmediate(() => this.answer(done, error as NodeJS.ErrnoException, 'chown', from));
+      return;
+    }
     rename(from, to, (error) => this.answer(done, error, 'rename', from));
   }
 
@@ -186,6 +199,7 @@ export class NodeDisk implements Disk {
   }
 
   renameNow(from: string, to: string): void {
+    this.owners.beforeRename(from, to);
     atOnce('rename', from, () => renameSync(from, to));
   }
 

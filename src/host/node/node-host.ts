@@ -39,6 +39,8 @@ export interface NodeHostOptions {
    */
   readonly onFatal: (error: unknown) => void;
   readonly reusesPorts?: boolean;
+  /** See `KeptOwners`. */
+  readonly keepsOwnersIn?: readonly string[];
   readonly openTunnel?: OpenTunnel | undefined;
 }
 
@@ -46,11 +48,13 @@ export function createNodeHost({
   onFatal,
   reusesPorts = false,
   openTunnel,
+  keepsOwnersIn,
 }: NodeHostOptions): NodeHost {
   const border = createBorder(onFatal);
   const timers = createNodeTimers(border);
   const network = createNodeNetwork(border, { reusesPorts, openTunnel });
-  const disk = process.platform === 'win32' ? new WindowsDisk(border) : new NodeDisk(border);
+  const disk =
+    process.platform === 'win32' ? new WindowsDisk(border) : new NodeDisk(border, keepsOwnersIn);
   const passwords = createNodePasswords(border);
   let random: Host['random'] | undefined;
   return {
