@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { ROOT } from '../test/harness/oracles.js';
 import { commandPages } from './commands-page.js';
 import { compatibilityPage } from './compatibility-page.js';
+import { dataDirectoryPage } from './storage/data-directory-page.js';
 import { metricsDocument } from './metrics-document.js';
 import { optionsPage } from './options-page.js';
 
@@ -14,6 +15,7 @@ import { optionsPage } from './options-page.js';
 const PAGES = {
   ...commandPages(),
   'docs/reference/COMPATIBILITY.md': compatibilityPage(),
+  'docs/reference/DATA_DIRECTORY.md': dataDirectoryPage(),
   'docs/reference/METRICS.md': metricsDocument(),
   'docs/reference/OPTIONS.md': optionsPage(),
 };

@@ -30,6 +30,7 @@ const NOTES: Readonly<Record<string, string>> = {
   etcd_server_failover_last_action_timestamp_seconds: 'Not in Go etcd.',
   etcd_server_wal_lag_entries: 'Not in Go etcd.',
   etcd_server_foreign_peer: 'Not in Go etcd.',
+  etcd_server_foreign_peer_revision: 'Not in Go etcd.',
   etcd_server_peer_url_mismatch: 'Not in Go etcd.',
   etcd_server_go_version: 'The label is the Node.js version, such as `node-v24.1.0`.',
   etcd_server_leader_changes_seen_total: '1 after the first election.',

@@ -267,7 +267,8 @@ export class Listener {
 
   /** Until `serve`, peers get this text with their 503. */
   announce(text: string, isRepairing = false): void {
-    this.isRepairing = isRepairing;
+    // The boot after a repair may take as long as the repair.
+    this.isRepairing ||= isRepairing;
     this.startingText = text;
   }
 

@@ -12,6 +12,7 @@ import type { Housekeeping } from '../server/maintenance/housekeeping.js';
 import type { Administration } from '../server/membership/administration.js';
 import type { MemberMetrics } from '../server/metrics/metrics.js';
 import type { Donor } from '../server/repair/donor.js';
+import type { Admission } from '../server/origin/admission.js';
 import type { Counters } from '../server/requests/counters.js';
 import type { Proposal, ProposalCaller } from '../server/requests/propose.js';
 import type { ReadAnswer } from '../server/requests/read.js';
@@ -35,6 +36,7 @@ export interface MemberView {
   readonly appliedIndex: Index;
   readonly replica: Pick<ReadReplica, 'isServing' | 'lagMs'> | undefined;
   readonly availability: Pick<Availability, 'error' | 'readinessError' | 'observer'>;
+  readonly admission: Pick<Admission, 'isCutOff' | 'obstacles' | 'greeting'>;
   isRunning(): boolean;
   /** No leader is known, and no short election is about to give one. */
   isLeaderless(): boolean;
@@ -100,7 +102,6 @@ export interface ConsoleServer extends StatusView {
 
 export interface PeerServer extends ClusterServer, LeaseServer, StatusView {
   readonly donor: Pick<Donor, 'serve'>;
-  originReport(): string;
 }
 
 /** Everything that the listener hands to its services. */

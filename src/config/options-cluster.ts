@@ -185,7 +185,7 @@ export const CLUSTER_OPTIONS = optionRows([
     isExtension: true,
     type: 'bool',
     standard: String(MEMBER_DEFAULTS.checksRestore),
-    help: 'After a restore, connect only to members that were restored from the same data, and stop if those cannot be a majority.',
+    help: 'Compare the history, and the data after a restore, with each peer, and exchange no Raft messages with one that differs.',
   },
   {
     name: 'auto-compaction-retention',

@@ -160,8 +160,8 @@ export interface FlagOptions {
    */
   readonly turnClientsAway?: boolean | undefined;
   /**
-   * After a restore, connect only to members that were restored from the same data, and stop if
-   * those cannot be a majority. Default: `true`.
+   * Compare the history, and the data after a restore, with each peer, and exchange no Raft
+   * messages with one that differs. Default: `true`.
    */
   readonly restoreCheck?: boolean | undefined;
   /** Auto compaction retention length. 0 means disable auto compaction. Default: `0`. */

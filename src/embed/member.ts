@@ -15,7 +15,6 @@ import { sampleState } from '../api/http/state-metrics.js';
 import { requestTimeoutMs } from '../config/member-options.js';
 import type { Address, Host } from '../host/host.js';
 import type { Publication } from '../mvcc/answers.js';
-import { BOOTSTRAPPING } from '../peer/ports.js';
 import type { Booted } from '../server/boot/boot.js';
 import { damageAdvice } from '../server/repair/advice.js';
 import { RepairingBoot } from '../server/repair/repairing-boot.js';
@@ -60,7 +59,7 @@ export interface MemberPorts {
   /** The member serves clients. */
   readonly ready: () => void;
   /** It did not start; one line says why. Its ports are closed. */
-  readonly failed: (message: string, isFlagError?: boolean) => void;
+  readonly failed: (message: string, isFlagError?: boolean, remedy?: string) => void;
   /** Takes the place of `failed` and `fatal` if its files are damaged. */
   readonly damaged?: (error: string, advice: string) => void;
   /** It stopped itself: a disk failed, or a bug was found. Nothing is answered any more. */
@@ -257,15 +256,14 @@ export class Member {
         member: options,
         metrics: this.metrics,
         askPeer: this.raftHttp.ask,
-        onBootstrapWait: () => this.listener.announce(BOOTSTRAPPING),
-        announce: (text) => this.listener.announce(text, true),
+        announce: (text, isLive) => this.listener.announce(text, isLive),
         onFatal: (error) => this.crash(error),
         onLogLoaded: () => this.startedServer?.logLoaded(),
       },
       (refusal, booted) => {
         if (this.isDamaged) return;
-        if (refusal?.advice !== undefined) this.refuseDamage(refusal.message, refusal.advice);
-        else if (refusal !== undefined) this.fail(refusal.message);
+        if (refusal?.kind === 'damaged') this.refuseDamage(refusal.message, refusal.remedy ?? '');
+        else if (refusal !== undefined) this.fail(refusal.message, false, refusal.remedy);
         else if (booted !== undefined) this.serve(booted);
       },
     );
@@ -364,10 +362,10 @@ export class Member {
     this.listener.cut();
   }
 
-  private fail(message: string, isFlagError = false): void {
+  private fail(message: string, isFlagError = false, remedy?: string): void {
     this.stopping = true;
     this.cut();
-    this.ports.failed(message, isFlagError);
+    this.ports.failed(message, isFlagError, remedy);
   }
 }
 

@@ -8,7 +8,7 @@ import type { Clock, Timers } from '../host/host.js';
 import type { HttpClient } from '../rpc/http/http-client.js';
 import type { HttpHeader } from '../rpc/http/http-exchange.js';
 import type { PeerMetrics } from './metrics.js';
-import { ORIGIN_HEADER, type PeerHost } from './ports.js';
+import { HISTORY_HEADER, type PeerHost } from './ports.js';
 
 /** The oldest cluster that this version may be in (etcd: MinClusterVersion). */
 export const MIN_CLUSTER_VERSION = '3.0.0';
@@ -44,9 +44,10 @@ export function identityHeaders(local: LocalMember): HttpHeader[] {
     ['X-Etcd-Cluster-Id', hex(local.host.clusterId)],
   ];
   if (local.peerUrls.length > 0) headers.push(['X-Peerurls', local.peerUrls.join(',')]);
-  return [...headers, ...originHeaders(local)];
+  return [...headers, ...historyHeaders(local)];
 }
 
-export function originHeaders({ host: { originTag } }: LocalMember): HttpHeader[] {
-  return originTag === undefined ? [] : [[ORIGIN_HEADER, originTag]];
+export function historyHeaders({ host }: LocalMember): HttpHeader[] {
+  const greeting = host.greeting?.();
+  return greeting === undefined ? [] : [[HISTORY_HEADER, greeting]];
 }

@@ -16,6 +16,7 @@ import { logRejection } from './rejection-log.js';
 import type { RemoteMember } from './stream-reader.js';
 
 const ANSWER_BYTES_MAX = 65_536;
+const CONTENT_TYPE: HttpHeader = ['Content-Type', 'application/protobuf'];
 /** 512 kbit/s. */
 const SLOW_BYTES_PER_MS = 64;
 
@@ -27,7 +28,6 @@ export function slowTransferMs(sizeBytes: number): number {
 export class Pipeline {
   private readonly local: LocalMember;
   private readonly remote: RemoteMember;
-  private readonly headers: readonly HttpHeader[];
   /** One of its messages did not arrive. */
   private readonly lost: () => void;
   private waiting: Message[] = [];
@@ -36,7 +36,6 @@ export class Pipeline {
   constructor(local: LocalMember, remote: RemoteMember, lost: () => void) {
     this.local = local;
     this.remote = remote;
-    this.headers = [...identityHeaders(local), ['Content-Type', 'application/protobuf']];
     this.lost = lost;
   }
 
@@ -62,7 +61,7 @@ export class Pipeline {
       this.answered(url, `invalid peer URL ${url}`);
       return;
     }
-    const { headers } = this;
+    const headers = [...identityHeaders(this.local), CONTENT_TYPE];
     const body = encodeMessage(message);
     const request = { ...place, method: 'POST', target: '/raft', headers, body };
     const timeoutMs = PEER_POST_TIMEOUT_MS + slowTransferMs(body.length);

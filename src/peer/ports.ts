@@ -67,18 +67,13 @@ export interface PeerHost {
   /** Was it a member once? Then it may never be one again. */
   isRemoved(id: MemberId): boolean;
   /** The others say that this member is none of them any more. */
-  onRemoved(): void;
-  /** Names the snapshot that this member was restored from, in ORIGIN_HEADER. */
-  readonly originTag?: string | undefined;
-  onOriginTag?(id: MemberId, tag: string | undefined): void;
-  /** Nothing may be exchanged with it, because it is not known to have the same restored data. */
+  onRemoved(from?: MemberId): void;
+  /** The value of HISTORY_HEADER. */
+  greeting?(): string | undefined;
+  /** Receives that of a peer, before anything else of its request or stream. False refuses those. */
+  onGreeting?(id: MemberId, greeting: string | undefined, isStream: boolean): boolean;
+  /** No message may be sent to it. */
   blocks?(id: MemberId): boolean;
-  /** A peer that is blocked has dialed, and says that it is at these URLs. */
-  onBlockedDial?(id: MemberId, peerUrls: readonly string[]): void;
-  /** It is known to have other data. */
-  differs?(id: MemberId): boolean;
-  /** It has responded with OTHER_ORIGIN. */
-  reportOtherOrigin?(id: MemberId): void;
 }
 
 /** Where the database of a received snapshot goes. */
@@ -107,10 +102,10 @@ export interface PeerQuestion {
 /** The body of the 503 from a member that has no data and runs with --initial-cluster-wait. */
 export const BOOTSTRAPPING = 'the member has no data and waits for the other initial members\n';
 
-export const ORIGIN_HEADER = 'X-Etcd-Origin';
+export const HISTORY_HEADER = 'X-Etcd-History';
 
-/** The body of the 412 from a restored member to a peer that has other data. */
-export const OTHER_ORIGIN = 'the cluster was restored from a snapshot, and the sender was not';
+/** The body of the 412 for a peer that `onGreeting` has refused. */
+export const OTHER_HISTORY = 'the two members have different histories';
 
 export interface PeerAnswer {
   readonly status: number;

@@ -26,11 +26,11 @@ import { jsonTime } from '../wire/http-text.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { ProtobufError } from '../wire/protobuf.js';
 import { acceptsLinkReports } from './link-report.js';
-import { type LocalMember, originHeaders } from './local-member.js';
+import { historyHeaders, type LocalMember } from './local-member.js';
 import { readMessage } from './message-frames.js';
 import { countSnapshot } from './metrics.js';
 import { isPeerUrl } from './peer-url.js';
-import { ORIGIN_HEADER, OTHER_ORIGIN, type SnapshotTarget } from './ports.js';
+import { HISTORY_HEADER, OTHER_HISTORY, type SnapshotTarget } from './ports.js';
 import { SNAPSHOTS_HEADER } from './prober.js';
 import { logRejectedRequest } from './rejection-log.js';
 import { type Refusal, SnapshotIntake } from './snapshot-intake.js';
@@ -139,7 +139,7 @@ export class RaftHandler {
     if (isOtherMethod(exchange, 'POST')) return false;
     const refusal = this.senderRefusal(exchange) ?? this.meetSender(exchange);
     if (refusal === undefined) return true;
-    logRejectedRequest(this.local, exchange, refusal.words);
+    if (refusal !== FOREIGN) logRejectedRequest(this.local, exchange, refusal.words);
     this.answer(exchange, refusal);
     return false;
   }
@@ -164,17 +164,21 @@ export class RaftHandler {
 
   private openStream(exchange: HttpExchange): void {
     const version: HttpHeader = ['X-Server-Version', versionText(SERVER_VERSION)];
-    const headers = [version, this.clusterHeader()];
+    const isGreeted = greetingOf(exchange) !== undefined;
+    const headers = [
+      version,
+      this.clusterHeader(),
+      ...(isGreeted ? historyHeaders(this.local) : []),
+    ];
     if (isOtherMethod(exchange, 'GET')) return;
     const refusal = this.senderRefusal(exchange) ?? this.streamRefusal(exchange);
     if (refusal !== undefined) {
-      if (refusal !== COMPARING) logRejectedRequest(this.local, exchange, refusal.words);
+      if (refusal !== FOREIGN) logRejectedRequest(this.local, exchange, refusal.words);
       refuse(exchange, refusal, headers);
       return;
     }
     const { kind, from } = streamOf(exchange.path);
-    const wantsOrigin = exchange.header(ORIGIN_HEADER.toLowerCase()) !== undefined;
-    exchange.start(200, wantsOrigin ? [...headers, ...originHeaders(this.local)] : headers);
+    exchange.start(200, headers);
     if (kind !== undefined && from !== undefined) this.transport.peer(from)?.attach(kind, exchange);
   }
 
@@ -183,12 +187,6 @@ export class RaftHandler {
     if (kind === undefined) return { status: 404, words: 'invalid path' };
     if (from === undefined) return { status: 404, words: 'invalid from' };
     if (this.local.host.isRemoved(from)) return { status: 410, words: 'removed member' };
-    if (this.local.host.differs?.(from)) return { status: 412, words: OTHER_ORIGIN };
-    if (this.local.host.blocks?.(from)) {
-      const urls = (exchange.header('x-peerurls') ?? '').split(',').filter(isPeerUrl);
-      this.local.host.onBlockedDial?.(from, urls);
-      return COMPARING;
-    }
     if (this.transport.peer(from) === undefined) {
       return this.meetSender(exchange) ?? { status: 404, words: 'error sender not found' };
     }
@@ -216,8 +214,8 @@ export class RaftHandler {
     if (exchange.header('x-etcd-cluster-id') !== hex(host.clusterId))
       return { status: 412, words: 'cluster ID mismatch' };
     const from = parseId(exchange.header('x-server-from') ?? '');
-    if (from !== undefined) host.onOriginTag?.(from, exchange.header(ORIGIN_HEADER.toLowerCase()));
-    return undefined;
+    if (from === undefined || host.isRemoved(from)) return undefined;
+    return host.onGreeting?.(from, greetingOf(exchange), false) === false ? FOREIGN : undefined;
   }
 
   /** A member that we do not know yet can be answered nevertheless. */
@@ -232,7 +230,7 @@ export class RaftHandler {
   }
 }
 
-const COMPARING: Refusal = { status: 503, words: 'the member is comparing its restored data' };
+const FOREIGN: Refusal = { status: 412, words: OTHER_HISTORY };
 const READING: Refusal = { status: 400, words: 'error reading raft message' };
 const UNMARSHALLING: Refusal = { status: 400, words: 'error unmarshalling raft message' };
 const PROCESSING: Refusal = { status: 500, words: 'error processing raft message' };
@@ -244,6 +242,10 @@ function streamOf(path: string): {
   const [name = '', from = '', more] = path.slice(STREAM_PATH.length).split('/');
   const kind = [APPEND_STREAM, MESSAGE_STREAM].find((one) => one.name === name);
   return { kind: more === undefined ? kind : undefined, from: parseId(from) };
+}
+
+function greetingOf(exchange: HttpExchange): string | undefined {
+  return exchange.header(HISTORY_HEADER.toLowerCase());
 }
 
 function parseId(text: string): MemberId | undefined {

@@ -17,7 +17,7 @@ import { identityHeaders, type LocalMember } from './local-member.js';
 import type { PeerFigures } from './metrics.js';
 import type { PeerStatus } from './peer-status.js';
 import { placeOf, type UrlPicker } from './peer-url.js';
-import { ORIGIN_HEADER, OTHER_ORIGIN } from './ports.js';
+import { HISTORY_HEADER, OTHER_HISTORY } from './ports.js';
 import { logRejection } from './rejection-log.js';
 import type { FrameReader, StreamKind } from './stream-kinds.js';
 
@@ -160,16 +160,20 @@ class Dialled implements HttpStreamEvents {
     this.heardAtUs = this.local.clock.monotonicUs();
     this.status = status;
     this.clusterId = headers.get('x-etcd-cluster-id');
-    if (status !== 200) return;
+    const { host } = this.local;
+    const greeting = headers.get(HISTORY_HEADER.toLowerCase());
+    const isMet =
+      status === 200 || (greeting !== undefined && this.clusterId === hex(host.clusterId));
+    const isRefused =
+      isMet && host.onGreeting?.(this.remote.id, greeting, status === 200) === false;
+    if (status !== 200 || this.isOver) return;
     const version = parseVersion(headers.get('x-server-version') ?? '2.0.0');
     if (version === undefined || compareVersions(version, MIN_PEER_VERSION) < 0) {
       this.give('the peer version does not support this stream; upgrade it to etcd 3.5 or later');
       return;
     }
-    const { host } = this.local;
-    host.onOriginTag?.(this.remote.id, headers.get(ORIGIN_HEADER.toLowerCase()));
-    if (host.blocks?.(this.remote.id)) {
-      this.give('the peer has other data than this restored member');
+    if (isRefused) {
+      this.give(OTHER_HISTORY);
       return;
     }
     this.remote.status.succeeded();
@@ -198,7 +202,7 @@ class Dialled implements HttpStreamEvents {
 
   onDone(error: NetworkError | undefined): void {
     const { remote, url, status, clusterId, refusal: body } = this;
-    if (status !== 0 && status !== 200 && !this.isOver) {
+    if (status !== 0 && status !== 200 && !this.isOver && body.trim() !== OTHER_HISTORY) {
       logRejection(this.local, {
         request: 'stream',
         peer: remote.id,
@@ -208,9 +212,7 @@ class Dialled implements HttpStreamEvents {
         clusterId,
       });
     }
-    if (this.status === GONE && !this.isOver) this.local.host.onRemoved();
-    if (body.trim() === OTHER_ORIGIN && !this.isOver)
-      this.local.host.reportOtherOrigin?.(remote.id);
+    if (this.status === GONE && !this.isOver) this.local.host.onRemoved(remote.id);
     const state = status === 0 && REFUSALS.includes(error?.code ?? '') ? 'refused' : 'closed';
     this.end(this.status === 200 || error !== undefined ? error?.message : this.refused(), state);
   }

@@ -64,6 +64,7 @@ export class Transport implements PeerTransport {
       const message = messages[at] as Message;
       // Each acknowledges all before it.
       if (message.type === MessageType.appResp && at < lastAck) continue;
+      if (this.local.host.blocks?.(message.to)) continue;
       const peer = this.peers.get(message.to);
       if (peer !== undefined) peer.send(message);
       else if (message.type !== LINK_REPORT) this.remotes.get(message.to)?.send(message);
@@ -126,7 +127,7 @@ export class Transport implements PeerTransport {
     const { host, log } = this.local;
     if (this.peers.has(id) || this.remotes.has(id) || id === host.localId || id === 0n) return;
     // It may not come back; what it has to know its stream is told.
-    if (host.isRemoved(id) || host.blocks?.(id)) return;
+    if (host.isRemoved(id)) return;
     if (this.remotes.size >= PEER_REMOTES_MAX) this.dropRemote([...this.remotes.keys()][0] ?? id);
     const figures = figuresOf(this.local.metrics, { local: host.localId, remote: id });
     const status = new PeerStatus(id, this.local, figures);

@@ -46,7 +46,7 @@ import type { Opened } from './state/open-database.js';
 import { closeState, retireState, type State, StateBuilding } from './state/state.js';
 import { Versions } from './membership/versions.js';
 import { RequestKind } from '../wire/internal-raft-request.js';
-import { reportText } from './origin/peer-report.js';
+import type { Admission } from './origin/admission.js';
 import { Donor } from './repair/donor.js';
 import { ReplicatedLog } from './replication/replicated-log.js';
 
@@ -197,9 +197,7 @@ export class Server {
   private publish(ready: () => void): void {
     this.versions.start(() => {
       if (this.phase !== 'running') return;
-      const { restoreCheck } = this.booted;
-      if (restoreCheck === undefined) this.completeStart(ready);
-      else restoreCheck.whenConfirmed(() => this.completeStart(ready));
+      this.admission.whenConfirmed(() => this.completeStart(ready));
     });
   }
 
@@ -366,13 +364,8 @@ export class Server {
     return this.apply.appliedTerm;
   }
 
-  /** What a restored peer compares its data with. */
-  originReport(): string {
-    return reportText(this.clusterId, {
-      members: this.state.membership.members(),
-      origin: this.booted.restoreCheck?.origin,
-      hasLog: this.committedIndex > 0,
-    });
+  get admission(): Admission {
+    return this.replication.admission;
   }
 
   /** For people: see raft/status. */
@@ -412,17 +405,7 @@ export class Server {
 
   private makeParts(): Part[] {
     const { replication, requests, administration, leaseTime, housekeeping, booted } = this;
-    const { restoreCheck } = booted;
     return [
-      {
-        start: () =>
-          restoreCheck?.attach({
-            ...this.shared,
-            onChanged: () => replication.onMembersChanged(),
-            onRefused: (error) => this.fail(error),
-          }),
-        stop: () => restoreCheck?.stop(),
-      },
       {
         start: () => replication.connect(),
         tick: () => replication.tick(),
@@ -646,7 +629,6 @@ export class Server {
     this.administration.leadership.onLead(lead);
     this.leaseTime.onLeaderChanged(this.isLeader());
     if (lead === NOBODY) return;
-    this.booted.restoreCheck?.onLeader();
     this.requests.reads.onNewLeader();
     this.replication.scheduleTurn();
   }
@@ -663,7 +645,7 @@ export class Server {
     const { log, onRemoved } = this.ports;
     log.warn('server error', {
       error: 'the member has been permanently removed from the cluster',
-      hint: 'move its data directory and any --wal-dir aside before it runs as a new member',
+      hint: 'move its data directory and any --wal-dir aside before it runs as a new member; after --force-new-cluster on another member, it may have writes that the cluster lacks',
     });
     log.warn('data-dir used by this member must be removed');
     // Nobody tells it any more what became of requests, that for its removal among them.

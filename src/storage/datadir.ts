@@ -3,9 +3,7 @@
 //   <data-dir>/member/snap/db                    the database (bbolt)
 //   <data-dir>/member/snap/<term>-<index>.snap   raft snapshots; <index>.snap.db received databases
 //   <data-dir>/member/wal/<seq>-<index>.wal      the log; or directly in --wal-dir
-//   <data-dir>/member/index/<id>.*               the index checkpoint; Go etcd never lists member/
-//   <data-dir>/member/checksums                  the checksums of the database's pages
-//   <data-dir>/member/retention                  the ages of revisions, for periodic compaction
+//   <data-dir>/member/…                          MEMBER_ENTRIES; Go etcd never lists member/
 //
 // Looking (`inspectDataDir`) changes nothing; only when the start is known to go on is anything
 // made or cleaned (`prepareDataDir`). Directories are 0700. Each is proved writable by `.touch`.
@@ -17,6 +15,82 @@ import type { Logger } from '../base/log.js';
 import { type Disk, DiskError } from '../host/host.js';
 import { isUnused, listContents } from './volume-entries.js';
 import { hex16, parseSegmentName } from './wal/wal-segments.js';
+
+export interface MemberEntry {
+  readonly purpose: string;
+  readonly writer: string;
+  /** A repair moves it to this folder of the quarantine, in the order of the table. Otherwise it stays. */
+  readonly quarantine?: string;
+  /** What follows if it is damaged or missing. */
+  readonly damage: string;
+}
+
+/**
+ * Everything in member/ that Go etcd does not know. A restore needs an empty directory, and writes only
+ * the entries that name it as their writer. DATA_DIRECTORY.md is generated from this table.
+ */
+export const MEMBER_ENTRIES = {
+  index: {
+    purpose: 'The index checkpoint, which shortens a start',
+    writer: 'The member',
+    damage: 'It is rebuilt.',
+  },
+  checksums: {
+    purpose: 'The page checksums, and how far the WAL had reached',
+    writer: 'The member',
+    quarantine: '/member',
+    damage: 'It is rebuilt.',
+  },
+  retention: {
+    purpose: 'The ages of revisions, for periodic compaction',
+    writer: 'The member',
+    damage: 'History is kept for longer.',
+  },
+  'backup-ancestry': {
+    purpose: 'The backup timelines that this member continues',
+    writer: 'The member, and `backup restore`',
+    damage: 'Earlier timelines are kept.',
+  },
+  'backup-origin': {
+    purpose: 'The cluster whose backup was restored',
+    writer: '`backup restore`',
+    damage: "The member does not write to that cluster's archive.",
+  },
+  origin: {
+    purpose: 'The fingerprint of a restore',
+    writer: 'Only release 0.5.0',
+    damage: 'Restored members compare their hashes instead.',
+  },
+  forced: {
+    purpose: 'The last start had `--force-new-cluster`',
+    writer: 'A start with that flag',
+    damage: 'Only its existence counts. Without it, the flag acts again.',
+  },
+  repair: {
+    purpose: 'The progress of a replacement',
+    writer: '`--auto-repair`',
+    damage: 'A damaged one refuses the start.',
+  },
+  'damaged-N': {
+    purpose: 'The files that a repair has replaced',
+    writer: '`--auto-repair`',
+    damage: 'Nothing; only `etcdutl salvage` reads it.',
+  },
+  // Last, so that it guards what an interrupted repair has left.
+  'start-refused': {
+    purpose: 'Why the member has stopped itself',
+    writer: 'The member',
+    quarantine: '',
+    damage: 'Only its existence counts.',
+  },
+} as const satisfies Record<string, MemberEntry>;
+
+export function entryPath(
+  { memberDir }: Pick<DataDirPaths, 'memberDir'>,
+  name: keyof typeof MEMBER_ENTRIES,
+): string {
+  return `${memberDir}/${name}`;
+}
 
 export interface DataDirPaths {
   readonly dataDir: string;
@@ -37,8 +111,8 @@ export function dataDirPaths(options: { dataDir: string; walDir: string }): Data
     memberDir,
     snapDir,
     dbPath: `${snapDir}/db`,
-    indexDir: `${memberDir}/index`,
-    checksumsPath: `${memberDir}/checksums`,
+    indexDir: entryPath({ memberDir }, 'index'),
+    checksumsPath: entryPath({ memberDir }, 'checksums'),
     walDir: walDir === '' ? `${memberDir}/wal` : walDir,
   };
 }

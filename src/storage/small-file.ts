@@ -1,4 +1,4 @@
-// Short text files in the data directory. Both functions throw DiskError.
+// Short text files in the data directory. Every function throws DiskError.
 
 import { fromUtf8, utf8 } from '../base/bytes.js';
 import type { Disk } from '../host/host.js';
@@ -29,4 +29,16 @@ export function replaceSmallFile(disk: Disk, path: string, text: string): void {
   }
   disk.renameNow(temporary, path);
   disk.syncDirectoryNow(parentOf(path));
+}
+
+/** For a file whose existence counts: an empty one needs no block of a full volume. */
+export function writeMarkerFile(disk: Disk, path: string, text: string): void {
+  const file = disk.open(path, { mode: 'create' });
+  try {
+    disk.syncDirectoryNow(parentOf(path));
+    file.writeNow(utf8(text), 0);
+    file.syncNow();
+  } finally {
+    file.close();
+  }
 }

@@ -5,12 +5,11 @@
 // side, so the operator can lift the verdict by deleting the file. A verdict of damage starts with
 // the damaged part. It ends when the files contradict it, with a repair or with `etcdutl accept-damage`.
 
-import { utf8 } from '../base/bytes.js';
 import { Refusal } from '../base/refusal.js';
 import { type Disk, DiskError } from '../host/host.js';
 import type { Damage, DamagedPart } from './data-damage.js';
-import type { DataDirPaths } from './datadir.js';
-import { readSmallFile, replaceSmallFile } from './small-file.js';
+import { type DataDirPaths, entryPath } from './datadir.js';
+import { readSmallFile, replaceSmallFile, writeMarkerFile } from './small-file.js';
 
 type Paths = Pick<DataDirPaths, 'memberDir'>;
 
@@ -29,15 +28,7 @@ export function checkVerdict(disk: Disk, paths: Paths): string | undefined {
 export function storeVerdict(disk: Disk, paths: Paths, reason: string): Error {
   const path = verdictPath(paths);
   try {
-    const file = disk.open(path, { mode: 'create' });
-    try {
-      // The name comes first, because a full disk may have no space for the text.
-      disk.syncDirectoryNow(paths.memberDir);
-      file.writeNow(utf8(`${reason}\n`), 0);
-      file.syncNow();
-    } finally {
-      file.close();
-    }
+    writeMarkerFile(disk, path, `${reason}\n`);
     return new Refusal(`${reason}. ${override(path)}`);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
@@ -70,8 +61,8 @@ export function removeVerdict(disk: Disk, paths: Paths): void {
   disk.syncDirectoryNow(paths.memberDir);
 }
 
-export function verdictPath({ memberDir }: Paths): string {
-  return `${memberDir}/start-refused`;
+export function verdictPath(paths: Paths): string {
+  return entryPath(paths, 'start-refused');
 }
 
 function override(path: string): string {

@@ -48,8 +48,9 @@ test('if its only peer cannot lead, it continues, and doctor reports that peer',
     /critical consistency: .* another history/,
     `--endpoints=${first.clientUrl}`,
   );
-  const both = await operator.finds(/critical consistency: .* no majority/);
-  assert.doesNotMatch(JSON.stringify(both.findings), /member remove|force-new-cluster/);
+  const both = await operator.finds(/critical consistency: .* different histories/);
+  assert.equal(both.commands, undefined);
+  assert.match(JSON.stringify(both.findings), /That includes newer data: b at revision/);
 
   await first.stop();
   await operator.follow(await operator.finds(/recovery: Member b has revision 3 /));

@@ -60,8 +60,9 @@ for (const release of readdirSync(RELEASES).filter((name) => !EARLIER_RELEASES.i
     const other = newMember(t, third);
     await other.choosePorts();
     other.spawn();
-    assert.equal((await other.ended(TIMEOUT_MS)).code, 1, other.logText);
-    assert.match(other.logText, /restored from other data.*it has other keys, leases, users/);
+    await other.untilLogged(/another history.*other keys, leases, users/, TIMEOUT_MS);
+    assert.doesNotMatch(other.logText, /ready to serve/);
+    await other.stop();
 
     rmSync(third.dataDir, { recursive: true });
     etcdutl(folder, ...restoreArgs('same.db', third));

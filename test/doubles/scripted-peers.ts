@@ -9,7 +9,7 @@ import { Membership } from '../../src/cluster/membership.js';
 import { MEMBER_DEFAULTS } from '../../src/config/member-options.js';
 import { DiskError } from '../../src/host/host.js';
 import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
-import { reportText } from '../../src/server/origin/peer-report.js';
+import { standingText } from '../../src/server/origin/peer-report.js';
 import { dataDirPaths } from '../../src/storage/datadir.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
 
@@ -152,37 +152,36 @@ export class ScriptedPeers {
     const route = this.peers[id]?.[path];
     const response = typeof route === 'function' ? route(question) : route;
     if (response === undefined) return this.time.after(1, () => done(undefined, 'refused'));
-    const { status = 200, body = '', clusterId, delayMs = 1 } = response;
+    const { status = 200, body = '', clusterId, history, delayMs = 1 } = response;
     if (delayMs > timeoutMs) return this.time.after(timeoutMs, () => done(undefined, 'timeout'));
-    const header = (name) => (name === 'x-etcd-cluster-id' ? clusterId : undefined);
+    const header = (name) => ({ 'x-etcd-cluster-id': clusterId, 'x-etcd-history': history })[name];
     return this.time.after(delayMs, () => done({ status, header, body: utf8(body) }));
   }
 }
 
-/** The origin of a member that was restored at revision 10. */
-export function originOf(peers = {}, fields = {}) {
-  return {
-    revision: 10,
-    compactRevision: 4,
-    digest: 'd',
-    hash: 77,
-    nonce: 'own',
-    peers,
-    ...fields,
-  };
+/** As in `origin:10 2@5 3@9#7`: an origin, and the term, index and CRC of marks. The last is the latest request. */
+export function standingOf(text, fields = {}) {
+  const marks = [...text.matchAll(/(\d+)@(\d+)(?:#(\d+))?/g)].map(([, term, index, crc = 0]) => ({
+    ...{ index: Number(index), term: Number(term), crc: Number(crc) },
+  }));
+  const [, revision, digest = 0] = /origin:(\d+)(?:#(\d+))?/.exec(text) ?? [];
+  const origin = revision && { revision: Number(revision), digest: Number(digest) };
+  const terms = marks.filter(({ term }, at) => term !== marks[at - 1]?.term);
+  const { index, term } = marks.at(-1) ?? { index: 3, term: 1 };
+  const history = { origin, last: marks.at(-1), terms };
+  return { history, commit: { index, term }, revision: 10, role: 'leaderless', ...fields };
 }
 
-/** A peer that reports `origin`. Without one, it was never restored. */
-export function restoredPeer(members, origin, { clusterId = CLUSTER_ID, delayMs = 1 } = {}) {
-  const body = reportText(clusterId, { members: membersOf(members), origin, hasLog: true });
-  return { '/members/origin': { body, delayMs } };
+/** A member of this release. */
+export function reportingPeer(members, standing, clusterId = CLUSTER_ID) {
+  const history = standing && standingText(standing);
+  return { '/members': { ...memberList(members, clusterId), history } };
 }
 
 /** Go etcd, which reports only its members and its hash. */
 export function goPeer(members, { revision = 10, hash = 77, compactRevision = 4 } = {}) {
   const body = JSON.stringify({ header: { revision }, hash, compact_revision: compactRevision });
   return {
-    '/members/origin': { status: 404 },
     '/members': memberList(members),
     '/members/hashkv': { body },
   };

@@ -135,6 +135,10 @@ class MemoryBackend implements Backend {
     this.term = term;
   }
 
+  history() {
+    return { terms: [] };
+  }
+
   consistentIndex(): number {
     return this.index;
   }

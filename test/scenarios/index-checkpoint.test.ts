@@ -17,6 +17,7 @@ import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.j
 
 const INDEX = '/data/member/index';
 const DB = '/data/member/snap/db';
+const WAL = '/data/member/wal';
 const VERDICT = '/data/member/start-refused';
 const KEYS = 60;
 /** The index must also catch damage that page checksums miss, such as from before them. */
@@ -154,6 +155,8 @@ test('boot rebuilds for a database of another history with the same revisions an
   other.stop();
   assert.deepEqual(namesOf(member), namesOf(other));
   write(member, DB, read(other, DB));
+  for (const name of other.disk.list(WAL))
+    write(member, `${WAL}/${name}`, read(other, `${WAL}/${name}`));
   assert.ok(!resumes(member, 'b'));
 });
 

@@ -181,35 +181,39 @@ for (const [name, damage] of Object.entries({
     );
 
 for (const [part, damage] of Object.entries(DAMAGES)) {
-  test(`the repair of a ${part} survives a power loss at each change of the disk`, async () => {
-    let hasCrashed = true;
-    let step = 0;
-    while (hasCrashed) {
-      let left = ++step;
-      await run({}, async (stage, victim) => {
-        const { running, drive } = victim;
-        await stage.stop();
-        damage(victim);
-        const judge = ({ kind }) =>
-          /rename|remove|directory|sync/.test(kind) && --left === 0
-            ? { kind: 'crash', when: 'after' }
-            : undefined;
-        stage.extendHost = (host) => Object.assign(host.disk, { faults: { judge } }) && host;
-        running.start();
-        await stage.until(() => !running.isRunning || running.isServing);
-        hasCrashed = left <= 0;
-        left = -1;
-        if (hasCrashed) {
-          await stage.until(() => !running.isRunning);
-          drive.crash(stage.world.streams.disk);
-          assert.equal(await stage.restart(), undefined, `step ${step}`);
-        }
-        await stage.assertHealthy();
-        assert.match(filesOf(drive, `${MEMBER}/damaged-1`).join(), /snap\/db/);
-      });
-    }
-    assert.ok(step > 15);
-  });
+  for (const stop of ['power loss', 'kill'])
+    test(`the repair of a ${part} survives a ${stop} at each change of the disk`, async () => {
+      let hasCrashed = true;
+      let step = 0;
+      while (hasCrashed) {
+        let left = ++step;
+        await run({}, async (stage, victim) => {
+          const { running, drive } = victim;
+          await stage.stop();
+          damage(victim);
+          const isStep = ({ kind, path }) =>
+            /rename|remove|directory/.test(kind) ||
+            (stop === 'kill' ? kind === 'write' && /repair/.test(path) : kind === 'sync');
+          const judge = (operation) =>
+            isStep(operation) && --left === 0
+              ? { kind: 'crash', when: operation.kind === 'write' ? 'torn' : 'after' }
+              : undefined;
+          stage.extendHost = (host) => Object.assign(host.disk, { faults: { judge } }) && host;
+          running.start();
+          await stage.until(() => !running.isRunning || running.isServing);
+          hasCrashed = left <= 0;
+          left = -1;
+          if (hasCrashed) {
+            await stage.until(() => !running.isRunning);
+            if (stop === 'power loss') drive.crash(stage.world.streams.disk);
+            assert.equal(await stage.restart(), undefined, `step ${step}`);
+          }
+          await stage.assertHealthy();
+          assert.match(filesOf(drive, `${MEMBER}/damaged-1`).join(), /snap\/db/);
+        });
+      }
+      assert.ok(step > 15);
+    });
 
   for (const count of [2, 20])
     scenario(

@@ -19,7 +19,7 @@ const CONSOLE_REPORT_CACHE_MS = 250;
 export const PEER_STATUS_PATH = '/members/console/status';
 
 const DIAGNOSED_METRICS =
-  /^etcd_backup_|^etcd_server_(certificate_\w+|revoked_certificates|trust_file_error|failover_last_\w+|reclaim_\w+|foreign_peer|peer_url_mismatch|release|storage_stalled|wal_lag_entries)$|^etcd_disk_(wal_fsync_|backend_commit_|scrub_|repairs)|mvcc_(\w+_revision|keys_total|db_compaction_last)$|^process_start_time|^nodejs_(eventloop|main_thread)_\w+_total$/;
+  /^etcd_backup_|^etcd_server_(certificate_\w+|revoked_certificates|trust_file_error|failover_last_\w+|reclaim_\w+|foreign_peer\w*|peer_url_mismatch|release|storage_stalled|wal_lag_entries)$|^etcd_disk_(wal_fsync_|backend_commit_|scrub_|repairs)|mvcc_(\w+_revision|keys_total|db_compaction_last)$|^process_start_time|^nodejs_(eventloop|main_thread)_\w+_total$/;
 
 type Probe = Pick<MemberReport, 'isReachable' | 'error' | 'status'>;
 

@@ -13,7 +13,7 @@ import {
   IMPLEMENTATION_PATH,
   implementationText,
 } from '../../server/membership/implementations.js';
-import { ORIGIN_PATH } from '../../server/origin/peer-report.js';
+import { HISTORY_HEADER } from '../../peer/ports.js';
 import { REPAIR_PATH } from '../../server/repair/protocol.js';
 import { MeteredSocket } from '../console/metered-socket.js';
 import { MetricHistory } from '../console/metric-history.js';
@@ -101,9 +101,7 @@ export function peerRoutes(server: PeerServer, ports?: HttpPorts): HttpRoutes {
   routes.get(IMPLEMENTATION_PATH, (exchange) =>
     exchange.respond(200, [TEXT_TYPE], utf8(implementationText(server.localId))),
   );
-  routes.get(ORIGIN_PATH, (exchange) =>
-    exchange.respond(200, [JSON_TYPE], utf8(server.originReport())),
-  );
+  routes.get('/members/origin', (exchange) => origin(server, exchange));
   routes.get('/members/hashkv', (exchange) => answerHash(server, exchange));
   routes.below('/members/promote/', (exchange) => answerPromotion(server, exchange, ports?.audit));
   routes.below(REPAIR_PATH, (exchange) => answerRepair(server, exchange));
@@ -124,5 +122,17 @@ function version(server: StatusView, exchange: HttpExchange): void {
 /** The peer's view: a new member reads it to learn who it joins. */
 function members(server: PeerServer, exchange: HttpExchange): void {
   const body = utf8(membersJson(server.state.membership.members()));
-  exchange.respond(200, [JSON_TYPE, clusterHeader(server)], body);
+  const greeting = exchange.header(HISTORY_HEADER.toLowerCase()) && server.admission.greeting();
+  const history = greeting ? [[HISTORY_HEADER, greeting] as const] : [];
+  exchange.respond(200, [JSON_TYPE, clusterHeader(server), ...history], body);
+}
+
+/** A restored member of release 0.5.0 asks for this, and then compares hashes. */
+function origin(server: PeerServer, exchange: HttpExchange): void {
+  const report = {
+    clusterId: server.clusterId.toString(16),
+    members: membersJson(server.state.membership.members()),
+    hasLog: server.committedIndex > 0,
+  };
+  exchange.respond(200, [JSON_TYPE], utf8(`${JSON.stringify(report)}\n`));
 }

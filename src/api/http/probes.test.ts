@@ -14,6 +14,7 @@ test('a member that becomes a learner while it catches up is not ready', () => {
   const server = {
     log: silentLogger,
     availability: {},
+    admission: { isCutOff: () => false, obstacles: () => [] },
     metrics: { registry: new Registry() },
     read: (done) => reads.push(done),
     state: {

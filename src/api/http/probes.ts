@@ -110,6 +110,8 @@ export class Probes {
     // One at a time: a new member may learn that it is a learner only during the linearizable read.
     const runFrom = (at: number): void => {
       if (at === checks.length) {
+        const conflicts = type === 'readyz' ? ports.server.admission.obstacles() : [];
+        lines.push(...conflicts.map((text) => `[!]another history at ${text}\n`));
         this.answer(exchange, lines.join(''), hasFailed);
         return;
       }
@@ -199,6 +201,10 @@ function readWithOthers(
 ): void {
   if (isStopping()) {
     done(Errors.stopped);
+    return;
+  }
+  if (server.admission.isCutOff()) {
+    done(Errors.noLeader);
     return;
   }
   if (isStarting?.()) {

@@ -87,10 +87,10 @@ function startMember(start: Start, running: Running): void {
       logReady(log, settings, member.server?.localId ?? 0n);
       initDaemon.ready();
     },
-    failed: (message, isFlagError) => {
+    failed: (message, isFlagError, remedy) => {
       const error = withVariableAdvice(message, program.fromVariables);
       log.fatal(isFlagError ? 'failed to verify flags' : `failed to start: ${causeOf(message)}`, {
-        ...withHint(withPermissionAdvice(error, settings.member.dataDir)),
+        ...withHint(withPermissionAdvice(error, settings.member.dataDir), remedy),
       });
       process.exit(1);
     },

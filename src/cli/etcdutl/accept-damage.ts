@@ -102,10 +102,10 @@ function startRefusal(
   { findings, reach }: Examination,
 ): Failure | undefined {
   const remaining = findings.filter(({ kind, part }) => kind !== 'verdict' || part === 'log');
-  const decision = decide({ findings: remaining, reach }, { autoRepair: false });
+  const decision = decide({ findings: remaining, reach }, { autoRepair: false, isReplacing: true });
   if (decision.kind !== 'refuse')
     return reach ? undefined : beyondChecksums(survey, `there is no WAL in ${survey.paths.walDir}`);
-  return remaining.some(({ kind }) => kind === 'stopped' || kind === 'unusable')
+  return ['stopped', 'unusable', 'mismatched'].includes(decision.cause)
     ? new Failure(ExitCode.error, diskWords(decision.reason))
     : beyondChecksums(survey, decision.reason);
 }

@@ -10,10 +10,8 @@ import { findDamage } from '../../restore/salvage/reconciliation.js';
 import { NO_CHECKSUMS } from '../../restore/salvage/salvage-plan.js';
 import type { Restartable } from '../../server/examination/directory-checks.js';
 import { decide } from '../../server/examination/findings.js';
-import { readPlan } from '../../server/repair/replacement-plan.js';
 import type { Opened } from '../../server/state/open-database.js';
 import { membershipDrift } from '../../server/v2-store/membership-repair.js';
-import { inspectDataDir } from '../../storage/datadir.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import { ConfChangeType, decodeConfChange, EntryType } from '../../wire/gen/raftpb.js';
 import { ExitCode, Failure } from '../command/failure.js';
@@ -26,7 +24,6 @@ import {
   withLock,
   withSurvey,
 } from './damaged-directory.js';
-import { newHost } from './database-file.js';
 
 interface Report {
   readonly wouldStart: boolean;
@@ -100,11 +97,7 @@ function linesOf(report: Report): string[] {
 /** Returns the reason if the start would be refused, and throws if it cannot tell. */
 async function inspect(call: Call): Promise<Report | string> {
   const { flags } = call;
-  const host = newHost();
   const paths = pathsOf(call);
-  const plan = inspectDataDir(host.disk, paths).hasMember ? readPlan(host.disk, paths) : undefined;
-  if (typeof plan === 'string') return plan;
-  if (plan?.movesTo !== undefined) return REPAIRING;
   const member = {
     servesV2: flags.boolean('enable-v2'),
     discardsV2Keys: flags.boolean('discard-v2-keys'),
@@ -113,13 +106,15 @@ async function inspect(call: Call): Promise<Report | string> {
     examineOffline(call, 'read-only', member),
   );
   try {
-    const decision = decide(examination, { autoRepair: false });
-    if (decision.kind === 'refuse') return decision.reason;
-    const heals = examination.findings.map(({ evidence }) => evidence);
+    const decision = decide(examination, { autoRepair: false, isReplacing: true });
+    if (decision.kind === 'refuse')
+      return [decision.reason, decision.remedy ?? []].flat().join('; ');
+    if (decision.kind !== 'start') return REPAIRING;
+    const heals = decision.heals.map(({ evidence }) => evidence);
     const { replay, restartable, opened } = examination;
     if (replay && restartable)
       return { ...reportOn(restartable, opened, replay), ...(heals.length > 0 && { heals }) };
-    if (plan !== undefined) return REPAIRING;
+    if (examination.findings.some(({ kind }) => kind === 'replacing')) return REPAIRING;
     const message = `nothing to check: there is no WAL in ${paths.walDir}; correct --data-dir or --wal-dir`;
     throw new Failure(ExitCode.error, message);
   } finally {

@@ -3,7 +3,7 @@
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { hex } from '../../base/units.js';
 import { isAtLeast36 } from '../../cluster/version-rules.js';
-import { planPath } from '../../server/repair/replacement-plan.js';
+import { planPath } from '../../server/examination/replacement-plan.js';
 import type { State } from '../../server/state/state.js';
 import { decodeV2Request } from '../../server/v2-store/v2-requests.js';
 import { V2Store } from '../../server/v2-store/v2-store.js';

@@ -14,9 +14,7 @@ import {
   versions,
 } from '../../../test/doubles/scripted-peers.js';
 import { MemberOnVirtualTime } from '../../../test/harness/virtual/member-on-virtual-time.js';
-import { hex } from '../../base/units.js';
 import { newMemberMetrics } from '../metrics/metrics.js';
-import { reportText } from '../origin/peer-report.js';
 import { boot } from './boot.js';
 
 const MARKER = `${PATHS.memberDir}/forced`;
@@ -65,7 +63,6 @@ class Machine extends ScriptedPeers {
     const [result] = this.results;
     if (result.wal !== undefined) {
       result.tokens.stop();
-      result.restoreCheck?.stop();
       result.wal.close(() => result.backend.abandon());
       this.time.advance(1000);
     }
@@ -191,7 +188,7 @@ test('verdicts refuse the start, ask for a repair or are removed', () => {
     [true, 'log'],
   ]) {
     const refusal = machineWith(DAMAGE).refusal({ autoRepair });
-    assert.deepEqual([refusal.damage.part, refusal.repairs], ['log', repairs]);
+    assert.deepEqual([refusal.decision.damage.part, refusal.decision.part], ['log', repairs]);
   }
   const healed = machineWith('damaged database: page 4: checksum mismatch');
   assert.match(summaryOf(healed.boot()), /^restart/);
@@ -223,37 +220,6 @@ test('--force-new-cluster acts, is ignored or refuses, and a start records the f
     assertOutcome(summaryOf(machine.boot()), expected, `${name}, at the next start`);
   }
   assert.match(new Machine([1], marked).refusal(moved).message, /still set from an earlier start/);
-});
-
-test('a restored member is compared with its peers, also if the force flag is ignored', () => {
-  const first = new Machine();
-  const { clusterId, localId, expectedMembers: members } = first.boot();
-  const peers = Object.fromEntries(
-    members.filter(({ id }) => id !== localId).map(({ id }) => [hex(id), 'blocked']),
-  );
-  const origin = { revision: 5, compactRevision: -1, digest: 'a', nonce: 'n', peers };
-  const files = {
-    ...first.serve().files(),
-    [MARKER]: '',
-    [`${PATHS.memberDir}/origin`]: JSON.stringify(origin),
-  };
-  const machineAmong = (digest) => {
-    const machine = new Machine([1], files);
-    const body = reportText(clusterId, { members, origin: { ...origin, digest }, hasLog: true });
-    for (const id of [2, 3]) machine.peers[id] = { '/members/origin': { body } };
-    return machine;
-  };
-  assert.equal(machineAmong('a').boot().restoreCheck.origin.nonce, 'n');
-  const running = machineAmong('b');
-  running.peers[3] = undefined;
-  const pending = running.begin();
-  running.time.advance(1000);
-  pending.cancel();
-  running.asked.length = 0;
-  running.time.advance(1000);
-  assert.ok(running.asked.length > 0, 'the check belongs to the booted member');
-  for (const options of [{}, FORCE])
-    assert.match(machineAmong('b').refusal(options).message, /restored from other data/);
 });
 
 test('a cancelled boot releases the directory and does not call back', () => {

@@ -11,46 +11,49 @@ import type { Tokens } from '../../auth/tokens.js';
 import { assert } from '../../base/assert.js';
 import { utf8 } from '../../base/bytes.js';
 import { RAFT_LOG_READ_BYTES } from '../../base/limits.js';
-import type { Logger, LogLevel } from '../../base/log.js';
+import type { LogLevel } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import { type ClusterId, hex, type Index, type MemberId } from '../../base/units.js';
 import type { Founding } from '../../cluster/founding.js';
 import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
 import { configurationOf, Membership } from '../../cluster/membership.js';
-import { DiskError, type Host } from '../../host/host.js';
+import { DiskError } from '../../host/host.js';
 import { MemoryStableLog, Raft } from '../../raft/raft.js';
 import type { Restore } from '../../mvcc/restore.js';
-import type { AskPeer } from '../../peer/ports.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import {
   type DataDirPaths,
   dataDirPaths,
+  entryPath,
   inspectDataDir,
   prepareDataDir,
 } from '../../storage/datadir.js';
-import { type Damage, type DamagedPart, DataDamage } from '../../storage/data-damage.js';
+import { BOOTSTRAPPED, type Origin } from '../../storage/bolt/history-stamp.js';
+import { DataDamage } from '../../storage/data-damage.js';
 import { walObserver } from '../../storage/metrics.js';
 import { createWal, openWal, type Wal, type WalOptions } from '../../storage/wal/wal.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import { newConfState, newSnapshot, newSnapshotMetadata } from '../../wire/gen/raftpb.js';
 import { checkWithoutWal } from '../examination/directory-checks.js';
 import { type Examination, examine } from '../examination/examine.js';
-import { decide } from '../examination/findings.js';
+import { hasData, isJustRestored } from '../examination/database-match.js';
+import { type Decision, decide, type Finding, type Findings } from '../examination/findings.js';
 import { heal } from './healing.js';
 import { bootstrap } from './bootstrap.js';
-import type { MembershipCalls } from './membership-calls.js';
-import { decideForce, type ForceDecision, recordForceFlag } from './force-guard.js';
-import { forceNewCluster, membersAfter } from './force-new-cluster.js';
-import { checkRestore, type OpenedMember, type RestoredStartPorts } from './restored-start.js';
-import type { RestoreCheck } from '../origin/restore-check.js';
+import type { BootstrapPorts } from './join.js';
+import { examineForce, recordForceFlag } from './force-guard.js';
+import { type ForcedLog, forceNewCluster, membersAfter } from './force-new-cluster.js';
+import { storedFingerprint, takeFingerprint } from '../origin/fingerprint.js';
+import { LOADING } from '../origin/peer-report.js';
 import { defragmentIfWorth } from '../maintenance/defragment.js';
-import { electionTicks, type MemberOptions } from '../../config/member-options.js';
+import { electionTicks } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import {
   databaseOptions,
   type Opened,
   type Resumed,
   openDatabase,
+  revisionOf,
 } from '../state/open-database.js';
 import { repairMembership } from '../v2-store/membership-repair.js';
 import { V2Store } from '../v2-store/v2-store.js';
@@ -58,17 +61,8 @@ import { V2Store } from '../v2-store/v2-store.js';
 /** Up to this --max-learners, the heartbeats of a ReadIndex also go to learners, as in Go etcd. */
 const FEW_LEARNERS_MAX = 3;
 
-export interface BootOptions {
-  readonly host: Host;
-  readonly log: Logger;
-  readonly member: MemberOptions;
+export interface BootOptions extends BootstrapPorts {
   readonly metrics: MemberMetrics;
-  /** A member without a log asks the others who it is. */
-  readonly askPeer: AskPeer;
-  readonly onBootstrapWait?: () => void;
-  /** Sets the body of the 503 that the peer port responds with until the member has booted. */
-  readonly announce?: (text: string) => void;
-  readonly membershipCalls?: MembershipCalls;
   /** A disk failed while the member runs: it must stop before any further answer. */
   readonly onFatal: (error: Error) => void;
   /** Older entries were read back from the log: raft may go on. */
@@ -84,8 +78,6 @@ export interface Booted {
   readonly records: Restore;
   readonly resumed?: Resumed | undefined;
   readonly v2Store?: V2Store | undefined;
-  /** Set for a member that was restored with others. */
-  readonly restoreCheck?: RestoreCheck | undefined;
   readonly wal: Wal;
   readonly raft: Raft;
   readonly raftLog: MemoryStableLog;
@@ -99,14 +91,13 @@ export interface Booted {
   readonly metrics: MemberMetrics;
 }
 
-/** One line that says why the member does not start. */
 export interface BootRefusal {
+  readonly kind: Finding['kind'] | 'bootstrap';
+  /** One line that says why the member does not start. */
   readonly message: string;
-  readonly damage?: Damage | undefined;
-  /** With --auto-repair: what a repair must replace. */
-  readonly repairs?: DamagedPart;
-  /** What to do about damage that was not repaired. */
-  readonly advice?: string;
+  readonly remedy?: string | undefined;
+  /** Set if an examination has led to it. A repair or a replacement may follow. */
+  readonly decision?: Exclude<Decision, { kind: 'start' }>;
 }
 
 export type BootDone = (refusal: BootRefusal | undefined, booted: Booted | undefined) => void;
@@ -118,22 +109,17 @@ export function boot(options: BootOptions, done: BootDone): { cancel(): void } {
   return machine;
 }
 
-interface Pending {
-  cancel(): void;
-}
-
 class Boot {
   private readonly options: BootOptions;
   private readonly done: BootDone;
   private readonly paths: DataDirPaths;
   private opening: { cancel(): void } | undefined;
   private cancelled = false;
-  /** These three are released if the member does not start. */
+  private heals: readonly Finding[] = [];
+  /** These two are released if the member does not start. */
   private examination: Examination | undefined;
   private created: Opened | undefined;
-  private readonly questions: (Pending | undefined)[] = [];
   private v2Store: V2Store | undefined;
-  private restoreCheck: RestoreCheck | undefined;
   private readonly tokens: Tokens | string;
 
   constructor(options: BootOptions, done: BootDone) {
@@ -154,6 +140,7 @@ class Boot {
     const ports = {
       ...{ host, log, member, paths: this.paths },
       database: { ...databaseOptions(member, log, metrics.storage), onFatal },
+      checksRestore: member.checksRestore,
       // A forced cluster needs every entry that the database lacks.
       entriesBytesMax: member.forceNewCluster ? undefined : member.raftLogBytes,
     };
@@ -176,6 +163,8 @@ class Boot {
     for (const filename of foreignNames)
       log.warn('found invalid file under data directory', { filename, 'data-dir': dataDir });
     if (kind !== 'member') return;
+    // A replacement keeps announcing its token.
+    if (this.options.membershipCalls === undefined) this.options.announce?.(LOADING);
     log.info('server has already been initialized', { 'data-dir': dataDir, 'dir-type': 'member' });
     if (member.discovery?.kind === 'registry') {
       log.warn(
@@ -188,14 +177,13 @@ class Boot {
   }
 
   private act(examination: Examination): void {
-    const decision = decide(examination, this.options.member);
     const { replay, opened, restartable } = examination;
     this.examination = examination;
     this.opening = undefined;
-    if (decision.kind === 'refuse') this.refuse(decision.reason, { damage: decision.damage });
-    else if (decision.kind === 'repair')
-      this.refuse(decision.damage.detail, { damage: decision.damage, repairs: decision.part });
-    else if (replay === undefined) {
+    const start = this.decide(examination);
+    if (start === undefined) return;
+    this.heals = start.heals;
+    if (replay === undefined) {
       examination.close();
       this.found();
     } else {
@@ -212,11 +200,25 @@ class Boot {
     }
   }
 
+  /** Undefined after a refusal. */
+  private decide(findings: Findings): Extract<Decision, { kind: 'start' }> | undefined {
+    const { member, membershipCalls } = this.options;
+    const decision = decide(findings, { ...member, isReplacing: membershipCalls !== undefined });
+    if (decision.kind === 'start') return decision;
+    if (decision.kind === 'refuse')
+      this.refuse(decision.reason, { kind: decision.cause, remedy: decision.remedy, decision });
+    else if (decision.kind === 'repair')
+      this.refuse(decision.damage.detail, { kind: 'damaged', decision });
+    else this.refuse('a repair is unfinished', { kind: 'replacing', decision });
+    return undefined;
+  }
+
   /** The first writes of a member that has a log. */
   private prepare(replay: WalReplay): void {
     const { host, log } = this.options;
     const { examination, paths } = this;
-    for (const finding of examination?.findings ?? []) heal({ host, log, paths }, finding, replay);
+    for (const finding of this.heals) heal({ host, log, paths }, finding, replay);
+    this.heals = [];
     prepareDataDir(host.disk, paths, log);
     this.examination = undefined;
     // The lock of a replaced database has kept other processes away until now.
@@ -251,9 +253,9 @@ class Boot {
   private identify(then: (founding: Founding) => void, startedAs?: MemberId): void {
     this.options.log.info('bootstrapping cluster');
     const ports = { ...this.options, ...(startedAs !== undefined && { startedAs }) };
-    this.opening = bootstrap(ports, (result) => {
+    this.opening = bootstrap(ports, (result, remedy) => {
       this.opening = undefined;
-      if (typeof result === 'string') this.refuse(result);
+      if (typeof result === 'string') this.refuse(result, { kind: 'bootstrap', remedy });
       else this.guarded(() => then(result));
     });
   }
@@ -266,6 +268,7 @@ class Boot {
     const raft = this.raft(localId, raftLog);
     this.v2Store = new V2Store(localId);
     if (!founding.isJoining) {
+      opened.backend.beginHistory(BOOTSTRAPPED);
       raft.bootstrap(members.map((one) => ({ id: one.id, context: utf8(memberJson(one)) })));
     }
     this.finish({
@@ -305,62 +308,73 @@ class Boot {
     const ids = { clusterId: replay.clusterId, localId: replay.nodeId };
     const membership = new Membership({ store: backend, ...ids, learnersMax: member.learnersMax });
     repairMembership(this.v2Store, membership, log);
-    const stored = { opened, replay, membership };
-    if (founding !== undefined) this.resume(stored, founding, false);
-    else if (!member.forceNewCluster) this.compareWithPeers(stored);
-    else {
-      const forced = { paths: this.paths, ...ids, members: membersAfter(backend, replay) };
-      this.awaitPeers(decideForce, forced, (decision: ForceDecision) => {
-        if (decision.kind === 'force') this.compareWithPeers({ ...stored, isForced: true });
-        else if (decision.kind === 'refuse') this.refuse(decision.reason);
-        else {
-          log.warn('ignoring --force-new-cluster', { reason: decision.reason });
-          this.compareWithPeers(stored);
-        }
-      });
-    }
-  }
-
-  private compareWithPeers(stored: OpenedMember): void {
-    this.awaitPeers(checkRestore, stored, (result: RestoreCheck | string | undefined) => {
-      if (typeof result === 'string') this.refuse(result);
+    const resume = (isForced: boolean): void => {
+      const forced = isForced ? forceNewCluster(backend, replay, log) : undefined;
+      if (typeof forced === 'string') this.refuse(forced, { kind: 'unsafe-force' });
       else {
-        this.restoreCheck = result;
-        this.resume(stored, undefined, stored.isForced === true);
+        this.prepare(replay);
+        this.storeOrigin(opened, () => this.resume(opened, replay, { founding, forced }));
       }
+    };
+    this.findOrigin(opened, () => {
+      if (founding === undefined && member.forceNewCluster)
+        this.decideForce(opened, replay, resume);
+      else resume(false);
     });
   }
 
-  /** `ask` may call back before it returns. */
-  private awaitPeers<Subject, Result>(
-    ask: (
-      ports: RestoredStartPorts,
-      subject: Subject,
-      done: (result: Result) => void,
-    ) => Pending | undefined,
-    subject: Subject,
-    next: (result: Result) => void,
-  ): void {
-    this.questions.push(
-      ask({ ...this.options, paths: this.paths }, subject, (result) =>
-        this.guarded(() => next(result)),
-      ),
-    );
+  private decideForce(opened: Opened, replay: WalReplay, next: (isForced: boolean) => void): void {
+    const { backend } = opened;
+    const forced = {
+      ...{ paths: this.paths, replay, revision: revisionOf(opened) },
+      ...{ history: backend.history(), members: membersAfter(backend, replay) },
+    };
+    this.opening = examineForce(this.options, forced, (finding) => {
+      const start = this.decide({ findings: finding ? [finding] : [], reach: undefined });
+      if (start?.isForced === false)
+        this.options.log.warn('ignoring --force-new-cluster', { reason: finding?.evidence });
+      if (start !== undefined) this.guarded(() => next(start.isForced));
+    });
+  }
+
+  /** Nothing is written. */
+  private findOrigin(opened: Opened, next: () => void): void {
+    const { host, log, member } = this.options;
+    const { backend } = opened;
+    const { origin, last } = backend.history();
+    const begin = (found: Origin | undefined): void => {
+      backend.beginHistory(found);
+      this.guarded(next);
+    };
+    if (origin !== undefined || last !== undefined || !member.checksRestore) next();
+    else if (isJustRestored(opened)) {
+      log.info('hashing the restored data to compare it with the other members');
+      this.opening = takeFingerprint(host, opened, begin);
+    } else if (hasData(opened)) begin(storedFingerprint(host.disk, this.paths));
+    else begin(backend.consistentTerm() === 1 ? BOOTSTRAPPED : undefined);
+  }
+
+  /** Before the log grows, so that a restored database without an origin is known to be unused. */
+  private storeOrigin(opened: Opened, next: () => void): void {
+    const { disk } = this.options.host;
+    const outdated = entryPath(this.paths, 'origin');
+    if (!isJustRestored(opened)) {
+      next();
+      return;
+    }
+    if (disk.stat(outdated) !== undefined) disk.removeNow(outdated);
+    this.opening = { cancel: () => opened.backend.abandon() };
+    opened.backend.commitStamp(() => this.guarded(next));
   }
 
   private resume(
-    { opened, replay }: OpenedMember,
-    founding: Founding | undefined,
-    isForced: boolean,
+    opened: Opened,
+    replay: WalReplay,
+    { founding, forced }: { founding: Founding | undefined; forced: ForcedLog | undefined },
   ): void {
     const { log } = this.options;
     const { backend } = opened;
-    const forced = isForced ? forceNewCluster(backend, replay, log) : undefined;
-    if (typeof forced === 'string') {
-      this.refuse(forced);
-      return;
-    }
-    this.prepare(replay);
+    this.opening = undefined;
     const wal = openWal(this.walOptions(), replay);
     if (founding !== undefined && !founding.isJoining) {
       this.startNew(opened, wal, founding);
@@ -484,7 +498,7 @@ class Boot {
   }
 
   private finish(parts: Omit<Booted, 'paths' | 'tokens' | 'metrics'>): void {
-    const { paths, tokens, v2Store, restoreCheck } = this;
+    const { paths, tokens, v2Store } = this;
     const { host, log, member, metrics } = this.options;
     assert(typeof tokens !== 'string', 'a boot without tokens is refused at once');
     const { backend, wal } = parts;
@@ -496,22 +510,21 @@ class Boot {
       done: () => {
         this.opening = undefined;
         if (this.cancelled) wal.close(() => backend.abandon());
-        else {
-          this.questions.length = 0;
-          this.done(undefined, { ...parts, paths, tokens, metrics, v2Store, restoreCheck });
-        }
+        else this.done(undefined, { ...parts, paths, tokens, metrics, v2Store });
       },
     });
   }
 
-  private refuse(message: string, details: Omit<BootRefusal, 'message'> = {}): void {
+  private refuse(
+    message: string,
+    details: Omit<BootRefusal, 'message'> = { kind: 'unusable' },
+  ): void {
     if (typeof this.tokens !== 'string') this.tokens.stop();
     this.release();
     this.done({ message, ...details }, undefined);
   }
 
   private release(): void {
-    for (const question of this.questions.splice(0)) question?.cancel();
     this.examination?.close();
     this.created?.backend.abandon();
   }

@@ -27,14 +27,14 @@ import { foundersFromSrv } from '../../cluster/srv-founders.js';
 import { areAlike } from '../../cluster/url-match.js';
 import type { RegistryDiscovery } from '../../config/discovery-options.js';
 import { awaitInitialMembers } from './initial-members.js';
-import { type BootstrapPorts, joinCluster } from './join.js';
+import { type BootstrapDone, type BootstrapPorts, joinCluster, LOST_DATA_REMEDY } from './join.js';
 import { askCluster } from './other-members.js';
 import { openRegistry } from './registry.js';
 import { selfJoin } from './self-join.js';
 import { openUrlRegistry } from './url-registry.js';
 
-/** Once, later; a text says why the member does not start. */
-export type BootstrapDone = (result: Founding | string) => void;
+const REGISTERED_REMEDY =
+  'this member may have lost its data; check --data-dir, or restore a backup. A new, empty cluster needs a new discovery URL';
 
 export function bootstrap(ports: BootstrapPorts, done: BootstrapDone): { cancel(): void } {
   const machine = new Bootstrap(ports, done);
@@ -93,10 +93,10 @@ class Bootstrap {
     else this.checkAdvertised(own, () => this.found(cluster));
   }
 
-  private end(result: Founding | string): void {
+  private end(result: Founding | string, remedy?: string): void {
     const { done } = this;
     this.cancel();
-    done?.(result);
+    done?.(result, remedy);
   }
 
   // ------------------------------------------------------------------------------- a new cluster
@@ -187,15 +187,16 @@ class Bootstrap {
     // etcd 3.5 refuses every member that its discovery URL already lists.
     const refusal = `member has been registered with discovery service, but could not find valid cluster configuration in ${member.dataDir}`;
     if (open === 0 || localId === startedAs) {
-      this.end(mayHaveRun && localId !== startedAs ? refusal : founding);
+      this.end(mayHaveRun && localId !== startedAs ? refusal : founding, REGISTERED_REMEDY);
       return;
     }
     if (member.waitsForInitialMembers || mayHaveRun) {
       this.pending.push(
-        awaitInitialMembers(this.ports, founding, (error, hasRunningPeer) => {
+        awaitInitialMembers(this.ports, founding, (error, hasRunningPeer, remedy) => {
           // Only with the flag do the members of a new cluster all wait for each other.
           const isNew = hasRunningPeer || member.waitsForInitialMembers;
-          this.end(error ?? (isNew ? founding : refusal));
+          if (error !== undefined) this.end(error, remedy);
+          else this.end(isNew ? founding : refusal, REGISTERED_REMEDY);
         }),
       );
       return;
@@ -205,7 +206,7 @@ class Bootstrap {
       const question = askCluster(asking, url, (running) => {
         open -= 1;
         if (running?.members.some((one) => one.id === localId && one.clientUrls.length > 0)) {
-          this.end(`member ${hex(localId)} has already been bootstrapped`);
+          this.end(`member ${hex(localId)} has already been bootstrapped`, LOST_DATA_REMEDY);
         } else if (open === 0) this.end(founding);
       });
       this.pending.push(question);
@@ -225,6 +226,6 @@ class Bootstrap {
       return;
     }
     const told = this.membersOf(cluster, member.initialClusterToken);
-    this.pending.push(joinCluster(this.ports, told, (result) => this.end(result)));
+    this.pending.push(joinCluster(this.ports, told, (result, remedy) => this.end(result, remedy)));
   }
 }

@@ -6,32 +6,43 @@ import {
   assertOutcome,
   CLUSTER_ID,
   diskError,
-  memberList,
   membersOf,
   PATHS,
+  goPeer,
+  reportingPeer,
   ScriptedPeers,
+  standingOf,
   urlOf,
 } from '../../../test/doubles/scripted-peers.js';
-import { decideForce, recordForceFlag } from './force-guard.js';
+import { LOADING } from '../origin/peer-report.js';
+import { examineForce, recordForceFlag } from './force-guard.js';
 
 const MARKER = '/data/member/forced';
 const MOVED = { advertisePeerUrls: [urlOf(9)] };
 
-const quorum = (members = '1 2 3', { delayMs = 1, clusterId = CLUSTER_ID } = {}) => ({
+const quorum = (
+  members = '1 2 3',
+  { delayMs = 1, clusterId = CLUSTER_ID, history = 'origin:0 2@5 3@20' } = {},
+) => ({
+  ...reportingPeer(members, standingOf(history), clusterId),
   '/downgrade/enabled': { body: 'false', delayMs },
-  '/members': memberList(members, clusterId),
 });
 const NO_QUORUM = { ...quorum(), '/downgrade/enabled': { status: 500 } };
-const startingFor = (requests, delayMs = 0) => ({
+const startingFor = (requests, delayMs = 0, body = '') => ({
   ...quorum(),
-  '/downgrade/enabled': () => (requests-- > 0 ? { status: 503, delayMs } : { body: 'false' }),
+  '/downgrade/enabled': () => (requests-- > 0 ? { status: 503, delayMs, body } : { body: 'false' }),
 });
 
 function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false, announce }) {
   const world = new ScriptedPeers(peers, options);
   if (isMarked) world.write(MARKER, '');
-  const forced = { paths: PATHS, clusterId: CLUSTER_ID, localId: 1n, members: membersOf(members) };
-  return { world, pending: decideForce({ ...world.ports, announce }, forced, world.done) };
+  const replay = { clusterId: CLUSTER_ID, nodeId: 1n, lastTerm: 2, lastIndex: 9 };
+  const { history } = standingOf('origin:0 2@5 2@9');
+  const forced = { paths: PATHS, replay, history, revision: 204, members: membersOf(members) };
+  const kinds = { 'needless-force': 'ignore', 'unsafe-force': 'refuse' };
+  const done = (found) =>
+    world.done({ kind: kinds[found?.kind] ?? 'force', reason: found?.evidence });
+  return { world, pending: examineForce({ ...world.ports, announce }, forced, done) };
 }
 
 function assertDecisions(rows) {
@@ -70,11 +81,23 @@ test('only a peer of this cluster that serves a linearizable read prevents the f
       ['after three elections', { 3: quorum('1 2 3', { delayMs: 3000 }) }, IGNORED],
       ['one is starting', { 3: startingFor(30) }, IGNORED],
       ['it starts for too long', { 3: startingFor(31) }, 'force'],
+      ['it loads its data for long', { 3: startingFor(300, 0, LOADING) }, IGNORED],
       ['a proxy responds slowly', { 3: startingFor(3, 1000) }, 'force'],
       ['too late', { 3: quorum('1 2 3', { delayMs: 3001 }) }, 'force'],
       ['only its own address responds', { 1: quorum() }, 'force'],
       ['another cluster', { 2: quorum('1 2 3', { clusterId: 7n }) }, 'force'],
       ['no member list', { 2: { ...quorum(), '/members': undefined } }, 'force'],
+      [
+        'came back empty',
+        { 2: quorum('1 2 3', { history: 'origin:0 2@5#1 2@30#1' }) },
+        /^refuse .*has revision 204, and the other side 10, which is older/,
+      ],
+      [
+        'an earlier disk image',
+        { 2: quorum('1 2 3', { history: 'origin:0 2@5 2@8' }) },
+        /^refuse .*not known to continue/,
+      ],
+      ['Go etcd', { 2: { ...quorum(), ...goPeer('1 2 3') } }, /^refuse .*not known to continue/],
       ['continued without it', { 2: quorum('2 10u') }, /^refuse .*split.* on n2, a\. /],
     ].map(([name, peers, expected]) => [name, { peers }, expected]),
   );
@@ -139,9 +162,11 @@ test('a disk error while recording is logged, and a bug is thrown', () => {
 test('an empty marker is left if its text cannot be written', () => {
   const world = new ScriptedPeers();
   world.disk.makeDirectory(PATHS.memberDir);
-  world.disk.renameNow = () => assert.fail(diskError());
+  const open = world.disk.open.bind(world.disk);
+  world.disk.open = (...args) =>
+    Object.assign(open(...args), { writeNow: () => assert.fail(diskError()) });
   recordForceFlag(world.disk, world.ports.log, PATHS, true);
-  assert.deepEqual([world.read(MARKER), world.lines], ['', []]);
+  assert.equal(world.read(MARKER), '');
 });
 
 test('with other peer URLs in its flags, a member that its quorum reaches is never forced', () => {
@@ -156,7 +181,30 @@ test('with other peer URLs in its flags, a member that its quorum reaches is nev
   }
 });
 
-test('a peer that is down is not awaited', () => {
+test('a peer that is down is awaited for one election timeout', () => {
   const { world } = start({});
-  assert.deepEqual([world.result().kind, world.asked.length], ['force', 2]);
+  assert.deepEqual([world.result().kind, Math.round(world.nowMs / 100)], ['force', 10]);
+});
+
+test('of two members with the flag, the one with the older log or the higher ID gives way', () => {
+  const YIELDS = /^refuse .*member n\d is starting with that flag too/;
+  for (const [id, position, options, expected, isAwaited] of [
+    [2, '3/5', {}, YIELDS, false],
+    [2, '2/10', {}, YIELDS, false],
+    [0, '2/9', {}, YIELDS, false],
+    [2, '2/9', {}, 'force', true],
+    [2, '2/8', {}, 'force', true],
+    [2, '1/99', {}, 'force', true],
+    [2, '3/5', MOVED, 'force', false],
+  ]) {
+    const announced = [];
+    const rival = () =>
+      world.nowMs < 9000 ? { status: 503, body: announced[0].replace('2/9', position) } : undefined;
+    const peers = { [id]: { '/downgrade/enabled': rival } };
+    const announce = (text) => announced.push(text);
+    const { world } = start({ members: `1 ${id}`, peers, options, announce });
+    const { kind, reason = '' } = world.result();
+    assertOutcome(`${kind} ${reason}`.trim(), expected, position);
+    assert.equal(world.nowMs >= 9000, isAwaited, position);
+  }
 });

@@ -1,8 +1,9 @@
 // Carries out what an examination has found that a starting member can correct from its own files.
 
+import { assert } from '../../base/assert.js';
 import type { Logger } from '../../base/log.js';
 import type { Host } from '../../host/host.js';
-import type { DataDirPaths } from '../../storage/datadir.js';
+import { type DataDirPaths, snapDbName } from '../../storage/datadir.js';
 import { removeVerdict } from '../../storage/verdict-file.js';
 import { makeReplayedDurable } from '../../storage/wal/wal.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
@@ -21,6 +22,7 @@ export function heal(
   replay: WalReplay,
 ): void {
   if (finding.kind === 'received-database') {
+    assert(finding.file.endsWith(snapDbName(replay.snapshot.index)), 'the WAL names this database');
     // The log must still have the snapshot when this database has taken the place of the old one.
     makeReplayedDurable(host.disk, replay);
     host.disk.renameNow(finding.file, paths.dbPath);

@@ -61,8 +61,8 @@ test('without evidence it asks again, logs each reason once, and can be cancelle
 test('the member announces that it waits, and bootstraps when the last one arrives', () => {
   const world = new ScriptedPeers();
   const founding = { localId: 1n, clusterId: CLUSTER_ID, members: membersOf('1r 2r') };
-  const onBootstrapWait = () =>
+  const announce = () =>
     world.time.after(900, () => Object.assign(world.peers, { 2: { '/members': WAITING } }));
-  awaitInitialMembers({ ...world.ports, onBootstrapWait }, founding, world.done);
+  awaitInitialMembers({ ...world.ports, announce }, founding, world.done);
   assert.equal(world.result(), undefined);
 });

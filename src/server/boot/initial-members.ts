@@ -11,12 +11,12 @@ import type { Founding } from '../../cluster/founding.js';
 import type { RunningCluster } from '../../cluster/joining.js';
 import { BOOTSTRAPPING, type PeerAnswer } from '../../peer/ports.js';
 import { askMember, type Question } from '../consensus/ask-member.js';
-import type { BootstrapPorts } from './join.js';
-import { clusterOf } from './other-members.js';
+import { type BootstrapPorts, LOST_DATA_REMEDY } from './join.js';
+import { clusterOf } from '../origin/peer-report.js';
 
 type Verdict =
   | { readonly kind: 'unstarted'; readonly isPeerRunning: boolean }
-  | { readonly kind: 'unknown' | 'refused'; readonly reason: string };
+  | { readonly kind: 'unknown' | 'refused'; readonly reason: string; readonly remedy?: string };
 
 /**
  * Calls `done` once, later, with the reason if the member must not bootstrap. Without a running
@@ -25,7 +25,7 @@ type Verdict =
 export function awaitInitialMembers(
   ports: BootstrapPorts,
   founding: Founding,
-  done: (error: string | undefined, hasRunningPeer?: boolean) => void,
+  done: (error: string | undefined, hasRunningPeer?: boolean, remedy?: string) => void,
 ): Question {
   const { host, log, member } = ports;
   const asking = { ...ports, timeoutMs: FOUNDER_QUESTION_MS + member.electionTimeoutMs };
@@ -46,7 +46,7 @@ export function awaitInitialMembers(
         if (pending.size === 0) done(undefined, hasRunningPeer);
       } else if (verdict.kind === 'refused') {
         cancel();
-        done(verdict.reason);
+        done(verdict.reason, hasRunningPeer, verdict.remedy);
       } else {
         const { reason } = verdict;
         if (reason !== lastReason) log.warn('waiting for an initial member', { name, reason });
@@ -57,7 +57,7 @@ export function awaitInitialMembers(
     pending.set(name, request);
   };
 
-  ports.onBootstrapWait?.();
+  ports.announce?.(BOOTSTRAPPING);
   for (const { id, name, peerUrls } of founding.members) {
     if (id !== founding.localId) ask(name, peerUrls, '');
   }
@@ -85,7 +85,7 @@ function runningVerdict(
   const started = own.find(({ clientUrls }) => clientUrls.length > 0);
   if (started !== undefined) {
     const reason = `member ${hex(started.id)} has already been bootstrapped: its data is missing; check the data directory, or replace the member`;
-    return { kind: 'refused', reason };
+    return { kind: 'refused', reason, remedy: LOST_DATA_REMEDY };
   }
   if (clusterId !== founding.clusterId) {
     const reason = `another initial member runs cluster ${hex(clusterId)}, but these flags would bootstrap cluster ${hex(founding.clusterId)}; correct --initial-cluster, or use --join`;

@@ -25,17 +25,23 @@ export interface BootstrapPorts {
   readonly askPeer: AskPeer;
   /** Our log names us already: that the cluster knows us as started is right then. */
   readonly startedAs?: MemberId;
-  /** The member has no data and waits for the other initial members, which need to know that. */
-  readonly onBootstrapWait?: () => void;
+  /** Sets the body of the peer port's 503 during boot. `isLive`: /livez succeeds meanwhile. */
+  readonly announce?: (text: string, isLive?: boolean) => void;
   /** Replaces the client API for --join. */
   readonly membershipCalls?: MembershipCalls;
 }
+
+/** Once, later; a text says why the member does not start. */
+export type BootstrapDone = (result: Founding | string, remedy?: string) => void;
+
+export const LOST_DATA_REMEDY =
+  'the cluster knows this member, but its data is missing; check --data-dir and --wal-dir, or replace the member with --join and --join-replace, without discovery flags; if the cluster has lost its quorum, run "etcdctl doctor" first';
 
 /** `told`: everybody in the flags, us included. `done` once, later; a text says why not. */
 export function joinCluster(
   ports: BootstrapPorts,
   told: readonly MemberRecord[],
-  done: (result: Founding | string) => void,
+  done: BootstrapDone,
 ): { cancel(): void } {
   const joining = new Joining(ports, told, done);
   ports.host.timers.endOfTurn(() => joining.ask());
@@ -52,7 +58,7 @@ const NO_MEMBERS = 'failed to get raft cluster member(s) from the given URLs';
 class Joining {
   private readonly ports: BootstrapPorts;
   private readonly told: readonly MemberRecord[];
-  private done: ((result: Founding | string) => void) | undefined;
+  private done: BootstrapDone | undefined;
   private readonly pending: { cancel(): void }[] = [];
   /** Lists that came while another one was looked at. */
   private readonly lists: RunningCluster[] = [];
@@ -61,11 +67,7 @@ class Joining {
   /** What was wrong with the first list. */
   private complaint: string | undefined;
 
-  constructor(
-    ports: BootstrapPorts,
-    told: readonly MemberRecord[],
-    done: (result: Founding | string) => void,
-  ) {
+  constructor(ports: BootstrapPorts, told: readonly MemberRecord[], done: BootstrapDone) {
     this.ports = ports;
     this.told = told;
     this.done = done;
@@ -98,10 +100,10 @@ class Joining {
     for (const wait of this.pending) wait.cancel();
   }
 
-  private end(result: Founding | string): void {
+  private end(result: Founding | string, remedy?: string): void {
     const { done } = this;
     this.cancel();
-    done?.(result);
+    done?.(result, remedy);
   }
 
   private lookAtNext(): void {
@@ -148,6 +150,7 @@ class Joining {
       this.end(
         `member ${hex(local.id)} has already been bootstrapped: its data is missing, so ` +
           'remove it from the cluster and add it again',
+        LOST_DATA_REMEDY,
       );
       return;
     }

@@ -15,11 +15,12 @@ import {
   versionText,
 } from '../../base/version.js';
 import type { RunningCluster } from '../../cluster/joining.js';
-import { type MemberRecord, parseMembers } from '../../cluster/member-record.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
 import { isTooOld, UPGRADE_PATH } from '../../cluster/version-rules.js';
 import type { PeerAnswer } from '../../peer/ports.js';
 import { type Asking, askMember, type Question } from '../consensus/ask-member.js';
 import { versionIn } from '../membership/member-versions.js';
+import { clusterOf } from '../origin/peer-report.js';
 
 /** Oldest version of a cluster that this one can join. */
 const CLUSTER_VERSION_MIN: SemanticVersion = { major: 3, minor: 0, patch: 0 };
@@ -118,13 +119,6 @@ function versionComplaint(
   if (old !== undefined)
     return `${words}: its version is ${versionText(old.version)}, and ${UPGRADE_PATH}`;
   return found.length > 0 ? undefined : `${words}: no other member reported a cluster version`;
-}
-
-export function clusterOf(answer: PeerAnswer): RunningCluster | undefined {
-  const id = answer.header('x-etcd-cluster-id') ?? '';
-  const members = parseMembers(fromUtf8(answer.body));
-  if (members === undefined || !/^[0-9a-f]{1,16}$/i.test(id)) return undefined;
-  return { clusterId: BigInt(`0x${id}`), members };
 }
 
 /** An old member counts with its own version, because that of its cluster may be undecided. */

@@ -14,6 +14,7 @@ function peersWith(membership: Partial<Membership>, ports: Partial<PeersPorts>):
     log: loggerTo(() => undefined),
     membership: () => membership as Membership,
     expectedMembers: [],
+    admission: { admits: () => true } as never,
     connect: () => connectNobody(),
     receive: () => undefined,
     receiveSnapshot: () => '',

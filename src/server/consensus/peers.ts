@@ -25,16 +25,12 @@ export interface PeersPorts {
   readonly reportUnreachable: (id: MemberId) => void;
   readonly reportExit: (id: MemberId) => void;
   readonly onRemoved: () => void;
-  readonly restoreCheck?: PeerFilter | undefined;
-  readonly originTag?: string | undefined;
-  readonly reportOtherOrigin?: (id: MemberId) => void;
+  readonly admission: PeerAdmission;
 }
 
-interface PeerFilter {
-  blocks(id: MemberId): boolean;
-  onDialed(id: MemberId, peerUrls: readonly string[]): void;
-  onTag(id: MemberId, tag: string | undefined): void;
-  differenceOf(id: MemberId): string | undefined;
+interface PeerAdmission extends Required<Pick<PeerHost, 'greeting' | 'onGreeting' | 'blocks'>> {
+  admits(message: Message): boolean;
+  acceptsRemovalBy(id: MemberId): boolean;
 }
 
 /** For a member that has nobody to talk to. */
@@ -72,14 +68,20 @@ export class Peers implements PeerHost {
     this.transport = ports.connect(this);
   }
 
+  /** Closes the streams of this peer, and dials it again. */
+  reconnect(id: MemberId): void {
+    this.update(id);
+    this.update();
+  }
+
   /** The membership may have changed. */
-  update(): void {
+  update(without?: MemberId): void {
     const membership = this.ports.membership();
     for (const id of [...this.expected.keys()]) {
       if (membership.member(id) !== undefined || membership.isRemoved(id)) this.expected.delete(id);
     }
     const members = [...membership.members(), ...this.expected.values()];
-    const others = members.filter(({ id }) => id !== this.localId && !this.blocks(id));
+    const others = members.filter(({ id }) => id !== this.localId && id !== without);
     const addresses = others.map(({ id, peerUrls }) => ({
       id,
       peerUrls: this.urlsOf(id, peerUrls),
@@ -104,38 +106,28 @@ export class Peers implements PeerHost {
       return mayBePassedOn(message) ? undefined : 'the sender was removed from the cluster';
     }
     const complaint = peerMessageComplaint(message, this.localId);
-    if (complaint === undefined && !this.blocks(message.from)) this.ports.receive(message);
+    // The leader of another history may know another ID at this URL, so such a message counts too.
+    const isValid = complaint === undefined || !peerMessageComplaint(message, message.to);
+    const isAdmitted = isValid && this.ports.admission.admits(message);
+    if (isAdmitted && complaint === undefined) this.ports.receive(message);
     return complaint;
   }
 
   receiveSnapshot(message: Message): SnapshotTarget | string {
-    if (this.blocks(message.from))
-      return 'the sender may have other data than this restored member';
+    if (!this.ports.admission.admits(message)) return 'the sender may have another history';
     return this.ports.receiveSnapshot(message);
   }
 
+  greeting(): string | undefined {
+    return this.ports.admission.greeting();
+  }
+
+  onGreeting(id: MemberId, greeting: string | undefined, isStream: boolean): boolean {
+    return this.ports.admission.onGreeting(id, greeting, isStream);
+  }
+
   blocks(id: MemberId): boolean {
-    return this.ports.restoreCheck?.blocks(id) === true;
-  }
-
-  get originTag(): string | undefined {
-    return this.ports.originTag;
-  }
-
-  onOriginTag(id: MemberId, tag: string | undefined): void {
-    this.ports.restoreCheck?.onTag(id, tag);
-  }
-
-  onBlockedDial(id: MemberId, peerUrls: readonly string[]): void {
-    this.ports.restoreCheck?.onDialed(id, peerUrls);
-  }
-
-  differs(id: MemberId): boolean {
-    return this.blocks(id) && this.ports.restoreCheck?.differenceOf(id) !== undefined;
-  }
-
-  reportOtherOrigin(id: MemberId): void {
-    this.ports.reportOtherOrigin?.(id);
+    return this.ports.admission.blocks(id);
   }
 
   reportUnreachable(id: MemberId): void {
@@ -150,8 +142,8 @@ export class Peers implements PeerHost {
     return this.ports.membership().isRemoved(id);
   }
 
-  onRemoved(): void {
-    this.ports.onRemoved();
+  onRemoved(from?: MemberId): void {
+    if (from === undefined || this.ports.admission.acceptsRemovalBy(from)) this.ports.onRemoved();
   }
 }
 

@@ -1,5 +1,6 @@
 // The guards that an examination applies to what it has read. Nothing here writes.
 
+import { hex } from '../../base/units.js';
 import { configurationOf, storedClusterVersion } from '../../cluster/membership.js';
 import { isAtLeast36 } from '../../cluster/version-rules.js';
 import type { Disk } from '../../host/host.js';
@@ -26,6 +27,9 @@ export interface Restartable {
   /** Below cluster version 3.7, they include every membership change in the log. */
   readonly entries: readonly Entry[];
 }
+
+const REMOVED_REMEDY =
+  'this data directory cannot be used again; to add the member again, move the directory and any --wal-dir aside, and start with --join';
 
 /** Checks the directory before any file in it is opened. */
 export function checkPlace(
@@ -65,7 +69,8 @@ export function checkDatabase(
   const damage = checkRecords(backend) ?? checkRevisions(backend, records.newestMissing);
   if (damage !== undefined) return { kind: 'damaged', part: 'database', file, evidence: damage };
   const evidence = checkBackend(backend, memberId);
-  return evidence === undefined ? undefined : { kind: 'incompatible', file, evidence };
+  const remedy = backend.get('members_removed', hex(memberId)) && REMOVED_REMEDY;
+  return evidence === undefined ? undefined : { kind: 'incompatible', file, evidence, remedy };
 }
 
 /** The first two texts begin as Go etcd's. */

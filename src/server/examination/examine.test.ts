@@ -117,6 +117,7 @@ function outcomeOf(wal, database, sums, verdict) {
     decide(examination, { autoRepair }),
   );
   assert.equal(manual.kind, automatic.kind === 'repair' ? 'refuse' : automatic.kind);
+  if (automatic.kind === 'start' && automatic.heals.length > 0) return 'heal';
   return automatic.kind === 'repair' ? `repair ${automatic.part}` : automatic.kind;
 }
 

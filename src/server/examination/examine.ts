@@ -1,6 +1,7 @@
 // The one examination of a data directory, for a start, a repair and the offline tools. It only reads.
 //
-//   the place → the verdict → the database → the WAL → how far the WAL had reached → their contents
+//   the place → the repair plan → the verdict → the database → the WAL
+//     → how far the WAL had reached → their contents
 //
 // The database comes first, because its lock also keeps other processes away from the WAL. Damage to one
 // part does not end the examination, and counts only if a second reading finds damage too.
@@ -36,9 +37,11 @@ import {
   type Restartable,
   shortLogText,
 } from './directory-checks.js';
+import { checkRestoredDatabase, LogSample, MISMATCH_REMEDY } from './database-match.js';
 import { replayForOutdated } from './earlier-snapshot.js';
 import { type Finding, type Findings, isDamage } from './findings.js';
 import type { CheckContext } from './older-release.js';
+import { planPath, readPlan } from './replacement-plan.js';
 import { rereadDatabase, rereadLog } from './stored-verdict.js';
 
 /** `checkpoint` may skip the pages that an index checkpoint covers. The others read every page in use. */
@@ -50,6 +53,8 @@ export interface ExaminePorts extends CheckContext {
   /** `onFatal` is for failures after the examination. With `read-only`, the caller holds the lock. */
   readonly database: Omit<BackendOptions, 'path'>;
   readonly entriesBytesMax?: number | undefined;
+  /** False with --restore-check=false. */
+  readonly checksRestore?: boolean;
 }
 
 export interface Examination extends Findings {
@@ -65,6 +70,8 @@ export interface Examination extends Findings {
 
 const MISSING_SNAPSHOT_DATABASE =
   "failed to recover v3 backend from snapshot: failed to find database snapshot file (snap: snapshot file doesn't exist)";
+const MISSING_DATABASE_REMEDY =
+  'the WAL is there, but the database is not; check --data-dir and its mount. If the database is lost and the other members have a quorum, move the data and WAL directories aside, and start with --join and --join-replace';
 
 /** Calls `done` once, later, unless it is canceled. */
 export function examine(
@@ -104,6 +111,7 @@ class Reading implements Examination {
   private done: ((examination: Examination) => void) | undefined;
   private opening: { cancel(): void } | undefined;
   private verdict: Damage | undefined;
+  private sample: LogSample | undefined;
 
   constructor(ports: ExaminePorts, depth: Depth, done: (examination: Examination) => void) {
     this.ports = ports;
@@ -118,7 +126,7 @@ class Reading implements Examination {
       const misplaced = checkPlace(host.disk, paths, facts);
       if (misplaced !== undefined)
         this.end({ kind: 'unusable', file: paths.dataDir, evidence: misplaced });
-      else if (this.readVerdict()) {
+      else if ((!facts.hasMember || this.readPlan()) && this.readVerdict()) {
         this.open(paths.dbPath, () =>
           facts.kind === 'member' ? this.readLog() : this.checkUnused(),
         );
@@ -134,6 +142,19 @@ class Reading implements Examination {
 
   close(kept?: Opened): void {
     for (const opened of this.databases.splice(0)) if (opened !== kept) opened.backend.abandon();
+  }
+
+  /** Returns false if the examination has ended. */
+  private readPlan(): boolean {
+    const { host, paths } = this.ports;
+    const file = planPath(paths);
+    const plan = readPlan(host.disk, paths);
+    if (typeof plan === 'string') this.end({ kind: 'unusable', file, evidence: plan });
+    else if (plan !== undefined) {
+      this.findings.push({ kind: 'replacing', file, evidence: 'a repair is unfinished', plan });
+      if (plan.movesTo !== undefined) this.end();
+    }
+    return this.done !== undefined;
   }
 
   /** Returns false if the examination has ended. */
@@ -202,9 +223,11 @@ class Reading implements Examination {
 
   private readLog(): void {
     const { host, log: logger, paths, entriesBytesMax } = this.ports;
+    this.sample = this.opened && new LogSample(this.opened.backend.history());
     const options = {
       directory: paths.walDir,
       logger,
+      onAnyEntry: this.sample?.add,
       ...(entriesBytesMax !== undefined && { entriesBytesMax }),
     };
     const replay = replayWal(host.disk, options);
@@ -240,7 +263,12 @@ class Reading implements Examination {
     if (canCatchUp) return { kind: 'outdated-database', file, evidence };
     return isMounted
       ? { kind: 'damaged', part: 'database', file, evidence: MISSING_SNAPSHOT_DATABASE }
-      : { kind: 'unusable', file, evidence: MISSING_SNAPSHOT_DATABASE };
+      : {
+          kind: 'unusable',
+          file,
+          evidence: MISSING_SNAPSHOT_DATABASE,
+          remedy: MISSING_DATABASE_REMEDY,
+        };
   }
 
   private checkContents(replay: WalReplay, file: string): void {
@@ -248,6 +276,7 @@ class Reading implements Examination {
     const { host, paths } = this.ports;
     const finding = opened && checkDatabase(file, opened, replay.nodeId);
     if (finding !== undefined) findings.push(finding);
+    else if (opened !== undefined && file === paths.dbPath) this.checkMatch(opened, replay);
     const applied = opened && {
       consistentIndex: opened.backend.consistentIndex(),
       isOnlyVoter: configurationOf(opened.backend).voters.length === 1,
@@ -268,7 +297,7 @@ class Reading implements Examination {
     }
     if (
       this.isDamaged() ||
-      findings.some(({ kind }) => kind === 'incompatible' || kind === 'unusable')
+      findings.some(({ kind }) => ['incompatible', 'unusable', 'mismatched'].includes(kind))
     )
       this.end();
     else {
@@ -280,14 +309,29 @@ class Reading implements Examination {
     }
   }
 
+  private checkMatch(opened: Opened, replay: WalReplay): void {
+    const { paths, checksRestore = true } = this.ports;
+    const reason =
+      this.sample?.difference(replay) ?? checkRestoredDatabase(opened, replay, !checksRestore);
+    if (reason === undefined) return;
+    const evidence = `${paths.dbPath} belongs to another history than the WAL in ${paths.walDir}: ${reason}`;
+    this.findings.push({
+      kind: 'mismatched',
+      file: paths.dbPath,
+      evidence,
+      remedy: MISMATCH_REMEDY,
+    });
+  }
+
   /** Only checksums can clear a database. One that is gone is rebuilt from the WAL. */
   private reviewVerdict(replay: WalReplay): void {
     const { verdict, opened } = this;
     const { host, paths, database } = this.ports;
     const review = (isContradicted: boolean): void => {
       const evidence = `the damage that an earlier run recorded is gone: ${verdict?.detail}`;
+      const at = this.findings.findIndex(({ kind }) => kind === 'verdict');
       if (isContradicted)
-        this.findings[0] = { kind: 'stale-verdict', file: verdictPath(paths), evidence };
+        this.findings[at] = { kind: 'stale-verdict', file: verdictPath(paths), evidence };
       this.end();
     };
     const isVerified = (database.checksums ?? 'verify') === 'verify';

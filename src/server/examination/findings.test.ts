@@ -22,16 +22,25 @@ test('without damage, the first refusal wins over everything that can heal', () 
     [['outdated-database', 'incompatible', 'unusable'], 'refuse', 'incompatible'],
     [['unusable'], 'refuse', 'unusable'],
     [['stopped'], 'refuse', 'stopped'],
+    [['outdated-database', 'mismatched'], 'refuse', 'mismatched'],
+    [['unsafe-force'], 'refuse', 'unsafe-force'],
+    [['needless-force'], 'start'],
   ]) {
     const decision = decisionOf(findings, 'complete', true);
-    assert.deepEqual([decision.kind, decision.reason], [kind, reason]);
+    const actual = decision.heals?.length > 0 ? 'heal' : decision.kind;
+    assert.deepEqual([actual, decision.reason], [kind, reason]);
   }
 });
 
 test('damage is not repaired in a directory that is unusable or stopped', () => {
   for (const reason of ['unusable', 'stopped'])
     for (const others of [['damaged log'], ['incompatible', 'short-log log']])
-      assert.deepEqual(decisionOf([...others, reason], 'short', true), { kind: 'refuse', reason });
+      assert.deepEqual(decisionOf([...others, reason], 'short', true), {
+        kind: 'refuse',
+        cause: reason,
+        reason,
+        remedy: undefined,
+      });
 });
 
 test('only the database is replaced if the WAL is known to be complete', () => {
@@ -54,8 +63,30 @@ test('only the database is replaced if the WAL is known to be complete', () => {
     assert.deepEqual(decisionOf(findings, state, true), { kind: 'repair', part: replaced, damage });
     assert.deepEqual(decisionOf(findings, state, false), {
       kind: 'refuse',
+      cause: 'damaged',
       reason: detail,
       damage,
     });
   }
+});
+
+test('the force flag acts unless it is needless', () => {
+  const isForced = (forceNewCluster, ...kinds) =>
+    decide({ findings: kinds.map((kind) => ({ kind })) }, { forceNewCluster }).isForced;
+  assert.deepEqual(
+    [isForced(true), isForced(true, 'needless-force'), isForced(false)],
+    [true, false, false],
+  );
+});
+
+test('a plan is resumed before anything else, until its files have moved', () => {
+  const kindOf = (plan, isReplacing) => {
+    const findings = [
+      { kind: 'replacing', plan },
+      { kind: 'damaged', part: 'log' },
+    ];
+    return decide({ findings }, { autoRepair: true, isReplacing }).kind;
+  };
+  const kinds = [kindOf({}, false), kindOf({ movesTo: 'damaged-1' }, true), kindOf({}, true)];
+  assert.deepEqual(kinds, ['replace', 'replace', 'repair']);
 });

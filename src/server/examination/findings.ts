@@ -2,6 +2,7 @@
 
 import type { Damage, DamagedPart } from '../../storage/data-damage.js';
 import type { LogReach } from '../../storage/log-reach.js';
+import type { ReplacementPlan } from './replacement-plan.js';
 
 const EFFECTS = {
   /** The directory cannot be examined: a wrong path, a lock, permissions. */
@@ -10,6 +11,14 @@ const EFFECTS = {
   stopped: 'refuse',
   /** Intact data on which this program must not run. */
   incompatible: 'refuse',
+  /** The database belongs to another log than this WAL. */
+  mismatched: 'refuse',
+  /** --force-new-cluster might split the cluster. */
+  'unsafe-force': 'refuse',
+  /** --force-new-cluster is set, but the member starts as usual. */
+  'needless-force': 'note',
+  /** The member has begun to replace itself. */
+  replacing: 'note',
   damaged: 'damage',
   'short-log': 'damage',
   /** Damage that an earlier run has recorded, and that the files do not contradict. */
@@ -28,6 +37,9 @@ export interface Finding {
   readonly file: string;
   /** One line for the operator. */
   readonly evidence: string;
+  readonly remedy?: string | undefined;
+  /** Set for `replacing`. */
+  readonly plan?: ReplacementPlan;
 }
 
 export interface Findings {
@@ -37,26 +49,48 @@ export interface Findings {
 }
 
 export type Decision =
-  | { readonly kind: 'start' }
-  /** The member starts once it has dealt with these, from its own files. */
-  | { readonly kind: 'heal'; readonly findings: readonly Finding[] }
+  /** The member first deals with `heals`, from its own files. */
+  | { readonly kind: 'start'; readonly heals: readonly Finding[]; readonly isForced: boolean }
   /** `part` is replaced from the cluster. */
   | { readonly kind: 'repair'; readonly part: DamagedPart; readonly damage: Damage }
-  | { readonly kind: 'refuse'; readonly reason: string; readonly damage?: Damage };
+  | { readonly kind: 'replace'; readonly plan: ReplacementPlan }
+  | {
+      readonly kind: 'refuse';
+      readonly cause: Finding['kind'];
+      readonly reason: string;
+      readonly remedy?: string | undefined;
+      readonly damage?: Damage;
+    };
 
-export function decide(
-  { findings, reach }: Findings,
-  flags: { readonly autoRepair: boolean },
-): Decision {
+export interface DecisionFlags {
+  readonly autoRepair: boolean;
+  readonly forceNewCluster?: boolean;
+  /** This start carries out the plan of a `replacing` finding. */
+  readonly isReplacing?: boolean;
+}
+
+export function decide({ findings, reach }: Findings, flags: DecisionFlags): Decision {
   const damage = damageOf(findings);
+  const plan = findings.find(({ kind }) => kind === 'replacing')?.plan;
+  if (plan !== undefined && (plan.movesTo !== undefined || !flags.isReplacing))
+    return { kind: 'replace', plan };
   // Damage can make intact data look incompatible, but a repair needs a usable directory.
   const refusal = findings.find(
     ({ kind }) => EFFECTS[kind] === 'refuse' && (damage === undefined || kind !== 'incompatible'),
   );
-  if (refusal !== undefined) return { kind: 'refuse', reason: refusal.evidence };
-  if (damage === undefined)
-    return findings.length > 0 ? { kind: 'heal', findings } : { kind: 'start' };
-  if (!flags.autoRepair) return { kind: 'refuse', reason: damage.detail, damage };
+  if (refusal !== undefined)
+    return {
+      kind: 'refuse',
+      cause: refusal.kind,
+      reason: refusal.evidence,
+      remedy: refusal.remedy,
+    };
+  if (damage === undefined) {
+    const isNeedless = findings.some(({ kind }) => kind === 'needless-force');
+    const heals = findings.filter(({ kind }) => EFFECTS[kind] === 'heal');
+    return { kind: 'start', heals, isForced: flags.forceNewCluster === true && !isNeedless };
+  }
+  if (!flags.autoRepair) return { kind: 'refuse', cause: 'damaged', reason: damage.detail, damage };
   // A member keeps its ID only with a WAL that is known to be complete.
   return { kind: 'repair', part: reach?.state === 'complete' ? damage.part : 'log', damage };
 }

@@ -57,7 +57,12 @@ function consensusMetrics(registry: Registry) {
     ),
     foreignPeer: registry.gauges(
       'etcd_server_foreign_peer',
-      '1 while a member of another history with the same cluster ID requests votes.',
+      '1 while a member of another history with the same cluster ID is in contact.',
+      ['Remote'],
+    ),
+    foreignPeerRevision: registry.gauges(
+      'etcd_server_foreign_peer_revision',
+      'The revision of that member, or 0 if it is unknown.',
       ['Remote'],
     ),
     peerUrlMismatch: registry.gauges(

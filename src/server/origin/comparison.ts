@@ -1,102 +1,80 @@
-// Decides from a peer's report whether it began with the same data as this restored member. No I/O.
+// Compares what two members know of their histories. No I/O.
 //
-// A member publishes its client URLs through Raft before it serves, and a restore clears them. So a list
-// with the client URLs of a member shows that this member has served since that list's cluster began.
+// Every mark is a committed entry, so a conflict is a proof. The absence of one is not: a member may know
+// too little, as after Go etcd has written its database.
 
-import { hex, type MemberId } from '../../base/units.js';
-import type { MemberRecord } from '../../cluster/member-record.js';
-import type { PeerHash } from '../maintenance/peer-hashes.js';
-import { ACCEPTED, isUnused, noncesOf, type Origin, PROVISIONAL } from './origin-file.js';
-import type { PeerReport } from './peer-report.js';
+import type { EntryMark, History, Origin } from '../../storage/bolt/history-stamp.js';
 
-export type Comparison =
-  /** `state` is recorded in the origin file. */
-  | { readonly kind: 'same'; readonly state: string; readonly nonces?: Record<string, string> }
-  | { readonly kind: 'different'; readonly reason: string }
-  /** It has served with this member: before the restore, or since, while this member was down. */
-  | { readonly kind: 'has-served' }
-  /** It has served with another restore of this member from the same snapshot. */
-  | { readonly kind: 'earlier-restore' }
-  /** The two know different restores of one member, so they may continue the snapshot differently. */
-  | { readonly kind: 'needs-log' }
-  | { readonly kind: 'needs-hash' };
+type Position = Pick<EntryMark, 'index' | 'term'>;
 
-export interface ComparedMembers {
-  readonly origin: Origin;
-  readonly localId: MemberId;
-  readonly peerId: MemberId;
+export interface Standing {
+  readonly history: History;
+  /** The latest entry that it knows to be committed. */
+  readonly commit: Position;
+  readonly revision: number;
+  readonly role: 'leader' | 'follower' | 'leaderless';
 }
 
-export const NOT_RESTORED = 'it has the data from before this restore';
-
-export function compareOrigins(
-  pair: ComparedMembers,
-  report: PeerReport,
-  hash?: PeerHash,
-): Comparison {
-  const { origin, localId, peerId } = pair;
-  const { members } = report;
-  if (report.origin !== undefined) return compareRestored(pair, report.origin, members);
-  if (report.hasLog === false) return { kind: 'same', state: ACCEPTED };
-  const lists = (id: MemberId): boolean => members.some((member) => member.id === id);
-  const hasLed = hasAnyServed(members);
-  const knowsThis = hasServed(members, localId) || !lists(localId);
-  if (hasLed && (!lists(peerId) || (hasServed(members, peerId) && knowsThis)))
-    return isUnused(origin) ? different(NOT_RESTORED) : { kind: 'has-served' };
-  if (hash === undefined) return { kind: 'needs-hash' };
-  const revision = hash.currentRevision;
-  // Go etcd looks the same whether it joins without data, or has bootstrapped without a restore.
-  if (revision <= 1 && report.hasLog === undefined) return { kind: 'same', state: ACCEPTED };
-  if (hasLed && revision > origin.revision) return { kind: 'same', state: PROVISIONAL };
-  if (revision !== origin.revision) return otherRevision(origin, revision);
-  const isComparable = origin.hash !== undefined && hash.compactRevision === origin.compactRevision;
-  return isComparable && hash.hash !== origin.hash
-    ? otherData(origin)
-    : { kind: 'same', state: ACCEPTED };
-}
-
-export function hasServed(members: readonly MemberRecord[], id: MemberId): boolean {
-  return members.some((member) => member.id === id && member.clientUrls.length > 0);
-}
-
-export function hasAnyServed(members: readonly MemberRecord[]): boolean {
-  return members.some(({ clientUrls }) => clientUrls.length > 0);
-}
-
-function compareRestored(
-  { origin, localId, peerId }: ComparedMembers,
-  theirs: Origin,
-  members: readonly MemberRecord[],
-): Comparison {
-  if (theirs.revision !== origin.revision) return otherRevision(origin, theirs.revision);
-  if (theirs.digest !== origin.digest) return otherData(origin);
-  const { [hex(localId)]: seen, ...nonces } = noncesOf(theirs);
-  const hasMetAnother = seen !== undefined && seen !== origin.nonce;
-  const isEarlier = hasServed(members, localId)
-    ? hasMetAnother || (seen === undefined && isUnused(origin))
-    : hasMetAnother && !members.some(({ id }) => id === localId);
-  if (isEarlier) return { kind: 'earlier-restore' };
-  // A member that accepted both would let two leaders write different entries of one term.
-  const hasLed = hasAnyServed(members);
-  const known = noncesOf(origin);
-  const conflicts = Object.entries({ ...nonces, [hex(peerId)]: theirs.nonce }).some(
-    ([id, nonce]) => (known[id] ?? nonce) !== nonce,
-  );
-  if (conflicts && (hasLed || origin.inherited !== undefined)) return { kind: 'needs-log' };
-  return { kind: 'same', state: theirs.nonce, ...(hasLed && { nonces }) };
-}
-
-function otherRevision(origin: Origin, revision: number): Comparison {
-  const empty = revision <= 1 ? 'it has no keys: ' : '';
-  return different(
-    `${empty}it began at revision ${revision}, and this member at ${origin.revision}`,
+/** Why the two cannot be on one history. The text names neither side. */
+export function conflictOf(one: Standing, other: Standing): string | undefined {
+  return (
+    originConflict(one.history.origin, other.history.origin) ??
+    requestConflict(one.history, other.history) ??
+    orderConflict(positionsOf(one), positionsOf(other))
   );
 }
 
-function otherData({ revision }: Origin): Comparison {
-  return different(`it has other keys, leases, users or alarms at revision ${revision}`);
+/** Whether `later` is proven to have every entry that was applied to `earlier`, at least up to its term. */
+export function continues(later: History, earlier: History): boolean {
+  if (earlier.last === undefined) {
+    const { origin } = earlier;
+    return (
+      origin !== undefined && later.origin !== undefined && !originConflict(origin, later.origin)
+    );
+  }
+  const newest = earlier.terms.at(-1);
+  const isShared = later.terms.some(({ term, crc }) => term === newest?.term && crc === newest.crc);
+  return isShared && earlier.last.index <= (later.last?.index ?? 0);
 }
 
-function different(reason: string): Comparison {
-  return { kind: 'different', reason };
+/** A bootstrap and a restore write term 1, and every election has a higher one. */
+export function hasHadLeader({ commit }: Pick<Standing, 'commit'>): boolean {
+  return commit.term > 1;
+}
+
+function originConflict(one: Origin | undefined, other: Origin | undefined): string | undefined {
+  if (one === undefined || other === undefined) return undefined;
+  const [low, high] = [one.revision, other.revision].sort((a, b) => a - b);
+  if (low === 0 && high > 0) return `only one of them was restored, at revision ${high}`;
+  if (low !== high) return `they were restored at revisions ${low} and ${high}`;
+  return one.digest === other.digest
+    ? undefined
+    : `they were restored separately, or with other keys, leases, users or alarms, at revision ${low}`;
+}
+
+function requestConflict(one: History, other: History): string | undefined {
+  const differs = (mark: EntryMark, { term, index, crc }: EntryMark): boolean =>
+    mark.term === term && (mark.index !== index || mark.crc !== crc);
+  const first = one.terms.find((mark) => other.terms.some((theirs) => differs(mark, theirs)));
+  if (first !== undefined) return `term ${first.term} begins with different entries`;
+  const { last } = one;
+  const isComparable = last !== undefined && last.index === other.last?.index;
+  return isComparable && last.crc !== other.last.crc ? `entry ${last.index} differs` : undefined;
+}
+
+/** Within one log, terms never decrease. */
+function orderConflict(one: readonly Position[], other: readonly Position[]): string | undefined {
+  for (const a of one) {
+    for (const b of other) {
+      const [older, newer] = a.term < b.term ? [a, b] : [b, a];
+      if (older.term < newer.term && older.index >= newer.index)
+        return `one has committed entry ${older.index} in term ${older.term}, and the other entry ${newer.index} in term ${newer.term}`;
+    }
+  }
+  return undefined;
+}
+
+/** Term 1 is left out, because a restore and --force-new-cluster put any number of entries into it. */
+function positionsOf({ history, commit }: Standing): Position[] {
+  return [commit, ...history.terms].filter(({ term }) => term > 1);
 }

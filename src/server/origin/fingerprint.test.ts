@@ -15,10 +15,11 @@ import {
 import { encodeLease } from '../../wire/gen/leasepb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { put, txn } from '../../../test/doubles/mvcc-requests.js';
-import { PATHS } from '../../../test/doubles/scripted-peers.js';
+import { membersOf, PATHS, ScriptedPeers } from '../../../test/doubles/scripted-peers.js';
 import { silentLogger } from '../../base/log.js';
+import { memberJson } from '../../cluster/member-record.js';
 import { examine } from '../examination/examine.js';
-import { takeFingerprint } from './fingerprint.js';
+import { storedFingerprint, takeFingerprint } from './fingerprint.js';
 
 const OPTIONS = { walSegmentBytes: 32_768, pageCacheBytes: 65_536, valueCacheBytes: 65_536 };
 
@@ -39,7 +40,6 @@ function databaseAfter(steps) {
     } else member.put(...step.split('='));
   }
   member.time.advance(100);
-  const hash = member.hash();
   member.stop();
   const restarted = new MemberOnVirtualTime(OPTIONS, member);
   const ports = { host: restarted.host(), log: silentLogger, paths: PATHS, member: OPTIONS };
@@ -47,7 +47,9 @@ function databaseAfter(steps) {
   const results = [];
   examine({ ...ports, database }, 'checkpoint', ({ opened }) => results.push(opened));
   restarted.runUntil(() => results.length > 0);
-  return { opened: results[0], hash };
+  // With a second member, there is a peer to compare with.
+  results[0].backend.put('members', '2', utf8(memberJson(membersOf('2')[0])));
+  return { opened: results[0] };
 }
 
 function fingerprintOf(opened, isBudgetSpent = false) {
@@ -56,24 +58,24 @@ function fingerprintOf(opened, isBudgetSpent = false) {
   const start = (_priority, step) => {
     while (step(() => isBudgetSpent) === 'again') assert.ok(slices++ < 100);
   };
-  takeFingerprint({ start }, opened, (fingerprint) => results.push(fingerprint));
+  takeFingerprint({ jobs: { start } }, opened, (fingerprint) => results.push(fingerprint));
   assert.equal(results.length, 1);
   return { fingerprint: results[0], slices };
 }
 
-test('the digest depends on the current keys only, and the hash is that of HashKV', () => {
+test('the digest depends on the current keys only', () => {
   const digests = new Map();
-  for (const [steps, data, revision, compactRevision, hasKeys] of [
-    ['', 'none', 1, -1, false],
-    ['a=1 -a', 'none', 3, -1, false],
-    ['a=1 -a #3', 'none', 3, 3, false],
-    ['a=1 a=2 b=1 -b', 'a=2', 5, -1, true],
-    ['a=0 a=2 b=2 -b #4', 'a=2', 5, 4, true],
-    ['a=1 a=3 b=1 -b', 'a=3', 5, -1, true],
+  for (const [steps, data, revision] of [
+    ['', 'none', 1],
+    ['a=1 -a', 'none', 3],
+    ['a=1 -a #3', 'none', 3],
+    ['a=1 a=2 b=1 -b', 'a=2', 5],
+    ['a=0 a=2 b=2 -b #4', 'a=2', 5],
+    ['a=1 a=3 b=1 -b', 'a=3', 5],
   ]) {
-    const { opened, hash } = databaseAfter(steps);
+    const { opened } = databaseAfter(steps);
     const { digest, ...rest } = fingerprintOf(opened).fingerprint;
-    assert.deepEqual(rest, { revision, compactRevision, hash: hasKeys ? hash : undefined }, steps);
+    assert.deepEqual(rest, { revision }, steps);
     assert.equal(digests.get(digest) ?? data, data, steps);
     digests.set(digest, data);
   }
@@ -81,9 +83,9 @@ test('the digest depends on the current keys only, and the hash is that of HashK
 });
 
 test('a pass in slices of 64 records has the same result', () => {
-  const { opened, hash } = databaseAfter('*100 *28 a=1');
+  const { opened } = databaseAfter('*100 *28 a=1');
   const whole = fingerprintOf(opened);
-  assert.deepEqual([whole.slices, whole.fingerprint.hash], [1, hash]);
+  assert.equal(whole.slices, 1);
   assert.deepEqual(fingerprintOf(opened, true), { ...whole, slices: 3 });
   const finishes = [false, true];
   opened.records.finishSome = () => finishes.shift();
@@ -131,6 +133,26 @@ test('a compaction counts as soon as it is scheduled', () => {
       backend,
       records: { newestMain: 5, finishSome: () => true },
     });
-    assert.deepEqual([fingerprint.compactRevision, fingerprint.revision], [7, 7]);
+    assert.equal(fingerprint.revision, 7);
+  }
+});
+
+test('member/origin of release 0.5.0 gives the same origin, unless it is damaged', () => {
+  const nothing = () => undefined;
+  const backend = { get: nothing, scan: nothing, scanRevisions: nothing };
+  const { fingerprint } = fingerprintOf({
+    backend,
+    records: { newestMain: 5, finishSome: () => true },
+  });
+  const world = new ScriptedPeers();
+  assert.equal(storedFingerprint(world.disk, PATHS), undefined);
+  for (const [text, expected] of [
+    ['{"revision":5,"digest":"40a4756d-8680dbd4","nonce":"1-2","peers":{}}', fingerprint],
+    ['{"revision":5}', undefined],
+    ['{"digest":"a"}', undefined],
+    ['{"peers":', undefined],
+  ]) {
+    world.write('/data/member/origin', text);
+    assert.deepEqual(storedFingerprint(world.disk, PATHS), expected, text);
   }
 });

@@ -1,17 +1,22 @@
 // How the responses of this release, of Go etcd and of other programs become a report.
 
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   assertOutcome,
-  CLUSTER_ID,
   goPeer,
   membersOf,
-  originOf,
+  reportingPeer,
   ScriptedPeers,
+  standingOf,
   urlOf,
 } from '../../../test/doubles/scripted-peers.js';
-import { askReport, reportText } from './peer-report.js';
+import { SEED } from '../../../test/harness/run-settings.js';
+import { createPrng } from '../../host/prng.js';
+import { conflictOf } from './comparison.js';
+import { askReport, parseStanding, standingText } from './peer-report.js';
 
+const STANDING = standingOf('origin:10#4 2@5#1 3@9#2 3@12#3');
 const members = membersOf('1r 2');
 
 function start(peer) {
@@ -19,31 +24,30 @@ function start(peer) {
   return { world, pending: askReport({ ...world.ports, timeoutMs: 100 }, [urlOf(2)], world.done) };
 }
 
-test('a report comes from /members/origin, and after a 404 from /members', () => {
-  const responding = (body, status = 200) => ({
-    ...goPeer('9'),
-    '/members/origin': { body, status },
-  });
-  const text = (origin, hasLog) => reportText(CLUSTER_ID, { members, origin, hasLog });
-  const report = (origin, hasLog) => ({ clusterId: 'c1', members, origin, hasLog });
+test('a report is a member list with an optional standing, or the body of a 503', () => {
+  const report = (standing) => ({ clusterId: 0xc1n, members, standing });
   for (const [name, peer, expected] of [
-    ['restored', responding(text(originOf(), true)), report(originOf(), true)],
-    ['booting', responding(text(originOf(), true), 503), report(originOf(), true)],
-    ['no log', responding(text(undefined, false)), report(undefined, false)],
-    ['invalid origin', responding(text({}, true)), report(undefined, true)],
-    ['Go etcd', goPeer('1r 2'), report(undefined, undefined)],
-    ['no member list', { ...goPeer(''), '/members': { status: 500 } }, 'status 500'],
-    ['plain 503', responding('starting', 503), 'status 503'],
-    ['no cluster ID', responding('{"members":"[]"}'), 'status 200'],
-    ['no members', responding('{"clusterId":"c1"}'), 'status 200'],
-    ['unreachable', {}, 'refused'],
+    ['this release', reportingPeer('1r 2', STANDING), report(STANDING)],
+    ['Go etcd', goPeer('1r 2'), report(undefined)],
+    ['another program', { '/members': { status: 404 } }, undefined],
+    ['starting', { '/members': { status: 503, body: 'starting' } }, 'starting'],
+    ['unreachable', {}, undefined],
   ])
     assertOutcome(start(peer).world.result(), expected, name);
 });
 
-test('both requests can be cancelled', () => {
-  for (const delayMs of [0, 1]) {
-    const { world, pending } = start(goPeer('1 2'));
-    world.assertCancels(pending, delayMs);
+test('any damaged header is ignored or can be compared', () => {
+  const random = createPrng(SEED);
+  const text = standingText(STANDING);
+  let parsed = 0;
+  for (let i = 0; i < 2000; i++) {
+    const at = random.below(text.length);
+    const damaged =
+      text.slice(0, at) + 'aZ-_ ,.09n'[random.below(10)] + text.slice(at + random.below(4));
+    const standing = parseStanding(damaged);
+    if (standing === undefined) continue;
+    parsed++;
+    assert.equal(!conflictOf(standing, STANDING), !conflictOf(STANDING, standing), damaged);
   }
+  assert.ok(parsed > 0);
 });

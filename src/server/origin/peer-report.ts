@@ -1,60 +1,53 @@
-// What a member reports about its origin on the peer port, and how a restored member requests it.
+// How a member reports its standing in a header: of each Raft connection, and of its member list.
 
 import { fromUtf8 } from '../../base/bytes.js';
-import { type ClusterId, hex } from '../../base/units.js';
-import { type MemberRecord, memberJson, parseMembers } from '../../cluster/member-record.js';
-import type { PeerAnswer } from '../../peer/ports.js';
+import type { RunningCluster } from '../../cluster/joining.js';
+import { parseMembers } from '../../cluster/member-record.js';
+import { HISTORY_HEADER, type PeerAnswer } from '../../peer/ports.js';
+import { historyText, parseHistory } from '../../storage/bolt/history-stamp.js';
 import { type Asking, askMember, type Question } from '../consensus/ask-member.js';
-import { asOrigin, type Origin, parseJson } from './origin-file.js';
+import type { Standing } from './comparison.js';
 
-/** Go etcd and earlier releases respond with 404. During boot, the report is the body of the 503. */
-export const ORIGIN_PATH = '/members/origin';
+/** The body of the 503 from a member that has a WAL, and does not know its history yet. */
+export const LOADING = 'the member is starting: it is loading its data\n';
 
-export interface PeerReport {
-  /** Hexadecimal. */
-  readonly clusterId: string;
-  readonly members: readonly MemberRecord[];
-  readonly origin: Origin | undefined;
-  /** Without a log it will receive a snapshot. Undefined for Go etcd and earlier releases. */
-  readonly hasLog: boolean | undefined;
+export interface PeerReport extends RunningCluster {
+  /** Undefined for Go etcd and earlier releases. */
+  readonly standing: Standing | undefined;
 }
 
-export function reportText(
-  clusterId: ClusterId,
-  { members, origin, hasLog }: Omit<PeerReport, 'clusterId'>,
-): string {
-  const list = `[${members.map(memberJson).join()}]`;
-  return `${JSON.stringify({ clusterId: hex(clusterId), members: list, origin, hasLog })}\n`;
+const STANDING = /^(leader|follower|leaderless) (\d{1,16}) (\d{1,16}) (\d{1,16}) (\S*)$/;
+
+export function standingText({ history, commit, revision, role }: Standing): string {
+  return `${role} ${revision} ${commit.index} ${commit.term} ${historyText(history)}`;
 }
 
-/** A string says why there is no report. */
+export function parseStanding(text = ''): Standing | undefined {
+  const [, role, revision, index, term, stamp] = STANDING.exec(text) ?? [];
+  if (role === undefined) return undefined;
+  const commit = { index: Number(index), term: Number(term) };
+  return { history: parseHistory(stamp), commit, revision: Number(revision), role } as Standing;
+}
+
+/** `done` receives the body of a 503, or undefined if no member responds. */
 export function askReport(
   asking: Asking,
   urls: readonly string[],
-  done: (report: PeerReport | string) => void,
+  done: (report: PeerReport | string | undefined) => void,
 ): Question {
-  const parse = (answer: PeerAnswer): PeerReport | 'unsupported' | undefined =>
-    answer.status === 404 ? 'unsupported' : parseReport(fromUtf8(answer.body));
-  let pending = askMember(asking, { urls, path: ORIGIN_PATH }, parse, (report, reason) => {
-    if (report !== 'unsupported') done(report ?? reason);
-    else {
-      pending = askMember(asking, { urls, path: '/members' }, fromMemberList, (listed, failure) =>
-        done(listed ?? failure),
-      );
-    }
-  });
-  return { cancel: () => pending.cancel() };
+  const parse = (response: PeerAnswer): PeerReport | string | undefined => {
+    if (response.status === 503) return fromUtf8(response.body);
+    const cluster = clusterOf(response);
+    const standing = parseStanding(response.header(HISTORY_HEADER.toLowerCase()));
+    return cluster && { ...cluster, standing };
+  };
+  const question = { urls, path: '/members', headers: [[HISTORY_HEADER, '?']] } as const;
+  return askMember(asking, question, parse, (report) => done(report));
 }
 
-function parseReport(text: string): PeerReport | undefined {
-  const { clusterId, members: list, origin, hasLog } = parseJson(text);
-  const members = typeof list === 'string' ? parseMembers(list) : undefined;
-  if (typeof clusterId !== 'string' || members === undefined) return undefined;
-  return { clusterId, members, origin: asOrigin(origin), hasLog: hasLog !== false };
-}
-
-function fromMemberList({ header, body }: PeerAnswer): PeerReport | undefined {
-  const members = parseMembers(fromUtf8(body));
-  const clusterId = header('x-etcd-cluster-id') ?? '';
-  return members && { clusterId, members, origin: undefined, hasLog: undefined };
+export function clusterOf(answer: PeerAnswer): RunningCluster | undefined {
+  const id = answer.header('x-etcd-cluster-id') ?? '';
+  const members = parseMembers(fromUtf8(answer.body));
+  if (members === undefined || !/^[0-9a-f]{1,16}$/i.test(id)) return undefined;
+  return { clusterId: BigInt(`0x${id}`), members };
 }

@@ -38,7 +38,10 @@ test('only status 409 is final, and each failure selects the next donor', () => 
     world.responders.check = () => response;
     ask('check');
     world.drain();
-    assert.deepEqual(results.splice(0), [expected]);
+    assert.deepEqual(
+      results.splice(0).map((one) => (Array.isArray(one) ? one.slice(0, 2) : one)),
+      [expected],
+    );
   }
 });
 

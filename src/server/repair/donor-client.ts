@@ -10,7 +10,7 @@ import { FINAL_STATUS, type Operation, REPAIR_PATH, type RepairRequest } from '.
 const READ_TIMEOUT_MS = 30_000;
 const REASON_BYTES_MAX = 500;
 
-export type Failed = (reason: string, isFinal?: boolean) => void;
+export type Failed = (reason: string, isFinal?: boolean, body?: string) => void;
 export type Identity = Pick<RepairRequest, 'token' | 'clusterId' | 'memberId'>;
 
 export class DonorClient {
@@ -48,10 +48,8 @@ export class DonorClient {
       if (response?.status === 200) succeeded(response);
       else {
         this.failures++;
-        failed(
-          `${url}: ${response ? refusalOf(response) : reason}`,
-          response?.status === FINAL_STATUS,
-        );
+        const body = response && refusalOf(response);
+        failed(`${url}: ${body ?? reason}`, response?.status === FINAL_STATUS, body);
       }
     });
   }

@@ -7,10 +7,10 @@ import type { MemberRecord } from '../../cluster/member-record.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import { logOwnerOf } from '../../storage/bolt/page-checksums.js';
 import type { BootstrapPorts } from '../boot/join.js';
-import { clusterOf } from '../boot/other-members.js';
+import { clusterOf } from '../origin/peer-report.js';
 import type { Evidence } from './evidence.js';
 import { REPAIRING } from './protocol.js';
-import type { ReplacementPlan } from './replacement-plan.js';
+import type { ReplacementPlan } from '../examination/replacement-plan.js';
 
 export interface FoundCluster extends RunningCluster {
   readonly own: MemberRecord;

@@ -5,7 +5,7 @@
 
 import { fromUtf8, utf8 } from '../../base/bytes.js';
 import type { Crypto } from '../../host/host.js';
-import { parseJson } from '../origin/origin-file.js';
+import { parseJson } from '../../base/loose-json.js';
 
 export const REPAIR_PATH = '/members/repair/';
 export const PIECE_BYTES = 1_048_576;

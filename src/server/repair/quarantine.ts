@@ -1,10 +1,15 @@
 // Moves damaged files to member/damaged-N, which has the layout of a data directory. Nothing deletes
 // these directories, and their number limits the repairs on a disk. Every function throws DiskError.
 
+import { assert } from '../../base/assert.js';
 import { type Disk, DiskError } from '../../host/host.js';
 import type { DamagedPart } from '../../storage/data-damage.js';
-import { type DataDirPaths, parentOf } from '../../storage/datadir.js';
-import { verdictPath } from '../../storage/verdict-file.js';
+import {
+  type DataDirPaths,
+  MEMBER_ENTRIES,
+  type MemberEntry,
+  parentOf,
+} from '../../storage/datadir.js';
 import { listContents } from '../../storage/volume-entries.js';
 
 export const QUARANTINES: readonly string[] = ['damaged-1', 'damaged-2', 'damaged-3'];
@@ -25,9 +30,10 @@ function hasFiles(disk: Disk, path: string): boolean {
   return disk.list(path).some((name) => hasFiles(disk, `${path}/${name}`));
 }
 
-/** It can be repeated after a crash. The verdict moves last, so that it guards what is left. */
+/** It can be repeated after a crash. */
 export function moveAside(disk: Disk, paths: DataDirPaths, part: DamagedPart, name: string): void {
   const { memberDir, snapDir, walDir } = paths;
+  assert(QUARANTINES.includes(name), 'files move only to a quarantine');
   const move = (path: string, folder: string): void => {
     if (disk.stat(path) === undefined) return;
     try {
@@ -43,8 +49,8 @@ export function moveAside(disk: Disk, paths: DataDirPaths, part: DamagedPart, na
     const isDatabase = file === 'db' || file.endsWith('.snap.db');
     if (part === 'log' || isDatabase) move(`${snapDir}/${file}`, '/member/snap');
   }
-  move(paths.checksumsPath, '/member');
-  move(verdictPath(paths), '');
+  for (const [entry, { quarantine }] of Object.entries<MemberEntry>(MEMBER_ENTRIES))
+    if (quarantine !== undefined) move(`${memberDir}/${entry}`, quarantine);
 }
 
 function moveInto(disk: Disk, path: string, directory: string): void {

@@ -13,7 +13,7 @@ import {
 import { PATHS, segmentOf, segmentPath } from '../../../test/doubles/salvage-world.js';
 import { SIZE_HEADER, WHOLE_HEADER } from './protocol.js';
 import { REPAIR_WAIT_MS, Repair } from './repair.js';
-import { readPlan } from './replacement-plan.js';
+import { readPlan } from '../examination/replacement-plan.js';
 
 const DATABASE = await databaseOf();
 const WAL = segmentOf([...ENTRIES, { commit: 5 }]);

@@ -8,6 +8,7 @@
 // Nothing changes before every precondition is checked. A fetched database may be ahead of the log, as Go
 // etcd's can be: the entries that it has are skipped. After a crash, the next boot finds damage again.
 
+import { assert } from '../../base/assert.js';
 import { sizeText } from '../../base/quantities.js';
 import { hex } from '../../base/units.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
@@ -23,7 +24,7 @@ import { Evidence } from './evidence.js';
 import { type FoundCluster, findCluster, knownPeerUrls, type Leads } from './find-cluster.js';
 import { SIZE_HEADER, WHOLE_HEADER } from './protocol.js';
 import { freeQuarantine, moveAside, QUARANTINES } from './quarantine.js';
-import { type ReplacementPlan, writePlan } from './replacement-plan.js';
+import { type ReplacementPlan, writePlan } from '../examination/replacement-plan.js';
 import { compareVoters } from './voter-hashes.js';
 
 /** How long the other members get to form a quorum, as after a power loss of all of them. */
@@ -218,6 +219,7 @@ export class Repair {
     const { host, log, paths } = this.ports;
     const path = this.fetchedPath;
     const install = (): void => {
+      assert(this.part === 'database', 'a member keeps its ID only with a complete WAL');
       // Windows cannot rename a file that is open.
       this.unlock();
       moveAside(host.disk, paths, 'database', this.quarantine);

@@ -14,7 +14,7 @@ import { PATHS, segmentOf, segmentPath } from '../../../test/doubles/salvage-wor
 import { newMemberMetrics } from '../metrics/metrics.js';
 import { announcementOf, REMOVAL_UNKNOWN } from './protocol.js';
 import { RepairingBoot } from './repairing-boot.js';
-import { planPath, readPlan, writePlan } from './replacement-plan.js';
+import { planPath, readPlan, writePlan } from '../examination/replacement-plan.js';
 
 const DATABASE = await databaseOf(ENTRIES, (backend) =>
   backend.put('members', 'b', Buffer.from('{"id":11}')),
@@ -43,7 +43,7 @@ class Stage extends RepairWorld {
     ]);
     this.responders.version = ({ to }) =>
       'bc'.includes(to) ? { body: '{"etcdserver":"3.7.0","etcdcluster":"3.7.0"}' } : undefined;
-    const announce = (text) => this.announcements.push(text);
+    const announce = (text, isLive) => isLive && this.announcements.push(text);
     this.boot = new RepairingBoot(
       { ...this.ports, metrics: this.metrics, announce, onFatal: assert.fail, onLogLoaded() {} },
       (refusal, booted) => this.results.push({ ...refusal, id: booted?.localId }),
@@ -79,19 +79,19 @@ test('an intact member boots without a request', () => {
 test('a refusal for another reason than damage is passed on', () => {
   const stage = new Stage({ autoRepair: true }, DATABASE);
   stage.write(`${PATHS.memberDir}/start-refused`, 'another history');
-  const { message, advice } = stage.run();
+  const { message, remedy } = stage.run();
   assert.match(message, /stopped itself/);
-  assert.equal(advice, undefined);
+  assert.equal(remedy, undefined);
 });
 
 test('damage is repaired only with --auto-repair, and never for a forced cluster', () => {
-  for (const [options, advice] of [
+  for (const [options, remedy] of [
     [{ autoRepair: false }, /start this one with --auto-repair/],
     [{ autoRepair: true, forceNewCluster: true }, /cannot proceed: --force-new-cluster is set/],
     [{ autoRepair: true, initialCluster: new Map() }, /cannot proceed: no other member is known/],
   ]) {
     const stage = new Stage(options);
-    assert.match(stage.run().advice, advice);
+    assert.match(stage.run().remedy, remedy);
     assert.deepEqual([stage.requests, stage.changes], [[], []]);
   }
 });
@@ -110,7 +110,7 @@ test('one start makes at most three repairs', async () => {
   stage.database = await databaseOf(ENTRIES, (backend) =>
     backend.put('lease', 'x', Uint8Array.of(0xff)),
   );
-  assert.match(stage.run().advice, /the repaired files are damaged again/);
+  assert.match(stage.run().remedy, /the repaired files are damaged again/);
   assert.equal(stage.sent('open').length, 3);
 });
 
@@ -151,8 +151,8 @@ test('a replacement that fails says how it continues, and keeps its plan', () =>
   ]) {
     const stage = new Stage({ learnersMax: 1 }).withPlan();
     stage.members = membersOf(members);
-    const { message, advice } = stage.run();
-    assert.match(`${message} ${advice}`, expected);
+    const { message, remedy } = stage.run();
+    assert.match(`${message} ${remedy}`, expected);
     assert.deepEqual(readPlan(stage.disk, PATHS), { ...PLAN, removal: 'pending' });
   }
 });

@@ -9,31 +9,27 @@ import { type DataDirPaths, dataDirPaths } from '../../storage/datadir.js';
 import { type BootDone, type BootOptions, boot } from '../boot/boot.js';
 import { damageAdvice } from './advice.js';
 import { DonorClient } from './donor-client.js';
-import { announcementOf, newToken, REMOVAL_UNKNOWN, REMOVED } from './protocol.js';
+import { announcementOf, newToken } from './protocol.js';
 import { countQuarantines, moveAside, QUARANTINES } from './quarantine.js';
 import { REPAIR_WAIT_MS, Repair } from './repair.js';
 import { ReplacementCalls } from './replacement-calls.js';
 import {
   type ReplacementPlan,
   planPath,
-  readPlan,
   removePlan,
   writePlan,
-} from './replacement-plan.js';
-
-export interface RepairingBootOptions extends BootOptions {
-  readonly announce: NonNullable<BootOptions['announce']>;
-}
+} from '../examination/replacement-plan.js';
 
 export class RepairingBoot {
-  private readonly options: RepairingBootOptions;
+  private readonly options: BootOptions;
   private readonly done: BootDone;
   private readonly paths: DataDirPaths;
   private plan: ReplacementPlan | undefined;
+  private calls: ReplacementCalls | undefined;
   private pending: { cancel(): void } | undefined;
   private repairs = 0;
 
-  constructor(options: RepairingBootOptions, done: BootDone) {
+  constructor(options: BootOptions, done: BootDone) {
     const { dataDir, walDir = '' } = options.member;
     this.options = options;
     this.done = done;
@@ -47,22 +43,20 @@ export class RepairingBoot {
   }
 
   start(): void {
-    const message = this.resumePlan();
-    if (message !== undefined) {
-      this.done({ message }, undefined);
-      return;
-    }
     this.pending = boot(this.bootOptions(), (refusal, booted) => {
+      const decision = refusal?.decision;
+      const removal = this.calls?.removal;
       this.pending = undefined;
-      const removal = [REMOVED, REMOVAL_UNKNOWN].find((text) => refusal?.message.includes(text));
-      if (refusal?.damage !== undefined) this.repair(refusal.damage, refusal.repairs);
+      if (decision?.kind === 'replace') this.resume(decision.plan);
+      else if (decision?.kind === 'repair') this.repair(decision.damage, decision.part);
+      else if (decision?.damage !== undefined) this.repair(decision.damage, undefined);
       else if (refusal === undefined || this.plan === undefined) this.done(refusal, booted);
       else if (removal !== undefined) {
         const message = `${removal}. It stays out; to add it again, move ${this.paths.dataDir} and any --wal-dir aside, and start with --join`;
-        this.done({ message }, undefined);
+        this.done({ kind: 'bootstrap', message }, undefined);
       } else {
-        const advice = `This member is replacing itself after damage, as ${planPath(this.paths)} records, and continues at its next start. Its old files are in ${this.paths.memberDir}/damaged-*, which etcdutl salvage can read`;
-        this.done({ ...refusal, advice }, undefined);
+        const remedy = `This member is replacing itself after damage, as ${planPath(this.paths)} records, and continues at its next start. Its old files are in ${this.paths.memberDir}/damaged-*, which etcdutl salvage can read`;
+        this.done({ kind: 'damaged', message: refusal.message, remedy }, undefined);
       }
     });
   }
@@ -80,29 +74,25 @@ export class RepairingBoot {
     metrics.storage.repairs.value = countQuarantines(host.disk, this.paths);
   }
 
-  /** Returns the reason for a refusal. */
-  private resumePlan(): string | undefined {
+  private resume(plan: ReplacementPlan): void {
     const { host, log } = this.options;
     const { paths } = this;
+    this.plan = plan;
     try {
-      const plan = readPlan(host.disk, paths);
-      if (typeof plan === 'string') return plan;
-      this.plan = plan;
-      if (plan?.movesTo === undefined) return undefined;
-      moveAside(host.disk, paths, 'log', plan.movesTo);
-      writePlan(host.disk, paths, { ...plan, movesTo: undefined });
-      log.warn('replacing this damaged member with a new one', {
-        'old-member-id': plan.memberId,
-        'damaged-files': `${paths.memberDir}/${plan.movesTo}`,
-      });
-      return undefined;
+      if (plan.movesTo !== undefined) {
+        moveAside(host.disk, paths, 'log', plan.movesTo);
+        writePlan(host.disk, paths, { ...plan, movesTo: undefined });
+        log.warn('replacing this damaged member with a new one', {
+          'old-member-id': plan.memberId,
+          'damaged-files': `${paths.memberDir}/${plan.movesTo}`,
+        });
+      }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      // Boot has the better words for a directory that it cannot access.
-      return error.call === 'stat' && error.code === 'EACCES' && !this.plan
-        ? undefined
-        : error.message;
+      this.done({ kind: 'unusable', message: error.message }, undefined);
+      return;
     }
+    this.start();
   }
 
   private bootOptions(): BootOptions {
@@ -110,12 +100,12 @@ export class RepairingBoot {
     if (plan === undefined) return options;
     const identity = { clusterId: plan.clusterId, memberId: plan.memberId, token: this.announce() };
     const donor = new DonorClient(options, plan.donorUrls, identity);
-    const membershipCalls = new ReplacementCalls(donor, plan, (next) =>
+    this.calls = new ReplacementCalls(donor, plan, (next) =>
       writePlan(options.host.disk, this.paths, { ...next, movesTo: undefined }),
     );
     const advertisePeerUrls = plan.peerUrls ?? options.member.advertisePeerUrls;
     const member = { ...options.member, advertisePeerUrls, join: joinOptions(plan) };
-    return { ...options, member, membershipCalls };
+    return { ...options, member, membershipCalls: this.calls };
   }
 
   /** `part` is undefined without --auto-repair. */
@@ -124,7 +114,7 @@ export class RepairingBoot {
     const { member, log } = options;
     const refuse = (reason?: string): void =>
       this.done(
-        { message: damage.detail, advice: damageAdvice(damage, member, reason) },
+        { kind: 'damaged', message: damage.detail, remedy: damageAdvice(damage, member, reason) },
         undefined,
       );
     if (part === undefined) refuse();
@@ -143,7 +133,7 @@ export class RepairingBoot {
   private announce(): string {
     const { host, announce } = this.options;
     const token = newToken(host.crypto);
-    announce(announcementOf(host.crypto, token));
+    announce?.(announcementOf(host.crypto, token), true);
     return token;
   }
 }

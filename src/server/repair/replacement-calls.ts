@@ -8,12 +8,14 @@ import type { RunningCluster } from '../../cluster/joining.js';
 import { DiskError } from '../../host/host.js';
 import type { PeerAnswer } from '../../peer/ports.js';
 import type { MembershipCall, MembershipCalls } from '../boot/membership-calls.js';
-import { clusterOf } from '../boot/other-members.js';
+import { clusterOf } from '../origin/peer-report.js';
 import type { DonorClient } from './donor-client.js';
-import { REMOVED } from './protocol.js';
-import type { ReplacementPlan } from './replacement-plan.js';
+import { REMOVAL_UNKNOWN, REMOVED } from './protocol.js';
+import type { ReplacementPlan } from '../examination/replacement-plan.js';
 
 export class ReplacementCalls implements MembershipCalls {
+  /** Set while the member cannot join because it was removed, or may have been. */
+  removal: typeof REMOVED | typeof REMOVAL_UNKNOWN | undefined;
   private readonly donor: DonorClient;
   private readonly save: (plan: ReplacementPlan) => void;
   private plan: ReplacementPlan;
@@ -37,12 +39,13 @@ export class ReplacementCalls implements MembershipCalls {
   addLearner(peerUrls: string[], { succeeded, failed }: MembershipCall): void {
     const { memberId, removal } = this.plan;
     const request = { memberId, peerUrls, isUnconfirmed: removal === 'requested' };
-    if (removal === 'pending') failed(REMOVED, true);
-    else {
-      this.donor.ask('add', request, succeeded, (reason) =>
-        reason.endsWith(REMOVED) ? failed(REMOVED, true) : failed(reason),
-      );
-    }
+    const refused = (reason: string, body?: string): void => {
+      this.removal = body === REMOVED || body === REMOVAL_UNKNOWN ? body : undefined;
+      failed(body === REMOVED ? body : reason, body === REMOVED);
+    };
+    this.removal = undefined;
+    if (removal === 'pending') refused(REMOVED, REMOVED);
+    else this.donor.ask('add', request, succeeded, (reason, _, body) => refused(reason, body));
   }
 
   /** `id` is the damaged member, or a successor that an interrupted attempt has added. */

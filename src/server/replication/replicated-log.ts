@@ -6,24 +6,20 @@
 import { fail } from '../../base/assert.js';
 import { APPLY_BACKLOG_ENTRIES_MAX, OPEN_BATCH_BYTES_MAX } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
-import { Refusal } from '../../base/refusal.js';
 import type { Index, MemberId, Term } from '../../base/units.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
 import type { Host } from '../../host/host.js';
 import { LINK_REPORT } from '../../peer/link-report.js';
-import type { PeerHost, PeerTransport } from '../../peer/ports.js';
+import type { AskPeer, PeerHost, PeerTransport } from '../../peer/ports.js';
 import type { Raft } from '../../raft/raft.js';
 import { statusOf } from '../../raft/status.js';
-import { storeVerdict } from '../../storage/verdict-file.js';
 import type { WalExtent } from '../../storage/wal/wal-scrub.js';
-import type { ConfChange, ConfState, Message } from '../../wire/gen/raftpb.js';
+import type { ConfChange, ConfState } from '../../wire/gen/raftpb.js';
 import type { Booted } from '../boot/boot.js';
 import { ApplyAhead } from '../consensus/apply-ahead.js';
 import { CommitNotices } from '../consensus/commit-notices.js';
 import { Driver } from '../consensus/driver.js';
 import { FirstElection } from '../consensus/first-election.js';
-import { admitMessage } from '../consensus/foreign-history.js';
-import { ForeignPeer } from '../consensus/foreign-peer.js';
 import { Peers } from '../consensus/peers.js';
 import { StorageDelays } from '../consensus/storage-delays.js';
 import { StorageHealth, type StorageHealthPorts } from '../consensus/storage-health.js';
@@ -31,8 +27,7 @@ import { StorageStall } from '../consensus/storage-stall.js';
 import { Failover } from '../failover/failover.js';
 import type { RaftControl } from '../membership/administration.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
-import { tagOf, unrestoredTag } from '../origin/origin-file.js';
-import { Rejections } from '../origin/refusals.js';
+import { Admission } from '../origin/admission.js';
 import { Snapshots } from '../snapshots/snapshots.js';
 import type { ApplyLoop } from '../state/apply.js';
 import type { Opened } from '../state/open-database.js';
@@ -50,6 +45,7 @@ export interface ReplicatedLogPorts {
   readonly booted: Booted;
   readonly actions: FailoverActions;
   readonly connectPeers: (host: PeerHost) => PeerTransport;
+  readonly askPeer: AskPeer;
   /** Receives the committed entries, in order. */
   readonly apply: Pick<
     ApplyLoop,
@@ -73,6 +69,7 @@ export interface ReplicatedLogPorts {
 }
 
 export class ReplicatedLog {
+  readonly admission: Admission;
   readonly ahead: ApplyAhead;
   readonly storageHealth: StorageHealth;
   /** Undefined with --fast-failover=false. */
@@ -84,7 +81,6 @@ export class ReplicatedLog {
   private readonly commitNotices: CommitNotices;
   private readonly driver: Driver;
   private readonly firstElection: FirstElection;
-  private readonly foreignPeer: ForeignPeer;
   private readonly storageDelays: StorageDelays;
   private readonly storageStall: StorageStall;
   /** The leader that `onLeader` last reported. */
@@ -106,6 +102,7 @@ export class ReplicatedLog {
       backlogBytes: () => ports.booted.wal.backlogBytes(),
       databaseIndex: () => ports.state().backend.durableConsistentIndex(),
     });
+    this.admission = this.makeAdmission();
     this.snapshots = this.makeSnapshots();
     this.peers = this.makePeers();
     this.commitNotices = new CommitNotices({
@@ -116,12 +113,6 @@ export class ReplicatedLog {
     });
     this.driver = this.makeDriver();
     if (ports.options.fastFailover) this.failover = this.makeFailover();
-    this.foreignPeer = new ForeignPeer({
-      timers: ports.host.timers,
-      log: ports.log,
-      gauge: ports.booted.metrics.server.foreignPeer,
-      electionTimeoutMs: ports.options.electionTimeoutMs,
-    });
     this.storageDelays = new StorageDelays({
       ...shared,
       isBackendFull: () => ports.state().backend.isOverfull(),
@@ -149,7 +140,10 @@ export class ReplicatedLog {
       host: ports.host,
       options: ports.options,
       raft,
-      activeSinceUs: (id) => this.transport.activeSinceUs(id),
+      activeSinceUs: (id) =>
+        this.admission.isWaiting() || this.admission.blocks(id)
+          ? undefined
+          : this.transport.activeSinceUs(id),
       scheduleTurn: () => this.scheduleTurn(),
     });
   }
@@ -207,7 +201,7 @@ export class ReplicatedLog {
 
   stop(): void {
     this.firstElection.stop();
-    this.foreignPeer.stop();
+    this.admission.stop();
     this.failover?.stop();
     this.driver.stop();
     this.commitNotices.flush();
@@ -221,6 +215,7 @@ export class ReplicatedLog {
   }
 
   tick(): void {
+    this.admission.tick();
     this.storageDelays.tick();
     this.storageStall.tick();
     this.storageHealth.tick();
@@ -285,6 +280,7 @@ export class ReplicatedLog {
 
   onApplied(index: Index): void {
     this.snapshots.onApplied(index);
+    this.admission.onApplied();
     if (this.lead === NO_MEMBER || this.isLeaderRemoved) this.firstElection.onApplied();
     this.evictReplicated(index);
   }
@@ -307,14 +303,16 @@ export class ReplicatedLog {
     this.ports.onLeader(lead);
   }
 
-  private admits(message: Message): boolean {
-    const admission = admitMessage(this.raft, this.ports.state().membership, message);
-    if (typeof admission !== 'string') {
-      const { host, booted, onFatal } = this.ports;
-      onFatal(storeVerdict(host.disk, booted.paths, admission.message));
-    }
-    if (admission === 'report') this.foreignPeer.onContact(message.from);
-    return admission === 'accept';
+  private makeAdmission(): Admission {
+    const { booted } = this.ports;
+    return new Admission({
+      ...this.ports,
+      raft: this.raft,
+      paths: booted.paths,
+      metrics: booted.metrics.server,
+      isConnected: (id) => this.transport.activeSinceUs(id) !== undefined,
+      reconnect: (id) => this.peers.reconnect(id),
+    });
   }
 
   private makeFailover(): Failover {
@@ -342,28 +340,16 @@ export class ReplicatedLog {
       lastV2Index: () => apply.lastV2Index,
       whenApplied: (run) => apply.whenIdle(run),
       transport: () => this.transport,
+      onOlderSnapshot: (from, revision) => this.admission.onOlderSnapshot(from, revision),
       step: (message) => this.driver.receive(message),
       scheduleTurn: () => this.scheduleTurn(),
     });
   }
 
   private makePeers(): Peers {
-    const { host, log, booted, state, connectPeers, onRemoved, onFatal } = this.ports;
-    const rejections = new Rejections(host.clock, booted.paths);
-    const { restoreCheck } = booted;
-    const ownTag = (): string | undefined =>
-      restoreCheck ? tagOf(restoreCheck.origin) : unrestoredTag(host.disk, booted.paths);
+    const { log, booted, state, connectPeers, onRemoved } = this.ports;
     return new Peers({
-      restoreCheck,
-      originTag: this.ports.options.checksRestore ? ownTag() : undefined,
-      reportOtherOrigin: (id) => {
-        const reason = rejections.add(
-          id,
-          state().membership,
-          (voter) => restoreCheck?.differenceOf(voter) !== undefined,
-        );
-        if (reason !== undefined) onFatal(new Refusal(reason));
-      },
+      admission: this.admission,
       log,
       membership: () => state().membership,
       expectedMembers: booted.expectedMembers,
@@ -371,10 +357,9 @@ export class ReplicatedLog {
       receive: (message) => {
         this.failover?.observe(message);
         this.commitNotices.observe(message);
-        if (message.type !== LINK_REPORT && this.admits(message)) this.driver.receive(message);
+        if (message.type !== LINK_REPORT) this.driver.receive(message);
       },
-      receiveSnapshot: (message) =>
-        this.admits(message) ? this.snapshots.receive(message) : 'the sender is not a member',
+      receiveSnapshot: (message) => this.snapshots.receive(message),
       reportUnreachable: (id) => {
         this.raft.reportUnreachable(id);
         this.scheduleTurn();

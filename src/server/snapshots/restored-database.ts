@@ -42,6 +42,7 @@ export function renewDatabase(
   backend.put('meta', 'confState', encodeConfState({ ...ONLY_VOTERS, voters: idsOf(members) }));
   backend.put('meta', 'consistent_index', u64BigEndian(position.index));
   backend.put('meta', 'term', u64BigEndian(position.term));
+  backend.beginHistory(undefined);
   return undefined;
 }
 

@@ -25,7 +25,7 @@ import type { SnapshotFiles } from '../../storage/snapshot-file.js';
 import type { Wal } from '../../storage/wal/wal.js';
 import { type Message, MessageType, sizeMessage, type Snapshot } from '../../wire/gen/raftpb.js';
 import { checkBackend, checkRevisions } from '../examination/boot-checks.js';
-import { type Opened, openDatabase } from '../state/open-database.js';
+import { type Opened, openDatabase, revisionOf } from '../state/open-database.js';
 import { AbridgedLeaves } from './abridged-leaves.js';
 import { ReceivedDatabase } from './received-database.js';
 import { snapshotCut } from './snapshot-cut.js';
@@ -63,6 +63,9 @@ export interface SnapshotReceiverPorts {
   readonly step: (message: Message) => void;
   /** The record of this snapshot is the next one in the log. */
   readonly onTaken: (index: Index) => void;
+  readonly state: () => State;
+  /** Proves that the sender has another history. */
+  readonly onOlderSnapshot: (from: MemberId, revision: number) => void;
   readonly takeOver: (state: State) => void;
   readonly onFatal: (error: Error) => void;
 }
@@ -258,13 +261,25 @@ class Incoming implements SnapshotTarget {
     });
   }
 
-  private complaintAbout({ backend, records }: Opened, localId: MemberId): string | undefined {
+  private complaintAbout(opened: Opened, localId: MemberId): string | undefined {
+    const { backend, records } = opened;
     const { index } = positionOf(this.message.snapshot);
     const consistentIndex = backend.consistentIndex();
     if (consistentIndex < index) {
       return `the database is at index ${consistentIndex}, but the snapshot is at index ${index}`;
     }
-    return checkBackend(backend, localId) ?? checkRevisions(backend, records.newestMissing);
+    const damage = checkBackend(backend, localId) ?? checkRevisions(backend, records.newestMissing);
+    return damage ?? this.checkRevision(opened);
+  }
+
+  /** An earlier snapshot of this history is only refused; the leader then sends a current one. */
+  private checkRevision(opened: Opened): string | undefined {
+    const { backend, store } = this.ports.state();
+    const revision = revisionOf(opened);
+    if (revision >= store.currentRevision) return undefined;
+    if (opened.backend.consistentIndex() > backend.consistentIndex())
+      this.ports.onOlderSnapshot(this.message.from, revision);
+    return `its revision ${revision} is lower than revision ${store.currentRevision} of this member`;
   }
 
   /** Returns the reason if the true membership of a cluster below version 3.6 is unknown. */

@@ -26,6 +26,7 @@ export interface SnapshotsPorts {
   /** A state on a database that was received. */
   readonly build: (opened: Opened) => StateBuilding;
   /** From now on it is the state. */
+  readonly onOlderSnapshot: (from: bigint, revision: number) => void;
   readonly takeOver: (state: State) => void;
   readonly appliedTerm: () => Term;
   readonly lastV2Index: () => Index;
@@ -89,6 +90,8 @@ export class Snapshots {
       keepPlace: (done) => state().backend.keepPlace(done),
       step: ports.step,
       onTaken: (index) => this.own.onReceived(index),
+      state,
+      onOlderSnapshot: ports.onOlderSnapshot,
       takeOver: ports.takeOver,
     });
   }

@@ -281,7 +281,7 @@ export class ApplyLoop {
     }
     const finish = (): void => {
       handover.onApplied(entry);
-      backend.setConsistentIndex(entry.index, entry.term);
+      backend.setConsistentIndex(entry.index, entry.term, entry.data);
       this.ports.onEntry?.(entry, this.kv.state.store.currentRevision);
       next();
     };

@@ -148,3 +148,12 @@ function compactionProblem(backend: Backend, compactRevision: number): string | 
     return error.message;
   }
 }
+
+/** The revision that a store will have on this database. */
+export function revisionOf({ backend, records }: Opened): number {
+  return Math.max(
+    records.newestMain,
+    compactionRevision(backend, 'finishedCompactRev') ?? 0,
+    compactionRevision(backend, 'scheduledCompactRev') ?? 0,
+  );
+}

@@ -18,6 +18,7 @@ import {
 import type { SortedBatch } from '../bolt/batch.js';
 import type { Database } from '../bolt/database.js';
 import { Difference } from '../bolt/difference.js';
+import { writeHistoryStamp } from '../bolt/history-stamp.js';
 import { DamagedFile, encodeMetaPage, type Meta, viewOf } from '../bolt/page.js';
 import { firstPageMissing } from '../bolt/reached-pages.js';
 import { Walk } from '../bolt/walk.js';
@@ -60,6 +61,11 @@ export class Pin implements RootPin {
     this.metas = new Uint8Array(2 * meta.pageSizeBytes);
     this.metas.set(encodeMetaPage(meta, 0), 0);
     this.metas.set(encodeMetaPage({ ...meta, txid: meta.txid - 1 }, 1), meta.pageSizeBytes);
+    for (const at of [0, meta.pageSizeBytes])
+      writeHistoryStamp(
+        this.metas.subarray(at, at + meta.pageSizeBytes),
+        options.database.durableHistory,
+      );
     options.database.freelist.pin(this.txid);
   }
 

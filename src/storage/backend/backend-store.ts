@@ -41,8 +41,10 @@ import { DamagedFile } from '../bolt/page.js';
 import type { TreePlace } from '../bolt/tree.js';
 import { Defragmentation } from './defragmentation.js';
 import { isRevision, TOMBSTONE_BYTES } from '../revision-key.js';
+import { AppliedHistory } from './applied-history.js';
 import { BackendFiles } from './backend-files.js';
 import { hasIntactMetas } from '../bolt/meta.js';
+import type { History, Origin } from '../bolt/history-stamp.js';
 import { logOwnerOf, loggedIndexOf } from '../bolt/page-checksums.js';
 import { DataDamage } from '../data-damage.js';
 import { openChecksumFile } from './checksum-file.js';
@@ -86,6 +88,7 @@ export class Store implements Backend {
   private index = 0;
   private term = 0;
   private isIndexOpen = false;
+  private applied: AppliedHistory;
   /** The index that the commit in flight will make durable. */
   private inFlightIndex = 0;
   private durableIndex = 0;
@@ -138,6 +141,7 @@ export class Store implements Backend {
     this.index = this.storedNumber(CONSISTENT_INDEX);
     this.term = this.storedNumber(TERM);
     this.durableIndex = this.index;
+    this.applied = new AppliedHistory(parts.database.history, this.term);
   }
 
   private storedNumber(key: string): number {
@@ -296,14 +300,23 @@ export class Store implements Backend {
   // ----------------------------------------------------------------------------- consistent index
 
   /** HOT: once per entry, so only the first one of a batch counts as a change. */
-  setConsistentIndex(index: number, term: number): void {
+  setConsistentIndex(index: number, term: number, data?: Uint8Array): void {
     assert(index > this.index, 'the consistent index only grows');
+    this.applied.add(index, term, data);
     this.index = index;
     this.indexFromLog = index;
     this.term = term;
     if (this.isIndexOpen) return;
     this.isIndexOpen = true;
     this.changed(16);
+  }
+
+  history(): History {
+    return this.applied.value();
+  }
+
+  beginHistory(origin: Origin | undefined): void {
+    this.applied = new AppliedHistory({ origin, terms: [] }, this.term);
   }
 
   consistentIndex(): number {
@@ -385,6 +398,7 @@ export class Store implements Backend {
     this.ops = 0;
     this.openBytes = 0;
     this.inFlightIndex = this.index;
+    this.files.database.history = this.history();
     this.inFlightWaiters = this.waiters;
     this.waiters = [];
     if (this.memberId !== undefined && this.options.unsafeNoSync !== true) {

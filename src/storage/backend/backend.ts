@@ -17,6 +17,7 @@ import type { Clock, Disk, DiskError, DiskFile, Jobs, Timers } from '../../host/
 import type { CommitTimings, KnownPages, MetaStamper } from '../bolt/database.js';
 import type { DamagedFile } from '../bolt/page.js';
 import type { BucketObserver, ElementVisitor } from '../bolt/walk.js';
+import type { History, Origin } from '../bolt/history-stamp.js';
 
 export type { BucketObserver, CommitTimings, ElementVisitor, KnownPages, MetaStamper };
 
@@ -175,7 +176,11 @@ export interface Backend {
    * Entry `index` of `term` is applied: goes into bucket `meta` in the transaction of everything
    * written since. Counts as a change even alone (rejected entries move it too).
    */
-  setConsistentIndex(index: number, term: number): void;
+  setConsistentIndex(index: number, term: number, data?: Uint8Array): void;
+  /** Up to the consistent index. It includes each entry whose `data` was passed along. */
+  history(): History;
+  /** Forgets the history, from the next commit on. */
+  beginHistory(origin: Origin | undefined): void;
   /** The newest, as set or as found in the file; 0 if never set. */
   consistentIndex(): number;
   consistentTerm(): number;

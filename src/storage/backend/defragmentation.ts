@@ -26,7 +26,10 @@ export interface DefragmentationPorts {
   readonly host: BackendHost;
   readonly place: DefragmentationPlace;
   /** What it copies. */
-  readonly present: Pick<Database, 'pageSizeBytes' | 'sizeInUseBytes' | 'checksums'>;
+  readonly present: Pick<
+    Database,
+    'pageSizeBytes' | 'sizeInUseBytes' | 'checksums' | 'durableHistory'
+  >;
   readonly cacheBytes: number;
   readonly unsafeNoSync: boolean;
   /** Pins the root of now, when it is durable. */
@@ -116,6 +119,7 @@ export class Defragmentation {
     opening.advance(() => false);
     this.database = opening.finish();
     this.database.witness = present.checksums?.stamp ?? this.database.witness;
+    this.database.history = present.durableHistory;
     this.database.cache.keepsWritten = false;
     this.nextRound(Number.POSITIVE_INFINITY);
   }

@@ -20,6 +20,7 @@ import { Freelist } from './freelist.js';
 import { freelistExtent, readMeta } from './meta.js';
 import { DamagedFile, encodeMetaPage, type Meta, viewOf } from './page.js';
 import { PageCache } from './page-cache.js';
+import { type History, readHistoryStamp, writeHistoryStamp } from './history-stamp.js';
 import { type LogWitness, NO_WITNESS, writeChecksumStamp } from './page-checksums.js';
 import { firstPageMissing, ReachedPages } from './reached-pages.js';
 import { Cursor, type TreePlace } from './tree.js';
@@ -139,6 +140,8 @@ export class Database {
   readonly checksums: OpenedChecksums | undefined;
   /** For the stamp of the next commit. */
   witness: LogWitness = NO_WITNESS;
+  history: History;
+  durableHistory: History;
 
   /** Of the built root. */
   private digest: number;
@@ -180,6 +183,8 @@ export class Database {
     this.built = { page: meta.rootPage, pagesEnd: meta.pagesEnd, txid: meta.txid };
     this.durable = this.built;
     this.bootTxid = meta.txid;
+    this.history = readHistoryStamp(options.file, meta);
+    this.durableHistory = this.history;
   }
 
   /** The root that reads see. */
@@ -230,7 +235,9 @@ export class Database {
     this.places.clear();
     this.updateReached(built);
     const task = this.taskOf(built);
+    const { history } = this;
     this.stampChecksums(built, task.metaPage);
+    writeHistoryStamp(task.metaPage, history);
     stamper?.stamp(task.metaPage, built.root.txid, this.reached.below(built.root.pagesEnd));
     const buildUs = this.options.clock.monotonicUs() - startUs;
     let diskTimeUs: () => number;
@@ -241,6 +248,7 @@ export class Database {
       },
       onDurable: () => {
         const diskUs = diskTimeUs();
+        this.durableHistory = history;
         this.settle(built);
         done(undefined, {
           buildUs,

@@ -49,6 +49,8 @@ export interface ReplayOptions {
   readonly entriesBytesMax?: number;
   /** Receives each entry after the snapshot, including those that later ones override. */
   readonly onEntry?: (entry: Entry) => void;
+  /** Also receives the entries before the snapshot, as far as they are in the same segment. */
+  readonly onAnyEntry?: ((entry: Entry) => void) | undefined;
 }
 
 /** Entries [from, next run's from) have this term. */
@@ -94,7 +96,7 @@ export function replayWal(disk: Disk, options: ReplayOptions): WalReplay | WalEr
   const needed = segmentsFrom(segments, start.index);
   if ('kind' in needed) return needed;
 
-  const log = new LogReading(start, options.entriesBytesMax ?? RAFT_LOG_BYTES_MAX, options.onEntry);
+  const log = new LogReading(start, options.entriesBytesMax ?? RAFT_LOG_BYTES_MAX, options);
   for (let i = 0; i < needed.length; i++) {
     const isLast = i === needed.length - 1;
     const error = withFile(disk, `${directory}/${needed[i].name}`, (file) =>
@@ -229,14 +231,14 @@ class LogReading {
   private startTerm: number | undefined;
   private end: LogEnd = { positionBytes: 0, crc: 0, torn: false, dirty: false };
 
-  private readonly onEntry: ReplayOptions['onEntry'];
+  private readonly observers: Pick<ReplayOptions, 'onEntry' | 'onAnyEntry'>;
 
   constructor(
     start: { index: number; term: number },
     entriesBytesMax: number,
-    onEntry: ReplayOptions['onEntry'],
+    observers: Pick<ReplayOptions, 'onEntry' | 'onAnyEntry'>,
   ) {
-    this.onEntry = onEntry;
+    this.observers = observers;
     this.start = start;
     this.list = new EntryList(start, entriesBytesMax);
   }
@@ -331,6 +333,7 @@ class LogReading {
     const { bytes, record, frameAt } = reader;
     const entry = parseEntry(bytes, record.dataStart, record.dataEnd);
     if (entry === undefined || !isEntry(entry)) return unreadable('entry', segment, reader);
+    this.observers.onAnyEntry?.(entry);
     if (entry.index <= this.start.index) {
       // An entry at or before the start overrides whatever was read behind it.
       this.startTerm = entry.index === this.start.index ? entry.term : undefined;
@@ -347,7 +350,7 @@ class LogReading {
       );
     }
     this.list.put(entry);
-    this.onEntry?.(entry);
+    this.observers.onEntry?.(entry);
     this.index.note(entry.index, segment.sequence, frameAt, crcBefore);
     return undefined;
   }

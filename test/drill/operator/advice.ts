@@ -14,7 +14,7 @@ import {
   stop,
 } from './actions.js';
 import { type Host, without } from './host.js';
-import { add, join, matchPeerUrls, replace, salvage } from './recipes.js';
+import { add, join, matchPeerUrls, replace, restoreAgain, salvage } from './recipes.js';
 import type { World } from './world.js';
 
 /** Undefined if the advice cannot be followed now, as without a quorum. */
@@ -51,7 +51,14 @@ const STARTS: readonly Row<Start>[] = [
       return restore && [restore, again];
     },
   ],
-  [/restored from other data than its peers|was not restored with its peers/, afterUnequalRestore],
+  [
+    /restored from other data than its peers|belongs to another history than the WAL/,
+    afterUnequalRestore,
+  ],
+  [
+    /would split the cluster: the other members have a quorum/,
+    ({ host }) => [start(host, { edit: without('force-new-cluster') })],
+  ],
   [/would split the cluster|removed from the cluster during its repair/, joinAgain],
   [/--auto-repair cannot proceed.*move this directory aside/, afterRefusedRepair],
   [/start this one with --auto-repair/, afterDamage],
@@ -196,14 +203,7 @@ async function afterRemoval({ world, host, match }: Refusal<Start>): Promise<Rem
 async function afterUnequalRestore(refusal: Refusal<Start>): Promise<Remedy> {
   const { world, host } = refusal;
   if (await hasQuorum(world, host)) return replaceIfQuorum(refusal);
-  const steps = [...(world.recipes.get(world.origin)?.values() ?? [])].flat();
-  if (steps.length === 0) return undefined;
-  const isStart = ({ kind }: Action): boolean => kind === 'start';
-  return [
-    ...world.roster.map(stop),
-    ...steps.filter((step) => !isStart(step)),
-    ...steps.filter(isStart),
-  ];
+  return restoreAgain(world);
 }
 
 async function joinAgain({ world, host }: Refusal<Start>): Promise<Remedy> {

@@ -10,7 +10,7 @@ import { type Action, install, restart, shuffled, start, stop } from './actions.
 import { actionsOf, type Diagnosis, marginOf, runDoctor } from './doctor.js';
 import type { Host } from './host.js';
 import { perform, revive } from './operator.js';
-import { continueFrom, matchPeerUrls, promote, replace } from './recipes.js';
+import { continueFrom, matchPeerUrls, promote, replace, restoreAgain } from './recipes.js';
 import { isReady } from './supervisor.js';
 import type { World } from './world.js';
 
@@ -119,7 +119,8 @@ async function nextActions(world: World, diagnosis: Diagnosis): Promise<Action[]
   const isLost = 2 * world.voters.filter(({ isOff }) => isOff).length >= world.voters.length;
   for (const finding of [...diagnosis.problems, ...(isLost ? recovery : [])]) {
     if (finding.check === 'backup' || /run three voters/.test(finding.fix ?? '')) continue;
-    const actions = await actionsOf(world, finding);
+    const isUnequal = finding.fix?.includes('Restore all members from one snapshot file');
+    const actions = (isUnequal && restoreAgain(world)) || (await actionsOf(world, finding));
     if (actions.some(hasEffect)) return actions;
     const replacement = hasQuorum ? replaceForeign(world, finding) : [];
     if (replacement.length > 0) return replacement;

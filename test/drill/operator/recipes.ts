@@ -161,6 +161,18 @@ export function restoration(world: World, recipes?: ReadonlyMap<Host, readonly A
   };
 }
 
+/** Repeats the current restore on all members, without its mistakes. */
+export function restoreAgain(world: World): Action[] | undefined {
+  const steps = [...(world.recipes.get(world.origin)?.values() ?? [])].flat();
+  if (steps.length === 0) return undefined;
+  const isStart = ({ kind }: Action): boolean => kind === 'start';
+  return [
+    ...world.roster.map(stop),
+    ...steps.filter((step) => !isStart(step)),
+    ...steps.filter(isStart),
+  ];
+}
+
 /** A cluster with new IDs needs a new archive after `snapshot restore`. */
 export function renewBackupUrl(world: World): void {
   if (world.sharedFlags['backup-url'] === undefined) return;

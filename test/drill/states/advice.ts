@@ -12,12 +12,10 @@ export interface Situation {
   /** The members whose directories had the newest data. */
   readonly keepers: readonly Host[];
   readonly isWhole: (view: View) => boolean;
-  /** All members serve one history. */
-  readonly isOne: boolean;
 }
 
 const REPLACE = /--join-replace|aside before it runs as a new member|aside and start with --join/;
-const WARNS_OF_LOSS = /newer|writes that/;
+const WARNS_OF_LOSS = /newer|writes that|at least as recent/;
 
 export class Operator {
   lastAdvice = '';
@@ -33,7 +31,7 @@ export class Operator {
   /** Takes one step towards a healthy cluster. */
   async follow(situation: Situation): Promise<void> {
     const { hosts, running } = this.members;
-    const findings = await this.doctor(situation);
+    const findings = await this.doctor();
     const exited = hosts.filter((host) => !running.includes(host));
     const keepers = situation.keepers.filter((host) => !this.moved.has(host));
     const leaders = hosts.filter(({ name }) =>
@@ -60,16 +58,17 @@ export class Operator {
   }
 
   /** Rule 3. */
-  private async doctor({ isOne }: Situation): Promise<Finding[]> {
+  private async doctor(): Promise<Finding[]> {
     const { hosts } = this.members;
     const endpoints = hosts.map(({ clientUrl }) => clientUrl);
     const flags = `--endpoints=${endpoints} --dial-timeout=1s --command-timeout=1s`;
     const { code, output } = await hosts[0].attempt(`etcdctl doctor -w json ${flags}`);
-    if (code === 0 && !isOne)
+    if (code === 0 && !this.members.isOneCluster(await this.members.views()))
       enforce({ rule: 3, kind: 'passed', detail: 'doctor exits with 0', hosts: [] });
     const report = output.split('\n').find((line) => line.startsWith('{"')) ?? '{"findings":[]}';
     return JSON.parse(report).findings.filter(
-      ({ severity, check }: Finding) => /warning|critical/.test(severity) || check === 'recovery',
+      ({ severity, check }: Finding) =>
+        /warning|critical/.test(severity) || /recovery|consistency/.test(check),
     );
   }
 
@@ -107,9 +106,10 @@ export class Operator {
 
   private async runCommands(lines: readonly string[]): Promise<void> {
     const { hosts, stage } = this.members;
-    for (const line of lines) {
+    const places = lines.map((line) => hosts.find((one) => isOn(line, one)) ?? hosts[0]);
+    for (const [at, line] of lines.entries()) {
       this.trace?.(`$ ${line}`);
-      const host = hosts.find((one) => isOn(line, one)) ?? hosts[0];
+      const host = places[at];
       const command = line.split('  # ')[0].replaceAll("'", '').replaceAll('DATA_DIR', 'data');
       const [program, ...args] = command.split(' ');
       if (command === 'systemctl stop etcd') await host.stop();
@@ -134,8 +134,10 @@ export class Operator {
   }
 }
 
-function isOn(command: string, { name }: Host): boolean {
-  return command.endsWith(`# on member ${name}`);
+/** Without a member list, doctor names a member by its ID. */
+function isOn(command: string, { name, log }: Host): boolean {
+  const id = /"local-member-id":"(\w+)"/.exec(log)?.[1];
+  return [name, id].some((one) => command.endsWith(`# on member ${one}`));
 }
 
 function isNamed(text: string, { name, clientUrl }: Host): boolean {

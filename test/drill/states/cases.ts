@@ -55,7 +55,8 @@ function cross(singles: readonly MemberState[], rests: readonly MemberState[]): 
 }
 
 function pairsOf({ topology, wasReplaced }: Cluster): Pair[] {
-  if (wasReplaced) return cross([usual(), usual('replaced'), forced('replaced'), ...ALONE], CURRENT);
+  if (wasReplaced)
+    return cross([usual(), usual('replaced'), forced('replaced'), ...ALONE], CURRENT);
   if (topology === 'replica') {
     return [
       ...cross([...CURRENT, usual(), ...IMAGES, ...ALONE], CURRENT),
@@ -85,7 +86,11 @@ function* layoutsOf(cluster: Cluster): Generator<readonly [MemberState[], number
   }
   if (wasReplaced) return;
   const others = all.slice(1);
-  for (const mixed of MIXED) yield [[mixed, ...others.map(() => STOPPED)], [[], others]];
+  for (const mixed of MIXED)
+    yield [
+      [mixed, ...others.map(() => STOPPED)],
+      [[], others],
+    ];
   if (topology !== 'three') return;
   const [empty, old, image] = [usual(), usual('old'), usual('image')];
   for (const two of [
@@ -93,7 +98,11 @@ function* layoutsOf(cluster: Cluster): Generator<readonly [MemberState[], number
     [empty, image],
     [old, image],
   ])
-    for (const current of [RUNNING, STOPPED]) yield [[current, ...two], [[], [0], [1], [2]]];
+    for (const current of [RUNNING, STOPPED])
+      yield [
+        [current, ...two],
+        [[], [0], [1], [2]],
+      ];
 }
 
 function* casesOf(cluster: Cluster): Generator<Case> {
@@ -110,7 +119,11 @@ function* casesOf(cluster: Cluster): Generator<Case> {
 
 /** Whether these members could serve a history of their own. */
 function mayFork({ topology }: Cluster, early: readonly MemberState[]): boolean {
-  if (early.every(({ files, database, start }) => files === 'current' && !database && start === 'usual'))
+  if (
+    early.every(
+      ({ files, database, start }) => files === 'current' && !database && start === 'usual',
+    )
+  )
     return false;
   const isAlone = ({ files, start }: MemberState): boolean =>
     start === 'force' || (files?.endsWith('alone') ?? (topology === 'grown' && start === 'usual'));

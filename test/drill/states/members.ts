@@ -79,6 +79,12 @@ export class Members {
     return (await Promise.all(views)).filter((view) => view !== undefined);
   }
 
+  isOneCluster(views: readonly View[]): boolean {
+    const seesAll = ({ data }: View): boolean =>
+      views.every(({ marker }) => data.has(marker ?? ''));
+    return views.length === this.hosts.length && views.every(seesAll);
+  }
+
   private clientOf(host: Host): Client {
     const [process, known] = this.clients.get(host) ?? [];
     if (known !== undefined && process === host.process) return known;

@@ -19,9 +19,10 @@ export interface CaseOptions {
 const DATABASE = 'member/snap/db';
 /** Request IDs come from the clock, which must not repeat the times of the stored directories. */
 const CLOCK_OFFSET_MS = 600_000;
-/** Enough for --force-new-cluster to look for a quorum, or for several elections. */
-const START_MS = 5000;
-const JOIN_MS = 15_000;
+/** Enough for an election. */
+const START_MS = 3000;
+/** Enough for --force-new-cluster to look for a quorum twice, or for a join. */
+const LONG_START_MS = 8000;
 const ROUNDS_MAX = 6;
 
 const made = new Map<string, Directories>();
@@ -65,7 +66,7 @@ class Run {
 
   /** Returns how the cluster came to serve the newest data. */
   async run(): Promise<string> {
-    const { members, one, operator } = this;
+    const { members, one } = this;
     const { hosts, stage } = members;
     await stage.site.sleep(CLOCK_OFFSET_MS);
     const ledgers = await this.prepare();
@@ -87,20 +88,20 @@ class Run {
 
     for (let round = 0; ; round++) {
       const isWhole = (view: View): boolean => lacking(newest, view).length === 0;
-      const isOne = views.length === hosts.length && isOneHistory(views);
-      if (isOne && views.every(isWhole)) return round === 0 ? 'served' : 'served after advice';
-      if (round === ROUNDS_MAX) enforce(violation(4, 'stuck', operator.lastAdvice));
-      await operator.follow({ views, keepers, isWhole, isOne });
-      await this.settle(JOIN_MS);
+      if (members.isOneCluster(views) && views.every(isWhole))
+        return round === 0 ? 'served' : 'served after advice';
+      if (round === ROUNDS_MAX) enforce(violation(4, 'stuck', this.operator.lastAdvice));
+      await this.operator.follow({ views, keepers, isWhole });
+      await this.settle(LONG_START_MS);
       views = await this.observe();
     }
   }
 
   /** Returns the acknowledged writes that each member's directory has. */
   private async prepare(): Promise<Ledger[]> {
-    const { members, one, directories } = this;
+    const { members, one } = this;
     const { hosts, stage } = members;
-    const current = directories.get('current');
+    const current = this.directories.get('current');
     if (current !== undefined && one.members.some(({ isRunning }) => isRunning)) {
       for (const [at, host] of hosts.entries()) writeDirectory(host, current.directories[at]);
       for (const host of hosts) host.start(members.flagsOf(host, 'usual'));
@@ -109,9 +110,9 @@ class Run {
       await stage.stop(hosts.filter((_, at) => !one.members[at].isRunning));
     }
     return one.members.map(({ files, database, isRunning }, at) => {
-      const stored = files && directories.get(files);
+      const stored = files && this.directories.get(files);
       const directory = new Map(stored?.directories[at]);
-      const replacement = database && directories.get(database)?.directories[at].get(DATABASE);
+      const replacement = database && this.directories.get(database)?.directories[at].get(DATABASE);
       if (replacement) directory.set(DATABASE, replacement);
       // A member that has run beside the running ones keeps what it has written since.
       const isInPlace = isRunning || (files === 'current' && !database && hosts[at].process);
@@ -121,12 +122,13 @@ class Run {
   }
 
   private async start(hosts: readonly Host[]): Promise<void> {
-    const { members, one } = this;
+    const { members } = this;
     for (const host of hosts) {
-      const { start, isRunning } = one.members[members.hosts.indexOf(host)];
+      const { start, isRunning } = this.one.members[members.hosts.indexOf(host)];
       if (!isRunning) host.start(members.flagsOf(host, start));
     }
-    await this.settle(START_MS);
+    const isLong = this.one.members.some(({ start }) => start === 'force' || start === 'join');
+    await this.settle(isLong ? LONG_START_MS : START_MS);
   }
 
   /** A member that has just become ready may not have met the others yet. */
@@ -142,7 +144,8 @@ class Run {
   /** Rule 1. */
   private async observe(): Promise<View[]> {
     const views = await this.members.views();
-    enforce(checkAgreement(views));
+    const violated = checkAgreement(views);
+    if (violated?.kind !== 'split' || !areUnacquainted(this.one)) enforce(violated);
     return views;
   }
 
@@ -162,17 +165,24 @@ class Run {
       missing = missing.filter(([key, revision]) => found.get(key) !== revision);
     }
     if (missing.length > 0)
-      enforce(violation(2, 'lost', `no member has ${missing.length} writes, such as ${missing[0]}`));
+      enforce(
+        violation(2, 'lost', `no member has ${missing.length} writes, such as ${missing[0]}`),
+      );
   }
+}
+
+/**
+ * A forced member has removed the first one, which later starts alone without its data. Neither knows a URL
+ * of the other, so only doctor can see both.
+ */
+function areUnacquainted({ topology, members, late }: Case): boolean {
+  const [{ files, start }] = members;
+  const isAlone = topology !== 'three' && (files?.endsWith('alone') ?? start === 'usual');
+  return isAlone && late.includes(0) && members.some((one) => one.start === 'force');
 }
 
 function lacking(ledger: Ledger, { modRevisions }: View): string[] {
   return [...ledger.keys()].filter((key) => modRevisions.get(key) !== ledger.get(key));
-}
-
-function isOneHistory(views: readonly View[]): boolean {
-  const markers = views.map(({ marker }) => marker);
-  return views.every(({ data }) => markers.every((key) => key !== undefined && data.has(key)));
 }
 
 function violation(rule: 2 | 4, kind: string, detail: string) {

@@ -59,15 +59,18 @@ story('a second use works as the warning says, or after a start without it', asy
   assert.equal((await a.members()).length, 1);
 });
 
-story('a flag that an earlier release has used is ignored beside a quorum', async (stage) => {
-  const [a, b, c] = await regrown(stage);
-  a.machine.remove('data/member/forced');
-  await stage.start([a]);
-  assert.match(a.log, /the other members are running and have a quorum/);
-  await stage.stop([a, b, c]);
-  await stage.start([a, b, c]);
-  await assertWhole([a, b, c]);
-});
+story(
+  'without member/forced, the flag is ignored beside a quorum of the same history',
+  async (stage) => {
+    const [a, b, c] = await regrown(stage);
+    a.machine.remove('data/member/forced');
+    await stage.start([a]);
+    assert.match(a.log, /the other members are running and have a quorum/);
+    await stage.stop([a, b, c]);
+    await stage.start([a, b, c]);
+    await assertWhole([a, b, c]);
+  },
+);
 
 story('a flag that all members had from their first start removes nobody', async (stage) => {
   const hosts = stage.hosts('abc');

@@ -5,7 +5,16 @@ import { assertServe, BUMP, restore, save, stoppedCluster } from './restores.js'
 import { story } from './stage.js';
 
 const OTHER_DATA = /restored from other data than its peers have/;
-const NOT_RESTORED = /was not restored with its peers/;
+const APART = /a peer has another history/;
+const ONE_RESTORED = /only one of them was restored/;
+
+/** It reports a conflict, keeps running and does not serve. */
+async function assertApart(host, reason) {
+  await host.logged(APART);
+  await host.stage.site.sleep(3000);
+  assert.match(host.log, reason);
+  assert.deepEqual([host.process.exitCode, host.isServing], [undefined, false]);
+}
 
 async function restored(stage, files, names = 'abc') {
   const hosts = await stoppedCluster(stage, stage.hosts(names));
@@ -14,23 +23,20 @@ async function restored(stage, files, names = 'abc') {
 }
 
 for (const [file, reason] of [
-  ['old.db', /a: it began at revision 3, and this member at 2/],
-  [`new.db ${BUMP}`, /a: it began at revision 3, and this member at 1003/],
+  ['old.db', /restored at revisions 2 and 3/],
+  [`new.db ${BUMP}`, /restored at revisions 3 and 1003/],
 ])
-  story(`one member restored from ${file} refuses, and can be replaced`, async (stage) => {
+  story(`one member restored from ${file} stays apart, and can be replaced`, async (stage) => {
     const [a, b, c] = await restored(stage, ['new.db', 'new.db', file]);
-    const before = c.machine.fingerprint('data');
     for (const host of [a, b, c]) host.start();
-    const { error } = await c.refuses(OTHER_DATA);
-    assert.match(error, reason);
-    assert.match(error, /move data .*aside, and start with --join and --join-replace/);
-    assert.equal(c.machine.fingerprint('data'), before);
+    await assertApart(c, reason);
     await assertServe(stage, [a, b], 'new');
+    await c.stop();
     await stage.join(c, a, '--join-replace');
     await assertServe(stage, [a, b, c], 'new');
   });
 
-story('a minority that starts first refuses later, and can be restored again', async (stage) => {
+story('a minority that starts first stays apart, and can be restored again', async (stage) => {
   const hosts = await restored(stage, ['new.db', 'new.db', 'old.db']);
   const [a, b, c] = hosts;
   c.start();
@@ -38,10 +44,10 @@ story('a minority that starts first refuses later, and can be restored again', a
   a.start();
   await stage.site.sleep(10_000);
   assert.deepEqual([a.isServing, c.isServing], [false, false]);
-  assert.match(a.log, /a peer was not restored from the same data/);
+  assert.match(a.log, APART);
   b.start();
-  await c.refuses(OTHER_DATA);
   await assertServe(stage, [a, b], 'new');
+  await c.stop();
   await restore(c, 'new.db', hosts);
   c.start();
   await assertServe(stage, hosts, 'new');
@@ -62,63 +68,65 @@ for (const [what, command] of Object.entries({
     await c.stop();
     await restore(c, 'other.db', hosts);
     for (const host of hosts) host.start();
-    const { error } = await c.refuses(OTHER_DATA);
-    assert.match(error, /other keys, leases, users or alarms at revision 3/);
+    await assertApart(c, /other keys, leases, users or alarms, at revision 3/);
     await assertServe(stage, [a, b], 'new');
   });
 
 story('without a majority no member serves', async (stage) => {
   const hosts = await restored(stage, ['old.db', 'new.db', `new.db ${BUMP}`]);
   for (const host of hosts) host.start();
-  const logs = hosts.map(() => '');
-  // A supervisor restarts those that refuse, which may have exited before the last one saw them.
-  for (let round = 0; round < 5; round++) {
-    await stage.site.sleep(3000);
-    for (const [at, host] of hosts.entries()) {
-      logs[at] += host.log;
-      if (host.process.exitCode !== undefined) host.start();
-    }
-  }
-  for (const log of logs) {
-    assert.doesNotMatch(log, /ready to serve|elected leader/);
-    assert.match(log, /it began at revision/);
-  }
+  for (const host of hosts) await assertApart(host, /restored at revisions/);
 });
 
-for (const order of ['first', 'last'])
-  story(`a member that was not restored and starts ${order} stops`, async (stage) => {
-    const [a, b, c] = await restored(stage, ['old.db', 'old.db']);
-    if (order === 'first') c.start();
-    await stage.start([a, b]);
-    await assertServe(stage, [a, b], 'old');
-    if (order === 'last') {
-      await stage.stop([a, b]);
-      for (const host of [c, a, b]) host.start();
-    }
-    await c.refuses(NOT_RESTORED);
-    assert.equal(c.isServing, false);
-    await assertServe(stage, [a, b], 'old');
-    await stage.join(c, a, '--join-replace');
-    await assertServe(stage, [a, b, c], 'old');
-  });
-
-story('a member that bootstraps on an empty directory stops', async (stage) => {
+story('restored members wait for a survivor, which doctor then continues from', async (stage) => {
   const [a, b, c] = await restored(stage, ['old.db', 'old.db']);
-  c.moveAside();
-  for (const host of [a, b, c]) host.start();
-  await c.refuses(NOT_RESTORED);
+  for (const host of [c, a, b]) host.start();
+  await stage.site.sleep(10_000);
+  for (const host of [a, b, c]) await assertApart(host, ONE_RESTORED);
+  assert.match(
+    a.log,
+    /a peer may have newer data.*has revision 2, and the other side 4, which is newer/,
+  );
+  const endpoints = [a, b, c].map(({ clientUrl }) => clientUrl);
+  const { code, output } = await a.attempt(`etcdctl doctor --endpoints=${endpoints}`);
+  assert.equal(code, 1);
+  assert.match(
+    output,
+    /(\w+) \(http:..10.0.3.1:2379\) at revision 4; .* at revision 2.*--force-new-cluster {2}# on member \1/s,
+  );
+  await c.stop();
   await assertServe(stage, [a, b], 'old');
 });
 
-story('the only member that was restored refuses', async (stage) => {
+story('a member that was not restored and starts last stays apart', async (stage) => {
+  const [a, b, c] = await restored(stage, ['old.db', 'old.db']);
+  await stage.start([a, b]);
+  await stage.stop([a, b]);
+  for (const host of [c, a, b]) host.start();
+  await assertApart(c, ONE_RESTORED);
+  await assertServe(stage, [a, b], 'old');
+  await c.stop();
+  await stage.join(c, a, '--join-replace');
+  await assertServe(stage, [a, b, c], 'old');
+});
+
+story('a member that bootstraps on an empty directory stays apart', async (stage) => {
+  const [a, b, c] = await restored(stage, ['old.db', 'old.db']);
+  c.moveAside();
+  for (const host of [a, b, c]) host.start();
+  await assertApart(c, ONE_RESTORED);
+  await assertServe(stage, [a, b], 'old');
+});
+
+story('the only member that was restored stays apart', async (stage) => {
   const [a, b, c] = await restored(stage, ['old.db']);
   await stage.start([b, c]);
   a.start();
-  await a.refuses(OTHER_DATA);
+  await assertApart(a, ONE_RESTORED);
   await assertServe(stage, [b, c], 'last');
 });
 
-story('a member of an earlier restore of the same file stops', async (stage) => {
+story('a member of an earlier restore of the same file stays apart', async (stage) => {
   const hosts = await restored(stage, ['old.db', 'old.db', 'old.db']);
   const [a, b, c] = hosts;
   await stage.start(hosts);
@@ -128,7 +136,7 @@ story('a member of an earlier restore of the same file stops', async (stage) => 
   for (const host of [a, b]) await restore(host, 'old.db', hosts);
   await stage.start([a, b]);
   c.start();
-  await c.refuses(NOT_RESTORED);
+  await assertApart(c, /term 2 begins with different entries/);
   await assertServe(stage, [a, b], 'old');
 });
 
@@ -147,13 +155,13 @@ for (const order of ['bc', 'cb'])
     }
     if (order === 'bc') await assertServe(stage, hosts, 'between');
     else {
-      await b.refuses(NOT_RESTORED);
+      await assertApart(b, /term 2 begins with different entries/);
       await assertServe(stage, [a, c], 'old');
     }
   });
 
 story(
-  'a member that returns to its old directory stops, and one that lost its origin has a way out',
+  'a member that returns to its old directory stays apart, and snap/ and wal/ are enough to come back',
   async (stage) => {
     const [a, b, c] = stage.hosts('abc');
     const hosts = await stoppedCluster(stage, [a, b, c]);
@@ -164,14 +172,13 @@ story(
     c.machine.move('data', 'restored');
     c.machine.move('old', 'data');
     c.start();
-    await c.refuses(NOT_RESTORED);
+    await assertApart(c, ONE_RESTORED);
     await assertServe(stage, [a, b], 'old');
+    await c.stop();
     c.moveAside();
-    c.machine.move('restored', 'data');
-    c.machine.remove('data/member/origin');
+    for (const name of ['snap', 'wal'])
+      c.machine.move(`restored/member/${name}`, `data/member/${name}`);
     c.start();
-    const { error } = await c.refuses(NOT_RESTORED);
-    c.start(/start it with (\S+)$/.exec(error)[1]);
     await assertServe(stage, hosts, 'old');
   },
 );
@@ -234,8 +241,10 @@ story('a member that the old cluster had added does not take over', async (stage
   await stage.join(d, hosts[0]);
   await stage.stop(hosts);
   for (const host of hosts) await restore(host, 'old.db', hosts);
+  await d.stop();
   await stage.start(hosts);
-  await d.refuses(NOT_RESTORED);
+  d.start();
+  await assertApart(d, ONE_RESTORED);
   await assertServe(stage, hosts, 'old');
 });
 
@@ -288,15 +297,10 @@ story('members without data may join a restored one', async (stage) => {
   await assertServe(stage, [a, b, c], 'old');
 });
 
-story('the flag turns the comparison off, and a damaged record is ignored', async (stage) => {
+story('a member that does not compare is accepted by its data', async (stage) => {
   const hosts = await restored(stage, ['old.db', 'old.db', 'old.db']);
   await stage.start(hosts.slice(1), '--restore-check=false');
-  assert.equal(hosts[1].machine.read('data/member/origin'), undefined);
   await hosts[1].run('etcdctl put key later');
-  hosts[0].start();
-  await assertServe(stage, hosts, 'later');
-  await hosts[0].stop();
-  hosts[0].machine.write('data/member/origin', Buffer.from('{"peers":'));
   hosts[0].start();
   await assertServe(stage, hosts, 'later');
 });
@@ -312,3 +316,41 @@ story('an older snapshot is found beside members that report no origin', async (
   await c.refuses(/stopped itself in an earlier run/);
   await assertServe(stage, [a, b], 'new');
 });
+
+story('doctor names separate restores that have one member ID', async (stage) => {
+  const hosts = await restored(stage, []);
+  for (const host of hosts) {
+    host.moveAside();
+    await host.run('etcdutl snapshot restore new.db --data-dir=data');
+  }
+  await stage.start(hosts);
+  const [a] = hosts;
+  const { code, output } = await a.attempt(
+    `etcdctl doctor --endpoints=${hosts.map(({ clientUrl }) => clientUrl)}`,
+  );
+  assert.equal(code, 1);
+  assert.match(output, /The cluster is split/);
+  const twice = await a.attempt(`etcdctl doctor --endpoints=${a.clientUrl},${a.clientUrl}`);
+  assert.doesNotMatch(twice.output, /split/);
+});
+
+for (const snapshotCount of [2, 10_000])
+  story(
+    `a restored database beside the member's WAL is refused, with --snapshot-count=${snapshotCount}`,
+    async (stage) => {
+      const [a] = stage.hosts('a');
+      a.flags = `--snapshot-count=${snapshotCount}`;
+      await stoppedCluster(stage, [a]);
+      a.machine.move('data', 'own');
+      await a.run('etcdutl snapshot restore new.db --data-dir=data');
+      a.machine.remove('own/member/snap/db');
+      a.machine.move('data/member/snap/db', 'own/member/snap/db');
+      a.machine.remove('data');
+      a.machine.move('own', 'data');
+      const before = a.machine.fingerprint('data');
+      a.start();
+      const { hint } = await a.refuses(/belongs to another history than the WAL/);
+      assert.match(hint, /own database back/);
+      assert.equal(a.machine.fingerprint('data'), before);
+    },
+  );

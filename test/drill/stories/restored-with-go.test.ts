@@ -15,7 +15,7 @@ test('Go etcd is accepted with equal data only', { skip: !findOracles() }, async
     for (const host of [a, b]) await restore(host, `new.db ${BUMP}`, hosts);
     await restore(go, `old.db ${BUMP}`, hosts);
     for (const host of hosts) host.start();
-    await a.logged(/not restored from the same data.*it began at revision 1002/);
+    await a.logged(/another history.*restored at revisions 1002 and 1003/);
     await assertServe(stage, [a, b], 'new');
     assert.equal(go.isServing, false);
 

@@ -18,6 +18,8 @@ export async function stoppedCluster(stage: Stage, hosts: Host[]) {
     await hosts[0].run(`etcdctl put key ${value}`);
     if (value !== 'last') await save(hosts[0], `${value}.db`, hosts);
   }
+  // A follower learns of the last commit.
+  await stage.site.sleep(300);
   await stage.stop(hosts);
   return hosts;
 }

@@ -1,6 +1,7 @@
 // A whole member below its ports, on virtual time and a disk in memory: what the scenarios start,
 // stop and ask. Requests go in as bytes, as the gRPC listener would hand them on.
 
+import { BOOTSTRAPPING } from '../../../src/peer/ports.js';
 import assert from 'node:assert/strict';
 import { isEtcdError } from '../../../src/base/errors.js';
 import { type Logger, loggerTo } from '../../../src/base/log.js';
@@ -84,10 +85,11 @@ export class MemberOnVirtualTime {
     const askPeer = this.askPeer ?? askNobody(this.time);
     const metrics = newMemberMetrics();
     const ports = { host, log, member: options, metrics, askPeer, onFatal, onLogLoaded };
-    const onBootstrapWait = (): void => {
+    const announce = (text: string): void => {
+      if (text !== BOOTSTRAPPING) return;
       this.isAwaitingBootstrap = true;
     };
-    this.booting = boot({ ...ports, onBootstrapWait }, (refusal, booted) => {
+    this.booting = boot({ ...ports, announce }, (refusal, booted) => {
       this.refusal = refusal?.message;
       if (booted === undefined) return;
       this.logFirstIndex = () => booted.raftLog.firstIndex();

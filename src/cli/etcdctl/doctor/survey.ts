@@ -3,10 +3,15 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hex } from '../../../base/units.js';
-import type { ClusterFacts, Finding, MemberFacts } from '../../../client/admin/doctor/facts.js';
+import {
+  type ClusterFacts,
+  type Finding,
+  type MemberFacts,
+  releaseOf,
+} from '../../../client/admin/doctor/facts.js';
 import type { SecurityFacts } from '../../../client/admin/doctor/security-checks.js';
 import { needsUsage } from '../../../client/admin/doctor/space-checks.js';
-import { shellWord } from '../../../client/admin/doctor/wording.js';
+import { HISTORIES_SECTION, shellWord } from '../../../client/admin/doctor/wording.js';
 import { parseEndpoint } from '../../../client/calls/endpoint.js';
 import type { Client } from '../../../client/client.js';
 import { type Member, newMember } from '../../../wire/gen/etcdserverpb.js';
@@ -87,12 +92,46 @@ export async function survey(call: Invocation): Promise<Survey> {
     archive,
     certificates,
     security: await readSecurity(cluster, members),
-    findings: given.flatMap((one) =>
-      isOfCluster(one)
-        ? endpointFindings(one, members, first)
-        : aboutEndpoint(one, 'critical', 'belongs to another cluster'),
-    ),
+    findings: [
+      ...given.flatMap((one) =>
+        isOfCluster(one)
+          ? endpointFindings(one, members, first)
+          : apart(one, 'belongs to another cluster than', first),
+      ),
+      ...duplicateFindings(first, second),
+    ],
   };
+}
+
+/** Member IDs come from flags, so separate restores with the same flags all get the same one. */
+function duplicateFindings(first: readonly Probe[], second: readonly Probe[]): Finding[] {
+  const processOf = ({ metrics, members }: Probe): string =>
+    [
+      metrics?.value('process_start_time_seconds'),
+      members?.map(({ clientUrls }) => clientUrls),
+    ].join();
+  // Both rounds must show it, because a member may restart or publish its URLs between two probes.
+  const differ = (a: number, b: number): boolean =>
+    [first, second].every(
+      (round) =>
+        round[a].metrics &&
+        round[b].metrics &&
+        round[a].id === round[b].id &&
+        processOf(round[a]) !== processOf(round[b]),
+    );
+  const copies = second.filter((_, a) => second.some((_other, b) => differ(a, b)));
+  if (copies.length === 0) return [];
+  const places = copies.map(
+    ({ endpoint, id, status }) => `${endpoint} (member ${id}, revision ${status?.revision})`,
+  );
+  return [
+    {
+      check: 'endpoints',
+      severity: 'critical',
+      message: `The cluster is split: separate processes have the same member ID at ${places.join(', ')}.`,
+      fix: `They were restored or started without their own --name, --initial-cluster and --initial-advertise-peer-urls. Each may have writes that the others lack. Stop the clients, keep one, and add the others to it again; ${HISTORIES_SECTION}.`,
+    },
+  ];
 }
 
 function isAt({ endpoint }: Probe, url: string): boolean {
@@ -164,7 +203,9 @@ function factsOf(member: Member, first: readonly Probe[], second: readonly Probe
   const earlier = first.find((one) => one.id === id);
   return {
     ...{ id, name, isLearner, peerUrls, isUp: true, endpoint, status, lagEntries, metrics },
-    isEtcdTs: metrics?.active('go_info')[0]?.version?.startsWith('node-'),
+    isEtcdTs:
+      releaseOf(metrics) !== undefined ||
+      metrics?.active('go_info')[0]?.version?.startsWith('node-'),
     isReadReplica:
       isLearner && metrics?.value('etcd_server_read_replica_lag_seconds') !== undefined,
     memberIds: idsOf(own),
@@ -180,7 +221,7 @@ function endpointFindings(
 ): Finding[] {
   if (one.status !== undefined) {
     if (!members.some(({ id }) => hex(id) === one.id))
-      return aboutEndpoint(one, 'critical', `is member ${one.id}, which the others do not list`);
+      return apart(one, `is member ${one.id}, which the others do not list:`, probes);
     if (probes.some((other) => other.members !== undefined)) return [];
     const text = `did not list the members, so only the given endpoints were checked: ${one.error}`;
     return aboutEndpoint(one, 'warning', text);
@@ -189,6 +230,17 @@ function endpointFindings(
   if (members.some(({ clientUrls }) => clientUrls.some((url) => isAt(one, url)))) return [];
   const severity = members.length === 0 ? 'critical' : 'warning';
   return aboutEndpoint(one, severity, `is unreachable: ${one.error}`);
+}
+
+/** For an endpoint that serves, or waits to serve, beside the cluster of `probes`. */
+function apart(one: Probe, text: string, probes: readonly Probe[]): Finding[] {
+  const placeOf = ({ endpoint, status }: Probe): string =>
+    `${endpoint} (revision ${status?.revision})`;
+  const others = probes.filter((other) => other !== one && other.status !== undefined);
+  const [finding] = aboutEndpoint(one, 'critical', '');
+  const message = `${placeOf(one)} ${text} ${others.map(placeOf).join(', ')}.`;
+  const fix = `If they should be one cluster, each side may have writes that the other lacks: ${HISTORIES_SECTION}. Otherwise check --endpoints:`;
+  return [{ ...finding, message, fix }];
 }
 
 function aboutEndpoint(

@@ -84,6 +84,20 @@ export function rejoinCommands(
   });
 }
 
+/** All are stopped first, so that none of them can lead and send its data to a new member. */
+export function replaceCommands(
+  members: readonly MemberFacts[],
+  remaining: readonly MemberFacts[],
+  listed: readonly MemberFacts[],
+): string[] {
+  const urls = urlsOf(servingVoters(remaining));
+  return [
+    ...members.map(stopCommand),
+    ...listed.map(({ id }) => `etcdctl member remove ${id} --endpoints ${urls}`),
+    ...rejoinCommands(members, remaining, urls),
+  ];
+}
+
 /** A learner does not serve Defragment, so its file is rewritten while it is stopped. */
 export function defragCommands(member: MemberFacts): string[] {
   if (servesClients(member))

@@ -12,15 +12,16 @@ import {
 } from './commands.js';
 import { type Conflict, type Consistency, consistencyOf } from './consistency.js';
 import { alarmedIds, type ClusterFacts, type MemberFacts, type Observation } from './facts.js';
+import { splitHistories } from './history-checks.js';
 import { labelOf, labelsOf, namesOf, notChecked, RECOVERY_PAGE } from './wording.js';
 
 export function consistency(facts: ClusterFacts): Observation[] {
+  const split = splitHistories(facts);
+  if (split.length > 0) return split;
   const verdict = consistencyOf(facts);
   const { conflicts, minority, uncompared } = verdict;
   if (minority.length > 0) return [replacement(facts, verdict)];
   if (conflicts.length > 0) return [undecided(facts, verdict)];
-  const foreign = facts.members.flatMap(foreignPeers);
-  if (foreign.length > 0) return foreign;
   if (facts.members.length === 1) return notChecked('there is no other member to compare with');
   if (facts.hashes === undefined) return notChecked('no hashes have been read');
   if (uncompared.length > 0) return notChecked(uncomparedText(facts, uncompared));
@@ -93,15 +94,6 @@ function undecided(facts: ClusterFacts, { conflicts, uncompared }: Consistency):
         : `It is unknown which data is right, so remove no member. Save each copy, then compare them as ${RECOVERY_PAGE} describes:`,
     commands: down.length > 0 ? down.map(startCommand) : involved.flatMap(save),
   };
-}
-
-function foreignPeers(member: MemberFacts): Observation[] {
-  return (member.metrics?.active('etcd_server_foreign_peer') ?? []).map(({ Remote }) => ({
-    severity: 'critical',
-    member: member.id,
-    message: `${labelOf(member)} receives vote requests from member ${Remote}, which belongs to another history with the same cluster ID.`,
-    fix: `It is unknown which data is right. If ${namesOf([member])} was started on an empty data directory, stop it and see ${RECOVERY_PAGE}. If it was restored or forced, stop the other member.`,
-  }));
 }
 
 function evidenceOf(conflicts: readonly Conflict[]): string {

@@ -115,7 +115,7 @@ function contact(
     }
     // Silence does not show that its data is lost. A replacement needs a quorum.
     const replace = hasLeader
-      ? ' If its log says that its data is damaged or of another history, or the data is lost, start it on an empty directory with --join and --join-replace instead.'
+      ? ' If its log says that its data is damaged or of another history, or the data is lost, start it on an empty directory with --join and --join-replace instead. Keep the old directory: it may have writes that the others lack.'
       : '';
     return warn(text, `Start it, but only with its data.${replace}`, startCommand(facts));
   }

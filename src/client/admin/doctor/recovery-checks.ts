@@ -29,7 +29,7 @@ import { namesOf, RECOVERY_PAGE, shellWord } from './wording.js';
 type Source = Pick<ArchiveFacts, 'url' | 'timeline' | 'keyFile' | 'timeMs'>;
 type Survivor = MemberFacts & { readonly status: MemberStatus };
 
-const CONDITION =
+export const CONDITION =
   'Only if the missing members are lost for good, and will never start with their data again';
 const CONFIRMATION: Step = {
   text: 'Continue only if the missing members are lost for good, and will never start with their data again.',
@@ -147,29 +147,14 @@ function force(
   survivors: readonly Survivor[],
   archive: ArchiveFacts | string | undefined,
 ): Partial<Observation> {
-  const [best, ...others] = survivors;
+  const [best] = survivors;
   const known = typeof archive === 'object' ? archive : undefined;
   let check = 'If there is a backup, first run etcdctl doctor with --backup-url. ';
   if (known?.isReported)
     check = `First run etcdctl doctor with --backup-url ${shellWord(known.url)}. `;
   else if (known !== undefined) check = '';
   const name = namesOf([best]);
-  const steps = [
-    { text: 'Stop the surviving members.', commands: survivors.map(stopCommand) },
-    {
-      text: `Copy the data of member ${name}, which loses least.`,
-      commands: [onHostOf(best, `cp -a DATA_DIR DATA_DIR.${best.id}.copy`)],
-    },
-    {
-      text: 'Delete the record of an earlier forced start, if there is one.',
-      commands: [onHostOf(best, 'rm -f DATA_DIR/member/forced')],
-    },
-    {
-      text: `Start member ${name} as a new cluster. Drop --force-new-cluster after this start.`,
-      commands: [onHostOf(best, 'etcd FLAGS --force-new-cluster')],
-    },
-    ...rejoinSteps(rejoinCommands(others, [best], urlsOf([best]))),
-  ];
+  const steps = forceSteps(survivors);
   const comparison = {
     text: 'If there is a backup, it may be newer: run etcdctl doctor with --backup-url, and follow its advice instead.',
     commands: [
@@ -182,6 +167,28 @@ function force(
     commands: steps.flatMap(({ commands }) => commands),
     steps: [CONFIRMATION, ...(check ? [comparison] : []), ...steps],
   };
+}
+
+/** Continues from the first of them. */
+export function forceSteps(survivors: readonly MemberFacts[]): Step[] {
+  const [best, ...others] = survivors;
+  const name = namesOf([best]);
+  return [
+    { text: 'Stop the surviving members.', commands: survivors.map(stopCommand) },
+    {
+      text: `Copy the data of member ${name}.`,
+      commands: [onHostOf(best, `cp -a DATA_DIR DATA_DIR.${best.id}.copy`)],
+    },
+    {
+      text: 'Delete the record of an earlier forced start, if there is one.',
+      commands: [onHostOf(best, 'rm -f DATA_DIR/member/forced')],
+    },
+    {
+      text: `Start member ${name} as a new cluster. Drop --force-new-cluster after this start.`,
+      commands: [onHostOf(best, 'etcd FLAGS --force-new-cluster')],
+    },
+    ...rejoinSteps(rejoinCommands(others, [best], urlsOf([best]))),
+  ];
 }
 
 function restore(survivors: readonly Survivor[], archive: ArchiveFacts): Partial<Observation> {

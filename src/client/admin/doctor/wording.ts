@@ -38,3 +38,5 @@ export const NO_METRICS = 'no member served /metrics on its client URL';
 export function secondsText(seconds: number): string {
   return durationText(Math.round(seconds * 1000) * 1000);
 }
+
+export const HISTORIES_SECTION = `see "Members have different histories" in ${RECOVERY_PAGE}`;

@@ -5,7 +5,7 @@
 import { utf8 } from '../../base/bytes.js';
 import { crc32c } from '../../base/crc32c.js';
 import type { Disk } from '../../host/host.js';
-import type { DataDirPaths } from '../../storage/datadir.js';
+import { type DataDirPaths, entryPath } from '../../storage/datadir.js';
 import { readSmallFile, replaceSmallFile } from '../../storage/small-file.js';
 
 export interface ReplacementPlan {
@@ -41,6 +41,6 @@ export function removePlan(disk: Disk, paths: DataDirPaths): void {
   disk.syncDirectoryNow(paths.memberDir);
 }
 
-export function planPath({ memberDir }: DataDirPaths): string {
-  return `${memberDir}/repair`;
+export function planPath(paths: DataDirPaths): string {
+  return entryPath(paths, 'repair');
 }

@@ -1,0 +1,86 @@
+// Asks the other members, before --force-new-cluster acts, whether they have a quorum or the same flag.
+//
+// A member announces the flag before it asks, and acts only after a round in which no other one did. So of
+// members that can reach each other, at most one acts. The one with the older log gives way.
+
+import { fromUtf8 } from '../../base/bytes.js';
+import { hex } from '../../base/units.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+import type { PeerAnswer } from '../../peer/ports.js';
+import type { WalReplay } from '../../storage/wal/wal-replay.js';
+import { askMember, type Question } from '../consensus/ask-member.js';
+import { askReport, LOADING, type PeerReport } from '../origin/peer-report.js';
+import type { BootstrapPorts } from './join.js';
+
+/** Enough for the others to replace this member as their leader. */
+export const ELECTIONS_AWAITED = 3;
+const RETRY_MS = 100;
+
+interface Search extends Pick<WalReplay, 'clusterId' | 'nodeId' | 'lastTerm' | 'lastIndex'> {
+  readonly others: readonly MemberRecord[];
+  /** False for a copy, which competes with no member. */
+  readonly isInPlace: boolean;
+}
+
+/** Calls `done` once, later: with the report of a quorum, with a member that goes first, or with neither. */
+export function searchQuorum(
+  ports: BootstrapPorts,
+  { clusterId, nodeId, lastTerm, lastIndex, others, isInPlace }: Search,
+  done: (result: PeerReport | MemberRecord | undefined) => void,
+): Question {
+  const { host, member, announce } = ports;
+  const asking = { ...ports, timeoutMs: ELECTIONS_AWAITED * member.electionTimeoutMs };
+  const prefix = `the member is forcing a new cluster ${hex(clusterId)} at `;
+  const startUs = host.clock.monotonicUs();
+  const elections = (): number =>
+    (host.clock.monotonicUs() - startUs) / 1000 / member.electionTimeoutMs;
+  let questions: Question[] = [];
+  const cancel = (): void => {
+    for (const question of questions) question.cancel();
+  };
+  const end: typeof done = (result) => {
+    cancel();
+    done(result);
+  };
+  const goesFirst = ({ id }: MemberRecord, text: string): boolean => {
+    const [term, index] = text.slice(prefix.length).split('/').map(Number);
+    return (term - lastTerm || index - lastIndex || Number(nodeId - id)) > 0;
+  };
+
+  const round = (): void => {
+    let open = others.length;
+    let isSettled = true;
+    const answered = (isStarting: boolean): void => {
+      isSettled &&= !isStarting;
+      if (--open > 0) return;
+      // Members that start together take a moment to open their ports.
+      if (isSettled && elections() >= 1) end(undefined);
+      else questions = [host.timers.after(RETRY_MS, round)];
+    };
+    const onResponse = (peer: MemberRecord, response: PeerAnswer | undefined): void => {
+      const text = response?.status === 503 ? fromUtf8(response.body) : undefined;
+      const isRival = isInPlace && text?.startsWith(prefix) === true;
+      if (response?.status === 200) {
+        const reported = (report: PeerReport | string | undefined): void =>
+          typeof report === 'object' && report.clusterId === clusterId
+            ? end(report)
+            : answered(false);
+        questions.push(askReport(asking, peer.peerUrls, reported));
+      } else if (text === undefined) answered(false);
+      else if (isRival && goesFirst(peer, text)) end(peer);
+      else answered(isRival || text === LOADING || elections() < ELECTIONS_AWAITED);
+    };
+    questions = others.map((peer) =>
+      askMember(
+        asking,
+        // The only linearizable read on the peer port of Go etcd.
+        { urls: peer.peerUrls, path: '/downgrade/enabled' },
+        (response) => ([200, 503].includes(response.status) ? response : undefined),
+        (response) => onResponse(peer, response),
+      ),
+    );
+  };
+  announce?.(`${prefix}${lastTerm}/${lastIndex}\n`, true);
+  questions = [host.timers.after(0, round)];
+  return { cancel };
+}

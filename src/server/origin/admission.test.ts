@@ -1,0 +1,375 @@
+// With which peers member 1 exchanges messages, from their greetings, their responses and their messages.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  goPeer,
+  membershipOf,
+  PATHS,
+  reportingPeer,
+  ScriptedPeers,
+  standingOf,
+} from '../../../test/doubles/scripted-peers.js';
+import { Errors } from '../../base/errors.js';
+import { MessageType, newMessage } from '../../wire/gen/raftpb.js';
+import { newMemberMetrics } from '../metrics/metrics.js';
+import { Admission } from './admission.js';
+import { CONFLICT, UNCOMPARED, WAITING } from './messages.js';
+import { LOADING, parseStanding, standingText } from './peer-report.js';
+
+const { app, heartbeat, preVote, preVoteResp, vote, voteResp } = MessageType;
+const SERVED = 'origin:0 2@5 2@20';
+const FOREIGN = 'origin:0 2@5#1';
+const RESTORED = 'origin:10';
+
+class Member extends ScriptedPeers {
+  connected = new Set();
+  reconnected = [];
+  errors = [];
+  metrics = newMemberMetrics().server;
+  hash = { hash: 77, compactRevision: 4 };
+
+  constructor(history, members = '1 2 3', { peers = {}, removed = [], ...options } = {}) {
+    super(peers, options);
+    this.disk.makeDirectory(PATHS.memberDir);
+    const membership = membershipOf(members, removed);
+    const { voters } = membership.configuration();
+    this.raft = {
+      ...{ id: 1n, lead: 0n, term: 2, pendingConfIndex: 0, role: 'StateFollower' },
+      termAt: () => this.standing.commit.term,
+      isVoter: (id) => voters.includes(id),
+      confState: () => ({ voters, votersOutgoing: [] }),
+    };
+    this.store = {
+      currentRevision: 10,
+      keysCount: 1,
+      hashKv: (at, done) => done(at > 10 ? Errors.compacted : this.hash),
+    };
+    this.moveTo(history);
+    const state = {
+      membership,
+      store: this.store,
+      backend: { history: () => this.standing.history },
+    };
+    this.admission = new Admission({
+      ...{ ...this.ports, options: this.ports.member, raft: this.raft, metrics: this.metrics },
+      state: () => state,
+      read: (answer) => answer(undefined),
+      isConnected: (id) => this.connected.has(id),
+      reconnect: (id) => this.reconnected.push(id),
+      onFatal: (error) => this.errors.push(error.message),
+    });
+  }
+
+  moveTo(history) {
+    this.standing = standingOf(history);
+    const { index } = this.standing.commit;
+    Object.assign(this.raft, { committedIndex: index, appliedIndex: index, lastIndex: index });
+  }
+
+  /** Without a history, the peer is Go etcd. */
+  greet(id, history, fields, isStream = true) {
+    const greeting = history === undefined ? undefined : standingText(standingOf(history, fields));
+    const isAdmitted = this.admission.onGreeting(BigInt(id), greeting, isStream);
+    if (isAdmitted) this.connected.add(BigInt(id));
+    else this.connected.delete(BigInt(id));
+    return isAdmitted;
+  }
+
+  admits(type, fields) {
+    return this.admission.admits(newMessage({ type, from: 2n, term: 2, ...fields }));
+  }
+
+  run(durationMs) {
+    for (let left = durationMs; left > 0; left -= 100) {
+      this.admission.tick();
+      this.time.advance(100);
+    }
+    return this;
+  }
+
+  blocks(id) {
+    return this.admission.blocks(BigInt(id));
+  }
+
+  gauges(id) {
+    return [this.metrics.foreignPeer, this.metrics.foreignPeerRevision].map(
+      (one) => one.of(id).value,
+    );
+  }
+}
+
+test('a conflict keeps one pair apart, is reported once, and ends when the peer changes', () => {
+  const member = new Member(SERVED);
+  assert.deepEqual([member.greet(3, 'origin:0 2@5'), member.admission.isCutOff()], [true, false]);
+  for (let i = 0; i < 2; i++)
+    assert.equal(member.greet(2, FOREIGN, { revision: 30, role: 'leader' }), false);
+  assert.deepEqual(
+    [member.blocks(2), member.blocks(3), member.admits(heartbeat)],
+    [true, false, false],
+  );
+  assert.deepEqual([member.lines, member.errors, member.gauges('2')], [[CONFLICT], [], [1, 30]]);
+  assert.deepEqual(member.admission.obstacles(), [
+    'member 2: term 2 begins with different entries; this member has revision 10, and the other side 30, which is newer',
+  ]);
+  const cutOff = [0n, 2n, 3n].map(
+    (lead) => Object.assign(member.raft, { lead }) && member.admission.isCutOff(),
+  );
+  assert.deepEqual(cutOff, [true, true, false]);
+  assert.equal(member.greet(2, SERVED, {}, false), true);
+  assert.deepEqual(
+    [member.blocks(2), member.admits(heartbeat), member.gauges('2')],
+    [false, true, [0, 0]],
+  );
+});
+
+test('a conflict lapses when the peer is silent or removed, and their number is bounded', () => {
+  const member = new Member(SERVED, '1 2 3', { removed: [7n] });
+  for (let id = 2; id < 200; id++) member.greet(id, FOREIGN);
+  assert.equal(member.admission.obstacles().length, 64);
+  assert.deepEqual([member.run(3100).blocks(2), member.blocks(7)], [true, false]);
+  assert.deepEqual(member.run(100).admission.obstacles(), []);
+});
+
+test('a new term is compared with the peers that are connected', () => {
+  const member = new Member('origin:0 2@5 2@8');
+  for (const id of [2, 3]) member.greet(id, SERVED);
+  member.connected.delete(3n);
+  member.admission.onApplied();
+  assert.deepEqual(member.reconnected, []);
+  for (const history of ['origin:0 2@5 3@10', 'origin:0 2@5 3@10 4@11']) {
+    member.moveTo(history);
+    member.admission.onApplied();
+  }
+  assert.deepEqual([member.reconnected, member.blocks(2), member.blocks(3)], [[2n], true, false]);
+});
+
+test('the greeting has the latest commit that the database or the log knows, and the role', () => {
+  const member = new Member(SERVED);
+  const greetingAt = (committedIndex, lead) => {
+    Object.assign(member.raft, { committedIndex, lead });
+    const { commit, role } = parseStanding(member.admission.greeting());
+    return [commit.index, role];
+  };
+  assert.deepEqual(
+    [greetingAt(19, 0n), greetingAt(21, 1n), greetingAt(20, 2n)],
+    [
+      [20, 'leaderless'],
+      [21, 'leader'],
+      [20, 'follower'],
+    ],
+  );
+});
+
+test('a proof from a message holds until the peer is dialed again', () => {
+  const member = new Member(SERVED);
+  member.greet(2);
+  assert.equal(member.admits(app, { term: 3, index: 20, logTerm: 3 }), false);
+  member.greet(2, undefined, {}, false);
+  assert.deepEqual([member.run(9000).blocks(2), member.errors], [true, []]);
+  member.greet(2);
+  assert.equal(member.blocks(2), false);
+  member.admission.onOlderSnapshot(2n, 4);
+  assert.match(
+    member.run(9000).admission.obstacles()[0],
+    /snapshot has a lower revision.* 4, which is older/,
+  );
+});
+
+test('only a leader stops an only voter, and lost entries stop any member', () => {
+  const stopsFor = (act, members = '1', role = 'StateLeader') => {
+    const member = new Member(SERVED, members, { removed: [7n] });
+    member.raft.role = role;
+    act(member);
+    assert.equal(member.read('/data/member/start-refused') !== undefined, member.errors.length > 0);
+    return member.errors.join();
+  };
+  const leads = (id) => (member) => member.greet(id, FOREIGN, { role: 'leader' });
+  assert.match(stopsFor(leads(2)), /another history than that of leader 2.*may have writes that/);
+  assert.match(
+    stopsFor((member) => member.admits(heartbeat)),
+    /than that of leader 2/,
+  );
+  assert.match(
+    stopsFor((member) => member.admits(heartbeat, { commit: 21 }), '1 2'),
+    /^tocommit\(21\)/,
+  );
+  assert.equal(
+    stopsFor((member) => member.greet(2, FOREIGN, { role: 'follower' })),
+    '',
+  );
+  assert.equal(
+    stopsFor((member) => member.admits(preVote)),
+    '',
+  );
+  assert.equal(
+    stopsFor(leads(7)) + stopsFor(leads(2), '1 2') + stopsFor(leads(2), '1', 'StateFollower'),
+    '',
+  );
+});
+
+test('another history removes this member only with a leader', () => {
+  const accepts = (history, role) => {
+    const member = new Member(SERVED);
+    member.greet(2, history, { role });
+    return member.admission.acceptsRemovalBy(2n);
+  };
+  const results = [
+    accepts(SERVED, 'leaderless'),
+    accepts(FOREIGN, 'follower'),
+    accepts(FOREIGN, 'leaderless'),
+  ];
+  assert.deepEqual(results, [true, true, false]);
+});
+
+test('no log is elected that lacks what a connected voter has committed', () => {
+  const votes = (member, index) =>
+    [preVote, vote].map((type) => member.admits(type, { index, logTerm: 2 }));
+  const grants = (member) => [preVoteResp, voteResp].map((type) => member.admits(type));
+  const member = new Member('origin:0 2@5 2@8', '1 2 3 4l');
+  member.greet(4, 'origin:0 2@5 2@50');
+  member.greet(3, SERVED);
+  assert.deepEqual(
+    [votes(member, 19), votes(member, 20), grants(member)],
+    [
+      [false, false],
+      [true, true],
+      [false, false],
+    ],
+  );
+  assert.equal(member.admits(heartbeat), true);
+  member.connected.delete(3n);
+  assert.deepEqual(
+    [votes(member, 8), grants(member)],
+    [
+      [true, true],
+      [true, true],
+    ],
+  );
+});
+
+test('members that have had no leader wait while a peer that has served responds', () => {
+  for (const [name, history, peer, greeting, isWaiting] of [
+    ['down', RESTORED, undefined, undefined, false],
+    ['the old data', RESTORED, undefined, SERVED, true],
+    ['another unused restore', RESTORED, undefined, 'origin:9', false],
+    ['loading', RESTORED, { '/members': { status: 503, body: LOADING } }, undefined, true],
+    ['joining', RESTORED, { '/members': { status: 503 } }, undefined, false],
+    ['Go etcd has served', 'origin:0', goPeer('1 2 3'), undefined, true],
+    ['Go etcd is new', 'origin:0', goPeer('1r 2r 3r'), undefined, false],
+    ['another cluster ID', RESTORED, reportingPeer('1 2 3', undefined, 7n), undefined, true],
+    ['wrong flags', 'origin:0', reportingPeer('1 2 3', undefined, 7n), undefined, false],
+  ]) {
+    const member = new Member(history, '1r 2r 3r', { peers: { 3: peer } });
+    member.greet(2, history);
+    assert.equal(member.admission.isWaiting(), true, `${name}: it may be starting`);
+    if (greeting) member.greet(3, greeting);
+    member.run(1500);
+    const isHeld = [
+      member.admission.isWaiting(),
+      !member.admits(voteResp),
+      !member.admits(vote, { index: 3, logTerm: 1 }),
+    ];
+    assert.deepEqual(isHeld, [isWaiting, isWaiting, isWaiting], name);
+    assert.equal(member.admits(vote, { index: 9, logTerm: 2 }), true, name);
+    assert.equal(
+      member.lines.filter((line) => line === WAITING).length,
+      Number(isWaiting && member.gauges('3')[0] === 1),
+      name,
+    );
+    member.peers[3] = undefined;
+    assert.equal(member.run(3000).admission.isWaiting(), false, `${name}: it has stopped`);
+  }
+});
+
+test('a new cluster waits for nobody once all voters are connected, and a served one asks nobody', () => {
+  const member = new Member('origin:0', '1r 2r 3r 4l');
+  for (const id of [2, 3]) member.greet(id, 'origin:0');
+  assert.equal(member.admission.isWaiting(), false);
+  member.greet(3);
+  assert.equal(member.admission.isWaiting(), true, 'Go etcd has not been asked yet');
+  const served = new Member(SERVED).run(500);
+  assert.deepEqual([served.asked, served.admission.isWaiting()], [[], false]);
+});
+
+test('a restored member accepts a peer without an origin only if its data can be the same', () => {
+  const UNUSED = '1r 2r 3r';
+  const SERVING = '1r 2 3';
+  for (const [name, history, peer, reason] of [
+    ['equal', RESTORED, goPeer(UNUSED), undefined],
+    ['compacted differently', RESTORED, goPeer(UNUSED, { hash: 1, compactRevision: 5 }), undefined],
+    ['empty', RESTORED, goPeer(UNUSED, { revision: 1 }), undefined],
+    ['later writes', RESTORED, goPeer(SERVING, { revision: 11 }), undefined],
+    ['other keys', RESTORED, goPeer(SERVING, { hash: 1 }), /other keys at revision 10/],
+    ['newer snapshot', RESTORED, goPeer(UNUSED, { revision: 11 }), /revisions 11 and 10/],
+    ['older snapshot', RESTORED, goPeer(SERVING, { revision: 2 }), /revisions 2 and 10/],
+    ['served with the predecessor', RESTORED, goPeer('1 2 3'), /from before the restore/],
+    ['served elsewhere', `${RESTORED} 2@5`, goPeer(SERVING), /from before the restore/],
+    ['late', `${RESTORED} 2@5`, goPeer('1 2r 3r'), undefined],
+  ]) {
+    const member = new Member(history, UNUSED, { peers: { 2: peer } });
+    member.greet(2);
+    assert.equal(member.blocks(2), true, name);
+    member.run(500).greet(2);
+    assert.equal(member.blocks(2), reason !== undefined, name);
+    assert.match(member.admission.obstacles().join(), reason ?? /^$/, name);
+    assert.equal(member.lines.filter((line) => line === UNCOMPARED).length, 1, name);
+  }
+});
+
+test('the log, an origin or an accepted peer makes the comparison unnecessary', () => {
+  const member = new Member(`${RESTORED} 2@5`, '1 2 3r 4u 5r 6r', {
+    peers: { 2: reportingPeer('1 2 3 5r 9') },
+  });
+  member.raft.lead = 2n;
+  member.greet(6, RESTORED);
+  const blocked = () => [2, 3, 4, 5, 6, 8, 9].filter((id) => member.blocks(id));
+  assert.deepEqual(
+    [blocked(), member.run(300) && blocked()],
+    [
+      [3, 5, 8, 9],
+      [3, 5, 8, 9],
+    ],
+  );
+  member.greet(2);
+  assert.deepEqual(member.run(300) && blocked(), [5, 8]);
+  member.raft.lead = 0n;
+  member.greet(5, '', { commit: { index: 0, term: 0 } });
+  assert.deepEqual(blocked(), []);
+  assert.equal(new Member(RESTORED, '1r 2r').blocks(9), true);
+  assert.equal(new Member(RESTORED, '1r 2r', { removed: [7n] }).blocks(9), false);
+});
+
+test('after later writes of such a peer, the member serves only with equal data', () => {
+  for (const [revision, hash, expected] of [
+    [11, 77, 'serves'],
+    [11, 1, /restored from other data/],
+    [10, 77, /restored from other data/],
+    [12, 77, 'waits'],
+  ]) {
+    const member = new Member(RESTORED, '1r 2r', {
+      peers: { 2: goPeer('1r 2', { revision: 11, hash }) },
+    });
+    let outcome = 'waits';
+    member.run(300).store.currentRevision = revision;
+    member.admission.whenConfirmed(() => {
+      outcome = 'serves';
+    });
+    assert.match(member.run(500).errors.join() || outcome, new RegExp(expected));
+    member.admission.stop();
+    member.run(200).assertIdle();
+  }
+});
+
+test('with --restore-check=false only messages are checked', () => {
+  const member = new Member(RESTORED, '1r 2r 3r', { checksRestore: false });
+  const state = [
+    member.greet(2, SERVED),
+    member.blocks(3),
+    member.admission.isWaiting(),
+    member.admission.greeting(),
+  ];
+  assert.deepEqual(state, [true, false, false, undefined]);
+  member.admission.whenConfirmed(member.done);
+  assert.deepEqual([member.run(300).results.length, member.asked], [1, []]);
+});

@@ -1,0 +1,85 @@
+// Detects Raft messages that cannot occur within one history. They are the only proof from Go etcd and
+// earlier releases, which report no history.
+//
+// Raft assumes that equal terms and indexes mean equal entries, and would splice the two logs.
+
+import type { MemberId } from '../../base/units.js';
+import type { Membership } from '../../cluster/membership.js';
+import type { Raft } from '../../raft/raft.js';
+import { type Message, MessageType } from '../../wire/gen/raftpb.js';
+
+/** `lost`: this member lacks entries that it has acknowledged. Dropping a message is always safe. */
+export type Check = 'accept' | 'drop' | 'lost' | { readonly conflict: string };
+
+export function checkMessage(raft: Raft, membership: Membership, message: Message): Check {
+  switch (message.type) {
+    case MessageType.app:
+      return checkSender(raft, membership, message.from) ?? checkAppend(raft, message);
+    case MessageType.heartbeat:
+      return checkSender(raft, membership, message.from) ?? checkHeartbeat(raft, message);
+    case MessageType.snap:
+      return checkSender(raft, membership, message.from) ?? checkSnapshot(raft, message);
+    case MessageType.vote:
+    case MessageType.preVote:
+      return checkSender(raft, membership, message.from) ?? 'accept';
+    case MessageType.appResp:
+      return acknowledgesUnsent(raft, message) ? 'drop' : 'accept';
+    default:
+      return 'accept';
+  }
+}
+
+export function isFromLeader({ type }: Message): boolean {
+  return type === MessageType.app || type === MessageType.heartbeat || type === MessageType.snap;
+}
+
+export function isOnlyVoter(raft: Raft): boolean {
+  const { voters, votersOutgoing } = raft.confState();
+  return voters.length === 1 && voters[0] === raft.id && votersOutgoing.length === 0;
+}
+
+/** No member can be added without the only voter, so that voter's log names every member. */
+function checkSender(raft: Raft, membership: Membership, from: MemberId): Check | undefined {
+  if (raft.isVoter(from) || membership.member(from) || membership.isRemoved(from)) return undefined;
+  if (!isOnlyVoter(raft)) return undefined;
+  // An entry that is not applied yet may add the sender.
+  const isCertain = raft.role === 'StateLeader' && raft.pendingConfIndex <= raft.appliedIndex;
+  return isCertain ? { conflict: 'the only voter of one of them never added the other' } : 'drop';
+}
+
+function checkAppend(raft: Raft, { term, index, logTerm, entries }: Message): Check {
+  const last = Math.min(index + entries.length, Math.max(index, raft.committedIndex));
+  return checkEntry(raft, term, last, last === index ? logTerm : entries[last - index - 1].term);
+}
+
+function checkSnapshot(raft: Raft, { term, snapshot }: Message): Check {
+  const { metadata } = snapshot ?? {};
+  return metadata ? checkEntry(raft, term, metadata.index, metadata.term) : 'accept';
+}
+
+/**
+ * The leader of the current or a later term has every committed entry (Leader Completeness). Where this
+ * log lacks the entry, its term must still be in order with that of the last committed one.
+ */
+function checkEntry(raft: Raft, leaderTerm: number, index: number, theirs: number): Check {
+  const { committedIndex } = raft;
+  const newest = raft.termAt(committedIndex);
+  if (leaderTerm < raft.term || newest === undefined) return 'accept';
+  const ours = index <= committedIndex ? raft.termAt(index) : undefined;
+  const isOrdered = index <= committedIndex ? theirs <= newest : theirs >= newest;
+  if (ours === undefined ? isOrdered : ours === theirs) return 'accept';
+  const own = ours === undefined ? `${committedIndex} in term ${newest}` : `it in term ${ours}`;
+  return {
+    conflict: `the leader has entry ${index} in term ${theirs}, and the other has committed ${own}`,
+  };
+}
+
+/** A heartbeat commits only what this member has acknowledged. */
+function checkHeartbeat(raft: Raft, { term, commit }: Message): Check {
+  return term < raft.term || commit <= raft.lastIndex ? 'accept' : 'lost';
+}
+
+/** A Go etcd member with a longer foreign log acknowledges its own commit index. */
+function acknowledgesUnsent(raft: Raft, { term, index, reject }: Message): boolean {
+  return raft.role === 'StateLeader' && term === raft.term && !reject && index > raft.lastIndex;
+}
