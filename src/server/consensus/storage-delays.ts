@@ -20,6 +20,8 @@ export interface StorageDelaysPorts {
 export class StorageDelays {
   /** For how long the WAL has had entries to write, and completed none. */
   writeTicks = 0;
+  /** For how long the apply loop has waited for a database commit, and applied nothing. */
+  pausedTicks = 0;
   /** For how long the oldest committed entry has been missing in the WAL. */
   lagTicks = 0;
   /** For how long the oldest committed entry has waited for the disk before it can be applied. */
@@ -36,6 +38,7 @@ export class StorageDelays {
   private readonly unsaved = new IndexDelay();
   private readonly uncommitted = new IndexDelay();
   private stableIndex: Index = 0;
+  private appliedIndex: Index = 0;
   private uncommittedTicks = 0;
   private backendFullTicksLeft = 0;
 
@@ -49,6 +52,10 @@ export class StorageDelays {
     const isWriting = lastIndex > stableIndex && stableIndex === this.stableIndex;
     this.writeTicks = isWriting ? this.writeTicks + 1 : 0;
     this.stableIndex = stableIndex;
+    const isPaused =
+      isBackendFull() && committedIndex > appliedIndex && appliedIndex === this.appliedIndex;
+    this.pausedTicks = isPaused ? this.pausedTicks + 1 : 0;
+    this.appliedIndex = appliedIndex;
     this.backendFullTicksLeft = isBackendFull() ? electionTicks : this.backendFullTicksLeft - 1;
     this.isBackendFull = this.backendFullTicksLeft > 0;
     // An entry that the WAL has, and that waits only for the CPU, is no fault of the disk.

@@ -8,7 +8,7 @@ import { StorageStall } from './storage-stall.js';
 import { chooseSuccessor } from './successor.js';
 
 function fixture() {
-  const { context, raft, recorded } = failoverContext({ lead: 1n });
+  const { context, raft, recorded, calls } = failoverContext({ lead: 1n });
   const f = {
     raft,
     impaired: [],
@@ -28,16 +28,17 @@ function fixture() {
   };
   const stall = new StorageStall(f.ports);
   /** Appends an entry per tick. `lagsAt` gives how far the commit, the WAL and applying are behind it. */
-  f.until = (lagsAt, ticksMax = 200) => {
+  f.until = (lagsAt, ticksMax = 200, priorLag = 0) => {
     for (let tick = 1; tick <= ticksMax; tick++) {
       const last = ++raft.lastIndex;
       [raft.committedIndex, raft.stableIndex, raft.appliedIndex] = lagsAt(tick).map(
-        (lag) => last - Math.min(tick, lag),
+        (lag) => last - Math.min(priorLag + tick, lag),
       );
       for (const member of raft.members) member.match = last;
       delays.tick();
       stall.tick();
       const { action, 'transferee-member-id': to } = recorded.pop() ?? {};
+      assert.equal(calls.pop(), to && `transfer to ${to}`);
       if (action !== undefined) return `${action} to ${to} at ${tick}`;
     }
     return undefined;
@@ -55,7 +56,8 @@ for (const [name, lagsAt, settings, expected] of [
   ['a hung WAL, and only impaired voters', hung, { impaired: [2n, 3n] }, 'wal-stalled to 2 at 11'],
   ['a hung WAL, and no connected voter', hung, { sinceUs: {} }],
   ['a hung quorum', (tick) => [tick, tick, tick], {}],
-  ['a hung database', unapplied, { isFull: true }, 'database-stalled to 2 at 31'],
+  ['a hung database', unapplied, { isFull: true }, 'database-stalled to 2 at 30'],
+  ['a database that is slow', (tick) => [0, 0, tick >> 1], { isFull: true }],
   ['a full batch that blocks nothing', healthy, { isFull: true }],
   ['a busy CPU', unapplied, {}],
 ])
@@ -130,3 +132,15 @@ for (const [name, prepare, expected, tried] of [
     prepare(f);
     assert.equal(chooseSuccessor(f.ports, tried), expected);
   });
+
+test('a delay counts only while the member leads', () => {
+  const f = Object.assign(fixture(), { bytes: 1e9 });
+  f.until(slow(11));
+  f.raft.lead = 2n;
+  // The WAL stays eleven entries behind.
+  const staysBehind = () => [0, 11, 0];
+  assert.equal(f.until(staysBehind, 3100, 11), undefined);
+  f.raft.lead = 1n;
+  assert.equal(f.until(staysBehind, 200, 11), 'wal-behind to 2 at 10');
+  assert.equal(f.until(staysBehind, 200, 11), 'wal-behind to 2 at 20');
+});

@@ -64,9 +64,7 @@ export class StorageStall {
     const { electionTicks, delays, backlogBytes } = this.ports;
     const stallTicks = Math.min(this.backoff, STALL_BACKOFF_MAX) * electionTicks;
     if (Math.min(delays.writeTicks, delays.lagTicks) >= stallTicks) return 'wal-stalled';
-    const databaseTicks = Math.min(delays.blockedTicks, delays.unsavedTicks);
-    if (delays.isBackendFull && databaseTicks >= STALL_BACKEND_FACTOR * stallTicks)
-      return 'database-stalled';
+    if (delays.pausedTicks >= STALL_BACKEND_FACTOR * stallTicks) return 'database-stalled';
     const isBehind = this.behindTicks >= this.backoff * electionTicks;
     return isBehind && backlogBytes() >= BEHIND_BYTES ? 'wal-behind' : undefined;
   }
