@@ -77,7 +77,7 @@ class Member extends ScriptedPeers {
   }
 
   admits(type, fields) {
-    return this.admission.admits(newMessage({ type, from: 2n, term: 2, ...fields }));
+    return this.admission.admits(newMessage({ type, from: 2n, to: 1n, term: 2, ...fields }));
   }
 
   run(durationMs) {

@@ -18,7 +18,11 @@ function admit(message, { voters = [1n, 2n, 3n], ...state } = {}) {
     confState: () => ({ voters, votersOutgoing: [] }),
   };
   const membership = { member: () => undefined, isRemoved: (id) => id === 9n };
-  const admission = checkMessage(raft, membership, newMessage({ from: 2n, term: 3, ...message }));
+  const admission = checkMessage(
+    raft,
+    membership,
+    newMessage({ from: 2n, to: 1n, term: 3, ...message }),
+  );
   return admission.conflict ? 'conflict' : admission;
 }
 
@@ -69,4 +73,9 @@ test('where the log is compacted or ends, terms must be in order', () => {
   );
   assert.deepEqual(checks, ['accept', 'conflict', 'accept', 'conflict']);
   assert.equal(admit(snapshot(20, 3), ALONE), 'conflict');
+});
+
+test('a message for another member proves only who its sender is', () => {
+  assert.equal(admit({ type: heartbeat, to: 3n, commit: 11 }), 'drop');
+  assert.equal(admit({ type: heartbeat, to: 3n }, ALONE), 'conflict');
 });

@@ -12,21 +12,17 @@ import { type Message, MessageType } from '../../wire/gen/raftpb.js';
 export type Check = 'accept' | 'drop' | 'lost' | { readonly conflict: string };
 
 export function checkMessage(raft: Raft, membership: Membership, message: Message): Check {
-  switch (message.type) {
-    case MessageType.app:
-      return checkSender(raft, membership, message.from) ?? checkAppend(raft, message);
-    case MessageType.heartbeat:
-      return checkSender(raft, membership, message.from) ?? checkHeartbeat(raft, message);
-    case MessageType.snap:
-      return checkSender(raft, membership, message.from) ?? checkSnapshot(raft, message);
-    case MessageType.vote:
-    case MessageType.preVote:
-      return checkSender(raft, membership, message.from) ?? 'accept';
-    case MessageType.appResp:
-      return acknowledgesUnsent(raft, message) ? 'drop' : 'accept';
-    default:
-      return 'accept';
-  }
+  const { type, from, to } = message;
+  const isCampaign = type === MessageType.vote || type === MessageType.preVote;
+  const sender =
+    isFromLeader(message) || isCampaign ? checkSender(raft, membership, from) : undefined;
+  if (sender !== undefined) return sender;
+  // After an address was reused, it says nothing about this member's log.
+  if (to !== raft.id) return 'drop';
+  if (type === MessageType.app) return checkAppend(raft, message);
+  if (type === MessageType.heartbeat) return checkHeartbeat(raft, message);
+  if (type === MessageType.snap) return checkSnapshot(raft, message);
+  return type === MessageType.appResp && acknowledgesUnsent(raft, message) ? 'drop' : 'accept';
 }
 
 export function isFromLeader({ type }: Message): boolean {
