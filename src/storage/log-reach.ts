@@ -3,9 +3,11 @@
 // A WAL that ends before that has lost entries, and perhaps a vote, on which other members rely. Its own
 // records cannot show that: a lost end looks like a write that never happened.
 
-import { type Disk, DiskError } from '../host/host.js';
+import { type Disk, DiskError, type DiskFile } from '../host/host.js';
 import { savedLoggedIndex } from './backend/checksum-file.js';
+import { type History, readHistoryStamp } from './bolt/history-stamp.js';
 import { validMetas } from './bolt/meta.js';
+import type { Meta } from './bolt/page.js';
 import {
   type ChecksumStamp,
   loggedIndexOf,
@@ -108,16 +110,26 @@ export function readWitnesses(
   };
 }
 
-export function readStamps(
+export function readStamps(disk: Disk, paths: DataDirPaths, isNeeded = false): Witnesses['stamps'] {
+  return readMetas(disk, paths, isNeeded, readChecksumStamp);
+}
+
+/** Of the newest valid meta page, whatever else is damaged. */
+export function readStoredHistory(disk: Disk, paths: DataDirPaths): History | undefined {
+  return readMetas(disk, paths, false, readHistoryStamp)[0];
+}
+
+function readMetas<Stamp>(
   disk: Disk,
   { dbPath }: DataDirPaths,
-  isNeeded = false,
-): Witnesses['stamps'] {
+  isNeeded: boolean,
+  read: (file: DiskFile, meta: Meta) => Stamp,
+): Stamp[] {
   if (disk.stat(dbPath)?.kind !== 'file') return [];
   const file = disk.open(dbPath, { mode: 'read' });
   try {
     const metas = validMetas(file).sort((a, b) => b.txid - a.txid);
-    return metas.map((meta) => readChecksumStamp(file, meta));
+    return metas.map((meta) => read(file, meta));
   } catch (error) {
     if (error instanceof DiskError && !isNeeded) return [];
     throw error;

@@ -205,7 +205,7 @@ for (const [part, damage] of Object.entries(DAMAGES)) {
           left = -1;
           if (hasCrashed) {
             await stage.until(() => !running.isRunning);
-            if (stop === 'power loss') drive.crash(stage.world.streams.disk);
+            drive[stop === 'kill' ? 'kill' : 'crash'](stage.world.streams.disk);
             assert.equal(await stage.restart(), undefined, `step ${step}`);
           }
           await stage.assertHealthy();
@@ -215,10 +215,11 @@ for (const [part, damage] of Object.entries(DAMAGES)) {
       assert.ok(step > 15);
     });
 
-  for (const count of [2, 20])
+  // With the short log, the others have compacted every entry that the damaged member could name.
+  for (const [count, log] of [[2], [20], [60, { snapshotCount: 5, snapshotCatchupEntries: 2 }]])
     scenario(
       `a ${part} is not repaired from another history of ${count} writes`,
-      {},
+      { ...log },
       async (stage, victim) => {
         for (const member of stage.members) await stage.stop(member);
         damage(victim);
@@ -227,6 +228,7 @@ for (const [part, damage] of Object.entries(DAMAGES)) {
           running.start();
         }
         await stage.fill('new value', count);
+        if (log) await stage.client.kv.compact(count, { physical: true });
         await stage.assertRefused(/the cluster has another history/);
       },
     );

@@ -15,8 +15,10 @@ export interface Standing {
   readonly role: 'leader' | 'follower' | 'leaderless';
 }
 
+type Known = Pick<Standing, 'history' | 'commit'>;
+
 /** Why the two cannot be on one history. The text names neither side. */
-export function conflictOf(one: Standing, other: Standing): string | undefined {
+export function conflictOf(one: Known, other: Known): string | undefined {
   return (
     originConflict(one.history.origin, other.history.origin) ??
     requestConflict(one.history, other.history) ??
@@ -75,6 +77,6 @@ function orderConflict(one: readonly Position[], other: readonly Position[]): st
 }
 
 /** Term 1 is left out, because a restore and --force-new-cluster put any number of entries into it. */
-function positionsOf({ history, commit }: Standing): Position[] {
+function positionsOf({ history, commit }: Known): Position[] {
   return [commit, ...history.terms].filter(({ term }) => term > 1);
 }

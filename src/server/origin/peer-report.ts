@@ -33,7 +33,7 @@ export function parseStanding(text = ''): Standing | undefined {
 export function askReport(
   asking: Asking,
   urls: readonly string[],
-  done: (report: PeerReport | string | undefined) => void,
+  done: (report: PeerReport | string | undefined, reason: string) => void,
 ): Question {
   const parse = (response: PeerAnswer): PeerReport | string | undefined => {
     if (response.status === 503) return fromUtf8(response.body);
@@ -42,7 +42,7 @@ export function askReport(
     return cluster && { ...cluster, standing };
   };
   const question = { urls, path: '/members', headers: [[HISTORY_HEADER, '?']] } as const;
-  return askMember(asking, question, parse, (report) => done(report));
+  return askMember(asking, question, parse, done);
 }
 
 export function clusterOf(answer: PeerAnswer): RunningCluster | undefined {

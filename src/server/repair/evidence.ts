@@ -6,10 +6,11 @@ import { crc32c } from '../../base/crc32c.js';
 import { silentLogger } from '../../base/log.js';
 import { type MemberRecord, parseMember } from '../../cluster/member-record.js';
 import { type Disk, DiskError, type DiskFile, type Host } from '../../host/host.js';
+import type { History } from '../../storage/bolt/history-stamp.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import { unreadablePart } from '../../storage/data-damage.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
-import { readStamps } from '../../storage/log-reach.js';
+import { readStamps, readStoredHistory } from '../../storage/log-reach.js';
 import { readSnapshotFile } from '../../storage/snapshot-file.js';
 import { SegmentReader } from '../../storage/wal/wal-reader.js';
 import { parseEntry, parseMetadata, parseState, RecordType } from '../../storage/wal/wal-record.js';
@@ -33,6 +34,7 @@ export class Evidence {
   entries: EntryMark[] = [];
   /** The low 32 bits of the member's ID, from the stamps of the database. */
   readonly logOwners: readonly number[];
+  readonly history: History | undefined;
   private readonly host: Host;
   private readonly paths: DataDirPaths;
 
@@ -48,6 +50,7 @@ export class Evidence {
     for (const name of disk.stat(paths.snapDir) ? disk.list(paths.snapDir) : [])
       if (/\w\.snap$/.test(name)) this.tolerate(() => this.readSnapshot(name));
     this.logOwners = readStamps(disk, paths).flatMap((stamp) => stamp?.logOwner || []);
+    this.history = readStoredHistory(disk, paths);
   }
 
   /** Adds what the database says, unless it is damaged too. Throws DiskError. */

@@ -1,13 +1,13 @@
 // Finds the cluster of a damaged member, and its own entry there, from the peer URLs that it knows.
 
-import { fromUtf8 } from '../../base/bytes.js';
 import { hex } from '../../base/units.js';
 import type { RunningCluster } from '../../cluster/joining.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import { logOwnerOf } from '../../storage/bolt/page-checksums.js';
 import type { BootstrapPorts } from '../boot/join.js';
-import { clusterOf } from '../origin/peer-report.js';
+import { conflictOf } from '../origin/comparison.js';
+import { askReport, type PeerReport } from '../origin/peer-report.js';
 import type { Evidence } from './evidence.js';
 import { REPAIRING } from './protocol.js';
 import type { ReplacementPlan } from '../examination/replacement-plan.js';
@@ -36,21 +36,21 @@ export function knownPeerUrls(member: MemberOptions, { evidence, plan }: Leads):
 
 /** Calls `done` once, later. A string lists what each peer said. There must be a known peer URL. */
 export function findCluster(
-  { member, askPeer }: BootstrapPorts,
+  ports: BootstrapPorts,
   leads: Leads,
   done: (result: FoundCluster | string) => void,
 ): { cancel(): void } {
+  const { member } = ports;
   const reasons: string[] = [];
   const timeoutMs = requestTimeoutMs(member);
   const cancel = (): void => {
     for (const question of questions) question.cancel();
   };
   const questions = knownPeerUrls(member, leads).map((url) =>
-    askPeer({ url, method: 'GET', path: '/members', timeoutMs }, (response, reason) => {
-      const cluster = response && clusterOf(response);
-      const isDamaged = response !== undefined && fromUtf8(response.body).startsWith(REPAIRING);
-      const failure = isDamaged ? 'it is damaged too' : (reason ?? 'it is not serving');
-      const result = cluster ? placeIn(cluster, member, leads) : failure;
+    askReport({ ...ports, timeoutMs }, [url], (report, reason) => {
+      const isDamaged = typeof report === 'string' && report.startsWith(REPAIRING);
+      const failure = isDamaged ? 'it is damaged too' : reason || 'it is not serving';
+      const result = typeof report === 'object' ? placeIn(report, member, leads) : failure;
       if (typeof result !== 'string') {
         cancel();
         done(result);
@@ -62,14 +62,17 @@ export function findCluster(
 }
 
 function placeIn(
-  cluster: RunningCluster,
+  { standing, ...cluster }: PeerReport,
   { advertisePeerUrls }: MemberOptions,
   { evidence, plan }: Leads,
 ): FoundCluster | string {
-  const { identity } = evidence;
+  const { identity, history } = evidence;
   const clusterId = identity ? hex(identity.clusterId) : plan?.clusterId;
   if (clusterId !== undefined && clusterId !== hex(cluster.clusterId))
     return `it belongs to cluster ${hex(cluster.clusterId)}, and this member to ${clusterId}`;
+  const commit = history?.last ?? { index: 0, term: 0 };
+  const conflict = history && standing && conflictOf({ history, commit }, standing);
+  if (conflict) return `the cluster has another history: ${conflict}`;
   // Without the WAL's header, the other files must name the ID that the cluster has for our URL.
   const ownUrls = plan?.peerUrls ?? advertisePeerUrls;
   const isOwn = ({ id, peerUrls }: MemberRecord): boolean =>

@@ -70,7 +70,7 @@ const locked = ({ disk }) => disk.lockNow(disk.open(PATHS.dbPath, { mode: 'read'
 /** Slow responses keep the number of attempts low. */
 const slow = (stage) => {
   const list = stage.responders.members;
-  stage.responders.members = (request) => ({ status: 503, ...list(request), delayMs: 6000 });
+  stage.responders.members = (request) => ({ ...list(request), delayMs: 6000 });
 };
 const NEEDED_BYTES = DATABASE.length + WAL_BYTES;
 
@@ -108,7 +108,7 @@ for (const [reason, parts, prepare] of [
   });
 
 for (const [reason, parts, prepare] of [
-  ['it is not serving', BOTH, respond({ members: () => undefined })],
+  ['it is not serving', BOTH, respond({ members: () => ({ status: 503 }) })],
   ['does not list this member', BOTH, members('bcd')],
   ['--max-learners=1 is reached', ['log'], members('abcD')],
   ['cannot connect to the peer port', ['log'], respond({ version: () => undefined })],
