@@ -121,6 +121,8 @@ test('only a newer CRL of the same CA takes a revocation back', () => {
   for (const [before, after, isNewer] of [
     [numbered(5), numbered(6), true],
     [{}, later, true],
+    [numbered(5), later, true],
+    [{}, { ...later, ...numbered(1) }, true],
     [numbered(5), { ...later, ...numbered(5) }, false],
     [later, {}, false],
     [numbered(5), { extensions: [...numbered(6).extensions, DELTA] }, false],
@@ -128,9 +130,9 @@ test('only a newer CRL of the same CA takes a revocation back', () => {
     const { world, credentials } = setUp(IN_DIRECTORY);
     world.write('/ca.crl', listOf([7, 8], before));
     assert.equal(credentials.checkTrust().revokedCount, 2);
-    world.write('/ca.crl', listOf([8], after));
+    world.write('/ca.crl', listOf([8, 9], after));
     const { revokedCount, hasCrlError } = credentials.checkTrust();
-    const expected = isNewer ? [1, false, false] : [2, true, true];
+    const expected = isNewer ? [2, false, false] : [3, true, true];
     assert.deepEqual([revokedCount, hasCrlError, isRejected(credentials)], expected);
     assert.equal(world.lines.length, 1);
   }
@@ -216,4 +218,27 @@ test('a peer connection outlives its CA, but not its revocation', () => {
   world.write('/ca.crl', listOf([7, 9]));
   world.time.advance(1000);
   assert.equal(retired, 1);
+});
+
+test('each wrong version of a CRL is logged once, with what becomes of the earlier revocations', () => {
+  for (const isCrlOptional of [true, false]) {
+    const { world, credentials } = setUp({ crlPath: '/ca.crl', isCrlOptional });
+    for (const serial of [8, 9]) {
+      world.write('/ca.crl', crlOf(own, serial));
+      credentials.checkTrust();
+      credentials.checkTrust();
+    }
+    const effect = isCrlOptional ? 'kept until a restart' : 'replaced';
+    const fields = world.lines.map((line) => JSON.parse(line.slice(line.indexOf('{'))));
+    assert.deepEqual(fields, Array(2).fill({ path: '/ca.crl', 'earlier-revocations': effect }));
+  }
+});
+
+test('in a directory, a CRL may be absent at the start, but not damaged', () => {
+  const world = new World();
+  const start = (crlPath) => world.credentials({ ...SERVER, crlPath, isCrlOptional: true });
+  const { issuedSeconds, hasCrlError } = start('/absent').checkTrust();
+  assert.deepEqual([issuedSeconds, hasCrlError], [0, false]);
+  assert.match(start('/nothing').complaint(), /malformed crl.*copy it again/);
+  assert.deepEqual(world.lines, []);
 });
