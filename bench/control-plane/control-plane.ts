@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ApiServer, findApiServer } from '../../test/harness/kube-apiserver.js';
 import type { TlsCluster } from '../load/tls-cluster.js';
@@ -16,26 +16,37 @@ const COMPONENTS: Readonly<Record<string, readonly string[]>> = {
 };
 
 export class ControlPlane {
-  readonly api: ApiServer;
+  readonly apis: readonly ApiServer[];
   private readonly programs: Programs;
   private readonly components = new Map<string, ChildProcess>();
-  private logOffset = 0;
+  private readonly logOffsets = new Map<ApiServer, number>();
   private lists = 0;
 
-  static async start(programs: Programs, { urls, files }: TlsCluster): Promise<ControlPlane> {
-    const api = await ApiServer.start(programs, programs.folder, urls.join(), {
-      'etcd-cafile': files.ca,
-      'etcd-certfile': files.cert,
-      'etcd-keyfile': files.key,
-      'etcd-compaction-interval': '0',
-      'disable-admission-plugins': 'TaintNodesByCondition',
-    });
-    return new ControlPlane(programs, api);
+  /** With `isLocal`, each member has a kube-apiserver that knows only this member, as under kubeadm. */
+  static async start(
+    programs: Programs,
+    { urls, files }: TlsCluster,
+    isLocal: boolean,
+  ): Promise<ControlPlane> {
+    const apis: ApiServer[] = [];
+    for (const [at, endpoints] of (isLocal ? urls : [urls.join()]).entries()) {
+      const folder = at === 0 ? programs.folder : join(programs.folder, `apiserver-${at}`);
+      mkdirSync(folder, { recursive: true });
+      const flags = {
+        'etcd-cafile': files.ca,
+        'etcd-certfile': files.cert,
+        'etcd-keyfile': files.key,
+        'etcd-compaction-interval': '0',
+        'disable-admission-plugins': 'TaintNodesByCondition',
+      };
+      apis.push(await ApiServer.start(programs, folder, endpoints, flags));
+    }
+    return new ControlPlane(programs, apis);
   }
 
-  private constructor(programs: Programs, api: ApiServer) {
+  private constructor(programs: Programs, apis: readonly ApiServer[]) {
     this.programs = programs;
-    this.api = api;
+    this.apis = apis;
     for (const name of Object.keys(COMPONENTS)) this.startComponent(name);
   }
 
@@ -46,29 +57,34 @@ export class ControlPlane {
     return [
       ...exited.map(() => LOST_LEASE),
       ...Array(await this.takeRelists()).fill(RELIST),
-      ...loggedErrors(this.takeLog()).map((text) => `logged: ${errorKind(text, isKill)}`),
+      ...loggedErrors(this.apis.map((api) => this.takeLog(api)).join('')).map(
+        (text) => `logged: ${errorKind(text, isKill)}`,
+      ),
     ];
   }
 
-  private takeLog(): string {
-    const log = readFileSync(this.api.logPath, 'utf8');
-    const start = this.logOffset;
-    this.logOffset = log.lastIndexOf('\n') + 1;
-    return log.slice(start, this.logOffset);
+  private takeLog(api: ApiServer): string {
+    const log = readFileSync(api.logPath, 'utf8');
+    const [start, end] = [this.logOffsets.get(api) ?? 0, log.lastIndexOf('\n') + 1];
+    this.logOffsets.set(api, end);
+    return log.slice(start, end);
   }
 
   private async takeRelists(): Promise<number> {
-    const { text } = await this.api.call('GET', '/metrics');
-    const counts = [...text.matchAll(/^apiserver_watch_cache_initializations_total\S* (\d+)$/gm)];
-    assert.ok(counts.length > 0, 'kube-apiserver does not report the lists of its watch caches');
     const before = this.lists;
-    this.lists = counts.reduce((sum, [, count]) => sum + Number(count), 0);
+    this.lists = 0;
+    for (const api of this.apis) {
+      const { text } = await api.call('GET', '/metrics');
+      const counts = [...text.matchAll(/^apiserver_watch_cache_initializations_total\S* (\d+)$/gm)];
+      assert.ok(counts.length > 0, 'kube-apiserver does not report the lists of its watch caches');
+      for (const [, count] of counts) this.lists += Number(count);
+    }
     return this.lists - before;
   }
 
   private startComponent(name: string): void {
     const kubeconfig = join(this.programs.folder, `${name}.conf`);
-    this.api.writeKubeconfig(kubeconfig);
+    this.apis[0].writeKubeconfig(kubeconfig);
     const flags = [`--kubeconfig=${kubeconfig}`, '--secure-port=0', ...COMPONENTS[name]];
     this.components.set(
       name,

@@ -15,6 +15,7 @@ export interface Settings {
   readonly kills: number;
   readonly objects: number;
   readonly prometheus: string;
+  readonly hasLocalMembers: boolean;
 }
 
 export interface Run extends Observed {
@@ -45,8 +46,8 @@ export async function runOn(kind: ServerKind, folder: string, settings: Settings
 
 async function measure(cluster: TlsCluster, programs: Programs, settings: Settings): Promise<Run> {
   const prometheus = await Prometheus.start(settings.prometheus, programs, cluster);
-  const plane = await ControlPlane.start(programs, cluster);
-  const workload = new Workload(plane.api, settings.objects);
+  const plane = await ControlPlane.start(programs, cluster, settings.hasLocalMembers);
+  const workload = new Workload(plane.apis, settings.objects);
   await workload.fill();
   await prometheus.untilScraping();
   await plane.takeSymptoms(false);

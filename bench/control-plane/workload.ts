@@ -22,13 +22,15 @@ export class Workload {
   slowestWriteMs = 0;
   /** The error texts of failed requests. The caller removes those that it has counted. */
   readonly failures: string[] = [];
+  private readonly apis: readonly ApiServer[];
   private readonly api: ApiServer;
   private readonly objects: number;
   private readonly loops: Promise<void>[] = [];
   private isStopped = false;
 
-  constructor(api: ApiServer, objects: number) {
-    this.api = api;
+  constructor(apis: readonly ApiServer[], objects: number) {
+    this.apis = apis;
+    this.api = apis[0];
     this.objects = objects;
   }
 
@@ -82,8 +84,8 @@ export class Workload {
 
   private async request(method: 'GET' | 'PUT', path: string, body?: object): Promise<void> {
     const startMs = performance.now();
-    const { status, text } = await this.api.call(method, path, body);
-    this.requests++;
+    const api = this.apis[this.requests++ % this.apis.length];
+    const { status, text } = await api.call(method, path, body);
     if (method === 'PUT')
       this.slowestWriteMs = Math.max(this.slowestWriteMs, performance.now() - startMs);
     if (status === 200) return;

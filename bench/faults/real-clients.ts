@@ -1,4 +1,4 @@
-// The fault scenarios with clientv3, kube-apiserver, our client and doctor on the endpoints of all members.
+// The fault scenarios with clientv3, kube-apiserver, our client and doctor, mostly on the endpoints of all members.
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -7,7 +7,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { statusOf } from '../../test/harness/cluster-processes.js';
 import { findApiServer } from '../../test/harness/kube-apiserver.js';
 import { findOracles, ROOT } from '../../test/harness/oracles.js';
+import { previousRelease } from '../../test/harness/previous-release.js';
 import type { Figures, Marks } from '../load/figures-table.js';
+import { Programs } from '../load/programs.js';
 import { findGoClient, startGoClient } from './go-client.js';
 import { KubernetesClient } from './kubernetes-client.js';
 import type { Machines } from './machines.js';
@@ -42,6 +44,7 @@ const ZERO = { ours: 0 };
 const REQUESTS: Marks = { [SENT]: {}, [FAILED]: {}, [FAILED_LATE]: ZERO };
 const WATCH: Marks = { [WATCH_GAP]: {}, [WATCH_BACK]: { ours: 5000 } };
 const WARM_UP_MS = 1000;
+const STALL_SECONDS = 9.5;
 
 export const REAL_CLIENTS: Readonly<Record<string, Scenario>> = {
   'hung-wal': {
@@ -59,6 +62,8 @@ export const REAL_CLIENTS: Readonly<Record<string, Scenario>> = {
     prepare: () => assert.ok(findOracles() && findApiServer(), 'this needs Go and kube-apiserver'),
     run: (options) => onStage(options, hungWalUnderKubernetes),
   },
+  'stalled-follower': stalledMember('follower'),
+  'stalled-leader': stalledMember('leader'),
   'dead-machine': {
     rows: {
       'dead machine, survivor': { [GAP]: { ratio: 0.4 }, [FAILED]: ZERO, [WATCH_GAP]: {} },
@@ -88,6 +93,40 @@ export const REAL_CLIENTS: Readonly<Record<string, Scenario>> = {
     run: (options) => onStage(options, busySlowLeader),
   },
 };
+
+/** clientv3 knows only the member whose WAL stalls. The second row runs the last release instead of this build. */
+function stalledMember(role: 'follower' | 'leader'): Scenario {
+  const row = `stalled ${role}, one endpoint`;
+  const figures = { [SENT]: {}, [FAILED]: {}, [GAP]: {}, [WATCH_GAP]: {} };
+  const findRelease = (): string => previousRelease() ?? assert.fail('this needs the git history');
+  const measure = (options: StageOptions): Promise<Figures> =>
+    onStage(options, async (stage) => {
+      const client = await startGoClient(stage, { members: [stage[role]], rate: 20 });
+      const programs = new Programs(options.folder);
+      stage.programs.after(() => programs.stop());
+      const { fromMs } = await during(STALL_SECONDS, () =>
+        hangWal({ ...stage, programs }, stage[role]),
+      );
+      await programs.stop();
+      await pause(WARM_UP_MS);
+      const period = { fromMs, endMs: Date.now() };
+      return figuresOf(await client.finish(), period);
+    });
+  return {
+    rows: { [row]: { ...figures, [FAILED]: ZERO }, [`${row}, last release`]: figures },
+    isSideBySide: true,
+    prepare: () => [findGoClient(), findRelease()],
+    run: async ({ kind, folder }) => {
+      const own = await measure({ kind, folder });
+      if (kind.name !== 'ours') return [own, {}];
+      const command = [process.execPath, join(findRelease(), 'bin', 'etcd')];
+      return [
+        own,
+        await measure({ kind: { ...kind, command, flags: [] }, folder: join(folder, 'release') }),
+      ];
+    },
+  };
+}
 
 async function during(seconds: number, inject: () => unknown): Promise<Period> {
   // The random part varies the fault's position between two heartbeats.

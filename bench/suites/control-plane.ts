@@ -17,6 +17,7 @@ const { values } = parseFlags({
   options: {
     kills: { type: 'string', default: '10' },
     objects: { type: 'string', default: '3000' },
+    'local-members': { type: 'boolean', default: false },
     peer: { type: 'string' },
     dir: { type: 'string' },
     logs: { type: 'string' },
@@ -76,6 +77,7 @@ function tableOf(runs: readonly Run[]): string[][] {
 const settings: Settings = {
   kills: countOf('kills'),
   objects: countOf('objects'),
+  hasLocalMembers: values['local-members'],
   prometheus: required(findCondaProgram('prometheus', 'prometheus'), 'Prometheus or micromamba'),
 };
 required(findApiServer(), 'the Kubernetes programs or micromamba');
@@ -87,7 +89,7 @@ const release = await run('release', join(checkout, 'bin', 'etcd'), settings);
 const go = await run('go', goEtcd, settings);
 const table = tableOf([build, release, go]);
 for (const [name, ...cells] of table) console.log(...cells.map((cell) => cell.padEnd(15)), name);
-if (values.record)
+if (values.record && !settings.hasLocalMembers)
   replaceFigures(join('docs', 'reference', 'BENCHMARKS.md'), 'control-plane', table);
 const found = regressions(build, { release, go });
 console.log(found.map((line) => `FAILED: ${line}`).join('\n') || 'passed');
