@@ -373,3 +373,45 @@ test('with --restore-check=false only messages are checked', () => {
   member.admission.whenConfirmed(member.done);
   assert.deepEqual([member.run(300).results.length, member.asked], [1, []]);
 });
+
+test('a conflict from a message lapses only once the peer is disconnected', () => {
+  const member = new Member(SERVED);
+  for (const id of [2, 3]) member.greet(id, 'origin:0 2@5 2@30');
+  member.admission.onOlderSnapshot(2n, 4);
+  member.moveTo('origin:0 2@5 3@21');
+  member.admission.onApplied();
+  assert.deepEqual([member.run(1000).blocks(2), member.blocks(3)], [true, true]);
+  assert.deepEqual([member.run(3000).blocks(2), member.blocks(3)], [true, false]);
+  member.connected.delete(2n);
+  assert.equal(member.run(4000).blocks(2), false);
+});
+
+test('Go etcd and a peer in conflict hold back no election', () => {
+  const member = new Member('origin:0 2@5 2@8');
+  member.greet(2);
+  member.greet(3, SERVED);
+  member.admission.onOlderSnapshot(3n, 4);
+  member.moveTo('origin:0 2@5 2@9');
+  member.admission.onApplied();
+  assert.deepEqual([member.admits(voteResp), member.reconnected], [true, []]);
+});
+
+test('unknown senders fill no table at the cost of members', () => {
+  const member = new Member('origin:0 2@5 2@8');
+  for (let id = 100; id < 165; id++) member.greet(id, SERVED, { revision: 30 });
+  member.greet(100, SERVED, { revision: 31 });
+  member.greet(3, SERVED);
+  assert.equal(member.admits(voteResp), false, 'the greeting of member 3 is known');
+  const revisionOf = (id) => {
+    member.admits(app, { from: BigInt(id), term: 3, index: 8, logTerm: 3 });
+    return member.gauges(id.toString(16))[1];
+  };
+  assert.deepEqual([100, 163, 164].map(revisionOf), [31, 30, 0]);
+});
+
+test('a message without a conflict is dropped if it is wrong, and stops nothing', () => {
+  const member = new Member(SERVED);
+  member.raft.role = 'StateLeader';
+  assert.equal(member.admits(MessageType.appResp, { index: 21 }), false);
+  assert.deepEqual([member.admits(MessageType.appResp, { index: 20 }), member.errors], [true, []]);
+});

@@ -5,19 +5,19 @@ import { test } from 'node:test';
 import { MessageType, newMessage } from '../../wire/gen/raftpb.js';
 import { checkMessage } from './message-checks.js';
 
-const { app, appResp, heartbeat, preVote, snap } = MessageType;
+const { app, appResp, heartbeat, preVote, snap, vote } = MessageType;
 const ALONE = { voters: [1n], role: 'StateLeader' };
 
-/** Member 1 in term 3. Entries 3 to 10 have term 2, and 8 is committed. Member 9 was removed. */
-function admit(message, { voters = [1n, 2n, 3n], ...state } = {}) {
+/** Member 1 in term 3. Entries 3 to 10 have term 2, and 8 is committed. Member 8 is a learner, and 9 was removed. */
+function admit(message, { voters = [1n, 2n, 3n], votersOutgoing = [], ...state } = {}) {
   const raft = {
     ...{ id: 1n, term: 3, role: 'StateFollower', pendingConfIndex: 0 },
     ...{ appliedIndex: 8, committedIndex: 8, lastIndex: 10, ...state },
     termAt: (index) => (index < 3 || index > 10 ? undefined : 2),
     isVoter: (id) => voters.includes(id),
-    confState: () => ({ voters, votersOutgoing: [] }),
+    confState: () => ({ voters, votersOutgoing }),
   };
-  const membership = { member: () => undefined, isRemoved: (id) => id === 9n };
+  const membership = { member: (id) => id === 8n, isRemoved: (id) => id === 9n };
   const admission = checkMessage(
     raft,
     membership,
@@ -32,6 +32,11 @@ test('the only voter knows every member of its history', () => {
   assert.equal(admit({ type: preVote }, ALONE), 'conflict');
   assert.equal(admit({ type: heartbeat }, { ...ALONE, pendingConfIndex: 9 }), 'drop');
   assert.equal(admit({ type: heartbeat }, { voters: [1n] }), 'drop');
+  assert.equal(admit({ type: vote }, { ...ALONE, pendingConfIndex: 8 }), 'conflict');
+  assert.equal(admit({ type: app }, { voters: [1n] }), 'drop');
+  assert.equal(admit({ type: appResp }, ALONE), 'accept', 'a response proves nothing');
+  assert.equal(admit({ type: preVote, from: 8n }, ALONE), 'accept', 'a learner');
+  assert.equal(admit({ type: vote }, { ...ALONE, votersOutgoing: [1n, 2n] }), 'accept');
   assert.equal(admit({ type: heartbeat, from: 9n }, ALONE), 'accept');
   assert.equal(admit({ type: heartbeat, from: 4n }), 'accept', 'it has missed an addition');
   assert.equal(admit({ type: heartbeat }, { voters: [3n] }), 'accept', 'it is joining');
@@ -56,6 +61,9 @@ test('a heartbeat shows that acknowledged entries are lost', () => {
 test('a leader ignores the acknowledgement of an entry that it does not have', () => {
   assert.equal(admit({ type: appResp, index: 11 }, { role: 'StateLeader' }), 'drop');
   assert.equal(admit({ type: appResp, index: 10 }, { role: 'StateLeader' }), 'accept');
+  for (const other of [{ reject: true }, { term: 4 }, { type: preVote }])
+    assert.equal(admit({ type: appResp, index: 11, ...other }, { role: 'StateLeader' }), 'accept');
+  assert.equal(admit({ type: appResp, index: 11 }), 'accept', 'a follower');
 });
 
 test('where the log is compacted or ends, terms must be in order', () => {
@@ -73,6 +81,9 @@ test('where the log is compacted or ends, terms must be in order', () => {
   );
   assert.deepEqual(checks, ['accept', 'conflict', 'accept', 'conflict']);
   assert.equal(admit(snapshot(20, 3), ALONE), 'conflict');
+  assert.equal(admit({ type: snap }), 'accept', 'Raft refuses it');
+  assert.equal(admit({ type: app, index: 5, logTerm: 1 }), 'conflict', 'in order, but known');
+  assert.equal(admit(snapshot(20, 1), { committedIndex: 0 }), 'accept', 'an empty log');
 });
 
 test('a message for another member proves only who its sender is', () => {
