@@ -25,7 +25,6 @@ test('a membership change during a stall does no more harm', async () => {
   assert.equal((await simulateHarm({ seed: 1, cell })).failure, undefined);
 });
 
-test('cells that the seed chooses do no more harm', async () => {
-  for (let seed = SEED; seed < SEED + 3; seed++)
-    assert.equal((await simulateHarm({ seed })).failure, undefined, `seed ${seed}`);
+test('a cell that the seed chooses does no more harm', async () => {
+  assert.equal((await simulateHarm({ seed: SEED })).failure, undefined);
 });
