@@ -71,7 +71,7 @@ export interface PeerHost {
   /** The value of HISTORY_HEADER. */
   greeting?(): string | undefined;
   /** Receives that of a peer, before anything else of its request or stream. False refuses those. */
-  onGreeting?(id: MemberId, greeting: string | undefined, isStream: boolean): boolean;
+  onGreeting?(id: MemberId, greeting: string | undefined, isStream: boolean, url?: string): boolean;
   /** No message may be sent to it. */
   blocks?(id: MemberId): boolean;
 }

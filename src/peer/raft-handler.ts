@@ -215,7 +215,9 @@ export class RaftHandler {
       return { status: 412, words: 'cluster ID mismatch' };
     const from = parseId(exchange.header('x-server-from') ?? '');
     if (from === undefined || host.isRemoved(from)) return undefined;
-    return host.onGreeting?.(from, greetingOf(exchange), false) === false ? FOREIGN : undefined;
+    const url = exchange.header('x-peerurls')?.split(',').find(isPeerUrl);
+    const isRefused = host.onGreeting?.(from, greetingOf(exchange), false, url) === false;
+    return isRefused ? FOREIGN : undefined;
   }
 
   /** A member that we do not know yet can be answered nevertheless. */

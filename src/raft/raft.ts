@@ -380,6 +380,12 @@ export class Raft {
     return this.core.log.term(index);
   }
 
+  /** Undefined unless the entry is in memory. */
+  entryAt(index: number): Entry | undefined {
+    const slice = this.core.log.entriesFrom(index, 0);
+    return typeof slice === 'string' ? undefined : slice[0];
+  }
+
   get leadTransferee(): bigint {
     return this.core.leadTransferee;
   }

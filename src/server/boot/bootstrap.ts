@@ -28,7 +28,7 @@ import { areAlike } from '../../cluster/url-match.js';
 import type { RegistryDiscovery } from '../../config/discovery-options.js';
 import { awaitInitialMembers } from './initial-members.js';
 import { type BootstrapDone, type BootstrapPorts, joinCluster, LOST_DATA_REMEDY } from './join.js';
-import { askCluster } from './other-members.js';
+import { askReport } from '../origin/peer-report.js';
 import { openRegistry } from './registry.js';
 import { selfJoin } from './self-join.js';
 import { openUrlRegistry } from './url-registry.js';
@@ -203,9 +203,10 @@ class Bootstrap {
     }
     for (const url of urls) {
       const asking = { log, askPeer, timeoutMs: FOUNDER_QUESTION_MS };
-      const question = askCluster(asking, url, (running) => {
+      const question = askReport(asking, [url], (report) => {
         open -= 1;
-        if (running?.members.some((one) => one.id === localId && one.clientUrls.length > 0)) {
+        const members = typeof report === 'object' ? report.members : [];
+        if (members.some((one) => one.id === localId && one.clientUrls.length > 0)) {
           this.end(`member ${hex(localId)} has already been bootstrapped`, LOST_DATA_REMEDY);
         } else if (open === 0) this.end(founding);
       });

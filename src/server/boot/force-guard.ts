@@ -2,7 +2,8 @@
 // again because it was left in a unit file, nor on two members.
 //
 // It is needless beside `member/forced`, which shows that the previous start had it too, and beside a
-// quorum that is proven to continue this member's history. Beside any other quorum it is unsafe.
+// quorum that is proven to continue this member's history. Beside any other quorum it is unsafe. A member
+// that gives way stores a verdict, because it would act when a supervisor restarts it while the other is down.
 
 import { latin1 } from '../../base/bytes.js';
 import type { Logger } from '../../base/log.js';
@@ -14,6 +15,7 @@ import type { PeerAnswer } from '../../peer/ports.js';
 import type { History } from '../../storage/bolt/history-stamp.js';
 import { type DataDirPaths, entryPath } from '../../storage/datadir.js';
 import { writeMarkerFile } from '../../storage/small-file.js';
+import { storeVerdict } from '../../storage/verdict-file.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import { askMember, type Question } from '../consensus/ask-member.js';
 import type { Finding } from '../examination/findings.js';
@@ -49,6 +51,8 @@ export function examineForce(
   const isInPlace = isAtStoredAddress(ports.member, stored);
   const unsafe = (evidence: string): Finding => ({ kind: 'unsafe-force', file, evidence });
   const needless = (evidence: string): Finding => ({ kind: 'needless-force', file, evidence });
+  const giveWay = (evidence: string): Finding =>
+    unsafe(storeVerdict(disk, paths, evidence).message);
   let pending: Question;
   const unlessCopy = (
     found: Finding,
@@ -68,7 +72,7 @@ export function examineForce(
     const choice = `Each side may have writes that the other lacks: ${revisionsText(forced.revision, standing?.revision)}. To keep the data of this member, stop the others first`;
     if (listed === undefined) {
       const evidence = `--force-new-cluster would split the cluster, which continues without this member on ${names}. ${choice}. Otherwise remove the flag, move ${paths.dataDir} aside and start with --join`;
-      done(isInPlace ? unsafe(evidence) : undefined);
+      done(isInPlace ? giveWay(evidence) : undefined);
     } else if (standing !== undefined && continues(standing.history, forced.history)) {
       const evidence = `--force-new-cluster is set, but the other members are running and have a quorum. Remove the flag. To continue without them, stop them, delete ${file} and start with the flag again`;
       unlessCopy(needless(evidence), undefined, listed.peerUrls);
@@ -85,7 +89,7 @@ export function examineForce(
       else if ('members' in result) besideQuorum(result);
       else {
         const evidence = `--force-new-cluster would split the cluster: member ${result.name || hex(result.id)} is starting with that flag too, and its log is at least as recent. Remove the flag, move ${paths.dataDir} aside and start with --join`;
-        done(unsafe(evidence));
+        done(giveWay(evidence));
       }
     });
   } else {

@@ -16,7 +16,8 @@ import type { Host } from '../../host/host.js';
 import type { AskPeer } from '../../peer/ports.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { MembershipCalls } from './membership-calls.js';
-import { askCluster, askWhetherFit } from './other-members.js';
+import { askReport } from '../origin/peer-report.js';
+import { askWhetherFit } from './other-members.js';
 
 export interface BootstrapPorts {
   readonly host: Host;
@@ -80,13 +81,17 @@ class Joining {
     const urls = others.flatMap((one) => one.peerUrls);
     this.open = urls.length;
     for (const url of urls) {
-      const question = askCluster(
+      const question = askReport(
         { log, askPeer, timeoutMs: JOINER_QUESTION_MS },
-        url,
+        [url],
         (running, error) => {
           this.open -= 1;
-          if (running !== undefined) this.lists.push(running);
-          else log.warn('failed to get cluster response', { address: `${url}/members`, error });
+          if (typeof running === 'object') this.lists.push(running);
+          else
+            log.warn('failed to get cluster response', {
+              address: `${url}/members`,
+              error: running ?? error,
+            });
           this.lookAtNext();
         },
       );

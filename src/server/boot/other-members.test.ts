@@ -9,7 +9,8 @@ import {
   ScriptedPeers,
   versions,
 } from '../../../test/doubles/scripted-peers.js';
-import { askCluster, askWhetherFit } from './other-members.js';
+import { askReport } from '../origin/peer-report.js';
+import { askWhetherFit } from './other-members.js';
 
 const asking = (world) => ({ ...world.ports, timeoutMs: 100 });
 const peer = (cluster, downgrade = 'false\n', server = '3.7.0') => ({
@@ -81,7 +82,7 @@ test('a member list needs a cluster ID of 64 bits', () => {
     [{ body: '{}' }, undefined],
   ]) {
     const world = new ScriptedPeers({ 2: { '/members': { ...memberList('2'), ...fields } } });
-    askCluster(asking(world), membersOf('2')[0].peerUrls[0], world.done);
+    askReport(asking(world), membersOf('2')[0].peerUrls, world.done);
     assert.equal(world.result()?.clusterId, expected);
   }
 });

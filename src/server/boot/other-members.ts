@@ -1,5 +1,5 @@
-// What a member that starts asks the others, over the plain HTTP of their peer ports: who is in the
-// cluster, and which version it speaks.
+// What a member that starts asks the others, over the plain HTTP of their peer ports: which version
+// the cluster speaks.
 //
 // Whoever does not answer in time, or answers something else, has said nothing. The words of the
 // log are etcd's. Source: etcd server/etcdserver/cluster_util.go.
@@ -14,25 +14,14 @@ import {
   type SemanticVersion,
   versionText,
 } from '../../base/version.js';
-import type { RunningCluster } from '../../cluster/joining.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import { isTooOld, UPGRADE_PATH } from '../../cluster/version-rules.js';
 import type { PeerAnswer } from '../../peer/ports.js';
 import { type Asking, askMember, type Question } from '../consensus/ask-member.js';
 import { versionIn } from '../membership/member-versions.js';
-import { clusterOf } from '../origin/peer-report.js';
 
 /** Oldest version of a cluster that this one can join. */
 const CLUSTER_VERSION_MIN: SemanticVersion = { major: 3, minor: 0, patch: 0 };
-
-/** `done` once, later; undefined: this URL has no cluster to tell of. */
-export function askCluster(
-  asking: Asking,
-  url: string,
-  done: (running: RunningCluster | undefined, reason: string) => void,
-): Question {
-  return askMember(asking, { urls: [url], path: '/members' }, clusterOf, done);
-}
 
 /**
  * Whether this version may join, as a learner or a voter: some other member knows the cluster's

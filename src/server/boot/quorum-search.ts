@@ -50,16 +50,18 @@ export function searchQuorum(
   const round = (): void => {
     let open = others.length;
     let isSettled = true;
+    let winner: MemberRecord | undefined;
     const answered = (isStarting: boolean): void => {
       isSettled &&= !isStarting;
       if (--open > 0) return;
       // Members that start together take a moment to open their ports.
-      if (isSettled && elections() >= 1) end(undefined);
+      if (winner !== undefined || (isSettled && elections() >= 1)) end(winner);
       else questions = [host.timers.after(RETRY_MS, round)];
     };
     const onResponse = (peer: MemberRecord, response: PeerAnswer | undefined): void => {
       const text = response?.status === 503 ? fromUtf8(response.body) : undefined;
       const isRival = isInPlace && text?.startsWith(prefix) === true;
+      if (isRival && goesFirst(peer, text)) winner = peer;
       if (response?.status === 200) {
         const reported = (report: PeerReport | string | undefined): void =>
           typeof report === 'object' && report.clusterId === clusterId
@@ -67,7 +69,6 @@ export function searchQuorum(
             : answered(false);
         questions.push(askReport(asking, peer.peerUrls, reported));
       } else if (text === undefined) answered(false);
-      else if (isRival && goesFirst(peer, text)) end(peer);
       else answered(isRival || text === LOADING || elections() < ELECTIONS_AWAITED);
     };
     questions = others.map((peer) =>

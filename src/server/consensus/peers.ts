@@ -122,8 +122,8 @@ export class Peers implements PeerHost {
     return this.ports.admission.greeting();
   }
 
-  onGreeting(id: MemberId, greeting: string | undefined, isStream: boolean): boolean {
-    return this.ports.admission.onGreeting(id, greeting, isStream);
+  onGreeting(id: MemberId, greeting: string | undefined, isStream: boolean, url?: string): boolean {
+    return this.ports.admission.onGreeting(id, greeting, isStream, url);
   }
 
   blocks(id: MemberId): boolean {

@@ -11,6 +11,7 @@ import {
   standingOf,
 } from '../../../test/doubles/scripted-peers.js';
 import { Errors } from '../../base/errors.js';
+import { entryCrc } from '../../storage/bolt/history-stamp.js';
 import { MessageType, newMessage } from '../../wire/gen/raftpb.js';
 import { newMemberMetrics } from '../metrics/metrics.js';
 import { Admission } from './admission.js';
@@ -37,6 +38,7 @@ class Member extends ScriptedPeers {
     this.raft = {
       ...{ id: 1n, lead: 0n, term: 2, pendingConfIndex: 0, role: 'StateFollower' },
       termAt: () => this.standing.commit.term,
+      entryAt: (index) => this.entries?.[index],
       isVoter: (id) => voters.includes(id),
       confState: () => ({ voters, votersOutgoing: [] }),
     };
@@ -332,7 +334,7 @@ test('the log, an origin or an accepted peer makes the comparison unnecessary', 
     ],
   );
   member.greet(2);
-  assert.deepEqual(member.run(300) && blocked(), [5, 8]);
+  assert.deepEqual(member.run(600) && blocked(), [5, 8]);
   member.raft.lead = 0n;
   member.greet(5, '', { commit: { index: 0, term: 0 } });
   assert.deepEqual(blocked(), []);
@@ -414,4 +416,15 @@ test('a message without a conflict is dropped if it is wrong, and stops nothing'
   member.raft.role = 'StateLeader';
   assert.equal(member.admits(MessageType.appResp, { index: 21 }), false);
   assert.deepEqual([member.admits(MessageType.appResp, { index: 20 }), member.errors], [true, []]);
+});
+
+test('the log stands in for the terms that another program has applied', () => {
+  const data = Buffer.from('a request');
+  const member = new Member('3@44');
+  member.entries = { 10: { data }, 50: { data } };
+  const histories = [`2@10#${entryCrc(data)}`, '2@10#1', '2@9#1', '3@44 4@50#1', ''];
+  assert.deepEqual(
+    histories.map((history) => member.greet(2, `origin:0 ${history}`)),
+    [true, false, true, true, true],
+  );
 });

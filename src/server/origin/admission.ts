@@ -13,7 +13,7 @@ import { storeVerdict } from '../../storage/verdict-file.js';
 import { type Message, MessageType } from '../../wire/gen/raftpb.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import { conflictOf, hasHadLeader, type Standing } from './comparison.js';
-import { checkMessage, isFromLeader, isOnlyVoter } from './message-checks.js';
+import { checkMessage, checkStanding, isFromLeader, isOnlyVoter } from './message-checks.js';
 import * as texts from './messages.js';
 import { parseStanding, standingText } from './peer-report.js';
 import { Survey, type SurveyPorts } from './survey.js';
@@ -65,17 +65,24 @@ export class Admission {
   }
 
   /** Call it before anything else is read from a connection. Returns false to refuse the connection. */
-  onGreeting(id: MemberId, greeting: string | undefined, isStream: boolean): boolean {
+  onGreeting(
+    id: MemberId,
+    greeting: string | undefined,
+    isStream: boolean,
+    url = 'unknown',
+  ): boolean {
     const theirs = this.survey && parseStanding(greeting);
-    const isKnown = this.standings.has(id) || this.ports.state().membership.member(id);
-    if (isKnown || this.standings.size < PEER_REMOTES_MAX) this.standings.set(id, theirs);
-    const reason = theirs && conflictOf(this.standing(), theirs);
+    const { standings } = this;
+    const isMember = this.ports.state().membership.member(id) !== undefined;
+    if (isMember || standings.has(id) || standings.size < PEER_REMOTES_MAX)
+      standings.set(id, theirs);
+    const reason = theirs && checkStanding(this.ports.raft, this.standing(), theirs);
     if (theirs === undefined || reason === undefined) {
       const isOver = this.conflicts.get(id)?.isFromMessage ? isStream : !this.survey?.blocks(id);
       if (isOver) this.forget(id);
       return true;
     }
-    this.record(id, reason, theirs.revision, false);
+    this.record(id, isMember ? reason : `${reason} (peer URL ${url})`, theirs.revision, false);
     if (theirs.role === 'leader') this.onForeignLeader(id);
     return false;
   }

@@ -6,7 +6,9 @@
 import type { MemberId } from '../../base/units.js';
 import type { Membership } from '../../cluster/membership.js';
 import type { Raft } from '../../raft/raft.js';
+import { entryCrc } from '../../storage/bolt/history-stamp.js';
 import { type Message, MessageType } from '../../wire/gen/raftpb.js';
+import { conflictOf, type Standing } from './comparison.js';
 
 /** `lost`: this member lacks entries that it has acknowledged. Dropping a message is always safe. */
 export type Check = 'accept' | 'drop' | 'lost' | { readonly conflict: string };
@@ -23,6 +25,15 @@ export function checkMessage(raft: Raft, membership: Membership, message: Messag
   if (type === MessageType.heartbeat) return checkHeartbeat(raft, message);
   if (type === MessageType.snap) return checkSnapshot(raft, message);
   return type === MessageType.appResp && acknowledgesUnsent(raft, message) ? 'drop' : 'accept';
+}
+
+/** A history lacks the terms that another program has applied, but the log may still have their entries. */
+export function checkStanding(raft: Raft, own: Standing, theirs: Standing): string | undefined {
+  const { index = 0, term, crc } = theirs.history.last ?? {};
+  const isUnmarked =
+    index <= raft.committedIndex && !own.history.terms.some((one) => one.term === term);
+  const data = isUnmarked ? raft.entryAt(index)?.data : undefined;
+  return data && entryCrc(data) !== crc ? `entry ${index} differs` : conflictOf(own, theirs);
 }
 
 export function isFromLeader({ type }: Message): boolean {

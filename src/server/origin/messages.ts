@@ -7,7 +7,8 @@ const CHOICE = `Run etcdctl doctor with the endpoints of all members, or ${HISTO
 export const CONFLICT = 'a peer has another history, so no Raft messages are exchanged with it';
 export const CONFLICT_HINT = `No data was changed. ${CHOICE}`;
 export const WAITING = 'not electing a leader, because a peer may have newer data';
-export const WAITING_HINT = `To keep the data of that peer, continue from it with --force-new-cluster. To give up its writes, stop it. ${CHOICE}`;
+export const WAITING_HINT = `To keep the data of that peer, first stop the waiting members, and then continue from it with --force-new-cluster. To give up its writes, stop it, also if it is a read replica. ${CHOICE}`;
+export const MAYBE_UNRESTORED = `one of them may have the data from before the restore (if both were restored, start the other members, or use --restore-check=false)`;
 export const UNCOMPARED = 'waiting to compare the restored data with a peer';
 export const UNCOMPARED_HINT =
   'Start that member. If it runs and has the same data, --restore-check=false skips the comparison';

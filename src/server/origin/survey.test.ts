@@ -161,3 +161,16 @@ test('a read or a hash that ends after a stop has no effect', () => {
     });
   }
 });
+
+test('a confirmation turns to the next provisional peer', () => {
+  const peer = goPeer('1r 2 3', { revision: 11 });
+  const member = new Member('origin:10', '1r 2r 3r', { 2: peer, 3: peer }).run(300);
+  member.store.currentRevision = 11;
+  member.peers[2] = undefined;
+  member.survey.confirm(member.done);
+  assert.deepEqual(member.run(300).results, [undefined]);
+});
+
+test('a member that serves asks for a missing one twice per election timeout', () => {
+  assert.equal(new Member('origin:10 2@5', '1 2r', {}).run(2000).count('2 /members'), 4);
+});

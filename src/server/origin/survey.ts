@@ -17,7 +17,7 @@ import { askHash, type PeerHash } from '../maintenance/peer-hashes.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { State } from '../state/state.js';
 import { hasHadLeader, type Standing } from './comparison.js';
-import { UNCOMPARED, UNCOMPARED_HINT } from './messages.js';
+import { MAYBE_UNRESTORED, UNCOMPARED, UNCOMPARED_HINT } from './messages.js';
 import { askReport, LOADING, type PeerReport } from './peer-report.js';
 
 /** A peer hashes its whole database before it responds. */
@@ -104,16 +104,17 @@ export class Survey {
   }
 
   /** Calls `done`, possibly at once, with a provisional peer that has other data after the same entries. */
-  confirm(done: (different?: MemberId) => void): void {
+  confirm(done: (different?: MemberId) => void, attempt = 0): void {
     const { host, read } = this.ports;
-    const peer = this.others().find(({ id }) => this.accepted.get(id) === 'provisional');
+    const peers = this.others().filter(({ id }) => this.accepted.get(id) === 'provisional');
+    const peer = peers.at(attempt % peers.length);
     if (peer === undefined) {
       done();
       return;
     }
     const again = (): void => {
       if (this.isOver) return;
-      this.confirmation = host.timers.after(PAUSE_MS, () => this.confirm(done));
+      this.confirmation = host.timers.after(PAUSE_MS, () => this.confirm(done, attempt + 1));
     };
     const compare = (theirs: PeerHash): void =>
       this.compareHash(theirs, (result) => {
@@ -148,7 +149,8 @@ export class Survey {
     const startUs = host.clock.monotonicUs();
     const rest = (): void => {
       const tookMs = (host.clock.monotonicUs() - startUs) / 1000;
-      const pauseMs = Math.min(PAUSE_MS + REST_FACTOR * tookMs, 2 * options.electionTimeoutMs);
+      const leastMs = hasHadLeader(this.ports.own()) ? options.electionTimeoutMs / 2 : PAUSE_MS;
+      const pauseMs = Math.min(leastMs + REST_FACTOR * tookMs, 2 * options.electionTimeoutMs);
       this.questions.set(
         id,
         host.timers.after(pauseMs, () => this.questions.delete(id)),
@@ -187,7 +189,7 @@ export class Survey {
       done();
     } else if (standing?.history.origin !== undefined) done();
     else if (hasServed(hasHadLeader(own()) ? peer.id : state().membership.localId)) {
-      onDifferent(peer.id, 'one of them has the data from before the restore', standing?.revision);
+      onDifferent(peer.id, MAYBE_UNRESTORED, standing?.revision);
       done();
     } else {
       const question = this.hash(peer, (theirs) => {

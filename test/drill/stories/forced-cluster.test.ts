@@ -89,13 +89,43 @@ story('a second member is not forced beside the first', async (stage) => {
   await stage.site.sleep(1000);
   await stage.stop([a, b, c]);
   await stage.start([a], FORCE);
-  const before = b.machine.fingerprint('data');
+  const files = () => ['snap', 'wal'].map((name) => b.machine.fingerprint(`data/member/${name}`));
+  const before = files();
   b.start(FORCE);
   const { error } = await b.refuses(/would split the cluster, which continues .* on a$/);
-  assert.equal(b.machine.fingerprint('data'), before);
+  assert.deepEqual(files(), before);
   assert.match(error, /move data aside and start with --join\b/);
   await stage.join(b, a);
   await assertWhole([a, b]);
+});
+
+story('members that have given way do not act while the forced one is down', async (stage) => {
+  const hosts = stage.hosts('abc');
+  await stage.bootstrap(hosts);
+  await hosts[0].run('etcdctl put key acknowledged');
+  await stage.site.sleep(1000);
+  await stage.stop(hosts);
+  for (const host of hosts) host.start(FORCE);
+  await stage.site.sleep(10_000);
+  const [winner, ...others] = hosts.sort((a, b) => b.isServing - a.isServing);
+  await winner.stop();
+  for (const flags of [FORCE, '']) {
+    for (const host of others) host.start(flags);
+    for (const host of others) await host.refuses(/stopped itself in an earlier run/);
+  }
+  // The way out, if the forced member is lost.
+  others[0].machine.remove('data/member/start-refused');
+  await stage.start([others[0]], FORCE);
+  await assertWhole([others[0]]);
+});
+
+story('members that restart together with the flag join the quorum of the rest', async (stage) => {
+  const hosts = stage.hosts('abcde');
+  await stage.bootstrap(hosts);
+  await hosts[0].run('etcdctl put key acknowledged');
+  await stage.stop(hosts.slice(0, 2));
+  await stage.start(hosts.slice(0, 2), FORCE);
+  await assertWhole(hosts);
 });
 
 story('a copy with the advertised URL of its running source is forced', async (stage) => {

@@ -94,8 +94,43 @@ story('restored members wait for a survivor, which doctor then continues from', 
     output,
     /(\w+) \(http:..10.0.3.1:2379\) at revision 4; .* at revision 2.*--force-new-cluster {2}# on member \1/s,
   );
+  const stops = output.split('\n').filter((line) => /^\s*\S.*stop.* {2}# on member/.test(line));
+  const best = /--force-new-cluster {2}# on member (\w+)/.exec(output)[1];
+  assert.match(stops[2], new RegExp(`member ${best}`), 'the waiting members stop first');
   await c.stop();
   await assertServe(stage, [a, b], 'old');
+});
+
+story('restored members name the old replica that they wait for', async (stage) => {
+  const hosts = await restored(stage, []);
+  const [d] = stage.hosts('d');
+  await stage.start(hosts);
+  await stage.join(d, hosts[0], '--read-replica');
+  await stage.stop(hosts);
+  for (const host of hosts) await restore(host, 'old.db', hosts);
+  for (const host of hosts) host.start();
+  await assertApart(hosts[0], new RegExp(`peer URL ${d.peerUrl}.*read replica`));
+  await d.stop();
+  await assertServe(stage, hosts, 'old');
+});
+
+story('an upgraded member keeps apart from members that came back empty', async (stage) => {
+  const hosts = await restored(stage, []);
+  const [a, b, c] = hosts;
+  await stage.start(hosts);
+  for (let i = 0; i < 10; i++) await a.run(`etcdctl put key${i} value`);
+  await stage.stop(hosts);
+  // As any other program leaves the meta pages.
+  const db = Buffer.from(c.machine.read('data/member/snap/db'));
+  c.machine.write('data/member/snap/db', db.fill(0, 224, 1024).fill(0, 4096 + 224, 4096 + 1024));
+  await stage.start(hosts);
+  await stage.stop(hosts);
+  for (const host of [a, b]) host.moveAside();
+  await stage.start([a, b]);
+  await a.run('etcdctl put key other');
+  c.start();
+  await assertApart(c, /entry \d+ differs/);
+  await assertServe(stage, [a, b], 'other');
 });
 
 story('a member that was not restored and starts last stays apart', async (stage) => {

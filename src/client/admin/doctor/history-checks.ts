@@ -110,8 +110,8 @@ function unseenPeers(member: MemberFacts): Observation[] {
     return {
       severity: 'critical',
       member: member.id,
-      message: `${labelOf(member)}, at revision ${revisionOf([member])}, keeps apart from member ${id}, at revision ${theirs}, which belongs to another history with the same cluster ID.`,
-      fix: `Each may have writes that the other lacks. Add the client URL of that member to --endpoints, or ${HISTORIES_SECTION}.`,
+      message: `${labelOf(member)}, at revision ${revisionOf([member])}, keeps apart from member ${id}, at revision ${theirs}, which belongs to another history.`,
+      fix: `Each may have writes that the other lacks. If it is left from before a restore, such as a read replica, stop it to give up its writes; /readyz?verbose has its address. To compare them, include its client URL in --endpoints, or ${HISTORIES_SECTION}.`,
     };
   });
 }

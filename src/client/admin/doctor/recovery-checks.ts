@@ -174,7 +174,8 @@ export function forceSteps(survivors: readonly MemberFacts[]): Step[] {
   const [best, ...others] = survivors;
   const name = namesOf([best]);
   return [
-    { text: 'Stop the surviving members.', commands: survivors.map(stopCommand) },
+    // Members that wait for the best one would elect a leader while it is down.
+    { text: 'Stop the surviving members.', commands: [...others, best].map(stopCommand) },
     {
       text: `Copy the data of member ${name}.`,
       commands: [onHostOf(best, `cp -a DATA_DIR DATA_DIR.${best.id}.copy`)],
