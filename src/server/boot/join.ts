@@ -79,22 +79,16 @@ class Joining {
     const { log, askPeer, member } = this.ports;
     const others = this.told.filter((one) => one.name !== member.name);
     const urls = others.flatMap((one) => one.peerUrls);
+    const asking = { log, askPeer, timeoutMs: JOINER_QUESTION_MS };
     this.open = urls.length;
     for (const url of urls) {
-      const question = askReport(
-        { log, askPeer, timeoutMs: JOINER_QUESTION_MS },
-        [url],
-        (running, error) => {
-          this.open -= 1;
-          if (typeof running === 'object') this.lists.push(running);
-          else
-            log.warn('failed to get cluster response', {
-              address: `${url}/members`,
-              error: running ?? error,
-            });
-          this.lookAtNext();
-        },
-      );
+      const question = askReport(asking, [url], (running, cause) => {
+        this.open -= 1;
+        const failure = { address: `${url}/members`, error: running ?? cause };
+        if (typeof running === 'object') this.lists.push(running);
+        else log.warn('failed to get cluster response', failure);
+        this.lookAtNext();
+      });
       this.pending.push(question);
     }
     this.lookAtNext();

@@ -65,12 +65,7 @@ export class Admission {
   }
 
   /** Call it before anything else is read from a connection. Returns false to refuse the connection. */
-  onGreeting(
-    id: MemberId,
-    greeting: string | undefined,
-    isStream: boolean,
-    url = 'unknown',
-  ): boolean {
+  onGreeting(id: MemberId, greeting: string | undefined, isStream: boolean, url = '?'): boolean {
     const theirs = this.survey && parseStanding(greeting);
     const { standings } = this;
     const isMember = this.ports.state().membership.member(id) !== undefined;

@@ -14,6 +14,7 @@ export interface Situation {
   readonly isWhole: (view: View) => boolean;
 }
 
+const IGNORED_FORCE = /ignoring --force-new-cluster.*Remove the flag/;
 const REPLACE = /--join-replace|aside before it runs as a new member|aside and start with --join/;
 const WARNS_OF_LOSS = /newer|writes that|at least as recent/;
 
@@ -30,7 +31,14 @@ export class Operator {
 
   /** Takes one step towards a healthy cluster. */
   async follow(situation: Situation): Promise<void> {
-    const { hosts, running } = this.members;
+    const { hosts, running, voters } = this.members;
+    // Forced without --read-replica, it is a healthy learner, which serves no clients.
+    const learner = running.find((host) => !voters.includes(host) && IGNORED_FORCE.test(host.log));
+    if (learner !== undefined) {
+      await learner.stop();
+      learner.start(this.members.flagsOf(learner, 'usual'));
+      return;
+    }
     const findings = await this.doctor();
     const exited = hosts.filter((host) => !running.includes(host));
     const keepers = situation.keepers.filter((host) => !this.moved.has(host));
