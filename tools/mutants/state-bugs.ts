@@ -57,7 +57,7 @@ export const STATE_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/server/state/apply.ts',
-        find: 'backend.setConsistentIndex(entry.index, entry.term);\n      this.ports.onEntry?.(entry, this.kv.state.store.currentRevision);\n      next();',
+        find: 'backend.setConsistentIndex(entry.index, entry.term, entry.data);\n      this.ports.onEntry?.(entry, this.kv.state.store.currentRevision);\n      next();',
         replace: `this.ports.onEntry?.(entry, this.kv.state.store.currentRevision);
       next();
       if (this.isIndexDue) return;

@@ -27,7 +27,7 @@ import {
   zeroPage,
 } from '../../../test/doubles/salvage-world.js';
 import { fromLatin1, latin1 } from '../../base/bytes.js';
-import { writePlan } from '../../server/repair/replacement-plan.js';
+import { writePlan } from '../../server/examination/replacement-plan.js';
 import { FLAG_BRANCH } from '../../storage/bolt/page.js';
 import { writeChecksumStamp } from '../../storage/bolt/page-checksums.js';
 import { snapDbName } from '../../storage/datadir.js';

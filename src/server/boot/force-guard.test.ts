@@ -98,6 +98,11 @@ test('only a peer of this cluster that serves a linearizable read prevents the f
         /^refuse .*not known to continue/,
       ],
       ['Go etcd', { 2: { ...quorum(), ...goPeer('1 2 3') } }, /^refuse .*not known to continue/],
+      [
+        'Go etcd responds first',
+        { 2: { ...quorum(), ...goPeer('1 2 3') }, 3: quorum('1 2 3', { delayMs: 50 }) },
+        IGNORED,
+      ],
       ['continued without it', { 2: quorum('2 10u') }, /^refuse .*split.* on n2, a\. /],
     ].map(([name, peers, expected]) => [name, { peers }, expected]),
   );
@@ -187,7 +192,8 @@ test('a peer that is down is awaited for one election timeout', () => {
 });
 
 test('of two members with the flag, the one with the older log or the higher ID gives way', () => {
-  const YIELDS = /^refuse .*member n\d is starting with that flag too/;
+  const YIELDS =
+    /^refuse .*member n\d is starting with that flag too.* 204, and the other side 7, which is older/;
   for (const [id, position, options, expected, isAwaited] of [
     [2, '3/5', {}, YIELDS, false],
     [2, '2/10', {}, YIELDS, false],
@@ -199,7 +205,9 @@ test('of two members with the flag, the one with the older log or the higher ID 
   ]) {
     const announced = [];
     const rival = () =>
-      world.nowMs < 9000 ? { status: 503, body: announced[0].replace('2/9', position) } : undefined;
+      world.nowMs < 9000
+        ? { status: 503, body: announced[0].replace('2/9/204', `${position}/7`) }
+        : undefined;
     const peers = { [id]: { '/downgrade/enabled': rival } };
     const announce = (text) => announced.push(text);
     const { world } = start({ members: `1 ${id}`, peers, options, announce });

@@ -42,7 +42,7 @@ export function examineForce(
   forced: ForcedMember,
   done: (finding: Finding | undefined) => void,
 ): Question {
-  const { paths, replay, members } = forced;
+  const { paths, replay, members, revision } = forced;
   const { timers, disk } = ports.host;
   const file = entryPath(paths, 'forced');
   const others = members.filter(({ id }) => id !== replay.nodeId);
@@ -51,8 +51,13 @@ export function examineForce(
   const isInPlace = isAtStoredAddress(ports.member, stored);
   const unsafe = (evidence: string): Finding => ({ kind: 'unsafe-force', file, evidence });
   const needless = (evidence: string): Finding => ({ kind: 'needless-force', file, evidence });
-  const giveWay = (evidence: string): Finding =>
-    unsafe(storeVerdict(disk, paths, evidence).message);
+  const choice = (theirs: number | undefined, how: string): string =>
+    `Each side may have writes that the other lacks: ${revisionsText(revision, theirs)}. To give up those of this member, ${how}. To keep them, stop the others first`;
+  const giveWay = (cause: string, theirs: number | undefined): Finding => {
+    const how = `remove the flag, move ${paths.dataDir} aside and start with --join`;
+    const reason = `--force-new-cluster would split the cluster${cause}. ${choice(theirs, how)}`;
+    return unsafe(storeVerdict(disk, paths, reason).message);
+  };
   let pending: Question;
   const unlessCopy = (
     found: Finding,
@@ -69,27 +74,28 @@ export function examineForce(
   const besideQuorum = ({ members: running, standing }: PeerReport): void => {
     const listed = running.find(({ id }) => id === replay.nodeId);
     const names = running.map(({ id, name }) => name || hex(id)).join(', ');
-    const choice = `Each side may have writes that the other lacks: ${revisionsText(forced.revision, standing?.revision)}. To keep the data of this member, stop the others first`;
     if (listed === undefined) {
-      const evidence = `--force-new-cluster would split the cluster, which continues without this member on ${names}. ${choice}. Otherwise remove the flag, move ${paths.dataDir} aside and start with --join`;
-      done(isInPlace ? giveWay(evidence) : undefined);
+      const cause = `, which continues without this member on ${names}`;
+      done(isInPlace ? giveWay(cause, standing?.revision) : undefined);
     } else if (standing !== undefined && continues(standing.history, forced.history)) {
       const evidence = `--force-new-cluster is set, but the other members are running and have a quorum. Remove the flag. To continue without them, stop them, delete ${file} and start with the flag again`;
       unlessCopy(needless(evidence), undefined, listed.peerUrls);
     } else {
-      const evidence = `--force-new-cluster would split the cluster: the other members have a quorum, but are not known to continue this member's history. ${choice}. Otherwise remove the flag`;
+      const evidence = `--force-new-cluster would split the cluster: the other members have a quorum, but are not known to continue this member's history. ${choice(standing?.revision, 'remove the flag')}`;
       unlessCopy(unsafe(evidence), undefined, listed.peerUrls);
     }
   };
 
   if (others.length === 0) pending = timers.after(0, () => done(undefined));
   else if (disk.stat(file) === undefined) {
-    pending = searchQuorum(ports, { ...replay, others, isInPlace }, (result) => {
+    pending = searchQuorum(ports, { ...replay, others, isInPlace, revision }, (result) => {
       if (result === undefined) done(undefined);
       else if ('members' in result) besideQuorum(result);
       else {
-        const evidence = `--force-new-cluster would split the cluster: member ${result.name || hex(result.id)} is starting with that flag too, and its log is at least as recent. Remove the flag, move ${paths.dataDir} aside and start with --join`;
-        done(giveWay(evidence));
+        const { name, id } = result.rival;
+        done(
+          giveWay(`: member ${name || hex(id)} is starting with that flag too`, result.revision),
+        );
       }
     });
   } else {

@@ -20,13 +20,16 @@ interface Search extends Pick<WalReplay, 'clusterId' | 'nodeId' | 'lastTerm' | '
   readonly others: readonly MemberRecord[];
   /** False for a copy, which competes with no member. */
   readonly isInPlace: boolean;
+  readonly revision: number;
 }
+
+type Result = PeerReport | { readonly rival: MemberRecord; readonly revision: number } | undefined;
 
 /** Calls `done` once, later: with the report of a quorum, with a member that goes first, or with neither. */
 export function searchQuorum(
   ports: BootstrapPorts,
-  { clusterId, nodeId, lastTerm, lastIndex, others, isInPlace }: Search,
-  done: (result: PeerReport | MemberRecord | undefined) => void,
+  { clusterId, nodeId, lastTerm, lastIndex, others, isInPlace, revision }: Search,
+  done: (result: Result) => void,
 ): Question {
   const { host, member, announce } = ports;
   const asking = { ...ports, timeoutMs: ELECTIONS_AWAITED * member.electionTimeoutMs };
@@ -42,31 +45,35 @@ export function searchQuorum(
     cancel();
     done(result);
   };
-  const goesFirst = ({ id }: MemberRecord, text: string): boolean => {
-    const [term, index] = text.slice(prefix.length).split('/').map(Number);
-    return (term - lastTerm || index - lastIndex || Number(nodeId - id)) > 0;
+  const ifFirst = (rival: MemberRecord, text: string): Result => {
+    const [term, index, theirs] = text.slice(prefix.length).split('/').map(Number);
+    const order = term - lastTerm || index - lastIndex || Number(nodeId - rival.id);
+    return order > 0 ? { rival, revision: theirs } : undefined;
   };
 
   const round = (): void => {
     let open = others.length;
     let isSettled = true;
-    let winner: MemberRecord | undefined;
+    let found: Result;
     const answered = (isStarting: boolean): void => {
       isSettled &&= !isStarting;
       if (--open > 0) return;
       // Members that start together take a moment to open their ports.
-      if (winner !== undefined || (isSettled && elections() >= 1)) end(winner);
+      if (found !== undefined || (isSettled && elections() >= 1)) end(found);
       else questions = [host.timers.after(RETRY_MS, round)];
     };
     const onResponse = (peer: MemberRecord, response: PeerAnswer | undefined): void => {
       const text = response?.status === 503 ? fromUtf8(response.body) : undefined;
       const isRival = isInPlace && text?.startsWith(prefix) === true;
-      if (isRival && goesFirst(peer, text)) winner = peer;
+      if (isRival) found ??= ifFirst(peer, text);
       if (response?.status === 200) {
-        const reported = (report: PeerReport | string | undefined): void =>
-          typeof report === 'object' && report.clusterId === clusterId
-            ? end(report)
-            : answered(false);
+        const reported = (report: PeerReport | string | undefined): void => {
+          const isOwn = typeof report === 'object' && report.clusterId === clusterId;
+          if (isOwn) found = report;
+          // Without a standing it proves nothing, so the other members may still respond.
+          if (isOwn && report.standing) end(report);
+          else answered(false);
+        };
         questions.push(askReport(asking, peer.peerUrls, reported));
       } else if (text === undefined) answered(false);
       else answered(isRival || text === LOADING || elections() < ELECTIONS_AWAITED);
@@ -81,7 +88,7 @@ export function searchQuorum(
       ),
     );
   };
-  announce?.(`${prefix}${lastTerm}/${lastIndex}\n`, true);
+  announce?.(`${prefix}${lastTerm}/${lastIndex}/${revision}\n`, true);
   questions = [host.timers.after(0, round)];
   return { cancel };
 }

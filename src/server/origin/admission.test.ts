@@ -421,10 +421,10 @@ test('a message without a conflict is dropped if it is wrong, and stops nothing'
 test('the log stands in for the terms that another program has applied', () => {
   const data = Buffer.from('a request');
   const member = new Member('3@44');
-  member.entries = { 10: { data }, 50: { data } };
-  const histories = [`2@10#${entryCrc(data)}`, '2@10#1', '2@9#1', '3@44 4@50#1', ''];
+  member.entries = { 8: {}, 10: { data }, 50: { data } };
+  const histories = [`2@10#${entryCrc(data)}`, '2@10#1', '2@8#1', '2@9#1', '3@44 4@50#1', ''];
   assert.deepEqual(
     histories.map((history) => member.greet(2, `origin:0 ${history}`)),
-    [true, false, true, true, true],
+    [true, false, false, true, true, true],
   );
 });

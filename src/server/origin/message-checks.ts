@@ -30,10 +30,10 @@ export function checkMessage(raft: Raft, membership: Membership, message: Messag
 /** A history lacks the terms that another program has applied, but the log may still have their entries. */
 export function checkStanding(raft: Raft, own: Standing, theirs: Standing): string | undefined {
   const { index = 0, term, crc } = theirs.history.last ?? {};
-  const isUnmarked =
-    index <= raft.committedIndex && !own.history.terms.some((one) => one.term === term);
-  const data = isUnmarked ? raft.entryAt(index)?.data : undefined;
-  return data && entryCrc(data) !== crc ? `entry ${index} differs` : conflictOf(own, theirs);
+  const isMarked = own.history.terms.some((one) => one.term === term);
+  const entry = isMarked || index > raft.committedIndex ? undefined : raft.entryAt(index);
+  const isOther = entry !== undefined && (!entry.data || entryCrc(entry.data) !== crc);
+  return conflictOf(own, theirs) ?? (isOther ? `entry ${index} differs` : undefined);
 }
 
 export function isFromLeader({ type }: Message): boolean {

@@ -16,7 +16,7 @@ export interface Situation {
 
 const IGNORED_FORCE = /ignoring --force-new-cluster.*Remove the flag/;
 const REPLACE = /--join-replace|aside before it runs as a new member|aside and start with --join/;
-const WARNS_OF_LOSS = /newer|writes that|at least as recent/;
+const WARNS_OF_LOSS = /newer|writes that/;
 
 export class Operator {
   lastAdvice = '';

@@ -9,7 +9,7 @@ import { DiskError } from '../../../src/host/host.js';
 import { createPrng } from '../../../src/host/prng.js';
 import { surveyDirectory } from '../../../src/restore/salvage/directory-survey.js';
 import { salvage } from '../../../src/restore/salvage/salvage.js';
-import { writePlan } from '../../../src/server/repair/replacement-plan.js';
+import { writePlan } from '../../../src/server/examination/replacement-plan.js';
 import { FLAG_BRANCH } from '../../../src/storage/bolt/page.js';
 import { dataDirPaths, snapDbName } from '../../../src/storage/datadir.js';
 import { imageOf, newMember, OUR_ETCD } from '../../harness/built-server.js';
