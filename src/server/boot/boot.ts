@@ -504,7 +504,7 @@ class Boot {
     const { backend, wal } = parts;
     this.created = undefined;
     recordForceFlag(host.disk, log, paths, member.forceNewCluster);
-    this.opening = { cancel: () => backend.keepPlace(ignore) };
+    this.opening = { cancel: () => backend.keepPlace(() => undefined) };
     defragmentIfWorth({ host, log, metrics: metrics.storage, dbPath: paths.dbPath }, backend, {
       thresholdMebibytes: member.bootstrapDefragMebibytes,
       done: () => {
@@ -548,5 +548,3 @@ class Boot {
 function isUnfounded(replay: WalReplay, consistentIndex: Index): boolean {
   return replay.snapshot.index === 0 && replay.hardState.commit === 0 && consistentIndex === 0;
 }
-
-function ignore(): void {}

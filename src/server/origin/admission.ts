@@ -67,10 +67,9 @@ export class Admission {
   /** Call it before anything else is read from a connection. Returns false to refuse the connection. */
   onGreeting(id: MemberId, greeting: string | undefined, isStream: boolean, url = '?'): boolean {
     const theirs = this.survey && parseStanding(greeting);
-    const { standings } = this;
     const isMember = this.ports.state().membership.member(id) !== undefined;
-    if (isMember || standings.has(id) || standings.size < PEER_REMOTES_MAX)
-      standings.set(id, theirs);
+    const isKnown = isMember || this.standings.has(id);
+    if (isKnown || this.standings.size < PEER_REMOTES_MAX) this.standings.set(id, theirs);
     const reason = theirs && checkStanding(this.ports.raft, this.standing(), theirs);
     if (theirs === undefined || reason === undefined) {
       const isOver = this.conflicts.get(id)?.isFromMessage ? isStream : !this.survey?.blocks(id);
@@ -202,13 +201,10 @@ export class Admission {
 
   /** `orUnknown`: also for a voter that may be starting at the same time. */
   private awaitsPeer(orUnknown: boolean): boolean {
-    const hasServed = (id: MemberId): boolean => {
-      const theirs = this.standings.get(id);
-      return theirs !== undefined && hasHadLeader(theirs);
-    };
-    return (
-      [...this.conflicts.keys()].some(hasServed) || this.survey?.awaitsPeer(orUnknown) === true
+    const hasServed = [...this.standings].some(
+      ([id, theirs]) => theirs !== undefined && this.conflicts.has(id) && hasHadLeader(theirs),
     );
+    return hasServed || this.survey?.awaitsPeer(orUnknown) === true;
   }
 
   private record(

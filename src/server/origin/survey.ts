@@ -93,10 +93,7 @@ export class Survey {
   tick(): void {
     if (this.isOver) return;
     const others = this.others();
-    if (hasHadLeader(this.ports.own()) && !others.some(({ id }) => this.blocks(id))) {
-      this.reports.clear();
-      return;
-    }
+    if (hasHadLeader(this.ports.own()) && !others.some(({ id }) => this.blocks(id))) return;
     for (const peer of others) {
       const isAsked = this.restoredRevision > 0 || this.needsReport(peer.id);
       if (isAsked && !this.questions.has(peer.id)) this.ask(peer);
