@@ -73,6 +73,10 @@ export class AnswerBudget {
     return this.unsentBytes < bytesMax && bytes?.fits(0) !== false && parent?.hasRoom() !== false;
   }
 
+  usedBytes(): number {
+    return this.unsentBytes;
+  }
+
   freeBytes(): number {
     return this.options.bytesMax - this.unsentBytes;
   }

@@ -23,6 +23,9 @@ import { type NodeJson, V2_PREFIX } from './v2-nodes.js';
 const V2_REQUEST_MS = 30_000;
 /** The part of it that a request may wait for others, so that one which starts has time to finish. */
 const V2_QUEUE_MS = 20_000;
+/** A longer cause quotes values, and is sent only while unread responses take less than the second limit. */
+const SHORT_CAUSE_BYTES_MAX = 4096;
+const LONG_CAUSE_UNREAD_BYTES_MAX = 16_777_216;
 
 export interface V2Ports extends CallerPorts, GatewayCallPorts, Pick<UserPorts, 'audit'> {
   readonly slices: RecentSlices;
@@ -263,8 +266,12 @@ export class V2Call implements BodyHolder {
     // As in v3, reading a missing key is not a rejection.
     if (status !== 404 || this.exchange.method !== 'GET')
       this.audit(reason ?? { code: CODES[status] ?? Code.failedPrecondition, message });
-    const body = { errorCode, message, cause: jsonText(cause) || undefined, index };
-    this.send(status, [JSON_TYPE, ['X-Etcd-Index', String(index)]], body, cause.length);
+    const fits =
+      cause.length <= SHORT_CAUSE_BYTES_MAX ||
+      this.ports.grpc.httpBudget.usedBytes() < LONG_CAUSE_UNREAD_BYTES_MAX;
+    const text = fits ? cause : 'omitted, because clients have not read other responses';
+    const body = { errorCode, message, cause: jsonText(text) || undefined, index };
+    this.send(status, [JSON_TYPE, ['X-Etcd-Index', String(index)]], body, text.length);
   }
 
   refuse(status: GrpcStatus): void {

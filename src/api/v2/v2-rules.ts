@@ -6,9 +6,6 @@ import { ROOT, type V2Node } from '../../wire/v2-node.js';
 import { pathsTo } from './v2-nodes.js';
 import type { V2Request } from './v2-request.js';
 
-/** An error quotes this much of a value, so that an unread one costs little memory. */
-const QUOTED_BYTES_MAX = 4096;
-
 /** The nodes on the way to a path, from the top; undefined for each that does not exist. */
 export type Chain = readonly (V2Node | undefined)[];
 
@@ -78,15 +75,8 @@ export function planWrite(request: V2Request, chain: Chain, hasChildren: boolean
 
 function mismatchOf({ prevValue, prevIndex }: V2Request, { value, modifiedIndex }: V2Node): string {
   const parts: string[] = [];
-  if (prevValue !== '' && prevValue !== value)
-    parts.push(`[${quoted(prevValue)} != ${quoted(value)}]`);
+  if (prevValue !== '' && prevValue !== value) parts.push(`[${prevValue} != ${value}]`);
   if (prevIndex !== 0 && prevIndex !== modifiedIndex)
     parts.push(`[${prevIndex} != ${modifiedIndex}]`);
   return parts.join(' ');
-}
-
-function quoted(value: string): string {
-  if (value.length <= QUOTED_BYTES_MAX) return value;
-  // The cut must not split a UTF-8 character.
-  return `${value.slice(0, QUOTED_BYTES_MAX).replace(/[\xc0-\xff][\x80-\xbf]{0,3}$/, '')}...`;
 }

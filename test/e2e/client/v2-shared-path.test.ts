@@ -284,15 +284,6 @@ test('an HTTP client that the budget disconnects is logged', async (t) => {
   assert.ok(JSON.stringify(lines).includes(logged));
 });
 
-test('an error quotes only the start of a large value', async () => {
-  await using etcd = await startEtcd({ enableV2: true });
-  const ask = asker(etcd.endpoints[0]);
-  await ask('PUT', '/keys/a', `value=${'€'.repeat(400_000)}`);
-  const { status, cause } = await ask('PUT', '/keys/a?prevIndex=1', 'prevValue=other');
-  assert.equal(status, 412);
-  assert.match(cause, /^\[other != €{1365}\.\.\.\] \[1 != \d+\]$/);
-});
-
 test('unread responses to writes stay within the budget', async (t) => {
   const spy = t.mock.method(GrpcServer.prototype, 'openGate');
   const held = t.mock.method(BodyBudget.prototype, 'hold');
@@ -310,5 +301,8 @@ test('unread responses to writes stay within the budget', async (t) => {
   const usedBytes = httpBudget.options.bytesMax - held.mock.calls[0].this.bytesMax;
   httpBudget.count(usedBytes);
   assert.deepEqual([await isDroppable('PUT'), await isDroppable('GET')], [true, false]);
+  const causeOf = async () => (await ask('PUT', '/keys/a', 'prevValue=other')).cause;
+  assert.match(await causeOf(), /^omitted/);
   httpBudget.count(-usedBytes);
+  assert.equal((await causeOf()).length, '[other != ]'.length + 1_000_000);
 });
