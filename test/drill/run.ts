@@ -49,7 +49,7 @@ export function runPlan(site: Site, plan: Plan, options: RunOptions = {}): Promi
     const { transcript, counts } = world;
     return {
       violation,
-      facts: violation ? factsOf(world, violation) : [],
+      facts: violation ? factsOf(world, violation) : [...world.facts],
       outcomes,
       transcript,
       counts,

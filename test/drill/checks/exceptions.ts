@@ -43,6 +43,13 @@ export const EXCEPTIONS: readonly Signature[] = [
       'The member keeps writing to the files that it has open, and no command at the old path can see it. The writes are in the moved directory.',
   },
   {
+    name: 'a member restarts after its directory was moved',
+    violation: /^rule 4, worse than .* has this name or peer URL, but \S+ has no data/,
+    facts: [/^moved the directory of a running member$/],
+    reason:
+      "Every release refuses that restart. The replay does not check doctor's margin, so it restarts no member there.",
+  },
+  {
     name: 'a start of another release is refused badly',
     violation: /^rule 3, (changed|no advice|cause not named): (?!.*\betcd(ctl|utl) [a-z-]+: )/,
     facts: [/^a member of release (go|0\.4\.0)$/],

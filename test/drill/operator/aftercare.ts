@@ -163,9 +163,9 @@ function finishProcedure(world: World): Action[] {
   });
 }
 
-/** CERTIFICATES.md, "Rotate the CAs": a member that has missed a step gets the current files. */
+/** CERTIFICATES.md, "Rotate the CAs": a member that has missed a step, or has another one's files, gets the current files. */
 function finishRotation(world: World, { problems }: Diagnosis): Action[] {
-  if (!problems.some(({ message }) => /unknown authority/.test(message))) return [];
+  if (!problems.some(({ message }) => /unknown authority|is valid for/.test(message))) return [];
   const isStale = ({ name, machine }: Host): boolean =>
     ['ca.crt', 'server.crt'].some(
       (file) =>
