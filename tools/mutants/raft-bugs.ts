@@ -115,6 +115,11 @@ export const RAFT_BUGS: readonly Bug[] = [
         find: 'core.log.commitTo(heartbeat.commit);',
         replace: 'core.log.commitTo(Math.min(heartbeat.commit, core.log.lastIndex()));',
       },
+      {
+        file: 'src/server/origin/message-checks.ts',
+        find: "commit <= raft.lastIndex ? 'accept' : 'lost'",
+        replace: "commit >= 0 ? 'accept' : 'lost'",
+      },
     ],
     says: /^committed entry .* is another one/,
   },
