@@ -1,7 +1,7 @@
 // From a data directory to everything a member runs on: lock, database, log, raft, state.
 //
-// The order keeps a refused directory untouched: first everything is read and judged, and only a
-// member that will start writes. The lock on the database comes first, because it keeps a second
+// The order keeps refused data untouched: first everything is read and judged, and a refusal writes
+// at most a verdict. The lock on the database comes first, because it keeps a second
 // process (ours or Go's) away from the log too. A member without a log first asks who it is and who
 // the others are (bootstrap.ts). That, and the wait for the lock, a signal can end.
 // Source of order and words: etcd server/etcdserver/bootstrap.go.

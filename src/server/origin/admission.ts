@@ -1,8 +1,8 @@
 // Decides with which peers this member exchanges Raft messages, and whether it takes part in an election.
 //
-// Two members send each other their standing when they connect, and both draw the same conclusion. A
-// conflict only keeps the two apart: no majority decides which is right, and no file changes. Nothing is
-// stored about a peer, so a conflict ends as soon as it returns with the right directory.
+// Two members send each other their standing when they connect. A conflict that either one finds keeps the
+// two apart, and ends when the peer returns with the right directory. No majority decides which is right. A
+// member stops, and stores a verdict, only if its own data is proven unsafe or it would be a second leader.
 
 import { PEER_REMOTES_MAX } from '../../base/limits.js';
 import { hex, type MemberId } from '../../base/units.js';

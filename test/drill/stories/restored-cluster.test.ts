@@ -120,7 +120,7 @@ story('an upgraded member keeps apart from members that came back empty', async 
   await stage.start(hosts);
   for (let i = 0; i < 10; i++) await a.run(`etcdctl put key${i} value`);
   await stage.stop(hosts);
-  // As any other program leaves the meta pages.
+  // Go etcd and earlier releases zero the history stamp in both meta pages.
   const db = Buffer.from(c.machine.read('data/member/snap/db'));
   c.machine.write('data/member/snap/db', db.fill(0, 224, 1024).fill(0, 4096 + 224, 4096 + 1024));
   await stage.start(hosts);
