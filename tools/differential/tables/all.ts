@@ -5,7 +5,7 @@ import { auth } from './auth.js';
 import { compact, compactNothing, rangeStream } from './compact.js';
 import { expiredTokens } from './expired-tokens.js';
 import { lease } from './lease.js';
-import { election, lock } from './lock.js';
+import { election, lock, repeatedLock } from './lock.js';
 import { alarm, cluster, healthCheck, maintenance } from './maintenance.js';
 import { leaderPairs, memberPairs, pairs } from './pairs.js';
 import { principals } from './principals.js';
@@ -43,6 +43,7 @@ export const TABLES: readonly Table[] = [
   election,
   auth,
   principals,
+  repeatedLock,
   signedTokens,
   expiredTokens,
   compactNothing,

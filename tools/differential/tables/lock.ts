@@ -6,7 +6,6 @@ import { calls, type Row, type SessionRow, type Table } from '../rows.js';
 const locks: Row[] = [
   ['grant 801', 'Lease.LeaseGrant', { ID: 801, TTL: 900 }, 'OK'],
   ['lock', 'Lock.Lock', { name: 'k/one', lease: 801 }, 'OK', { save: { lockKey: 'key' } }],
-  ['the same lease again', 'Lock.Lock', { name: 'k/one', lease: 801 }, 'OK'],
   ['the key is there', 'KV.Range', { key: 'k/one/', range_end: 'k/one0' }, 'OK'],
   ['another lease waits until its deadline', 'Lock.Lock', { name: 'k/one', lease: 802 }, 'Unknown'],
   ['unlock', 'Lock.Unlock', { key: '$(lockKey)' }, 'OK'],
@@ -108,6 +107,16 @@ const observers: SessionRow[] = [
   },
 ];
 
+/** A repeated call takes a revision only in etcd-ts (D18, D19), so no row can follow this table. */
+const repeats: Row[] = [
+  ['grant 803', 'Lease.LeaseGrant', { ID: 803, TTL: 900 }, 'OK'],
+  ['lock', 'Lock.Lock', { name: 'k/again', lease: 803 }, 'OK'],
+  ['campaign', 'Election.Campaign', { name: 'e/again', lease: 803, value: 'v' }, 'OK'],
+  ['repeated lock', 'Lock.Lock', { name: 'k/again', lease: 803 }, 'OK'],
+  ['repeated campaign', 'Election.Campaign', { name: 'e/again', lease: 803, value: 'v' }, 'OK'],
+];
+
+export const repeatedLock: Table = { topic: 'repeated-lock', phase: 'after', rows: repeats };
 export const lock: Table = { topic: 'lock', phase: 'after', rows: locks };
 export const election: Table = {
   topic: 'election',

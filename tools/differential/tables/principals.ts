@@ -169,7 +169,8 @@ const keys: readonly Asked[] = [
   ['a compaction', 'KV.Compact', { revision: 1 }],
 ];
 
-const rest: readonly Asked[] = [
+/** Each principal campaigns with its own value: an unchanged one would shift the revisions (D19). */
+const rest = (value: string): readonly Asked[] => [
   ['a lease', 'Lease.LeaseGrant', { ID: 7803, TTL: 900 }],
   ['revoke it', 'Lease.LeaseRevoke', { ID: 7803 }],
   ['revoke none', 'Lease.LeaseRevoke', { ID: 7899 }],
@@ -212,7 +213,7 @@ const rest: readonly Asked[] = [
   ['enable', 'Auth.AuthEnable', {}],
   ['lock', 'Lock.Lock', { name: 'p/lock', lease: 7802 }],
   ['unlock', 'Lock.Unlock', { key: 'p/lock/1e7a' }],
-  ['campaign', 'Election.Campaign', { name: 'p/vote', lease: 7802, value: 'v' }],
+  ['campaign', 'Election.Campaign', { name: 'p/vote', lease: 7802, value }],
   ['leader', 'Election.Leader', { name: 'p/vote' }],
   [
     'proclaim',
@@ -268,7 +269,7 @@ function revocation({ name, metadata }: Principal): Row[] {
 /** All that one principal asks about these ranges, and all the rest. */
 export function asksOf(principal: Principal, ranges: readonly KeyRange[] = RANGES): Row[] {
   const { name, metadata } = principal;
-  const calls = [...ranges.flatMap(overRange), ...keys, ...rest].map(
+  const calls = [...ranges.flatMap(overRange), ...keys, ...rest(name)].map(
     ([what, method, request, options]): CallRow => [
       `${name}: ${what}`,
       method,
