@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { type EtcdError, Errors } from '../../base/errors.js';
 import { silentLogger } from '../../base/log.js';
 import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { decodeCompactionRequest } from '../../wire/gen/etcdserverpb.js';
 import { AutoCompaction } from './auto-compaction.js';
 import type { Retention } from '../../config/member-options.js';
 
@@ -15,7 +16,7 @@ class Fixture {
   readonly time = new VirtualTime();
   /** [minute, revision] */
   readonly compactions: [number, number][] = [];
-  revision = 1;
+  currentRevision = 1;
   isLeader = true;
   refusal: EtcdError | undefined;
   readonly compaction: AutoCompaction;
@@ -24,15 +25,17 @@ class Fixture {
     const { time } = this;
     this.compaction = new AutoCompaction(
       {
-        ...{ clock: time, timers: time, log: silentLogger },
-        currentRevision: () => this.revision,
-        file: { load: () => [], save: () => undefined, close: () => undefined },
+        host: { clock: time, timers: time },
+        log: silentLogger,
+        state: { store: this },
         isLeader: () => this.isLeader,
-        compact: (revision, done) => {
+        write: ({ bytes }, answer) => {
+          const { revision } = decodeCompactionRequest(bytes);
           this.compactions.push([time.monotonicUs() / 1000 / MINUTE_MS, revision]);
-          time.after(0, () => done(this.refusal));
+          time.after(0, () => answer({ kind: 'compaction', refusal: this.refusal }));
         },
       },
+      { load: () => [], save: () => undefined, close: () => undefined },
       retention,
     );
     this.compaction.start();
@@ -42,7 +45,7 @@ class Fixture {
   write(minutes: number): void {
     for (let i = 0; i < minutes; i++) {
       this.time.advance(MINUTE_MS);
-      this.revision++;
+      this.currentRevision++;
     }
   }
 }

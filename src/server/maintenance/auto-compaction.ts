@@ -9,24 +9,17 @@
 // Unlike Go etcd, it keeps the notes across a restart, and does not wait for its timer when the
 // database nears the quota.
 
-import { type EtcdError, Errors } from '../../base/errors.js';
+import { fail } from '../../base/assert.js';
+import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { AUTO_COMPACTION_REVISIONS_MS } from '../../base/limits.js';
-import type { Logger } from '../../base/log.js';
 import type { Revision } from '../../base/units.js';
-import type { Clock, TimerHandle, Timers } from '../../host/host.js';
+import type { TimerHandle } from '../../host/host.js';
 import type { Retention } from '../../config/member-options.js';
+import { encodeCompactionRequest } from '../../wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
 import { RevisionAges } from '../reclaim/revision-ages.js';
+import type { MaintainedMember } from './maintained-member.js';
 import type { RetentionFile } from './retention-file.js';
-
-export interface AutoCompactionPorts {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Logger;
-  readonly currentRevision: () => Revision;
-  readonly file: Pick<RetentionFile, 'load' | 'save' | 'close'>;
-  readonly isLeader: () => boolean;
-  readonly compact: (revision: Revision, done: (refusal: EtcdError | undefined) => void) => void;
-}
 
 const HOUR_MS = 3_600_000;
 const TICKS = 10;
@@ -36,8 +29,22 @@ const SAVE_SHARE = 0.2;
 const SAVE_MS_MIN = 200;
 const SAVE_MS_MAX = 60_000;
 
+export function proposeCompaction(
+  member: MaintainedMember,
+  { revision, endsWithTerm }: { readonly revision: Revision; readonly endsWithTerm: boolean },
+  done: (refusal: EtcdError | undefined) => void,
+): void {
+  const bytes = encodeCompactionRequest({ revision, physical: false });
+  member.write({ kind: RequestKind.compaction, bytes, endsWithTerm }, (outcome) => {
+    if (isEtcdError(outcome)) done(outcome);
+    else if (outcome.kind === 'compaction') done(outcome.refusal);
+    else fail('a compaction must return a compaction result');
+  });
+}
+
 export class AutoCompaction {
-  private readonly ports: AutoCompactionPorts;
+  private readonly member: MaintainedMember;
+  private readonly file: RetentionFile;
   private readonly retention: Retention;
   private readonly tickMs: number;
   private timer: TimerHandle | undefined;
@@ -50,21 +57,24 @@ export class AutoCompaction {
   private saveTimer: TimerHandle | undefined;
   private lastSuccessUs = Number.NEGATIVE_INFINITY;
 
-  constructor(ports: AutoCompactionPorts, retention: Retention) {
-    this.ports = ports;
+  constructor(member: MaintainedMember, file: RetentionFile, retention: Retention) {
+    this.member = member;
+    this.file = file;
     this.retention = retention;
     const periodMs = retention.kind === 'periodic' ? retention.periodMs : 0;
     this.tickMs =
       retention.kind === 'periodic'
         ? Math.min(periodMs, HOUR_MS) / TICKS
         : AUTO_COMPACTION_REVISIONS_MS;
-    this.ages = new RevisionAges(ports.clock, periodMs + this.tickMs);
+    this.ages = new RevisionAges(member.host.clock, periodMs + this.tickMs);
   }
 
   start(): void {
-    const { retention, ports } = this;
+    const { retention, member } = this;
     if (retention.kind === 'periodic') {
-      const saved = ports.file.load().filter(({ revision }) => revision <= ports.currentRevision());
+      const saved = this.file
+        .load()
+        .filter(({ revision }) => revision <= member.state.store.currentRevision);
       for (const age of saved) this.ages.note(age);
       this.saveLater(retention.periodMs, 0);
     }
@@ -74,19 +84,20 @@ export class AutoCompaction {
   stop(): void {
     this.timer?.cancel();
     this.saveTimer?.cancel();
-    this.ports.file.close();
+    this.file.close();
   }
 
   /** Discards what is older than the retention, whether or not the timer is due. */
   compactNow(): void {
-    const { retention, ports } = this;
-    if (retention.kind === 'revision') this.compact(ports.currentRevision() - retention.revisions);
+    const { retention, member } = this;
+    if (retention.kind === 'revision')
+      this.compact(member.state.store.currentRevision - retention.revisions);
     else this.compact(this.ages.revisionAt(retention.periodMs));
   }
 
   private tickLater(): void {
-    this.ages.note({ revision: this.ports.currentRevision(), ageMs: 0 });
-    this.timer = this.ports.timers.after(this.tickMs, () => {
+    this.ages.note({ revision: this.member.state.store.currentRevision, ageMs: 0 });
+    this.timer = this.member.host.timers.after(this.tickMs, () => {
       this.tick();
       this.tickLater();
     });
@@ -94,8 +105,8 @@ export class AutoCompaction {
 
   private saveLater(periodMs: number, uptimeMs: number): void {
     const delayMs = Math.min(SAVE_MS_MAX, Math.max(SAVE_MS_MIN, Math.ceil(SAVE_SHARE * uptimeMs)));
-    this.saveTimer = this.ports.timers.after(delayMs, () => {
-      this.ports.file.save(this.ages.list(periodMs / SAVED_NOTES));
+    this.saveTimer = this.member.host.timers.after(delayMs, () => {
+      this.file.save(this.ages.list(periodMs / SAVED_NOTES));
       // The next restart may come before the first tick.
       if (uptimeMs < this.tickMs) this.tick();
       this.saveLater(periodMs, uptimeMs + delayMs);
@@ -103,26 +114,27 @@ export class AutoCompaction {
   }
 
   private tick(): void {
-    const { retention, ports, ages } = this;
+    const { retention, member, ages } = this;
     if (retention.kind === 'revision') {
       this.compactNow();
       return;
     }
     const { periodMs } = retention;
-    const sinceMs = (ports.clock.monotonicUs() - this.lastSuccessUs) / 1000;
+    const sinceMs = (member.host.clock.monotonicUs() - this.lastSuccessUs) / 1000;
     if (sinceMs < Math.min(periodMs, HOUR_MS)) return;
     this.compact(ages.revisionAt(periodMs + this.tickMs) ?? ages.revisionAt(periodMs));
   }
 
   private compact(revision: Revision = 0): void {
-    const { log, compact, clock, isLeader } = this.ports;
-    if (revision <= this.lastRevision || this.isProposing || !isLeader()) return;
+    const { member } = this;
+    const { host, log } = member;
+    if (revision <= this.lastRevision || this.isProposing || !member.isLeader()) return;
     this.isProposing = true;
-    const startUs = clock.monotonicUs();
+    const startUs = host.clock.monotonicUs();
     const name = `auto ${this.retention.kind} compaction`;
     const fields = { revision, ...this.retention };
     log.info(`starting ${name}`, fields);
-    compact(revision, (refusal) => {
+    proposeCompaction(member, { revision, endsWithTerm: false }, (refusal) => {
       if (refusal === undefined || refusal === Errors.compacted) {
         this.lastRevision = revision;
         this.lastSuccessUs = startUs;

@@ -30,20 +30,25 @@ class Fixture {
         })),
     };
     const store: Partial<Store> = { storedHashes: () => [OWN] };
-    new CorruptionChecks({
-      ...{ clock: time, timers: time, log: silentLogger, localId: 1n, clusterId: 7n },
-      ...{ timeoutMs: 100, periodMs: 0, compactionsMs: PERIOD_MS, isLeader: () => true },
-      state: () => ({ membership, store }) as State,
+    const member = {
+      ...{ host: { clock: time, timers: time }, log: silentLogger, localId: 1n, clusterId: 7n },
+      options: {
+        ...{ electionTimeoutMs: 100, corruptCheckMs: 0, compactHashCheckMs: PERIOD_MS },
+        featureGates: { CompactHashCheck: true },
+      },
+      state: { membership, store } as State,
+      isLeader: () => true,
       read: () => assert.fail('compactions need none'),
       write: ({ bytes }) => this.accused.push(decodeAlarmRequest(bytes).memberId),
-      askPeer: ({ url }, done) =>
-        time.after(1, () => {
-          const hash = hashes.get(url.slice('http://'.length));
-          const json = { hash, compact_revision: OWN.compactRevision };
-          const status = hash === undefined ? 400 : 200;
-          done({ status, header: () => undefined, body: utf8(JSON.stringify(json)) });
-        }),
-    }).start();
+    };
+    new CorruptionChecks(member, ({ url }, done) =>
+      time.after(1, () => {
+        const hash = hashes.get(url.slice('http://'.length));
+        const json = { hash, compact_revision: OWN.compactRevision };
+        const status = hash === undefined ? 400 : 200;
+        done({ status, header: () => undefined, body: utf8(JSON.stringify(json)) });
+      }),
+    ).start();
   }
 
   pass(): void {

@@ -10,12 +10,12 @@
 // Source: etcd server/etcdserver/{corrupt,server}.go.
 
 import { CORRUPTION_PATIENCE } from '../../base/limits.js';
-import type { Logger } from '../../base/log.js';
 import { hex, type MemberId, type Revision } from '../../base/units.js';
-import type { Clock, TimerHandle, Timers } from '../../host/host.js';
+import { requestTimeoutMs } from '../../config/member-options.js';
+import type { TimerHandle } from '../../host/host.js';
+import type { AskPeer } from '../../peer/ports.js';
 import { AlarmAction, AlarmType, encodeAlarmRequest } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import type { Answer } from '../state/applied.js';
 import {
   accusedByLeader,
   type CompactionVerdict,
@@ -24,30 +24,12 @@ import {
   type OwnHash,
   WHOLE_CLUSTER,
 } from './hash-verdicts.js';
-import { askHashes, type HashQuestion, type PeerAnswered } from './peer-hashes.js';
-import type { ReadAnswer } from '../requests/read.js';
-import type { State } from '../state/state.js';
-
-export interface CorruptionPorts extends HashQuestion {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Logger;
-  readonly localId: MemberId;
-  readonly state: () => State;
-  readonly isLeader: () => boolean;
-  readonly read: (answer: ReadAnswer) => void;
-  readonly write: (
-    request: { readonly kind: number; readonly bytes: Uint8Array },
-    answer: Answer,
-  ) => void;
-  /** 0: no periodic check. */
-  readonly periodMs: number;
-  /** undefined: the gate is closed. */
-  readonly compactionsMs: number | undefined;
-}
+import type { MaintainedMember } from './maintained-member.js';
+import { askHashes, type PeerAnswered } from './peer-hashes.js';
 
 export class CorruptionChecks {
-  private readonly ports: CorruptionPorts;
+  private readonly member: MaintainedMember;
+  private readonly askPeer: AskPeer;
   private readonly timers = new Set<TimerHandle>();
   private isStopped = false;
   /** Compactions up to here were found equal on all members. */
@@ -55,20 +37,21 @@ export class CorruptionChecks {
   /** Of this compaction members differed, and too few had told to say which. */
   private unclearRevision: Revision = 0;
 
-  constructor(ports: CorruptionPorts) {
-    this.ports = ports;
+  constructor(member: MaintainedMember, askPeer: AskPeer) {
+    this.member = member;
+    this.askPeer = askPeer;
   }
 
   start(): void {
-    const { periodMs, compactionsMs, log, localId } = this.ports;
+    const { options, log, localId } = this.member;
+    const periodMs = options.corruptCheckMs;
     if (periodMs > 0) {
       const interval = `${periodMs / 1000}s`;
       log.info('enabled corruption checking', { 'local-member-id': hex(localId), interval });
       this.repeat(periodMs, (done) => this.checkAll(done));
     }
-    if (compactionsMs !== undefined) {
-      this.repeat(compactionsMs, (done) => this.checkCompactions(done));
-    }
+    if (options.featureGates.CompactHashCheck)
+      this.repeat(options.compactHashCheckMs, (done) => this.checkCompactions(done));
   }
 
   stop(): void {
@@ -78,7 +61,7 @@ export class CorruptionChecks {
 
   /** Before the member joins: `done` with what keeps it from that. */
   checkInitially(done: (complaint: string | undefined) => void): void {
-    const { log, localId } = this.ports;
+    const { log, localId } = this.member;
     const local = { 'local-member-id': hex(localId) };
     log.info('starting initial corruption check', local);
     this.hash((own, tookMs) => {
@@ -97,12 +80,12 @@ export class CorruptionChecks {
 
   /** One pass after the other, on the leader only. */
   private repeat(periodMs: number, pass: (done: () => void) => void): void {
-    const timer = this.ports.timers.after(periodMs, () => {
+    const timer = this.member.host.timers.after(periodMs, () => {
       this.timers.delete(timer);
       const next = (): void => {
         if (!this.isStopped) this.repeat(periodMs, pass);
       };
-      if (this.ports.isLeader()) pass(next);
+      if (this.member.isLeader()) pass(next);
       else next();
     });
     this.timers.add(timer);
@@ -111,10 +94,10 @@ export class CorruptionChecks {
   // ---------------------------------------------------------------------------------- the checks
 
   private checkAll(done: () => void): void {
-    const { log, read, localId: id } = this.ports;
+    const { log, localId: id } = this.member;
     this.hash((before, tookMs) => {
       this.ask(before.hashRevision, tookMs, (peers) => {
-        read((refusal) => {
+        this.member.read((refusal) => {
           if (refusal !== undefined) {
             log.warn('failed to check hash KV', { error: refusal.message });
             done();
@@ -134,8 +117,8 @@ export class CorruptionChecks {
 
   /** The newest first: an older one only if not all members could tell of it. */
   private checkCompactions(done: () => void): void {
-    const { log, localId: id, state } = this.ports;
-    const hashes = [...state().store.storedHashes()]
+    const { log, localId: id, state } = this.member;
+    const hashes = [...state.store.storedHashes()]
       .filter(({ revision, isAnyLive }) => isAnyLive && revision > this.checkedRevision)
       .reverse();
     /** Every minute without a compaction would be a line that says nothing. */
@@ -185,15 +168,15 @@ export class CorruptionChecks {
     for (const id of accused) this.accuse(id, revision);
     if (accused.length > 0) return;
     if (among === 'all' || this.unclearRevision === revision) this.accuse(WHOLE_CLUSTER, revision);
-    else this.ports.log.warn('compaction hashes differ; waiting for all members', { revision });
+    else this.member.log.warn('compaction hashes differ; waiting for all members', { revision });
     this.unclearRevision = revision;
   }
 
   // ------------------------------------------------------------------------------ what they need
 
   private hash(done: (hash: OwnHash, tookMs: number) => void): void {
-    const { clock, state } = this.ports;
-    const { store } = state();
+    const { clock } = this.member.host;
+    const { store } = this.member.state;
     const startUs = clock.monotonicUs();
     const isAnyLive = store.keysCount > 0;
     store.hashNewest((result) => {
@@ -208,17 +191,20 @@ export class CorruptionChecks {
     tookMs: number,
     done: (peers: readonly PeerAnswered[]) => void,
   ): void {
-    const { membership } = this.ports.state();
-    const timeoutMs = this.ports.timeoutMs + CORRUPTION_PATIENCE * tookMs;
-    askHashes({ ...this.ports, timeoutMs }, { membership, revision }, (peers) => {
+    const { log, clusterId, options, state } = this.member;
+    const timeoutMs = requestTimeoutMs(options) + CORRUPTION_PATIENCE * tookMs;
+    const question = { askPeer: this.askPeer, log, clusterId, timeoutMs };
+    askHashes(question, { membership: state.membership, revision }, (peers) => {
       if (!this.isStopped) done(peers);
     });
   }
 
   private accuse(memberId: MemberId, revision: Revision): void {
-    const { log, write } = this.ports;
-    log.error('found hash mismatch', { 'member-id': hex(memberId), revision });
+    this.member.log.error('found hash mismatch', { 'member-id': hex(memberId), revision });
     const alarm = { action: AlarmAction.activate, memberId, alarm: AlarmType.corrupt };
-    write({ kind: RequestKind.alarm, bytes: encodeAlarmRequest(alarm) }, () => undefined);
+    this.member.write(
+      { kind: RequestKind.alarm, bytes: encodeAlarmRequest(alarm) },
+      () => undefined,
+    );
   }
 }

@@ -10,11 +10,20 @@ import { databaseSizes, durationText, sizeText } from '../../base/quantities.js'
 import type { Host } from '../../host/host.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import type { StorageMetrics } from '../../storage/metrics.js';
+import type { SpaceFacts } from '../reclaim/space-plan.js';
+import type { MaintainedMember } from './maintained-member.js';
 
 /** undefined: the free pages are gone. */
 type Done = (complaint: string | undefined) => void;
 
 const MEBIBYTE = 1_048_576;
+const RETRY_MS = 60_000;
+/** The pause after an automatic run, in multiples of its duration. It bounds the share of disk time. */
+const REST_FACTOR = 4;
+const REST_MS_MIN = 10_000;
+/** Both files and the WAL grow during the copy, and a full disk would stop the member. */
+const DISK_FACTOR = 1.2;
+const DISK_WAL_SEGMENTS = 2;
 
 export interface DefragmentPorts {
   readonly host: Pick<Host, 'clock' | 'random'>;
@@ -78,12 +87,23 @@ export function defragmentIfWorth(
 }
 
 export class Defragmentations {
-  private readonly ports: DefragmentPorts & { readonly backend: () => Backend };
-  isRunning = false;
+  private readonly member: MaintainedMember;
+  private readonly dbPath: string;
+  private isRunning = false;
   private waiting: Done[] = [];
+  private pause: { untilMs: number; phase: 'resting' | 'failed' } = {
+    untilMs: 0,
+    phase: 'resting',
+  };
 
-  constructor(ports: DefragmentPorts & { readonly backend: () => Backend }) {
-    this.ports = ports;
+  constructor(member: MaintainedMember, dbPath: string) {
+    this.member = member;
+    this.dbPath = dbPath;
+  }
+
+  phaseAt(nowMs: number): SpaceFacts['defragmentation'] {
+    if (this.isRunning) return 'running';
+    return nowMs < this.pause.untilMs ? this.pause.phase : 'ready';
   }
 
   run(done: Done): void {
@@ -91,12 +111,45 @@ export class Defragmentations {
     if (!this.isRunning) this.next();
   }
 
+  /** `onSuccess` returns false if the run has not helped. It then counts as failed. */
+  runAutomatically(startMs: number, onSuccess: () => boolean): void {
+    const { host, log } = this.member;
+    const finish: Done = (error) => {
+      if (!this.member.isRunning()) return;
+      if (error !== undefined)
+        log.warn('automatic defragmentation failed; retrying in a minute', { error });
+      const phase = error === undefined && onSuccess() ? 'resting' : 'failed';
+      const nowMs = host.clock.monotonicUs() / 1000;
+      const restMs = Math.max(REST_MS_MIN, REST_FACTOR * (nowMs - startMs));
+      this.pause = { untilMs: nowMs + (phase === 'failed' ? RETRY_MS : restMs), phase };
+    };
+    const error = this.diskSpaceError();
+    if (error !== undefined) finish(error);
+    else {
+      log.info('starting automatic defragmentation');
+      this.run(finish);
+    }
+  }
+
+  /** Why the disk could not take an automatic run. */
+  diskSpaceError(): string | undefined {
+    const { host, options, state } = this.member;
+    const usedBytes = state.backend.sizeInUseBytes() - state.backend.pendingBytes();
+    // A copy in progress has taken its space already.
+    const copyBytes = this.isRunning ? 0 : Math.ceil(DISK_FACTOR * usedBytes);
+    const neededBytes = copyBytes + DISK_WAL_SEGMENTS * options.walSegmentBytes;
+    const freeBytes = host.disk.freeBytes(this.dbPath);
+    if (freeBytes >= neededBytes) return undefined;
+    return `not enough disk space: ${neededBytes} bytes are needed, ${freeBytes} are free`;
+  }
+
   private next(): void {
-    const { ports, waiting } = this;
+    const { member, dbPath, waiting } = this;
+    const { host, log, metrics, state } = member;
     if (waiting.length === 0) return;
     this.waiting = [];
     this.isRunning = true;
-    defragment(ports, ports.backend(), (complaint) => {
+    defragment({ host, log, metrics: metrics.storage, dbPath }, state.backend, (complaint) => {
       this.isRunning = false;
       for (const done of waiting) done(complaint);
       this.next();

@@ -7,43 +7,35 @@
 //   revision as float64    (big-endian, padded with zeros)
 
 import { crc32c } from '../../base/crc32c.js';
-import type { Logger } from '../../base/log.js';
-import type { MemberId } from '../../base/units.js';
-import { type Disk, DiskError, type DiskFile } from '../../host/host.js';
+import { DiskError, type DiskFile } from '../../host/host.js';
 import type { RevisionAge } from '../reclaim/revision-ages.js';
+import type { MaintainedMember } from './maintained-member.js';
 
 const FILE_BYTES = 2048;
 const ROW_BYTES = 16;
 const ROWS_MAX = FILE_BYTES / ROW_BYTES - 1;
 
-export interface RetentionFilePorts {
-  readonly disk: Disk;
-  readonly log: Logger;
-  readonly memberDir: string;
-  readonly localId: MemberId;
-}
-
 export class RetentionFile {
-  private readonly ports: RetentionFilePorts;
+  private readonly member: MaintainedMember;
   private readonly path: string;
   private file: DiskFile | undefined;
   private isWriting = false;
   private hasWarned = false;
 
-  constructor(ports: RetentionFilePorts) {
-    this.ports = ports;
-    this.path = `${ports.memberDir}/retention`;
+  constructor(member: MaintainedMember, memberDir: string) {
+    this.member = member;
+    this.path = `${memberDir}/retention`;
   }
 
   load(): RevisionAge[] {
     const bytes = new Uint8Array(FILE_BYTES);
     try {
-      if (this.ports.disk.stat(this.path) !== undefined) this.open().readAt(bytes, 0);
+      if (this.member.host.disk.stat(this.path) !== undefined) this.open().readAt(bytes, 0);
     } catch (error) {
       this.warn(error);
     }
     const view = new DataView(bytes.buffer);
-    const isOwn = view.getBigUint64(8) === this.ports.localId;
+    const isOwn = view.getBigUint64(8) === this.member.localId;
     if (!isOwn || view.getUint32(0) !== crc32c(0, bytes, 4)) return [];
     return Array.from({ length: Math.min(view.getUint32(4), ROWS_MAX) }, (_, i) => ({
       ageMs: view.getFloat64((i + 1) * ROW_BYTES),
@@ -57,7 +49,7 @@ export class RetentionFile {
     const bytes = new Uint8Array(FILE_BYTES);
     const view = new DataView(bytes.buffer);
     view.setUint32(4, rows.length);
-    view.setBigUint64(8, this.ports.localId);
+    view.setBigUint64(8, this.member.localId);
     for (const [i, { ageMs, revision }] of rows.entries()) {
       view.setFloat64((i + 1) * ROW_BYTES, ageMs);
       view.setFloat64((i + 1) * ROW_BYTES + 8, revision);
@@ -80,7 +72,7 @@ export class RetentionFile {
   }
 
   private open(): DiskFile {
-    this.file ??= this.ports.disk.open(this.path, { mode: 'create' });
+    this.file ??= this.member.host.disk.open(this.path, { mode: 'create' });
     return this.file;
   }
 
@@ -88,7 +80,7 @@ export class RetentionFile {
     if (!(error instanceof DiskError)) throw error;
     if (this.hasWarned) return;
     this.hasWarned = true;
-    this.ports.log.warn(
+    this.member.log.warn(
       'failed to use the retention file; a restart postpones the next compaction',
       {
         error: error.message,

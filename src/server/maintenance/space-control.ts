@@ -1,34 +1,30 @@
 // Gathers the facts for the space plan (reclaim/space-plan), and carries it out. It decides nothing.
 
-import { type EtcdError, Errors } from '../../base/errors.js';
+import { Errors } from '../../base/errors.js';
 import type { LogFields } from '../../base/log.js';
 import { sizeText } from '../../base/quantities.js';
 import type { Revision } from '../../base/units.js';
 import { AlarmType } from '../../wire/gen/etcdserverpb.js';
-import type { ServerMetrics } from '../metrics/metrics.js';
 import { ReclaimReport } from '../reclaim/reclaim-report.js';
 import { RevisionAges } from '../reclaim/revision-ages.js';
 import * as plans from '../reclaim/space-plan.js';
 import { WritePacer, type WritePacerPorts } from '../reclaim/write-pacer.js';
-import { type AlarmedMember, SpaceAlarm } from '../requests/space-alarm.js';
+import { SpaceAlarm } from '../requests/space-alarm.js';
 import { effectiveQuotaBytes, hasRoom } from '../state/quota.js';
-import type { AutoDefrag } from './auto-defrag.js';
+import { type AutoCompaction, proposeCompaction } from './auto-compaction.js';
+import type { Defragmentations } from './defragment.js';
+import type { MaintainedMember } from './maintained-member.js';
 
 const { HISTORY_FLOOR_MS, QUOTA_SHARES } = plans;
 /** Ages are rounded to milliseconds. */
 const FLOOR_AGE_MS = HISTORY_FLOOR_MS + 1;
 const COMPACTION_PAUSE_MS = 100;
 const RETRY_MS = 1000;
-
-export interface SpaceMember extends AlarmedMember {
-  readonly metrics: { readonly server: ServerMetrics };
-  isLeader(): boolean;
-}
+const DISK_CHECK_MS = 1000;
 
 export interface SpacePorts extends Pick<WritePacerPorts, 'propose'> {
-  readonly autoDefrag: AutoDefrag;
-  readonly compact: (revision: Revision, done: (refusal: EtcdError | undefined) => void) => void;
-  readonly applyRetention: () => void;
+  readonly defragmentations: Defragmentations;
+  readonly autoCompaction: AutoCompaction | undefined;
 }
 
 export class SpaceControl {
@@ -36,7 +32,7 @@ export class SpaceControl {
   /** Both are undefined without --auto-reclaim. */
   readonly pacer: WritePacer | undefined;
   private readonly report: ReclaimReport | undefined;
-  private readonly member: SpaceMember;
+  private readonly member: MaintainedMember;
   private readonly ports: SpacePorts;
   private readonly quotaBytes: number;
   private readonly ages: RevisionAges;
@@ -50,9 +46,10 @@ export class SpaceControl {
   private membersCount = 1;
   private compactFromMs = 0;
   private compactingSinceMs: number | undefined;
+  private disk = { hasSpace: true, untilMs: 0 };
   private retention = { lowestBytes: 0, atMs: -Infinity };
 
-  constructor(member: SpaceMember, ports: SpacePorts) {
+  constructor(member: MaintainedMember, ports: SpacePorts) {
     const { host, log, metrics, options } = member;
     this.member = member;
     this.ports = ports;
@@ -122,16 +119,21 @@ export class SpaceControl {
     this.report?.update(plan.obstacles, nowMs, () => this.evidence());
     if (plan.appliesRetention) {
       this.retention = { lowestBytes: facts.inUseBytes, atMs: nowMs };
-      this.ports.applyRetention();
+      this.ports.autoCompaction?.compactNow();
     }
     if (plan.compact !== undefined && nowMs >= this.compactFromMs) this.compact(plan.compact);
-    if (plan.defragments) this.ports.autoDefrag.run(() => this.onDefragmented());
+    if (plan.defragments)
+      this.ports.defragmentations.runAutomatically(nowMs, () => this.onDefragmented());
     this.alarm.disarm(plan.disarm);
   }
 
   private measure(nowMs: number): void {
     const { store, membership } = this.member.state;
     this.compactingSinceMs = store.isCompacting ? (this.compactingSinceMs ?? nowMs) : undefined;
+    if (this.report !== undefined && nowMs >= this.disk.untilMs) {
+      const hasSpace = this.ports.defragmentations.diskSpaceError() === undefined;
+      this.disk = { hasSpace, untilMs: nowMs + DISK_CHECK_MS };
+    }
     const sizes = this.sizes();
     if (sizes.reclaim === undefined) return;
     this.ages.note({ revision: store.currentRevision, ageMs: 0 });
@@ -160,7 +162,7 @@ export class SpaceControl {
         history: history.stepsAfter(store.compactRevision),
         estimate: this.estimate,
         denseOverhead: this.denseOverhead ?? 1,
-        hasDiskSpace: this.ports.autoDefrag.hasDiskSpace(),
+        hasDiskSpace: this.disk.hasSpace,
       },
     };
   }
@@ -169,7 +171,7 @@ export class SpaceControl {
     const { member, compactingSinceMs, retention } = this;
     const { backend, store } = member.state;
     const sizes = this.sizes();
-    const defragmentation = this.ports.autoDefrag.phase;
+    const defragmentation = this.ports.defragmentations.phaseAt(nowMs);
     return {
       ...sizes,
       options: member.options,
@@ -193,7 +195,7 @@ export class SpaceControl {
     const keptRevisions = state.store.currentRevision - revision;
     const fields = { revision, 'kept-revisions': keptRevisions, ...this.evidence() };
     this.compactFromMs = Infinity;
-    this.ports.compact(revision, (refusal) => {
+    proposeCompaction(this.member, { revision, endsWithTerm: true }, (refusal) => {
       this.compactFromMs = this.nowMs() + COMPACTION_PAUSE_MS;
       if (refusal === undefined) {
         if (this.report !== undefined) this.report.compactions.value += 1;
