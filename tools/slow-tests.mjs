@@ -1,5 +1,5 @@
 // Test files that take too long for `npm test`, although their folders are part of it.
-// `npm test -- --slow` runs them.
+// `npm test -- --slow` runs them. It runs the extended tests last, and CI omits those on a slow machine.
 
 const SLOW_TESTS = new Set([
   'src/api/traffic/meter',
@@ -76,12 +76,48 @@ const SLOW_TESTS = new Set([
   'tools/testing/commands',
 ]);
 
+/** A third of CI's processor time: the longest files of areas that other tests cover too. */
+const EXTENDED_TESTS = new Set([
+  'test/big/big-things',
+  'test/big/small-heap',
+  'test/clusters/advice-data',
+  'test/clusters/advice-hosts',
+  'test/clusters/advice-quorum',
+  'test/clusters/advice-space',
+  'test/e2e/bad-input/request-costs',
+  'test/interop/clients/client-suite',
+  'test/interop/deployment/backup-s3',
+  'test/interop/deployment/helm/helm-cluster',
+  'test/interop/etcd/certificate-chains',
+  'test/interop/etcd/commands/etcdctl-cluster',
+  'test/interop/etcd/commands/options',
+  'test/interop/etcd/commands/our-etcdctl',
+  'test/interop/etcd/files/files',
+  'test/interop/etcd/restarts',
+  'test/interop/package/package-sources',
+  'test/interop/package/runtimes',
+  'test/interop/package/standalone',
+  'test/proof/bit-rot',
+  'test/simulation/repair',
+  'test/simulation/seed-blocks',
+  'test/sweep/crashes-odd',
+  'test/sweep/faults-eio',
+  'test/sweep/faults-space',
+]);
+
+const nameOf = (file) => file.replaceAll('\\', '/').replace(/^dist\/|\.test\.js$/g, '');
+
 /** @param {string} file A built test file, relative to the checkout. */
 export function isSlow(file) {
-  return SLOW_TESTS.has(file.replaceAll('\\', '/').replace(/^dist\/|\.test\.js$/g, ''));
+  return SLOW_TESTS.has(nameOf(file));
 }
 
 /** @param {string} file */
 export function isQuick(file) {
   return !isSlow(file);
+}
+
+/** @param {string} file */
+export function isExtended(file) {
+  return EXTENDED_TESTS.has(nameOf(file));
 }

@@ -18,7 +18,7 @@ import { freemem } from 'node:os';
 import { join } from 'node:path';
 import { installMissing, SOURCE_FOLDERS } from './install.mjs';
 import { binOf, HAS_PACKAGES, installNodes, RELEASE_VERSION } from './nodes.mjs';
-import { isQuick, isSlow } from './slow-tests.mjs';
+import { isExtended, isQuick, isSlow } from './slow-tests.mjs';
 import {
   featureSimulations,
   filesBehind,
@@ -73,7 +73,14 @@ const FUZZ_OF_SERVER = join('dist', 'test', 'fuzz', 'server-bytes.test.js');
 /** `figures`: what the tests print is shown also where they pass, as it is half of what they are for. */
 function tests(name, files, { figures = false, env = {}, atOnce = 2 } = {}) {
   const args = testArguments(files, { atOnce });
-  return { name, command: node, args, files, env: { TEST_FIGURES: String(figures), ...env } };
+  return {
+    name,
+    command: node,
+    args,
+    files,
+    atOnce,
+    env: { TEST_FIGURES: String(figures), ...env },
+  };
 }
 
 const HAS_OTHER_NODES = flags['other-nodes'] && HAS_PACKAGES;
@@ -214,6 +221,33 @@ function slowSuites() {
   };
 }
 
+const EXTENDED_PROGRAMS = new Set(['other Nodes', 'mutants']);
+/** The extended tests add 60 % to the time before them, and CI has 45 minutes. */
+const EXTENDED_START_SECONDS_MAX = 27 * 60;
+
+/** The extended suites and files of these lanes, or all others. */
+function partOf({ computing, waiting }, extended) {
+  const narrow = (suite) => {
+    const name = extended ? `${suite.name}, extended` : suite.name;
+    if (suite.files === undefined)
+      return EXTENDED_PROGRAMS.has(suite.name) === extended ? [{ ...suite, name }] : [];
+    const files = suite.files.filter((file) => isExtended(file) === extended);
+    if (files.length === 0) return [];
+    return [{ ...suite, name, files, args: testArguments(files, suite) }];
+  };
+  return { computing: computing.flatMap(narrow), waiting: waiting.flatMap(narrow) };
+}
+
+/** Only `.ci/run` sets CI_STARTED, in seconds since the epoch. */
+async function runExtended(lanes) {
+  const seconds = Math.round(Date.now() / 1000 - Number(process.env.CI_STARTED));
+  if (!(IS_BUDGETED && seconds > EXTENDED_START_SECONDS_MAX)) return runLanes(lanes);
+  const names = suitesOf(lanes).flatMap(({ name, files }) => files?.map(sourceOf) ?? name);
+  console.log(`NOT RUN, because the other suites took ${seconds} s on this machine:`);
+  for (const name of names) console.log(`  ${name}`);
+  console.log('to run them: npm test -- --slow --other-nodes --only extended');
+}
+
 let hasFailed = false;
 
 /** Takes one after the other from the list, which others may take from, too. */
@@ -231,7 +265,7 @@ async function runLanes({ computing, waiting }) {
   const toCompute = computing.filter(isChosen).map(givingWay);
   const helped = runInOrder(waiting.filter(isChosen)).then(() => runInOrder(toCompute));
   await Promise.all([runInOrder(toCompute), helped]);
-  if (hasFailed) process.exit(1);
+  if (hasFailed && process.env.TEST_CONTINUE !== 'true') process.exit(1);
 }
 
 const isChosen = ({ name }) => name.includes(flags.only);
@@ -250,13 +284,18 @@ if (hasFailed) process.exit(1);
 const { SEED } = await import('../dist/test/harness/run-settings.js').catch(({ message }) =>
   exitWith(message),
 );
-const [quick, slow] = [quickSuites(), slowSuites()];
-checkEveryFileRuns(suitesOf(quick, slow));
-const offered = flags.slow ? suitesOf(slow) : suitesOf(quick, slow);
+const quick = quickSuites();
+const [slow, extended] = [false, true].map((part) => partOf(slowSuites(), part));
+checkEveryFileRuns(suitesOf(quick, slow, extended));
+const offered = [...(flags.slow ? [] : suitesOf(quick)), ...suitesOf(slow, extended)];
 if (!offered.some(isChosen))
   exitWith(`no suite's name contains "${flags.only}". The names are:`, offered);
 const runsQuick = !flags.slow && suitesOf(quick).some(isChosen);
 if (runsQuick) await runLanes(quick);
 if (HAS_OTHER_NODES && !(await installNodes())) process.exit(1);
 if (IS_BUDGETED) Object.assign(process.env, BUDGETED_SIZES);
-if (flags.all || !runsQuick) await runLanes(slow);
+if (flags.all || !runsQuick) {
+  await runLanes(slow);
+  await runExtended(extended);
+}
+if (hasFailed) process.exit(1);
