@@ -91,6 +91,26 @@ for (const [service, acquire] of Object.entries(SERVICES)) {
     );
 }
 
+scenario(
+  'an earlier Campaign call that wakes late keeps the proclaimed value',
+  3,
+  async (cluster) => {
+    const [far, near] = [cluster.follower(), cluster.leader()].map((one) => clientOf(cluster, one));
+    const [first, second] = [await leaseOf(near), await leaseOf(near)];
+    await SERVICES.Campaign(near, first);
+    const earlier = SERVICES.Campaign(far, second);
+    await cluster.sleep(100);
+    shapeLinks(cluster, cluster.follower(), { delayUs: 400_000 });
+    const repeated = SERVICES.Campaign(near, second);
+    await near.revokeLease(first);
+    const { leader } = await repeated;
+    await near.rpc.election.proclaim({ leader, value: 'proclaimed' });
+    await earlier;
+    const [{ value }] = await keysOf(near);
+    assert.equal(Buffer.from(value).toString(), 'proclaimed');
+  },
+);
+
 for (const [fault, inject] of Object.entries({
   'has a hung WAL': (cluster, writer) => cluster.blockApply(cluster.follower(), writer, 6000),
   'is cut off for longer than the request timeout': async (cluster) => {

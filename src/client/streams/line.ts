@@ -162,6 +162,8 @@ export class PlaceInLine {
   private ownedRevision = 0;
   /** Only the response to the write in flight shows which key to remove. */
   private isWriting = false;
+  /** From then on, a later call may have won and proclaimed another value. */
+  private hasReachedHead = false;
   private onRemoved: (() => void) | undefined = undefined;
 
   constructor(port: CallPort, options: LineOptions, events: LineEvents) {
@@ -270,7 +272,8 @@ export class PlaceInLine {
 
   /** Writes the key of another call, so that the cleanup of that call has no effect. */
   private takeOver({ key, modRevision }: KeyValue): void {
-    const { lease, value, prefix, replacesValue } = this.options;
+    const { lease, value, prefix } = this.options;
+    const replacesValue = this.options.replacesValue && !this.hasReachedHead;
     const put = newPutRequest({
       key,
       lease,
@@ -376,6 +379,7 @@ export class PlaceInLine {
   }
 
   private onHead(own: KeyValue, header: ResponseHeader | undefined): void {
+    this.hasReachedHead = true;
     if (this.options.isInProcess && own.modRevision !== this.ownedRevision) this.takeOver(own);
     else this.win(header);
   }
